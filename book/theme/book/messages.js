@@ -71,7 +71,7 @@ function closest(byLanguage) {
 
 /**
  * Returns what a check expected and found.
- * @typedef {{ expected?: string, actual: string }} CheckValues
+ * @typedef {{ expected?: string, actual: string, error?: string | null }} CheckValues
  * @param {CheckValues & { inKorean?: CheckValues | null, inOtherLanguages?: Record<string, CheckValues> }} check
  * @returns {CheckValues}
  */

@@ -89,11 +89,11 @@ function wrongAnswer({ actual }) {
 
 /** @param {CheckView} check */
 function explanation(check) {
-  const { expected = "", actual } = localizedValues(check);
+  const { expected = "", actual, error } = localizedValues(check);
   const rows = [
     [t("Expected"), check.shows?.expected ? expected : ""],
     [t("Found"), check.shows?.actual === false ? "" : actual],
-    [t("Error"), check.error ?? ""],
+    [t("Error"), error ?? check.error ?? ""],
   ];
   const shown = rows.filter(([, text]) => text);
   if (shown.length === 0) return undefined;

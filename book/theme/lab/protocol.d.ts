@@ -209,7 +209,7 @@ export type CheckView = {
 export type Verdict = "passed" | "failed" | "skipped" | "notYet" | "soFar";
 
 /** The expected and the actual value of a check in one language. */
-export type Values = { expected: string; actual: string };
+export type Values = { expected: string; actual: string; error?: string | null };
 
 export type ShownValues = { expected: boolean; actual: boolean };
 

@@ -234,7 +234,7 @@ pub(crate) fn run_page(ReferenceRun { report, excerpt }: &ReferenceRun, language
         unmet: !check.verdict.is_good(),
         expected: check.expected_in(language).to_owned(),
         actual: check.actual_in(language).to_owned(),
-        error: check.error.clone(),
+        error: check.error_in(language).map(str::to_owned),
     });
     RunPage {
         points: report.points.into(),

@@ -4,6 +4,7 @@
 
 use labkit_etcd::MemberStatus;
 use labkit_sim::{HeldMessage, Rule};
+use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -11,15 +12,26 @@ use crate::cluster::Cluster;
 
 /// The reason why messages were not held, released or delivered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.text().en)]
 pub enum SlowMotionError {
-    #[error("the messages between the members are held already")]
     HeldAlready,
-    #[error("the messages between the members are not held")]
     NotHeld,
-    #[error("no message is on the way: the members wait for a request, or for time to pass")]
     NothingOnTheWay,
-    #[error("the messages of an external etcd cannot be held")]
     ExternalEtcd,
+}
+
+impl SlowMotionError {
+    /// The message in every language.
+    pub fn text(&self) -> Text {
+        match self {
+            Self::HeldAlready => text!("the messages between the members are held already"),
+            Self::NotHeld => text!("the messages between the members are not held"),
+            Self::NothingOnTheWay => {
+                text!("no message is on the way: the members wait for a request, or for time to pass")
+            }
+            Self::ExternalEtcd => text!("the messages of an external etcd cannot be held"),
+        }
+    }
 }
 
 /// A message between two etcd members.

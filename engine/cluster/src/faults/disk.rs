@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use labkit_sim::ComponentState;
+use labkit_text::text;
 
 use super::{FaultError, Remedy};
 use crate::cluster::Cluster;
@@ -35,7 +36,7 @@ pub(super) fn inject_full(cluster: &Cluster, target: &str) -> Result<(String, Re
             Ok((target.to_string(), Remedy::FreeMachineDisk(machine)))
         }
         target => {
-            let wants = "a member of the store (etcd/...) or a machine (node/...)";
+            let wants = text!("a member of the store (etcd/...) or a machine (node/...)");
             Err(FaultError::WrongKind { verb, wants, target })
         }
     }

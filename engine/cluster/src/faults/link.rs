@@ -91,10 +91,7 @@ fn members(cluster: &Cluster, group: &str) -> Result<Group, FaultError> {
                 let others = [Target::KubeProxy(node.clone()), Target::Node(node)];
                 members.components.extend(others.iter().map(Target::component).chain([kubelet]));
             }
-            target @ Target::Plugin(..) => {
-                let wants = "a component on the network, such as kubelet/... or node/...";
-                return Err(FaultError::WrongKind { verb: "a link", wants, target });
-            }
+            target @ Target::Plugin(..) => return Err(FaultError::NotOnNetwork(target)),
             target => {
                 members.names.insert(target.component());
                 members.components.insert(target.component());

@@ -17,6 +17,7 @@ use futures::future::BoxFuture;
 use jiff::SignedDuration;
 use labkit_node::Machine;
 use labkit_sim::{Disk, RuleId};
+use labkit_text::{Text, text};
 use tokio::task::JoinHandle;
 
 use crate::cluster::{BootError, Cluster};
@@ -65,29 +66,48 @@ pub enum Fault {
 
 /// The reason why a fault, a stop or a start failed.
 #[derive(Debug, thiserror::Error)]
+#[error("{}", self.text().en)]
 pub enum FaultError {
-    #[error("there is no {target} here; there are {}", known.join(", "))]
     UnknownTarget { target: String, known: Vec<String> },
-    #[error("{0} has no leader now")]
     NoLeader(&'static str),
-    #[error("{0} is not running")]
     NotRunning(Target),
-    #[error("{0} is already running")]
     AlreadyRunning(Target),
-    #[error("{verb} needs {wants}, not {target}")]
-    WrongKind { verb: &'static str, wants: &'static str, target: Target },
-    #[error("a link is written `etcd1 | etcd2, etcd3`: two or more groups, not {0:?}")]
+    WrongKind { verb: &'static str, wants: Text, target: Target },
+    NotOnNetwork(Target),
     BadLink(String),
-    #[error("a probability is from 0 to 1, not {0}")]
     BadProbability(f64),
-    #[error("this lab has no certificates; `controlPlane: {{}}` adds them")]
     NoCertificates,
-    #[error("there is no certificate {name} here; there are {known}")]
     UnknownCertificate { name: String, known: String },
-    #[error("{0} did not start again: {1}")]
     Restart(Target, BootError),
-    #[error("{0} exited right after it started: {1}")]
     EndedAtOnce(Target, String),
+}
+
+impl FaultError {
+    /// The message in every language.
+    pub fn text(&self) -> Text {
+        match self {
+            Self::UnknownTarget { target, known } => {
+                text!("there is no {target} here; there are {names}", names = known.join(", "))
+            }
+            Self::NoLeader(kind) => text!("{kind} has no leader now"),
+            Self::NotRunning(target) => text!("{target} is not running"),
+            Self::AlreadyRunning(target) => text!("{target} is already running"),
+            Self::WrongKind { verb, wants, target } => text!("{verb} needs {wants}, not {target}"),
+            Self::NotOnNetwork(target) => text!(
+                "a link needs a component on the network, such as kubelet/... or node/..., not {target}"
+            ),
+            Self::BadLink(link) => {
+                text!("a link is written `etcd1 | etcd2, etcd3`: two or more groups, not {link:?}")
+            }
+            Self::BadProbability(value) => text!("a probability is from 0 to 1, not {value}"),
+            Self::NoCertificates => text!("this lab has no certificates; `controlPlane: {{}}` adds them"),
+            Self::UnknownCertificate { name, known } => {
+                text!("there is no certificate {name} here; there are {known}")
+            }
+            Self::Restart(target, error) => text!("{target} did not start again: {error}"),
+            Self::EndedAtOnce(target, error) => text!("{target} exited right after it started: {error}"),
+        }
+    }
 }
 
 /// An injected fault. [`InjectedFault::heal`] reverts it.
@@ -212,7 +232,7 @@ impl Cluster {
             Target::Node(node) => {
                 Ok((target.clone(), self.inner.machines.get(node).expect("targets are in the spec").clone()))
             }
-            _ => Err(FaultError::WrongKind { verb, wants: "a machine (node/...)", target }),
+            _ => Err(FaultError::WrongKind { verb, wants: text!("a machine (node/...)"), target }),
         }
     }
 
@@ -220,7 +240,10 @@ impl Cluster {
     fn member(&self, verb: &'static str, text: &str) -> Result<(Target, String), FaultError> {
         match self.running(text)? {
             Target::Etcd(member) => Ok((Target::Etcd(member.clone()), member)),
-            target => Err(FaultError::WrongKind { verb, wants: "a member of the store (etcd/...)", target }),
+            target => {
+                let wants = text!("a member of the store (etcd/...)");
+                Err(FaultError::WrongKind { verb, wants, target })
+            }
         }
     }
 }

@@ -85,7 +85,8 @@ impl Page<'_> {
             |step: &&WorkStep| budget.take(&[&step.command, step.error.as_deref().unwrap_or_default()]);
         let steps = work.iter().flat_map(|work| &work.steps).take_while(fits).map(|step| {
             let seconds = step.at_ms / 1000;
-            json!({"at": format!("{}:{:02}", seconds / 60, seconds % 60), "command": step.command, "error": step.error})
+let error = step.localized_error.as_ref().map(|error| self.localize(error)).or(step.error.as_deref());
+            json!({"at": format!("{}:{:02}", seconds / 60, seconds % 60), "command": step.command, "error": error})
         });
         let steps: Vec<Value> = steps.collect();
         let picture = replayed.and_then(|replayed| read_picture(lab.folder.as_ref()?, &replayed.student));

@@ -16,7 +16,12 @@ fn graded(student: &str, seed: u64, wrong: &[&str], steps: &[&str]) -> GradedSub
             "verdict": if points == max { "passed" } else { "failed" }, "expected": "3", "actual": wrong.last().unwrap_or(&"3"), "atMs": 0,
         })
     };
-    let step = |command: &&str| WorkStep { at_ms: 61_000, command: (*command).to_owned(), error: None };
+    let step = |command: &&str| WorkStep {
+        at_ms: 61_000,
+        command: (*command).to_owned(),
+        error: None,
+        localized_error: None,
+    };
     let tries = Tries { count: 2, wrong: wrong.iter().map(|answer| (*answer).to_owned()).collect() };
     let work = Work {
         steps: steps.iter().map(step).collect(),

@@ -218,7 +218,7 @@ impl Own<'_> {
         let (name, seed) = (&self.name, report.seed);
         let bugs = report.bugs.iter().map(|bug| Text::plain(bug.as_str()));
         let faults = report.faults.iter().filter_map(|fault| {
-            let (id, error) = (&fault.id, fault.error.as_ref()?);
+            let (id, error) = (&fault.id, fault.error_text()?);
             Some(text!("the fault {id} was not injected: {error}"))
         });
         let problems =

@@ -90,10 +90,9 @@ fn problem(report: &Report, expected: Expected) -> Option<Text> {
             .then(|| text!("the first check passes without a repair")),
         Expected::FewerPoints => report.passed().then(|| text!("earns all points")),
         Expected::AllPoints => (!report.passed()).then(|| {
-            let step = report
-                .steps
-                .iter()
-                .find_map(|step| Some(format!("; {}: {}", step.command, step.error.as_ref()?)));
+            let step = report.steps.iter().find_map(|step| {
+                Some(step.error_text()?.map(|error| format!("; {}: {error}", step.command)))
+            });
             let (failed, step) = (failure_summary(report), step.unwrap_or_default());
             text!("failed: {failed}{step}")
         }),

@@ -12,6 +12,7 @@ use serde_json::Value;
 use crate::results::query::ObjectOrKey;
 use crate::run::clients::GRADER;
 use crate::run::state::Run;
+use crate::text::{Text, text};
 
 /// Maximum number of keys in a listing.
 const KEYS_MAX: i64 = 1000;
@@ -53,7 +54,7 @@ pub(crate) async fn read_revision(
     run: &Arc<Run>,
     revision: i64,
     wanted: Option<&ObjectOrKey>,
-) -> Result<StoreAtRevision, String> {
+) -> Result<StoreAtRevision, Text> {
     let client = run.cluster.etcd_client(GRADER);
     let present = client.range(RangeRequest::key("\0")).await.map_err(|error| error.to_string())?;
     let present = present.header.revision;
@@ -67,7 +68,7 @@ pub(crate) async fn read_revision(
         client.range(RangeRequest { revision: at, ..request }).await.map_err(|error| match error {
             EtcdError::FutureRevision => future_revision(present, at),
             EtcdError::Compacted => compacted(at),
-            error => error.to_string(),
+            error => error.to_string().into(),
         })?;
     let mut keys: Vec<KeyAtRevision> =
         found.kvs.iter().map(|kv| Write::of(kv).as_key(wanted.is_some())).collect();
@@ -229,11 +230,7 @@ impl StoreHistory {
     }
 
     /// Returns the content at a revision, in the same form as for a running lab. Revision 0 is the latest.
-    pub fn at_revision(
-        &self,
-        revision: i64,
-        wanted: Option<&ObjectOrKey>,
-    ) -> Result<StoreAtRevision, String> {
+    pub fn at_revision(&self, revision: i64, wanted: Option<&ObjectOrKey>) -> Result<StoreAtRevision, Text> {
         let at = if revision == 0 { self.present } else { revision };
         if at > self.present {
             return Err(future_revision(self.present, at));
@@ -271,12 +268,12 @@ impl StoreHistory {
     }
 }
 
-fn future_revision(present: i64, at: i64) -> String {
-    format!("revision {at} does not exist yet; the latest is {present}")
+fn future_revision(present: i64, at: i64) -> Text {
+    text!("revision {at} does not exist yet; the latest is {present}")
 }
 
-fn compacted(at: i64) -> String {
-    format!("revision {at} has been compacted and is no longer available")
+fn compacted(at: i64) -> Text {
+    text!("revision {at} has been compacted and is no longer available")
 }
 
 /// The key of an object that does not exist. Namespaced objects are assumed to be in `default`.
@@ -328,9 +325,9 @@ mod tests {
         let then = history.at_revision(3, Some(&a)).unwrap();
         assert_eq!((then.keys[0].version, &then.keys[0].value), (2, &Some(Value::from(3))));
         assert_eq!(then.written_at, [6], "the key was deleted and created again");
-        assert!(history.at_revision(7, None).unwrap_err().contains("the latest is 6"));
+        assert!(history.at_revision(7, None).unwrap_err().en.contains("the latest is 6"));
         assert!(
-            StoreHistory { oldest: 3, ..history }.at_revision(2, None).unwrap_err().contains("compacted")
+            StoreHistory { oldest: 3, ..history }.at_revision(2, None).unwrap_err().en.contains("compacted")
         );
     }
 }

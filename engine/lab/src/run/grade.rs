@@ -206,7 +206,7 @@ fn difference_warnings(lab: &LabFolder, played: &Played, student: Option<&str>) 
 /// A report of a run in which nothing happened: every check has failed.
 pub fn empty(lab: &Lab, seed: u64, submission: &str) -> Report {
     let not_reached = text!("the run ended before this check was evaluated");
-    let check = |check: &Check| failed_check(check).with_values(&Text::default(), &not_reached);
+    let check = |check: &Check| failed_check(check).with_values(&Text::default(), &not_reached, None);
     let task = |task: &Task| task_report(task, task.checks.iter().map(check).collect());
     Report {
         lab: lab.metadata.name.clone(),
@@ -335,7 +335,8 @@ fn task_report(task: &Task, checks: Vec<CheckReport>) -> TaskReport {
 /// Report of a task that had not started when the lab was submitted. All its checks fail, as they did live.
 fn unreached_task(task: &Task) -> TaskReport {
     let why = text!("this task had not started when the lab was submitted");
-    let checks = task.checks.iter().map(|check| failed_check(check).with_values(&Text::default(), &why));
+    let checks =
+        task.checks.iter().map(|check| failed_check(check).with_values(&Text::default(), &why, None));
     task_report(task, checks.collect())
 }
 

@@ -93,12 +93,11 @@ pub(crate) fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> 
                 verdict: Verdict::Skipped,
                 points: 0,
                 expects_code: check.expects_code() && !check.is_revealed,
-                error: None,
                 hint: None,
                 evidence: Value::Null,
                 ..report_of(task, check, judged)
             }
-            .with_values(&expected, &actual)
+            .with_values(&expected, &actual, None)
         };
         reports.push(report);
     }
@@ -124,13 +123,12 @@ fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
         points,
         verdict: if passed { Verdict::Passed } else { Verdict::Failed },
         expects_code: !passed && check.expects_code() && !check.is_revealed,
-        error: result.error.filter(|_| !passed),
         hint: hint.filter(|_| !passed),
         at_ms: millis(at),
         evidence: Arc::unwrap_or_clone(result.evidence),
         ..failed_check(check)
     };
-    report.with_values(&result.expected, &result.actual)
+    report.with_values(&result.expected, &result.actual, result.error.filter(|_| !passed))
 }
 
 /// A failed check without any result.

@@ -10,6 +10,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 
 use crate::syntax::objects::ObjectRef;
+use crate::text::{Text, text};
 
 /// Variables that are available in every expression.
 pub(crate) const VARIABLES: &[&str] = &["answers", "elapsed", "etcd", "faults", "load", "requests"];
@@ -89,6 +90,11 @@ impl JsonSchema for Cel {
     fn json_schema(_: &mut SchemaGenerator) -> Schema {
         json_schema!({"type": "string", "format": "cel"})
     }
+}
+
+/// The error of a condition that has another type.
+pub(crate) fn not_a_boolean(value: &Value) -> Text {
+    text!("the expression evaluates to {value}, not true or false")
 }
 
 /// Schema description of [`Condition`].

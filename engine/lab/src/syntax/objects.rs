@@ -49,16 +49,8 @@ pub struct ObjectRef {
 }
 
 impl ObjectRef {
-    async fn resource(&self, client: &Client) -> Result<Resource, String> {
-        discover(client, &self.kind, self.api_version.as_deref()).await
-    }
-
     fn reader<'a>(&self, client: &'a Client) -> Cow<'a, Client> {
         if self.managed_fields { Cow::Owned(client.with_managed_fields()) } else { Cow::Borrowed(client) }
-    }
-
-    fn namespace_in(&self, resource: &Resource) -> String {
-        namespace(resource, self.namespace.as_deref())
     }
 
     pub(crate) fn all_events() -> ObjectRef {
@@ -91,9 +83,9 @@ impl ObjectRef {
     }
 
     /// Requests the object, or without a name the objects that match the selectors.
-    pub(crate) async fn request(&self, client: &Client) -> Result<Response, String> {
-        let resource = self.resource(client).await?;
-        let (client, namespace) = (self.reader(client), self.namespace_in(&resource));
+    pub(crate) async fn request(&self, client: &Client) -> Result<Response, Text> {
+        let resource = discover(client, &self.kind, self.api_version.as_deref()).await?;
+        let (client, namespace) = (self.reader(client), namespace(&resource, self.namespace.as_deref()));
         let Some(name) = &self.name else {
             let params = ListParams {
                 namespace: if self.all_namespaces { String::new() } else { namespace },
@@ -107,7 +99,7 @@ impl ObjectRef {
         match client.get_json(&resource, &namespace, name).await {
             Ok(json) => Ok(Response::Object(json)),
             Err(error) if error.is_not_found() => Ok(Response::NotFound),
-            Err(error) => Err(error.to_string()),
+            Err(error) => Err(error.to_string().into()),
         }
     }
 }
@@ -202,10 +194,10 @@ pub(crate) async fn discover(
     client: &Client,
     kind: &str,
     api_version: Option<&str>,
-) -> Result<Resource, String> {
+) -> Result<Resource, Text> {
     let refusal = match resource(kind, api_version) {
         Ok(resource) => return Ok(resource),
-        Err(refusal) => String::from(refusal),
+        Err(refusal) => refusal,
     };
     let versions = match api_version {
         Some(version) => vec![version.to_owned()],
@@ -213,7 +205,7 @@ pub(crate) async fn discover(
     };
     let found = find_served(client, &versions, |entry| entry["kind"] == kind).await?;
     found.ok_or_else(|| match api_version {
-        Some(version) => format!("no matches for kind {kind:?} in version {version:?}"),
+        Some(version) => format!("no matches for kind {kind:?} in version {version:?}").into(),
         None => refusal,
     })
 }

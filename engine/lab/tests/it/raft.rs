@@ -116,7 +116,7 @@ fn held_messages_stop_the_clock_and_can_be_replayed() {
             let session = Session::start(lab, cluster, 5).await;
             let view: RaftView = session.raft(Raft::Hold).await.unwrap();
             assert!(view.held && view.waiting.is_empty() && world.clock().is_frozen());
-            assert!(session.raft(Raft::Hold).await.unwrap_err().contains("held already"));
+            assert!(session.raft(Raft::Hold).await.unwrap_err().en.contains("held already"));
             let began = world.clock().elapsed();
 
             let client = session.cluster().etcd_client("etcdctl");

@@ -202,7 +202,7 @@ fn check_lines(screen: &Screen, check: &CheckView, explains: bool, is_task_over:
     let rows = [
         (expected, shows.expected.then(|| wanted.to_owned())),
         (actual, shows.actual.then(|| found.to_owned())),
-        (error, check.error.clone()),
+        (error, check.translations.error_in(language, check.error.as_deref()).map(str::to_owned)),
         (look, hint.filter(|_| !is_task_over)),
     ];
     for (label, text) in rows {

@@ -127,8 +127,9 @@ pub(super) fn hides_faults(components: &[ComponentView]) -> bool {
 pub(super) fn print_faults(screen: &Screen, faults: &[FaultView]) {
     for fault in faults {
         let (verb, target, at, id) = (&fault.verb, &fault.target, &fault.at, &fault.id);
-        let (style, text) = match (&fault.healed_at, &fault.error) {
-            (_, Some(error)) => (Style::Yellow, Text::plain(format!("{id}: {verb}: {error}"))),
+        let error = fault.localized_error.clone().or_else(|| fault.error.clone().map(Text::plain));
+        let (style, text) = match (&fault.healed_at, error) {
+            (_, Some(error)) => (Style::Yellow, error.map(|error| format!("{id}: {verb}: {error}"))),
             (Some(healed), None) => (Style::Dim, text!("{id}: {verb} {target} at {at}, healed at {healed}")),
             (None, None) => (Style::Red, text!("{id}: {verb} {target} since {at}")),
         };

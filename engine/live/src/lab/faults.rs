@@ -70,7 +70,7 @@ pub(super) async fn start(live: &LiveLab, target: &str) -> Result<AffectedTarget
     affected(live.session.start_component(target).await)
 }
 
-fn affected(outcome: Result<String, String>) -> Result<AffectedTargets, Failure> {
+fn affected(outcome: Result<String, Text>) -> Result<AffectedTargets, Failure> {
     let printed = outcome.map_err(fault_failure)?;
     // The session returns a text such as `stopped scheduler/0`.
     let target = printed.split_whitespace().last().unwrap_or_default().to_owned();
@@ -105,6 +105,7 @@ pub(super) fn faults(live: &LiveLab) -> Vec<FaultView> {
         verb: fault.verb,
         target: fault.target,
         error: fault.error,
+        localized_error: fault.localized_error,
     };
     live.session.faults().into_iter().map(view).collect()
 }

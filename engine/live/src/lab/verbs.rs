@@ -109,7 +109,7 @@ async fn raft(live: &LiveLab, raft: Option<Raft>) -> Result<RaftView, Failure> {
     }
 }
 
-fn raft_failure(live: &LiveLab, raft: Raft, error: String) -> Failure {
+fn raft_failure(live: &LiveLab, raft: Raft, error: labkit_lab::Text) -> Failure {
     let is_idle = live.session.raft_view().is_ok_and(|view| view.held && view.waiting.is_empty());
     if matches!(raft, Raft::Deliver(_)) && is_idle {
         Failure::usage(text!("no messages are pending"))

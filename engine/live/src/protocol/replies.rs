@@ -96,6 +96,9 @@ pub struct FaultView {
     pub healed_at: Option<String>,
     /// Why the fault could not be injected.
     pub error: Option<String>,
+    /// `error` in every language, if it is labkit's own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub localized_error: Option<Text>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

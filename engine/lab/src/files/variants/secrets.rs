@@ -70,7 +70,7 @@ impl Secrets {
         }
         CheckResult {
             expected: text!("not shown, because it differs for each student"),
-            error: result.error.as_deref().map(|error| self.found(error)),
+            error: result.error.as_ref().map(|error| error.map(|error| self.found(error))),
             evidence: Default::default(),
             ..result
         }

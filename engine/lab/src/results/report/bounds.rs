@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use super::types::{Report, TimelineGap};
+use crate::text::Text;
 
 /// Maximum length of a text in the report, in bytes.
 const TEXT_MAX: usize = 2048;
@@ -22,6 +23,7 @@ impl Report {
             for values in check.translations.iter_mut() {
                 cut(&mut values.expected);
                 cut(&mut values.actual);
+                values.error.iter_mut().for_each(cut);
             }
             cut_all(&mut check.evidence);
         }
@@ -29,19 +31,15 @@ impl Report {
             cut(&mut step.command);
             cut(&mut step.output);
             step.error.iter_mut().for_each(cut);
+            step.localized_error.iter_mut().for_each(cut_languages);
         }
         for fault in &mut self.faults {
             cut(&mut fault.target);
             fault.error.iter_mut().for_each(cut);
+            fault.localized_error.iter_mut().for_each(cut_languages);
         }
         self.bugs.iter_mut().for_each(cut);
-        for warning in &mut self.warnings {
-            *warning = warning.map(|text| {
-                let mut text = text.to_owned();
-                cut(&mut text);
-                text
-            });
-        }
+        self.warnings.iter_mut().for_each(cut_languages);
         cut_all(&mut self.tables.answers);
         for entry in &mut self.timeline {
             cut(&mut entry.text);
@@ -76,6 +74,14 @@ pub(crate) fn shortened(mut text: String) -> String {
 
 fn cut(text: &mut String) {
     cut_to(text, TEXT_MAX);
+}
+
+fn cut_languages(text: &mut Text) {
+    *text = text.map(|text| {
+        let mut text = text.to_owned();
+        cut(&mut text);
+        text
+    });
 }
 
 fn cut_to(text: &mut String, longest: usize) {

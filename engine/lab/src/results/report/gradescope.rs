@@ -97,7 +97,7 @@ fn test(index: usize, task: &str, check: &CheckReport, language: Language, visib
         let expected = Some(check.expected_in(language)).filter(|expected| !expected.is_empty());
         output.extend(expected.map(|expected| format!("{}: {expected}", words.expected)));
         output.push(format!("{}: {}", words.actual, check.actual_in(language)));
-        output.extend(check.error.as_ref().map(|error| format!("{}: {error}", words.error)));
+        output.extend(check.error_in(language).map(|error| format!("{}: {error}", words.error)));
         let hint = check.hint.as_ref().map(|hint| hint.for_language(language));
         output.extend(hint.map(|hint| format!("{}: {hint}", words.hint)));
     }

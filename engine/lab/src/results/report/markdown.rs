@@ -45,7 +45,7 @@ impl Report {
                 let _ = writeln!(out, "- {}: {}", words.expected, code(expected));
             }
             let _ = writeln!(out, "- {}: {}", words.actual, code(check.actual_in(language)));
-            if let Some(error) = &check.error {
+            if let Some(error) = check.error_in(language) {
                 let _ = writeln!(out, "- {}: {}", words.error, code(error));
             }
             if let Some(hint) = &check.hint {
@@ -55,12 +55,13 @@ impl Report {
         if !self.faults.is_empty() {
             let _ = writeln!(out, "\n## {}\n", words.faults);
             for fault in &self.faults {
-                let what = fault.error.as_ref().unwrap_or(&fault.target);
+                let what =
+                    fault.error_text().map_or(fault.target.clone(), |error| error.in_language(language));
                 let healed = fault
                     .healed_ms
                     .map(|at| format!(", {} {}", words.healed, duration(at)))
                     .unwrap_or_default();
-                let _ = writeln!(out, "- {}: {} {}{healed}", duration(fault.at_ms), fault.verb, code(what));
+                let _ = writeln!(out, "- {}: {} {}{healed}", duration(fault.at_ms), fault.verb, code(&what));
             }
         }
         if !self.bugs.is_empty() {

@@ -19,6 +19,7 @@ pub use class::{CheckStatistics, ClassReport, GradedSubmission, Outcome};
 pub use gradescope::{Visibility, gradescope_without_points};
 pub use source::{Platform, Source};
 pub(crate) use timeline::{is_commit_update, relevant_messages, timeline_excerpt};
+pub(crate) use translations::is_translated;
 pub use translations::{Translations, Values};
 pub use types::{
     CheckReport, ComponentRow, FaultReport, Report, StepReport, Tables, TaskReport, TimelineGap, Verdict,

@@ -34,7 +34,7 @@ impl Report {
                 if !check.verdict.is_good() {
                     page.labelled(&words.expected, check.expected_in(language));
                     page.labelled(&words.actual, check.actual_in(language));
-                    if let Some(error) = &check.error {
+                    if let Some(error) = check.error_in(language) {
                         page.labelled(&words.error, error);
                     }
                     if let Some(hint) = &check.hint {
@@ -52,7 +52,8 @@ impl Report {
                     .healed_ms
                     .map(|at| format!(", {} {}", words.healed, duration(at)))
                     .unwrap_or_default();
-                let what = fault.error.clone().unwrap_or_else(|| fault.target.clone());
+                let what =
+                    fault.error_text().map_or(fault.target.clone(), |error| error.in_language(language));
                 page.line(2, &format!("{at} {} {what} ({}){healed}", fault.verb, fault.id));
             }
         }
@@ -62,7 +63,7 @@ impl Report {
             page.line(0, &words.steps);
             for step in failed {
                 page.line(2, &format!("{} {}", duration(step.at_ms), step.command));
-                page.labelled(&words.error, step.error.as_deref().unwrap_or_default());
+                page.labelled(&words.error, step.error_text().unwrap_or_default().for_language(language));
             }
         }
         if !self.bugs.is_empty() {

@@ -5,7 +5,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::Translations;
+use super::translations::{Translations, error_text};
 use crate::text::{Language, Text};
 
 /// The result of grading a submission, or the current state of a live lab.
@@ -100,6 +100,10 @@ impl CheckReport {
         self.translations.get(language).map_or(&self.actual, |values| &values.actual)
     }
 
+    pub fn error_in(&self, language: Language) -> Option<&str> {
+        self.translations.error_in(language, self.error.as_deref())
+    }
+
     /// The expected and the actual value for the lab's author, who also sees code.
     pub(crate) fn values(&self) -> (Text, Text) {
         let expected = |language| {
@@ -112,12 +116,13 @@ impl CheckReport {
         )
     }
 
-    /// Sets the expected and the actual value.
-    pub(crate) fn with_values(self, expected: &Text, actual: &Text) -> CheckReport {
+    /// Sets the expected value, the actual value and the error.
+    pub(crate) fn with_values(self, expected: &Text, actual: &Text, error: Option<Text>) -> CheckReport {
         CheckReport {
-            translations: Translations::of(expected, actual),
+            translations: Translations::of(expected, actual, error.as_ref()),
             expected: expected.en.clone(),
             actual: actual.en.clone(),
+            error: error.map(String::from),
             ..self
         }
     }
@@ -138,7 +143,7 @@ pub enum Verdict {
 }
 
 /// A step that was run.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct StepReport {
     /// Equivalent command line.
@@ -150,6 +155,15 @@ pub struct StepReport {
     pub output: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
+    /// `error` in every language, if it is labkit's own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub localized_error: Option<Text>,
+}
+
+impl StepReport {
+    pub fn error_text(&self) -> Option<Text> {
+        error_text(self.error.as_deref(), self.localized_error.as_ref())
+    }
 }
 
 /// A fault that was injected.
@@ -172,6 +186,15 @@ pub struct FaultReport {
     /// The reason why the fault could not be injected.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
+    /// `error` in every language, if it is labkit's own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub localized_error: Option<Text>,
+}
+
+impl FaultReport {
+    pub fn error_text(&self) -> Option<Text> {
+        error_text(self.error.as_deref(), self.localized_error.as_ref())
+    }
 }
 
 /// Details of a run.

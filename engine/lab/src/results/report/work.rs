@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::files::exam::ExamAttempt;
 use crate::results::copies::Fingerprint;
+use crate::text::Text;
 
 /// A summary of a student's work.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -52,4 +53,7 @@ pub struct WorkStep {
     /// The error, if the step failed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
+    /// `error` in every language, if it is labkit's own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub localized_error: Option<Text>,
 }

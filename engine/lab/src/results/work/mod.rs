@@ -24,6 +24,7 @@ pub fn summarize_work(lab: &LabFolder, submission: &Submission, report: &Report)
         at_ms: step.at_ms.saturating_sub(began),
         command: one_line(&action(step)),
         error: step.error.as_deref().map(one_line),
+        localized_error: step.localized_error.as_ref().map(|error| error.map(one_line)),
     };
     let played = submission.played.as_ref();
     let hints =

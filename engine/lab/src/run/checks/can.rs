@@ -143,7 +143,7 @@ impl CanCheck {
     }
 
     /// Returns the object names to ask about. `None` stands for every name that no role lists for this resource.
-    async fn names(&self, run: &Run) -> Result<BTreeSet<Option<String>>, String> {
+    async fn names(&self, run: &Run) -> Result<BTreeSet<Option<String>>, Text> {
         let mut names = BTreeSet::from([self.name.clone()]);
         let RbacTarget::Resource { plural, .. } = RbacTarget::of(&self.resource) else { return Ok(names) };
         if self.except.is_empty() {
@@ -169,7 +169,7 @@ impl CanCheck {
         verb: &str,
         name: Option<&str>,
         groups: Vec<String>,
-    ) -> Result<Value, String> {
+    ) -> Result<Value, Text> {
         let client = &run.grader()?;
         let identity = Identity::new(&self.user, groups);
         let mut spec = json!({"user": self.user, "groups": identity.user_info().groups});
@@ -201,8 +201,7 @@ impl CanCheck {
             status @ Value::Object(_) => Ok(status.clone()),
             _ => Err(body["message"]
                 .as_str()
-                .unwrap_or("the SubjectAccessReview returned no status")
-                .to_owned()),
+                .map_or_else(|| text!("the SubjectAccessReview returned no status"), Text::plain)),
         }
     }
 

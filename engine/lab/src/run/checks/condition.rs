@@ -69,7 +69,7 @@ impl CheckVerb for ConditionCheck {
             let found = run.read(&self.of).await;
             let description = secrets.written(&self.of.description());
             match found.as_deref().map(objects_of) {
-                Err(error) => CheckResult::failed(self.expected(&description), error),
+                Err(error) => CheckResult::failed(self.expected(&description), error.clone()),
                 Ok([]) => {
                     let actual = text!("no {description}");
                     CheckResult::one(false, self.expected(&description), actual)

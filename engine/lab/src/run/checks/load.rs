@@ -41,10 +41,8 @@ impl CheckVerb for LoadCheck {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, _: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let Some(load) = run.load(&self.id) else {
-                return CheckResult::failed(
-                    format!("load/{}", self.id),
-                    format!("the load {} was never started", self.id),
-                );
+                let id = &self.id;
+                return CheckResult::failed(format!("load/{id}"), text!("the load {id} was never started"));
             };
             let counts = load.counts(run.cluster.world().clock().elapsed());
             let mut conditions = Vec::new();

@@ -47,7 +47,7 @@ impl CheckVerb for ResourceCheck {
                 (Some(object), _) => with(&description, &summary(object)),
             };
             match run.read(&self.of).await.as_deref() {
-                Err(error) => CheckResult::failed(expected, error),
+                Err(error) => CheckResult::failed(expected, error.clone()),
                 Ok(Value::Null) => CheckResult::one(self.absent, expected, absent_text(&description)),
                 Ok(_) if self.absent => CheckResult::one(false, expected, present_text(&description)),
                 Ok(actual) => compare_object(&description, self.object.as_ref(), actual, secrets),

@@ -115,21 +115,21 @@ impl WroteCheck {
     }
 
     /// Returns the requests of the writes that the check counts.
-    fn select(&self, run: &Run, writes: &[Write]) -> Result<Vec<String>, String> {
+    fn select(&self, run: &Run, writes: &[Write]) -> Result<Vec<String>, Text> {
         let (writer, since) = (self.writer(run)?, self.since(run)?);
         let counted = writes.iter().filter(|write| write.at >= since && *write.writer == *writer);
         Ok(counted.map(|write| write.request.clone()).collect())
     }
 
     /// The component's name in the trace.
-    fn writer(&self, run: &Run) -> Result<String, String> {
+    fn writer(&self, run: &Run) -> Result<String, Text> {
         match self.by.strip_prefix("faults.") {
             Some(id) => injected_fault(run, id).map(|fault| fault.target),
             None => Ok(self.by.clone()),
         }
     }
 
-    fn since(&self, run: &Run) -> Result<Duration, String> {
+    fn since(&self, run: &Run) -> Result<Duration, Text> {
         let Some(fault) = self.since.strip_prefix("faults.") else { return Ok(run.task_start().at) };
         let (id, healed) = match fault.strip_suffix(HEALED_AT).and_then(|rest| rest.strip_suffix('.')) {
             Some(id) => (id, true),
@@ -137,13 +137,13 @@ impl WroteCheck {
         };
         let fault = injected_fault(run, id)?;
         let at = if healed { fault.healed_ms } else { Some(fault.at_ms) };
-        at.map(Duration::from_millis).ok_or_else(|| format!("the fault {id} has not been healed"))
+        at.map(Duration::from_millis).ok_or_else(|| text!("the fault {id} has not been healed"))
     }
 }
 
-fn injected_fault(run: &Run, id: &str) -> Result<FaultReport, String> {
+fn injected_fault(run: &Run, id: &str) -> Result<FaultReport, Text> {
     let found = run.fault_reports().into_iter().find(|fault| fault.id == id && fault.error.is_none());
-    found.ok_or_else(|| format!("the fault {id} has not been injected"))
+    found.ok_or_else(|| text!("the fault {id} has not been injected"))
 }
 
 /// Returns the write that a successful response confirms.

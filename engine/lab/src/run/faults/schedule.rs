@@ -7,6 +7,7 @@ use tokio::task::JoinHandle;
 
 use super::FaultSpec;
 use crate::run::state::Run;
+use crate::text::{Text, text};
 
 /// Maximum time to wait for a fault's condition.
 const TRIGGER_TIMEOUT: Duration = Duration::from_secs(600);
@@ -28,10 +29,11 @@ pub(crate) fn schedule_faults(run: &Arc<Run>, faults: &[FaultSpec]) -> Vec<JoinH
         .collect()
 }
 
-async fn wait_for_trigger(run: &Run, fault: &FaultSpec) -> Result<(), String> {
+async fn wait_for_trigger(run: &Run, fault: &FaultSpec) -> Result<(), Text> {
     if let Some(condition) = &fault.when {
         let held = run.wait_for_condition(condition, TRIGGER_TIMEOUT).await;
-        held.map_err(|why| format!("its condition was never met: {} ({why})", condition.cel.source()))?;
+        let source = condition.cel.source();
+        held.map_err(|why| text!("its condition was never met: {source} ({why})"))?;
     }
     if let Some(at) = fault.at {
         // If there is also a condition, `at` is a delay after the condition holds.
@@ -43,7 +45,7 @@ async fn wait_for_trigger(run: &Run, fault: &FaultSpec) -> Result<(), String> {
 }
 
 /// Injects a fault immediately. Returns its resolved target.
-pub(crate) async fn inject(run: &Arc<Run>, fault: &FaultSpec) -> Result<String, String> {
+pub(crate) async fn inject(run: &Arc<Run>, fault: &FaultSpec) -> Result<String, Text> {
     let (name, verb) = fault.verb();
     let target = run.inject(&fault.id, name, &verb.fault()).await?;
     let (run, id) = (run.clone(), fault.id.clone());

@@ -20,7 +20,7 @@ pub(crate) async fn run_setup(run: &Arc<Run>, lab: &Lab, bugs: &mut Vec<String>)
     }
     for (index, step) in lab.setup.iter().enumerate() {
         if let Err(error) = run_step(run, step, true, None).await {
-            bugs.push(format!("setup step {}: {}: {error}", index + 1, step.verb().0));
+            bugs.push(format!("setup step {}: {}: {}", index + 1, step.verb().0, error.en));
         }
     }
     if lab.mode().has_tasks() {
@@ -48,7 +48,7 @@ pub(crate) async fn run_task_setup(run: &Arc<Run>, lab: &Lab, index: usize) -> O
     .await
 }
 
-async fn run_unlisted(run: &Arc<Run>, step: &Step) -> Result<(), String> {
+async fn run_unlisted(run: &Arc<Run>, step: &Step) -> Result<(), Text> {
     match perform(run, &with_templates_evaluated(run, step).await?, None).await {
         StepProgress::Done(Err(failure)) => Err(failure.error),
         _ => Ok(()),

@@ -8,13 +8,14 @@ use labkit_api::duration::format_duration;
 use serde_json::Value;
 use tokio::task::{JoinError, JoinHandle};
 
-use crate::results::report::{StepReport, shortened};
+use crate::results::report::{StepReport, is_translated, shortened};
 use crate::run::state::Run;
 use crate::run::steps::Step;
 use crate::run::verbs::{RequestTarget, StepResult};
 use crate::syntax::cel::{Cel, Condition};
 use crate::syntax::duration::millis;
 use crate::syntax::template;
+use crate::text::{Text, text};
 
 /// Output of a step that has not finished.
 const PENDING_OUTPUT: &str = "(no response yet)";
@@ -36,7 +37,7 @@ pub(crate) async fn run_step(
     step: &Step,
     templates: bool,
     timeout: Option<Duration>,
-) -> Result<(), String> {
+) -> Result<(), Text> {
     let (at, after) = (run.now(), run.last_message());
     let mut waits = None;
     let evaluated = if templates {
@@ -44,7 +45,7 @@ pub(crate) async fn run_step(
     } else if step.only.is_empty() {
         Ok(step.clone())
     } else {
-        Err("a student's submission cannot use `only`".to_owned())
+        Err(text!("a student's submission cannot use `only`"))
     };
     let (command, outcome) = match evaluated {
         Ok(step) => {
@@ -56,26 +57,27 @@ pub(crate) async fn run_step(
                     Ok(PENDING_OUTPUT.to_owned())
                 }
                 Err(_elapsed) => {
-                    Err(format!("the run has reached its time limit of {}", format_duration(run.until))
-                        .into())
+                    let limit = format_duration(run.until);
+                    Err(text!("the run has reached its time limit of {limit}").into())
                 }
             };
             (step.command(), outcome)
         }
         Err(error) => (step.command(), Err(error.into())),
     };
-    let (output, error) = output_and_error(outcome);
-    let report = StepReport {
-        command: shortened(command),
-        at_ms: millis(at),
-        after,
-        output: shortened(output),
-        error: error.clone().map(shortened),
-    };
+    let error = outcome.as_ref().err().map(|failure| failure.error.clone());
+    let mut report =
+        StepReport { command: shortened(command), at_ms: millis(at), after, ..StepReport::default() };
+    report.set_outcome(outcome);
     let index = run.record_step(report);
     if let Some(answer) = waits {
         let run = run.clone();
-        run.component().clone().spawn(async move { complete(&run, index, answer).await });
+        run.component().clone().spawn(async move {
+            // The world already reports a panic as a bug.
+            if let Ok(outcome) = answer.await {
+                run.complete_step(index, outcome);
+            }
+        });
     }
     error.map_or(Ok(()), Err)
 }
@@ -109,27 +111,24 @@ pub(crate) async fn perform(run: &Arc<Run>, step: &Step, timeout: Option<Duratio
     }
 }
 
-/// Adds the result of a background step to its report.
-async fn complete(run: &Run, index: usize, answer: JoinHandle<StepResult>) {
-    // The world already reports a panic as a bug.
-    let Ok(outcome) = answer.await else { return };
-    let (output, error) = output_and_error(outcome);
-    run.complete_step(index, shortened(output), error.map(shortened));
-}
-
-fn output_and_error(outcome: StepResult) -> (String, Option<String>) {
-    match outcome {
-        Ok(output) => (output, None),
-        Err(failure) => (failure.output, Some(failure.error)),
+impl StepReport {
+    pub(crate) fn set_outcome(&mut self, outcome: StepResult) {
+        let (output, error) = match outcome {
+            Ok(output) => (output, None),
+            Err(failure) => (failure.output, Some(failure.error.map(|error| shortened(error.to_owned())))),
+        };
+        self.output = shortened(output);
+        self.error = error.clone().map(String::from);
+        self.localized_error = error.filter(is_translated);
     }
 }
 
 fn panicked(_: JoinError) -> StepResult {
-    Err("the step stopped unexpectedly".into())
+    Err(text!("the step stopped unexpectedly").into())
 }
 
 /// Evaluates the templates of a step. `${n}` is left for the load generator.
-pub(super) async fn with_templates_evaluated(run: &Run, step: &Step) -> Result<Step, String> {
+pub(super) async fn with_templates_evaluated(run: &Run, step: &Step) -> Result<Step, Text> {
     let mut value = serde_json::to_value(step).expect("a step is plain data");
     if !template::contains_template(&value) && value.get("answer").is_none() {
         // Skip deserialization, which would compile all expressions again.
@@ -142,11 +141,11 @@ pub(super) async fn with_templates_evaluated(run: &Run, step: &Step) -> Result<S
             *answer = run.evaluate(&condition).await?;
         }
     }
-    serde_json::from_value(value).map_err(|error| error.to_string())
+    serde_json::from_value(value).map_err(|error| Text::plain(error.to_string()))
 }
 
 /// Evaluates all templates in a value.
-async fn evaluate_templates(run: &Run, value: &mut Value) -> Result<(), String> {
+async fn evaluate_templates(run: &Run, value: &mut Value) -> Result<(), Text> {
     let mut found = Vec::new();
     template::expressions(value, "", &mut found);
     let mut known = BTreeMap::new();
@@ -154,7 +153,7 @@ async fn evaluate_templates(run: &Run, value: &mut Value) -> Result<(), String> 
         if expression != "n" && !known.contains_key(&expression) {
             let cel = Cel::compile(&expression).map_err(|error| error.to_string())?;
             let result = run.evaluate(&Condition::alone(cel)).await;
-            let result = result.map_err(|error| format!("${{{expression}}}: {error}"))?;
+            let result = result.map_err(|error| error.map(|error| format!("${{{expression}}}: {error}")))?;
             known.insert(expression, result);
         }
     }

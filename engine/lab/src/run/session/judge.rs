@@ -361,8 +361,11 @@ impl Session {
                     None => {
                         let not_begun = text!("this task has not started");
                         let waiting = |check: CheckReport| {
-                            CheckReport { verdict: Verdict::NotYet, ..check }
-                                .with_values(&Text::default(), &not_begun)
+                            CheckReport { verdict: Verdict::NotYet, ..check }.with_values(
+                                &Text::default(),
+                                &not_begun,
+                                None,
+                            )
                         };
                         task.checks = task.checks.drain(..).map(waiting).collect();
                     }

@@ -246,7 +246,7 @@ impl Session {
     }
 
     /// Injects a fault that the student asked for. Generates an id if the fault has none.
-    pub async fn fault(&self, mut spec: FaultSpec) -> Result<String, String> {
+    pub async fn fault(&self, mut spec: FaultSpec) -> Result<String, Text> {
         if spec.id.is_empty() {
             let mut state = self.locked();
             state.faults += 1;
@@ -259,23 +259,23 @@ impl Session {
     }
 
     /// Heals a fault.
-    pub async fn heal(&self, id: &str) -> Result<String, String> {
+    pub async fn heal(&self, id: &str) -> Result<String, Text> {
         self.run_step(Step { heal: Some(crate::run::steps::Heal(id.to_owned())), ..Step::default() }).await
     }
 
-    pub async fn stop(&self, target: &str) -> Result<String, String> {
+    pub async fn stop(&self, target: &str) -> Result<String, Text> {
         self.run_step(Step { stop: Some(crate::run::steps::Stop(target.to_owned())), ..Step::default() })
             .await
     }
 
     /// Starts a stopped component.
-    pub async fn start_component(&self, target: &str) -> Result<String, String> {
+    pub async fn start_component(&self, target: &str) -> Result<String, Text> {
         self.run_step(Step { start: Some(crate::run::steps::Start(target.to_owned())), ..Step::default() })
             .await
     }
 
     /// Advances the lab's clock by `by`.
-    pub async fn fast_forward(&self, by: impl Into<SkippedTime>) -> Result<String, String> {
+    pub async fn fast_forward(&self, by: impl Into<SkippedTime>) -> Result<String, Text> {
         self.run_step(Step { fast_forward: Some(by.into()), ..Step::default() }).await
     }
 
@@ -295,7 +295,7 @@ impl Session {
     }
 
     /// Runs a step, records it for the export, and returns its output.
-    fn run_step(&self, step: Step) -> BoxFuture<'_, Result<String, String>> {
+    fn run_step(&self, step: Step) -> BoxFuture<'_, Result<String, Text>> {
         Box::pin(async move {
             self.wait_for_setup().await;
             let (at, after) = self.moment();
@@ -311,7 +311,7 @@ impl Session {
     }
 
     /// Controls the delivery of Raft messages. The lab's clock is stopped while messages are held.
-    pub async fn raft(&self, raft: Raft) -> Result<RaftView, String> {
+    pub async fn raft(&self, raft: Raft) -> Result<RaftView, Text> {
         // Wait for a running evaluation: its requests must not be held.
         let _guard = if raft == Raft::Hold { Some(self.lock_judging().await) } else { None };
         if raft == Raft::Hold && !self.cluster().holds_messages() {
@@ -334,8 +334,8 @@ impl Session {
     }
 
     /// The etcd members and the messages in flight between them.
-    pub fn raft_view(&self) -> Result<RaftView, String> {
-        self.cluster().raft_view().map_err(|error| error.to_string())
+    pub fn raft_view(&self) -> Result<RaftView, Text> {
+        self.cluster().raft_view().map_err(|error| error.text())
     }
 
     /// Stops the lab's clock until the held messages are released, unless the clock is stopped already.
@@ -426,7 +426,7 @@ impl Session {
         &self,
         revision: i64,
         object: Option<&ObjectOrKey>,
-    ) -> Result<StoreAtRevision, String> {
+    ) -> Result<StoreAtRevision, Text> {
         store_history::read_revision(&self.inner.run, revision, object).await
     }
 

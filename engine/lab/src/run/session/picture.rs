@@ -15,6 +15,7 @@ use serde_json::Value;
 use super::Session;
 use crate::results::picture::{Extractor, Frame, Part, Selection, Sources, apply, is_pictured_key};
 use crate::results::store_history;
+use crate::text::Text;
 
 /// Number of frames that a reader can go back.
 const FRAMES_MAX: usize = 2_000;
@@ -119,7 +120,7 @@ impl Session {
         &'a self,
         path: &'a str,
         accept: &'a str,
-    ) -> BoxFuture<'a, Result<(u16, Value), String>> {
+    ) -> BoxFuture<'a, Result<(u16, Value), Text>> {
         Box::pin(async move {
             // A stored binding would change the lab's revisions, so a group grants the access.
             let groups = ["system:serviceaccounts", "system:authenticated", "system:masters"];

@@ -18,6 +18,7 @@ use crate::run::play::{StepProgress, perform};
 use crate::run::steps::Step;
 use crate::run::verbs::RequestTarget;
 use crate::syntax::duration::millis;
+use crate::text::Text;
 
 /// Maximum length of a break in a restored lab. Otherwise a lab that was left open overnight would take minutes to resume.
 const BREAK_MAX: Duration = Duration::from_secs(3600);
@@ -210,7 +211,7 @@ impl Session {
                 ReplayEvent::Task(index) => self.set_up_and_begin(index).await,
                 ReplayEvent::Step(done) => {
                     if let Err(error) = self.repeat(&done, timeout).await {
-                        errors.push(format!("{}: {error}", done.step.verb().1.command()));
+                        errors.push(format!("{}: {}", done.step.verb().1.command(), error.en));
                     }
                 }
             }
@@ -228,7 +229,7 @@ impl Session {
 
     /// Repeats a step. The recorder detects sessions and requests to the API server and etcd by itself; other steps are recorded
     /// here.
-    pub(super) async fn repeat(&self, done: &RecordedStep, timeout: Duration) -> Result<(), String> {
+    pub(super) async fn repeat(&self, done: &RecordedStep, timeout: Duration) -> Result<(), Text> {
         let (run, step) = (&self.inner.run, &done.step);
         let (at, after) = self.moment();
         let target = step.verb().1.request_target();

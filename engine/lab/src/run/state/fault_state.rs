@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use labkit_cluster::InjectedFault;
 
-use crate::results::report::FaultReport;
+use crate::results::report::{FaultReport, is_translated};
 use crate::syntax::duration::millis;
+use crate::text::Text;
 
 /// A fault that was injected, or that could not be injected.
 #[derive(Debug)]
@@ -18,7 +19,7 @@ pub(super) struct FaultState {
     /// When the fault was healed, and the id of the last message before that.
     pub healed: Option<(Duration, u64)>,
     pub injected: Option<InjectedFault>,
-    pub error: Option<String>,
+    pub error: Option<Text>,
 }
 
 impl FaultState {
@@ -31,7 +32,8 @@ impl FaultState {
             after: self.after,
             healed_ms: self.healed.map(|(at, _)| millis(at)),
             healed_after: self.healed.map_or(0, |(_, after)| after),
-            error: self.error.clone(),
+            error: self.error.clone().map(String::from),
+            localized_error: self.error.clone().filter(is_translated),
         }
     }
 }

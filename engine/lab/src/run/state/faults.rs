@@ -4,6 +4,7 @@ use labkit_cluster::Fault;
 
 use super::Run;
 use super::fault_state::FaultState;
+use crate::text::{Text, text};
 
 impl Run {
     /// Whether a fault was injected or has failed.
@@ -12,7 +13,7 @@ impl Run {
     }
 
     /// Records a fault that could not be injected.
-    pub(crate) fn record_failed_fault(&self, id: &str, verb: &'static str, error: String) {
+    pub(crate) fn record_failed_fault(&self, id: &str, verb: &'static str, error: Text) {
         let failed = FaultState { error: Some(error), ..self.new_fault_state(verb) };
         self.locked().faults.insert(id.to_owned(), failed);
     }
@@ -40,9 +41,9 @@ impl Run {
     }
 
     /// Injects a fault immediately. `verb` is its kind, such as `kill`. Returns its resolved target.
-    pub(crate) async fn inject(&self, id: &str, verb: &'static str, fault: &Fault) -> Result<String, String> {
+    pub(crate) async fn inject(&self, id: &str, verb: &'static str, fault: &Fault) -> Result<String, Text> {
         if self.locked().faults.get(id).is_some_and(|fault_state| fault_state.injected.is_some()) {
-            return Err(format!("the fault {id} has already been injected"));
+            return Err(text!("the fault {id} has already been injected"));
         }
         let mut fault_state = self.new_fault_state(verb);
         let outcome = match self.cluster.inject(fault).await {
@@ -53,8 +54,8 @@ impl Run {
                 Ok(fault_state.target.clone())
             }
             Err(error) => {
-                fault_state.error = Some(error.to_string());
-                Err(error.to_string())
+                fault_state.error = Some(error.text());
+                Err(error.text())
             }
         };
         self.locked().faults.insert(id.to_owned(), fault_state);
@@ -82,23 +83,23 @@ impl Run {
     }
 
     /// Heals a fault. Returns its target.
-    pub(crate) async fn heal(&self, id: &str) -> Result<String, String> {
+    pub(crate) async fn heal(&self, id: &str) -> Result<String, Text> {
         let (injected, target) = {
             let mut state = self.locked();
             let known: Vec<String> = state.faults.keys().cloned().collect();
             let fault_state = state.faults.get_mut(id).ok_or_else(|| {
                 if known.is_empty() {
-                    format!("there is no fault {id} to heal")
+                    text!("there is no fault {id} to heal")
                 } else {
-                    format!("there is no fault {id}; available: {}", known.join(", "))
+                    text!("there is no fault {id}; available: {ids}", ids = known.join(", "))
                 }
             })?;
             (
-                fault_state.injected.take().ok_or_else(|| format!("the fault {id} is not active"))?,
+                fault_state.injected.take().ok_or_else(|| text!("the fault {id} is not active"))?,
                 fault_state.target.clone(),
             )
         };
-        injected.heal().await.map_err(|error| error.to_string())?;
+        injected.heal().await.map_err(|error| error.text())?;
         let healed = (self.now(), self.last_message());
         if let Some(fault_state) = self.locked().faults.get_mut(id) {
             fault_state.healed.get_or_insert(healed);
@@ -108,16 +109,16 @@ impl Run {
     }
 
     /// Stops a component. Returns its full name.
-    pub(crate) async fn stop(&self, target: &str) -> Result<String, String> {
-        let stopped = self.cluster.stop(target).await.map_err(|error| error.to_string())?;
+    pub(crate) async fn stop(&self, target: &str) -> Result<String, Text> {
+        let stopped = self.cluster.stop(target).await.map_err(|error| error.text())?;
         self.locked().stopped.insert(stopped.to_string());
         self.changes.notify();
         Ok(stopped.to_string())
     }
 
     /// Starts a stopped component. Returns its full name.
-    pub(crate) async fn start(&self, target: &str) -> Result<String, String> {
-        let started = self.cluster.start(target).await.map_err(|error| error.to_string())?;
+    pub(crate) async fn start(&self, target: &str) -> Result<String, Text> {
+        let started = self.cluster.start(target).await.map_err(|error| error.text())?;
         self.locked().stopped.remove(&started.to_string());
         self.changes.notify();
         Ok(started.to_string())
@@ -150,7 +151,7 @@ impl Run {
         }
         for id in ids {
             if let Err(error) = self.heal(&id).await {
-                errors.push(format!("heal {id}: {error}"));
+                errors.push(format!("heal {id}: {}", error.en));
             }
         }
         errors

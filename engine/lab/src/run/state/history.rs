@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 
 use super::Run;
 use crate::run::clients::GRADER;
+use crate::text::{Text, text};
 
 /// Maximum number of writes to read.
 const WRITES_MAX: usize = 1000;
@@ -12,13 +13,13 @@ const WRITES_MAX: usize = 1000;
 impl Run {
     /// Returns the writes, oldest first, with `revision`, `version` and `value`. A value that is not JSON is returned
     /// as text.
-    pub(crate) async fn history(&self, key: &str) -> Result<Value, String> {
+    pub(crate) async fn history(&self, key: &str) -> Result<Value, Text> {
         let client = self.cluster.etcd_client(GRADER);
         let mut writes = Vec::new();
         let mut revision = 0;
         while writes.len() < WRITES_MAX {
             let request = RangeRequest { revision, ..RangeRequest::key(key.to_owned()) };
-            let found = client.range(request).await.map_err(|error| format!("history of {key}: {error}"))?;
+            let found = client.range(request).await.map_err(|error| text!("history of {key}: {error}"))?;
             let Some(kv) = found.kvs.first() else { break };
             let text = String::from_utf8_lossy(&kv.value);
             let value = serde_json::from_str(&text).unwrap_or_else(|_| Value::from(text.into_owned()));

@@ -10,6 +10,7 @@ use labkit_sim::{Clock, Component};
 use tokio::time::{Instant, MissedTickBehavior};
 
 use crate::syntax::duration::millis;
+use crate::text::{Text, text};
 
 /// Number of reads in one transaction. etcd allows at most 128 operations.
 const READS_PER_TXN: usize = 100;
@@ -127,7 +128,7 @@ impl Load {
 
     /// Returns the acknowledged writes that are missing in etcd, as `key=value`. Each key is read at the revision of
     /// its write, so later writes do not matter.
-    pub async fn lost(&self, client: &etcd::Client) -> Result<Vec<String>, String> {
+    pub async fn lost(&self, client: &etcd::Client) -> Result<Vec<String>, Text> {
         let acknowledged: Vec<(String, String, i64)> = {
             let log = self.locked();
             let of = |write: &Write| match write.outcome {
@@ -150,10 +151,7 @@ impl Load {
     }
 }
 
-async fn missing_writes(
-    client: &etcd::Client,
-    batch: &[(String, String, i64)],
-) -> Result<Vec<String>, String> {
+async fn missing_writes(client: &etcd::Client, batch: &[(String, String, i64)]) -> Result<Vec<String>, Text> {
     let read = |(key, _, revision): &(String, String, i64)| {
         RequestOp::Range(RangeRequest { revision: *revision, ..RangeRequest::key(key.clone()) })
     };
@@ -181,6 +179,6 @@ async fn missing_writes(
         Err(EtcdError::FutureRevision) => {
             Ok(batch.iter().map(|(key, value, _)| format!("{key}={value}")).collect())
         }
-        Err(error) => Err(format!("reading the acknowledged writes: {error}")),
+        Err(error) => Err(text!("reading the acknowledged writes: {error}")),
     }
 }

@@ -26,7 +26,9 @@ use serde_json::{Value, json};
 
 use crate::results::report::{FaultReport, StepReport};
 use crate::run::clients::{ETCDCTL, GRADER, KUBECTL};
+use crate::run::verbs::StepResult;
 use crate::syntax::objects::ObjectRef;
+use crate::text::{Text, text};
 
 use cel_results::CelResults;
 use change_notifier::ChangeNotifier;
@@ -190,7 +192,7 @@ impl Run {
     }
 
     /// API client for steps. It appears as `kubectl` in the trace.
-    pub fn kubectl(&self) -> Result<Client, String> {
+    pub fn kubectl(&self) -> Result<Client, Text> {
         self.cluster.kubectl(KUBECTL).ok_or_else(no_api_server)
     }
 
@@ -205,7 +207,7 @@ impl Run {
     }
 
     /// API client for checks. It has a short timeout, so that a check quickly detects an unavailable API server.
-    pub fn grader(&self) -> Result<Client, String> {
+    pub fn grader(&self) -> Result<Client, Text> {
         let client = self.cluster.client(GRADER).ok_or_else(no_api_server)?;
         Ok(client.with_timeout(Duration::from_secs(2)))
     }
@@ -231,10 +233,8 @@ impl Run {
     }
 
     /// Sets the result of a step that was recorded before it finished.
-    pub fn complete_step(&self, index: usize, output: String, error: Option<String>) {
-        let report = &mut self.locked().steps[index];
-        report.output = output;
-        report.error = error;
+    pub fn complete_step(&self, index: usize, outcome: StepResult) {
+        self.locked().steps[index].set_outcome(outcome);
     }
 
     pub fn answer(&self, id: &str, value: Value) {
@@ -273,17 +273,17 @@ impl Run {
         interval: Duration,
         timeout: Duration,
         writes: impl Iterator<Item = (String, String)> + Send + 'static,
-    ) -> Result<(), String> {
+    ) -> Result<(), Text> {
         if self.locked().loads.contains_key(id) {
-            return Err(format!("the load {id} already exists"));
+            return Err(text!("the load {id} already exists"));
         }
         let load = Load::start(&self.cluster, id, interval, timeout, writes);
         self.locked().loads.insert(id.to_owned(), load);
         Ok(())
     }
 
-    pub fn stop_load(&self, id: &str) -> Result<(), String> {
-        let load = self.load(id).ok_or_else(|| format!("there is no load {id}"))?;
+    pub fn stop_load(&self, id: &str) -> Result<(), Text> {
+        let load = self.load(id).ok_or_else(|| text!("there is no load {id}"))?;
         load.stop();
         Ok(())
     }
@@ -333,6 +333,6 @@ impl Run {
     }
 }
 
-fn no_api_server() -> String {
-    "this lab has no API server".to_owned()
+fn no_api_server() -> Text {
+    text!("this lab has no API server")
 }

@@ -9,6 +9,7 @@ use tokio::sync::mpsc;
 use tokio::time::Instant;
 
 use crate::run::verbs::{StepFailure, StepResult};
+use crate::text::{Text, text};
 
 const PROTOCOL: &str = "v5.channel.k8s.io";
 
@@ -24,8 +25,6 @@ const OUTPUT_MAX: usize = 64 * 1024;
 /// Time between two attempts to connect.
 const RETRY_DELAY: Duration = Duration::from_millis(100);
 
-const CONNECTION_LOST: &str = "the connection to the container was lost";
-
 /// A session with a container. It accepts input at once, and sends it when it is connected. Clones share the session.
 #[derive(Debug, Clone)]
 pub(crate) struct PodSession {
@@ -39,7 +38,7 @@ struct Progress {
     is_connected: bool,
     /// The output that no step has reported yet.
     output: Vec<u8>,
-    end: Option<Result<(), String>>,
+    end: Option<Result<(), Text>>,
 }
 
 impl PodSession {
@@ -105,9 +104,9 @@ impl PodSession {
 }
 
 /// Opens the connection. The server's first message is empty, or the status of a failure.
-async fn connect(client: &Client, target: &str) -> Result<Pipe, String> {
+async fn connect(client: &Client, target: &str) -> Result<Pipe, Text> {
     let mut pipe = client.upgrade(target, PROTOCOL).await.map_err(|error| error.to_string())?;
-    let first = pipe.receiver.recv().await.ok_or(CONNECTION_LOST)?;
+    let first = pipe.receiver.recv().await.ok_or_else(connection_lost)?;
     if let [STATUS, status @ ..] = &first[..] {
         result_of(status)?;
     }
@@ -119,7 +118,7 @@ async fn transfer(
     pipe: Pipe,
     mut queued: mpsc::UnboundedReceiver<Option<Vec<u8>>>,
     progress: &watch::Sender<Progress>,
-) -> Result<(), String> {
+) -> Result<(), Text> {
     let Pipe { sender, mut receiver } = pipe;
     progress.send_modify(|progress| progress.is_connected = true);
     let sending = async {
@@ -139,7 +138,7 @@ async fn transfer(
                 [] => {}
             }
         }
-        Err(CONNECTION_LOST.to_owned())
+        Err(connection_lost())
     };
     tokio::select! {
         biased;
@@ -148,16 +147,20 @@ async fn transfer(
     }
 }
 
+fn connection_lost() -> Text {
+    text!("the connection to the container was lost")
+}
+
 /// Converts the Status that ends a session. The error has kubectl's wording.
-fn result_of(status: &[u8]) -> Result<(), String> {
+fn result_of(status: &[u8]) -> Result<(), Text> {
     let status: Value = serde_json::from_slice(status).unwrap_or_default();
     if status["status"] == "Success" {
         return Ok(());
     }
     Err(match status["details"]["causes"][0]["message"].as_str() {
         Some(code) if status["reason"] == "NonZeroExitCode" => {
-            format!("command terminated with exit code {code}")
+            format!("command terminated with exit code {code}").into()
         }
-        _ => status["message"].as_str().unwrap_or(CONNECTION_LOST).to_owned(),
+        _ => status["message"].as_str().map_or_else(connection_lost, Text::plain),
     })
 }

@@ -9,6 +9,7 @@ use serde_json::Value;
 
 use super::Run;
 use crate::syntax::objects::{ObjectRef, Response};
+use crate::text::Text;
 
 /// Maximum number of remembered reads. The conditions in a submission can refer to any number of objects.
 const READS_MAX: usize = 64;
@@ -28,7 +29,7 @@ struct Read {
 impl Run {
     /// Returns the named object or null, or an array of the selected objects. Events that the cluster has removed are
     /// included.
-    pub async fn read(&self, wanted: &ObjectRef) -> Result<Arc<Value>, String> {
+    pub async fn read(&self, wanted: &ObjectRef) -> Result<Arc<Value>, Text> {
         let response = wanted.request(&self.grader()?).await?;
         let removed_count = if wanted.is_event() { self.removed_events.count() } else { 0 };
         let mut reads = self.reads.0.lock().expect("the lock is not poisoned");

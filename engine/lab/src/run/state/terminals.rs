@@ -13,6 +13,7 @@ use tokio::task::AbortHandle;
 
 use super::Run;
 use crate::run::steps::file_edit::FileEdit;
+use crate::text::{Text, text};
 
 /// Maximum size of the text that a terminal keeps, in bytes.
 const TEXT_MAX: usize = 64 * 1024;
@@ -86,7 +87,7 @@ impl Run {
         node: &str,
         command: Vec<String>,
         edits: &[FileEdit],
-    ) -> Result<Session, String> {
+    ) -> Result<Session, Text> {
         let screen = watch::Sender::new(Screen { edits: edits.to_vec().into(), ..Screen::default() });
         self.open_with_editor(node, command, ScriptedEditor { screen, has_terminal: false })
     }
@@ -96,11 +97,11 @@ impl Run {
         node: &str,
         command: Vec<String>,
         editor: ScriptedEditor,
-    ) -> Result<Session, String> {
-        let machine = self.cluster.machine(node).ok_or_else(|| format!("there is no node {node}"))?;
+    ) -> Result<Session, Text> {
+        let machine = self.cluster.machine(node).ok_or_else(|| text!("there is no node {node}"))?;
         let options = SessionOptions::on_machine(command, editor.has_terminal);
         let session = machine.open_host_session(SessionOptions { editor: Some(Arc::new(editor)), ..options });
-        session.ok_or_else(|| format!("the node {node} is powered off"))
+        session.ok_or_else(|| text!("the node {node} is powered off"))
     }
 
     /// Returns the number of a new terminal that a student opens.
@@ -117,13 +118,13 @@ impl Run {
         (node, number): (&str, u32),
         text: Option<&[u8]>,
         edits: &[FileEdit],
-    ) -> Result<String, String> {
+    ) -> Result<String, Text> {
         let known = self.locked().terminals.open.get(&number).cloned();
         let terminal = match known {
             Some(terminal) => terminal,
             None => self.open_terminal(node, number).await?,
         };
-        let closed = || format!("the shell on {node} has exited");
+        let closed = || text!("the shell on {node} has exited");
         if terminal.screen.borrow().has_ended {
             return Err(closed());
         }
@@ -159,7 +160,7 @@ impl Run {
     }
 
     /// Opens a terminal and waits for its first prompt.
-    async fn open_terminal(&self, node: &str, number: u32) -> Result<Terminal, String> {
+    async fn open_terminal(&self, node: &str, number: u32) -> Result<Terminal, Text> {
         let (screen, mut shown) = watch::channel(Screen::default());
         let editor = ScriptedEditor { screen: screen.clone(), has_terminal: true };
         let Session { input: keys, mut output } = self.open_with_editor(node, Vec::new(), editor)?;

@@ -13,7 +13,8 @@ use serde_json::{Map, Value, json};
 use tokio::time::Instant;
 
 use super::Run;
-use crate::syntax::cel::Condition;
+use crate::syntax::cel::{Condition, not_a_boolean};
+use crate::text::{Text, text};
 
 /// Polling interval for conditions on `elapsed`, which change without any event.
 const TICK: Duration = Duration::from_millis(100);
@@ -40,7 +41,7 @@ impl PartialEq for SharedVariables {
 
 impl Run {
     /// Computes the variables that an expression uses.
-    pub(crate) async fn variables(&self, condition: &Condition) -> Result<SharedVariables, String> {
+    pub(crate) async fn variables(&self, condition: &Condition) -> Result<SharedVariables, Text> {
         let mut variables = BTreeMap::new();
         for name in condition.cel.expression().variables() {
             if let Some(key) = condition.history.get(name) {
@@ -65,7 +66,7 @@ impl Run {
         Ok(SharedVariables(variables))
     }
 
-    pub(crate) async fn evaluate(&self, condition: &Condition) -> Result<Value, String> {
+    pub(crate) async fn evaluate(&self, condition: &Condition) -> Result<Value, Text> {
         evaluate(condition, &self.variables(condition).await?)
     }
 
@@ -74,7 +75,7 @@ impl Run {
         &self,
         condition: &Condition,
         at_most: Duration,
-    ) -> Result<(), String> {
+    ) -> Result<(), Text> {
         let deadline = Instant::now() + at_most;
         let ticks = condition.depends_on_time();
         let mut last = None;
@@ -84,16 +85,15 @@ impl Run {
             let variables = self.variables(condition).await;
             let held = match last.take() {
                 Some((before, held)) if before == variables => held,
-                _ => variables
-                    .as_ref()
-                    .map_err(String::clone)
-                    .and_then(|variables| judge(condition, variables)),
+                _ => {
+                    variables.as_ref().map_err(Text::clone).and_then(|variables| judge(condition, variables))
+                }
             };
             if held == Ok(true) {
                 return Ok(());
             }
             if Instant::now() >= deadline {
-                return Err(held.err().unwrap_or_else(|| "the condition is false".to_owned()));
+                return Err(held.err().unwrap_or_else(|| text!("the condition is false")));
             }
             last = Some((variables, held));
             self.wait_for_change_until(seen, deadline, ticks).await;
@@ -171,15 +171,15 @@ impl Run {
     }
 }
 
-fn evaluate(condition: &Condition, variables: &SharedVariables) -> Result<Value, String> {
-    condition.cel.eval(&variables.copied()).map_err(|error| error.to_string())
+fn evaluate(condition: &Condition, variables: &SharedVariables) -> Result<Value, Text> {
+    condition.cel.eval(&variables.copied()).map_err(|error| Text::plain(error.to_string()))
 }
 
 /// Evaluates a condition. Fails if the result is not a boolean.
-fn judge(condition: &Condition, variables: &SharedVariables) -> Result<bool, String> {
+fn judge(condition: &Condition, variables: &SharedVariables) -> Result<bool, Text> {
     match evaluate(condition, variables)? {
         Value::Bool(holds) => Ok(holds),
-        other => Err(format!("the expression evaluates to {other}, not true or false")),
+        other => Err(not_a_boolean(&other)),
     }
 }
 

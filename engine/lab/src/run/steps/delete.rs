@@ -91,7 +91,7 @@ impl StepVerb for Delete {
                 }
             }
             if !errors.is_empty() {
-                return Err(StepFailure { output: deleted.join("\n"), error: errors.join("\n") });
+                return Err(StepFailure { output: deleted.join("\n"), error: errors.join("\n").into() });
             }
             Ok(if deleted.is_empty() { "No resources found".to_owned() } else { deleted.join("\n") })
         })

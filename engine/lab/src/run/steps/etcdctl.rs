@@ -70,7 +70,7 @@ fn result_of(output: CtlOutput) -> StepResult {
         0 => Ok(output.text().trim_end().to_owned()),
         _ => Err(StepFailure {
             output: output.text().trim_end().to_owned(),
-            error: output.stderr.trim_end().to_owned(),
+            error: output.stderr.trim_end().into(),
         }),
     }
 }

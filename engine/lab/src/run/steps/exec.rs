@@ -12,6 +12,7 @@ use super::content::Content;
 use crate::run::state::{PodSession, Run};
 use crate::run::verbs::{RequestTarget, StepContext, StepResult, StepVerb, Validator};
 use crate::syntax::shell_words::quoted;
+use crate::text::text;
 
 /// How long a recorded session waits for its container, which may start slightly later than in the live lab.
 const CONTAINER_TIMEOUT: Duration = Duration::from_secs(5);
@@ -147,7 +148,7 @@ impl StepVerb for InputStep {
     fn run<'a>(&'a self, run: &'a Arc<Run>, _: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
             let number = self.session;
-            let session = run.pod_session(number).ok_or_else(|| format!("there is no session {number}"))?;
+            let session = run.pod_session(number).ok_or_else(|| text!("there is no session {number}"))?;
             if let Some(stdin) = &self.stdin {
                 session.write(&stdin.0);
             }

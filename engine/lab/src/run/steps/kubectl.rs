@@ -112,11 +112,10 @@ impl StepVerb for Kubectl {
             match ran.code {
                 // Warnings come first, as in a terminal.
                 0 => Ok(format!("{}{output}", ran.stderr).trim_end().to_owned()),
-                code if error.is_empty() => Err(StepFailure { output, error: format!("exit code {code}") }),
-                _ => Err(StepFailure {
-                    output,
-                    error: error.strip_prefix("error: ").unwrap_or(&error).to_owned(),
-                }),
+                code if error.is_empty() => Err(StepFailure { output, error: text!("exit code {code}") }),
+                _ => {
+                    Err(StepFailure { output, error: error.strip_prefix("error: ").unwrap_or(&error).into() })
+                }
             }
         })
     }

@@ -54,6 +54,10 @@ fn write_of(command: &str) -> Result<(String, String), Text> {
     }
 }
 
+fn missing_id() -> Text {
+    text!("a load needs an id so that checks can refer to it")
+}
+
 /// Component names that a load cannot use as its id.
 static RESERVED_NAMES: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(r"^(etcd[0-9]*|driver|grader|kubectl|etcdctl|cluster)$").expect("the pattern is valid")
@@ -62,7 +66,7 @@ static RESERVED_NAMES: LazyLock<Regex> = LazyLock::new(|| {
 impl StepVerb for LoadStep {
     fn run<'a>(&'a self, run: &'a Arc<Run>, step: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
-            let id = step.id.ok_or("a load needs an id")?;
+            let id = step.id.ok_or_else(missing_id)?;
             self.write(1)?;
             let step = self.clone();
             let write = move |n| step.write(n).expect("the first write was valid, so are the others");
@@ -79,7 +83,7 @@ impl StepVerb for LoadStep {
     fn validate(&self, at: &str, step: StepContext<'_>, validator: &mut Validator<'_>) {
         let parent = at.trim_end_matches("/load");
         match step.id {
-            None => validator.report(parent, text!("a load needs an id so that checks can refer to it")),
+            None => validator.report(parent, missing_id()),
             Some(id) if RESERVED_NAMES.is_match(id) => validator.report(
                 &format!("{parent}/id"),
                 text!("`{id}` is the name of a component; choose another id"),

@@ -9,6 +9,7 @@ use tokio::sync::oneshot;
 use crate::run::clients::ETCDCTL;
 use crate::run::state::Run;
 use crate::run::verbs::{StepFailure, StepResult};
+use crate::text::text;
 
 /// Disk of the machine that runs etcdctl.
 pub(super) fn files(run: &Run) -> Disk {
@@ -31,10 +32,10 @@ pub(super) async fn start(
     id: Option<&str>,
     words: &[&str],
 ) -> Result<CtlOutput, StepFailure> {
-    let id = id.ok_or("lock and elect need an id")?.to_owned();
+    let id = id.ok_or_else(|| text!("lock and elect need an id"))?.to_owned();
     let (name, world) = (component_name(&id), run.cluster.world());
     if world.find(&name).is_some_and(|process| process.state() != ComponentState::Killed) {
-        return Err(format!("{name} is already running").into());
+        return Err(text!("{target} is already running", target = name).into());
     }
     let (client, files) = (run.cluster.etcd_client(&name), files(run));
     let words: Vec<String> = words.iter().map(|word| (*word).to_owned()).collect();
@@ -55,7 +56,7 @@ pub(super) async fn start(
             contender.win().await;
         }
     });
-    let output = receiver.await.map_err(|_| "etcdctl was stopped before it returned a result")?;
+    let output = receiver.await.map_err(|_| text!("etcdctl was stopped before it returned a result"))?;
     if output.code != 0 {
         process.kill().await;
     }
@@ -67,7 +68,7 @@ pub(super) async fn stop(run: &Run, id: &str) -> StepResult {
     let name = component_name(id);
     let process = run.cluster.world().find(&name);
     let running = process.filter(|process| process.state() != ComponentState::Killed);
-    running.ok_or_else(|| format!("there is no {name}"))?.kill().await;
+    running.ok_or_else(|| text!("there is no {name}"))?.kill().await;
     let client = run.cluster.etcd_client(&name);
     let given_up = Contender::give_up(&client, &files(run), &key_file(id)).await;
     given_up.map_err(|error| error.to_string())?;

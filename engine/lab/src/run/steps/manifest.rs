@@ -51,7 +51,7 @@ pub(crate) struct UnresolvedItem {
 
 impl UnresolvedItem {
     /// Looks up the object's resource and fills in the namespace. Custom kinds are looked up at the API server.
-    pub async fn resolve(mut self, client: &Client) -> Result<Item, String> {
+    pub async fn resolve(mut self, client: &Client) -> Result<Item, Text> {
         let resource = discover(client, &self.object.kind, Some(&self.object.api_version)).await?;
         let named = Some(self.object.metadata.namespace.as_str()).filter(|name| !name.is_empty());
         self.object.metadata.namespace = namespace(&resource, named.or(self.namespace.as_deref()));

@@ -14,7 +14,7 @@ use crate::run::verbs::{
     RequestTarget, StepContext, StepFailure, StepResult, StepVerb, Validator, exclusive_fields,
 };
 use crate::syntax::duration::LabDuration;
-use crate::text::text;
+use crate::text::{Text, text};
 
 /// Maximum size of the output in a report, in bytes.
 const OUTPUT_MAX: usize = 64 * 1024;
@@ -68,10 +68,10 @@ impl NodeCommand {
                 match message {
                     Output::Stdout(bytes) => append(&mut printed.stdout, &bytes),
                     Output::Stderr(bytes) => append(&mut printed.stderr, &bytes),
-                    Output::End(end) => return end,
+                    Output::End(end) => return end.map_err(Text::plain),
                 }
             }
-            Err(format!("the node {} was powered off", self.name))
+            Err(text!("the node {node} was powered off", node = self.name))
         };
         let end = match self.interrupt_after {
             Some(after) => tokio::time::timeout(after.0, ending).await.unwrap_or(Ok(0)),
@@ -80,8 +80,8 @@ impl NodeCommand {
         let [output, error] = [printed.stdout, printed.stderr].map(|text| as_text(&text));
         match end {
             Ok(0) => Ok(output),
-            Ok(code) if error.is_empty() => Err(StepFailure { output, error: format!("exit code {code}") }),
-            Ok(_) => Err(StepFailure { output, error }),
+            Ok(code) if error.is_empty() => Err(StepFailure { output, error: text!("exit code {code}") }),
+            Ok(_) => Err(StepFailure { output, error: error.into() }),
             Err(error) => Err(StepFailure { output, error }),
         }
     }

@@ -10,6 +10,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::run::state::Run;
 use crate::run::verbs::{StepContext, StepResult, StepVerb};
+use crate::text::{Text, text};
 
 /// Maximum number of messages that one step delivers.
 const DELIVERED_MAX: u32 = 1000;
@@ -34,7 +35,7 @@ struct Deliver {
 }
 
 impl Raft {
-    pub(crate) async fn perform(self, run: &Run) -> Result<RaftView, String> {
+    pub(crate) async fn perform(self, run: &Run) -> Result<RaftView, Text> {
         let done = match self {
             Raft::Hold => run.cluster.hold_messages().and_then(|()| run.cluster.raft_view()),
             Raft::Deliver(count) => run.cluster.deliver_messages(count.min(DELIVERED_MAX)).await,
@@ -43,17 +44,18 @@ impl Raft {
                 Err(error) => Err(error),
             },
         };
-        let next = match done {
-            Err(SlowMotionError::NotHeld) => "; hold them with `raft: hold` or `labkit raft hold`",
-            _ => "",
-        };
-        done.map_err(|error| format!("{error}{next}"))
+        done.map_err(|error| match error {
+            SlowMotionError::NotHeld => {
+                text!("{reason}; hold them with `raft: hold` or `labkit raft hold`", reason = error.text())
+            }
+            _ => error.text(),
+        })
     }
 }
 
 impl StepVerb for Raft {
     fn run<'a>(&'a self, run: &'a Arc<Run>, _: StepContext<'a>) -> BoxFuture<'a, StepResult> {
-        Box::pin(async move { Ok(text(&self.perform(run).await?)) })
+        Box::pin(async move { Ok(output(&self.perform(run).await?)) })
     }
 
     fn command(&self) -> String {
@@ -67,7 +69,7 @@ impl StepVerb for Raft {
 }
 
 /// Output of the step: each delivered message, followed by the state of the members.
-fn text(view: &RaftView) -> String {
+fn output(view: &RaftView) -> String {
     let mut lines = Vec::new();
     for step in &view.delivered {
         let message = &step.message;

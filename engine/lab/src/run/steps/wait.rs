@@ -11,6 +11,7 @@ use crate::run::state::Run;
 use crate::run::verbs::{StepContext, StepResult, StepVerb, Validator};
 use crate::syntax::cel::Condition;
 use crate::syntax::duration::LabDuration;
+use crate::text::text;
 
 /// `wait: 10s`, or `wait: {until: "etcd.leader.name != ''", atMost: 30s}`.
 #[derive(Debug, Clone, PartialEq)]
@@ -37,21 +38,14 @@ impl StepVerb for Wait {
     fn run<'a>(&'a self, run: &'a Arc<Run>, _: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
             match self {
-                Wait::For(span) => {
-                    tokio::time::sleep(span.0).await;
-                    Ok(String::new())
-                }
+                Wait::For(span) => tokio::time::sleep(span.0).await,
                 Wait::Until { condition, at_most } => {
-                    match run.wait_for_condition(condition, at_most.0).await {
-                        Ok(()) => Ok(String::new()),
-                        Err(why) => Err(format!(
-                            "timed out after {at_most} waiting for {} ({why})",
-                            condition.cel.source()
-                        )
-                        .into()),
-                    }
+                    let (source, held) =
+                        (condition.cel.source(), run.wait_for_condition(condition, at_most.0).await);
+                    held.map_err(|why| text!("timed out after {at_most} waiting for {source} ({why})"))?;
                 }
             }
+            Ok(String::new())
         })
     }
 

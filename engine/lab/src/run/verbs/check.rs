@@ -22,7 +22,7 @@ pub(crate) struct CheckResult {
     pub expected: Text,
     pub actual: Text,
     /// The last error during the evaluation, such as a timeout of the API server.
-    pub error: Option<String>,
+    pub error: Option<Text>,
     /// Shared, because it can contain whole objects, and an unchanged result is returned many times.
     pub evidence: Arc<Value>,
 }
@@ -45,10 +45,9 @@ impl CheckResult {
     }
 
     /// Result for a check that could not be evaluated.
-    pub fn failed(expected: impl Into<Text>, error: impl Into<String>) -> CheckResult {
-        let error = error.into();
+    pub fn failed(expected: impl Into<Text>, error: impl Into<Text>) -> CheckResult {
         CheckResult {
-            error: Some(error),
+            error: Some(error.into()),
             ..CheckResult::one(false, expected, text!("could not be evaluated"))
         }
     }

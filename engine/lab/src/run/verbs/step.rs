@@ -10,31 +10,26 @@ use crate::run::state::Run;
 use crate::syntax::identity::Identity;
 use crate::text::Text;
 
-/// Output of a step, or its error. Both have the wording of the tool that the step replaces.
+/// Output of a step, or its error. Both have the wording of the tool that the step replaces. Only labkit's own errors are
+/// translated.
 pub(crate) type StepResult = Result<String, StepFailure>;
 
 /// The error of a failed step, and its output before the error.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct StepFailure {
     pub output: String,
-    pub error: String,
-}
-
-impl From<String> for StepFailure {
-    fn from(error: String) -> StepFailure {
-        StepFailure { output: String::new(), error }
-    }
-}
-
-impl From<&str> for StepFailure {
-    fn from(error: &str) -> StepFailure {
-        error.to_owned().into()
-    }
+    pub error: Text,
 }
 
 impl From<Text> for StepFailure {
     fn from(error: Text) -> StepFailure {
-        error.en.into()
+        StepFailure { output: String::new(), error }
+    }
+}
+
+impl From<String> for StepFailure {
+    fn from(error: String) -> StepFailure {
+        Text::plain(error).into()
     }
 }
 
@@ -65,7 +60,7 @@ pub(crate) struct StepContext<'a> {
 
 impl StepContext<'_> {
     /// API client with the step's identity.
-    pub fn client(self, run: &Run) -> Result<Client, String> {
+    pub fn client(self, run: &Run) -> Result<Client, Text> {
         let client = run.kubectl()?;
         Ok(match self.identity {
             Some(identity) => client.with_user(identity.user_info()),

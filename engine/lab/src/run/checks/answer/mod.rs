@@ -102,14 +102,14 @@ impl CheckVerb for AnswerCheck {
 
 impl AnswerCheck {
     /// All correct answers.
-    pub(crate) async fn correct_answers(&self, run: &Arc<Run>) -> Result<Vec<Value>, String> {
+    pub(crate) async fn correct_answers(&self, run: &Arc<Run>) -> Result<Vec<Value>, Text> {
         if let Some(equals) = &self.equals {
             return run.evaluate(equals).await.map(|value| vec![value]);
         }
-        let one_of = self.one_of.as_ref().ok_or("the check defines no correct answer")?;
+        let one_of = self.one_of.as_ref().ok_or_else(|| text!("the check defines no correct answer"))?;
         match run.evaluate(one_of).await? {
             Value::Array(values) => Ok(values),
-            other => Err(format!("oneOf evaluates to {other}, not a list")),
+            other => Err(text!("oneOf evaluates to {other}, not a list")),
         }
     }
 

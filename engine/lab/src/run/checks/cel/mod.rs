@@ -19,7 +19,7 @@ use self::values::name_values;
 use crate::files::variants::Secrets;
 use crate::run::state::{Run, Variables};
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
-use crate::syntax::cel::Condition;
+use crate::syntax::cel::{Condition, not_a_boolean};
 use crate::syntax::objects::ObjectRef;
 use crate::text::Text;
 
@@ -68,11 +68,8 @@ impl CelCheck {
         let expected = self.0.cel.source();
         let (holds, error) = match self.0.cel.eval(&variables) {
             Ok(Value::Bool(holds)) => (holds, None),
-            Ok(other) => {
-                let error = format!("the expression evaluates to {other}, not true or false");
-                return CheckResult::failed(expected, error);
-            }
-            Err(error) => (false, Some(error.to_string())),
+            Ok(other) => return CheckResult::failed(expected, not_a_boolean(&other)),
+            Err(error) => (false, Some(Text::plain(error.to_string()))),
         };
         CheckResult { error, ..CheckResult::one(holds, expected, secrets.found(&name_values(&variables))) }
             .with_evidence(variables.into_iter().collect())
