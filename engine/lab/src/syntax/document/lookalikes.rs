@@ -8,7 +8,7 @@ use std::sync::LazyLock;
 use regex::Regex;
 
 use crate::syntax::diagnostic::Diagnostic;
-use crate::text::{Text, text};
+use crate::text::{Language, Text, text};
 
 /// Replaces special spaces by plain ones and removes zero-width characters. Returns `None` if there are none.
 ///
@@ -118,6 +118,35 @@ pub(crate) fn find_cause(source: &str, at: usize) -> Option<(Range<usize>, Text)
             Some((offset + found.place.start..offset + found.place.end, found.message))
         })
     })
+}
+
+/// Describes a syntax error of either YAML parser. English keeps the parser's message, and other languages translate
+/// the phrase that names the mistake.
+pub(super) fn invalid_yaml(message: &str) -> Text {
+    let phrases = [
+        text!("mapping values are not allowed in this context"),
+        text!("block sequence entries are not allowed in this context"),
+        text!("did not find expected '-' indicator"),
+        text!("did not find expected key"),
+        text!("did not find expected node content"),
+        text!("could not find expected ':'"),
+        text!("simple key expect"),
+        text!("expected ',' or ']'"),
+        text!("expected ',' or '}}'"),
+        text!("found unexpected end of stream"),
+        text!("found unknown escape character"),
+        text!("found character that cannot start any token"),
+        text!("unexpected character"),
+        text!("invalid trailing content"),
+        text!("invalid indentation"),
+        text!("unknown anchor"),
+    ];
+    let phrase = phrases.into_iter().find(|phrase| message.contains(&phrase.en)).unwrap_or_default();
+    let error = Text::from_fn(phrase.languages(), |language| match language {
+        Language::En => message.to_owned(),
+        other => phrase.in_language(other),
+    });
+    text!("invalid YAML: {error}")
 }
 
 #[cfg(test)]

@@ -7,7 +7,7 @@ use serde::Deserialize;
 use serde::de::Error;
 use serde_json::Value;
 
-use super::lookalikes::{find_cause, with_plain_spaces};
+use super::lookalikes::{find_cause, invalid_yaml, with_plain_spaces};
 use super::scalars::{read_manifest_as_kubectl, spellings};
 use super::tree::exceeded_limit;
 use crate::text::{Text, text};
@@ -55,7 +55,7 @@ pub(crate) fn parse_manifest(text: &str) -> Result<Vec<Value>, ManifestError> {
     let documents = parsed.map_err(|error| {
         let at = error.location().map_or(0, |place| byte_at(text, place.line(), place.column()));
         let (place, message) =
-            find_cause(text, at).unwrap_or_else(|| (at..at, text!("invalid YAML: {error}")));
+            find_cause(text, at).unwrap_or_else(|| (at..at, invalid_yaml(&error.to_string())));
         ManifestError { place, message }
     })?;
     Ok(documents.into_iter().filter(|document| !document.is_null()).collect())
@@ -119,6 +119,27 @@ mod tests {
     fn syntax_errors_are_reported_with_their_position() {
         check_refusal("kind: Pod\nmetadata:\n\tname: web\n", 20..21, "a tab");
         check_refusal("kind: Pod\nmetadata：\n  name: web\n", 18..21, "looks like YAML's `:`");
+    }
+
+    #[test]
+    fn common_syntax_errors_of_both_parsers_are_translated() {
+        for text in [
+            "a: b: c",
+            "- a\nb: c",
+            "a:\n    b: 1\n  c: 2",
+            "a: 1\nb\nc: 2",
+            "[a",
+            "{a: 1",
+            "a: 'b",
+            "a: @b",
+            "a: *b",
+        ] {
+            let of_file = super::super::Document::parse("", text).unwrap_err().remove(0).message;
+            for message in [of_file, parse_manifest(text).unwrap_err().message] {
+                let korean = message.for_language(crate::Language::Ko);
+                assert!(!korean.contains(|c: char| c.is_ascii_lowercase()), "{text}: {korean}");
+            }
+        }
     }
 
     #[test]

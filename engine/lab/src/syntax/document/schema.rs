@@ -161,7 +161,18 @@ impl Explainer {
                 let problem = at(Part::Value, text!("{name}{found} does not match the required format"));
                 if hint.is_empty() { problem } else { problem.with_help(translated(hint)) }
             }
-            ValidationErrorKind::MinItems { .. } => at(Part::Key, text!("{name}the list must not be empty")),
+            ValidationErrorKind::MinItems { limit: 1 } => {
+                at(Part::Key, text!("{name}the list must not be empty"))
+            }
+            ValidationErrorKind::MinItems { limit } => {
+                at(Part::Key, text!("{name}the list needs {limit} items"))
+            }
+            ValidationErrorKind::MaxItems { limit } => {
+                at(Part::Key, text!("{name}the list has more than {limit} items"))
+            }
+            ValidationErrorKind::MaxLength { limit } => {
+                at(Part::Value, text!("{name}{found} is longer than {limit} characters"))
+            }
             ValidationErrorKind::MinProperties { .. } => {
                 let fields = list_of(self.known_fields(error));
                 at(Part::Value, text!("{name}no field is set; add at least one of {fields}"))

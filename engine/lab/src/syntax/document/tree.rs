@@ -12,7 +12,7 @@ use saphyr_parser::{Event, Span};
 use serde_json::{Map, Value};
 
 use super::decode::decode;
-use super::lookalikes::find_cause;
+use super::lookalikes::{find_cause, invalid_yaml};
 use super::scalars::is_ambiguous;
 use crate::files::source::FILE_BYTES_MAX;
 use crate::syntax::diagnostic::Diagnostic;
@@ -429,7 +429,7 @@ impl<'a> Reader<'a> {
         if let Some((place, message)) = find_cause(self.source, at) {
             return self.problem(place, message);
         }
-        self.problem(at..at + 1, text!("invalid YAML: {info}"));
+        self.problem(at..at + 1, invalid_yaml(info));
     }
 
     fn problem(&mut self, span: Range<usize>, message: Text) {
