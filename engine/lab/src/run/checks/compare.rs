@@ -6,6 +6,7 @@ use labkit_api::Quantity;
 use serde_json::Value;
 
 use crate::syntax::template::plain_text;
+use crate::text::{Text, text};
 
 /// A field that differs.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -13,7 +14,7 @@ pub(crate) struct Difference {
     /// For example `spec.containers[name=web].image`.
     pub path: String,
     pub expected: String,
-    pub actual: String,
+    pub actual: Text,
 }
 
 /// Returns all differences, and the number of values that were compared.
@@ -108,17 +109,10 @@ impl Comparison {
                 }
             }
             (Value::Array(expected), Some(Value::Array(actual))) => self.list(&path, expected, actual),
-            _ => {
-                self.leaves += 1;
-                let same = match actual {
-                    None => expected.is_null(),
-                    Some(actual) => scalars_equal(expected, actual),
-                };
-                if !same {
-                    let actual = actual.map_or_else(|| "absent".to_owned(), Value::to_string);
-                    self.differences.push(Difference { path, expected: expected.to_string(), actual });
-                }
-            }
+            (_, None) if expected.is_null() => self.leaves += 1,
+            (_, None) => self.absent(path, expected),
+            (_, Some(actual)) if scalars_equal(expected, actual) => self.leaves += 1,
+            (_, Some(actual)) => self.differs(path, expected, actual.to_string()),
         }
     }
 
@@ -146,21 +140,18 @@ impl Comparison {
                     None => {
                         let others: Vec<String> =
                             actual.iter().map(|other| plain_text(&other[key])).collect();
-                        self.differs(path, item, format!("absent ({key}: {})", others.join(", ")));
+                        let others = others.join(", ");
+                        self.differs(path, item, text!("absent ({key}: {others})"));
                     }
                 }
             }
         } else if expected.iter().all(|item| !item.is_object() && !item.is_array()) {
             // A list of scalars, such as finalizers, is compared as a set.
             for (index, item) in expected.iter().enumerate() {
-                self.leaves += 1;
-                if !actual.iter().any(|actual| scalars_equal(item, actual)) {
-                    let actual = Value::Array(actual.to_vec()).to_string();
-                    self.differences.push(Difference {
-                        path: format!("{path}[{index}]"),
-                        expected: item.to_string(),
-                        actual,
-                    });
+                if actual.iter().any(|actual| scalars_equal(item, actual)) {
+                    self.leaves += 1;
+                } else {
+                    self.differs(format!("{path}[{index}]"), item, Value::from(actual.to_vec()).to_string());
                 }
             }
         } else {
@@ -173,19 +164,21 @@ impl Comparison {
             }
         }
         if expected.is_empty() && !actual.is_empty() {
-            self.leaves += 1;
-            let actual = format!("{} items", actual.len());
-            self.differences.push(Difference { path: path.to_owned(), expected: "[]".to_owned(), actual });
+            self.differs(
+                path.to_owned(),
+                &Value::Array(Vec::new()),
+                text!("{count} items", count = actual.len()),
+            );
         }
     }
 
     fn absent(&mut self, path: String, expected: &Value) {
-        self.differs(path, expected, "absent".to_owned());
+        self.differs(path, expected, text!("absent"));
     }
 
-    fn differs(&mut self, path: String, expected: &Value, actual: String) {
+    fn differs(&mut self, path: String, expected: &Value, actual: impl Into<Text>) {
         self.leaves += 1;
-        self.differences.push(Difference { path, expected: expected.to_string(), actual });
+        self.differences.push(Difference { path, expected: expected.to_string(), actual: actual.into() });
     }
 }
 
@@ -233,7 +226,7 @@ mod tests {
     fn check(expected: Value, actual: Value, differences: &[&str]) {
         let (found, _) = compare(&expected, &actual);
         let found: Vec<String> =
-            found.iter().map(|d| format!("{}: {} != {}", d.path, d.expected, d.actual)).collect();
+            found.iter().map(|d| format!("{}: {} != {}", d.path, d.expected, d.actual.en)).collect();
         assert_eq!(found, differences);
     }
 

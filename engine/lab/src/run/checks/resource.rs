@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::compare::{compare, summary};
+use super::compare::{Difference, compare, summary};
 use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator, exclusive_fields};
@@ -90,22 +90,20 @@ fn compare_object(
         return CheckResult::one(true, description, present_text(description));
     };
     let (differences, leaves) = compare(expected, actual);
-    let side = |of: fn(&super::compare::Difference) -> &str| {
-        differences
-            .iter()
-            .map(|difference| {
-                format!("{}: {}", secrets.written(&difference.path), secrets.found(of(difference)))
-            })
-            .collect::<Vec<_>>()
-            .join("; ")
+    let side = |value: fn(&Difference) -> Text| {
+        let shown = |difference: &Difference| {
+            let path = secrets.written(&difference.path);
+            value(difference).map(|value| format!("{path}: {}", secrets.found(value)))
+        };
+        Text::joined(&differences.iter().map(shown).collect::<Vec<_>>(), "; ")
     };
     let evidence = json!({"differences": differences.iter().map(|difference| {
-        json!({"path": difference.path, "expected": difference.expected, "actual": difference.actual})
+        json!({"path": difference.path, "expected": difference.expected, "actual": difference.actual.en})
     }).collect::<Vec<_>>()});
     let (expected, actual) = if differences.is_empty() {
         (with(description, &summary(expected)), text!("as expected"))
     } else {
-        (with(description, &side(|d| &d.expected)), Text::plain(side(|d| &d.actual)))
+        (with(description, &side(|d| d.expected.as_str().into()).en), side(|d| d.actual.clone()))
     };
     let total = leaves.max(1);
     let held = total - u32::try_from(differences.len()).unwrap_or(total).min(total);
