@@ -126,8 +126,7 @@ impl CheckVerb for TraceCheck {
                 secrets.found(&format!("{} → {}: {}", entry.from, entry.to, entry.text))
             };
             let missing = self.order.get(matched.len()).map(|pattern| pattern.description(secrets));
-            let order: Vec<Text> =
-                self.order.iter().map(|pattern| Text::plain(pattern.description(secrets))).collect();
+            let order: Vec<Text> = self.order.iter().map(|pattern| pattern.description(secrets)).collect();
             let expected = Text::joined(&order, " → ");
             let actual = match (missing, matched.last()) {
                 (None, _) => text!("in that order"),
@@ -163,17 +162,22 @@ impl MessagePattern {
         self.to.as_deref() == Some(client) && self.kind.as_deref().is_none_or(is_event)
     }
 
-    fn description(&self, secrets: &Secrets) -> String {
-        let mut text = self.kind.as_ref().map_or_else(|| "message".to_owned(), |kind| secrets.written(kind));
-        for (word, value) in [("from", &self.from), ("to", &self.to), ("with", &self.text)] {
-            if let Some(value) = value {
-                text.push_str(&format!(" {word} {}", secrets.written(value)));
-            }
+    fn description(&self, secrets: &Secrets) -> Text {
+        let masked = |value: &Option<String>| value.as_ref().map(|value| secrets.written(value));
+        let mut message = masked(&self.kind).map_or_else(|| text!("message"), Text::plain);
+        if let Some(from) = masked(&self.from) {
+            message = text!("{message} from {from}");
+        }
+        if let Some(to) = masked(&self.to) {
+            message = text!("{message} to {to}");
+        }
+        if let Some(part) = masked(&self.text) {
+            message = text!("{message} with {part}");
         }
         if let Some(fields) = &self.fields {
-            text.push_str(&format!(" {}", secrets.written(&fields.to_string())));
+            message = message.map(|message| format!("{message} {}", secrets.written(&fields.to_string())));
         }
-        text
+        message
     }
 }
 
