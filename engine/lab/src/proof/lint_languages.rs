@@ -80,7 +80,7 @@ fn texts(lab: &Lab) -> Vec<Text> {
     for task in &lab.tasks {
         texts.extend(task.title.iter().chain(&task.explanation).cloned());
         texts.extend(task.hints.iter().map(|hint| hint.text()));
-        texts.extend(task.checks.iter().map(|check| check.title.clone()));
+        texts.extend(task.checks.iter().flat_map(|check| check.hint.iter().chain([&check.title])).cloned());
     }
     texts
 }

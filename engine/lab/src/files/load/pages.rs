@@ -3,12 +3,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::readme::broken_links;
-use crate::files::page;
+use super::readme::load_translations;
 use crate::files::source::{Files, join};
-use crate::files::translations::{languages_of, split};
+use crate::files::translations::split;
 use crate::syntax::diagnostic::Diagnostic;
-use crate::text::{Language, text};
+use crate::text::Language;
 
 /// Folder with the course's chapters.
 pub(crate) const CHAPTERS: &str = "chapters";
@@ -51,19 +50,8 @@ pub(super) fn load_page(
     name: &str,
     problems: &mut Vec<Diagnostic>,
 ) -> Option<Page> {
-    let mut page = Page { path: join(folder, &format!("{name}.md")), text: BTreeMap::new() };
-    for language in languages_of(files, folder, name) {
-        let path = join(folder, &language.markdown_file(name));
-        match files.read(&path).map(String::from_utf8) {
-            Ok(Ok(text)) => {
-                problems.extend(broken_links(files, folder, &path, &page::Page::parse(&text)));
-                page.text.insert(language, text.trim_start_matches('\u{feff}').to_owned());
-            }
-            Ok(Err(_)) => problems.push(Diagnostic::of_file(&path, text!("the file is not UTF-8"))),
-            Err(error) => problems.push(Diagnostic::unreadable(&path, &error)),
-        }
-    }
-    (!page.text.is_empty()).then_some(page)
+    let text = load_translations(files, folder, name, |_, _| Vec::new(), problems);
+    (!text.is_empty()).then(|| Page { path: join(folder, &format!("{name}.md")), text })
 }
 
 /// Folder and base name of each page.
@@ -111,6 +99,13 @@ mod tests {
             ]
         );
         assert!(pages[0].is_first() && !pages[1].is_first());
+    }
+
+    #[test]
+    fn a_page_may_be_utf_16_like_a_readme() {
+        let bytes = "\u{feff}# 규칙\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
+        let pages = load_pages(&MemoryFiles([("chapters/a.md".to_owned(), bytes)].into())).unwrap();
+        assert_eq!(pages[0].text[&Language::En], "# 규칙\n");
     }
 
     #[test]

@@ -20,29 +20,41 @@ pub(super) fn load(
     folder: &str,
     lab: &Lab,
 ) -> (BTreeMap<Language, String>, Vec<Diagnostic>) {
-    let mut prose = BTreeMap::new();
     let mut problems = Vec::new();
-    let languages = languages_of(files, folder, "README");
-    if languages.is_empty() {
+    let readme =
+        load_translations(files, folder, "README", |path, page| check(path, page, lab), &mut problems);
+    if readme.is_empty() && problems.is_empty() {
         let missing = text!("there is no README.md");
         problems.push(Diagnostic::of_file(&join(folder, "README.md"), missing).with_help(text!(
             "write the instructions in README.md for English, or in a file such as README.ko.md for another language"
         )));
     }
-    for language in languages {
-        let path = join(folder, &language.markdown_file("README"));
+    (readme, problems)
+}
+
+/// Loads a page in each language in which it exists, and reports broken links and the problems that `check` finds.
+pub(super) fn load_translations(
+    files: &dyn Files,
+    folder: &str,
+    name: &str,
+    check: impl Fn(&str, &Page<'_>) -> Vec<Diagnostic>,
+    problems: &mut Vec<Diagnostic>,
+) -> BTreeMap<Language, String> {
+    let mut texts = BTreeMap::new();
+    for language in languages_of(files, folder, name) {
+        let path = join(folder, &language.markdown_file(name));
         match files.read(&path).map(|bytes| decode(&path, &bytes)) {
             Err(error) => problems.push(Diagnostic::unreadable(&path, &error)),
             Ok(Err(problem)) => problems.push(problem),
             Ok(Ok(text)) => {
                 let page = Page::parse(&text);
-                problems.extend(check(&path, &page, lab));
+                problems.extend(check(&path, &page));
                 problems.extend(broken_links(files, folder, &path, &page));
-                prose.insert(language, text);
+                texts.insert(language, text);
             }
         }
     }
-    (prose, problems)
+    texts
 }
 
 fn check(path: &str, page: &Page<'_>, lab: &Lab) -> Vec<Diagnostic> {
@@ -119,7 +131,7 @@ fn check_selection(directive: &str, options: &str, lab: &Lab) -> Result<(), Text
 
 /// Reports links to missing files in the lab or in a neighbouring lab. URLs are not checked, because loading a lab uses
 /// no network.
-pub(super) fn broken_links(files: &dyn Files, folder: &str, path: &str, page: &Page<'_>) -> Vec<Diagnostic> {
+fn broken_links(files: &dyn Files, folder: &str, path: &str, page: &Page<'_>) -> Vec<Diagnostic> {
     let source: Arc<str> = page.text.into();
     let why = |link: &Link| {
         if link.target.is_empty() {
