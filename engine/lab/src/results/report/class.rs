@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::markdown::{code, escaped};
 use super::source::Source;
 use super::types::{CheckReport, Report, TaskReport, Verdict};
-use super::words::words;
+
 use super::work::Work;
 use crate::results::copies::{self, Evidence, Finding};
 use crate::text::{Language, Text, text};
@@ -173,7 +173,7 @@ impl GradedSubmission {
     pub fn to_markdown(&self, report: &Report, language: Language) -> String {
         let mut out = report.to_markdown(language);
         for problem in self.problems.iter().filter(|_| self.outcome == Outcome::Graded) {
-            let _ = writeln!(out, "\n> {}: {}", words(language).warning, escaped(problem));
+            let _ = writeln!(out, "\n> {}: {}", text!("warning").for_language(language), escaped(problem));
         }
         if self.outcome != Outcome::Graded {
             let _ = writeln!(out, "\n## {}\n", self.outcome.word(language));
@@ -248,13 +248,11 @@ impl ClassReport {
 
     /// Formats the results as Markdown, with a table of students and a table of checks.
     pub fn to_markdown(&self, language: Language) -> String {
-        let words = words(language);
+        let [student, points, result, check] =
+            [text!("Student"), text!("points"), text!("Result"), text!("Check")]
+                .map(|word| word.in_language(language));
         let mut out = format!("# {}\n\n", escaped(self.title.for_language(language)));
-        let _ = writeln!(
-            out,
-            "| {} | {} | {} | |\n|---|---:|---|---|",
-            words.student, words.points, words.result
-        );
+        let _ = writeln!(out, "| {student} | {points} | {result} | |\n|---|---:|---|---|");
         for graded in &self.submissions {
             let failed: Vec<String> = graded
                 .checks()
@@ -279,14 +277,9 @@ impl ClassReport {
                 why
             );
         }
-        let _ = writeln!(
-            out,
-            "\n| {} | {} | {} | {} |\n|---|---:|---:|---:|",
-            words.check,
-            Verdict::Passed.word(language),
-            Verdict::Failed.word(language),
-            Verdict::Skipped.word(language)
-        );
+        let [passed, failed, skipped] =
+            [Verdict::Passed, Verdict::Failed, Verdict::Skipped].map(|verdict| verdict.word(language));
+        let _ = writeln!(out, "\n| {check} | {passed} | {failed} | {skipped} |\n|---|---:|---:|---:|");
         for row in self.statistics() {
             let title = escaped(row.title.for_language(language));
             let _ = writeln!(out, "| {title} | {} | {} | {} |", row.passed, row.failed, row.skipped);
@@ -340,18 +333,15 @@ pub(super) mod tests {
             let points = verdicts.map(|verdict| if verdict == Verdict::Passed { 2 } else { 0 });
             let checks = vec![check("key", points[0], verdicts[0]), check("name", points[1], verdicts[1])];
             GradedSubmission {
-                student: student.to_owned(),
-                source: None,
                 outcome,
                 points: points.iter().sum(),
-                points_max: 4,
-                points_as_played: None,
                 seed: 7,
-                self_reported: 0,
-                problems: problems.iter().map(|text| (*text).to_owned()).collect(),
-                warnings: Vec::new(),
                 tasks: vec![TaskReport { id: "put".to_owned(), title: None, checks }],
-                work: None,
+                ..GradedSubmission::absent(
+                    student,
+                    4,
+                    problems.iter().map(|text| (*text).to_owned()).collect(),
+                )
             }
         };
         use Verdict::{Failed, Passed, Skipped};

@@ -5,8 +5,8 @@ use serde_json::{Map, Value, json};
 
 use super::class::{ClassReport, GradedSubmission, Outcome};
 use super::types::{CheckReport, Verdict};
-use super::words::words;
-use crate::text::Language;
+
+use crate::text::{Language, text};
 
 /// When Gradescope shows the results to the student.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -31,7 +31,7 @@ impl GradedSubmission {
         if self.outcome != Outcome::Graded {
             output.insert(0, self.outcome.word(language));
         }
-        let word = words(language).warning;
+        let word = text!("warning").in_language(language);
         let warnings = self.warnings.iter().map(|warning| warning.for_language(language));
         output.extend(warnings.map(|warning| format!("{word}: {warning}")));
         let about = json!({
@@ -82,7 +82,8 @@ impl ClassReport {
             .submissions
             .iter()
             .map(|graded| (graded.student.clone(), graded.to_gradescope(language, visibility)));
-        let why = words(language).not_reached;
+        let why =
+            text!("This submission has no score because grading was interrupted.").in_language(language);
         let others = self.not_reached.iter();
         let others = others.map(|student| (student.clone(), gradescope_without_points(Some(student), &why)));
         graded.chain(others).collect()
@@ -93,13 +94,9 @@ fn test(index: usize, task: &str, check: &CheckReport, language: Language, visib
     let passed = check.verdict == Verdict::Passed;
     let mut output = vec![check.verdict.word(language)];
     if !passed {
-        let words = words(language);
-        let expected = Some(check.expected_in(language)).filter(|expected| !expected.is_empty());
-        output.extend(expected.map(|expected| format!("{}: {expected}", words.expected)));
-        output.push(format!("{}: {}", words.actual, check.actual_in(language)));
-        output.extend(check.error_in(language).map(|error| format!("{}: {error}", words.error)));
+        output.extend(check.details(language).map(|(label, value)| format!("{label}: {value}")));
         let hint = check.hint.as_ref().map(|hint| hint.for_language(language));
-        output.extend(hint.map(|hint| format!("{}: {hint}", words.hint)));
+        output.extend(hint.map(|hint| format!("{}: {hint}", text!("hint").for_language(language))));
     }
     json!({
         "number": format!("{}", index + 1),

@@ -2,76 +2,60 @@
 
 use std::fmt::Write as _;
 
-use super::text::duration;
+use super::text::{bugs_heading, duration, target_and_healing};
 use super::types::Report;
-use super::words::words;
-use crate::text::Language;
+
+use crate::text::{Language, Text, text};
 
 impl Report {
     /// Formats the report with tables of checks and faults, and the details of each failed check.
     pub fn to_markdown(&self, language: Language) -> String {
-        let words = words(language);
+        let word = |word: Text| word.in_language(language);
         let mut out = format!("# {}\n\n", escaped(self.title.for_language(language)));
+        let (points, seed, name) = (word(text!("points")), word(text!("seed")), escaped(&self.submission));
         let _ = writeln!(
             out,
-            "**{}/{} {}** · {} · {} {}\n",
-            self.points,
-            self.points_max,
-            words.points,
-            escaped(&self.submission),
-            words.seed,
-            self.seed
+            "**{}/{} {points}** · {name} · {seed} {}\n",
+            self.points, self.points_max, self.seed
         );
         for warning in &self.warnings {
-            let _ = writeln!(out, "> {}: {}\n", words.warning, escaped(warning.for_language(language)));
+            let _ =
+                writeln!(out, "> {}: {}\n", word(text!("warning")), escaped(warning.for_language(language)));
         }
-        let _ = writeln!(out, "| {} | {} | {} |\n|---|---|---:|", words.check, words.result, words.points);
+        let _ = writeln!(
+            out,
+            "| {} | {} | {points} |\n|---|---|---:|",
+            word(text!("Check")),
+            word(text!("Result"))
+        );
         for (_, check) in self.checks() {
             let title = escaped(check.title.for_language(language));
-            let mark = check.verdict.mark();
-            let _ = writeln!(
-                out,
-                "| {title} | {mark} {} | {}/{} |",
-                check.verdict.word(language),
-                check.points,
-                check.points_max
-            );
+            let (mark, verdict) = (check.verdict.mark(), check.verdict.word(language));
+            let _ = writeln!(out, "| {title} | {mark} {verdict} | {}/{} |", check.points, check.points_max);
         }
         for (task, check) in self.checks().filter(|(_, check)| !check.verdict.is_good()) {
             let _ =
                 writeln!(out, "\n**{task}/{}**: {}\n", check.id, escaped(check.title.for_language(language)));
-            let expected = check.expected_in(language);
-            if !expected.is_empty() {
-                let _ = writeln!(out, "- {}: {}", words.expected, code(expected));
-            }
-            let _ = writeln!(out, "- {}: {}", words.actual, code(check.actual_in(language)));
-            if let Some(error) = check.error_in(language) {
-                let _ = writeln!(out, "- {}: {}", words.error, code(error));
+            for (label, value) in check.details(language) {
+                let _ = writeln!(out, "- {label}: {}", code(value));
             }
             if let Some(hint) = &check.hint {
-                let _ = writeln!(out, "- {}: {}", words.hint, escaped(hint.for_language(language)));
+                let _ = writeln!(out, "- {}: {}", word(text!("hint")), escaped(hint.for_language(language)));
             }
         }
         if !self.faults.is_empty() {
-            let _ = writeln!(out, "\n## {}\n", words.faults);
+            let _ = writeln!(out, "\n## {}\n", word(text!("Faults")));
             for fault in &self.faults {
-                let what =
-                    fault.error_text().map_or(fault.target.clone(), |error| error.in_language(language));
-                let healed = fault
-                    .healed_ms
-                    .map(|at| format!(", {} {}", words.healed, duration(at)))
-                    .unwrap_or_default();
+                let (what, healed) = target_and_healing(fault, language);
                 let _ = writeln!(out, "- {}: {} {}{healed}", duration(fault.at_ms), fault.verb, code(&what));
             }
         }
         if !self.bugs.is_empty() {
-            let _ = writeln!(out, "\n## {}\n", words.bugs);
-            self.bugs.iter().for_each(|bug| {
-                let _ = writeln!(out, "- {}", code(bug));
-            });
+            let _ = writeln!(out, "\n## {}\n", word(bugs_heading()));
+            out.extend(self.bugs.iter().map(|bug| format!("- {}\n", code(bug))));
         }
         if self.passed() {
-            let _ = writeln!(out, "\n{}", words.all_passed);
+            let _ = writeln!(out, "\n{}", word(text!("All checks passed.")));
         }
         out
     }

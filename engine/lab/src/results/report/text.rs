@@ -6,75 +6,78 @@ use labkit_api::duration::format_duration;
 use textwrap::{Options, WordSeparator, WordSplitter};
 use unicode_width::UnicodeWidthStr;
 
-use super::types::{CheckReport, Report};
-use super::words::words;
-use crate::text::Language;
+use super::types::{CheckReport, FaultReport, Report};
+
+use crate::text::{Language, Text, text};
 
 impl Report {
     /// Formats the report as text. Lines are wrapped at `width` columns.
     pub fn to_text(&self, language: Language, width: usize) -> String {
-        let words = words(language);
         let width = width.max(40);
-        let mut page = Page { text: String::new(), width };
+        let mut page = Page { text: String::new(), width, language };
         page.line(0, &format!("{} ({})", self.title.for_language(language), self.lab));
         let took = duration(self.virtual_ms);
-        page.line(0, &format!("{} · {} {} · {} {took}", self.submission, words.seed, self.seed, words.took));
+        let [seed, time, points] =
+            [text!("seed"), text!("virtual time"), text!("points")].map(|word| word.in_language(language));
+        page.line(0, &format!("{} · {seed} {} · {time} {took}", self.submission, self.seed));
         for warning in &self.warnings {
-            page.labelled_at("", &words.warning, warning.for_language(language));
+            page.labelled_at("", &text!("warning"), warning.for_language(language));
         }
         let column =
             self.checks().map(|(_, check)| check.title.for_language(language).width()).max().unwrap_or(0);
         for task in &self.tasks {
-            page.line(0, "");
-            page.line(0, task.title.as_ref().map_or(task.id.as_str(), |title| title.for_language(language)));
+            page.heading(&task.title.clone().unwrap_or_else(|| Text::plain(&task.id)));
             for check in &task.checks {
                 for (index, line) in head(check, language, column.min(width - 26)).iter().enumerate() {
                     page.line(if index == 0 { 2 } else { 4 }, line);
                 }
                 if !check.verdict.is_good() {
-                    page.labelled(&words.expected, check.expected_in(language));
-                    page.labelled(&words.actual, check.actual_in(language));
-                    if let Some(error) = check.error_in(language) {
-                        page.labelled(&words.error, error);
+                    for (label, value) in check.details(language) {
+                        page.labelled(&label.into(), value);
                     }
                     if let Some(hint) = &check.hint {
-                        page.labelled(&words.hint, hint.for_language(language));
+                        page.labelled(&text!("hint"), hint.for_language(language));
                     }
                 }
             }
         }
         if !self.faults.is_empty() {
-            page.line(0, "");
-            page.line(0, &words.faults);
+            page.heading(&text!("Faults"));
             for fault in &self.faults {
-                let at = duration(fault.at_ms);
-                let healed = fault
-                    .healed_ms
-                    .map(|at| format!(", {} {}", words.healed, duration(at)))
-                    .unwrap_or_default();
-                let what =
-                    fault.error_text().map_or(fault.target.clone(), |error| error.in_language(language));
-                page.line(2, &format!("{at} {} {what} ({}){healed}", fault.verb, fault.id));
+                let (what, healed) = target_and_healing(fault, language);
+                page.line(
+                    2,
+                    &format!("{} {} {what} ({}){healed}", duration(fault.at_ms), fault.verb, fault.id),
+                );
             }
         }
         let failed: Vec<_> = self.steps.iter().filter(|step| step.error.is_some()).collect();
         if !failed.is_empty() {
-            page.line(0, "");
-            page.line(0, &words.steps);
+            page.heading(&text!("Steps"));
             for step in failed {
                 page.line(2, &format!("{} {}", duration(step.at_ms), step.command));
-                page.labelled(&words.error, step.error_text().unwrap_or_default().for_language(language));
+                page.labelled(&text!("error"), step.error_text().unwrap_or_default().for_language(language));
             }
         }
         if !self.bugs.is_empty() {
-            page.line(0, "");
-            page.line(0, &words.bugs);
+            page.heading(&bugs_heading());
             self.bugs.iter().for_each(|bug| page.line(2, bug));
         }
         page.line(0, "");
-        page.line(0, &format!("{}/{} {}", self.points, self.points_max, words.points));
+        page.line(0, &format!("{}/{} {points}", self.points, self.points_max));
         page.text
     }
+}
+
+pub(super) fn bugs_heading() -> Text {
+    text!("Engine or lab errors (not your mistake)")
+}
+
+/// Returns the target of a fault or its error, and a suffix such as `, healed 3s`.
+pub(super) fn target_and_healing(fault: &FaultReport, language: Language) -> (String, String) {
+    let what = fault.error_text().map_or(fault.target.clone(), |error| error.in_language(language));
+    let healed = |at| format!(", {} {}", text!("healed").for_language(language), duration(at));
+    (what, fault.healed_ms.map(healed).unwrap_or_default())
 }
 
 /// Formats the first line of a check. A long title continues on further lines.
@@ -95,6 +98,7 @@ pub(super) fn duration(ms: u64) -> String {
 struct Page {
     text: String,
     width: usize,
+    language: Language,
 }
 
 impl Page {
@@ -103,15 +107,19 @@ impl Page {
         self.text.push('\n');
     }
 
+    fn heading(&mut self, title: &Text) {
+        self.line(0, "");
+        self.line(0, title.for_language(self.language));
+    }
+
     /// Writes `label: text` below a check. Wrapped lines are aligned with the text.
-    fn labelled(&mut self, label: &str, text: &str) {
+    fn labelled(&mut self, label: &Text, text: &str) {
         self.labelled_at("    ", label, text);
     }
 
-    fn labelled_at(&mut self, blanks: &str, label: &str, text: &str) {
-        let label = format!("{blanks}{label}: ");
+    fn labelled_at(&mut self, blanks: &str, label: &Text, text: &str) {
+        let mut label = format!("{blanks}{}: ", label.for_language(self.language));
         let indent = label.width();
-        let mut label = label;
         for line in text.lines() {
             for part in wrapped(line, self.width.saturating_sub(indent).max(20)) {
                 self.line(0, &format!("{label}{part}"));

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::translations::{Translations, error_text};
-use crate::text::{Language, Text};
+use crate::text::{Language, Text, text};
 
 /// The result of grading a submission, or the current state of a live lab.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -102,6 +102,16 @@ impl CheckReport {
 
     pub fn error_in(&self, language: Language) -> Option<&str> {
         self.translations.error_in(language, self.error.as_deref())
+    }
+
+    /// Returns the labels and the values that explain a failure.
+    pub(super) fn details(&self, language: Language) -> impl Iterator<Item = (String, &str)> {
+        let rows = [
+            (text!("expected"), Some(self.expected_in(language)).filter(|expected| !expected.is_empty())),
+            (text!("actual"), Some(self.actual_in(language))),
+            (text!("error"), self.error_in(language)),
+        ];
+        rows.into_iter().filter_map(move |(label, value)| Some((label.in_language(language), value?)))
     }
 
     /// The expected and the actual value for the lab's author, who also sees code.
