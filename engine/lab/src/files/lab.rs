@@ -177,6 +177,11 @@ impl Lab {
         self.tasks.iter().find(|task| task.id == id)
     }
 
+    /// The checks of all tasks, in order.
+    pub(crate) fn checks(&self) -> impl Iterator<Item = &Check> {
+        self.tasks.iter().flat_map(|task| &task.checks)
+    }
+
     /// The setup steps of the lab and of all tasks.
     pub fn setup_steps(&self) -> impl Iterator<Item = &Step> {
         self.setup.iter().chain(self.tasks.iter().flat_map(|task| &task.setup))
@@ -190,8 +195,7 @@ impl Lab {
 
     /// Ids of all questions.
     pub(crate) fn answer_ids(&self) -> Vec<&str> {
-        let answers =
-            self.tasks.iter().flat_map(|task| &task.checks).filter_map(|check| check.answer.as_ref());
+        let answers = self.checks().filter_map(|check| check.answer.as_ref());
         let of_exam = self.exam_questions().iter().map(|question| question.id.as_str());
         answers.map(|answer| answer.id.as_str()).chain(of_exam).collect()
     }
@@ -209,7 +213,7 @@ impl Lab {
 
     /// Total points of all checks.
     pub fn points_max(&self) -> u32 {
-        let points = self.tasks.iter().flat_map(|task| &task.checks).map(|check| check.points);
+        let points = self.checks().map(|check| check.points);
         self.exam.as_ref().map_or_else(|| points.sum(), |exam| exam.points)
     }
 }

@@ -279,7 +279,7 @@ fn try_mutants(
 /// faults. In a repair lab, the setup makes such a check fail. Checks with `always`, `never` or `throughout` may pass.
 fn passing_on_empty_cluster(lab: &LabFolder, idle: &Report) -> Vec<Text> {
     let empty = grade(&lab.without_setup(), &Submission::new(lab.name()), &trusted("nothing", idle.seed));
-    let checks = lab.lab.tasks.iter().flat_map(|task| &task.checks).zip(empty.checks().zip(idle.checks()));
+    let checks = lab.lab.checks().zip(empty.checks().zip(idle.checks()));
     let passed = checks.filter(|(check, ((_, empty), (_, idle)))| {
         matches!(check.timing(), Timing::AtTheEnd | Timing::Eventually(_))
             && [empty.verdict, idle.verdict] == [Verdict::Passed; 2]

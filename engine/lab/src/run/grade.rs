@@ -265,18 +265,12 @@ async fn play(
 
 async fn replay(run: &Arc<Run>, lab: &Lab, submission: &Submission, report: &mut Report) {
     let live = |id: &String| {
-        let mut checks = lab.tasks.iter().flat_map(|task| &task.checks).filter(|check| check.live);
+        let mut checks = lab.checks().filter(|check| check.live);
         checks.any(|check| check.answer.as_ref().is_some_and(|answer| answer.id == *id))
     };
-    run.observe(
-        submission
-            .observed
-            .iter()
-            .filter(|(id, _)| live(id))
-            .map(|(id, v)| (id.clone(), v.clone()))
-            .collect(),
-        submission.played.is_some(),
-    );
+    let mut observed = submission.observed.clone();
+    observed.retain(|id, _| live(id));
+    run.observe(observed, submission.played.is_some());
     run_setup(run, lab, &mut report.bugs).await;
     let mut steps = steps_by_task(lab, &submission.steps);
     if is_for_earlier_version(lab, submission) {

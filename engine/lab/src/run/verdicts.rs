@@ -53,8 +53,7 @@ pub(crate) async fn judge_at_end(
     task: &Task,
     watches: &BTreeMap<String, Watch>,
 ) -> Vec<Judgement> {
-    let judged = judge_all(run, task).await;
-    let checks = task.checks.iter().zip(judged);
+    let checks = task.checks.iter().zip(judge_all(run, task).await);
     checks
         .map(|(check, judged)| watches.get(&check.id).and_then(Watch::violation).unwrap_or(judged))
         .collect()

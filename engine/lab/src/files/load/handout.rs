@@ -15,12 +15,7 @@ impl LabFolder {
             lab_version: self.version(),
             points: self.lab.points_max(),
             questions: Vec::new(),
-            records_all_requests: self
-                .lab
-                .tasks
-                .iter()
-                .flat_map(|task| &task.checks)
-                .any(|check| check.expects_messages()),
+            records_all_requests: self.lab.checks().any(|check| check.expects_messages()),
         };
         for (task, written) in self.lab.tasks.iter().zip(items(&mut lab, "tasks")) {
             // The titles are read from the file, because they may contain variants.
@@ -42,11 +37,11 @@ impl LabFolder {
     }
 }
 
-fn items<'a>(value: &'a mut Value, list: &str) -> impl Iterator<Item = &'a mut Value> + use<'a> {
+pub(super) fn items<'a>(value: &'a mut Value, list: &str) -> impl Iterator<Item = &'a mut Value> + use<'a> {
     value.get_mut(list).and_then(Value::as_array_mut).into_iter().flatten()
 }
 
-fn remove(value: Option<&mut Value>, names: &[&str]) {
+pub(super) fn remove(value: Option<&mut Value>, names: &[&str]) {
     if let Some(Value::Object(fields)) = value {
         fields.retain(|name, _| !names.contains(&name.as_str()));
     }

@@ -34,6 +34,7 @@ use crate::text::{Language, text};
 
 pub use course_file::add_lab_to_course;
 pub use drills::{drill_files, load_drills};
+use handout::{items, remove};
 pub use images::load_images;
 pub(crate) use pages::CHAPTERS;
 pub use pages::{Page, load_pages};
@@ -200,7 +201,7 @@ impl LabFolder {
         fill_in(&mut document);
         for task in document["tasks"].as_array_mut().into_iter().flatten() {
             fill_in(task);
-            task.get_mut("checks").and_then(Value::as_array_mut).into_iter().flatten().for_each(fill_in);
+            items(task, "checks").for_each(fill_in);
         }
         let lab = LabFolder { document, ..self.clone() }.draw_variants(Seed(1)).0;
         LabFolder { lab, readme: self.readme_with(&names), ..self.clone() }
@@ -227,22 +228,13 @@ impl LabFolder {
             return exam.lab_version.clone();
         }
         let mut played = self.document.clone();
-        let forget = |part: &mut Value, fields: &[&str]| {
-            if let Some(part) = part.as_object_mut() {
-                part.retain(|field, _| !fields.contains(&field.as_str()));
+        remove(Some(&mut played), &["metadata", "title", "minutes", "objectives"]);
+        for task in items(&mut played, "tasks") {
+            for check in items(task, "checks") {
+                remove(check.get_mut("answer"), &["equals", "oneOf"]);
+                remove(Some(check), &["title", "points"]);
             }
-        };
-        forget(&mut played, &["metadata", "title", "minutes", "objectives"]);
-        let tasks = played.get_mut("tasks").and_then(Value::as_array_mut);
-        for task in tasks.into_iter().flatten() {
-            forget(task, &["title", "hints", "explanation"]);
-            let checks = task.get_mut("checks").and_then(Value::as_array_mut);
-            for check in checks.into_iter().flatten() {
-                forget(check, &["title", "points"]);
-                if let Some(answer) = check.get_mut("answer") {
-                    forget(answer, &["equals", "oneOf"]);
-                }
-            }
+            remove(Some(task), &["title", "hints", "explanation"]);
         }
         format!("{:016x}", labkit_sim::seed::fnv1a(played.to_string().as_bytes()))
     }
@@ -251,18 +243,12 @@ impl LabFolder {
     pub(crate) fn without_setup(&self) -> LabFolder {
         let mut bare = self.clone();
         bare.lab.setup.clear();
-        if let Some(lab) = bare.document.as_object_mut() {
-            lab.remove("setup");
-        }
+        remove(Some(&mut bare.document), &["setup"]);
         for task in &mut bare.lab.tasks {
             task.faults.clear();
             task.setup.clear();
         }
-        let tasks = bare.document.get_mut("tasks").and_then(Value::as_array_mut);
-        for task in tasks.into_iter().flatten().filter_map(Value::as_object_mut) {
-            task.remove("faults");
-            task.remove("setup");
-        }
+        items(&mut bare.document, "tasks").for_each(|task| remove(Some(task), &["faults", "setup"]));
         bare
     }
 

@@ -7,6 +7,7 @@ use crate::files::policy::GradingPolicy;
 use crate::files::source::Files;
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::document::Part;
+use crate::syntax::template::escaped;
 use crate::text::Text;
 
 /// A policy that is valid according to its schema. Its times, labs and students are not validated yet.
@@ -23,8 +24,7 @@ impl PolicyFile {
 
     /// Creates a diagnostic for the value at a path such as `["labs", "web", "due"]`.
     pub fn problem(&self, path: &[&str], message: Text) -> Diagnostic {
-        let segments =
-            path.iter().map(|segment| format!("/{}", segment.replace('~', "~0").replace('/', "~1")));
+        let segments = path.iter().map(|segment| format!("/{}", escaped(segment)));
         self.0.document.problem(&segments.collect::<String>(), Part::Value, message)
     }
 }

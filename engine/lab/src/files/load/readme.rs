@@ -120,8 +120,7 @@ fn check_block(block: &Block<'_>, section: usize, lab: &Lab) -> Result<(), Text>
 
 fn check_selection(directive: &str, options: &str, lab: &Lab) -> Result<(), Text> {
     let tasks: Vec<&str> = lab.tasks.iter().map(|task| task.id.as_str()).collect();
-    let checks =
-        lab.tasks.iter().flat_map(|task| &task.checks).filter(|check| !check.verb().1.patterns().is_empty());
+    let checks = lab.checks().filter(|check| !check.verb().1.patterns().is_empty());
     let Figure::Messages(selection) = Figure::parse(directive, options)? else { return Ok(()) };
     // An exam's handout has no checks.
     let check = selection.check.filter(|_| lab.mode().shows_results());

@@ -123,7 +123,11 @@ fn template_problems(loaded: &LoadedFile<Submission>, with_files: &Value, lab: &
     let conditions = loaded.typed.answers.iter().filter_map(|(id, answer)| {
         let condition = Condition::from_answer(answer)?;
         let problem = names.check_expression(condition.cel.source(), &condition.bound_names(), &submitted)?;
-        Some(loaded.document.problem(&format!("/answers/{id}/cel"), Part::Value, problem))
+        Some(loaded.document.problem(
+            &format!("/answers/{}/cel", template::escaped(id)),
+            Part::Value,
+            problem,
+        ))
     });
     bad.chain(conditions).collect()
 }

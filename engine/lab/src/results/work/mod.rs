@@ -46,7 +46,7 @@ fn tries(lab: &LabFolder, submission: &Submission, report: &Report, id: &str) ->
     let earlier = recorded.iter().flat_map(|tries| &tries.wrong).take(Tries::WRONG_MAX);
     let mut wrong: Vec<String> =
         earlier.map(|answer| one_line(answer)).filter(|answer| *answer != submitted).collect();
-    let checks = lab.lab.tasks.iter().flat_map(|task| &task.checks).zip(report.checks());
+    let checks = lab.lab.checks().zip(report.checks());
     let verdicts: Vec<Verdict> = checks
         .filter(|(check, _)| check.answer.as_ref().is_some_and(|answer| answer.id == id))
         .map(|(_, (_, graded))| graded.verdict)

@@ -50,9 +50,8 @@ struct Pending {
 
 impl Follower {
     pub fn new(run: Arc<Run>, recorder: Recorder, lab: &Lab) -> Follower {
-        let all = || lab.tasks.iter().flat_map(|task| &task.checks);
-        let checks = all().filter(|check| check.expects_messages()).cloned().collect();
-        let patterns = all().flat_map(|check| check.verb().1.patterns()).cloned().collect();
+        let checks = lab.checks().filter(|check| check.expects_messages()).cloned().collect();
+        let patterns = lab.checks().flat_map(|check| check.verb().1.patterns()).cloned().collect();
         let records_all = lab.exam.as_ref().is_some_and(|exam| exam.records_all_requests);
         let (pending, origins, default_paths) = Default::default();
         let first_revision = run.etcd_revision();

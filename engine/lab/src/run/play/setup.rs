@@ -14,7 +14,7 @@ pub(crate) async fn run_setup(run: &Arc<Run>, lab: &Lab, bugs: &mut Vec<String>)
     // The recorder needs the bodies of external requests, and so do checks, which ignore dry runs.
     run.cluster.world().trace().keep_bodies();
     run.begin_task();
-    let events: Vec<_> = lab.tasks.iter().flat_map(|task| &task.checks).flat_map(Check::events).collect();
+    let events: Vec<_> = lab.checks().flat_map(Check::events).collect();
     if !events.is_empty() {
         run.keep_events(events);
     }

@@ -4,7 +4,6 @@
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use labkit_sim::Component;
 use tokio::time::Instant;
 
 use crate::files::lab::Task;
@@ -35,33 +34,22 @@ pub(crate) struct Judgement {
 pub(crate) struct Watch {
     /// The first violation.
     violation: Arc<Mutex<Option<Judgement>>>,
-    _component: Component,
 }
 
 /// Evaluates a check by its timing, starting at this moment.
 pub(crate) async fn judge(run: &Arc<Run>, check: &Check) -> Judgement {
-    let (_, verb) = check.verb();
     match check.timing() {
-        Timing::AtTheEnd | Timing::Throughout => {
-            judgement(run, verb.evaluate(run, &check.secrets).await, |holds| holds)
-        }
-        Timing::Eventually(span) => evaluate_until_wanted(run, check, span.0, |holds| holds).await,
-        Timing::Always(span) => evaluate_during(run, check, span.0, |holds| !holds).await,
-        Timing::Never(span) => {
-            let judged = evaluate_during(run, check, span.0, |holds| holds).await;
-            negated(judged)
-        }
+        Timing::AtTheEnd | Timing::Throughout => evaluate_once(run, check).await,
+        Timing::Eventually(span) => evaluate_until(run, check, span.0, true).await,
+        Timing::Always(span) => evaluate_until(run, check, span.0, false).await,
+        Timing::Never(span) => negated(evaluate_until(run, check, span.0, true).await),
     }
 }
 
 /// Evaluates a check once.
 pub(crate) async fn evaluate_once(run: &Arc<Run>, check: &Check) -> Judgement {
-    let (_, verb) = check.verb();
-    let result = verb.evaluate(run, &check.secrets).await;
-    match check.timing() {
-        Timing::Never(_) => negated(judgement(run, result, |holds| !holds)),
-        _ => judgement(run, result, |holds| holds),
-    }
+    let judged = judgement(run, check.verb().1.evaluate(run, &check.secrets).await);
+    if matches!(check.timing(), Timing::Never(_)) { negated(judged) } else { judged }
 }
 
 /// Starts to watch a check for violations.
@@ -71,11 +59,11 @@ pub(crate) fn watch(run: &Arc<Run>, check: &Check) -> Watch {
     let (run, check, slot) = (run.clone(), check.clone(), violation.clone());
     let breaks_when_it_holds = matches!(check.timing(), Timing::Never(_));
     component.spawn(async move {
-        let judged =
-            evaluate_during(&run, &check, Duration::MAX, |holds| holds == breaks_when_it_holds).await;
-        *slot.lock().expect("the lock is not poisoned") = Some(judged);
+        let judged = evaluate_until(&run, &check, Duration::MAX, breaks_when_it_holds).await;
+        let passed = judged.passed != breaks_when_it_holds;
+        *slot.lock().expect("the lock is not poisoned") = Some(Judgement { passed, ..judged });
     });
-    Watch { violation, _component: component }
+    Watch { violation }
 }
 
 /// Lets the checks of the task that has just begun read each message before the trace drops it.
@@ -102,37 +90,9 @@ pub(crate) fn follow_trace(run: &Arc<Run>, task: &Task, unread_time_max: Duratio
     });
 }
 
-/// Evaluates a check until the result is as wanted. Fails after `at_most`.
-async fn evaluate_until_wanted(
-    run: &Arc<Run>,
-    check: &Check,
-    at_most: Duration,
-    wanted: fn(bool) -> bool,
-) -> Judgement {
-    let judged = evaluate_until(run, check, at_most, wanted).await;
-    let passed = wanted(judged.result.holds());
-    Judgement { passed, ..judged }
-}
-
-/// Evaluates a check for the whole period. Fails at the first unwanted result.
-async fn evaluate_during(
-    run: &Arc<Run>,
-    check: &Check,
-    during: Duration,
-    unwanted: impl Fn(bool) -> bool,
-) -> Judgement {
-    let judged = evaluate_until(run, check, during, &unwanted).await;
-    let passed = !unwanted(judged.result.holds());
-    Judgement { passed, ..judged }
-}
-
-/// Evaluates a check until `stop` accepts the result or the time is over. Returns the last result.
-async fn evaluate_until(
-    run: &Arc<Run>,
-    check: &Check,
-    at_most: Duration,
-    stop: impl Fn(bool) -> bool,
-) -> Judgement {
+/// Evaluates a check until it holds, or with `holds` unset until it does not, or until the time is over. Returns the last
+/// result.
+async fn evaluate_until(run: &Arc<Run>, check: &Check, at_most: Duration, holds: bool) -> Judgement {
     let (_, verb) = check.verb();
     // Longer than any run, but small enough for tokio's timer.
     const FOREVER: Duration = Duration::from_secs(365 * 24 * 3600);
@@ -140,16 +100,16 @@ async fn evaluate_until(
     loop {
         let seen = run.change_count();
         let result = verb.evaluate(run, &check.secrets).await;
-        if stop(result.holds()) || Instant::now() >= deadline {
-            return judgement(run, result, |holds| holds);
+        if result.holds() == holds || Instant::now() >= deadline {
+            return judgement(run, result);
         }
         let next = check.poll_interval().map_or(deadline, |interval| deadline.min(Instant::now() + interval));
         run.wait_for_change_until(seen, next, false).await;
     }
 }
 
-fn judgement(run: &Run, result: CheckResult, passes: fn(bool) -> bool) -> Judgement {
-    Judgement { passed: passes(result.holds()), at: run.now(), result }
+fn judgement(run: &Run, result: CheckResult) -> Judgement {
+    Judgement { passed: result.holds(), at: run.now(), result }
 }
 
 impl Watch {
@@ -159,10 +119,10 @@ impl Watch {
     }
 }
 
-/// Changes the expected value of a `never` check, which must not hold.
+/// Inverts the verdict and the expected value of a `never` check, which must not hold.
 fn negated(judged: Judgement) -> Judgement {
     let expected = &judged.result.expected;
     let expected = text!("never: {expected}");
     let result = CheckResult { expected, ..judged.result };
-    Judgement { result, ..judged }
+    Judgement { result, passed: !judged.passed, at: judged.at }
 }

@@ -36,7 +36,7 @@ use crate::run::faults::FaultSpec;
 use crate::run::grade::{complete_report, empty};
 use crate::run::play::{Watch, run_setup};
 use crate::run::state::Run;
-use crate::run::steps::{Raft, Step};
+use crate::run::steps::{Heal, Raft, Start, Step, Stop};
 use crate::syntax::duration::{SkippedTime, millis};
 use crate::text::Text;
 use effort::Effort;
@@ -260,18 +260,16 @@ impl Session {
 
     /// Heals a fault.
     pub async fn heal(&self, id: &str) -> Result<String, Text> {
-        self.run_step(Step { heal: Some(crate::run::steps::Heal(id.to_owned())), ..Step::default() }).await
+        self.run_step(Step { heal: Some(Heal(id.to_owned())), ..Step::default() }).await
     }
 
     pub async fn stop(&self, target: &str) -> Result<String, Text> {
-        self.run_step(Step { stop: Some(crate::run::steps::Stop(target.to_owned())), ..Step::default() })
-            .await
+        self.run_step(Step { stop: Some(Stop(target.to_owned())), ..Step::default() }).await
     }
 
     /// Starts a stopped component.
     pub async fn start_component(&self, target: &str) -> Result<String, Text> {
-        self.run_step(Step { start: Some(crate::run::steps::Start(target.to_owned())), ..Step::default() })
-            .await
+        self.run_step(Step { start: Some(Start(target.to_owned())), ..Step::default() }).await
     }
 
     /// Advances the lab's clock by `by`.

@@ -136,13 +136,8 @@ impl Run {
 
     /// Releases held messages and heals all active faults, sorted by id. Returns the errors.
     pub(crate) async fn heal_all(&self) -> Vec<String> {
-        let ids: Vec<String> = self
-            .locked()
-            .faults
-            .iter()
-            .filter(|(_, s)| s.injected.is_some())
-            .map(|(id, _)| id.clone())
-            .collect();
+        let active = |(id, fault): (&String, &FaultState)| fault.injected.as_ref().map(|_| id.clone());
+        let ids: Vec<String> = self.locked().faults.iter().filter_map(active).collect();
         let mut errors = Vec::new();
         if self.cluster.holds_messages()
             && let Err(error) = self.cluster.release_messages().await

@@ -4,14 +4,15 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_api::patch::apply_patch;
+use labkit_api::{Object, Resource};
 use labkit_cluster::client::{Client, PatchKind};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::manifest::{Item, Manifest};
+use super::manifest::{Manifest, kubectl_name};
 use crate::run::state::Run;
-use crate::run::verbs::{RequestTarget, StepContext, StepResult, StepVerb};
+use crate::run::verbs::{RequestTarget, StepContext, StepFailure, StepResult, StepVerb};
 use crate::syntax::objects::is_built_in;
 
 const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
@@ -27,9 +28,9 @@ impl StepVerb for Apply {
             let client = step.client(run)?;
             let mut printed = Vec::new();
             for item in self.0.items()? {
-                let item = item.resolve(&client).await?;
-                let done = apply(&client, &item).await?;
-                printed.push(format!("{} {done}", item.kubectl_name()));
+                let (resource, object) = item.resolve(&client).await?;
+                let done = apply(&client, &resource, &object).await?;
+                printed.push(format!("{} {done}", kubectl_name(&resource, &object.metadata.name)));
             }
             Ok(printed.join("\n"))
         })
@@ -44,21 +45,17 @@ impl StepVerb for Apply {
     }
 }
 
-async fn apply(client: &Client, item: &Item) -> Result<&'static str, String> {
-    let Item { resource, object } = item;
+async fn apply(client: &Client, resource: &Resource, object: &Object) -> Result<&'static str, StepFailure> {
     let (namespace, name) = (&object.metadata.namespace, &object.metadata.name);
     let modified = with_last_applied(object.to_value());
     let live = match client.get(resource, namespace, name).await {
         Ok(live) => live.to_value(),
         Err(error) if error.is_not_found() => {
-            let object = labkit_api::Object::from_value(modified).map_err(|error| error.to_string())?;
-            return client
-                .create(resource, &object)
-                .await
-                .map(|_| "created")
-                .map_err(|error| error.to_string());
+            let object = Object::from_value(modified).map_err(|error| error.to_string())?;
+            client.create(resource, &object).await?;
+            return Ok("created");
         }
-        Err(error) => return Err(error.to_string()),
+        Err(error) => return Err(error.into()),
     };
     let last_applied = live["metadata"]["annotations"][LAST_APPLIED].as_str();
     let last_applied = last_applied.and_then(|text| serde_json::from_str(text).ok()).unwrap_or(Value::Null);
@@ -69,8 +66,8 @@ async fn apply(client: &Client, item: &Item) -> Result<&'static str, String> {
     // Clients do not know the merge keys of custom resources.
     let is_built_in = is_built_in(&resource.gvk.api_version());
     let kind = if is_built_in { PatchKind::Strategic } else { PatchKind::Merge };
-    let patched = client.patch(resource, namespace, name, None, kind, patch).await;
-    patched.map(|_| "configured").map_err(|error| error.to_string())
+    client.patch(resource, namespace, name, None, kind, patch).await?;
+    Ok("configured")
 }
 
 /// Adds the `last-applied-configuration` annotation, in the same format as kubectl.

@@ -21,9 +21,9 @@ impl StepVerb for Create {
             let client = step.client(run)?;
             let mut lines = Vec::new();
             for item in self.0.items()? {
-                let item = item.resolve(&client).await?;
-                let created = client.create(&item.resource, &item.object).await?;
-                lines.push(format!("{} created", kubectl_name(&item.resource, &created.metadata.name)));
+                let (resource, object) = item.resolve(&client).await?;
+                let created = client.create(&resource, &object).await?;
+                lines.push(format!("{} created", kubectl_name(&resource, &created.metadata.name)));
             }
             Ok(lines.join("\n"))
         })

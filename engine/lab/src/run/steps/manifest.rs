@@ -20,55 +20,30 @@ pub struct Manifest {
     pub file: Option<String>,
     /// An object, a list of objects, or a string with YAML.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(with = "ManifestValue")]
+    #[schemars(schema_with = "manifest_schema")]
     pub manifest: Option<Value>,
     /// The namespace for objects that do not specify one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub namespace: Option<String>,
 }
 
-struct ManifestValue;
-
-impl JsonSchema for ManifestValue {
-    fn schema_name() -> std::borrow::Cow<'static, str> {
-        "ManifestValue".into()
-    }
-
-    fn inline_schema() -> bool {
-        true
-    }
-
-    fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
-        schemars::json_schema!({"type": ["object", "array", "string"]})
-    }
+fn manifest_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
+    schemars::json_schema!({"type": ["object", "array", "string"]})
 }
 
 /// An object of a manifest, and the namespace to use if the object has none.
-pub(crate) struct UnresolvedItem {
+pub(crate) struct Item {
     object: Object,
     namespace: Option<String>,
 }
 
-impl UnresolvedItem {
+impl Item {
     /// Looks up the object's resource and fills in the namespace. Custom kinds are looked up at the API server.
-    pub async fn resolve(mut self, client: &Client) -> Result<Item, Text> {
+    pub async fn resolve(mut self, client: &Client) -> Result<(Resource, Object), Text> {
         let resource = discover(client, &self.object.kind, Some(&self.object.api_version)).await?;
         let named = Some(self.object.metadata.namespace.as_str()).filter(|name| !name.is_empty());
         self.object.metadata.namespace = namespace(&resource, named.or(self.namespace.as_deref()));
-        Ok(Item { resource, object: self.object })
-    }
-}
-
-/// An object of a manifest with its resource.
-pub(crate) struct Item {
-    pub resource: Resource,
-    pub object: Object,
-}
-
-impl Item {
-    /// Formats the name like kubectl: `deployment.apps/web`.
-    pub fn kubectl_name(&self) -> String {
-        kubectl_name(&self.resource, &self.object.metadata.name)
+        Ok((resource, self.object))
     }
 }
 
@@ -83,13 +58,13 @@ pub(crate) fn kubectl_name(resource: &Resource, name: &str) -> String {
 
 impl Manifest {
     /// Parses the objects, in order.
-    pub(crate) fn items(&self) -> Result<Vec<UnresolvedItem>, Text> {
+    pub(crate) fn items(&self) -> Result<Vec<Item>, Text> {
         let file = self.file.as_deref().unwrap_or_default();
         let value = self.manifest.as_ref().ok_or_else(|| text!("the file {file} was not loaded"))?;
         documents(value)?.into_iter().map(|value| self.item(value)).collect()
     }
 
-    fn item(&self, value: Value) -> Result<UnresolvedItem, Text> {
+    fn item(&self, value: Value) -> Result<Item, Text> {
         let object = Object::from_value(value).map_err(|error| text!("not a Kubernetes object: {error}"))?;
         if object.kind.is_empty() || object.api_version.is_empty() {
             return Err(text!("an object needs apiVersion and kind"));
@@ -101,7 +76,7 @@ impl Manifest {
         if is_built_in(&object.api_version) {
             resource(&object.kind, Some(&object.api_version))?;
         }
-        Ok(UnresolvedItem { object, namespace: self.namespace.clone() })
+        Ok(Item { object, namespace: self.namespace.clone() })
     }
 
     /// Equivalent kubectl command.

@@ -61,9 +61,7 @@ impl StepVerb for Patch {
                 PatchType::Strategic | PatchType::Merge => PatchKind::Merge,
             };
             let subresource = self.subresource.as_deref();
-            let patched =
-                client.patch(&resource, &namespace, &self.name, subresource, kind, self.patch.clone()).await;
-            patched?;
+            client.patch(&resource, &namespace, &self.name, subresource, kind, self.patch.clone()).await?;
             Ok(format!("{} patched", kubectl_name(&resource, &self.name)))
         })
     }

@@ -6,7 +6,7 @@ use futures::future::BoxFuture;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::manifest::Manifest;
+use super::manifest::{Manifest, kubectl_name};
 use crate::run::state::Run;
 use crate::run::verbs::{RequestTarget, StepContext, StepResult, StepVerb};
 
@@ -21,9 +21,9 @@ impl StepVerb for Replace {
             let client = step.client(run)?;
             let mut lines = Vec::new();
             for item in self.0.items()? {
-                let item = item.resolve(&client).await?;
-                client.replace(&item.resource, &item.object).await?;
-                lines.push(format!("{} replaced", item.kubectl_name()));
+                let (resource, object) = item.resolve(&client).await?;
+                client.replace(&resource, &object).await?;
+                lines.push(format!("{} replaced", kubectl_name(&resource, &object.metadata.name)));
             }
             Ok(lines.join("\n"))
         })

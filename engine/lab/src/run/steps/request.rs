@@ -34,7 +34,7 @@ pub struct Request {
     /// The request body. A resourceVersion of `current` is replaced by the object's current version, and `stale` by an
     /// outdated one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(with = "AnyValue")]
+    #[schemars(schema_with = "body_schema")]
     pub body: Option<Value>,
     /// The program that sends the request, such as curl. The default is kubectl.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -70,20 +70,8 @@ pub enum RequestPatch {
     Apply,
 }
 
-struct AnyValue;
-
-impl JsonSchema for AnyValue {
-    fn schema_name() -> std::borrow::Cow<'static, str> {
-        "AnyValue".into()
-    }
-
-    fn inline_schema() -> bool {
-        true
-    }
-
-    fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
-        schemars::json_schema!({"type": ["object", "array"]})
-    }
+fn body_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
+    schemars::json_schema!({"type": ["object", "array"]})
 }
 
 impl RequestMethod {

@@ -40,9 +40,7 @@ impl StepVerb for Scale {
             let resource = discover(&client, &self.kind, self.api_version.as_deref()).await?;
             let namespace = namespace(&resource, self.namespace.as_deref());
             let patch = json!({"spec": {"replicas": self.replicas}});
-            let scaled =
-                client.patch(&resource, &namespace, &self.name, Some("scale"), PatchKind::Merge, patch).await;
-            scaled?;
+            client.patch(&resource, &namespace, &self.name, Some("scale"), PatchKind::Merge, patch).await?;
             Ok(format!("{} scaled", kubectl_name(&resource, &self.name)))
         })
     }
