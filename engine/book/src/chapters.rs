@@ -41,16 +41,8 @@ pub struct Contents {
 /// Completes a book that mdBook has loaded. Both `labkit book build` and the mdBook preprocessor use it.
 pub fn complete(mut book: Book, contents: &Contents) -> Result<Book, BookError> {
     let templates = Templates::new(contents.language);
-    let (course, schemas) = (&contents.course, &contents.schemas);
-    let scope = Scope {
-        templates: &templates,
-        course,
-        audience: contents.audience,
-        depth: 0,
-        lab: None,
-        schemas,
-        commands: &contents.commands,
-    };
+    let course = &contents.course;
+    let scope = Scope { templates: &templates, contents, depth: 0, lab: None };
     let mut errors: Vec<Text> = Vec::new();
     if contents.pages.is_some() {
         book.items = custom_course::keep_student_chapters(std::mem::take(&mut book.items), course);
@@ -59,31 +51,21 @@ pub fn complete(mut book: Book, contents: &Contents) -> Result<Book, BookError> 
     book.for_each_chapter_mut(|chapter| {
         let file = chapter.source_path.as_deref().map(|path| path.display().to_string()).unwrap_or_default();
         let file = format!("src/{}/{file}", contents.chapters_in.code());
-        let depth = chapter.path.as_deref().map_or(0, |path| path.components().count() - 1);
-        match expand(&file, &chapter.content, Scope { depth, ..scope }) {
-            Ok(content) => chapter.content = untranslated(contents.chapters_in, scope) + &content,
-            Err(found) => errors.extend(found),
-        }
+        let scope = Scope { depth: chapter.path.as_deref().map_or(0, depth), ..scope };
+        let content = expand(&file, &chapter.content, scope, &mut errors);
+        chapter.content = untranslated(contents.chapters_in, scope) + &content;
     });
     if let Some(index) = labs_go_after {
-        let mut sessions = session_chapters(&contents.course, scope, &mut errors);
-        let glossary = glossary(&book.items);
+        let mut sessions = session_chapters(scope, &mut errors);
+        let glossary = glossary(&book);
         for item in &mut sessions {
-            if let BookItem::Chapter(chapter) = item {
-                let up =
-                    "../".repeat(chapter.path.as_deref().map_or(0, |path| path.components().count() - 1));
-                chapter.content = glossary.link(&chapter.content, &up);
+            if let BookItem::Chapter(Chapter { content, path: Some(path), .. }) = item {
+                *content = glossary.link(content, &"../".repeat(depth(path)));
             }
         }
         book.items.splice(index + 1..index + 1, sessions);
     }
-    let mut pages: Vec<BookItem> = Vec::new();
-    for page in contents.pages.iter().flatten() {
-        match author_chapter(page, scope) {
-            Ok(chapter) => pages.push(chapter.into()),
-            Err(found) => errors.extend(found),
-        }
-    }
+    let pages = contents.pages.iter().flatten().map(|page| author_chapter(page, scope, &mut errors));
     book.items.splice(0..0, pages);
     if contents.pages.is_some() {
         custom_course::unlink_omitted_pages(&mut book);
@@ -94,8 +76,7 @@ pub fn complete(mut book: Book, contents: &Contents) -> Result<Book, BookError> 
         path.set_extension("html");
         // In a custom course, the numbers in labkit's chapters do not refer to the labs of that course.
         if contents.pages.is_none() || chapter.source_path.is_none() {
-            chapter.content =
-                lab_numbers::link(&chapter.content, course, &"../".repeat(path.components().count() - 1));
+            chapter.content = lab_numbers::link(&chapter.content, course, &"../".repeat(depth(path)));
         }
         chapter.content.insert_str(0, &language_switch(path, contents));
     });
@@ -103,40 +84,24 @@ pub fn complete(mut book: Book, contents: &Contents) -> Result<Book, BookError> 
 }
 
 /// Reads the page `glossary.md`. Without it there are no terms.
-fn glossary(items: &[BookItem]) -> Glossary {
-    let page = items.iter().find_map(|item| match item {
-        BookItem::Chapter(chapter) if chapter.path.as_deref() == Some(Path::new("glossary.md")) => {
-            Some(chapter)
-        }
-        _ => None,
-    });
+fn glossary(book: &Book) -> Glossary {
+    let page = book.chapters().find(|chapter| chapter.path.as_deref() == Some(Path::new("glossary.md")));
     page.map_or_else(Glossary::default, |page| Glossary::parse(&page.content))
 }
 
 /// Returns the chapter and the labs of every session, and then the pages for lecturers.
-fn session_chapters(course: &CoursePage, scope: Scope<'_>, errors: &mut Vec<Text>) -> Vec<BookItem> {
-    let mut items: Vec<BookItem> = Vec::new();
-    let mut push = |items: &mut Vec<BookItem>, chapter: Result<Chapter, Vec<Text>>| match chapter {
-        Ok(chapter) => items.push(chapter.into()),
-        Err(found) => errors.extend(found),
-    };
-    for session in &course.sessions {
+fn session_chapters(scope: Scope<'_>, errors: &mut Vec<Text>) -> Vec<BookItem> {
+    let (sessions, mut items) = (&scope.contents.course.sessions, Vec::new());
+    for session in sessions {
         items.push(BookItem::PartTitle(session.title.clone()));
-        if let Some(chapter) = &session.chapter {
-            push(&mut items, author_chapter(chapter, scope));
-        }
-        for lab in &session.labs {
-            push(&mut items, lab_chapter(lab, scope));
-        }
+        items.extend(session.chapter.iter().map(|page| author_chapter(page, scope, errors)));
+        items.extend(session.labs.iter().map(|lab| lab_chapter(lab, scope, errors)));
     }
-    let lecturers: Vec<&AuthorPage> =
-        course.sessions.iter().filter_map(|session| session.lecturer.as_ref()).collect();
-    if !lecturers.is_empty() {
+    if sessions.iter().any(|session| session.lecturer.is_some()) {
         items.push(BookItem::PartTitle(text!("Lecturer's notes").in_language(scope.templates.language)));
     }
-    for page in lecturers {
-        push(&mut items, author_chapter(page, scope));
-    }
+    let lecturers = sessions.iter().filter_map(|session| session.lecturer.as_ref());
+    items.extend(lecturers.map(|page| author_chapter(page, scope, errors)));
     items
 }
 
@@ -145,11 +110,11 @@ fn has_labs(item: &BookItem) -> bool {
     Page::parse(&chapter.content).blocks.iter().any(|block| block.directive() == Some(Directive::Labs))
 }
 
-fn lab_chapter(lab: &LabPage, scope: Scope<'_>) -> Result<Chapter, Vec<Text>> {
+fn lab_chapter(lab: &LabPage, scope: Scope<'_>, errors: &mut Vec<Text>) -> BookItem {
     let readme = lab.written_in.markdown_file("README");
     let place = lab.chapter();
-    let scope = Scope { depth: depth(&place), lab: Some(lab), ..scope };
-    let prose = expand(&format!("labs/{}/{readme}", lab.folder), &lab.prose, scope)?;
+    let scope = Scope { depth: depth(place.as_ref()), lab: Some(lab), ..scope };
+    let prose = expand(&format!("labs/{}/{readme}", lab.folder), &lab.prose, scope, errors);
     // The title comes from lab.yaml.
     let start = without_title(&Page::parse(&prose).blocks).first().map_or(prose.len(), |block| block.start);
     let prose = &prose[start..];
@@ -157,13 +122,13 @@ fn lab_chapter(lab: &LabPage, scope: Scope<'_>) -> Result<Chapter, Vec<Text>> {
     let number = lab.number.as_ref().map(|number| format!("<span class=\"number\">{number}</span> "));
     let title = number.unwrap_or_default() + &plain::to_markdown(&lab.name);
     let content = format!("# {title}\n\n{head}\n\n{}{prose}", untranslated(lab.written_in, scope));
-    chapter(&lab.title, content, &place, &lab.linked_pages, scope)
+    chapter(&lab.title, content, &place, &lab.linked_pages, scope, errors)
 }
 
-fn author_chapter(page: &AuthorPage, scope: Scope<'_>) -> Result<Chapter, Vec<Text>> {
-    let scope = Scope { depth: depth(&page.place), ..scope };
-    let content = untranslated(page.written_in, scope) + &expand(&page.file, &page.text, scope)?;
-    chapter(&page.title, content, &page.place, &page.linked_pages, scope)
+fn author_chapter(page: &AuthorPage, scope: Scope<'_>, errors: &mut Vec<Text>) -> BookItem {
+    let scope = Scope { depth: depth(page.place.as_ref()), ..scope };
+    let content = untranslated(page.written_in, scope) + &expand(&page.file, &page.text, scope, errors);
+    chapter(&page.title, content, &page.place, &page.linked_pages, scope, errors)
 }
 
 /// Returns the note for a page that is not in the book's language. The theme's script reads the page's language from it.
@@ -183,26 +148,23 @@ fn chapter(
     place: &str,
     linked_pages: &[LinkedPage],
     scope: Scope<'_>,
-) -> Result<Chapter, Vec<Text>> {
+    errors: &mut Vec<Text>,
+) -> BookItem {
     let mut chapter = Chapter::new(title, content, place, Vec::new());
     chapter.source_path = None;
-    for linked_page in linked_pages {
-        let content = expand(
-            &linked_page.file,
-            &linked_page.text,
-            Scope { depth: depth(&linked_page.place), ..scope },
-        )?;
-        let name = Page::parse(&linked_page.text).title().unwrap_or(&linked_page.file).to_owned();
-        let mut below = Chapter::new(&name, content, &linked_page.place, vec![title.to_owned()]);
+    for LinkedPage { file, place, text } in linked_pages {
+        let content = expand(file, text, Scope { depth: depth(place.as_ref()), ..scope }, errors);
+        let name = Page::parse(text).title().unwrap_or(file).to_owned();
+        let mut below = Chapter::new(&name, content, place, vec![title.to_owned()]);
         below.source_path = None;
         chapter.sub_items.push(below.into());
     }
-    Ok(chapter)
+    chapter.into()
 }
 
 /// Number of folders between the book's root and a chapter.
-fn depth(place: &str) -> usize {
-    place.matches('/').count()
+fn depth(place: &Path) -> usize {
+    place.components().count() - 1
 }
 
 /// Links to the translations of a page. The theme's script moves them to the header.

@@ -1,20 +1,17 @@
 //! Expands directives such as `{{task survive}}`, each on its own line, with content from the lab or its run. Code
 //! blocks are not changed, except that `mermaid` blocks become diagrams.
 
-use std::collections::BTreeMap;
-
 use handlebars::html_escape;
 use labkit_lab::page::{Block, Directive, Kind, Page};
 use labkit_lab::{Text, text};
 use serde::Serialize;
-use serde_json::{Value, json};
+use serde_json::json;
 
-use crate::Audience;
-use crate::commands::CommandPage;
+use crate::chapters::Contents;
 use crate::diagram::Diagram;
 use crate::figure;
 use crate::kubectl::commands;
-use crate::page::{CoursePage, LabPage, RunPage, TaskPage};
+use crate::page::{LabPage, RunPage, TaskPage};
 use crate::quiz::Quiz;
 use crate::schema::Schema;
 use crate::templates::Templates;
@@ -27,22 +24,18 @@ const DETAILS_END: &str = "\n</details>\n\n";
 #[derive(Debug, Clone, Copy)]
 pub struct Scope<'a> {
     pub templates: &'a Templates,
-    pub course: &'a CoursePage,
-    pub audience: Audience,
+    pub contents: &'a Contents,
     /// Number of folders between the book's root and the chapter, for relative links.
     pub depth: usize,
     /// The lab that the chapter belongs to.
     pub lab: Option<&'a LabPage>,
-    /// JSON schemas by file name: `lab.schema.json`.
-    pub schemas: &'a BTreeMap<String, Value>,
-    pub commands: &'a [CommandPage],
 }
 
-/// Expands the directives of a chapter. Returns all errors if there are any, each with its position.
-pub fn expand(file: &str, content: &str, scope: Scope<'_>) -> Result<String, Vec<Text>> {
-    let blocks = Page::parse(content).blocks_for(scope.audience.reader());
+/// Expands the directives of a chapter. Those that fail are added to `errors`, each with its position.
+pub fn expand(file: &str, content: &str, scope: Scope<'_>, errors: &mut Vec<Text>) -> String {
+    let blocks = Page::parse(content).blocks_for(scope.contents.audience.reader());
     let mut rest = &blocks[..];
-    let (mut expanded, mut errors) = (String::with_capacity(content.len()), Vec::new());
+    let mut expanded = String::with_capacity(content.len());
     // The offsets at which the open `<details>` end, with the innermost last.
     let mut open = Vec::new();
     while let Some(block) = rest.split_off_first() {
@@ -62,8 +55,7 @@ pub fn expand(file: &str, content: &str, scope: Scope<'_>) -> Result<String, Vec
             }
         }
     }
-    expanded.push_str(&DETAILS_END.repeat(open.len()));
-    if errors.is_empty() { Ok(expanded) } else { Err(errors) }
+    expanded + &DETAILS_END.repeat(open.len())
 }
 
 /// `body` is what a quiz or speaker notes consist of.
@@ -86,7 +78,7 @@ fn text_of(block: &Block<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Result<St
 }
 
 fn render(directive: Directive<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Result<String, Text> {
-    let (templates, course) = (scope.templates, scope.course);
+    let (templates, course) = (scope.templates, &scope.contents.course);
     let details = |name: &str, summary: Text| {
         format!(
             "<details class=\"{name}\"><summary>{}</summary>",
@@ -103,7 +95,7 @@ fn render(directive: Directive<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Res
         // `chapters` inserts the lab chapters here.
         Directive::Labs => String::new(),
         Directive::Begin => of_course("begin"),
-        Directive::Commands => templates.render("commands", &scope.commands),
+        Directive::Commands => templates.render("commands", &scope.contents.commands),
         Directive::Course => of_course("course"),
         Directive::Drills => course.drills.iter().map(|drills| templates.render("drills", drills)).collect(),
         Directive::Schema(file) => schema(file, scope)?,
@@ -140,7 +132,7 @@ fn lab<'a>(name: &str, scope: Scope<'a>) -> Result<&'a LabPage, Text> {
 }
 
 fn lab_of_course<'a>(id: &str, scope: Scope<'a>) -> Result<&'a LabPage, Text> {
-    let mut labs = scope.course.sessions.iter().flat_map(|session| &session.labs);
+    let mut labs = scope.contents.course.sessions.iter().flat_map(|session| &session.labs);
     labs.find(|lab| lab.id == id).ok_or_else(|| text!("there is no lab {name} in this course", name = id))
 }
 
@@ -151,11 +143,11 @@ fn task<'a>(id: &str, lab: &'a LabPage) -> Result<&'a TaskPage, Text> {
 }
 
 fn schema(file: &str, scope: Scope<'_>) -> Result<String, Text> {
-    let files = || scope.schemas.keys().map(String::as_str).collect::<Vec<_>>().join(", ");
-    let schema = scope
-        .schemas
-        .get(file)
-        .ok_or_else(|| text!("unknown schema {file}; available: {known}", known = files()))?;
+    let schemas = &scope.contents.schemas;
+    let Some(schema) = schemas.get(file) else {
+        let known = Vec::from_iter(schemas.keys().map(String::as_str)).join(", ");
+        return Err(text!("unknown schema {file}; available: {known}"));
+    };
     Ok(scope.templates.render("schema", &Schema::of(schema, scope.templates.language)))
 }
 
@@ -183,21 +175,12 @@ mod tests {
     use crate::Language;
     use crate::sample;
 
-    #[track_caller]
-    fn expanded(language: Language, content: &str) -> Result<String, Vec<Text>> {
-        let templates = Templates::new(language);
-        let contents = sample::contents(language);
-        let lab = sample::lab(language);
-        let scope = Scope {
-            templates: &templates,
-            course: &contents.course,
-            audience: contents.audience,
-            depth: 0,
-            lab: Some(&lab),
-            schemas: &contents.schemas,
-            commands: &contents.commands,
-        };
-        expand("labs/x/README.md", content, scope)
+    fn expanded(language: Language, content: &str) -> Result<String, Vec<String>> {
+        let (templates, contents) = (&Templates::new(language), &sample::contents(language));
+        let scope = Scope { templates, contents, depth: 0, lab: contents.course.first_lab() };
+        let mut errors = Vec::new();
+        let text = expand("labs/x/README.md", content, scope, &mut errors);
+        if errors.is_empty() { Ok(text) } else { Err(errors.into_iter().map(String::from).collect()) }
     }
 
     /// Compares the result with `testdata/<name>.html`. `LABKIT_BLESS` rewrites the file instead.
@@ -234,7 +217,7 @@ mod tests {
         let drawn = expanded(Language::En, "{{diagram kill-the-leader components=etcd2, etcd3}}\n").unwrap();
         assert!(drawn.contains(">1.20 s later</text>") && !drawn.contains("writer"), "{drawn}");
         let errors = expanded(Language::En, "{{picture task=nope}}\n").unwrap_err();
-        assert!(errors[0].en.contains(":1: the lab has no task `nope`"), "{errors:?}");
+        assert!(errors[0].contains(":1: the lab has no task `nope`"), "{errors:?}");
     }
 
     #[test]
@@ -271,7 +254,7 @@ mod tests {
             "labs/x/README.md:1: the quiz has no right option; mark one with `- [x]`",
             "labs/x/README.md:5: `notes` must be followed by a quotation: lines that start with `>`",
         ];
-        assert_eq!(Vec::from_iter(errors.into_iter().map(String::from)), expected);
+        assert_eq!(errors, expected);
     }
 
     #[test]
@@ -289,7 +272,6 @@ mod tests {
             "{{task nope}}\n\n{{taks survive}}\n{{hints}}\n{{results x}}\n{{schema y}}\n",
         )
         .unwrap_err();
-        let errors: Vec<String> = errors.into_iter().map(String::from).collect();
         let expected = [
             "labs/x/README.md:1: kill-the-leader has no task nope; available: survive",
             "labs/x/README.md:3: unknown directive `taks`; available: hints, task, diagram, picture, afterwards, fold, notes, objectives, quiz, results, solution, timeline, begin, commands, course, drills, kubectl, labs, schema",

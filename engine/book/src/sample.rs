@@ -75,7 +75,7 @@ fn course(language: Language) -> CoursePage {
     CoursePage { title, sessions: vec![session], drills: None }
 }
 
-pub(crate) fn lab(language: Language) -> LabPage {
+fn lab(language: Language) -> LabPage {
     let say = |en: &str, ko: &str| if language == Language::Ko { ko } else { en }.to_owned();
     let prose = "# Repeated\n\n{{objectives}}\n\n## Survive\n\n{{task survive}}\n\nDo it.\n\n{{hints survive}}\n\n## Run\n\n{{results}}\n\n{{diagram}}\n\n{{timeline}}\n";
     let check = |id: &str, title: String, points| CheckPage { id: id.to_owned(), title, points };
