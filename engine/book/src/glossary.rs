@@ -54,16 +54,13 @@ impl Glossary {
     pub fn link(&self, page: &str, up: &str) -> String {
         let Some(terms) = &self.terms else { return page.to_owned() };
         let (prose, lower_case) = (prose(page), page.to_ascii_lowercase());
-        let is_prose = |at: usize| {
-            prose.get(prose.partition_point(|text| text.end <= at)).is_some_and(|text| text.contains(&at))
-        };
         let (mut linked, mut copied, mut anchors) = (String::new(), 0, BTreeSet::new());
         for found in terms.captures_iter(&lower_case) {
             let Range { start, end } = found.get_match().range();
             let (before, after) = (&page[..start], &page[end..]);
             let term = found[1].split_whitespace().collect::<Vec<_>>().join(" ");
             let Some(entry) = self.entries.get(&term) else { continue };
-            if !is_prose(start) || !is_prose(end - 1) || !is_whole_word(before, after) {
+            if !covers(&prose, start) || !covers(&prose, end - 1) || !is_whole_word(before, after) {
                 continue;
             }
             let is_bold = before.ends_with("**") && after.starts_with("**");
@@ -114,6 +111,11 @@ pub(crate) fn prose(page: &str) -> Vec<Range<usize>> {
         }
     }
     texts
+}
+
+/// Whether one of the sorted ranges contains an offset.
+pub(crate) fn covers(ranges: &[Range<usize>], at: usize) -> bool {
+    ranges.get(ranges.partition_point(|range| range.end <= at)).is_some_and(|range| range.contains(&at))
 }
 
 /// Whether the text between `before` and `after` is not part of a longer word, a name or a path.

@@ -7,7 +7,7 @@ use std::sync::LazyLock;
 use pulldown_cmark::{Event, Options, Parser, Tag};
 use regex::Regex;
 
-use crate::glossary::prose;
+use crate::glossary::{covers, prose};
 use crate::page::CoursePage;
 
 const LIST: &str = r"\d+\.\d+(?:\s*(?:,\s*(?:and|or)|and|or|to|[,·~–-]|와|과|부터|또는|및)\s*\d+\.\d+)*";
@@ -31,9 +31,6 @@ pub(crate) fn link(page: &str, course: &CoursePage, up: &str) -> String {
     let mut lists: Vec<Range<usize>> = MENTION.find_iter(page).map(|list| list.range()).collect();
     lists.extend(in_tables(page));
     lists.sort_by_key(|list| list.start);
-    let covers = |ranges: &[Range<usize>], at: usize| {
-        ranges.get(ranges.partition_point(|range| range.end <= at)).is_some_and(|range| range.contains(&at))
-    };
     let replace = |found: &regex::Captures<'_>| {
         let (number, at) = (&found[0], found.get_match().start());
         let mut labs = course.sessions.iter().flat_map(|session| &session.labs);

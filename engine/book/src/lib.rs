@@ -105,15 +105,9 @@ pub struct ReferenceRun {
     pub excerpt: Arc<Excerpt>,
 }
 
-/// A book on disk.
-#[derive(Debug)]
-pub struct BuiltBook {
-    /// The start page with links to all languages.
-    pub index: PathBuf,
-}
-
 /// Builds the book in all languages of the course. It is written next to `out` and moved there when it is complete.
-pub fn build(options: BuildOptions<'_>) -> Result<BuiltBook, BookError> {
+/// Returns the start page, which links to all languages.
+pub fn build(options: BuildOptions<'_>) -> Result<PathBuf, BookError> {
     let BuildOptions { course, files, runs, .. } = &options;
     let input = BookInput {
         course,

@@ -73,20 +73,19 @@ fn add_file(
         return;
     }
     let Ok(bytes) = files.read(source) else { return };
-    match String::from_utf8(bytes) {
-        Ok(text) if source.ends_with(".md") => {
-            linked.linked_pages.push(LinkedPage {
-                file: source.to_owned(),
-                place: place.clone(),
-                text: String::new(),
-            });
-            let index = linked.linked_pages.len() - 1;
-            let page = Source { file: source, place: &place, text: &text, audience };
-            linked.linked_pages[index].text = follow_page(files, places, page, linked);
-        }
-        Ok(text) => drop(linked.files.insert(place, text.into_bytes())),
-        Err(no_text) => drop(linked.files.insert(place, no_text.into_bytes())),
-    }
+    let Some(text) = str::from_utf8(&bytes).ok().filter(|_| source.ends_with(".md")) else {
+        linked.files.insert(place, bytes);
+        return;
+    };
+    // The page is listed before its links are followed, because they can lead back to it.
+    let index = linked.linked_pages.len();
+    linked.linked_pages.push(LinkedPage {
+        file: source.to_owned(),
+        place: place.clone(),
+        text: String::new(),
+    });
+    linked.linked_pages[index].text =
+        follow_page(files, places, Source { file: source, place: &place, text, audience }, linked);
 }
 
 /// Whether a file of the course contains answers, a solution or notes for lecturers.

@@ -10,7 +10,6 @@ use mdbook_preprocessor::book::Book;
 use mdbook_preprocessor::{Preprocessor, PreprocessorContext};
 use serde_json::json;
 
-use crate::BuiltBook;
 use crate::Language;
 use crate::chapters::{Contents, complete};
 use crate::disk::{cannot_write, list_files, read_file, remove, write_file};
@@ -30,7 +29,7 @@ pub(crate) fn build(
     out: &Path,
     languages: Vec<Contents>,
     engine: Option<&Engine>,
-) -> Result<BuiltBook, BookError> {
+) -> Result<PathBuf, BookError> {
     let out = std::path::absolute(out).map_err(cannot_write(out))?;
     check_output_folder(&out)?;
     let folder = out.parent().unwrap_or(&out).to_owned();
@@ -49,7 +48,7 @@ pub(crate) fn build(
     }
     fs::rename(&fresh, &out).map_err(cannot_write(&out))?;
     remove(&old)?;
-    Ok(BuiltBook { index: out.join("index.html") })
+    Ok(out.join("index.html"))
 }
 
 fn write(root: &Path, fresh: &Path, contents: Vec<Contents>) -> Result<(), BookError> {
@@ -180,7 +179,7 @@ mod tests {
         Path::new(env!("CARGO_MANIFEST_DIR")).join("../../book")
     }
 
-    fn built(out: &Path) -> Result<BuiltBook, BookError> {
+    fn built(out: &Path) -> Result<PathBuf, BookError> {
         build(&book(), out, Language::built_in().map(sample::contents).collect(), None)
     }
 
@@ -197,7 +196,7 @@ mod tests {
         for old in [MARKER, "en/stale.html"] {
             write_file(&out.join(old), b"").unwrap();
         }
-        assert!(built(&out).unwrap().index.is_file());
+        assert!(built(&out).unwrap().is_file());
         assert!(out.join(MARKER).is_file() && !out.join("en/stale.html").exists());
         assert_eq!(pages(&out.join("en")), pages(&out.join("ko")), "both languages have the same pages");
         assert!(out.join("ko/labs/session-2/kill-the-leader/index.html").is_file());

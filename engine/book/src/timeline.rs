@@ -30,7 +30,6 @@ pub struct Row {
     pub from: String,
     /// Empty for an event inside a component.
     pub to: String,
-    pub kind: String,
     pub text: String,
     /// `×3`, or empty for a single message.
     pub count: String,
@@ -52,7 +51,6 @@ pub fn timeline(excerpt: &Excerpt, language: Language) -> Timeline {
             time: duration(group.first.at_ms, language),
             from: group.first.from.clone(),
             to: if group.kind == FrameKind::Event { String::new() } else { group.first.to.clone() },
-            kind: group.first.kind.clone(),
             text: group.text.clone(),
             count: group.count(),
             failure: group.kind == FrameKind::Failure,

@@ -53,6 +53,7 @@ impl Svg {
     /// Returns the element, on one line. `title` is read to those who cannot see it.
     pub fn finish(self, title: &str) -> String {
         let Svg { size: (width, height), body } = self;
+        let title = html_escape(title);
         let style = format!("width:{width:.0}px;min-width:{:.0}px", width * SCALE_MIN);
         format!(
             r#"<svg viewBox="0 0 {width:.0} {height:.0}" style="{style}" role="img" aria-label="{title}">{body}</svg>"#

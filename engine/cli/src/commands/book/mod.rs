@@ -114,7 +114,7 @@ fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Re
     }
     let reports = runs.into_iter().map(|run| run.report).collect();
     let labs = course.labs().map(|(_, lab)| lab.name().to_owned()).collect();
-    Ok(Built { index: built.map_err(failure)?.index, has_engine, reports, labs, interrupted })
+    Ok(Built { index: built.map_err(failure)?, has_engine, reports, labs, interrupted })
 }
 
 /// Grades each lab's reference solution.
