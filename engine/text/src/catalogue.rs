@@ -81,9 +81,12 @@ pub fn plural_form(language: Language, count: u64) -> usize {
     find(language, |catalogue| Some(catalogue.plural_form(count))).unwrap_or(usize::from(count != 1))
 }
 
-pub(crate) fn languages() -> Vec<Language> {
-    let installed = INSTALLED.read().unwrap_or_else(PoisonError::into_inner);
-    Language::built_in().chain(installed.keys().copied()).collect()
+impl Language {
+    /// The built-in languages, and those whose catalogue a course has installed.
+    pub fn with_catalogue() -> Vec<Language> {
+        let installed = INSTALLED.read().unwrap_or_else(PoisonError::into_inner);
+        Language::built_in().chain(installed.keys().copied()).collect()
+    }
 }
 
 pub(crate) fn translate(message: Message<'_>, count: u64, language: Language) -> Option<String> {

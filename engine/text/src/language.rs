@@ -47,11 +47,6 @@ impl Language {
         [Language::En].into_iter().chain(catalogue::BUILT_IN.iter().map(|(language, _)| *language))
     }
 
-    /// The built-in languages, and those whose catalogue a course has installed.
-    pub fn with_catalogue() -> Vec<Language> {
-        catalogue::languages()
-    }
-
     /// Reads a tag or a locale, such as `pt-br` or `ko_KR.UTF-8`. The regions of a built-in language are that language.
     /// Anything else, such as `C`, is English.
     pub fn of_tag(tag: &str) -> Language {

@@ -67,7 +67,7 @@ impl<'a> Message<'a> {
     /// form of a plural. A placeholder without a value stays as it is.
     pub fn format(self, count: u64, values: &[(&str, Cow<'_, Text>)]) -> Text {
         let of_values = values.iter().flat_map(|(_, value)| value.languages());
-        Text::from_fn(catalogue::languages().into_iter().chain(of_values), |language| {
+        Text::from_fn(Language::with_catalogue().into_iter().chain(of_values), |language| {
             match catalogue::translate(self, count, language) {
                 Some(template) => fill(&template, values, language),
                 None if count == 1 || self.plural.is_empty() => fill(self.id, values, language),
@@ -94,7 +94,7 @@ impl<'a> Message<'a> {
 impl Text {
     /// Looks up a text without placeholders that is known only at run time, such as a description in a schema.
     pub fn translated(english: &str) -> Text {
-        Text::from_fn(catalogue::languages(), |language| {
+        Text::from_fn(Language::with_catalogue(), |language| {
             catalogue::translate(Message::new(english), 1, language).unwrap_or_else(|| english.to_owned())
         })
     }

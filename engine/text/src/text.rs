@@ -74,11 +74,6 @@ impl Text {
     pub fn languages(&self) -> impl Iterator<Item = Language> {
         self.translations.keys().copied()
     }
-
-    /// The texts of [`Text::languages`].
-    pub fn translations(&self) -> impl Iterator<Item = (Language, &str)> {
-        self.translations.iter().map(|(language, text)| (*language, text.as_str()))
-    }
 }
 
 impl From<String> for Text {
@@ -103,9 +98,9 @@ impl From<Text> for String {
 /// Always writes `en` and `ko`, because programs that read labkit's JSON rely on both.
 impl Serialize for Text {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let always = [Language::En, Language::Ko].map(|language| (language, self.for_language(language)));
-        let others = self.translations().filter(|(language, _)| *language != Language::Ko);
-        serializer.collect_map(always.into_iter().chain(others))
+        let others = self.languages().filter(|language| *language != Language::Ko);
+        let languages = [Language::En, Language::Ko].into_iter().chain(others);
+        serializer.collect_map(languages.map(|language| (language, self.for_language(language))))
     }
 }
 
