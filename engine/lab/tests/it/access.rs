@@ -150,6 +150,7 @@ fn a_killed_leader_writes_nothing() {
     assert_eq!(failed(&report), ["healed"], "{:#?}", report.checks().collect::<Vec<_>>());
     let healed = report.checks().find(|(_, check)| check.id == "healed").unwrap().1;
     assert_eq!(healed.error.as_deref(), Some("the fault scheduler has not been healed"));
+    assert_eq!(healed.error_in(labkit_lab::Language::Ko), Some("scheduler 장애가 복구되지 않았습니다"));
 }
 
 #[test]

@@ -131,5 +131,8 @@ fn steps_after_the_deadline_fail() {
     let errors: Vec<Option<&str>> = report.steps[1..].iter().map(|step| step.error.as_deref()).collect();
     let late = Some("the run has reached its time limit of 1m0s");
     assert_eq!(errors, [None, late, late]);
+    assert!(
+        report.to_text(labkit_lab::Language::Ko, 100).contains("오류: 실행 시간 한도(1m0s)에 도달했습니다")
+    );
     assert_eq!((report.bugs.len(), report.virtual_ms), (0, 60_000));
 }

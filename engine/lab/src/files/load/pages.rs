@@ -103,7 +103,7 @@ mod tests {
 
     #[test]
     fn a_page_may_be_utf_16_like_a_readme() {
-        let bytes = "\u{feff}# 규칙\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
+        let bytes: Vec<u8> = "\u{feff}# 규칙\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
         let pages = load_pages(&MemoryFiles([("chapters/a.md".to_owned(), bytes)].into())).unwrap();
         assert_eq!(pages[0].text[&Language::En], "# 규칙\n");
     }

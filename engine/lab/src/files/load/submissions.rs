@@ -123,11 +123,8 @@ fn template_problems(loaded: &LoadedFile<Submission>, with_files: &Value, lab: &
     let conditions = loaded.typed.answers.iter().filter_map(|(id, answer)| {
         let condition = Condition::from_answer(answer)?;
         let problem = names.check_expression(condition.cel.source(), &condition.bound_names(), &submitted)?;
-        Some(loaded.document.problem(
-            &format!("/answers/{}/cel", template::escaped(id)),
-            Part::Value,
-            problem,
-        ))
+        let pointer = format!("/answers/{}/cel", template::escaped(id));
+        Some(loaded.document.problem(&pointer, Part::Value, problem))
     });
     bad.chain(conditions).collect()
 }

@@ -9,7 +9,6 @@ use serde_json::Value;
 use super::markdown::{code, escaped};
 use super::source::Source;
 use super::types::{CheckReport, Report, TaskReport, Verdict};
-
 use super::work::Work;
 use crate::results::copies::{self, Evidence, Finding};
 use crate::text::{Language, Text, text};
@@ -332,16 +331,13 @@ pub(super) mod tests {
         let graded = |student: &str, outcome, verdicts: [Verdict; 2], problems: &[&str]| {
             let points = verdicts.map(|verdict| if verdict == Verdict::Passed { 2 } else { 0 });
             let checks = vec![check("key", points[0], verdicts[0]), check("name", points[1], verdicts[1])];
+            let problems = problems.iter().map(|text| (*text).to_owned()).collect();
             GradedSubmission {
                 outcome,
                 points: points.iter().sum(),
                 seed: 7,
                 tasks: vec![TaskReport { id: "put".to_owned(), title: None, checks }],
-                ..GradedSubmission::absent(
-                    student,
-                    4,
-                    problems.iter().map(|text| (*text).to_owned()).collect(),
-                )
+                ..GradedSubmission::absent(student, 4, problems)
             }
         };
         use Verdict::{Failed, Passed, Skipped};

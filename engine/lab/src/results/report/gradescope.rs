@@ -5,7 +5,6 @@ use serde_json::{Map, Value, json};
 
 use super::class::{ClassReport, GradedSubmission, Outcome};
 use super::types::{CheckReport, Verdict};
-
 use crate::text::{Language, text};
 
 /// When Gradescope shows the results to the student.

@@ -4,7 +4,6 @@ use std::fmt::Write as _;
 
 use super::text::{bugs_heading, duration, target_and_healing};
 use super::types::Report;
-
 use crate::text::{Language, Text, text};
 
 impl Report {

@@ -7,7 +7,6 @@ use textwrap::{Options, WordSeparator, WordSplitter};
 use unicode_width::UnicodeWidthStr;
 
 use super::types::{CheckReport, FaultReport, Report};
-
 use crate::text::{Language, Text, text};
 
 impl Report {

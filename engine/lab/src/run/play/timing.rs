@@ -90,8 +90,7 @@ pub(crate) fn follow_trace(run: &Arc<Run>, task: &Task, unread_time_max: Duratio
     });
 }
 
-/// Evaluates a check until it holds, or with `holds` unset until it does not, or until the time is over. Returns the last
-/// result.
+/// Evaluates a check until its result equals `holds` or the time is over. Returns the last result.
 async fn evaluate_until(run: &Arc<Run>, check: &Check, at_most: Duration, holds: bool) -> Judgement {
     let (_, verb) = check.verb();
     // Longer than any run, but small enough for tokio's timer.

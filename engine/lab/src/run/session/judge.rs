@@ -309,9 +309,9 @@ impl Session {
     #[doc(hidden)]
     pub fn correct_answers<'a>(&'a self, id: &'a str) -> BoxFuture<'a, Vec<Value>> {
         Box::pin(async move {
-            let checks = self.lab().checks();
-            let mut answers = checks.filter_map(|check| check.answer.as_ref());
-            match answers.find(|answer| answer.id == id) {
+            let found =
+                self.lab().checks().find_map(|check| check.answer.as_ref().filter(|answer| answer.id == id));
+            match found {
                 Some(answer) => answer.correct_answers(&self.inner.run).await.unwrap_or_default(),
                 None => Vec::new(),
             }
