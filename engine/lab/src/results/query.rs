@@ -147,9 +147,8 @@ impl Query {
     }
 
     /// Filters recorded messages.
-    pub fn filter(&self, entries: Vec<TimelineEntry>) -> Vec<TimelineEntry> {
+    pub fn filter(&self, mut entries: Vec<TimelineEntry>) -> Vec<TimelineEntry> {
         let about = self.object.as_ref().map(|wanted| related_messages(wanted, &entries));
-        let mut entries = entries;
         entries.retain(|entry| {
             let of_object = about.as_ref().is_none_or(|about| about.contains(&entry.id));
             let of_component = self.component.as_ref().is_none_or(|name| {
@@ -181,9 +180,8 @@ fn related_messages(wanted: &ObjectOrKey, entries: &[TimelineEntry]) -> BTreeSet
     about
 }
 
-fn without_grader(entries: Vec<TimelineEntry>) -> Vec<TimelineEntry> {
+fn without_grader(mut entries: Vec<TimelineEntry>) -> Vec<TimelineEntry> {
     let mut own = BTreeSet::new();
-    let mut entries = entries;
     entries.retain(|entry| {
         let is_own = entry.from == GRADER
             || entry.to == GRADER

@@ -17,9 +17,7 @@ pub(crate) fn split(command: &str) -> Result<Vec<String>, Text> {
             }
             (None | Some('"'), '\\') => match characters.next() {
                 Some(next) => word.get_or_insert_default().push(next),
-                None => {
-                    return Err(text!("the command ends with a backslash"));
-                }
+                None => return Err(text!("the command ends with a backslash")),
             },
             (None, c) if c.is_whitespace() => words.extend(word.take()),
             (_, c) => word.get_or_insert_default().push(c),

@@ -42,12 +42,8 @@ impl Reader {
         };
         let Some(read) = read.filter(|read| !self.lacks_all_etcd_certificates(read)) else {
             let why = match read {
-                Some(_) => {
-                    text!("its certificates are not on this computer")
-                }
-                None => {
-                    text!("a lab cannot reach other hosts")
-                }
+                Some(_) => text!("its certificates are not on this computer"),
+                None => text!("a lab cannot reach other hosts"),
             };
             let (endpoints, members) = (endpoints.join(", "), endpoints.len());
             self.warnings.push(text!("etcd.external: {why}, so labkit runs {members} etcd members of its own in place of {endpoints}"));

@@ -191,25 +191,13 @@ impl Reader {
             self.warnings.push(text!("apiServer.extraArgs: audit-log-path: the log stays empty unless audit-policy-file is also set"));
         }
         kubeadm.certificate_names = self.certificate_names();
-        let version = self.text("kubernetesVersion");
         let served = served_version();
-        let other = version.filter(|version| {
-            let version = version.trim_start_matches('v');
-            version != served && !version.starts_with(&format!("{served}."))
-        });
-        self.warn_if_different("kubernetesVersion", other, served);
-        let pods = self.text("networking.podSubnet");
-        self.warn_if_different(
-            "networking.podSubnet",
-            pods.filter(|subnet| subnet != POD_SUBNET),
-            POD_SUBNET,
-        );
-        let domain = self.text("networking.dnsDomain");
-        self.warn_if_different(
-            "networking.dnsDomain",
-            domain.filter(|domain| domain != DNS_DOMAIN),
-            DNS_DOMAIN,
-        );
+        let is_served = |version: &str| {
+            format!("{}.", version.trim_start_matches('v')).starts_with(&format!("{served}."))
+        };
+        self.warn_if_different("kubernetesVersion", served, is_served);
+        self.warn_if_different("networking.podSubnet", POD_SUBNET, |subnet| subnet == POD_SUBNET);
+        self.warn_if_different("networking.dnsDomain", DNS_DOMAIN, |domain| domain == DNS_DOMAIN);
         kubeadm.warnings = std::mem::take(&mut self.warnings);
         kubeadm
     }
@@ -281,8 +269,8 @@ impl Reader {
         self.problems.push(text!("{path} must be {wanted}"));
     }
 
-    fn warn_if_different(&mut self, path: &str, asked: Option<String>, served: &str) {
-        let Some(asked) = asked else { return };
+    fn warn_if_different(&mut self, path: &str, served: &str, is_served: impl Fn(&str) -> bool) {
+        let Some(asked) = self.text(path).filter(|asked| !is_served(asked)) else { return };
         self.warnings.push(text!("{path}: {asked} is not supported; using {served}"));
     }
 
@@ -314,12 +302,8 @@ impl Reader {
         };
         read.unwrap_or_else(|| {
             let wanted = match self.version {
-                V1Beta3 => {
-                    text!("a map of strings in v1beta3")
-                }
-                V1Beta4 => {
-                    text!("a list of {{name, value}} in v1beta4")
-                }
+                V1Beta3 => text!("a map of strings in v1beta3"),
+                V1Beta4 => text!("a list of {{name, value}} in v1beta4"),
             };
             self.invalid(path, wanted);
             Vec::new()

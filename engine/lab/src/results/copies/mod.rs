@@ -166,9 +166,7 @@ impl Evidence {
             Evidence::ScaledTimes { intervals, factor } => text!(
                 "the same timing: {intervals} intervals between steps differ by the constant factor {factor}"
             ),
-            Evidence::SameId { id } => {
-                text!("the same generated ID: {id}")
-            }
+            Evidence::SameId { id } => text!("the same generated ID: {id}"),
             Evidence::Solution => {
                 text!("the same content as the reference solution, and no run of the student's own")
             }

@@ -89,9 +89,7 @@ pub(super) fn within(count: u64, is: Option<u64>, at_least: Option<u64>, at_most
 pub(super) fn expected(is: Option<u64>, at_least: Option<u64>, at_most: Option<u64>, what: &Text) -> Text {
     let number = match (is, at_least, at_most) {
         (Some(is), ..) => text!("{is}"),
-        (_, Some(least), Some(most)) => {
-            text!("{least} to {most}")
-        }
+        (_, Some(least), Some(most)) => text!("{least} to {most}"),
         (_, Some(least), None) => text!("at least {least}"),
         (_, None, Some(most)) => text!("at most {most}"),
         (None, None, None) => text!("any number of"),

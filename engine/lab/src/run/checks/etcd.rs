@@ -159,9 +159,7 @@ impl KeysCheck {
                     // No key is named: finding it may be the task, and the report then omits the expected value.
                     _ if self.key.is_some() && count == 0 => text!("a key is missing"),
                     _ if self.key.is_some() => text!("a key should not exist"),
-                    _ if self.count.is_some_and(|wanted| count > wanted) => {
-                        text!("too many keys: {count}")
-                    }
+                    _ if self.count.is_some_and(|wanted| count > wanted) => text!("too many keys: {count}"),
                     _ => text!("too few keys: {count}"),
                 };
                 CheckResult::one(holds, description, actual)

@@ -126,20 +126,12 @@ impl ReachCheck {
 
 fn failure(why: Unreachable) -> Text {
     match why {
-        Unreachable::Blocked => {
-            text!("the connection or its DNS query is blocked")
-        }
+        Unreachable::Blocked => text!("the connection or its DNS query is blocked"),
         Unreachable::UnknownHost => text!("the name cannot be resolved"),
         Unreachable::Failed(ConnectError::Refused) => text!("the connection is refused"),
-        Unreachable::Failed(ConnectError::Reset) => {
-            text!("the server resets the connection")
-        }
-        Unreachable::Failed(ConnectError::NoRoute) => {
-            text!("there is no route to the host")
-        }
-        Unreachable::Failed(ConnectError::TimedOut) => {
-            text!("the connection times out")
-        }
+        Unreachable::Failed(ConnectError::Reset) => text!("the server resets the connection"),
+        Unreachable::Failed(ConnectError::NoRoute) => text!("there is no route to the host"),
+        Unreachable::Failed(ConnectError::TimedOut) => text!("the connection times out"),
     }
 }
 

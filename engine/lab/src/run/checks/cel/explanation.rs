@@ -81,12 +81,8 @@ impl Reader<'_> {
             None => is_etcd.then(|| Text::plain("etcd")),
         };
         match (&owner, root) {
-            (Some(object), Value::Null) => {
-                return Some(text!("{object} does not exist"));
-            }
-            (Some(objects), Value::Array(items)) if items.is_empty() => {
-                return Some(text!("no {objects}"));
-            }
+            (Some(object), Value::Null) => return Some(text!("{object} does not exist")),
+            (Some(objects), Value::Array(items)) if items.is_empty() => return Some(text!("no {objects}")),
             _ if is_etcd
                 && path.get(1).is_some_and(|key| key == "leader")
                 && root["leader"]["name"] == "" =>

@@ -26,15 +26,11 @@ pub(super) fn name_values(variables: &BTreeMap<String, Value>) -> String {
 /// States a value: `spec.replicas is 2`. `None` is a field that does not exist.
 pub(super) fn statement(subject: &Text, value: Option<&Value>) -> Text {
     let shown = match value {
-        None | Some(Value::Null) => {
-            return text!("{subject} is not set");
-        }
+        None | Some(Value::Null) => return text!("{subject} is not set"),
         Some(value) if [json!([]), json!({}), json!("")].contains(value) => {
             return text!("{subject} is empty");
         }
-        Some(value @ Value::Object(_)) if object(value).is_some() => {
-            return text!("{subject} exists");
-        }
+        Some(value @ Value::Object(_)) if object(value).is_some() => return text!("{subject} exists"),
         Some(Value::Array(items)) if items.iter().all(is_write) => {
             let count = items.len();
             return text!("writes to the key: {count}");
