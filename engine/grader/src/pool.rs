@@ -5,7 +5,7 @@ use std::io::{BufRead, BufReader, Read, Write};
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::path::PathBuf;
-use std::process::{Child, ChildStdin, Command, ExitStatus, Stdio};
+use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
 use std::thread::{self, JoinHandle};
@@ -137,9 +137,7 @@ impl Pool {
                     match self.run_script(&script, submitted, interrupted) {
                         Some(Ok(done)) => {
                             played = Some(done.submission);
-                            problems.extend(
-                                done.problem.map(|problem| problem.for_language(self.language).to_owned()),
-                            );
+                            problems.extend(done.problem.map(|problem| problem.in_language(self.language)));
                         }
                         Some(Err((outcome, problem))) => {
                             return Ok(Some(self.failed(outcome, &problem)));
@@ -236,7 +234,6 @@ impl Pool {
 /// A worker process. Dropping this kills it.
 struct Worker {
     child: Child,
-    requests: Option<ChildStdin>,
     answers: Receiver<Answer>,
     /// Returns the end of stderr once it is closed.
     stderr_tail: Option<JoinHandle<Vec<u8>>>,
@@ -273,7 +270,6 @@ impl Worker {
         // because RLIMIT_DATA counts it.
         command.env_clear().env("MIMALLOC_ARENA_EAGER_COMMIT", "0").env("RUST_BACKTRACE", "0");
         let mut child = command.spawn().map_err(|error| StartError(Text::of_io_error(&error)))?;
-        let requests = child.stdin.take();
         let stdout = child.stdout.take().expect("it is piped");
         let mut stderr = child.stderr.take().expect("it is piped");
         let (sender, answers) = sync_channel(1);
@@ -296,7 +292,7 @@ impl Worker {
             }
             tail
         }));
-        let mut worker = Worker { child, requests, answers, stderr_tail, graded: 0 };
+        let mut worker = Worker { child, answers, stderr_tail, graded: 0 };
         match worker.receive(START_TIMEOUT, interrupted) {
             WorkerReply::Answer(Answer::Ready(limits)) => {
                 if !limits.is_empty() {
@@ -324,9 +320,7 @@ impl Worker {
     ) -> WorkerReply {
         let mut line = serde_json::to_vec(request).expect("a request is plain data");
         line.push(b'\n');
-        let sent =
-            self.requests.as_mut().map(|requests| requests.write_all(&line).and_then(|()| requests.flush()));
-        match sent {
+        match self.child.stdin.as_mut().map(|requests| requests.write_all(&line)) {
             Some(Ok(())) => self.receive(answer_timeout, interrupted),
             _ => WorkerReply::Exited,
         }
@@ -351,7 +345,7 @@ impl Worker {
 
     /// Waits until the process has ended, and returns its status and stderr.
     fn end(&mut self) -> WorkerExit {
-        self.requests = None;
+        self.child.stdin = None;
         // The process has closed its pipes, so it should end by itself soon.
         for _ in 0..1000 {
             if matches!(self.child.try_wait(), Ok(Some(_))) {

@@ -174,52 +174,40 @@ impl Sandbox {
         student: &str,
         interrupted: &AtomicBool,
     ) -> Option<Result<ScriptResult, (Outcome, Text)>> {
-        let bug = |what: Text| Some(Err((Outcome::EngineBug, what)));
         // The script's file is mounted, so it must exist until the sandbox ends.
         let (mut child, _script) = match self.start(script, student) {
             Ok(started) => started,
             Err(error) => {
-                return bug(text!("the sandbox did not start: {error}"));
+                return Some(Err((Outcome::EngineBug, text!("the sandbox did not start: {error}"))));
             }
         };
-        let mut stdout = child.stdout.take().expect("it is piped").take(SUBMISSION_MAX + 1);
-        let mut stderr = child.stderr.take().expect("it is piped").take(4096);
-        thread::scope(|scope| {
-            let out = scope.spawn(move || {
-                let mut bytes = Vec::new();
-                stdout.read_to_end(&mut bytes).map(|_| bytes)
-            });
-            let err = scope.spawn(move || {
-                let mut bytes = Vec::new();
-                let _ = stderr.read_to_end(&mut bytes);
-                String::from_utf8_lossy(&bytes).trim().to_owned()
-            });
+        let stdout = child.stdout.take().expect("it is piped").take(SUBMISSION_MAX + 1);
+        let stderr = child.stderr.take().expect("it is piped").take(4096);
+        let (ended, out, err) = thread::scope(|scope| {
+            let (out, err) = (scope.spawn(|| read_pipe(stdout)), scope.spawn(|| read_pipe(stderr)));
             let ended = self.wait(&mut child, interrupted);
-            let (out, err) = (out.join().ok()?.unwrap_or_default(), err.join().ok()?);
-            let status = match ended {
-                SandboxExit::Exited(status) => status,
-                SandboxExit::Interrupted => return None,
-                SandboxExit::LimitExceeded(message) => return Some(Err((Outcome::OverLimit, message))),
-            };
-            match status.code() {
-                Some(0) => {}
-                Some(NO_FOLDER | NO_LAB) => {
-                    return bug(text!("the lab did not start in the sandbox: {err}"));
-                }
-                _ => {
-                    let message = text!("the script stopped the lab or damaged its files ({status}): {err}");
-                    return Some(Err((Outcome::Refused, message)));
-                }
+            (ended, out.join().unwrap_or_default(), err.join().unwrap_or_default())
+        });
+        let status = match ended {
+            SandboxExit::Exited(status) => status,
+            SandboxExit::Interrupted => return None,
+            SandboxExit::LimitExceeded(message) => return Some(Err((Outcome::OverLimit, message))),
+        };
+        let err = String::from_utf8_lossy(&err).trim().to_owned();
+        Some(match (status.code(), String::from_utf8(out)) {
+            (Some(0), Ok(submission)) if submission.len() as u64 <= SUBMISSION_MAX => {
+                Ok(ScriptResult { submission, problem: script_error(&err) })
             }
-            match String::from_utf8(out) {
-                Ok(text) if text.len() as u64 <= SUBMISSION_MAX => {
-                    Some(Ok(ScriptResult { submission: text, problem: script_error(&err) }))
-                }
-                _ => {
-                    let message = text!("the script produced a submission larger than 8 MiB");
-                    Some(Err((Outcome::Refused, message)))
-                }
+            (Some(0), _) => {
+                Err((Outcome::Refused, text!("the script produced a submission larger than 8 MiB")))
             }
+            (Some(NO_FOLDER | NO_LAB), _) => {
+                Err((Outcome::EngineBug, text!("the lab did not start in the sandbox: {err}")))
+            }
+            _ => Err((
+                Outcome::Refused,
+                text!("the script stopped the lab or damaged its files ({status}): {err}"),
+            )),
         })
     }
 
@@ -301,6 +289,13 @@ impl Sandbox {
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).process_group(0);
         Ok((command.spawn()?, file))
     }
+}
+
+/// Reads a pipe until it is closed or fails.
+fn read_pipe(mut pipe: impl Read) -> Vec<u8> {
+    let mut bytes = Vec::new();
+    let _ = pipe.read_to_end(&mut bytes);
+    bytes
 }
 
 /// Parses the script's stderr. Its first line is the exit code, and the rest is the last output.

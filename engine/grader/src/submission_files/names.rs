@@ -2,7 +2,6 @@
 //! in them.
 
 use std::ffi::OsStr;
-use std::fmt::Write as _;
 use std::os::unix::ffi::OsStrExt;
 use std::sync::LazyLock;
 
@@ -158,9 +157,7 @@ pub fn readable(name: &OsStr) -> String {
 }
 
 fn escape(text: &mut String, bytes: &[u8]) {
-    bytes.iter().for_each(|byte| {
-        let _ = write!(text, "\\x{byte:02x}");
-    });
+    text.extend(bytes.iter().map(|byte| format!("\\x{byte:02x}")));
 }
 
 /// Whether a character can be printed as it is: no control character, no change of the writing direction, nothing
