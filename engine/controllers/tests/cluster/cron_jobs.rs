@@ -175,8 +175,7 @@ fn a_job_with_the_name_of_a_missing_one_does_not_keep_that_one_active() {
         sleep_until(&cluster, 1, 20).await;
         let earlier =
             json!({"name": format!("tick-{}", START + 1), "namespace": "default", "uid": "deleted"});
-        let patch = json!({"status": {"active": [earlier]}});
-        cluster.client.api::<CronJob>().patch("default", "tick", Some("status"), patch).await.unwrap();
+        cluster.patch_status::<CronJob>("tick", json!({"active": [earlier]})).await;
         sleep_until(&cluster, 2, 2).await;
         assert_eq!(jobs(&cluster).await, [1, 2]);
         assert_eq!(cluster.messages("MissingJob").await.len(), 1);

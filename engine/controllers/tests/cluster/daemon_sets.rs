@@ -22,7 +22,7 @@ async fn start_agents(cluster: &TestCluster, nodes: usize, more: Value) {
         let nodes = cluster.list_in::<Node>("").await;
         nodes.iter().all(|node| node.spec.as_ref().is_none_or(|spec| spec.taints.is_none()))
     };
-    cluster.within(MINUTE, "the nodes have no taints", all_ready).await;
+    cluster.within(60, "the nodes have no taints", all_ready).await;
     let template = json!({
         "metadata": {"labels": {"app": "agent"}}, "spec": {"containers": [{"name": "c", "image": "agent:1"}]},
     });
@@ -65,15 +65,11 @@ async fn until_running(cluster: &TestCluster, nodes: &[usize], with_image: &str)
         nodes.sort();
         nodes == expected && pods.iter().all(|pod| is_ready(pod) && image(pod) == with_image)
     };
-    cluster.within(2 * MINUTE, &format!("{with_image} runs on {expected:?}"), holds).await;
+    cluster.within(120, &format!("{with_image} runs on {expected:?}"), holds).await;
 }
 
 async fn status(cluster: &TestCluster) -> DaemonSetStatus {
     cluster.get::<DaemonSet>("agent").await.unwrap().status.unwrap()
-}
-
-fn set_image(image: &str) -> Value {
-    json!({"spec": {"template": {"spec": {"containers": [{"name": "c", "image": image}]}}}})
 }
 
 async fn set_label(cluster: &TestCluster, node: &str, value: Value) {
@@ -148,7 +144,7 @@ fn taints_keep_new_pods_away_and_a_cordon_does_not() {
 async fn lowest_and_highest(cluster: &TestCluster, rolling_update: Value) -> (usize, usize) {
     start_agents(cluster, 3, json!({"updateStrategy": {"rollingUpdate": rolling_update}})).await;
     until_running(cluster, &[1, 2, 3], "agent:1").await;
-    cluster.patch::<DaemonSet>("agent", set_image("agent:2")).await;
+    cluster.set_image::<DaemonSet>("agent", "agent:2").await;
     let (mut lowest, mut highest) = (3, 3);
     loop {
         let pods = cluster.pods().await;
@@ -185,7 +181,7 @@ fn with_on_delete_a_pod_gets_the_new_template_after_its_deletion() {
     run(6, |cluster| async move {
         start_agents(&cluster, 1, json!({"updateStrategy": {"type": "OnDelete"}})).await;
         until_running(&cluster, &[1], "agent:1").await;
-        cluster.patch::<DaemonSet>("agent", set_image("agent:2")).await;
+        cluster.set_image::<DaemonSet>("agent", "agent:2").await;
         tokio::time::sleep(MINUTE).await;
         until_running(&cluster, &[1], "agent:1").await;
         assert_eq!(status(&cluster).await.updated_number_scheduled, None);
@@ -213,9 +209,9 @@ fn failed_pods_are_replaced_after_a_growing_delay() {
                     continue;
                 }
                 times.push(cluster.world.clock().elapsed());
-                let status = json!({"status": {"phase": "Failed", "reason": "OutOfcpu"}});
-                let api = cluster.client.api::<Pod>();
-                api.patch("default", &name(&pod), Some("status"), status).await.unwrap();
+                cluster
+                    .patch_status::<Pod>(&name(&pod), json!({"phase": "Failed", "reason": "OutOfcpu"}))
+                    .await;
             }
             assert!(cluster.world.clock().elapsed() < started + 5 * MINUTE, "only {} pods", failed.len());
             tokio::time::sleep(Duration::from_millis(50)).await;
@@ -241,12 +237,12 @@ fn an_undo_reuses_the_old_revision_and_old_revisions_are_deleted() {
             &cluster.pods().await[0].metadata.labels.as_ref().unwrap()["controller-revision-hash"],
             hash
         );
-        cluster.patch::<DaemonSet>("agent", set_image("agent:2")).await;
+        cluster.set_image::<DaemonSet>("agent", "agent:2").await;
         until_running(&cluster, &[1], "agent:2").await;
         // `kubectl rollout undo` applies the data of the revision as a patch.
         cluster.patch::<DaemonSet>("agent", first.data.clone().unwrap().0).await;
         until_running(&cluster, &[1], "agent:1").await;
-        cluster.patch::<DaemonSet>("agent", set_image("agent:3")).await;
+        cluster.set_image::<DaemonSet>("agent", "agent:3").await;
         until_running(&cluster, &[1], "agent:3").await;
         tokio::time::sleep(Duration::from_secs(1)).await;
         let mut revisions = cluster.list::<ControllerRevision>().await;
@@ -264,9 +260,9 @@ fn an_update_waits_for_min_ready_seconds() {
         until_running(&cluster, &[1, 2], "agent:1").await;
         let all_available = || async { status(&cluster).await.number_available == Some(2) };
         let ready = cluster.world.clock().elapsed();
-        let available = cluster.within(MINUTE, "both are available", all_available).await;
+        let available = cluster.within(60, "both are available", all_available).await;
         assert!(available - ready >= Duration::from_secs(28), "after {:?}", available - ready);
-        cluster.patch::<DaemonSet>("agent", set_image("agent:2")).await;
+        cluster.set_image::<DaemonSet>("agent", "agent:2").await;
         tokio::time::sleep(Duration::from_secs(25)).await;
         let updated = cluster.pods().await.iter().filter(|pod| image(pod) == "agent:2").count();
         assert_eq!(updated, 1, "the second pod waits until the first is available");
@@ -279,10 +275,7 @@ fn a_delayed_watch_causes_no_duplicate_pods() {
     run(10, |cluster| async move {
         start_agents(&cluster, 3, json!({"template": {"spec": {"nodeSelector": {"disk": "ssd"}}}})).await;
         tokio::time::sleep(Duration::from_secs(1)).await;
-        let from = Some("apiServer/0".to_owned());
-        let to = Some("controllerManager/0".to_owned());
-        let slow =
-            cluster.world.network().add(labkit_sim::Rule::Delay { from, to, by: Duration::from_secs(5) });
+        let slow = cluster.delay_manager(Duration::from_secs(5));
         for node in ["worker1", "worker2", "worker3"] {
             set_label(&cluster, node, json!("ssd")).await;
         }

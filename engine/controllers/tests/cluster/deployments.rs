@@ -2,10 +2,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
-use k8s_openapi::api::apps::v1::Deployment;
+use k8s_openapi::api::apps::v1::{Deployment, ReplicaSet};
 use k8s_openapi::api::core::v1::Pod;
 use labkit_client::{Informer, ListParams};
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::test_cluster::{TestCluster, deployment, image, is_ready, name, run};
 
@@ -16,17 +16,10 @@ fn condition(deployment: &Deployment, type_: &str) -> (String, String, String) {
     (found.status, found.reason.unwrap(), found.message.unwrap())
 }
 
-fn set_image(image: &str) -> Value {
-    json!({"spec": {"template": {"spec": {"containers": [{"name": "c", "image": image}]}}}})
-}
-
 #[test]
 fn a_deployment_creates_available_pods() {
     run(1, |cluster| async move {
-        cluster.manager();
-        cluster.nodes(3).await;
-        cluster.deployment("web", 3).await;
-        cluster.available("web", 3).await;
+        cluster.start_web(3, 3).await;
         let web: Deployment = cluster.get("web").await.unwrap();
         let sets = cluster.replica_sets().await;
         let set = name(&sets[0]);
@@ -103,10 +96,7 @@ fn the_cause_of_each_write_is_a_watch_event() {
 #[test]
 fn scaling_creates_no_new_replica_set() {
     run(2, |cluster| async move {
-        cluster.manager();
-        cluster.nodes(2).await;
-        cluster.deployment("web", 3).await;
-        cluster.available("web", 3).await;
+        cluster.start_web(2, 3).await;
         cluster.patch::<Deployment>("web", json!({"spec": {"replicas": 5}})).await;
         cluster.available("web", 5).await;
         cluster.patch::<Deployment>("web", json!({"spec": {"replicas": 1}})).await;
@@ -120,9 +110,7 @@ fn scaling_creates_no_new_replica_set() {
             assert!(event.contains(&set) && event.ends_with(expected), "{event}");
         }
         assert_eq!(events.len(), 3);
-        cluster
-            .within(Duration::from_secs(10), "the rest is gone", || async { cluster.pods().await.len() == 1 })
-            .await;
+        cluster.until_count::<Pod>(10, 1).await;
         assert_eq!(cluster.messages("SuccessfulDelete").await.len(), 4);
     });
 }
@@ -164,12 +152,9 @@ impl Recorder {
 #[test]
 fn a_rolling_update_respects_max_unavailable_and_max_surge() {
     run(3, |cluster| async move {
-        cluster.manager();
-        cluster.nodes(2).await;
-        cluster.deployment("web", 4).await;
-        cluster.available("web", 4).await;
+        cluster.start_web(2, 4).await;
         let recorder = Recorder::start(&cluster).await;
-        cluster.patch::<Deployment>("web", set_image("nginx:2")).await;
+        cluster.set_image::<Deployment>("web", "nginx:2").await;
         cluster.available("web", 4).await;
         assert!(cluster.pods().await.iter().filter(|pod| is_ready(pod)).all(|pod| image(pod) == "nginx:2"));
         assert_eq!(recorder.fewest_ready.load(Ordering::Relaxed), 3);
@@ -188,14 +173,11 @@ fn a_rolling_update_respects_max_unavailable_and_max_surge() {
 #[test]
 fn an_undo_makes_the_old_replica_set_the_latest_revision() {
     run(4, |cluster| async move {
-        cluster.manager();
-        cluster.nodes(2).await;
-        cluster.deployment("web", 2).await;
-        cluster.available("web", 2).await;
+        cluster.start_web(2, 2).await;
         let first = name(&cluster.replica_sets().await[0]);
-        cluster.patch::<Deployment>("web", set_image("nginx:2")).await;
+        cluster.set_image::<Deployment>("web", "nginx:2").await;
         cluster.available("web", 2).await;
-        cluster.patch::<Deployment>("web", set_image("nginx:1")).await;
+        cluster.set_image::<Deployment>("web", "nginx:1").await;
         cluster.available("web", 2).await;
         let sets = cluster.replica_sets().await;
         assert_eq!(sets.len(), 2);
@@ -212,14 +194,11 @@ fn an_undo_makes_the_old_replica_set_the_latest_revision() {
 #[test]
 fn a_failing_update_keeps_old_pods_and_exceeds_its_deadline() {
     run(5, |cluster| async move {
-        cluster.manager();
-        cluster.nodes(2).await;
-        cluster.deployment("web", 4).await;
-        cluster.available("web", 4).await;
+        cluster.start_web(2, 4).await;
         let started = cluster.world.clock().elapsed();
-        cluster.patch::<Deployment>("web", set_image("bad")).await;
+        cluster.set_image::<Deployment>("web", "bad").await;
         let exceeded = cluster
-            .within(Duration::from_secs(700), "the deadline is exceeded", || async {
+            .within(700, "the deadline is exceeded", async || {
                 condition(&cluster.get::<Deployment>("web").await.unwrap(), "Progressing").1
                     == "ProgressDeadlineExceeded"
             })
@@ -244,7 +223,7 @@ fn recreate_stops_all_old_pods_before_the_first_new_one() {
         cluster.create::<Deployment>(object).await;
         cluster.available("web", 3).await;
         let recorder = Recorder::start(&cluster).await;
-        cluster.patch::<Deployment>("web", set_image("nginx:2")).await;
+        cluster.set_image::<Deployment>("web", "nginx:2").await;
         cluster.available("web", 3).await;
         assert!(!recorder.mixed.load(Ordering::Relaxed));
         assert_eq!(recorder.fewest_ready.load(Ordering::Relaxed), 0);
@@ -254,18 +233,11 @@ fn recreate_stops_all_old_pods_before_the_first_new_one() {
 #[test]
 fn a_paused_deployment_scales_but_does_not_roll_out() {
     run(7, |cluster| async move {
-        cluster.manager();
-        cluster.nodes(2).await;
-        cluster.deployment("web", 2).await;
-        cluster.available("web", 2).await;
+        cluster.start_web(2, 2).await;
         cluster.patch::<Deployment>("web", json!({"spec": {"paused": true}})).await;
-        cluster.patch::<Deployment>("web", set_image("nginx:2")).await;
+        cluster.set_image::<Deployment>("web", "nginx:2").await;
         cluster.patch::<Deployment>("web", json!({"spec": {"replicas": 3}})).await;
-        cluster
-            .within(Duration::from_secs(30), "three pods of the old template", || async {
-                cluster.ready_pods().await == 3
-            })
-            .await;
+        cluster.until_ready_pods(30, 3).await;
         assert!(cluster.pods().await.iter().all(|pod| image(pod) == "nginx:1"));
         assert_eq!(condition(&cluster.get("web").await.unwrap(), "Progressing").1, "DeploymentPaused");
         cluster.patch::<Deployment>("web", json!({"spec": {"paused": false}})).await;
@@ -284,14 +256,10 @@ fn old_replica_sets_beyond_the_history_limit_are_deleted() {
         cluster.create::<Deployment>(object).await;
         for version in 2..=4 {
             cluster.available("web", 1).await;
-            cluster.patch::<Deployment>("web", set_image(&format!("nginx:{version}"))).await;
+            cluster.set_image::<Deployment>("web", &format!("nginx:{version}")).await;
         }
         cluster.available("web", 1).await;
-        cluster
-            .within(Duration::from_secs(10), "one old replica set is left", || async {
-                cluster.replica_sets().await.len() == 2
-            })
-            .await;
+        cluster.until_count::<ReplicaSet>(10, 2).await;
     });
 }
 
@@ -328,9 +296,7 @@ fn a_pod_is_available_after_min_ready_seconds() {
         object["spec"]["minReadySeconds"] = json!(15);
         let started = cluster.world.clock().elapsed();
         cluster.create::<Deployment>(object).await;
-        let ready = cluster
-            .within(Duration::from_secs(30), "two are ready", || async { cluster.ready_pods().await == 2 })
-            .await;
+        let ready = cluster.until_ready_pods(30, 2).await;
         assert!(ready - started < Duration::from_secs(3));
         let available = cluster.available("web", 2).await;
         let after = (available - ready).as_secs_f64();
@@ -341,22 +307,11 @@ fn a_pod_is_available_after_min_ready_seconds() {
 #[test]
 fn a_hundred_pods_are_created_in_batches() {
     run(11, |cluster| async move {
-        cluster.manager();
-        cluster.nodes(3).await;
-        cluster.deployment("web", 100).await;
-        cluster.available("web", 100).await;
-        let conflicts = cluster
-            .world
-            .trace()
-            .records()
-            .iter()
-            .filter(|record| record.payload.kind() == "409 Conflict")
-            .count();
+        cluster.start_web(3, 100).await;
+        let conflicts = cluster.records("409 Conflict").len();
         assert!(conflicts < 20, "{conflicts} conflicts");
         cluster.patch::<Deployment>("web", json!({"spec": {"replicas": 0}})).await;
         cluster.available("web", 0).await;
-        cluster
-            .within(Duration::from_secs(10), "all are gone", || async { cluster.pods().await.is_empty() })
-            .await;
+        cluster.until_count::<Pod>(10, 0).await;
     });
 }

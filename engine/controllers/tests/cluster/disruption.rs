@@ -21,7 +21,7 @@ async fn status(cluster: &TestCluster) -> PodDisruptionBudgetStatus {
 async fn wait_for_counts(cluster: &TestCluster, expected: [i32; 4]) {
     let what = format!("healthy, desired, expected and allowed are {expected:?}");
     cluster
-        .within(Duration::from_secs(30), &what, || async {
+        .within(30, &what, async || {
             let budget: PodDisruptionBudget = cluster.get("web").await.unwrap();
             let status = budget.status.unwrap_or_default();
             let counts = [
@@ -48,7 +48,7 @@ fn a_budget_counts_the_healthy_pods() {
         cluster.nodes(2).await;
         create_budget(&cluster, json!({"minAvailable": 2})).await;
         cluster
-            .within(Duration::from_secs(5), "the budget has no pods", || async {
+            .within(5, "the budget has no pods", async || {
                 cluster.messages("NoPods").await.contains(&"No matching pods found".to_owned())
             })
             .await;
@@ -57,8 +57,9 @@ fn a_budget_counts_the_healthy_pods() {
         wait_for_counts(&cluster, [3, 2, 3, 1]).await;
         assert_eq!(reason(&cluster).await, ("True".into(), "SufficientPods".into()));
         let pod = name(&cluster.pods().await[0]);
-        let failing = json!({"status": {"conditions": [{"type": "Ready", "status": "False"}]}});
-        cluster.client.api::<Pod>().patch("default", &pod, Some("status"), failing).await.unwrap();
+        cluster
+            .patch_status::<Pod>(&pod, json!({"conditions": [{"type": "Ready", "status": "False"}]}))
+            .await;
         wait_for_counts(&cluster, [2, 2, 3, 0]).await;
         assert_eq!(reason(&cluster).await, ("False".into(), "InsufficientPods".into()));
     });
@@ -84,9 +85,7 @@ fn a_percentage_is_relative_to_the_replicas_of_the_deployment() {
         });
         cluster.create::<Pod>(pod).await;
         cluster
-            .within(Duration::from_secs(30), "the number of pods is unknown", || async {
-                reason(&cluster).await.1 == "SyncFailed"
-            })
+            .within(30, "the number of pods is unknown", async || reason(&cluster).await.1 == "SyncFailed")
             .await;
         let failed = status(&cluster).await;
         assert_eq!(failed.disruptions_allowed, Some(0));
@@ -105,41 +104,33 @@ fn an_eviction_counts_at_once() {
         cluster.deployment("web", 2).await;
         create_budget(&cluster, json!({"minAvailable": 1})).await;
         wait_for_counts(&cluster, [2, 1, 2, 1]).await;
-        let evict = |pod: String| {
-            let client = cluster.client.clone();
-            async move {
-                let eviction =
-                    json!({"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": pod}});
-                let path = format!("/api/v1/namespaces/default/pods/{pod}/eviction");
-                client.raw(http::Method::POST, &path, Some(eviction)).await.unwrap().0
-            }
+        let evict = async |pod: &str| {
+            let eviction = json!({"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": pod}});
+            let path = format!("/api/v1/namespaces/default/pods/{pod}/eviction");
+            cluster.client.raw(http::Method::POST, &path, Some(eviction)).await.unwrap().0
         };
         let pods: Vec<String> = cluster.pods().await.iter().map(name).collect();
-        assert_eq!(evict(pods[0].clone()).await, 201);
-        assert_eq!(evict(pods[1].clone()).await, 429);
+        assert_eq!(evict(&pods[0]).await, 201);
+        assert_eq!(evict(&pods[1]).await, 429);
         cluster
-            .within(Duration::from_secs(30), "the evicted pod is replaced", || async {
+            .within(30, "the evicted pod is replaced", async || {
                 cluster.get::<Pod>(&pods[0]).await.is_none() && cluster.ready_pods().await == 2
             })
             .await;
         wait_for_counts(&cluster, [2, 1, 2, 1]).await;
-        assert_eq!(evict(pods[1].clone()).await, 201);
+        assert_eq!(evict(&pods[1]).await, 201);
     });
 }
 
 #[test]
 fn a_stale_disruption_target_is_reset_after_two_minutes() {
     run(4, |cluster| async move {
-        cluster.manager();
-        cluster.nodes(1).await;
-        cluster.deployment("web", 1).await;
-        cluster.available("web", 1).await;
+        cluster.start_web(1, 1).await;
         let pod = name(&cluster.pods().await[0]);
         let now = labkit_api::Time(cluster.world.clock().now());
         let condition = json!({"type": "DisruptionTarget", "status": "True", "reason": "PreemptionByScheduler",
             "lastTransitionTime": now});
-        let patch = json!({"status": {"conditions": [condition]}});
-        cluster.client.api::<Pod>().patch("default", &pod, Some("status"), patch).await.unwrap();
+        cluster.patch_status::<Pod>(&pod, json!({"conditions": [condition]})).await;
         let target = || async {
             let status = cluster.get::<Pod>(&pod).await.unwrap().status.unwrap();
             let mut conditions = status.conditions.unwrap();
@@ -148,8 +139,6 @@ fn a_stale_disruption_target_is_reset_after_two_minutes() {
         };
         tokio::time::sleep(Duration::from_secs(115)).await;
         assert_eq!(target().await, "True");
-        cluster
-            .within(Duration::from_secs(10), "the condition is reset", || async { target().await == "False" })
-            .await;
+        cluster.within(10, "the condition is reset", async || target().await == "False").await;
     });
 }

@@ -1,5 +1,3 @@
-use std::time::Duration;
-
 use k8s_openapi::api::core::v1::{Endpoints, Service};
 use k8s_openapi::api::discovery::v1::EndpointSlice;
 use serde_json::json;
@@ -19,7 +17,7 @@ async fn addresses(cluster: &TestCluster) -> Vec<String> {
 
 async fn wait_for(cluster: &TestCluster, expected: &[&str]) {
     let what = format!("the addresses are {expected:?}");
-    cluster.within(Duration::from_secs(20), &what, || async { addresses(cluster).await == expected }).await;
+    cluster.within(20, &what, async || addresses(cluster).await == expected).await;
 }
 
 #[test]

@@ -1,5 +1,3 @@
-use std::time::Duration;
-
 use k8s_openapi::api::apps::v1::Deployment;
 use k8s_openapi::api::core::v1::Service;
 use k8s_openapi::api::discovery::v1::EndpointSlice;
@@ -34,16 +32,10 @@ fn endpoint_slices_contain_the_ready_pods() {
             "spec": {"selector": {"app": "web"}, "ports": [{"port": 80, "targetPort": 8080}]},
         });
         cluster.create::<Service>(service).await;
-        cluster
-            .within(Duration::from_secs(5), "there is an empty slice", || async {
-                slices(&cluster).await.len() == 1
-            })
-            .await;
+        cluster.within(5, "there is an empty slice", async || slices(&cluster).await.len() == 1).await;
         cluster.deployment("web", 3).await;
         cluster.available("web", 3).await;
-        cluster
-            .within(Duration::from_secs(5), "three endpoints", || async { ready(&cluster).await == 3 })
-            .await;
+        cluster.within(5, "three endpoints", async || ready(&cluster).await == 3).await;
         let found = slices(&cluster).await;
         assert_eq!(found.len(), 1);
         let port = &found[0].ports.as_ref().unwrap()[0];
@@ -57,16 +49,12 @@ fn endpoint_slices_contain_the_ready_pods() {
         assert!(endpoint.node_name.as_deref().unwrap().starts_with("worker"));
         cluster.patch::<Deployment>("web", json!({"spec": {"replicas": 1}})).await;
         cluster
-            .within(Duration::from_secs(10), "one endpoint", || async {
+            .within(10, "one endpoint", async || {
                 let slices = slices(&cluster).await;
                 ready(&cluster).await == 1 && slices[0].endpoints.iter().flatten().count() == 1
             })
             .await;
         cluster.delete::<Service>("web", None).await;
-        cluster
-            .within(Duration::from_secs(10), "no slice is left", || async {
-                slices(&cluster).await.is_empty()
-            })
-            .await;
+        cluster.within(10, "no slice is left", async || slices(&cluster).await.is_empty()).await;
     });
 }

@@ -25,7 +25,7 @@ async fn addresses(cluster: &TestCluster) -> Option<[Vec<EndpointAddress>; 2]> {
 async fn wait_for_addresses(cluster: &TestCluster, ready: usize, not_ready: usize) {
     let what = format!("{ready} ready and {not_ready} other addresses");
     cluster
-        .within(Duration::from_secs(10), &what, || async {
+        .within(10, &what, async || {
             addresses(cluster).await.is_some_and(|lists| lists.map(|list| list.len()) == [ready, not_ready])
         })
         .await;
@@ -58,17 +58,13 @@ fn endpoints_contain_the_ready_pods_of_a_service() {
         assert_eq!(pod.spec.unwrap().node_name, address.node_name);
 
         let pod = name(&cluster.pods().await[0]);
-        let status = |ready: &str| json!({"status": {"conditions": [{"type": "Ready", "status": ready}]}});
-        let patch = |ready: &str| {
-            let (api, pod, status) = (cluster.client.api::<Pod>(), pod.clone(), status(ready));
-            async move { api.patch("default", &pod, Some("status"), status).await.unwrap() }
-        };
-        patch("False").await;
+        let ready = |status: &str| json!({"conditions": [{"type": "Ready", "status": status}]});
+        cluster.patch_status::<Pod>(&pod, ready("False")).await;
         wait_for_addresses(&cluster, 1, 1).await;
         cluster.patch::<Service>("web", json!({"spec": {"publishNotReadyAddresses": true}})).await;
         wait_for_addresses(&cluster, 2, 0).await;
         cluster.patch::<Service>("web", json!({"spec": {"publishNotReadyAddresses": false}})).await;
-        patch("True").await;
+        cluster.patch_status::<Pod>(&pod, ready("True")).await;
         wait_for_addresses(&cluster, 2, 0).await;
         cluster.patch::<Deployment>("web", json!({"spec": {"replicas": 0}})).await;
         wait_for_addresses(&cluster, 0, 0).await;
@@ -92,11 +88,7 @@ fn endpoints_exist_as_long_as_their_service() {
         cluster.delete::<Endpoints>("web", None).await;
         wait_for_addresses(&cluster, 0, 0).await;
         cluster.delete::<Service>("web", None).await;
-        cluster
-            .within(Duration::from_secs(10), "the endpoints are gone", || async {
-                cluster.get::<Endpoints>("web").await.is_none()
-            })
-            .await;
+        cluster.until_gone::<Endpoints>(10, "web").await;
         assert!(cluster.get::<Endpoints>("kubernetes").await.is_some());
     });
 }

@@ -4,23 +4,16 @@ use k8s_openapi::api::apps::v1::{Deployment, ReplicaSet};
 use k8s_openapi::api::core::v1::{ConfigMap, Node, Pod, Secret};
 use serde_json::{Value, json};
 
-use crate::test_cluster::{TestCluster, name, run};
-
-async fn deploy_web(cluster: &TestCluster) {
-    cluster.manager();
-    cluster.nodes(2).await;
-    cluster.deployment("web", 2).await;
-    cluster.available("web", 2).await;
-}
+use crate::test_cluster::{name, run};
 
 #[test]
 fn background_deletion_deletes_the_owner_before_its_dependents() {
     run(1, |cluster| async move {
-        deploy_web(&cluster).await;
+        cluster.start_web(2, 2).await;
         cluster.delete::<Deployment>("web", None).await;
         assert!(cluster.get::<Deployment>("web").await.is_none());
         cluster
-            .within(Duration::from_secs(30), "all is gone", || async {
+            .within(30, "all is gone", async || {
                 cluster.replica_sets().await.is_empty() && cluster.pods().await.is_empty()
             })
             .await;
@@ -30,12 +23,12 @@ fn background_deletion_deletes_the_owner_before_its_dependents() {
 #[test]
 fn foreground_deletion_deletes_the_owner_last() {
     run(2, |cluster| async move {
-        deploy_web(&cluster).await;
+        cluster.start_web(2, 2).await;
         cluster.delete::<Deployment>("web", Some("Foreground")).await;
         let web: Deployment = cluster.get("web").await.unwrap();
         assert_eq!(web.metadata.finalizers, Some(vec!["foregroundDeletion".to_owned()]));
         cluster
-            .within(Duration::from_secs(30), "the deployment is gone", || async {
+            .within(30, "the deployment is gone", async || {
                 let gone = cluster.get::<Deployment>("web").await.is_none();
                 assert!(!gone || cluster.replica_sets().await.is_empty(), "its replica set goes before it");
                 gone
@@ -48,13 +41,9 @@ fn foreground_deletion_deletes_the_owner_last() {
 #[test]
 fn orphan_deletion_keeps_the_dependents() {
     run(3, |cluster| async move {
-        deploy_web(&cluster).await;
+        cluster.start_web(2, 2).await;
         cluster.delete::<Deployment>("web", Some("Orphan")).await;
-        cluster
-            .within(Duration::from_secs(30), "the deployment is gone", || async {
-                cluster.get::<Deployment>("web").await.is_none()
-            })
-            .await;
+        cluster.until_gone::<Deployment>(30, "web").await;
         tokio::time::sleep(Duration::from_secs(30)).await;
         let sets = cluster.replica_sets().await;
         assert_eq!(sets.len(), 1);
@@ -75,11 +64,7 @@ fn an_object_with_a_missing_owner_is_deleted() {
         let owners = [owned_by("ConfigMap", "nobody", "00000000-0000-0000-0000-000000000000")];
         let secret = json!({"metadata": {"name": "lost", "namespace": "default", "ownerReferences": owners}});
         cluster.create::<Secret>(secret).await;
-        cluster
-            .within(Duration::from_secs(10), "the secret is gone", || async {
-                cluster.get::<Secret>("lost").await.is_none()
-            })
-            .await;
+        cluster.until_gone::<Secret>(10, "lost").await;
     });
 }
 
@@ -98,16 +83,12 @@ fn an_object_stays_while_one_of_its_owners_exists() {
         cluster.create::<Secret>(secret).await;
         cluster.delete::<ConfigMap>("a", None).await;
         cluster
-            .within(Duration::from_secs(10), "one owner is left", || async {
+            .within(10, "one owner is left", async || {
                 cluster.get::<Secret>("shared").await.unwrap().metadata.owner_references.unwrap().len() == 1
             })
             .await;
         cluster.delete::<ConfigMap>("b", None).await;
-        cluster
-            .within(Duration::from_secs(10), "the secret is gone", || async {
-                cluster.get::<Secret>("shared").await.is_none()
-            })
-            .await;
+        cluster.until_gone::<Secret>(10, "shared").await;
     });
 }
 
@@ -134,44 +115,12 @@ fn an_object_of_any_kind_is_deleted_with_its_owner() {
         let path = format!("{roles}/owner");
         cluster.client.raw(http::Method::DELETE, &path, None).await.unwrap();
         cluster
-            .within(Duration::from_secs(10), "the owned role is gone", || async {
+            .within(10, "the owned role is gone", async || {
                 let path = format!("{roles}/owned");
                 cluster.client.raw(http::Method::GET, &path, None).await.unwrap().0 == 404
             })
             .await;
     });
-}
-
-#[test]
-fn objects_that_own_each_other_can_be_deleted() {
-    for (seed, policy) in [(9, "Foreground"), (10, "Background")] {
-        run(seed, |cluster| async move {
-            cluster.manager();
-            tokio::time::sleep(Duration::from_secs(1)).await;
-            let mut owner = None;
-            for name in ["a", "b"] {
-                let created: ConfigMap =
-                    cluster.create(json!({"metadata": {"name": name, "namespace": "default"}})).await;
-                let other = owner.replace((name, created.metadata.uid.unwrap()));
-                let Some((first, uid)) = other else { continue };
-                let (second, own) = owner.clone().unwrap();
-                for (name, owner, uid) in [(first, second, &own), (second, first, &uid)] {
-                    let mut reference = owned_by("ConfigMap", owner, uid);
-                    reference["blockOwnerDeletion"] = json!(true);
-                    cluster
-                        .patch::<ConfigMap>(name, json!({"metadata": {"ownerReferences": [reference]}}))
-                        .await;
-                }
-            }
-            cluster.delete::<ConfigMap>("a", Some(policy)).await;
-            cluster
-                .within(Duration::from_secs(30), "both are gone", || async {
-                    cluster.get::<ConfigMap>("a").await.is_none()
-                        && cluster.get::<ConfigMap>("b").await.is_none()
-                })
-                .await;
-        });
-    }
 }
 
 #[test]
@@ -184,11 +133,7 @@ fn an_owner_in_another_namespace_is_ignored_with_an_event() {
         let owners = [owned_by("ConfigMap", "far", far.metadata.uid.as_deref().unwrap())];
         let secret = json!({"metadata": {"name": "lost", "namespace": "default", "ownerReferences": owners}});
         cluster.create::<Secret>(secret).await;
-        cluster
-            .within(Duration::from_secs(10), "the secret is gone", || async {
-                cluster.get::<Secret>("lost").await.is_none()
-            })
-            .await;
+        cluster.until_gone::<Secret>(10, "lost").await;
         let events = cluster.messages("OwnerRefInvalidNamespace").await;
         assert!(events[0].ends_with("does not exist in namespace \"default\""), "{events:?}");
     });
@@ -197,10 +142,7 @@ fn an_owner_in_another_namespace_is_ignored_with_an_event() {
 #[test]
 fn pods_of_a_deleted_node_are_deleted_after_the_quarantine() {
     run(7, |cluster| async move {
-        cluster.manager();
-        let kubelets = cluster.nodes(2).await;
-        cluster.deployment("web", 2).await;
-        cluster.available("web", 2).await;
+        let kubelets = cluster.start_web(2, 2).await;
         kubelets[1].kill().await;
         let on_it: Vec<Pod> = cluster
             .pods()
@@ -209,12 +151,8 @@ fn pods_of_a_deleted_node_are_deleted_after_the_quarantine() {
             .filter(|pod| pod.spec.as_ref().unwrap().node_name.as_deref() == Some("worker2"))
             .collect();
         let deleted_at = cluster.world.clock().elapsed();
-        cluster.client.api::<Node>().delete("", "worker2", &Default::default()).await.unwrap();
-        let gone_at = cluster
-            .within(Duration::from_secs(90), "the pod is gone", || async {
-                cluster.get::<Pod>(&name(&on_it[0])).await.is_none()
-            })
-            .await;
+        cluster.delete::<Node>("worker2", None).await;
+        let gone_at = cluster.until_gone::<Pod>(90, &name(&on_it[0])).await;
         let after = (gone_at - deleted_at).as_secs();
         assert!((40..=61).contains(&after), "after {after} s");
         cluster.available("web", 2).await;

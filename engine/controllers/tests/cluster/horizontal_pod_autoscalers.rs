@@ -88,7 +88,7 @@ fn without_metrics_only_the_minimum_and_the_maximum_hold() {
         cluster.deployment("web", 1).await;
         autoscale(&cluster, web(), json!({})).await;
         let two = || async { replicas(&cluster).await == 2 };
-        cluster.within(Duration::from_secs(17), "there are two replicas", two).await;
+        cluster.within(17, "there are two replicas", two).await;
         tokio::time::sleep(Duration::from_secs(1)).await;
         let event = "New size: 2; reason: Current number of replicas below Spec.MinReplicas";
         assert_eq!(cluster.messages("SuccessfulRescale").await, [event]);
@@ -116,7 +116,7 @@ fn replicas_follow_the_usage_of_memory() {
         let metric = json!({"type": "Resource", "resource": {"name": "memory", "target": target}});
         autoscale(&cluster, web(), json!({"metrics": [metric]})).await;
         let four = || async { replicas(&cluster).await == 4 };
-        cluster.within(Duration::from_secs(20), "the replicas have doubled", four).await;
+        cluster.within(20, "the replicas have doubled", four).await;
         cluster.available("web", 4).await;
         use_memory(&cluster, "50Mi").await;
         tokio::time::sleep(Duration::from_secs(30)).await;
@@ -130,7 +130,7 @@ fn replicas_follow_the_usage_of_memory() {
         tokio::time::sleep(Duration::from_secs(60)).await;
         assert_eq!(condition(&cluster, "AbleToScale").await.1, "ScaleDownStabilized");
         let two = || async { replicas(&cluster).await == 2 };
-        let scaled = cluster.within(Duration::from_secs(300), "the minimum is reached", two).await;
+        let scaled = cluster.within(300, "the minimum is reached", two).await;
         let after = (scaled - low_since).as_secs();
         assert!((270..=320).contains(&after), "after {after} s");
         let (status, reason, _) = condition(&cluster, "ScalingLimited").await;

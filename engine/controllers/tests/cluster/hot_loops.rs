@@ -340,8 +340,7 @@ fn a_replica_set_whose_pods_are_rejected_creates_twenty_a_second() {
             while let Some(change) = changes.recv().await {
                 if change.old.is_none() {
                     created += 1;
-                    let (api, failed) = (cluster.client.api::<Pod>(), json!({"status": {"phase": "Failed"}}));
-                    api.patch("default", &change.key.name, Some("status"), failed).await.unwrap();
+                    cluster.patch_status::<Pod>(&change.key.name, json!({"phase": "Failed"})).await;
                 }
             }
         };

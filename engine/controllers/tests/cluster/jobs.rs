@@ -25,8 +25,7 @@ pub async fn end(cluster: &TestCluster, pod: &Pod, exit_code: i32) {
     let state = json!({"terminated": {"exitCode": exit_code, "finishedAt": now}});
     let container = json!({"name": "c", "image": "busybox", "imageID": "", "ready": false, "restartCount": 0, "state": state});
     let phase = if exit_code == 0 { "Succeeded" } else { "Failed" };
-    let patch = json!({"status": {"phase": phase, "containerStatuses": [container]}});
-    cluster.client.api::<Pod>().patch("default", &name(pod), Some("status"), patch).await.unwrap();
+    cluster.patch_status::<Pod>(&name(pod), json!({"phase": phase, "containerStatuses": [container]})).await;
 }
 
 /// Starts a controller manager and creates a job.
@@ -52,9 +51,7 @@ async fn active_pods(cluster: &TestCluster) -> Vec<Pod> {
 /// Waits for this number of active pods, and for the status of the job. Returns the pods, sorted by index.
 async fn pods(cluster: &TestCluster, count: usize) -> Vec<Pod> {
     let what = format!("{count} pods are active");
-    cluster
-        .within(Duration::from_secs(60), &what, || async { active_pods(cluster).await.len() == count })
-        .await;
+    cluster.within(60, &what, async || active_pods(cluster).await.len() == count).await;
     tokio::time::sleep(Duration::from_millis(500)).await;
     let mut pods = active_pods(cluster).await;
     pods.sort_by_key(index);
@@ -76,11 +73,7 @@ fn condition(status: &JobStatus, condition_type: &str) -> Option<JobCondition> {
 /// Waits until the job has the condition. Returns its reason and message, and the job's status.
 async fn finished(cluster: &TestCluster, condition_type: &str) -> (String, String, JobStatus) {
     let what = format!("the job is {condition_type}");
-    cluster
-        .within(Duration::from_secs(90), &what, || async {
-            condition(&status(cluster).await, condition_type).is_some()
-        })
-        .await;
+    cluster.within(90, &what, async || condition(&status(cluster).await, condition_type).is_some()).await;
     let status = status(cluster).await;
     let condition = condition(&status, condition_type).unwrap();
     (condition.reason.unwrap(), condition.message.unwrap(), status)
@@ -244,9 +237,7 @@ fn the_failure_policy_ignores_disruptions_and_fails_the_job_early() {
         let disrupted = &pods(&cluster, 1).await[0];
         let target =
             json!({"type": "DisruptionTarget", "status": "True", "reason": "DeletionByTaintManager"});
-        let patch = json!({"status": {"conditions": [target]}});
-        let api = cluster.client.api::<Pod>();
-        api.patch("default", &name(disrupted), Some("status"), patch).await.unwrap();
+        cluster.patch_status::<Pod>(&name(disrupted), json!({"conditions": [target]})).await;
         end(&cluster, disrupted, 42).await;
         let retry = &pods(&cluster, 1).await[0];
         assert_eq!(status(&cluster).await.failed, None);
@@ -271,12 +262,7 @@ fn the_replacement_policy_decides_when_a_terminating_pod_is_replaced() {
         let waiting = status(&cluster).await;
         assert_eq!((waiting.terminating, waiting.active, waiting.failed), (Some(1), None, None));
         assert_eq!(cluster.pods().await.len(), 1);
-        cluster
-            .client
-            .api::<Job>()
-            .patch("default", "sum", None, json!({"spec": {"podReplacementPolicy": "TerminatingOrFailed"}}))
-            .await
-            .unwrap();
+        cluster.patch::<Job>("sum", json!({"spec": {"podReplacementPolicy": "TerminatingOrFailed"}})).await;
         pods(&cluster, 1).await;
         assert_eq!(cluster.pods().await.len(), 2);
         assert_eq!(status(&cluster).await.failed, Some(1));
@@ -339,7 +325,7 @@ fn matching_orphans_are_adopted_and_other_pods_released() {
         start(&cluster, json!({"manualSelector": true, "selector": selector, "template": template})).await;
         let owner = |pod: &Pod| Some(pod.metadata.owner_references.as_ref()?.first()?.name.clone());
         cluster
-            .within(Duration::from_secs(10), "the pod is adopted", || async {
+            .within(10, "the pod is adopted", async || {
                 owner(&cluster.get::<Pod>("bare").await.unwrap()).is_some()
             })
             .await;
@@ -361,9 +347,7 @@ fn the_pods_of_a_deleted_job_are_deleted() {
         start(&cluster, json!({"parallelism": 3})).await;
         end(&cluster, &pods(&cluster, 3).await[0], 1).await;
         cluster.delete::<Job>("sum", Some("Background")).await;
-        cluster
-            .within(Duration::from_secs(30), "no pod is left", || async { cluster.pods().await.is_empty() })
-            .await;
+        cluster.until_count::<Pod>(30, 0).await;
     });
 }
 
@@ -381,9 +365,7 @@ fn pods_are_counted_exactly_with_a_delayed_watch() {
     run(15, |cluster| async move {
         cluster.manager();
         tokio::time::sleep(Duration::from_secs(1)).await;
-        let (from, to) = (Some("apiServer/0".to_owned()), Some("controllerManager/0".to_owned()));
-        let by = Duration::from_secs(3);
-        cluster.world.network().add(labkit_sim::Rule::Delay { from, to, by });
+        cluster.delay_manager(Duration::from_secs(3));
         cluster.create::<Job>(job("sum", json!({"completions": 6, "parallelism": 3}))).await;
         while condition(&status(&cluster).await, "Complete").is_none() {
             tokio::time::sleep(Duration::from_secs(1)).await;
@@ -406,7 +388,7 @@ fn a_finished_job_is_deleted_after_its_ttl() {
         tokio::time::sleep(Duration::from_secs(27)).await;
         assert!(cluster.get::<Job>("sum").await.is_some());
         cluster
-            .within(Duration::from_secs(10), "the job and its pod are gone", || async {
+            .within(10, "the job and its pod are gone", async || {
                 cluster.get::<Job>("sum").await.is_none() && cluster.pods().await.is_empty()
             })
             .await;

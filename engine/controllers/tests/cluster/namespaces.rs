@@ -5,11 +5,7 @@ use k8s_openapi::api::core::v1::{ConfigMap, Namespace, Pod, ServiceAccount};
 use labkit_client::DeleteOptions;
 use serde_json::json;
 
-use crate::test_cluster::{TestCluster, deployment, run};
-
-async fn delete_namespace(cluster: &TestCluster) {
-    cluster.client.api::<Namespace>().delete("", "shop", &DeleteOptions::default()).await.unwrap();
-}
+use crate::test_cluster::{deployment, run};
 
 fn condition(namespace: &Namespace, type_: &str) -> String {
     let conditions =
@@ -31,26 +27,18 @@ fn a_namespace_is_deleted_with_its_content() {
         web["metadata"]["namespace"] = json!("shop");
         cluster.create::<Deployment>(web).await;
         cluster.create::<ConfigMap>(json!({"metadata": {"name": "config", "namespace": "shop"}})).await;
-        cluster
-            .within(Duration::from_secs(30), "two pods run", || async {
-                cluster.list_in::<Pod>("shop").await.len() == 2
-            })
-            .await;
+        cluster.within(30, "two pods run", async || cluster.list_in::<Pod>("shop").await.len() == 2).await;
         assert_eq!(
             cluster.list_in::<ServiceAccount>("shop").await[0].metadata.name.as_deref(),
             Some("default")
         );
         let started = cluster.world.clock().elapsed();
-        delete_namespace(&cluster).await;
+        cluster.delete::<Namespace>("shop", None).await;
         assert_eq!(
             cluster.get::<Namespace>("shop").await.unwrap().status.unwrap().phase.as_deref(),
             Some("Terminating")
         );
-        let gone = cluster
-            .within(Duration::from_secs(60), "the namespace is gone", || async {
-                cluster.get::<Namespace>("shop").await.is_none()
-            })
-            .await;
+        let gone = cluster.until_gone::<Namespace>(60, "shop").await;
         assert!(gone - started >= Duration::from_secs(5));
         assert!(cluster.list_in::<Pod>("shop").await.is_empty());
         assert!(cluster.list_in::<ConfigMap>("shop").await.is_empty());
@@ -66,7 +54,7 @@ fn a_finalizer_blocks_the_deletion_and_the_status_reports_it() {
         let held =
             json!({"metadata": {"name": "held", "namespace": "shop", "finalizers": ["example.com/hold"]}});
         cluster.create::<ConfigMap>(held).await;
-        delete_namespace(&cluster).await;
+        cluster.delete::<Namespace>("shop", None).await;
         tokio::time::sleep(Duration::from_secs(120)).await;
         let shop: Namespace = cluster.get("shop").await.unwrap();
         assert_eq!(
@@ -79,11 +67,7 @@ fn a_finalizer_blocks_the_deletion_and_the_status_reports_it() {
         );
         let free = json!({"metadata": {"finalizers": null}});
         cluster.client.api::<ConfigMap>().patch("shop", "held", None, free).await.unwrap();
-        cluster
-            .within(Duration::from_secs(30), "the namespace is gone", || async {
-                cluster.get::<Namespace>("shop").await.is_none()
-            })
-            .await;
+        cluster.until_gone::<Namespace>(30, "shop").await;
     });
 }
 
@@ -96,16 +80,12 @@ fn other_objects_stay_until_all_pods_are_deleted() {
         let pod = json!({"metadata": {"name": "held", "namespace": "shop", "finalizers": ["example.com/hold"]}, "spec": {"containers": containers}});
         cluster.create::<Pod>(pod).await;
         cluster.create::<ConfigMap>(json!({"metadata": {"name": "config", "namespace": "shop"}})).await;
-        delete_namespace(&cluster).await;
+        cluster.delete::<Namespace>("shop", None).await;
         tokio::time::sleep(Duration::from_secs(60)).await;
         assert!(cluster.client.api::<ConfigMap>().get("shop", "config").await.is_ok());
         let free = json!({"metadata": {"finalizers": null}});
         cluster.client.api::<Pod>().patch("shop", "held", None, free).await.unwrap();
-        cluster
-            .within(Duration::from_secs(60), "the namespace is gone", || async {
-                cluster.get::<Namespace>("shop").await.is_none()
-            })
-            .await;
+        cluster.until_gone::<Namespace>(60, "shop").await;
     });
 }
 
@@ -129,7 +109,7 @@ fn an_unavailable_api_group_blocks_the_deletion_and_the_status_reports_it() {
         let service = labkit_api::Object::from_value(service).unwrap();
         cluster.client.create(&resource, &service).await.unwrap();
         tokio::time::sleep(Duration::from_secs(5)).await;
-        delete_namespace(&cluster).await;
+        cluster.delete::<Namespace>("shop", None).await;
         tokio::time::sleep(Duration::from_secs(60)).await;
         let shop: Namespace = cluster.get("shop").await.unwrap();
         assert_eq!(
@@ -138,11 +118,7 @@ fn an_unavailable_api_group_blocks_the_deletion_and_the_status_reports_it() {
              example.com/v1: stale GroupVersion discovery: example.com/v1"
         );
         cluster.client.delete(&resource, "", "v1.example.com", &DeleteOptions::default()).await.unwrap();
-        cluster
-            .within(Duration::from_secs(120), "the namespace is gone", || async {
-                cluster.get::<Namespace>("shop").await.is_none()
-            })
-            .await;
+        cluster.until_gone::<Namespace>(120, "shop").await;
     });
 }
 
@@ -151,11 +127,11 @@ fn the_default_service_account_is_recreated() {
     run(3, |cluster| async move {
         cluster.manager();
         let account = || async { cluster.get::<ServiceAccount>("default").await };
-        cluster.within(Duration::from_secs(5), "there is one", || async { account().await.is_some() }).await;
+        cluster.within(5, "there is one", async || account().await.is_some()).await;
         let first = account().await.unwrap().metadata.uid;
         cluster.delete::<ServiceAccount>("default", None).await;
         cluster
-            .within(Duration::from_secs(5), "there is another", || async {
+            .within(5, "there is another", async || {
                 account().await.is_some_and(|account| account.metadata.uid != first)
             })
             .await;

@@ -6,6 +6,9 @@ use serde_json::json;
 
 use crate::test_cluster::{TestCluster, is_ready, name, run};
 
+const UNREACHABLE: [&str; 2] =
+    ["node.kubernetes.io/unreachable:NoExecute", "node.kubernetes.io/unreachable:NoSchedule"];
+
 fn ready(node: &Node) -> NodeCondition {
     let conditions = node.status.as_ref().unwrap().conditions.clone().unwrap();
     conditions.into_iter().find(|condition| condition.type_ == "Ready").unwrap()
@@ -24,6 +27,11 @@ async fn node(cluster: &TestCluster, name: &str) -> Node {
     cluster.get(name).await.unwrap()
 }
 
+async fn until_taints(cluster: &TestCluster, seconds: u64, name: &str, expected: &[&str]) {
+    let what = format!("{name} has the taints {expected:?}");
+    cluster.within(seconds, &what, async || taints(&node(cluster, name).await) == expected).await;
+}
+
 fn on<'a>(node: &'a str) -> impl Fn(&Pod) -> bool + 'a {
     move |pod| pod.spec.as_ref().unwrap().node_name.as_deref() == Some(node)
 }
@@ -31,10 +39,7 @@ fn on<'a>(node: &'a str) -> impl Fn(&Pod) -> bool + 'a {
 #[test]
 fn a_dead_node_is_unknown_after_40_seconds_and_its_pods_are_evicted_after_5_minutes() {
     run(1, |cluster| async move {
-        cluster.manager();
-        let kubelets = cluster.nodes(3).await;
-        cluster.deployment("web", 3).await;
-        cluster.available("web", 3).await;
+        let kubelets = cluster.start_web(3, 3).await;
         assert_eq!(ready(&node(&cluster, "worker2").await).status, "True");
         // Shortly after a heartbeat at 20 s. The controller notices it at 25 s at the latest.
         tokio::time::sleep(Duration::from_secs(21) - cluster.world.clock().elapsed()).await;
@@ -42,7 +47,7 @@ fn a_dead_node_is_unknown_after_40_seconds_and_its_pods_are_evicted_after_5_minu
         let victim = name(cluster.pods().await.iter().find(|pod| on("worker2")(pod)).unwrap());
         let died = cluster.world.clock().elapsed();
         let unknown = cluster
-            .within(Duration::from_secs(60), "worker2 is unknown", || async {
+            .within(60, "worker2 is unknown", async || {
                 ready(&node(&cluster, "worker2").await).status == "Unknown"
             })
             .await;
@@ -52,18 +57,14 @@ fn a_dead_node_is_unknown_after_40_seconds_and_its_pods_are_evicted_after_5_minu
         assert_eq!(condition.reason.as_deref(), Some("NodeStatusUnknown"));
         assert_eq!(condition.message.as_deref(), Some("Kubelet stopped posting node status."));
         tokio::time::sleep(Duration::from_millis(250)).await;
-        let both =
-            ["NoExecute", "NoSchedule"].map(|effect| format!("node.kubernetes.io/unreachable:{effect}"));
-        let mut found = taints(&node(&cluster, "worker2").await);
-        found.sort();
-        assert_eq!(found, both, "at the same look");
+        assert_eq!(taints(&node(&cluster, "worker2").await), UNREACHABLE, "at the same look");
         assert!(!is_ready(&cluster.get::<Pod>(&victim).await.unwrap()));
         assert_eq!(
             cluster.messages("NodeNotReady").await,
             ["Node worker2 status is now: NodeNotReady", "Node is not ready"]
         );
         let evicted = cluster
-            .within(Duration::from_secs(400), "the pod is deleted", || async {
+            .within(400, "the pod is deleted", async || {
                 cluster.get::<Pod>(&victim).await.unwrap().metadata.deletion_timestamp.is_some()
             })
             .await;
@@ -77,27 +78,15 @@ fn a_dead_node_is_unknown_after_40_seconds_and_its_pods_are_evicted_after_5_minu
         let conditions = pod.status.unwrap().conditions.unwrap();
         let target = conditions.iter().find(|condition| condition.type_ == "DisruptionTarget").unwrap();
         assert_eq!(target.reason.as_deref(), Some("DeletionByTaintManager"));
-        cluster
-            .within(Duration::from_secs(10), "the replacement is ready", || async {
-                cluster.ready_pods().await == 3
-            })
-            .await;
+        cluster.until_ready_pods(10, 3).await;
         tokio::time::sleep(Duration::from_secs(120)).await;
         assert!(
             cluster.get::<Pod>(&victim).await.is_some(),
             "nobody confirms its end while the node is away"
         );
         cluster.kubelet(2).await;
-        cluster
-            .within(Duration::from_secs(30), "the old pod is gone", || async {
-                cluster.get::<Pod>(&victim).await.is_none()
-            })
-            .await;
-        cluster
-            .within(Duration::from_secs(30), "worker2 has no taints", || async {
-                taints(&node(&cluster, "worker2").await).is_empty()
-            })
-            .await;
+        cluster.until_gone::<Pod>(30, &victim).await;
+        until_taints(&cluster, 30, "worker2", &[]).await;
         assert_eq!(ready(&node(&cluster, "worker2").await).status, "True");
     });
 }
@@ -105,24 +94,13 @@ fn a_dead_node_is_unknown_after_40_seconds_and_its_pods_are_evicted_after_5_minu
 #[test]
 fn a_node_that_recovers_in_time_keeps_its_pods() {
     run(2, |cluster| async move {
-        cluster.manager();
-        let kubelets = cluster.nodes(2).await;
-        cluster.deployment("web", 2).await;
-        cluster.available("web", 2).await;
+        let kubelets = cluster.start_web(2, 2).await;
         kubelets[1].kill().await;
         let victim = name(cluster.pods().await.iter().find(|pod| on("worker2")(pod)).unwrap());
-        cluster
-            .within(Duration::from_secs(60), "worker2 has both taints", || async {
-                taints(&node(&cluster, "worker2").await).len() == 2
-            })
-            .await;
+        until_taints(&cluster, 60, "worker2", &UNREACHABLE).await;
         tokio::time::sleep(Duration::from_secs(200)).await;
         cluster.kubelet(2).await;
-        cluster
-            .within(Duration::from_secs(30), "worker2 has no taints", || async {
-                taints(&node(&cluster, "worker2").await).is_empty()
-            })
-            .await;
+        until_taints(&cluster, 30, "worker2", &[]).await;
         tokio::time::sleep(Duration::from_secs(300)).await;
         assert!(cluster.get::<Pod>(&victim).await.unwrap().metadata.deletion_timestamp.is_none());
         assert_eq!(
@@ -135,10 +113,7 @@ fn a_node_that_recovers_in_time_keeps_its_pods() {
 #[test]
 fn no_pod_is_evicted_when_every_node_is_unreachable() {
     run(3, |cluster| async move {
-        cluster.manager();
-        let kubelets = cluster.nodes(3).await;
-        cluster.deployment("web", 3).await;
-        cluster.available("web", 3).await;
+        let kubelets = cluster.start_web(3, 3).await;
         for kubelet in &kubelets {
             kubelet.kill().await;
         }
@@ -155,14 +130,11 @@ fn no_pod_is_evicted_when_every_node_is_unreachable() {
 #[test]
 fn a_manual_no_execute_taint_evicts_pods_at_once() {
     run(4, |cluster| async move {
-        cluster.manager();
-        cluster.nodes(2).await;
-        cluster.deployment("web", 2).await;
-        cluster.available("web", 2).await;
+        cluster.start_web(2, 2).await;
         let taint = json!({"spec": {"taints": [{"key": "maintenance", "effect": "NoExecute"}]}});
         cluster.patch::<Node>("worker1", taint).await;
         cluster
-            .within(Duration::from_secs(10), "all pods are on worker2", || async {
+            .within(10, "all pods are on worker2", async || {
                 let pods = cluster.pods().await;
                 pods.len() == 2 && pods.iter().all(|pod| on("worker2")(pod) && is_ready(pod))
             })
@@ -176,7 +148,7 @@ fn a_new_node_has_an_event_and_a_cordon_becomes_a_taint() {
         cluster.manager();
         cluster.nodes(1).await;
         cluster
-            .within(Duration::from_secs(10), "worker1 is registered", || async {
+            .within(10, "worker1 is registered", async || {
                 !cluster.messages("RegisteredNode").await.is_empty()
             })
             .await;
@@ -185,17 +157,9 @@ fn a_new_node_has_an_event_and_a_cordon_becomes_a_taint() {
             ["Node worker1 event: Registered Node worker1 in Controller"]
         );
         cluster.patch::<Node>("worker1", json!({"spec": {"unschedulable": true}})).await;
-        cluster
-            .within(Duration::from_secs(5), "the taint is there", || async {
-                taints(&node(&cluster, "worker1").await) == ["node.kubernetes.io/unschedulable:NoSchedule"]
-            })
-            .await;
+        until_taints(&cluster, 5, "worker1", &["node.kubernetes.io/unschedulable:NoSchedule"]).await;
         cluster.patch::<Node>("worker1", json!({"spec": {"unschedulable": false}})).await;
-        cluster
-            .within(Duration::from_secs(5), "the taint is gone", || async {
-                taints(&node(&cluster, "worker1").await).is_empty()
-            })
-            .await;
+        until_taints(&cluster, 5, "worker1", &[]).await;
     });
 }
 
@@ -218,7 +182,7 @@ fn each_node_gets_a_part_of_the_clusters_pod_range() {
         tokio::time::sleep(Duration::from_secs(1)).await;
         assert_eq!(range("c").await, None);
         assert_eq!(cluster.messages("CIDRNotAvailable").await[0], "Node c status is now: CIDRNotAvailable");
-        cluster.client.api::<Node>().delete("", "a", &Default::default()).await.unwrap();
+        cluster.delete::<Node>("a", None).await;
         tokio::time::sleep(Duration::from_secs(1)).await;
         assert_eq!(range("c").await.as_deref(), Some("10.244.0.0/24"));
     });

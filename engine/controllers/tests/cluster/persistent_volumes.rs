@@ -2,13 +2,10 @@ use std::time::Duration;
 
 use k8s_openapi::api::core::v1::{PersistentVolume, PersistentVolumeClaim, Pod};
 use k8s_openapi::api::storage::v1::StorageClass;
-use labkit_client::DeleteOptions;
 use labkit_controllers::ControllerManagerConfig;
 use serde_json::{Value, json};
 
 use crate::test_cluster::{TestCluster, run};
-
-const WAIT: Duration = Duration::from_secs(30);
 
 pub async fn create_volume(cluster: &TestCluster, name: &str, spec: Value) {
     let mut volume = json!({
@@ -48,18 +45,18 @@ async fn claim_phase(cluster: &TestCluster, name: &str) -> String {
 
 async fn wait_for_volume(cluster: &TestCluster, name: &str, phase: &str) {
     let what = format!("the volume {name} is {phase}");
-    cluster.within(WAIT, &what, || async { volume_phase(cluster, name).await == phase }).await;
+    cluster.within(30, &what, async || volume_phase(cluster, name).await == phase).await;
 }
 
 pub async fn wait_for_claim(cluster: &TestCluster, name: &str, phase: &str) {
     let what = format!("the claim {name} is {phase}");
-    cluster.within(WAIT, &what, || async { claim_phase(cluster, name).await == phase }).await;
+    cluster.within(30, &what, async || claim_phase(cluster, name).await == phase).await;
 }
 
 pub async fn wait_for_event(cluster: &TestCluster, reason: &str, message: &str) {
     let what = format!("there is an event {reason}: {message}");
     let has_event = || async { cluster.messages(reason).await.iter().any(|event| event.contains(message)) };
-    cluster.within(WAIT, &what, has_event).await;
+    cluster.within(30, &what, has_event).await;
 }
 
 #[test]
@@ -140,8 +137,7 @@ fn a_claim_is_lost_with_its_volume() {
         create_volume(&cluster, "v", json!({})).await;
         create_claim(&cluster, "mine", json!({})).await;
         wait_for_claim(&cluster, "mine", "Bound").await;
-        let api = cluster.client.api::<PersistentVolume>();
-        api.delete("", "v", &DeleteOptions::default()).await.unwrap();
+        cluster.delete::<PersistentVolume>("v", None).await;
         tokio::time::sleep(Duration::from_secs(5)).await;
         assert_eq!(volume_phase(&cluster, "v").await, "Bound", "the finalizer protects a bound volume");
         cluster.patch::<PersistentVolume>("v", json!({"metadata": {"finalizers": null}})).await;
@@ -213,12 +209,9 @@ fn a_storage_class_decides_who_creates_the_volume() {
         create_claim(&cluster, "waits", json!({"storageClassName": "late"})).await;
         let message = "waiting for first consumer to be created before binding";
         wait_for_event(&cluster, "WaitForFirstConsumer", message).await;
-        let pod = json!({
-            "metadata": {"name": "p", "namespace": "default"},
-            "spec": {"containers": [{"name": "c", "image": "nginx:1"}],
-                "volumes": [{"name": "v", "persistentVolumeClaim": {"claimName": "waits"}}]},
-        });
-        cluster.create::<Pod>(pod).await;
+        cluster
+            .pod("p", json!({"volumes": [{"name": "v", "persistentVolumeClaim": {"claimName": "waits"}}]}))
+            .await;
         wait_for_event(&cluster, "WaitForPodScheduled", "waiting for pod p to be scheduled").await;
         for claim in ["external", "by-hand", "unknown", "waits"] {
             assert_eq!(claim_phase(&cluster, claim).await, "Pending", "{claim}");
@@ -234,16 +227,12 @@ fn a_deleted_claim_exists_until_its_pod_is_gone() {
         create_volume(&cluster, "v", json!({})).await;
         create_claim(&cluster, "mine", json!({})).await;
         wait_for_claim(&cluster, "mine", "Bound").await;
-        let pod = json!({
-            "metadata": {"name": "p", "namespace": "default"},
-            "spec": {"containers": [{"name": "c", "image": "nginx:1"}],
-                "volumes": [{"name": "v", "persistentVolumeClaim": {"claimName": "mine"}}]},
-        });
-        cluster.create::<Pod>(pod).await;
-        cluster.within(WAIT, "the pod is ready", || async { cluster.ready_pods().await == 1 }).await;
+        cluster
+            .pod("p", json!({"volumes": [{"name": "v", "persistentVolumeClaim": {"claimName": "mine"}}]}))
+            .await;
+        cluster.until_ready_pods(30, 1).await;
         cluster.delete::<PersistentVolumeClaim>("mine", None).await;
-        let api = cluster.client.api::<PersistentVolume>();
-        api.delete("", "v", &DeleteOptions::default()).await.unwrap();
+        cluster.delete::<PersistentVolume>("v", None).await;
         tokio::time::sleep(Duration::from_secs(20)).await;
         let claim: PersistentVolumeClaim = cluster.get("mine").await.unwrap();
         assert_eq!(claim.metadata.finalizers, Some(vec!["kubernetes.io/pvc-protection".to_owned()]));

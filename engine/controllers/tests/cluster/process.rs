@@ -12,6 +12,11 @@ async fn lease(cluster: &TestCluster) -> Lease {
     cluster.client.api::<Lease>().get("kube-system", "kube-controller-manager").await.unwrap()
 }
 
+async fn until_the_standby_leads(cluster: &TestCluster) -> Duration {
+    let holder = async || lease(cluster).await.spec.unwrap().holder_identity;
+    cluster.within(30, "the standby leads", async || holder().await.as_deref() == Some("master1_uuid")).await
+}
+
 #[test]
 fn a_standby_takes_over_without_duplicate_writes() {
     for seed in 0..8 {
@@ -29,11 +34,7 @@ fn a_standby_takes_over_without_duplicate_writes() {
             leader.kill().await;
             cluster.patch::<Deployment>("web", json!({"spec": {"replicas": 3}})).await;
             let died = cluster.world.clock().elapsed();
-            let taken = cluster
-                .within(Duration::from_secs(30), "the other leads", || async {
-                    lease(&cluster).await.spec.unwrap().holder_identity.as_deref() == Some("master1_uuid")
-                })
-                .await;
+            let taken = until_the_standby_leads(&cluster).await;
             // 15 s after the last renewal that the standby saw, plus retry periods of 2 s to 4.4 s on both sides.
             let after = (taken - died).as_secs_f64();
             assert!((13.0..=23.8).contains(&after), "taken over after {after} s");
@@ -55,11 +56,7 @@ fn a_partitioned_leader_stops_and_rejoins_the_election() {
         cluster.manager_with(1, ControllerManagerConfig::default());
         let groups = vec![["controllerManager/0".to_owned()].into(), ["apiServer/0".to_owned()].into()];
         let cut = cluster.world.network().add(labkit_sim::Rule::Partition { groups });
-        cluster
-            .within(Duration::from_secs(30), "the other leads", || async {
-                lease(&cluster).await.spec.unwrap().holder_identity.as_deref() == Some("master1_uuid")
-            })
-            .await;
+        until_the_standby_leads(&cluster).await;
         cluster.world.network().remove(cut);
         cluster.deployment("web", 2).await;
         cluster.available("web", 2).await;
@@ -84,13 +81,8 @@ fn a_disabled_controller_does_not_run() {
 
 fn history(seed: u64) -> (usize, u64) {
     run(seed, |cluster| async move {
-        cluster.manager();
-        let kubelets = cluster.nodes(3).await;
-        cluster.deployment("web", 4).await;
-        cluster.available("web", 4).await;
-        let image =
-            json!({"spec": {"template": {"spec": {"containers": [{"name": "c", "image": "nginx:2"}]}}}});
-        cluster.patch::<Deployment>("web", image).await;
+        let kubelets = cluster.start_web(3, 4).await;
+        cluster.set_image::<Deployment>("web", "nginx:2").await;
         cluster.available("web", 4).await;
         kubelets[2].kill().await;
         tokio::time::sleep(Duration::from_secs(400)).await;

@@ -8,7 +8,7 @@ use crate::test_cluster::{TestCluster, name, run};
 async fn wait_for_ready_pods(cluster: &TestCluster, pods: usize) {
     let what = format!("{pods} pods are ready and no others are left");
     cluster
-        .within(Duration::from_secs(30), &what, || async {
+        .within(30, &what, async || {
             cluster.ready_pods().await == pods
                 && cluster.pods().await.iter().filter(|pod| owner(pod).is_some()).count() == pods
         })
@@ -22,17 +22,10 @@ fn owner(pod: &Pod) -> Option<String> {
 #[test]
 fn a_deleted_pod_is_replaced() {
     run(1, |cluster| async move {
-        cluster.manager();
-        cluster.nodes(2).await;
-        cluster.deployment("web", 3).await;
-        cluster.available("web", 3).await;
+        cluster.start_web(2, 3).await;
         let victim = name(&cluster.pods().await[0]);
         cluster.delete::<Pod>(&victim, None).await;
-        cluster
-            .within(Duration::from_secs(30), "the pod is gone", || async {
-                cluster.get::<Pod>(&victim).await.is_none()
-            })
-            .await;
+        cluster.until_gone::<Pod>(30, &victim).await;
         wait_for_ready_pods(&cluster, 3).await;
         assert_eq!(cluster.messages("SuccessfulCreate").await.len(), 4);
     });
@@ -41,22 +34,13 @@ fn a_deleted_pod_is_replaced() {
 #[test]
 fn a_pod_that_no_longer_matches_is_released_and_replaced() {
     run(2, |cluster| async move {
-        cluster.manager();
-        cluster.nodes(2).await;
-        cluster.deployment("web", 2).await;
-        cluster.available("web", 2).await;
+        cluster.start_web(2, 2).await;
         let freed = name(&cluster.pods().await[0]);
         cluster.patch::<Pod>(&freed, json!({"metadata": {"labels": {"app": "debug"}}})).await;
-        cluster
-            .within(Duration::from_secs(30), "three pods are ready", || async {
-                cluster.ready_pods().await == 3
-            })
-            .await;
+        cluster.until_ready_pods(30, 3).await;
         assert_eq!(owner(&cluster.get::<Pod>(&freed).await.unwrap()), None);
         cluster.patch::<Pod>(&freed, json!({"metadata": {"labels": {"app": "web"}}})).await;
-        cluster
-            .within(Duration::from_secs(30), "one is too many", || async { cluster.pods().await.len() == 2 })
-            .await;
+        cluster.until_count::<Pod>(30, 2).await;
         assert!(cluster.pods().await.iter().all(|pod| owner(pod).is_some()));
     });
 }
@@ -89,10 +73,7 @@ fn a_delayed_watch_causes_no_duplicate_pods() {
         cluster.manager();
         cluster.nodes(2).await;
         tokio::time::sleep(Duration::from_secs(1)).await;
-        let from = Some("apiServer/0".to_owned());
-        let to = Some("controllerManager/0".to_owned());
-        let slow =
-            cluster.world.network().add(labkit_sim::Rule::Delay { from, to, by: Duration::from_secs(5) });
+        let slow = cluster.delay_manager(Duration::from_secs(5));
         cluster.deployment("web", 5).await;
         tokio::time::sleep(Duration::from_secs(120)).await;
         cluster.world.network().remove(slow);

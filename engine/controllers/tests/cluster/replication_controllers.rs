@@ -1,5 +1,3 @@
-use std::time::Duration;
-
 use k8s_openapi::api::core::v1::{Event, Pod, ReplicationController, ResourceQuota};
 use serde_json::{Value, json};
 
@@ -22,7 +20,7 @@ fn is_owned(pod: &Pod) -> bool {
 async fn wait_for_replicas(cluster: &TestCluster, replicas: i32) {
     let what = format!("the status has {replicas} available replicas");
     cluster
-        .within(Duration::from_secs(30), &what, || async {
+        .within(30, &what, async || {
             let web: ReplicationController = cluster.get("web").await.unwrap();
             let status = web.status.unwrap_or_default();
             let counts = [status.fully_labeled_replicas, status.ready_replicas, status.available_replicas];
@@ -44,7 +42,7 @@ fn a_replication_controller_replaces_a_deleted_pod() {
         let deleted = name(&cluster.pods().await[0]);
         cluster.delete::<Pod>(&deleted, None).await;
         cluster
-            .within(Duration::from_secs(30), "two other pods are ready", || async {
+            .within(30, "two other pods are ready", async || {
                 cluster.ready_pods().await == 2 && cluster.get::<Pod>(&deleted).await.is_none()
             })
             .await;
@@ -59,8 +57,7 @@ fn a_replication_controller_replaces_a_deleted_pod() {
         let source = of_web.source.as_ref().and_then(|source| source.component.as_deref());
         assert_eq!(source, Some("replication-controller"));
         cluster.delete::<ReplicationController>("web", Some("Background")).await;
-        let is_clean = || async { cluster.pods().await.is_empty() };
-        cluster.within(Duration::from_secs(30), "its pods are deleted, too", is_clean).await;
+        cluster.until_count::<Pod>(30, 0).await;
     });
 }
 
@@ -80,7 +77,7 @@ fn a_replication_controller_adopts_and_releases_pods() {
         assert!(cluster.messages("SuccessfulCreate").await.is_empty());
         cluster.patch::<Pod>("bare", json!({"metadata": {"labels": {"app": "debug"}}})).await;
         cluster
-            .within(Duration::from_secs(30), "the pod is released and replaced", || async {
+            .within(30, "the pod is released and replaced", async || {
                 cluster.ready_pods().await == 2 && !is_owned(&cluster.get::<Pod>("bare").await.unwrap())
             })
             .await;
@@ -102,16 +99,12 @@ fn a_quota_causes_a_failure_condition_until_it_allows_the_pods() {
             let conditions = web.status.and_then(|status| status.conditions).unwrap_or_default();
             conditions.into_iter().find(|condition| condition.type_ == "ReplicaFailure")
         };
-        cluster
-            .within(Duration::from_secs(30), "there is a failure", || async { failure().await.is_some() })
-            .await;
+        cluster.within(30, "there is a failure", async || failure().await.is_some()).await;
         let condition = failure().await.unwrap();
         assert_eq!((condition.status.as_str(), condition.reason.as_deref()), ("True", Some("FailedCreate")));
         assert!(condition.message.unwrap().contains("exceeded quota: q, requested: pods=1"));
         cluster.patch::<ReplicationController>("web", json!({"spec": {"replicas": 1}})).await;
-        cluster
-            .within(Duration::from_secs(30), "the failure is gone", || async { failure().await.is_none() })
-            .await;
+        cluster.within(30, "the failure is gone", async || failure().await.is_none()).await;
         wait_for_replicas(&cluster, 1).await;
     });
 }

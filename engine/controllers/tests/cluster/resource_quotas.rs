@@ -70,15 +70,14 @@ fn the_status_has_the_usage_of_all_limited_resources() {
         cluster.create::<PersistentVolumeClaim>(claim).await;
         wait_for_usage(&cluster, "all", &status("2", "0", "200m", "128Mi", "2", "2Gi", "1")).await;
         // A pod that has terminated uses nothing.
-        let done = json!({"status": {"phase": "Succeeded"}});
-        cluster.client.api::<Pod>().patch("default", "a", Some("status"), done).await.unwrap();
+        cluster.patch_status::<Pod>("a", json!({"phase": "Succeeded"})).await;
         wait_for_usage(&cluster, "all", &status("2", "0", "100m", "64Mi", "1", "2Gi", "1")).await;
         cluster.delete::<Pod>("b", None).await;
         cluster.delete::<ConfigMap>("m", None).await;
         wait_for_usage(&cluster, "all", &status("1", "0", "0", "0", "0", "2Gi", "1")).await;
         cluster.patch::<ResourceQuota>("all", json!({"spec": {"hard": {"pods": "1"}}})).await;
         cluster
-            .within(Duration::from_secs(5), "the status has the new limit", || async {
+            .within(5, "the status has the new limit", async || {
                 let status = cluster.get::<ResourceQuota>("all").await.unwrap().status.unwrap();
                 status.hard.unwrap()["pods"].0 == "1"
             })

@@ -6,7 +6,6 @@ use std::time::Duration;
 use k8s_openapi::api::apps::v1::Deployment;
 use k8s_openapi::api::core::v1::Pod;
 use labkit_client::{Informer, ListParams};
-use labkit_sim::Rule;
 use rand::Rng as _;
 use serde_json::json;
 
@@ -37,18 +36,14 @@ fn enough_pods_stay_available_while_watch_events_are_late() {
                 }
                 least
             });
-            let (from, to) = (Some("apiServer/0".to_owned()), Some("controllerManager/0".to_owned()));
-            let by = Duration::from_millis(rng.gen_range(1..3000));
-            let slow = cluster.world.network().add(Rule::Delay { from, to, by });
+            let slow = cluster.delay_manager(Duration::from_millis(rng.gen_range(1..3000)));
             for version in 2..4 {
-                let image = format!("nginx:{version}");
-                let template = json!({"spec": {"containers": [{"name": "c", "image": image}]}});
-                cluster.patch::<Deployment>("web", json!({"spec": {"template": template}})).await;
+                cluster.set_image::<Deployment>("web", &format!("nginx:{version}")).await;
                 tokio::time::sleep(Duration::from_secs(rng.gen_range(2..30))).await;
             }
             let what = format!("seed {seed}: the update is complete");
             cluster
-                .within(Duration::from_secs(600), &what, || async {
+                .within(600, &what, async || {
                     let status = cluster.get::<Deployment>("web").await.unwrap().status.unwrap_or_default();
                     status.updated_replicas == Some(replicas) && status.replicas == Some(replicas)
                 })

@@ -19,7 +19,7 @@ async fn until_published(cluster: &TestCluster, namespace: &str) -> ConfigMap {
     let config_maps = cluster.client.api::<ConfigMap>();
     let expected = Some([("ca.crt".to_owned(), "the CA".to_owned())].into());
     cluster
-        .within(5 * SECOND, &format!("{namespace} has the certificate"), || async {
+        .within(5, &format!("{namespace} has the certificate"), async || {
             config_maps.get(namespace, NAME).await.is_ok_and(|config_map| config_map.data == expected)
         })
         .await;

@@ -1,5 +1,3 @@
-use std::time::Duration;
-
 use http::Method;
 use k8s_openapi::api::core::v1::{Secret, ServiceAccount};
 use labkit_controllers::ControllerManagerConfig;
@@ -32,14 +30,13 @@ fn a_token_secret_is_filled_and_deleted_with_its_account() {
         cluster.create::<ServiceAccount>(account).await;
         cluster.create::<Secret>(secret()).await;
         let is_filled = || async { cluster.get::<Secret>("robot").await.unwrap().data.is_some() };
-        cluster.within(Duration::from_secs(20), "the secret is filled", is_filled).await;
+        cluster.within(20, "the secret is filled", is_filled).await;
         let data = cluster.get::<Secret>("robot").await.unwrap().data.unwrap();
         let text = |name: &str| String::from_utf8(data[name].0.clone()).unwrap();
         assert_eq!((text("ca.crt"), text("namespace")), ("the CA".to_owned(), "default".to_owned()));
         assert_eq!(user_of(&cluster, &text("token")).await, "system:serviceaccount:default:robot");
         cluster.delete::<ServiceAccount>("robot", None).await;
-        let is_gone = || async { cluster.get::<Secret>("robot").await.is_none() };
-        cluster.within(Duration::from_secs(5), "the secret is gone", is_gone).await;
+        cluster.until_gone::<Secret>(5, "robot").await;
         assert_eq!(user_of(&cluster, &text("token")).await, Value::Null);
     });
 }
@@ -49,7 +46,6 @@ fn a_token_secret_without_an_account_is_deleted() {
     run(2, |cluster| async move {
         cluster.manager();
         cluster.create::<Secret>(secret()).await;
-        let is_gone = || async { cluster.get::<Secret>("robot").await.is_none() };
-        cluster.within(Duration::from_secs(20), "the secret is gone", is_gone).await;
+        cluster.until_gone::<Secret>(20, "robot").await;
     });
 }

@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use k8s_openapi::api::core::v1::Service;
 use k8s_openapi::api::networking::v1::ServiceCIDR;
-use labkit_client::DeleteOptions;
 use serde_json::json;
 
 use crate::test_cluster::run;
@@ -22,20 +21,13 @@ fn a_range_in_use_is_not_deleted() {
             let condition = status.conditions.into_iter().flatten().next();
             condition.map(|condition| (condition.status, condition.reason)).unwrap_or_default()
         };
-        cluster
-            .within(Duration::from_secs(10), "the range is ready", || async { ready().await.0 == "True" })
-            .await;
+        cluster.within(10, "the range is ready", async || ready().await.0 == "True").await;
         let service = json!({"metadata": {"name": "a", "namespace": "default"}, "spec": {"clusterIP": "10.0.0.7", "ports": [{"port": 80}]}});
         cluster.create::<Service>(service).await;
-        let ranges = cluster.client.api::<ServiceCIDR>();
-        ranges.delete("", "more", &DeleteOptions::default()).await.unwrap();
+        cluster.delete::<ServiceCIDR>("more", None).await;
         tokio::time::sleep(Duration::from_secs(60)).await;
         assert_eq!(ready().await, ("False".to_owned(), "Terminating".to_owned()));
-        cluster.client.api::<Service>().delete("default", "a", &DeleteOptions::default()).await.unwrap();
-        cluster
-            .within(Duration::from_secs(30), "the range is gone", || async {
-                cluster.get::<ServiceCIDR>("more").await.is_none()
-            })
-            .await;
+        cluster.delete::<Service>("a", None).await;
+        cluster.until_gone::<ServiceCIDR>(30, "more").await;
     });
 }

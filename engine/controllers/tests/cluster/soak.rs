@@ -32,9 +32,7 @@ async fn step(
         }
         3..=4 => {
             desired.version = rng.gen_range(1..5);
-            let image = format!("nginx:{}", desired.version);
-            let template = json!({"spec": {"containers": [{"name": "c", "image": image}]}});
-            cluster.patch::<Deployment>("web", json!({"spec": {"template": template}})).await;
+            cluster.set_image::<Deployment>("web", &format!("nginx:{}", desired.version)).await;
         }
         5 => {
             if let Some(pod) = cluster.pods().await.first() {
@@ -98,12 +96,12 @@ fn the_desired_state_is_reached_despite_faults() {
                 step(&cluster, &mut rng, &mut managers, &mut desired).await;
             }
             let what = format!("seed {seed}: {} of version {}", desired.replicas, desired.version);
-            cluster.within(Duration::from_secs(240), &what, || is_desired_state(&cluster, &desired)).await;
+            cluster.within(240, &what, async || is_desired_state(&cluster, &desired).await).await;
             cluster.available("web", desired.replicas).await;
             cluster.delete::<Deployment>("web", Some("Foreground")).await;
             let what = format!("seed {seed}: nothing is left");
             cluster
-                .within(Duration::from_secs(240), &what, || async {
+                .within(240, &what, async || {
                     let pods = cluster.pods().await;
                     cluster.replica_sets().await.is_empty()
                         && pods.iter().all(|pod| pod.metadata.owner_references.is_none())

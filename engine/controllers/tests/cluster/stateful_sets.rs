@@ -35,15 +35,11 @@ async fn until_ready(cluster: &TestCluster, pods: usize) {
         let present = cluster.pods().await;
         present.len() == pods && present.iter().all(is_ready)
     };
-    cluster.within(MINUTE, &what, holds).await;
+    cluster.within(60, &what, holds).await;
 }
 
 async fn status(cluster: &TestCluster) -> StatefulSetStatus {
     cluster.get::<StatefulSet>("web").await.unwrap().status.unwrap()
-}
-
-fn set_image(image: &str) -> Value {
-    json!({"spec": {"template": {"spec": {"containers": [{"name": "c", "image": image}]}}}})
 }
 
 /// Returns the images of all pods in the order of their names.
@@ -56,17 +52,11 @@ async fn until_images(cluster: &TestCluster, expected: &[&str]) {
         let pods = cluster.pods().await;
         pods.iter().all(is_ready) && pods.iter().map(image).collect::<Vec<_>>() == expected
     };
-    cluster.within(MINUTE, &format!("the pods have the images {expected:?}"), holds).await;
+    cluster.within(60, &format!("the pods have the images {expected:?}"), holds).await;
 }
 
 async fn names<K: labkit_client::Kind>(cluster: &TestCluster) -> Vec<String> {
     cluster.list::<K>().await.iter().map(name).collect()
-}
-
-/// Sets the status of a pod as its kubelet would.
-async fn set_pod_status(cluster: &TestCluster, pod: &str, status: Value) {
-    let patch = json!({"status": status});
-    cluster.client.api::<Pod>().patch("default", pod, Some("status"), patch).await.unwrap();
 }
 
 #[test]
@@ -106,7 +96,7 @@ fn the_next_pod_waits_until_the_one_before_is_available() {
         assert_eq!((waiting.ready_replicas, waiting.available_replicas), (Some(1), Some(0)));
         until_ready(&cluster, 2).await;
         let all_available = || async { status(&cluster).await.available_replicas == Some(2) };
-        cluster.within(MINUTE, "both are available", all_available).await;
+        cluster.within(60, "both are available", all_available).await;
     });
 }
 
@@ -122,7 +112,7 @@ fn a_pod_that_never_becomes_ready_stops_an_ordered_set_only() {
         assert_eq!(names::<Pod>(&cluster).await, ["web-0"]);
         let now = labkit_api::Time(cluster.world.clock().now());
         let ready = json!({"type": "Ready", "status": "True", "lastTransitionTime": now});
-        set_pod_status(&cluster, "web-0", json!({"phase": "Running", "conditions": [ready]})).await;
+        cluster.patch_status::<Pod>("web-0", json!({"phase": "Running", "conditions": [ready]})).await;
         tokio::time::sleep(MINUTE).await;
         assert_eq!(names::<Pod>(&cluster).await, ["web-0", "web-1"]);
 
@@ -144,7 +134,7 @@ fn a_rolling_update_stops_at_the_partition() {
         let rolling =
             |partition: i32| json!({"spec": {"updateStrategy": {"rollingUpdate": {"partition": partition}}}});
         cluster.patch::<StatefulSet>("web", rolling(2)).await;
-        cluster.patch::<StatefulSet>("web", set_image("nginx:2")).await;
+        cluster.set_image::<StatefulSet>("web", "nginx:2").await;
         until_images(&cluster, &["nginx:1", "nginx:1", "nginx:2"]).await;
         tokio::time::sleep(Duration::from_secs(10)).await;
         let canary = status(&cluster).await;
@@ -171,7 +161,7 @@ fn a_rolling_update_stops_at_the_partition() {
 fn with_on_delete_a_pod_gets_the_new_template_after_its_deletion() {
     run(5, |cluster| async move {
         start_web(&cluster, json!({"replicas": 2, "updateStrategy": {"type": "OnDelete"}}), 2).await;
-        cluster.patch::<StatefulSet>("web", set_image("nginx:2")).await;
+        cluster.set_image::<StatefulSet>("web", "nginx:2").await;
         tokio::time::sleep(MINUTE).await;
         assert_eq!(images(&cluster).await, ["nginx:1", "nginx:1"]);
         cluster.delete::<Pod>("web-0", None).await;
@@ -188,7 +178,7 @@ fn an_undo_reuses_the_old_revision_and_old_revisions_are_deleted() {
             (first.revision, status(&cluster).await.update_revision),
             (1, first.metadata.name.clone())
         );
-        cluster.patch::<StatefulSet>("web", set_image("nginx:2")).await;
+        cluster.set_image::<StatefulSet>("web", "nginx:2").await;
         until_images(&cluster, &["nginx:2"]).await;
         // `kubectl rollout undo` applies the data of the revision as a patch.
         cluster.patch::<StatefulSet>("web", first.data.clone().unwrap().0).await;
@@ -200,7 +190,7 @@ fn an_undo_reuses_the_old_revision_and_old_revisions_are_deleted() {
 
         for version in 3..6 {
             let image = format!("nginx:{version}");
-            cluster.patch::<StatefulSet>("web", set_image(&image)).await;
+            cluster.set_image::<StatefulSet>("web", &image).await;
             until_images(&cluster, &[&image]).await;
         }
         tokio::time::sleep(Duration::from_secs(1)).await;
@@ -216,12 +206,12 @@ fn a_failed_pod_is_created_again_with_the_same_name() {
     run(7, |cluster| async move {
         start_web(&cluster, json!({"replicas": 2}), 2).await;
         let before = cluster.get::<Pod>("web-0").await.unwrap();
-        set_pod_status(&cluster, "web-0", json!({"phase": "Failed", "reason": "Evicted"})).await;
+        cluster.patch_status::<Pod>("web-0", json!({"phase": "Failed", "reason": "Evicted"})).await;
         let replaced = || async {
             let pod = cluster.get::<Pod>("web-0").await;
             pod.is_some_and(|pod| pod.metadata.uid != before.metadata.uid && is_ready(&pod))
         };
-        cluster.within(MINUTE, "web-0 is replaced", replaced).await;
+        cluster.within(60, "web-0 is replaced", replaced).await;
         assert_eq!(names::<Pod>(&cluster).await, ["web-0", "web-1"]);
     });
 }
@@ -236,8 +226,7 @@ fn pods_of_a_deleted_set_are_adopted_by_a_new_one() {
         };
         let before = uids().await;
         cluster.delete::<StatefulSet>("web", Some("Orphan")).await;
-        let gone = || async { cluster.get::<StatefulSet>("web").await.is_none() };
-        cluster.within(MINUTE, "the set is gone", gone).await;
+        cluster.until_gone::<StatefulSet>(60, "web").await;
         let set = create_web(&cluster, json!({"replicas": 2})).await;
         tokio::time::sleep(Duration::from_secs(10)).await;
         assert_eq!(uids().await, before);
@@ -283,16 +272,12 @@ fn claims_are_deleted_as_the_retention_policy_says() {
     run(10, |cluster| async move {
         start_web(&cluster, with_claims(3, "Delete", "Delete"), 3).await;
         cluster.patch::<StatefulSet>("web", json!({"spec": {"replicas": 2}})).await;
-        let left = |claims: usize| {
-            let cluster = &cluster;
-            move || async move { cluster.list::<PersistentVolumeClaim>().await.len() == claims }
-        };
-        cluster.within(MINUTE, "the claim of web-2 is deleted", left(2)).await;
+        cluster.until_count::<PersistentVolumeClaim>(60, 2).await;
         assert_eq!(names::<PersistentVolumeClaim>(&cluster).await, ["data-web-0", "data-web-1"]);
         cluster.patch::<StatefulSet>("web", json!({"spec": {"replicas": 3}})).await;
         until_ready(&cluster, 3).await;
         cluster.delete::<StatefulSet>("web", None).await;
-        cluster.within(MINUTE, "all claims are deleted", left(0)).await;
+        cluster.until_count::<PersistentVolumeClaim>(60, 0).await;
     });
 }
 

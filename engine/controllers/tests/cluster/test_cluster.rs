@@ -1,6 +1,6 @@
 //! A cluster for tests: etcd, API server and controller managers, with a simple scheduler and simple kubelets.
 
-#[expect(dead_code, reason = "these tests create pods through controllers")]
+#[expect(dead_code, reason = "some methods serve only the scheduler and the kubelets")]
 #[path = "../../../../tests/test_cluster.rs"]
 mod shared;
 
@@ -13,7 +13,7 @@ use k8s_openapi::api::core::v1::{Event, Node, Pod};
 use labkit_api::UserInfo;
 use labkit_client::{Change, Client, DeleteOptions, Informer, Kind, ListParams};
 use labkit_controllers::ControllerManagerConfig;
-use labkit_sim::Component;
+use labkit_sim::{Component, Rule, RuleId};
 use serde_json::{Value, json};
 
 /// Time that a container takes to start or to stop.
@@ -53,6 +53,12 @@ impl TestCluster {
             ..Default::default()
         };
         self.manager_with(0, config)
+    }
+
+    /// Delays everything that the API server sends to the first controller manager.
+    pub fn delay_manager(&self, by: Duration) -> RuleId {
+        let (from, to) = (Some("apiServer/0".to_owned()), Some("controllerManager/0".to_owned()));
+        self.world.network().add(Rule::Delay { from, to, by })
     }
 
     /// Starts a simple scheduler and the nodes `worker1`, `worker2` and so on. Returns the kubelets.
@@ -95,10 +101,21 @@ impl TestCluster {
         self.client.api::<K>().patch(namespace::<K>(), name, None, patch).await.unwrap()
     }
 
+    pub async fn patch_status<K: Kind>(&self, name: &str, status: Value) {
+        let patch = json!({"status": status});
+        self.client.api::<K>().patch(namespace::<K>(), name, Some("status"), patch).await.unwrap();
+    }
+
+    /// Changes the image in the pod template of a workload.
+    pub async fn set_image<K: Kind>(&self, name: &str, image: &str) {
+        let template = json!({"spec": {"containers": [{"name": "c", "image": image}]}});
+        self.patch::<K>(name, json!({"spec": {"template": template}})).await;
+    }
+
     pub async fn delete<K: Kind>(&self, name: &str, propagation: Option<&str>) {
         let options =
             DeleteOptions { propagation_policy: propagation.map(str::to_owned), ..DeleteOptions::default() };
-        self.client.api::<K>().delete("default", name, &options).await.unwrap();
+        self.client.api::<K>().delete(namespace::<K>(), name, &options).await.unwrap();
     }
 
     pub async fn list<K: Kind>(&self) -> Vec<K> {
@@ -113,6 +130,15 @@ impl TestCluster {
 
     pub async fn deployment(&self, name: &str, replicas: i32) -> Deployment {
         self.create(deployment(name, replicas)).await
+    }
+
+    /// Starts a controller manager and nodes, and waits until the deployment `web` is available. Returns the kubelets.
+    pub async fn start_web(&self, nodes: usize, replicas: i32) -> Vec<Component> {
+        self.manager();
+        let kubelets = self.nodes(nodes).await;
+        self.deployment("web", replicas).await;
+        self.available("web", replicas).await;
+        kubelets
     }
 
     pub async fn pods(&self) -> Vec<Pod> {
@@ -140,13 +166,8 @@ impl TestCluster {
     }
 
     /// Waits in virtual time until `holds` returns true. Returns the time since the start of the simulation.
-    pub async fn within<F: Future<Output = bool>>(
-        &self,
-        limit: Duration,
-        what: &str,
-        holds: impl Fn() -> F,
-    ) -> Duration {
-        let deadline = self.world.clock().elapsed() + limit;
+    pub async fn within(&self, seconds: u64, what: &str, holds: impl AsyncFn() -> bool) -> Duration {
+        let deadline = self.world.clock().elapsed() + Duration::from_secs(seconds);
         loop {
             if holds().await {
                 return self.world.clock().elapsed();
@@ -155,14 +176,28 @@ impl TestCluster {
                 let pods: Vec<String> = self.pods().await.iter().map(summary).collect();
                 let sets: Vec<String> =
                     self.replica_sets().await.iter().map(|set| set.metadata.name.clone().unwrap()).collect();
-                panic!("not within {limit:?}: {what}\npods {pods:#?}\nreplica sets {sets:?}");
+                panic!("not within {seconds} s: {what}\npods {pods:#?}\nreplica sets {sets:?}");
             }
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
     }
 
+    pub async fn until_gone<K: Kind>(&self, seconds: u64, name: &str) -> Duration {
+        self.within(seconds, &format!("{name} is gone"), async || self.get::<K>(name).await.is_none()).await
+    }
+
+    pub async fn until_count<K: Kind>(&self, seconds: u64, count: usize) {
+        let what = format!("there are {count} {}", K::resource().plural);
+        self.within(seconds, &what, async || self.list::<K>().await.len() == count).await;
+    }
+
+    pub async fn until_ready_pods(&self, seconds: u64, count: usize) -> Duration {
+        let what = format!("{count} pods are ready");
+        self.within(seconds, &what, async || self.ready_pods().await == count).await
+    }
+
     pub async fn available(&self, name: &str, replicas: i32) -> Duration {
-        self.within(Duration::from_secs(60), &format!("{name} has {replicas} available"), || async {
+        self.within(60, &format!("{name} has {replicas} available"), async || {
             let Some(deployment) = self.get::<Deployment>(name).await else { return false };
             let status = deployment.status.unwrap_or_default();
             let counts = [status.replicas, status.updated_replicas, status.available_replicas];

@@ -50,8 +50,7 @@ async fn create_pod(cluster: &TestCluster, name: &str, node: &str) {
     cluster.create::<Pod>(json!({"metadata": {"name": name, "namespace": "default"}, "spec": spec})).await;
     sleep(2).await;
     let container = json!({"name": "c", "image": "nginx:1", "imageID": "", "ready": true, "restartCount": 0, "state": {"running": {}}});
-    let status = json!({"status": {"containerStatuses": [container]}});
-    cluster.client.api::<Pod>().patch("default", name, Some("status"), status).await.unwrap();
+    cluster.patch_status::<Pod>(name, json!({"containerStatuses": [container]})).await;
 }
 
 async fn attachments(cluster: &TestCluster) -> Vec<Object> {
