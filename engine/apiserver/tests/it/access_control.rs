@@ -1,7 +1,7 @@
 //! Access control: tokens, RBAC, reviews, impersonation.
 
 use super::*;
-use labkit_apiserver::{Flags, StaticTokens};
+use labkit_apiserver::StaticTokens;
 
 /// A server with RBAC and two users with static tokens.
 pub(super) struct AccessTest {
@@ -16,18 +16,13 @@ pub(super) fn run_access_test_with_flags<Fut: Future<Output = ()>>(
     flags: &[(&str, &str)],
     body: impl FnOnce(Arc<AccessTest>) -> Fut,
 ) {
-    let flags = flags.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
     labkit_sim::run(Pace::Virtual, 1, |world| async move {
         let etcd = Etcd::boot(&world, EtcdConfig { members: 1, ..EtcdConfig::default() }).await;
-        let mut access = Flags::parse(&flags).unwrap().access;
+        let mut access = parse_flags(flags).unwrap().access;
         access.static_tokens =
             StaticTokens::parse("t-ana,ana,1,dev\nt-root,root,2,system:masters\nt-node,system:node:worker1,3,system:nodes\nt-nodes,someone,4,system:nodes\n").unwrap();
         let config = ServerConfig { access, ..config(&etcd) };
-        let component = world.component("apiserver");
-        let inner = world.clone();
-        let server =
-            component.spawn(async move { Server::start(&inner, config).await }).await.unwrap().unwrap();
-        let cluster = TestCluster { world: world.clone(), etcd, component, server };
+        let cluster = TestCluster::start(&world, &etcd, "apiserver", config).await;
         body(Arc::new(AccessTest { cluster: Arc::new(cluster) })).await;
         assert_eq!(world.bugs(), [""; 0]);
     });
@@ -46,9 +41,7 @@ impl AccessTest {
         }
         let body = if body.is_null() { String::new() } else { body.to_string() };
         let request = request.header("content-type", "application/json").body(Bytes::from(body)).unwrap();
-        let server = self.cluster.server.clone();
-        let response =
-            self.cluster.component.spawn(async move { server.handle(request).await }).await.unwrap();
+        let response = self.cluster.handle(request).await;
         let code = response.status().as_u16();
         (code, serde_json::from_slice(&body_bytes(response)).unwrap_or_default())
     }
@@ -74,49 +67,34 @@ impl AccessTest {
         value
     }
 
-    /// Grants a user verbs on core resources in the default namespace, and waits until the grant is effective.
-    async fn grant(&self, user: &str, resources: &[&str], verbs: &[&str]) {
-        let group = "/apis/rbac.authorization.k8s.io/v1/namespaces/default";
-        let rules = json!([{"apiGroups": [""], "resources": resources, "verbs": verbs}]);
-        self.send_as_admin(
-            "POST",
-            &format!("{group}/roles"),
-            json!({"metadata": {"name": user}, "rules": rules}),
-        )
-        .await;
-        let binding = json!({
-            "metadata": {"name": user}, "subjects": [{"kind": "User", "name": user}],
-            "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "Role", "name": user},
-        });
-        self.send_as_admin("POST", &format!("{group}/rolebindings"), binding).await;
+    /// Creates a `Role` in the default namespace or a `ClusterRole`, binds it, and waits until it is effective.
+    pub async fn bind(&self, kind: &str, name: &str, subject: Value, rules: Value) {
+        let scope = if kind == "Role" { "namespaces/default/role" } else { "clusterrole" };
+        let path = format!("/apis/rbac.authorization.k8s.io/v1/{scope}");
+        let metadata = json!({"name": name});
+        self.send_as_admin("POST", &format!("{path}s"), json!({"metadata": metadata, "rules": rules})).await;
+        let role = json!({"kind": kind, "name": name});
+        let binding = json!({"metadata": metadata, "subjects": [subject], "roleRef": role});
+        self.send_as_admin("POST", &format!("{path}bindings"), binding).await;
         tokio::time::sleep(Duration::from_secs(1)).await;
+    }
+
+    /// Grants a user verbs on core resources in the default namespace.
+    async fn grant(&self, user: &str, resources: &[&str], verbs: &[&str]) {
+        let rules = json!([{"apiGroups": [""], "resources": resources, "verbs": verbs}]);
+        self.bind("Role", user, json!({"kind": "User", "name": user}), rules).await;
     }
 }
 
 #[test]
 fn rbac_errors_match_upstream() {
     run_access_test(|test| async move {
-        let list = "User \"ana\" cannot list resource \"pods\" in API group \"\"";
-        test.refuses(
-            "t-ana",
-            "GET",
-            PODS,
-            &format!("pods is forbidden: {list} in the namespace \"default\""),
-        )
-        .await;
-        test.refuses(
-            "t-ana",
-            "GET",
-            "/api/v1/pods",
-            &format!("pods is forbidden: {list} at the cluster scope"),
-        )
-        .await;
+        let everywhere = "pods is forbidden: User \"ana\" cannot list resource \"pods\" in API group \"\" at the cluster scope";
+        test.refuses("t-ana", "GET", "/api/v1/pods", everywhere).await;
         let named = "deployments.apps \"web\" is forbidden: User \"ana\" cannot get resource \"deployments/scale\" in API group \"apps\" in the namespace \"default\"";
         test.refuses("t-ana", "GET", &format!("{DEPLOYMENTS}/web/scale"), named).await;
         test.refuses("t-ana", "GET", "/metrics", "forbidden: User \"ana\" cannot get path \"/metrics\"")
             .await;
-        let anonymous = "configmaps is forbidden: User \"system:anonymous\" cannot list resource \"configmaps\" in API group \"\" in the namespace \"default\"";
-        test.refuses("", "GET", CONFIG_MAPS, anonymous).await;
         assert_eq!(test.send("", "GET", "/version", Value::Null).await.0, 200);
         assert_eq!(test.send("t-ana", "GET", "/apis", Value::Null).await.0, 200);
         let (code, status) = test.send("nonsense", "GET", "/version", Value::Null).await;
@@ -150,19 +128,11 @@ fn users_cannot_grant_permissions_they_lack() {
 
 /// Allows ana to write roles and cluster roles, and to get pods.
 async fn let_ana_write_roles(test: &AccessTest) {
-    let group = "/apis/rbac.authorization.k8s.io/v1";
     let rules = json!([
         {"apiGroups": ["rbac.authorization.k8s.io"], "resources": ["roles", "clusterroles"], "verbs": ["create", "update"]},
         {"apiGroups": [""], "resources": ["pods"], "verbs": ["get"]},
     ]);
-    let role = json!({"metadata": {"name": "ana"}, "rules": rules});
-    test.send_as_admin("POST", &format!("{group}/clusterroles"), role).await;
-    let binding = json!({
-        "metadata": {"name": "ana"}, "subjects": [{"kind": "User", "name": "ana"}],
-        "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "ana"},
-    });
-    test.send_as_admin("POST", &format!("{group}/clusterrolebindings"), binding).await;
-    tokio::time::sleep(Duration::from_secs(1)).await;
+    test.bind("ClusterRole", "ana", json!({"kind": "User", "name": "ana"}), rules).await;
 }
 
 #[test]
@@ -208,20 +178,8 @@ fn only_administrators_aggregate_roles() {
 #[test]
 fn a_rule_with_a_resource_name_allows_lists_of_that_name() {
     run_access_test(|test| async move {
-        let group = "/apis/rbac.authorization.k8s.io/v1/namespaces/default";
         let rules = json!([{"apiGroups": [""], "resources": ["configmaps"], "resourceNames": ["mine"], "verbs": ["*"]}]);
-        test.send_as_admin(
-            "POST",
-            &format!("{group}/roles"),
-            json!({"metadata": {"name": "one"}, "rules": rules}),
-        )
-        .await;
-        let binding = json!({
-            "metadata": {"name": "one"}, "subjects": [{"kind": "Group", "name": "dev"}],
-            "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "Role", "name": "one"},
-        });
-        test.send_as_admin("POST", &format!("{group}/rolebindings"), binding).await;
-        tokio::time::sleep(Duration::from_secs(1)).await;
+        test.bind("Role", "one", json!({"kind": "Group", "name": "dev"}), rules).await;
         let list = async |query: &str| {
             test.send("t-ana", "GET", &format!("{CONFIG_MAPS}{query}"), Value::Null).await.0
         };
@@ -503,11 +461,9 @@ fn missing_rules_are_added_to_default_roles() {
         let mut older = role.clone();
         older["rules"].as_array_mut().unwrap().truncate(1);
         test.send_as_admin("PUT", path, older).await;
-        let flags = [("authorization-mode".to_owned(), "RBAC".to_owned())].into();
-        let config =
-            ServerConfig { access: Flags::parse(&flags).unwrap().access, ..config(&test.cluster.etcd) };
-        let (component, inner) = (test.cluster.world.component("newer"), test.cluster.world.clone());
-        component.spawn(async move { Server::start(&inner, config).await }).await.unwrap().unwrap();
+        let access = parse_flags(&[("authorization-mode", "RBAC")]).unwrap().access;
+        let config = ServerConfig { access, ..config(&test.cluster.etcd) };
+        TestCluster::start(&test.cluster.world, &test.cluster.etcd, "newer", config).await;
         assert_eq!(test.send_as_admin("GET", path, Value::Null).await["rules"], role["rules"]);
     });
 }

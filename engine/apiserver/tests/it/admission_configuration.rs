@@ -1,7 +1,5 @@
 //! `--admission-control-config-file`, and the plugins that read it.
 
-use labkit_apiserver::Flags;
-
 use super::gates::{GateTest, run_gates, token};
 use super::*;
 
@@ -141,8 +139,7 @@ fn pods_get_the_node_selector_of_their_namespace() {
 fn a_configuration_without_an_effect_is_refused_by_name() {
     #[track_caller]
     fn check(plugin: Value, expected: &str) {
-        let error =
-            Flags::parse(&[("admission-control-config-file".to_owned(), file(plugin))].into()).unwrap_err();
+        let error = parse_flags(&[("admission-control-config-file", file(plugin).as_str())]).unwrap_err();
         assert!(error.contains(expected), "{error}");
     }
     let entry = |name: &str, configuration: Value| json!({"name": name, "configuration": configuration});

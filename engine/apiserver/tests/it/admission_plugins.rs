@@ -1,13 +1,10 @@
 //! Small admission plugins: storage, nodes, runtime classes, images and external IPs.
 
-use labkit_apiserver::Flags;
-
 use super::access_control::run_access_test_with_flags;
 use super::*;
 
 const CLAIMS: &str = "/api/v1/namespaces/default/persistentvolumeclaims";
 const CLASSES: &str = "/apis/storage.k8s.io/v1/storageclasses";
-const SERVICES: &str = "/api/v1/namespaces/default/services";
 
 fn claim(name: &str, storage: &str) -> Value {
     let resources = json!({"requests": {"storage": storage}});
@@ -142,8 +139,7 @@ fn some_plugins_are_off_by_default() {
         let why = "services \"web\" is forbidden: Use of external IPs is denied by admission control";
         assert_eq!((code, &status["message"]), (403, &json!(why)));
     });
-    let flags = [("enable-admission-plugins".to_owned(), "EventRateLimit".to_owned())];
-    let error = Flags::parse(&flags.into_iter().collect()).unwrap_err().to_string();
+    let error = parse_flags(&[("enable-admission-plugins", "EventRateLimit")]).unwrap_err();
     let expected =
         "couldn't init admission plugin \"EventRateLimit\": limits: Invalid value: null: must not be empty";
     assert!(error.contains(expected), "{error}");

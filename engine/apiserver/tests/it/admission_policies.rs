@@ -1,7 +1,7 @@
 //! Validating and mutating admission policies with their bindings.
 
 use super::access_control::{AccessTest, run_access_test_with_flags};
-use super::custom::{DEFINITIONS, cron_tab, cron_tabs, defined};
+use super::custom::{cron_tab, cron_tabs, defined};
 use super::*;
 
 const GROUP: &str = "/apis/admissionregistration.k8s.io/v1";
@@ -60,12 +60,10 @@ fn a_policy_reads_its_parameters() {
             "validations": [{"expression": "object.metadata.name == params.data.key", "message": "wrong name"}],
         });
         bind(&cluster, policy, "Deny").await;
-        let refused =
-            |why: &str| format!("deployments.apps \"a\" is forbidden: {MESSAGE} denied request: {why}");
         let missing = "failed to configure binding: no params found for policy binding with `Deny` parameterNotFoundAction";
-        cluster.refused("POST", DEPLOYMENTS, deployment("a"), 422, &refused(missing)).await;
+        check_denied(&cluster, missing).await;
         cluster.post(CONFIG_MAPS, config_map("limits")).await;
-        cluster.refused("POST", DEPLOYMENTS, deployment("a"), 422, &refused("wrong name")).await;
+        check_denied(&cluster, "wrong name").await;
         cluster.post(DEPLOYMENTS, deployment("value")).await;
     });
 }
@@ -127,19 +125,11 @@ async fn grant(test: &AccessTest) {
         ("delete", "configmaps", json!(["own"]), "User", "ana"),
         ("get", "secrets", json!([]), "Group", "system:serviceaccounts:default"),
     ];
-    let group = "/apis/rbac.authorization.k8s.io/v1/namespaces/default";
     for (verb, resource, names, kind, subject) in roles {
         let rule =
             json!({"apiGroups": [""], "resources": [resource], "resourceNames": names, "verbs": [verb]});
-        let role = json!({"metadata": {"name": verb}, "rules": [rule]});
-        test.send_as_admin("POST", &format!("{group}/roles"), role).await;
-        let binding = json!({
-            "metadata": {"name": verb}, "subjects": [{"kind": kind, "name": subject}],
-            "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "Role", "name": verb},
-        });
-        test.send_as_admin("POST", &format!("{group}/rolebindings"), binding).await;
+        test.bind("Role", verb, json!({"kind": kind, "name": subject}), json!([rule])).await;
     }
-    tokio::time::sleep(Duration::from_secs(1)).await;
 }
 
 fn new_config_maps() -> Value {

@@ -73,24 +73,20 @@ fn local_api_services_are_created_on_first_request() {
 fn api_services_follow_their_definitions() {
     run_test(|cluster| async move {
         cluster.get(API_SERVICES).await;
-        let definitions = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
-        cluster.post(definitions, custom::cron_tabs()).await;
+        cluster.post(DEFINITIONS, custom::cron_tabs()).await;
         let path = format!("{API_SERVICES}/v1.stable.example.com");
-        let until = |code: u16| {
-            let (cluster, path) = (cluster.clone(), path.clone());
-            async move {
-                for _ in 0..100 {
-                    if cluster.json("GET", &path, Value::Null).await.0 == code {
-                        return;
-                    }
-                    tokio::time::sleep(Duration::from_millis(100)).await;
+        let until = async |code: u16| {
+            for _ in 0..100 {
+                if cluster.json("GET", &path, Value::Null).await.0 == code {
+                    return;
                 }
-                panic!("never {code}");
+                tokio::time::sleep(Duration::from_millis(100)).await;
             }
+            panic!("never {code}");
         };
         until(200).await;
         assert_eq!(cluster.get(&path).await["spec"]["groupPriorityMinimum"], 1000);
-        cluster.json("DELETE", &format!("{definitions}/crontabs.stable.example.com"), Value::Null).await;
+        cluster.json("DELETE", &format!("{DEFINITIONS}/crontabs.stable.example.com"), Value::Null).await;
         until(404).await;
     });
 }
@@ -115,10 +111,8 @@ fn requests_are_forwarded_while_the_service_is_available() {
         let message = available(&cluster, "EndpointsNotFound").await;
         assert_eq!(message, "cannot find endpointslices for service/metrics-server in \"kube-system\"");
         let slices = "/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices";
-        let put = |slice: Value| {
-            let cluster = cluster.clone();
-            async move { cluster.json("PUT", &format!("{slices}/metrics-server-x"), slice).await }
-        };
+        let put =
+            async |slice: Value| cluster.json("PUT", &format!("{slices}/metrics-server-x"), slice).await;
         cluster.post(slices, slice("10.244.1.9", false)).await;
         let message = available(&cluster, "MissingEndpoints").await;
         assert_eq!(

@@ -1,16 +1,15 @@
 //! The audit log, and the reports about single requests.
 
-use std::collections::BTreeMap;
 use std::future::Future;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use labkit_apiserver::{AuditConfig, Flags, LogFiles, RequestReport, RequestReports, Server, ServerConfig};
+use labkit_apiserver::{AuditConfig, LogFiles, RequestReport, RequestReports, ServerConfig};
 use labkit_etcd::{Etcd, EtcdConfig};
 use labkit_sim::Pace;
 use serde_json::{Value, json};
 
-use crate::{CONFIG_MAPS, PODS, TestCluster, config, config_map, pod};
+use crate::{CONFIG_MAPS, PODS, TestCluster, config, config_map, parse_flags, pod};
 
 /// A log in memory.
 #[derive(Debug, Default)]
@@ -57,17 +56,14 @@ fn run_audit_test<Fut: Future<Output = ()>>(
 ) {
     let policy = format!("{{apiVersion: audit.k8s.io/v1, kind: Policy, rules: {rules}}}");
     let own = [("audit-policy-file", policy.as_str()), ("audit-log-path", "/var/log/audit.log")];
-    let flags = own.iter().chain(flags).map(|(name, value)| ((*name).to_owned(), (*value).to_owned()));
-    let flags = Flags::parse(&flags.collect::<BTreeMap<String, String>>()).unwrap();
+    let flags = parse_flags(&[&own[..], flags].concat()).unwrap();
     labkit_sim::run(Pace::Virtual, 1, |world| async move {
         let etcd = Etcd::boot(&world, EtcdConfig { members: 1, ..EtcdConfig::default() }).await;
-        let component = world.component("apiserver");
         let (log, reports) = (Arc::<Log>::default(), RequestReports::default());
         let files: Arc<dyn LogFiles> = log.clone();
         let audit = AuditConfig { options: flags.audit, files: Some(files), reports: reports.clone() };
         let config = ServerConfig { access: flags.access, audit, ..config(&etcd) };
-        let server = component.run(Server::start(&world, config)).await.unwrap();
-        let cluster = TestCluster { world: world.clone(), etcd, component, server };
+        let cluster = TestCluster::start(&world, &etcd, "apiserver", config).await;
         body(AuditTest { cluster, log, reports }).await;
         assert_eq!(world.bugs(), [""; 0]);
     });

@@ -1,7 +1,5 @@
 //! `--authorization-config`, the repair of default bindings, and permissions on signers.
 
-use labkit_apiserver::Flags;
-
 use super::gates::{kubeconfig, run_gates, token};
 use super::*;
 
@@ -90,9 +88,9 @@ fn decisions_are_cached_for_their_ttl() {
             assert_eq!(test.programs.received("/permissions").len(), calls);
         }
     });
-    let flags =
-        [("authorization-config", configuration(Vec::new())), ("authorization-mode", "RBAC".to_owned())];
-    let error = Flags::parse(&flags.map(|(name, value)| (name.to_owned(), value)).into()).unwrap_err();
+    let file = configuration(Vec::new());
+    let error =
+        parse_flags(&[("authorization-config", file.as_str()), ("authorization-mode", "RBAC")]).unwrap_err();
     assert!(
         error.starts_with("--authorization-config can not be specified when --authorization-mode"),
         "{error}"
@@ -117,8 +115,7 @@ fn default_bindings_are_repaired_at_the_start() {
             )
             .await;
         let intact = cluster.get(&path("kube-dns")).await;
-        let access =
-            Flags::parse(&[("authorization-mode".to_owned(), "RBAC".to_owned())].into()).unwrap().access;
+        let access = parse_flags(&[("authorization-mode", "RBAC")]).unwrap().access;
         let config = ServerConfig { access, ..config(&cluster.etcd) };
         cluster.world.component("restarted").run(Server::start(&cluster.world, config)).await.unwrap();
         for (name, expected) in [
@@ -127,13 +124,7 @@ fn default_bindings_are_repaired_at_the_start() {
             ("monitoring", &["system:monitoring"]),
         ] {
             let binding = cluster.get(&path(name)).await;
-            let names: Vec<&str> = binding["subjects"]
-                .as_array()
-                .unwrap()
-                .iter()
-                .map(|one| one["name"].as_str().unwrap())
-                .collect();
-            assert_eq!(names, expected);
+            assert_eq!(strings_at(&binding["subjects"], "/name"), expected);
             assert_eq!(binding["roleRef"]["name"], format!("system:{name}"));
         }
         assert_eq!(cluster.get(&path("kube-dns")).await, intact);

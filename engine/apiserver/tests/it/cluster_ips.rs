@@ -3,7 +3,6 @@
 use super::*;
 
 const GROUP: &str = "/apis/networking.k8s.io/v1";
-const SERVICES: &str = "/api/v1/namespaces/default/services";
 
 fn service(name: &str, ip: &str) -> Value {
     let mut service = json!({"metadata": {"name": name}, "spec": {"ports": [{"port": 80}]}});
@@ -107,14 +106,8 @@ fn changed_ip_addresses_and_service_cidrs_are_repaired() {
         tokio::time::sleep(Duration::from_secs(61)).await;
         assert_eq!(code(&cluster, &format!("{GROUP}/ipaddresses/10.100.0.8")).await, 404);
         let events = cluster.get("/api/v1/namespaces/default/events").await;
-        let notes: Vec<&str> = events["items"]
-            .as_array()
-            .unwrap()
-            .iter()
-            .map(|event| event["message"].as_str().unwrap())
-            .collect();
         assert_eq!(
-            notes,
+            strings_at(&events["items"], "/message"),
             [
                 "IPAddress: 10.100.0.8 for Service default/gone appears to have leaked: cleaning up",
                 "Cluster IP [IPv4]: 10.100.0.5 is not allocated; repairing",

@@ -2,7 +2,6 @@
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use labkit_apiserver::Flags;
 use labkit_pki::{Authority, LeafSpec, Usage};
 
 use super::external_access::{ISSUER, KEY};
@@ -77,8 +76,7 @@ fn the_authority_of_users_signs_proxies_only_if_they_are_named() {
         let check = |signer: &labkit_pki::Authority, names: &str| {
             let flags =
                 [("requestheader-client-ca-file", signer.cert_pem()), ("requestheader-allowed-names", names)];
-            let flags = flags.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
-            labkit_apiserver::Flags::parse(&flags).unwrap().access.check_client_authorities(users.cert_pem())
+            parse_flags(&flags).unwrap().access.check_client_authorities(users.cert_pem())
         };
         assert!(check(&users, "").unwrap_err().contains("overlapping certificates"));
         assert_eq!((check(&users, "proxy"), check(&proxies, "")), (Ok(()), Ok(())));
@@ -213,7 +211,7 @@ fn basic_authentication_is_refused_with_the_reason() {
         let who = Credential::default().with("authorization", "Basic YW5hOnNlY3JldA==");
         assert_eq!(test.rejects(&who).await, format!("Unauthorized: {WHY}"));
     });
-    let error = Flags::parse(&[("basic-auth-file".to_owned(), "users.csv".to_owned())].into()).unwrap_err();
+    let error = parse_flags(&[("basic-auth-file", "users.csv")]).unwrap_err();
     assert_eq!(error, format!("unknown flag: --basic-auth-file: {WHY}"));
 }
 
@@ -232,7 +230,7 @@ fn errors_about_a_kubeconfig_do_not_show_its_token() {
         ("audit-webhook-config-file", kubeconfig),
         ("authorization-config", &file.to_string()),
     ] {
-        let error = Flags::parse(&[(flag.to_owned(), text.to_owned())].into()).unwrap_err();
+        let error = parse_flags(&[(flag, text)]).unwrap_err();
         assert!(error.contains("is not an https:// URL") && !error.contains("hunter2"), "{error}");
     }
 }

@@ -2,10 +2,7 @@
 
 use super::*;
 
-pub(super) const DEFINITIONS: &str = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 const CRON_TABS: &str = "/apis/stable.example.com/v1/namespaces/default/crontabs";
-pub(super) const MERGE: &str = "application/merge-patch+json";
-const APPLY: &str = "application/apply-patch+yaml";
 
 /// The CronTab of the Kubernetes documentation, extended by rules, columns and subresources.
 pub(crate) fn cron_tabs() -> Value {
@@ -100,9 +97,10 @@ fn a_definition_is_established_and_discovered() {
         let group = cluster.get("/apis/stable.example.com").await;
         assert_eq!(group["preferredVersion"]["groupVersion"], "stable.example.com/v1");
         let list = cluster.get("/apis/stable.example.com/v1").await;
-        let names: Vec<&str> =
-            list["resources"].as_array().unwrap().iter().map(|one| one["name"].as_str().unwrap()).collect();
-        assert_eq!(names, ["crontabs", "crontabs/scale", "crontabs/status"]);
+        assert_eq!(
+            strings_at(&list["resources"], "/name"),
+            ["crontabs", "crontabs/scale", "crontabs/status"]
+        );
         assert_eq!(list["resources"][0]["shortNames"], json!(["ct"]));
         let groups = cluster.get("/apis").await;
         assert_eq!(groups["groups"].as_array().unwrap().last().unwrap()["name"], "stable.example.com");
@@ -304,17 +302,14 @@ fn an_invalid_definition_reports_all_errors() {
             definition["spec"]["versions"][0].as_object_mut().unwrap().shift_remove("selectableFields");
             definition
         };
-        let refused = |definition: Value| {
-            let cluster = cluster.clone();
-            async move {
-                let (code, status) = cluster.json("POST", DEFINITIONS, definition).await;
-                assert_eq!(code, 422, "{status}");
-                let causes = status["details"]["causes"].as_array().unwrap().clone();
-                let line = |cause: &Value| {
-                    format!("{}: {}", cause["field"].as_str().unwrap(), cause["message"].as_str().unwrap())
-                };
-                causes.iter().map(line).collect::<Vec<String>>()
-            }
+        let refused = async |definition: Value| {
+            let (code, status) = cluster.json("POST", DEFINITIONS, definition).await;
+            assert_eq!(code, 422, "{status}");
+            let causes = status["details"]["causes"].as_array().unwrap().clone();
+            let line = |cause: &Value| {
+                format!("{}: {}", cause["field"].as_str().unwrap(), cause["message"].as_str().unwrap())
+            };
+            causes.iter().map(line).collect::<Vec<String>>()
         };
         let of = |spec: Value| schema(json!({"type": "object", "properties": {"spec": spec}}));
         let spec = "spec.validation.openAPIV3Schema.properties[spec]";
@@ -402,24 +397,13 @@ fn names_of_another_definition_are_not_accepted() {
         tokio::time::sleep(Duration::from_secs(1)).await;
         let status =
             cluster.get(&format!("{DEFINITIONS}/cronlists.stable.example.com")).await["status"].clone();
-        let conditions: Vec<String> = status["conditions"]
-            .as_array()
-            .unwrap()
-            .iter()
-            .map(|condition| {
-                format!(
-                    "{} {} {}",
-                    condition["type"].as_str().unwrap(),
-                    condition["reason"].as_str().unwrap(),
-                    condition["message"].as_str().unwrap()
-                )
-            })
-            .collect();
-        let expected = [
-            "NamesAccepted ListKindConflict \"CronTabList\" is already in use",
-            "Established NotAccepted not all names are accepted",
-        ];
-        assert_eq!(conditions, expected);
+        let conditions = |field: &str| strings_at(&status["conditions"], field);
+        assert_eq!(conditions("/type"), ["NamesAccepted", "Established"]);
+        assert_eq!(conditions("/reason"), ["ListKindConflict", "NotAccepted"]);
+        assert_eq!(
+            conditions("/message"),
+            ["\"CronTabList\" is already in use", "not all names are accepted"]
+        );
         assert_eq!(cluster.send("GET", "/apis/stable.example.com/v1/cronlists", &[], "").await.status(), 404);
     });
 }
@@ -429,14 +413,8 @@ fn all_servers_serve_a_new_definition() {
     run_test(|cluster| async move {
         defined(&cluster, cron_tabs()).await;
         cluster.post(CRON_TABS, cron_tab("a")).await;
-        let (component, second) = start(&cluster.world, &cluster.etcd).await;
-        let request = http::Request::builder()
-            .uri(CRON_TABS)
-            .extension(UserInfo::new("kubernetes-admin", &["system:masters"]));
-        let request = request.body(Bytes::new()).unwrap();
-        let response = component.spawn(async move { second.handle(request).await }).await.unwrap();
-        let list = body_json(response);
-        assert_eq!(list["items"][0]["metadata"]["name"], "a");
+        let second = TestCluster::start(&cluster.world, &cluster.etcd, "second", config(&cluster.etcd)).await;
+        assert_eq!(names(&second.get(CRON_TABS).await), ["a"]);
     });
 }
 

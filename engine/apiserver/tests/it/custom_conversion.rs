@@ -1,6 +1,6 @@
 //! Conversion webhooks of custom resources: `port` in version `v1` is a number, and a text in `v2`.
 
-use super::custom::{DEFINITIONS, defined};
+use super::custom::defined;
 use super::webhook_server::{client_config, run_with_webhooks};
 use super::*;
 
@@ -48,10 +48,8 @@ fn objects_are_converted_when_they_are_read_and_written() {
         let mut events = cluster.watch(&format!("{}?watch=true&fieldSelector=port=80", of("v2"))).await;
         assert_eq!(cluster.post(&of("v2"), gate("a", json!("80"))).await["port"], "80");
         cluster.post(&of("v1"), gate("b", json!(81))).await;
-        let key = "/registry/example.com/gates/default/a";
-        let stored =
-            cluster.etcd.client("test").range(labkit_etcd::RangeRequest::key(key)).await.unwrap().kvs;
-        let stored: Value = serde_json::from_slice(&stored[0].value).unwrap();
+        let stored = cluster.stored("/registry/example.com/gates/default/a").await;
+        let stored: Value = serde_json::from_slice(&stored.value).unwrap();
         assert_eq!((&stored["apiVersion"], &stored["port"]), (&json!("example.com/v1"), &json!(80)));
         assert_eq!(cluster.get(&format!("{}/b", of("v2"))).await["port"], "81");
         let ports = |list: Value| {

@@ -1,6 +1,6 @@
 //! Several versions of a custom kind: which are served, which one is stored, and how objects are migrated.
 
-use super::custom::{DEFINITIONS, MERGE, cron_tab, cron_tabs, defined, patched};
+use super::custom::{cron_tab, cron_tabs, defined, patched};
 use super::*;
 
 const NAME: &str = "crontabs.stable.example.com";
@@ -31,8 +31,7 @@ async fn redefine(cluster: &TestCluster, all: &[(&str, bool, bool)]) -> (u16, Va
 /// Returns the `apiVersion` of the object in etcd.
 async fn stored_in(cluster: &TestCluster, name: &str) -> Value {
     let key = format!("/registry/stable.example.com/crontabs/default/{name}");
-    let found = cluster.etcd.client("test").range(labkit_etcd::RangeRequest::key(key)).await.unwrap().kvs;
-    serde_json::from_slice::<Value>(&found[0].value).unwrap()["apiVersion"].clone()
+    serde_json::from_slice::<Value>(&cluster.stored(&key).await.value).unwrap()["apiVersion"].clone()
 }
 
 #[test]

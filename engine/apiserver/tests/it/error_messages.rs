@@ -2,10 +2,7 @@
 
 use super::*;
 
-const MERGE: &str = "application/merge-patch+json";
 const JSON_PATCH: &str = "application/json-patch+json";
-const APPLY: &str = "application/apply-patch+yaml";
-const SERVICES: &str = "/api/v1/namespaces/default/services";
 const SECRETS: &str = "/api/v1/namespaces/default/secrets";
 const QUANTITY: &str =
     "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
@@ -370,10 +367,7 @@ fn a_quota_refuses_objects_beyond_its_limit() {
             )
             .await;
         tokio::time::sleep(Duration::from_millis(100)).await;
-        let make = |name: &'static str| {
-            let cluster = cluster.clone();
-            async move { cluster.json("POST", PODS, pod(name)).await }
-        };
+        let make = |name: &str| cluster.json("POST", PODS, pod(name));
         // Concurrent creations must be counted one after the other.
         let codes = futures::join!(make("a"), make("b"), make("c"));
         assert_eq!((codes.0.0, codes.1.0, codes.2.0), (201, 201, 403));

@@ -65,11 +65,7 @@ fn every_kind_is_created_read_and_deleted() {
                 .await;
             let table = [("accept", "application/json;as=Table;v=v1;g=meta.k8s.io")];
             let table = body_json(cluster.send("GET", &format!("{path}/x"), &table, "").await);
-            let names = table["columnDefinitions"]
-                .as_array()
-                .unwrap()
-                .iter()
-                .map(|column| column["name"].as_str().unwrap());
+            let names = strings_at(&table["columnDefinitions"], "/name").into_iter();
             let row = table["rows"][0]["cells"].as_array().unwrap();
             let shown: Vec<String> = names
                 .zip(row)
@@ -118,15 +114,8 @@ fn an_unused_kind_has_no_watch() {
 }
 
 #[test]
-fn validation_errors_match_upstream() {
+fn the_provisioner_of_a_storage_class_cannot_change() {
     run_test(|cluster| async move {
-        let bindings = "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings";
-        let binding =
-            |role: &str| json!({"metadata": {"name": "b"}, "roleRef": {"kind": "Role", "name": role}});
-        cluster.post(bindings, binding("reader")).await;
-        let message = "RoleBinding.rbac.authorization.k8s.io \"b\" is invalid: roleRef: Invalid value: {\
-                       \"APIGroup\":\"rbac.authorization.k8s.io\",\"Kind\":\"Role\",\"Name\":\"writer\"}: cannot change roleRef";
-        cluster.refused("PUT", &format!("{bindings}/b"), binding("writer"), 422, message).await;
         let classes = "/apis/storage.k8s.io/v1/storageclasses";
         cluster.post(classes, json!({"metadata": {"name": "fast"}, "provisioner": "a.example/disk"})).await;
         let message = "StorageClass.storage.k8s.io \"fast\" is invalid: provisioner: Invalid value: \"b\": field is immutable";
@@ -138,27 +127,6 @@ fn validation_errors_match_upstream() {
                 422,
                 message,
             )
-            .await;
-        let message = "PersistentVolumeClaim \"c\" is invalid: [spec.accessModes: Required value: at least 1 access mode is \
-                       required, spec.resources[storage]: Required value]";
-        cluster
-            .refused(
-                "POST",
-                "/api/v1/namespaces/default/persistentvolumeclaims",
-                json!({"metadata": {"name": "c"}, "spec": {}}),
-                422,
-                message,
-            )
-            .await;
-        let once =
-            json!({"spec": {"restartPolicy": "Never", "containers": [{"name": "c", "image": "busybox"}]}});
-        let cron = json!({"metadata": {"name": "c"}, "spec": {"schedule": "61 * * * *", "jobTemplate": {"spec": {"template": once}}}});
-        let message = "CronJob.batch \"c\" is invalid: spec.schedule: Invalid value: \"61 * * * *\": end of range (61) above maximum (59): 61";
-        cluster.refused("POST", "/apis/batch/v1/namespaces/default/cronjobs", cron, 422, message).await;
-        let ingress = json!({"metadata": {"name": "i"}, "spec": {}});
-        let message = "Ingress.networking.k8s.io \"i\" is invalid: spec: Invalid value: null: either `defaultBackend` or `rules` must be specified";
-        cluster
-            .refused("POST", "/apis/networking.k8s.io/v1/namespaces/default/ingresses", ingress, 422, message)
             .await;
     });
 }

@@ -134,25 +134,6 @@ fn a_webhook_judges_permissions() {
 }
 
 #[test]
-fn policies_of_a_file_allow_requests() {
-    let flags = |_: &str| {
-        let policy = json!({
-            "apiVersion": "abac.authorization.kubernetes.io/v1beta1", "kind": "Policy",
-            "spec": {"group": "dev", "namespace": "default", "resource": "pods", "readonly": true},
-        });
-        vec![("authorization-mode", "ABAC".to_owned()), ("authorization-policy-file", policy.to_string())]
-    };
-    run_with_flags(flags, |test| async move {
-        assert_eq!(test.send("t-ana", "GET", PODS, Value::Null).await.0, 200);
-        let why = "User \"bob\" cannot list resource \"pods\" in API group \"\" in the namespace \"default\"";
-        test.refuses("t-bob", "GET", PODS, &format!("pods is forbidden: {why}: No policy matched.")).await;
-        let review = json!({"spec": {"namespace": "default"}});
-        let rules = "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews";
-        assert_eq!(test.send("t-ana", "POST", rules, review).await.0, 403, "the policy does not cover it");
-    });
-}
-
-#[test]
 fn tokens_of_an_issuer_describe_their_user() {
     let flags = |ca: &str| {
         vec![

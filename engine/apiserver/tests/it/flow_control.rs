@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use futures::future::join_all;
 use labkit_api::Object;
-use labkit_apiserver::Flags;
 use labkit_client::{ApiServers, Client, Transport};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep};
@@ -29,8 +28,7 @@ pub(crate) async fn register_webhook(cluster: &TestCluster, ca_bundle: &str) {
 }
 
 fn run_slow<F: Future<Output = ()>>(flags: &[(&str, &str)], body: impl FnOnce(Arc<TestCluster>) -> F) {
-    let flags = flags.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
-    let access = |_: &str| Flags::parse(&flags).unwrap().access;
+    let access = |_: &str| parse_flags(flags).unwrap().access;
     run_with_webhooks_and_access(
         |_, _| json!({"allowed": true}),
         access,

@@ -101,10 +101,7 @@ fn a_restarted_server_applies_the_stored_objects() {
         let spec = json!({"priorityLevelConfiguration": {"name": "system"}});
         let own = json!({"metadata": {"annotations": {AUTO_UPDATE: "false"}}, "spec": spec});
         cluster.patch(&format!("{SCHEMAS}/global-default"), own).await;
-        cluster.component.kill().await;
-        let (component, server) = start(&cluster.world, &cluster.etcd).await;
-        let cluster =
-            TestCluster { world: cluster.world.clone(), etcd: cluster.etcd.clone(), component, server };
+        let cluster = cluster.restarted().await;
         sleep(Duration::from_secs(1)).await;
         assert_eq!(names(&cluster, uids(&cluster, "ana", PODS).await).await, "global-default system");
     });

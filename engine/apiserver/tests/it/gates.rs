@@ -166,9 +166,7 @@ impl GateTest {
         if let Some(certificate) = &who.certificate {
             present_certificate(&self.cluster.world, &mut request, certificate, self.client_ca.cert_pem());
         }
-        let server = self.cluster.server.clone();
-        let response =
-            self.cluster.component.spawn(async move { server.handle(request).await }).await.unwrap();
+        let response = self.cluster.handle(request).await;
         (response.status().as_u16(), serde_json::from_slice(&body_bytes(response)).unwrap_or_default())
     }
 

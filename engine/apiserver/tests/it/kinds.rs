@@ -2,8 +2,6 @@
 
 use super::*;
 
-const SERVICES: &str = "/api/v1/namespaces/default/services";
-
 fn service(name: &str, spec: Value) -> Value {
     json!({"apiVersion": "v1", "kind": "Service", "metadata": {"name": name}, "spec": spec})
 }
@@ -24,81 +22,14 @@ fn a_pod_is_admitted_with_account_priority_and_tolerations() {
 }
 
 #[test]
-fn workload_validation_errors_match_upstream() {
+fn the_image_of_a_pod_can_change() {
     run_test(|cluster| async move {
-        let mut web = deployment("web");
-        web["spec"]["replicas"] = json!(-1);
-        let message = "Deployment.apps \"web\" is invalid: spec.replicas: Invalid value: -1: must be greater than or equal to 0";
-        cluster.refused("POST", DEPLOYMENTS, web, 422, message).await;
-        let mut web = deployment("web");
-        web["spec"]["template"]["metadata"]["labels"] = json!({"app": "other"});
-        let message = "Deployment.apps \"web\" is invalid: spec.template.metadata.labels: Invalid value: \
-                       {\"app\":\"other\"}: `selector` does not match template `labels`";
-        cluster.refused("POST", DEPLOYMENTS, web, 422, message).await;
-        let mut broken = pod("a");
-        broken["spec"]["containers"] =
-            json!([{"name": "c", "image": "x", "volumeMounts": [{"name": "v", "mountPath": "/v"}]}]);
-        let message = "Pod \"a\" is invalid: spec.containers[0].volumeMounts[0].name: Not found: \"v\"";
-        cluster.refused("POST", PODS, broken, 422, message).await;
-        let mut greedy = pod("a");
-        greedy["spec"]["containers"][0]["resources"] =
-            json!({"requests": {"cpu": "1"}, "limits": {"cpu": "500m"}});
-        let message = "Pod \"a\" is invalid: spec.containers[0].resources.requests: Invalid value: \"1\": must be less than \
-                       or equal to cpu limit of 500m";
-        cluster.refused("POST", PODS, greedy, 422, message).await;
-        let status = cluster.json("POST", CONFIG_MAPS, json!({"metadata": {}})).await.1;
-        assert_eq!(
-            status["message"],
-            "ConfigMap \"\" is invalid: metadata.name: Required value: name or generateName is required"
-        );
-    });
-}
-
-#[test]
-fn immutable_fields_cannot_change() {
-    run_test(|cluster| async move {
-        cluster.post(DEPLOYMENTS, deployment("web")).await;
-        let (code, status) = cluster
-            .json(
-                "PATCH",
-                &format!("{DEPLOYMENTS}/web"),
-                json!({"spec": {"selector": {"matchLabels": {"app": "x"}},
-            "template": {"metadata": {"labels": {"app": "x"}}}}}),
-            )
-            .await;
-        assert_eq!(code, 422);
-        let expected = "Deployment.apps \"web\" is invalid: spec.selector: Invalid value: \
-                        {\"matchLabels\":{\"app\":\"x\"}}: field is immutable";
-        assert_eq!(status["message"], expected);
         cluster.post(PODS, pod("a")).await;
         let image = json!({"spec": {"containers": [{"name": "c", "image": "nginx:1.28"}]}});
         assert_eq!(
             cluster.patch(&format!("{PODS}/a"), image).await["spec"]["containers"][0]["image"],
             "nginx:1.28"
         );
-        let (code, status) =
-            cluster.json("PATCH", &format!("{PODS}/a"), json!({"spec": {"hostname": "x"}})).await;
-        assert_eq!(code, 422);
-        assert!(
-            status["message"]
-                .as_str()
-                .unwrap()
-                .contains("spec: Forbidden: pod updates may not change fields other than")
-        );
-        let mut fixed = config_map("fixed");
-        fixed["immutable"] = json!(true);
-        cluster.post(CONFIG_MAPS, fixed).await;
-        let message =
-            "ConfigMap \"fixed\" is invalid: data: Forbidden: field is immutable when `immutable` is set";
-        cluster
-            .refused(
-                "PATCH",
-                &format!("{CONFIG_MAPS}/fixed"),
-                json!({"data": {"key": "other"}}),
-                422,
-                message,
-            )
-            .await;
     });
 }
 
@@ -119,18 +50,6 @@ fn services_get_addresses_and_node_ports_of_their_own() {
         );
         let node_port = second["spec"]["ports"][0]["nodePort"].as_i64().unwrap();
         assert!((30000..=32767).contains(&node_port));
-        let message = format!(
-            "Service \"c\" is invalid: spec.clusterIPs: Invalid value: [\"{ip}\"]: failed to allocate IP {ip}: provided \
-             IP is already allocated"
-        );
-        cluster
-            .refused("POST", SERVICES, service("c", json!({"ports": ports, "clusterIP": ip})), 422, &message)
-            .await;
-        let message = format!(
-            "Service \"c\" is invalid: spec.ports[0].nodePort: Invalid value: {node_port}: provided port is already allocated"
-        );
-        let taken = json!({"type": "NodePort", "ports": [{"port": 80, "nodePort": node_port}]});
-        cluster.refused("POST", SERVICES, service("c", taken), 422, &message).await;
         cluster.json("DELETE", &format!("{SERVICES}/a"), Value::Null).await;
         cluster.post(SERVICES, service("c", json!({"ports": ports, "clusterIP": ip}))).await;
         let mut changed = cluster.get(&format!("{SERVICES}/b")).await;
@@ -360,10 +279,5 @@ fn an_autoscaler_is_one_object_in_two_versions() {
         let group = cluster.get("/apis/autoscaling").await;
         assert_eq!(group["preferredVersion"]["version"], "v2");
         assert_eq!(group["versions"].as_array().unwrap().len(), 2);
-        let message = "HorizontalPodAutoscaler.autoscaling \"b\" is invalid: spec.maxReplicas: Invalid value: 1: must be \
-                       greater than or equal to `minReplicas`";
-        let target = json!({"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"});
-        let spec = json!({"scaleTargetRef": target, "minReplicas": 2, "maxReplicas": 1});
-        cluster.refused("POST", v2, json!({"metadata": {"name": "b"}, "spec": spec}), 422, message).await;
     });
 }

@@ -21,7 +21,7 @@ pub(super) struct LiveServer {
 impl LiveServer {
     async fn boot(world: &World) -> LiveServer {
         let etcd = Etcd::boot(world, EtcdConfig::default()).await;
-        let (component, server) = start(world, &etcd).await;
+        let cluster = TestCluster::start(world, &etcd, "apiserver", config(&etcd)).await;
         let authority = Authority::new(world, "kubernetes");
         let names = vec!["localhost".to_owned(), "127.0.0.1".to_owned()];
         let leaf = authority.issue(&LeafSpec {
@@ -37,12 +37,12 @@ impl LiveServer {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("https://{}", listener.local_addr().unwrap());
         let tls = ServerTls::new(&leaf, authority.cert_pem()).unwrap();
-        component.spawn(labkit_apiserver::edge::serve(world.clone(), server.transport(), listener, tls));
+        let transport = cluster.server.transport();
+        cluster.component.spawn(labkit_apiserver::edge::serve(world.clone(), transport, listener, tls));
         let home = tempfile::tempdir().unwrap();
         let config = home.path().join("admin.conf");
         std::fs::write(&config, kubeconfig("labkit", &url, authority.cert_pem(), "kubernetes-admin", &admin))
             .unwrap();
-        let cluster = TestCluster { world: world.clone(), etcd, component, server };
         LiveServer { cluster, home, config }
     }
 
@@ -101,60 +101,6 @@ pub(super) fn run_live<Fut: Future<Output = ()>>(body: impl FnOnce(LiveServer) -
         let live = LiveServer::boot(&world).await;
         body(live).await;
         assert_eq!(world.bugs(), [""; 0]);
-    });
-}
-
-#[test]
-fn kubectl_runs_describes_and_deletes_pods() {
-    run_live(|live| async move {
-        live.shows("run a --image=nginx", "", &["pod/a created"]).await;
-        live.shows("get pods -o wide", "", &["NOMINATED NODE", "a      0/1     Pending   0"]).await;
-        live.shows("describe pod a", "", &["Status:           Pending", "Tolerations:", "BestEffort"]).await;
-        live.shows("get pod a -o yaml", "", &["serviceAccountName: default"]).await;
-        live.shows(
-            "wait --for=jsonpath={.status.phase}=Pending pod/a --timeout=50s",
-            "",
-            &["pod/a condition met"],
-        )
-        .await;
-        let binding = json!({"metadata": {"name": "a"}, "target": {"kind": "Node", "name": "worker1"}});
-        live.cluster.post(&format!("{PODS}/a/binding"), binding).await;
-        live.shows("logs a", "", &["a on worker1"]).await;
-        live.shows("delete pod a --wait=false", "", &["pod \"a\" deleted"]).await;
-        live.shows("get pods", "", &["a      0/1     Terminating"]).await;
-        live.shows("delete pod a --grace-period=0 --force", "", &["pod \"a\" force deleted"]).await;
-        live.shows("run a --image=nginx --restart=Never", "", &["pod/a created"]).await;
-        let mut watch = Watch::start(&mut live.command("get pods -w"));
-        watch.shows(&["a"]).await;
-        live.cluster.post(PODS, pod("later")).await;
-        watch.shows(&["later", "0/1", "Pending"]).await;
-    });
-}
-
-#[test]
-fn kubectl_sees_discovery_nodes_and_events() {
-    run_live(|live| async move {
-        live.shows("version", "", &["Server Version: v1.36.3"]).await;
-        live.shows("api-resources", "", &["deployments", "deploy", "apps/v1", "true         Deployment"])
-            .await;
-        live.shows("api-versions", "", &["coordination.k8s.io/v1"]).await;
-        live.shows("cluster-info", "", &["Kubernetes control plane", " is running at "]).await;
-        live.cluster.post("/api/v1/nodes", json!({"metadata": {"name": "worker1"}})).await;
-        live.shows("get nodes -o wide", "", &["CONTAINER-RUNTIME", "worker1   Unknown   <none>"]).await;
-        live.shows("cordon worker1", "", &["node/worker1 cordoned"]).await;
-        live.shows("get nodes", "", &["Unknown,SchedulingDisabled"]).await;
-        live.shows("describe node worker1", "", &["Unschedulable:      true", "Allocated resources:"]).await;
-        live.shows("drain worker1", "", &["node/worker1 drained"]).await;
-        live.shows("get ns", "", &["kube-system       Active"]).await;
-        live.shows("get events", "", &["No resources found in default namespace."]).await;
-        let event = json!({"metadata": {"name": "e"}, "involvedObject": {"kind": "Pod", "name": "p", "namespace": "default"},
-            "reason": "Scheduled", "message": "Successfully assigned default/p to worker1", "type": "Normal"});
-        live.cluster.post("/api/v1/namespaces/default/events", event).await;
-        let line = "<unknown>   Normal   Scheduled   pod/p    Successfully assigned default/p to worker1";
-        live.shows("get events", "", &["LAST SEEN   TYPE     REASON      OBJECT   MESSAGE", line]).await;
-        live.shows("events", "", &["Successfully assigned"]).await;
-        live.shows("get pods -A", "", &["No resources found"]).await;
-        live.shows("get --raw /readyz", "", &["ok"]).await;
     });
 }
 

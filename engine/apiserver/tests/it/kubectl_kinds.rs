@@ -165,7 +165,7 @@ const SHOWN: &[(&str, &str)] = &[
     ),
     ("get sc --no-headers", "fast (default) example.com/disk Delete Immediate false"),
     ("get netpol deny --no-headers", "deny <none>"),
-    ("get endpoints outside --no-headers", "outside 192.0.2.1:443"),
+    ("get ep outside --no-headers", "outside 192.0.2.1:443"),
     ("get rc old --no-headers", "old 1 0 0"),
     ("get deviceclass", "NAME AGE gpu.example.com"),
     ("get resourceclaim", "NAME STATE AGE gpu pending"),
@@ -276,31 +276,6 @@ fn kubectl_explains_every_kind() {
             let command = format!("explain {} --api-version={}", kind.plural, kind.api_version());
             output_contains(&live, &command, "", &format!("KIND: {}", kind.kind)).await;
         }
-    });
-}
-
-#[test]
-fn kubectl_lists_what_is_served() {
-    run_live(|live| async move {
-        let lines = [
-            "cronjobs cj batch/v1 true CronJob",
-            "horizontalpodautoscalers hpa autoscaling/v2 true HorizontalPodAutoscaler",
-            "clusterroles rbac.authorization.k8s.io/v1 false ClusterRole",
-            "poddisruptionbudgets pdb policy/v1 true PodDisruptionBudget",
-            "endpoints ep v1 true Endpoints",
-            "storageclasses sc storage.k8s.io/v1 false StorageClass",
-        ];
-        for line in lines {
-            output_contains(&live, "api-resources", "", line).await;
-        }
-        output_contains(&live, "api-resources --categories=all -o name", "", "statefulsets.apps").await;
-        output_contains(
-            &live,
-            "api-versions",
-            "",
-            "autoscaling/v1 autoscaling/v2 batch/v1 certificates.k8s.io/v1 coordination.k8s.io/v1",
-        )
-        .await;
     });
 }
 

@@ -4,15 +4,6 @@ use labkit_apiserver::testing::KINDS;
 
 use super::*;
 
-fn names(list: &Value) -> Vec<String> {
-    list["items"]
-        .as_array()
-        .unwrap()
-        .iter()
-        .map(|item| item["metadata"]["name"].as_str().unwrap().to_owned())
-        .collect()
-}
-
 #[test]
 fn selectors_filter_lists() {
     run_test(|cluster| async move {
@@ -38,10 +29,7 @@ fn pages_are_read_at_one_revision() {
             cluster.post(CONFIG_MAPS, config_map(name)).await;
         }
         let first = cluster.get(&format!("{CONFIG_MAPS}?limit=2")).await;
-        assert_eq!(
-            (names(&first), &first["metadata"]["remainingItemCount"]),
-            (vec!["a".to_owned(), "b".to_owned()], &json!(3))
-        );
+        assert_eq!((names(&first), &first["metadata"]["remainingItemCount"]), (vec!["a", "b"], &json!(3)));
         cluster.json("DELETE", &format!("{CONFIG_MAPS}/c"), Value::Null).await;
         let token = first["metadata"]["continue"].as_str().unwrap();
         let rest = cluster.get(&format!("{CONFIG_MAPS}?limit=500&continue={token}")).await;
@@ -52,40 +40,10 @@ fn pages_are_read_at_one_revision() {
 }
 
 #[test]
-fn a_page_of_a_compacted_revision_is_expired() {
-    run_test(|cluster| async move {
-        for name in ["a", "b", "c"] {
-            cluster.post(CONFIG_MAPS, config_map(name)).await;
-        }
-        let first = cluster.get(&format!("{CONFIG_MAPS}?limit=1")).await;
-        let token = first["metadata"]["continue"].as_str().unwrap();
-        let newest = cluster.post(CONFIG_MAPS, config_map("d")).await;
-        cluster
-            .etcd
-            .client("test")
-            .compact(newest["metadata"]["resourceVersion"].as_str().unwrap().parse().unwrap())
-            .await
-            .unwrap();
-        let (code, status) =
-            cluster.json("GET", &format!("{CONFIG_MAPS}?limit=1&continue={token}"), Value::Null).await;
-        assert_eq!((code, &status["reason"]), (410, &json!("Expired")));
-        cluster
-            .refused(
-                "GET",
-                &format!("{CONFIG_MAPS}?resourceVersion=2&resourceVersionMatch=Exact"),
-                Value::Null,
-                410,
-                "The resourceVersion for the provided list is too old.",
-            )
-            .await;
-    });
-}
-
-#[test]
 fn a_list_is_not_older_than_the_requested_version() {
     run_test(|cluster| async move {
         let created = cluster.post(CONFIG_MAPS, config_map("a")).await;
-        let version: i64 = created["metadata"]["resourceVersion"].as_str().unwrap().parse().unwrap();
+        let version = version(&created);
         cluster.post(PODS, pod("p")).await;
         assert_eq!(names(&cluster.get(&format!("{CONFIG_MAPS}?resourceVersion={version}")).await), ["a"]);
         assert_eq!(
@@ -112,14 +70,8 @@ fn a_table_has_upstreams_columns_and_cells() {
         let accept = [("accept", "application/json;as=Table;v=v1;g=meta.k8s.io,application/json")];
         let response = cluster.send("GET", &format!("{PODS}?limit=500"), &accept, "").await;
         let table = body_json(response);
-        let columns: Vec<&str> = table["columnDefinitions"]
-            .as_array()
-            .unwrap()
-            .iter()
-            .map(|column| column["name"].as_str().unwrap())
-            .collect();
         assert_eq!(
-            columns,
+            strings_at(&table["columnDefinitions"], "/name"),
             ["Name", "Ready", "Status", "Restarts", "Age", "IP", "Node", "Nominated Node", "Readiness Gates"]
         );
         assert_eq!(
@@ -127,6 +79,20 @@ fn a_table_has_upstreams_columns_and_cells() {
             json!(["a", "0/1", "Pending", "0", "42s", "<none>", "<none>", "<none>", "<none>"])
         );
         assert_eq!(table["rows"][0]["object"]["kind"], "PartialObjectMetadata");
+    });
+}
+
+#[test]
+fn a_table_shows_a_missing_condition_or_time_as_unknown() {
+    run_test(|cluster| async move {
+        let cells = async |path: &str, object: Value| {
+            cluster.post(path, object).await;
+            let accept = [("accept", "application/json;as=Table;v=v1;g=meta.k8s.io")];
+            body_json(cluster.send("GET", path, &accept, "").await)["rows"][0]["cells"].take()
+        };
+        assert_eq!(cells("/api/v1/nodes", json!({"metadata": {"name": "a"}})).await[1], "Unknown");
+        let event = json!({"metadata": {"name": "e"}, "involvedObject": {"kind": "Pod", "name": "p", "namespace": "default"}});
+        assert_eq!(cells("/api/v1/namespaces/default/events", event).await[0], "<unknown>");
     });
 }
 
@@ -146,22 +112,18 @@ fn every_kind_is_listed_as_a_table() {
 fn etcd_is_compacted_periodically() {
     run_test(|cluster| async move {
         let first = cluster.post(CONFIG_MAPS, config_map("a")).await;
-        let version = |object: &Value| -> i64 {
-            object["metadata"]["resourceVersion"].as_str().unwrap().parse().unwrap()
-        };
         let at = |version: i64| format!("{CONFIG_MAPS}?resourceVersion={version}&resourceVersionMatch=Exact");
         tokio::time::sleep(Duration::from_secs(310)).await;
         let second = cluster.post(CONFIG_MAPS, config_map("b")).await;
         assert_eq!(names(&cluster.get(&at(version(&first))).await), ["a"], "one tick only learns the time");
-        let key = || labkit_etcd::RangeRequest::key("compact_rev_key");
-        let found = cluster.etcd.client("test").range(key()).await.unwrap().kvs;
-        assert_eq!((found[0].version, &found[0].value[..]), (1, &b"0"[..]));
+        let found = cluster.stored("compact_rev_key").await;
+        assert_eq!((found.version, &found.value[..]), (1, &b"0"[..]));
         tokio::time::sleep(Duration::from_secs(300)).await;
-        let (code, status) = cluster.json("GET", &at(version(&first)), Value::Null).await;
-        assert_eq!((code, &status["reason"]), (410, &json!("Expired")));
+        let message = "The resourceVersion for the provided list is too old.";
+        let status = cluster.refused("GET", &at(version(&first)), Value::Null, 410, message).await;
+        assert_eq!(status["reason"], "Expired");
         assert_eq!(names(&cluster.get(&at(version(&second))).await), ["a", "b"]);
-        let found = cluster.etcd.client("test").range(key()).await.unwrap().kvs;
-        assert_eq!(found[0].version, 2);
+        assert_eq!(cluster.stored("compact_rev_key").await.version, 2);
         assert_eq!(names(&cluster.get(CONFIG_MAPS).await), ["a", "b"]);
     });
 }

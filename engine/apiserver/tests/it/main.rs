@@ -70,7 +70,7 @@ use serde_json::{Value, json};
 use tokio::sync::mpsc;
 
 use labkit_apiserver::{
-    AccessOptions, AuditConfig, Backends, KubeletError, Kubelets, LogRequest, Server, ServerConfig,
+    AccessOptions, AuditConfig, Backends, Flags, KubeletError, Kubelets, LogRequest, Server, ServerConfig,
     SessionRequest,
 };
 
@@ -213,20 +213,35 @@ pub(crate) fn run_test_with_members<Fut: Future<Output = ()>>(
 ) {
     labkit_sim::run(Pace::Virtual, 1, |world| async move {
         let etcd = Etcd::boot(&world, EtcdConfig { members, ..EtcdConfig::default() }).await;
-        let (component, server) = start(&world, &etcd).await;
-        body(Arc::new(TestCluster { world: world.clone(), etcd, component, server })).await;
+        body(Arc::new(TestCluster::start(&world, &etcd, "apiserver", config(&etcd)).await)).await;
         assert_eq!(world.bugs(), [""; 0]);
     });
 }
 
-pub(crate) async fn start(world: &World, etcd: &Etcd) -> (Component, Server) {
-    let component = world.component("apiserver");
-    let (inner, config) = (world.clone(), config(etcd));
-    let server = component.spawn(async move { Server::start(&inner, config).await }).await.unwrap().unwrap();
-    (component, server)
+pub(crate) fn parse_flags(flags: &[(&str, &str)]) -> Result<Flags, String> {
+    Flags::parse(&flags.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect())
 }
 
 impl TestCluster {
+    /// Starts a server as the component `name`.
+    pub async fn start(world: &World, etcd: &Etcd, name: &str, config: ServerConfig) -> TestCluster {
+        let (component, inner) = (world.component(name), world.clone());
+        let server =
+            component.spawn(async move { Server::start(&inner, config).await }).await.unwrap().unwrap();
+        TestCluster { world: world.clone(), etcd: etcd.clone(), component, server }
+    }
+
+    /// Replaces the server by a new one with empty caches.
+    pub async fn restarted(&self) -> TestCluster {
+        self.component.kill().await;
+        TestCluster::start(&self.world, &self.etcd, "apiserver", config(&self.etcd)).await
+    }
+
+    pub async fn handle(&self, request: Request) -> Response {
+        let server = self.server.clone();
+        self.component.spawn(async move { server.handle(request).await }).await.unwrap()
+    }
+
     /// Sends a request as administrator.
     pub async fn send(
         &self,
@@ -241,8 +256,7 @@ impl TestCluster {
         }
         let mut request = request.body(body.into()).unwrap();
         request.extensions_mut().insert(UserInfo::new("kubernetes-admin", &["system:masters"]));
-        let server = self.server.clone();
-        self.component.spawn(async move { server.handle(request).await }).await.unwrap()
+        self.handle(request).await
     }
 
     /// Sends a request and returns the status code and JSON body.
@@ -275,11 +289,16 @@ impl TestCluster {
         value
     }
 
+    /// Returns the entry at a key of etcd.
+    pub async fn stored(&self, key: &str) -> labkit_etcd::KeyValue {
+        let request = labkit_etcd::RangeRequest::key(key.to_owned());
+        self.etcd.client("test").range(request).await.unwrap().kvs.remove(0)
+    }
+
     /// Changes the object at a key of etcd, past the server's validation.
     pub async fn change_stored(&self, key: &str, change: impl FnOnce(&mut Value)) {
         let etcd = self.etcd.client("test");
-        let stored = etcd.range(labkit_etcd::RangeRequest::key(key.to_owned())).await.unwrap();
-        let mut object: Value = serde_json::from_slice(&stored.kvs[0].value).unwrap();
+        let mut object: Value = serde_json::from_slice(&self.stored(key).await.value).unwrap();
         change(&mut object);
         etcd.put(labkit_etcd::PutRequest::new(key.to_owned(), object.to_string())).await.unwrap();
         tokio::time::sleep(Duration::from_secs(1)).await;
@@ -356,6 +375,19 @@ pub(crate) fn body_json(response: Response) -> Value {
     serde_json::from_slice(&body_bytes(response)).unwrap()
 }
 
+/// Returns the string at a JSON pointer in each item of an array.
+pub(crate) fn strings_at<'a>(array: &'a Value, pointer: &str) -> Vec<&'a str> {
+    array.as_array().unwrap().iter().map(|item| item.pointer(pointer).unwrap().as_str().unwrap()).collect()
+}
+
+pub(crate) fn names(list: &Value) -> Vec<&str> {
+    strings_at(&list["items"], "/metadata/name")
+}
+
+pub(crate) fn version(object: &Value) -> i64 {
+    object["metadata"]["resourceVersion"].as_str().unwrap().parse().unwrap()
+}
+
 pub(crate) fn config_map(name: &str) -> Value {
     json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}, "data": {"key": "value"}})
 }
@@ -374,3 +406,7 @@ pub(crate) fn deployment(name: &str) -> Value {
 pub(crate) const PODS: &str = "/api/v1/namespaces/default/pods";
 pub(crate) const CONFIG_MAPS: &str = "/api/v1/namespaces/default/configmaps";
 pub(crate) const DEPLOYMENTS: &str = "/apis/apps/v1/namespaces/default/deployments";
+pub(crate) const SERVICES: &str = "/api/v1/namespaces/default/services";
+pub(crate) const DEFINITIONS: &str = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+pub(crate) const MERGE: &str = "application/merge-patch+json";
+pub(crate) const APPLY: &str = "application/apply-patch+yaml";

@@ -4,16 +4,11 @@ use std::collections::BTreeSet;
 
 use super::*;
 
-const SERVICES: &str = "/api/v1/namespaces/default/services";
-
 /// Starts an API server with its own name and address.
 async fn replica(world: &World, etcd: &Etcd, number: u8) -> TestCluster {
-    let component = world.component(&format!("apiserver{number}"));
     let mut config = config(etcd);
     config.public_address = Some((std::net::Ipv4Addr::new(10, 0, 0, number).into(), 6443));
-    let inner = world.clone();
-    let server = component.spawn(async move { Server::start(&inner, config).await }).await.unwrap().unwrap();
-    TestCluster { world: world.clone(), etcd: etcd.clone(), component, server }
+    TestCluster::start(world, etcd, &format!("apiserver{number}"), config).await
 }
 
 fn replicas<Fut: Future<Output = ()>>(body: impl FnOnce(Vec<TestCluster>) -> Fut) {
@@ -91,22 +86,11 @@ fn updates_wait_for_other_allocations() {
 }
 
 async fn addresses(cluster: &TestCluster) -> String {
-    let slice =
-        cluster.get("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes").await["endpoints"]
-            .clone();
-    let slice: Vec<String> = slice
-        .as_array()
-        .unwrap()
-        .iter()
-        .map(|endpoint| endpoint["addresses"][0].as_str().unwrap().to_owned())
-        .collect();
-    let legacy =
-        cluster.get("/api/v1/namespaces/default/endpoints/kubernetes").await["subsets"][0]["addresses"]
-            .clone();
-    let legacy: Vec<String> =
-        legacy.as_array().unwrap().iter().map(|address| address["ip"].as_str().unwrap().to_owned()).collect();
-    assert_eq!(slice, legacy);
-    slice.join(" ")
+    let slice = cluster.get("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes").await;
+    let legacy = cluster.get("/api/v1/namespaces/default/endpoints/kubernetes").await;
+    let addresses = strings_at(&slice["endpoints"], "/addresses/0");
+    assert_eq!(addresses, strings_at(&legacy["subsets"][0]["addresses"], "/ip"));
+    addresses.join(" ")
 }
 
 #[test]
@@ -166,8 +150,6 @@ fn a_write_through_one_server_is_seen_through_the_others() {
 fn one_of_several_servers_compacts_etcd() {
     replicas(|labs| async move {
         tokio::time::sleep(Duration::from_secs(3 * 300 + 10)).await;
-        let request = labkit_etcd::RangeRequest::key("compact_rev_key");
-        let found = labs[0].etcd.client("test").range(request).await.unwrap().kvs;
-        assert_eq!(found[0].version, 3, "once a period, whoever is first");
+        assert_eq!(labs[0].stored("compact_rev_key").await.version, 3, "once a period, whoever is first");
     });
 }

@@ -1,6 +1,5 @@
 //! Create, get, update and patch.
 
-use labkit_etcd::RangeRequest;
 use serde_json::json;
 
 use super::*;
@@ -9,13 +8,7 @@ use super::*;
 fn a_new_cluster_has_default_namespaces_and_the_kubernetes_service() {
     run_test(|cluster| async move {
         let list = cluster.get("/api/v1/namespaces").await;
-        let names: Vec<&str> = list["items"]
-            .as_array()
-            .unwrap()
-            .iter()
-            .map(|item| item["metadata"]["name"].as_str().unwrap())
-            .collect();
-        assert_eq!(names, ["default", "kube-node-lease", "kube-public", "kube-system"]);
+        assert_eq!(names(&list), ["default", "kube-node-lease", "kube-public", "kube-system"]);
         let service = cluster.get("/api/v1/namespaces/default/services/kubernetes").await;
         assert_eq!(service["spec"]["clusterIP"], "10.96.0.1");
         assert_eq!(service["spec"]["ports"][0]["targetPort"], 6443);
@@ -26,13 +19,7 @@ fn a_new_cluster_has_default_namespaces_and_the_kubernetes_service() {
 fn an_object_is_stored_as_json_under_its_key_without_a_resource_version() {
     run_test(|cluster| async move {
         let created = cluster.post(DEPLOYMENTS, deployment("web")).await;
-        let response = cluster
-            .etcd
-            .client("test")
-            .range(RangeRequest::key("/registry/deployments/default/web"))
-            .await
-            .unwrap();
-        let kv = &response.kvs[0];
+        let kv = cluster.stored("/registry/deployments/default/web").await;
         assert_eq!(created["metadata"]["resourceVersion"], kv.mod_revision.to_string());
         let stored: Value = serde_json::from_slice(&kv.value).unwrap();
         assert_eq!(stored["metadata"].get("resourceVersion"), None);
@@ -69,12 +56,9 @@ fn a_minimal_deployment_gets_its_defaults_and_metadata() {
 fn names_are_generated_and_existing_ones_refused() {
     run_test(|cluster| async move {
         let generated = json!({"metadata": {"generateName": "web-"}, "data": {}});
-        let first = cluster.post(CONFIG_MAPS, generated.clone()).await["metadata"]["name"]
-            .as_str()
-            .unwrap()
-            .to_owned();
-        let second =
-            cluster.post(CONFIG_MAPS, generated).await["metadata"]["name"].as_str().unwrap().to_owned();
+        let generate = async || cluster.post(CONFIG_MAPS, generated.clone()).await["metadata"]["name"].take();
+        let names = [generate().await, generate().await];
+        let [first, second] = names.each_ref().map(|name| name.as_str().unwrap());
         assert!(first.starts_with("web-") && first.len() == 9 && first != second, "{first} {second}");
         cluster.post(CONFIG_MAPS, config_map("a")).await;
         let status = cluster
@@ -107,15 +91,6 @@ fn a_stale_update_is_a_conflict() {
         let mut unconditional = first;
         unconditional["metadata"].as_object_mut().unwrap().remove("resourceVersion");
         assert_eq!(cluster.json("PUT", &path, unconditional).await.0, 200);
-        cluster
-            .refused(
-                "PUT",
-                &format!("{DEPLOYMENTS}/x"),
-                deployment("x"),
-                404,
-                "deployments.apps \"x\" not found",
-            )
-            .await;
     });
 }
 

@@ -4,7 +4,6 @@ use labkit_apiserver::testing::{KINDS, group_versions};
 
 use super::*;
 
-const DEFINITIONS: &str = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 const PROTOBUF: &str = "application/vnd.kubernetes.protobuf";
 /// The definition of the kind Gadget, encoded by protoc.
 const DEFINITION: &[u8] = include_bytes!("../../../api/src/protobuf/definition.k8s.pb");

@@ -3,7 +3,6 @@
 use super::*;
 
 const JSON: &str = "application/json-patch+json";
-const MERGE: &str = "application/merge-patch+json";
 
 impl TestCluster {
     async fn patch_as(&self, content_type: &str, target: &str, body: &str) -> (u16, Value) {
@@ -28,9 +27,6 @@ fn a_json_patch_is_atomic() {
         let message = "the server rejected our request due to an error in our request";
         assert_eq!((code, &status["message"], &status["reason"]), (422, &json!(message), &json!("Invalid")));
         assert_eq!(cluster.get(&path).await["spec"]["replicas"], 3);
-        let (code, status) = cluster.patch_as(JSON, &path, "{}").await;
-        let message = "error decoding patch: json: cannot unmarshal object into Go value of type []handlers.jsonPatchOp";
-        assert_eq!((code, &status["message"]), (400, &json!(message)));
         let stale = r#"[{"op":"replace","path":"/metadata/resourceVersion","value":"1"}]"#;
         assert_eq!(cluster.patch_as(JSON, &path, stale).await.0, 409);
         let (code, _) = cluster
@@ -92,8 +88,6 @@ fn strict_validation_covers_the_operations_of_a_json_patch() {
         assert_eq!(warnings, errors.map(|error| format!("299 - {error:?}")));
     });
 }
-
-const APPLY: &str = "application/apply-patch+yaml";
 
 /// Returns each field manager with its operation, such as `kubectl-create Update`, and its fields.
 fn managers(object: &Value) -> Vec<(String, Value)> {
@@ -251,33 +245,25 @@ fn kubectl_migrates_from_client_side_apply() {
 fn invalid_apply_requests_are_refused() {
     run_test(|cluster| async move {
         let path = format!("{DEPLOYMENTS}/web?fieldManager=team");
-        let check = |target: String, body: String, code: u16, message: &'static str| {
-            let cluster = cluster.clone();
-            async move {
-                let (found, status) = cluster.patch_as(APPLY, &target, &body).await;
-                assert_eq!((found, status["message"].as_str().unwrap()), (code, message));
-            }
+        let check = async |target: &str, body: &str, code: u16, message: &str| {
+            let (found, status) = cluster.patch_as(APPLY, target, body).await;
+            assert_eq!((found, status["message"].as_str().unwrap()), (code, message));
         };
         let message = "PatchOptions.meta.k8s.io \"\" is invalid: fieldManager: Required value: is required for apply patch";
-        check(format!("{DEPLOYMENTS}/web"), "{}".to_owned(), 422, message).await;
+        check(&format!("{DEPLOYMENTS}/web"), "{}", 422, message).await;
         let unknown =
             config(None, "a", json!({})).replace("\"name\":\"c\"", "\"name\":\"c\",\"imagee\":\"x\"");
         let message = "failed to create typed patch object (default/web; apps/v1, Kind=Deployment): \
                        .spec.template.spec.containers[name=\"c\"].imagee: field not declared in schema";
-        check(path.clone(), unknown, 500, message).await;
+        check(&path, &unknown, 500, message).await;
         let version = config(None, "a", json!({})).replace("apps/v1", "apps/v2");
         let message =
             "Incorrect version specified in apply patch. Specified patch version: apps/v2, expected: apps/v1";
-        check(path.clone(), version, 400, message).await;
+        check(&path, &version, 400, message).await;
         let managed = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web, managedFields: []}}";
-        check(path.clone(), managed.to_owned(), 400, "metadata.managedFields must be nil").await;
-        check(
-            path.clone(),
-            "- a".to_owned(),
-            400,
-            "error decoding YAML: json: cannot unmarshal the document into an object",
-        )
-        .await;
+        check(&path, managed, 400, "metadata.managedFields must be nil").await;
+        check(&path, "- a", 400, "error decoding YAML: json: cannot unmarshal the document into an object")
+            .await;
         let message = "PatchOptions.meta.k8s.io \"\" is invalid: force: Forbidden: may not be specified for non-apply patch";
         let (code, status) = cluster.patch_as(MERGE, &format!("{path}&force=true"), "{}").await;
         assert_eq!((code, status["message"].as_str().unwrap()), (422, message));

@@ -2,8 +2,6 @@
 
 use super::*;
 
-const SERVICES: &str = "/api/v1/namespaces/default/services";
-
 /// Creates a pod with this address. Its second container declares port 8080.
 async fn pod_at(cluster: &TestCluster, name: &str, address: &str) {
     let mut pod = pod(name);

@@ -9,14 +9,6 @@ use super::*;
 
 const PROTOBUF: &str = "application/vnd.kubernetes.protobuf";
 
-fn names(list: &Value) -> Vec<&str> {
-    list["items"].as_array().unwrap().iter().map(|item| item["metadata"]["name"].as_str().unwrap()).collect()
-}
-
-fn version(object: &Value) -> i64 {
-    object["metadata"]["resourceVersion"].as_str().unwrap().parse().unwrap()
-}
-
 #[test]
 fn contradictory_list_options_are_refused() {
     run_test(|cluster| async move {
@@ -92,6 +84,7 @@ fn an_expired_list_continues_with_the_token_in_the_error() {
                        returned and now may show up in the list.";
         let target = format!("{CONFIG_MAPS}?limit=1&continue={token}");
         let status = cluster.refused("GET", &target, Value::Null, 410, message).await;
+        assert_eq!(status["reason"], "Expired");
         let token = status["metadata"]["continue"].as_str().unwrap();
         let second = cluster.get(&format!("{CONFIG_MAPS}?limit=1&continue={token}")).await;
         assert_eq!(names(&second), ["c"]);
@@ -161,7 +154,8 @@ fn a_get_is_not_older_than_the_requested_version() {
 #[test]
 fn large_responses_are_compressed_if_gzip_is_accepted() {
     run_test(|cluster| async move {
-        let get = |accepts: &'static str| cluster.send("GET", CONFIG_MAPS, accept_encoding(accepts), "");
+        let get =
+            async |accepts: &str| cluster.send("GET", CONFIG_MAPS, &[("accept-encoding", accepts)], "").await;
         cluster.post(CONFIG_MAPS, config_map("small")).await;
         assert!(get("gzip").await.headers().get("content-encoding").is_none());
         let mut large = config_map("large");
@@ -177,14 +171,6 @@ fn large_responses_are_compressed_if_gzip_is_accepted() {
         flate2::read::GzDecoder::new(&body[..]).read_to_string(&mut text).unwrap();
         assert_eq!(names(&serde_json::from_str(&text).unwrap()), ["large", "small"]);
     });
-}
-
-fn accept_encoding(value: &'static str) -> &'static [(&'static str, &'static str)] {
-    match value {
-        "gzip" => &[("accept-encoding", "gzip")],
-        "deflate" => &[("accept-encoding", "deflate")],
-        _ => &[("accept-encoding", "deflate, gzip")],
-    }
 }
 
 #[test]

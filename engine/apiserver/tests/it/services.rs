@@ -2,8 +2,6 @@
 
 use super::*;
 
-const SERVICES: &str = "/api/v1/namespaces/default/services";
-
 fn service(name: &str, spec: Value) -> Value {
     let mut service = json!({"apiVersion": "v1", "kind": "Service", "metadata": {"name": name},
         "spec": {"selector": {"app": name}, "ports": [{"port": 80}]}});

@@ -2,13 +2,6 @@
 
 use super::*;
 
-/// Replaces the server by a new one with empty caches.
-async fn restarted(cluster: &TestCluster) -> TestCluster {
-    cluster.component.kill().await;
-    let (component, server) = start(&cluster.world, &cluster.etcd).await;
-    TestCluster { world: cluster.world.clone(), etcd: cluster.etcd.clone(), component, server }
-}
-
 #[test]
 fn a_watch_sends_current_objects_then_changes() {
     run_test(|cluster| async move {
@@ -44,7 +37,7 @@ fn a_watch_from_a_version_sends_later_changes() {
 #[test]
 fn a_compacted_version_sends_an_error_event() {
     run_test(|cluster| async move {
-        let cluster = restarted(&cluster).await;
+        let cluster = cluster.restarted().await;
         let mut events = cluster.watch(&format!("{CONFIG_MAPS}?watch=true&resourceVersion=1")).await;
         let error = events.next().await.unwrap();
         assert_eq!(
@@ -140,15 +133,6 @@ fn killing_the_server_ends_its_watches() {
         let mut events = cluster.watch(&format!("{CONFIG_MAPS}?watch=true")).await;
         cluster.component.kill().await;
         assert_eq!(events.line().await, "END");
-    });
-}
-
-#[test]
-fn a_second_server_sees_what_the_first_wrote() {
-    run_test(|cluster| async move {
-        cluster.post(CONFIG_MAPS, config_map("a")).await;
-        let again = restarted(&cluster).await;
-        assert_eq!(again.get(&format!("{CONFIG_MAPS}/a")).await["data"]["key"], "value");
     });
 }
 

@@ -103,16 +103,12 @@ pub(crate) fn run_with_webhooks_and_config<T, Fut: Future<Output = ()>>(
         let ca_bundle = BASE64_STANDARD.encode(authority.cert_pem());
         let names = vec!["hook.default.svc".to_owned(), CLUSTER_IP.to_owned()];
         let certificate = authority.issue(&LeafSpec { names, ..LeafSpec::default() }).cert_pem;
-        let (component, server) = start(&world, &etcd).await;
-        create_service(&TestCluster { world: world.clone(), etcd: etcd.clone(), component, server }).await;
+        create_service(&TestCluster::start(&world, &etcd, "apiserver", config(&etcd)).await).await;
         let backends = Arc::new(Webhooks { certificate, answer });
         let mut config = ServerConfig { backends, ..config(&etcd) };
         let configured = configure(&world, &ca_bundle, &mut config);
-        let component = world.component("apiserver-with-webhooks");
-        let inner = world.clone();
-        let server =
-            component.spawn(async move { Server::start(&inner, config).await }).await.unwrap().unwrap();
-        body(Arc::new(TestCluster { world: world.clone(), etcd, component, server }), configured).await;
+        let cluster = TestCluster::start(&world, &etcd, "apiserver-with-webhooks", config).await;
+        body(Arc::new(cluster), configured).await;
         assert_eq!(world.bugs(), [""; 0]);
     });
 }
