@@ -13,7 +13,7 @@ use serde_json::json;
 
 use crate::context::Context;
 use crate::objects::{key, name};
-use crate::worker::{ReconcileError, for_each_change, run_workers};
+use crate::worker::{ReconcileError, for_each_change, ignore_not_found, run_workers};
 
 pub(crate) async fn run(context: Context) {
     let config = context.config.clone();
@@ -72,10 +72,7 @@ impl NodeRanges {
             ));
         };
         let patch = json!({"spec": {"podCIDR": range, "podCIDRs": [range]}});
-        match self.context.client.api::<Node>().patch("", &key.name, None, patch).await {
-            Err(error) if !error.is_not_found() => Err(error.into()),
-            _ => Ok(()),
-        }
+        ignore_not_found(self.context.client.api::<Node>().patch("", &key.name, None, patch).await)
     }
 
     fn blocks(&self) -> MutexGuard<'_, Blocks> {

@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 
 use crate::objects::{key, name};
 use crate::owners::controller_reference;
-use crate::worker::ReconcileError;
+use crate::worker::{ReconcileError, ignore_not_found};
 
 /// Label of pods with the revision of their template. StatefulSets use the revision's name, DaemonSets its hash.
 pub(crate) const REVISION: &str = "controller-revision-hash";
@@ -138,10 +138,7 @@ fn new_revision<K: Kind>(
 pub(crate) async fn delete(client: &Client, revision: &ControllerRevision) -> Result<(), ReconcileError> {
     let key = key(revision);
     let api = client.api::<ControllerRevision>();
-    match api.delete(&key.namespace, &key.name, &DeleteOptions::default()).await {
-        Err(error) if !error.is_not_found() => Err(error.into()),
-        _ => Ok(()),
-    }
+    ignore_not_found(api.delete(&key.namespace, &key.name, &DeleteOptions::default()).await)
 }
 
 #[cfg(test)]

@@ -13,7 +13,7 @@ use serde_json::json;
 
 use crate::context::Context;
 use crate::objects::{key, name, uid};
-use crate::worker::{ReconcileError, for_each_change, run_workers};
+use crate::worker::{ReconcileError, for_each_change, ignore_not_found, run_workers};
 
 const TYPE: &str = "kubernetes.io/service-account-token";
 const ACCOUNT_NAME: &str = "kubernetes.io/service-account.name";
@@ -86,10 +86,7 @@ impl Tokens {
         if filled == *secret {
             return Ok(());
         }
-        match api.replace(&filled).await {
-            Err(error) if !error.is_not_found() => Err(error.into()),
-            _ => Ok(()),
-        }
+        ignore_not_found(api.replace(&filled).await)
     }
 
     /// Returns the secret's service account, from the cache or else from the API server. Returns `None` if the account

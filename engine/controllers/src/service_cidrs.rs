@@ -13,7 +13,7 @@ use labkit_client::{Store, WorkQueue};
 
 use crate::context::Context;
 use crate::objects::{is_being_deleted, name};
-use crate::worker::{ReconcileError, for_each_change, run_workers};
+use crate::worker::{ReconcileError, for_each_change, ignore_not_found, run_workers};
 
 const FINALIZER: &str = "networking.k8s.io/service-cidr-finalizer";
 /// Delay between the deletion of a ServiceCIDR and the removal of its finalizer, so that every API server has observed
@@ -87,10 +87,7 @@ async fn remove_finalizer(context: &Context, range: &ServiceCIDR) -> Result<(), 
     if finalizers.len() == before {
         return Ok(());
     }
-    match context.client.api().replace(&free).await {
-        Err(error) if !error.is_not_found() => Err(error.into()),
-        _ => Ok(()),
-    }
+    ignore_not_found(context.client.api().replace(&free).await)
 }
 
 /// Sets the Ready condition, unless it already has these values.

@@ -33,6 +33,14 @@ pub(crate) enum ReconcileError {
     Message(String),
 }
 
+/// Treats a write to an object that no longer exists as a success.
+pub(crate) fn ignore_not_found<T>(result: Result<T, labkit_client::Error>) -> Result<(), ReconcileError> {
+    match result {
+        Err(error) if !error.is_not_found() => Err(error.into()),
+        _ => Ok(()),
+    }
+}
+
 /// Whether a create request failed because its namespace is terminating.
 pub(crate) fn is_namespace_terminating(error: &labkit_client::Error) -> bool {
     let causes = error.status().and_then(|status| status.details.as_ref()).map(|details| &details.causes);

@@ -15,13 +15,12 @@ mod sync;
 
 use k8s_openapi::api::apps::v1::{Deployment, ReplicaSet};
 use k8s_openapi::api::core::v1::Pod;
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use labkit_api::ObjectKey;
 use labkit_client::{Change, Store, WorkQueue};
 
 use crate::context::Context;
-use crate::objects::{key, uid};
-use crate::owners::{self, controller_of};
+use crate::objects::key;
+use crate::owners::{self, controller_of, present_controller};
 use crate::worker::{for_each_change, run_workers};
 
 pub(crate) async fn run(context: Context) {
@@ -59,7 +58,7 @@ struct Deployments {
 
 impl Deployments {
     fn replica_set_changed(&self, change: &Change<ReplicaSet>) {
-        let owner = |set: &ReplicaSet| self.owner(&set.metadata);
+        let owner = |set: &ReplicaSet| present_controller(&self.deployments, &set.metadata);
         let (old, new) = (change.old.as_deref(), change.new.as_deref());
         let (old_owner, new_owner) = (old.and_then(owner), new.and_then(owner));
         if old_owner != new_owner
@@ -92,17 +91,13 @@ impl Deployments {
             return;
         };
         let replica_set = self.replica_sets.get(&ObjectKey::new(&change.key.namespace, &owner.name));
-        let Some(owner) = replica_set.and_then(|set| self.owner(&set.metadata)) else { return };
+        let Some(owner) = replica_set.and_then(|set| present_controller(&self.deployments, &set.metadata))
+        else {
+            return;
+        };
         let deployment = self.deployments.get(&owner);
         if deployment.is_some_and(|deployment| rollout::is_recreate(&deployment)) {
             self.queue.add(owner, change.cause);
         }
-    }
-
-    /// Returns the Deployment that owns the object, if it still exists.
-    fn owner(&self, metadata: &ObjectMeta) -> Option<ObjectKey> {
-        let owner = controller_of(metadata).filter(|owner| owner.kind == "Deployment")?;
-        let key = ObjectKey::new(metadata.namespace.as_deref().unwrap_or_default(), &owner.name);
-        self.deployments.get(&key).filter(|present| uid(&**present) == owner.uid).map(|_| key)
     }
 }

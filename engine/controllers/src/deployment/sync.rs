@@ -13,7 +13,7 @@ use super::rollout::{self, Resize};
 use super::{scaling, status};
 use crate::objects::{is_being_deleted, key, name};
 use crate::owners::{self, claim_all};
-use crate::worker::{ReconcileError, is_namespace_terminating};
+use crate::worker::{ReconcileError, ignore_not_found, is_namespace_terminating};
 
 impl Deployments {
     pub(super) async fn reconcile(&self, key: ObjectKey) -> Result<(), ReconcileError> {
@@ -271,10 +271,7 @@ impl Deployments {
         for set in replica_sets::beyond_history_limit(deployment, &sets.old) {
             let key = key(set);
             let api = self.context.client.api::<ReplicaSet>();
-            match api.delete(&key.namespace, &key.name, &DeleteOptions::default()).await {
-                Err(error) if !error.is_not_found() => return Err(error.into()),
-                _ => {}
-            }
+            ignore_not_found(api.delete(&key.namespace, &key.name, &DeleteOptions::default()).await)?;
         }
         Ok(())
     }

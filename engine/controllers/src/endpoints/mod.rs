@@ -18,7 +18,9 @@ use crate::context::Context;
 use crate::endpoint_slice::{selector, services_of_changed_pod};
 use crate::objects::{key, resource_version};
 use crate::owners;
-use crate::worker::{ReconcileError, for_each_change, is_namespace_terminating, run_workers};
+use crate::worker::{
+    ReconcileError, for_each_change, ignore_not_found, is_namespace_terminating, run_workers,
+};
 use crate::written::Written;
 
 const MANAGED_BY: &str = "endpoints.kubernetes.io/managed-by";
@@ -159,10 +161,7 @@ impl EndpointsController {
     async fn delete(&self, key: &ObjectKey) -> Result<(), ReconcileError> {
         self.trigger_times.forget(key);
         let api = self.context.client.api::<Endpoints>();
-        match api.delete(&key.namespace, &key.name, &DeleteOptions::default()).await {
-            Err(error) if !error.is_not_found() => Err(error.into()),
-            _ => Ok(()),
-        }
+        ignore_not_found(api.delete(&key.namespace, &key.name, &DeleteOptions::default()).await)
     }
 
     /// Whether the cache does not contain the controller's last write yet.

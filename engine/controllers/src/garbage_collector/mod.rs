@@ -24,7 +24,7 @@ use self::graph::{FOREGROUND, Graph, Node, ORPHAN, ObjectInfo, Task};
 use self::monitor::{GraphEvent, Monitor};
 use crate::context::Context;
 use crate::discovery;
-use crate::worker::{ReconcileError, run_workers};
+use crate::worker::{ReconcileError, ignore_not_found, run_workers};
 
 /// Interval between attempts to discover the kinds while the API server does not respond.
 const DISCOVERY_RETRY: Duration = Duration::from_secs(1);
@@ -257,10 +257,9 @@ impl Collector {
             resource_version: Some(live.metadata.resource_version.clone()),
             ..Default::default()
         };
-        match self.context.client.delete(&resource, &item.key.namespace, &item.key.name, &options).await {
-            Err(error) if !error.is_not_found() => Err(error.into()),
-            _ => Ok(()),
-        }
+        ignore_not_found(
+            self.context.client.delete(&resource, &item.key.namespace, &item.key.name, &options).await,
+        )
     }
 
     async fn orphan(&self, uid: &str) -> Result<(), ReconcileError> {
@@ -288,10 +287,7 @@ impl Collector {
     async fn patch(&self, item: &ObjectInfo, kind: PatchKind, patch: Value) -> Result<(), ReconcileError> {
         let resource = self.resource(&item.api_version, &item.kind).await?;
         let (namespace, name) = (&item.key.namespace, &item.key.name);
-        match self.context.client.patch(&resource, namespace, name, None, kind, patch).await {
-            Err(error) if !error.is_not_found() => Err(error.into()),
-            _ => Ok(()),
-        }
+        ignore_not_found(self.context.client.patch(&resource, namespace, name, None, kind, patch).await)
     }
 
     /// Changes the owner references of a custom object. A patch must contain the whole list.

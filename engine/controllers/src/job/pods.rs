@@ -16,7 +16,7 @@ use crate::objects::{key, uid};
 use crate::owners::{self, claim_all_with_finalizer, controller_of, present_controller};
 use crate::pod_control::{create_pod, delete_pod};
 use crate::slow_start;
-use crate::worker::ReconcileError;
+use crate::worker::{ReconcileError, ignore_not_found};
 
 impl Jobs {
     /// Returns the pods of the job. Adopts matching orphans.
@@ -137,10 +137,7 @@ impl Jobs {
         let key = key(pod);
         let patch =
             json!({"metadata": {"uid": uid(pod), "$deleteFromPrimitiveList/finalizers": [FINALIZER]}});
-        match self.context.client.api::<Pod>().patch(&key.namespace, &key.name, None, patch).await {
-            Err(error) if !error.is_not_found() => Err(error.into()),
-            _ => Ok(()),
-        }
+        ignore_not_found(self.context.client.api::<Pod>().patch(&key.namespace, &key.name, None, patch).await)
     }
 
     pub(super) fn event(&self, job: &Job, event_type: EventType, reason: &'static str, message: String) {

@@ -11,7 +11,7 @@ use super::provisioning::{DELETION_FINALIZER, HOST_PATH};
 use super::volumes::reclaim_policy;
 use super::{Binder, PROVISIONED_BY, annotation};
 use crate::objects::{is_being_deleted, name};
-use crate::worker::ReconcileError;
+use crate::worker::{ReconcileError, ignore_not_found};
 
 /// Volumes with this annotation belong to a CSI driver.
 const MIGRATED_TO: &str = "pv.kubernetes.io/migrated-to";
@@ -48,10 +48,7 @@ impl Binder {
             return Ok(());
         }
         let api = self.context.client.api::<PersistentVolume>();
-        match api.delete("", name(volume), &DeleteOptions::default()).await {
-            Err(error) if !error.is_not_found() => Err(error.into()),
-            _ => Ok(()),
-        }
+        ignore_not_found(api.delete("", name(volume), &DeleteOptions::default()).await)
     }
 }
 

@@ -12,7 +12,7 @@ use super::sync::Revisions;
 use super::{StatefulSets, claims};
 use crate::objects::{is_being_deleted, key, name};
 use crate::revisions;
-use crate::worker::ReconcileError;
+use crate::worker::{ReconcileError, ignore_not_found};
 
 impl StatefulSets {
     pub(super) async fn create_pod(
@@ -43,10 +43,8 @@ impl StatefulSets {
     pub(super) async fn delete_pod(&self, set: &StatefulSet, pod: &Pod) -> Result<(), ReconcileError> {
         let key = key(pod);
         let api = self.context.client.api::<Pod>();
-        let deleted = match api.delete(&key.namespace, &key.name, &DeleteOptions::default()).await {
-            Err(error) if !error.is_not_found() => Err(error.into()),
-            _ => Ok(()),
-        };
+        let deleted =
+            ignore_not_found(api.delete(&key.namespace, &key.name, &DeleteOptions::default()).await);
         self.pod_event(set, "delete", &key.name, &deleted);
         deleted
     }

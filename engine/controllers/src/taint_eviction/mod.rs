@@ -18,7 +18,7 @@ use self::schedule::{Schedule, TolerationTime, toleration_time};
 use crate::context::Context;
 use crate::pods::{BY_NODE, condition_patch, node_name};
 use crate::taints::{self, NO_EXECUTE};
-use crate::worker::{ReconcileError, for_each_change, run_workers};
+use crate::worker::{ReconcileError, for_each_change, ignore_not_found, run_workers};
 
 /// Maximum number of concurrent deletions.
 const WORKERS: usize = 8;
@@ -150,10 +150,7 @@ impl TaintEviction {
         if self.due.failures(&key) == 0 {
             self.event(&key, format!("Marking for deletion Pod {key}"));
         }
-        match self.mark_and_delete(&key).await {
-            Err(error) if !error.is_not_found() => Err(error.into()),
-            _ => Ok(()),
-        }
+        ignore_not_found(self.mark_and_delete(&key).await)
     }
 
     async fn mark_and_delete(&self, key: &ObjectKey) -> Result<(), labkit_client::Error> {
