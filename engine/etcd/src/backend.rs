@@ -163,16 +163,10 @@ fn meta(root: u64, freelist: u64, pages: u64, transaction: u64) -> Vec<u8> {
     for word in [root, 0, freelist, pages, transaction] {
         out.extend_from_slice(&word.to_le_bytes());
     }
-    let hash = meta_checksum(&out);
+    // The checksum of a bbolt meta page covers the fields before it.
+    let hash = labkit_sim::seed::fnv1a(&out);
     out.extend_from_slice(&hash.to_le_bytes());
     out
-}
-
-/// Checksum of a bbolt meta page: the 64-bit FNV-1a hash of the fields before it.
-pub(crate) fn meta_checksum(fields: &[u8]) -> u64 {
-    fields
-        .iter()
-        .fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3))
 }
 
 fn page(id: u64, flags: u16, count: usize, content: &[u8]) -> Vec<u8> {

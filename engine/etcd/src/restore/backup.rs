@@ -9,7 +9,6 @@ use bytes::Bytes;
 use sha2::{Digest, Sha256};
 
 use crate::api::{EventKind, KeyValue};
-use crate::backend;
 use crate::lease::Lessor;
 use crate::mvcc::Store;
 use crate::mvcc::history::Revision;
@@ -162,7 +161,7 @@ impl<'a> File<'a> {
         let meta = |at: usize| {
             let meta = pages.get(at + PAGE_HEADER_BYTES..)?.first_chunk::<META_BYTES>()?;
             let (fields, checksum) = meta.split_last_chunk::<8>()?;
-            let is_whole = backend::meta_checksum(fields) == u64::from_le_bytes(*checksum);
+            let is_whole = labkit_sim::seed::fnv1a(fields) == u64::from_le_bytes(*checksum);
             is_whole.then_some((u64_at(meta, 48)?, u64_at(meta, 16)?, u64_at(meta, 40)?))
         };
         let (_, root, page_count) = [0, page_bytes].into_iter().filter_map(meta).max()?;
