@@ -29,8 +29,7 @@ async fn settle() {
 
 #[test]
 fn an_added_member_catches_up_after_its_start() {
-    run_virtual(1, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(1, 3, |_, etcd| async move {
         let client = etcd.client("etcdctl");
         put(&client, "k", "v").await.unwrap();
         assert_eq!(client.change_members(add("etcd4", false)).await, Err(EtcdError::Unhealthy), "too early");
@@ -54,8 +53,7 @@ fn an_added_member_catches_up_after_its_start() {
 
 #[test]
 fn no_member_is_added_while_another_has_not_started() {
-    run_virtual(2, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(2, 3, |_, etcd| async move {
         settle().await;
         etcd.kill(&follower(&etcd)).await.unwrap();
         let down = etcd.members().into_iter().find(|member| member.state == ComponentState::Killed).unwrap();
@@ -71,8 +69,7 @@ fn no_member_is_added_while_another_has_not_started() {
 #[test]
 fn a_single_member_needs_the_second_one_after_adding_it() {
     for seed in seeds() {
-        run_virtual(seed, |world| async move {
-            let etcd = boot(&world, 1).await;
+        run_cluster(seed, 1, |world, etcd| async move {
             let first = etcd.client_of_member("etcdctl", "etcd1");
             put(&first, "k", "alone").await.unwrap();
             let added = first.change_members(add("etcd2", false)).await.unwrap();
@@ -104,8 +101,7 @@ fn a_single_member_needs_the_second_one_after_adding_it() {
 
 #[test]
 fn a_learner_can_be_promoted_when_it_is_in_sync() {
-    run_virtual(3, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(3, 3, |_, etcd| async move {
         let client = etcd.client("etcdctl");
         for n in 0..20 {
             put(&client, "k", &n.to_string()).await.unwrap();
@@ -132,8 +128,7 @@ fn a_learner_can_be_promoted_when_it_is_in_sync() {
 #[test]
 fn a_removed_leader_stops() {
     for seed in seeds() {
-        run_virtual(seed, |world| async move {
-            let etcd = boot(&world, 3).await;
+        run_cluster(seed, 3, |_, etcd| async move {
             let old = etcd.leader().unwrap();
             let id = id_of(&etcd, &old);
             settle().await;
@@ -153,8 +148,7 @@ fn a_removed_leader_stops() {
 
 #[test]
 fn a_removal_that_would_lose_the_quorum_is_rejected() {
-    run_virtual(4, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(4, 3, |_, etcd| async move {
         settle().await;
         let leader = etcd.leader().unwrap();
         let client = etcd.client_of_member("etcdctl", &leader);
@@ -207,8 +201,7 @@ fn no_member_is_removed_right_after_another_one_has_returned() {
 
 #[test]
 fn the_peer_url_of_a_member_can_be_changed() {
-    run_virtual(5, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(5, 3, |_, etcd| async move {
         let client = etcd.client("etcdctl");
         let id = id_of(&etcd, "etcd2");
         let update = |url: &str| MemberChange::Update { id, peer_urls: vec![url.to_owned()] };
@@ -227,8 +220,7 @@ fn the_peer_url_of_a_member_can_be_changed() {
 #[test]
 fn a_leadership_transfer_loses_no_write() {
     for seed in seeds() {
-        run_virtual(seed, |world| async move {
-            let etcd = boot(&world, 3).await;
+        run_cluster(seed, 3, |world, etcd| async move {
             let old = etcd.leader().unwrap();
             let target = follower(&etcd);
             let id = id_of(&etcd, &target);
@@ -285,8 +277,7 @@ fn auto_compaction_works_by_age_and_by_number_of_revisions() {
 
 #[test]
 fn a_failed_leadership_transfer_does_not_block_writes() {
-    run_virtual(4, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(4, 3, |_, etcd| async move {
         let old = etcd.leader().unwrap();
         let target = follower(&etcd);
         let id = id_of(&etcd, &target);
@@ -304,8 +295,7 @@ fn a_failed_leadership_transfer_does_not_block_writes() {
 #[test]
 fn leadership_transfers_work_with_slow_links() {
     for seed in seeds() {
-        run_virtual(seed, |world| async move {
-            let etcd = boot(&world, 3).await;
+        run_cluster(seed, 3, |world, etcd| async move {
             let delay = labkit_sim::Rule::Delay { from: None, to: None, by: Duration::from_millis(7) };
             world.network().add(delay);
             for number in 0..10 {
@@ -371,8 +361,7 @@ fn a_full_store_accepts_puts_again_after_compaction_defragmentation_and_disarm()
 
 #[test]
 fn members_with_the_same_data_have_the_same_hash() {
-    run_virtual(7, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(7, 3, |_, etcd| async move {
         let client = etcd.client("etcdctl");
         for n in 0..10 {
             put(&client, &format!("k{}", n % 3), "v").await.unwrap();
@@ -392,8 +381,7 @@ fn members_with_the_same_data_have_the_same_hash() {
 #[test]
 fn a_full_disk_stops_only_its_own_member() {
     for seed in seeds() {
-        run_virtual(seed, |world| async move {
-            let etcd = boot(&world, 3).await;
+        run_cluster(seed, 3, |world, etcd| async move {
             let client = etcd.client("apiserver").with_deadline(Duration::from_secs(20));
             let full = if seed % 2 == 0 { etcd.leader().unwrap() } else { follower(&etcd) };
             world.disk(&full).set_full(true);
@@ -413,8 +401,7 @@ fn a_full_disk_stops_only_its_own_member() {
 
 #[test]
 fn a_member_with_a_damaged_log_starts_only_after_the_repair() {
-    run_virtual(3, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(3, 3, |world, etcd| async move {
         let client = etcd.client("apiserver").with_deadline(Duration::from_secs(20));
         for n in 0..20 {
             put(&client, "k", &n.to_string()).await.unwrap();

@@ -7,15 +7,9 @@ use super::*;
 /// Runs a script of lines `$ command`, each followed by the expected output. Errors start with `! ` and the exit code.
 #[track_caller]
 fn check(members: u8, script: &str) {
-    let mut expected = String::new();
     let mut actual = String::new();
     let commands: Vec<&str> = script.lines().filter_map(|line| line.strip_prefix("$ ")).collect();
-    for line in script.lines() {
-        expected.push_str(line);
-        expected.push('\n');
-    }
-    let outputs: Vec<CtlOutput> = run_virtual(1, |world| async move {
-        let etcd = boot(&world, members).await;
+    let outputs: Vec<CtlOutput> = run_cluster(1, members, |_, etcd| async move {
         let client = etcd.client("etcdctl");
         let mut outputs = Vec::new();
         for command in &commands {
@@ -30,7 +24,7 @@ fn check(members: u8, script: &str) {
         actual.push_str(&format!("{command}\n{}", output.text()));
         actual.extend(output.stderr.lines().map(|line| format!("! {} {line}\n", output.code)));
     }
-    assert_eq!(actual, expected);
+    assert_eq!(actual, script);
 }
 
 #[test]
@@ -127,8 +121,7 @@ $ get foo -w fields
 
 #[test]
 fn leases_and_members_are_printed_as_in_etcdctl() {
-    run_virtual(1, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(1, 3, |_, etcd| async move {
         let client = etcd.client("etcdctl");
         let run = async |command: &str| {
             let words: Vec<&str> = command.split(' ').collect();
@@ -166,8 +159,7 @@ fn leases_and_members_are_printed_as_in_etcdctl() {
 
 #[test]
 fn members_and_endpoints_are_printed_as_json() {
-    run_virtual(1, |world| async move {
-        let etcd = boot(&world, 1).await;
+    run_cluster(1, 1, |_, etcd| async move {
         let client = etcd.client("etcdctl");
         let status = ctl::run(&client, &["endpoint", "status", "-w", "json"]).await.text();
         let status: serde_json::Value = serde_json::from_str(&status).unwrap();
@@ -186,8 +178,7 @@ fn members_and_endpoints_are_printed_as_json() {
 
 #[test]
 fn the_commands_for_cluster_administration_work() {
-    run_virtual(5, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(5, 3, |_, etcd| async move {
         let client = etcd.client("etcdctl");
         tokio::time::sleep(std::time::Duration::from_secs(6)).await;
         let run = async |words: &str| {

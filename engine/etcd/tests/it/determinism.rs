@@ -7,8 +7,7 @@ use super::*;
 
 /// Returns the trace of a run with every kind of fault as text.
 fn trace_of(seed: u64) -> String {
-    run_virtual(seed, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(seed, 3, |world, etcd| async move {
         let client = etcd.client("etcdctl");
         let watcher = client.watch(labkit_etcd::WatchRequest::prefix("k")).await.unwrap();
         for n in 0..20 {

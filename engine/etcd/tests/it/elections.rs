@@ -10,8 +10,7 @@ use super::*;
 fn a_killed_leader_is_replaced_within_one_to_two_seconds() {
     let mut took: Vec<u128> = (0..100)
         .map(|seed| {
-            run_virtual(seed, |world| async move {
-                let etcd = boot(&world, 3).await;
+            run_cluster(seed, 3, |world, etcd| async move {
                 let steady = world.seed().stream("test").gen_range(1000..2000);
                 tokio::time::sleep(Duration::from_millis(steady)).await;
                 let old = etcd.leader().unwrap();
@@ -32,8 +31,7 @@ fn a_killed_leader_is_replaced_within_one_to_two_seconds() {
 #[test]
 fn an_isolated_follower_does_not_raise_the_term() {
     for seed in seeds() {
-        run_virtual(seed, |world| async move {
-            let etcd = boot(&world, 3).await;
+        run_cluster(seed, 3, |world, etcd| async move {
             let (leader, cut_off) = (etcd.leader().unwrap(), follower(&etcd));
             let term = etcd.members()[0].term;
             let rule = isolate(&world, &etcd, &cut_off);
@@ -49,8 +47,7 @@ fn an_isolated_follower_does_not_raise_the_term() {
 #[test]
 fn an_isolated_leader_steps_down_and_follows_the_new_one() {
     for seed in seeds() {
-        run_virtual(seed, |world| async move {
-            let etcd = boot(&world, 3).await;
+        run_cluster(seed, 3, |world, etcd| async move {
             let old = etcd.leader().unwrap();
             let rule = isolate(&world, &etcd, &old);
             let (new, _) = new_leader(&world, &etcd, &old).await;
@@ -67,8 +64,7 @@ fn an_isolated_leader_steps_down_and_follows_the_new_one() {
 
 #[test]
 fn a_restarted_leader_becomes_a_follower() {
-    run_virtual(3, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(3, 3, |world, etcd| async move {
         let old = etcd.leader().unwrap();
         etcd.kill(&old).await.unwrap();
         etcd.start(&old).await.unwrap();
@@ -82,8 +78,7 @@ fn a_restarted_leader_becomes_a_follower() {
 #[test]
 fn a_paused_leader_is_replaced_and_becomes_a_follower() {
     for seed in seeds() {
-        run_virtual(seed, |world| async move {
-            let etcd = boot(&world, 3).await;
+        run_cluster(seed, 3, |world, etcd| async move {
             let old = etcd.leader().unwrap();
             etcd.pause(&old).unwrap();
             let (new, took) = new_leader(&world, &etcd, &old).await;
@@ -100,8 +95,7 @@ fn a_paused_leader_is_replaced_and_becomes_a_follower() {
 
 #[test]
 fn a_single_member_leads_again_after_a_restart() {
-    run_virtual(1, |world| async move {
-        let etcd = boot(&world, 1).await;
+    run_cluster(1, 1, |_, etcd| async move {
         let client = etcd.client("etcdctl");
         put(&client, "k", "v").await.unwrap();
         etcd.kill("etcd1").await.unwrap();

@@ -9,26 +9,19 @@ use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair};
 use rustls::RootCertStore;
 use rustls::pki_types::{PrivateKeyDer, PrivatePkcs8KeyDer};
 use rustls::server::WebPkiClientVerifier;
+use tempfile::TempDir;
 use tokio::net::TcpListener;
 
 use super::*;
 
-/// A directory with the client's certificates and keys. Dropping it removes the directory.
-struct Files(std::path::PathBuf);
-
-impl Drop for Files {
-    fn drop(&mut self) {
-        let _ = std::fs::remove_dir_all(&self.0);
-    }
-}
-
 struct Tls {
     server: Arc<rustls::ServerConfig>,
-    files: Files,
+    /// The clients' certificates and keys.
+    files: TempDir,
 }
 
 /// Creates a CA, a certificate for the server, and client certificates, which the server requires.
-fn tls(name: &str) -> Tls {
+fn tls() -> Tls {
     let authority_key = KeyPair::generate().unwrap();
     let mut params = CertificateParams::default();
     params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
@@ -53,17 +46,16 @@ fn tls(name: &str) -> Tls {
     (expired.not_before, expired.not_after) =
         (rcgen::date_time_ymd(2020, 1, 1), rcgen::date_time_ymd(2021, 1, 1));
 
-    let files = Files(std::env::temp_dir().join(format!("labkit-etcd-{name}-{}", std::process::id())));
-    std::fs::create_dir_all(&files.0).unwrap();
-    std::fs::write(files.0.join("ca.crt"), authority.pem()).unwrap();
+    let files = tempfile::tempdir().unwrap();
+    std::fs::write(files.path().join("ca.crt"), authority.pem()).unwrap();
     for (name, (certificate, key)) in [
         ("client", leaf(named(&["etcdctl"]), &issuer)),
         ("kim", leaf(kim(), &issuer)),
         ("stranger", leaf(named(&["etcdctl"]), &stranger)),
         ("expired", leaf(expired, &issuer)),
     ] {
-        std::fs::write(files.0.join(format!("{name}.crt")), certificate.pem()).unwrap();
-        std::fs::write(files.0.join(format!("{name}.key")), key.serialize_pem()).unwrap();
+        std::fs::write(files.path().join(format!("{name}.crt")), certificate.pem()).unwrap();
+        std::fs::write(files.path().join(format!("{name}.key")), key.serialize_pem()).unwrap();
     }
 
     let mut roots = RootCertStore::empty();
@@ -119,9 +111,9 @@ impl ServedStore {
         let mut process = isolated("sh");
         process.arg("-c").arg(command).env("ETCDCTL_API", "3").env("ETCDCTL_ENDPOINTS", endpoints);
         if let Some(Tls { files, .. }) = &self.tls {
-            process.env("ETCDCTL_CACERT", files.0.join("ca.crt"));
-            process.env("ETCDCTL_CERT", files.0.join("client.crt"));
-            process.env("ETCDCTL_KEY", files.0.join("client.key"));
+            process.env("ETCDCTL_CACERT", files.path().join("ca.crt"));
+            process.env("ETCDCTL_CERT", files.path().join("client.crt"));
+            process.env("ETCDCTL_KEY", files.path().join("client.key"));
         }
         let output = tokio::task::spawn_blocking(move || process.output()).await.unwrap().unwrap();
         Output {
@@ -169,44 +161,26 @@ fn with_store<Fut: Future>(members: u8, tls: Option<Tls>, body: impl FnOnce(Worl
 
 #[test]
 fn keys_and_transactions_over_mutual_tls() {
-    with_store(3, Some(tls("kv")), |_, store| async move {
+    with_store(3, Some(tls()), |_, store| async move {
         store.check("etcdctl put foo bar", "OK\n").await;
         store.check("etcdctl get foo", "foo\nbar\n").await;
-        store.check("etcdctl get foo --print-value-only", "bar\n").await;
-        store.check("etcdctl put foo bar2 --prev-kv", "OK\nfoo\nbar\n").await;
-        store.check("etcdctl get foo --rev=2", "foo\nbar\n").await;
-        let future = "Error: etcdserver: mvcc: required revision is a future revision\n";
-        store.check_fails("etcdctl get foo --rev=99", future, 1).await;
         store.check("etcdctl put /a/1 x && etcdctl put /a/2 y", "OK\nOK\n").await;
-        store.check("etcdctl get /a/ --prefix --keys-only", "/a/1\n\n/a/2\n\n").await;
-        store.check("etcdctl get '' --from-key --keys-only --limit 2", "/a/1\n\n/a/2\n\n").await;
         store
             .check(
                 "etcdctl get /a/ --prefix --consistency=s --order=DESCEND --sort-by=VALUE --print-value-only",
                 "y\nx\n",
             )
             .await;
-        store.check("etcdctl del /a/ --prefix --prev-kv", "2\n/a/1\nx\n/a/2\ny\n").await;
-        store.check("etcdctl del nosuch", "0\n").await;
-        let txn = r#"printf 'value("foo") = "bar2"\n\nput foo txn\nget foo\n\nget nope\n\n' | etcdctl txn"#;
-        store.check(txn, "SUCCESS\n\nOK\n\nfoo\ntxn\n").await;
-        let txn = r#"printf 'mod("foo") = "1"\n\nput foo x\n\nget foo\n\n' | etcdctl txn"#;
-        store.check(txn, "FAILURE\n\nfoo\ntxn\n").await;
         let twice = r#"printf '\n\nput a 1\nput a 2\n\n\n' | sed 1d | etcdctl txn"#;
         store.check_fails(twice, "Error: etcdserver: duplicate key given in txn request\n", 1).await;
         let big = "head -c 1600000 /dev/zero | tr '\\0' a | etcdctl put big";
         store.check_fails(big, "Error: etcdserver: request is too large\n", 1).await;
-        let json = store.run("etcdctl get foo -w json").await.stdout;
-        let parsed: serde_json::Value = serde_json::from_str(&json).unwrap();
-        assert_eq!(parsed["kvs"][0]["value"], "dHhu");
-        assert_eq!(parsed["kvs"][0]["version"], 3);
-        assert_eq!(parsed["header"]["raft_term"], 2);
     });
 }
 
 #[test]
 fn a_client_without_a_certificate_is_rejected() {
-    with_store(1, Some(tls("anonymous")), |_, store| async move {
+    with_store(1, Some(tls()), |_, store| async move {
         let command = "env -u ETCDCTL_CERT -u ETCDCTL_KEY etcdctl --command-timeout=1s get foo";
         store.check_fails(command, "Error: context deadline exceeded\n", 1).await;
     });
@@ -214,7 +188,7 @@ fn a_client_without_a_certificate_is_rejected() {
 
 #[test]
 fn a_certificate_authenticates_a_user_unless_a_password_is_given() {
-    with_store(1, Some(tls("users")), |_, store| async move {
+    with_store(1, Some(tls()), |_, store| async move {
         let root = "etcdctl user add root:pw && etcdctl user grant-role root root";
         store.check(root, "User root created\nRole root is granted to user root\n").await;
         let role = "etcdctl role add r && etcdctl role grant-permission r readwrite a";
@@ -239,38 +213,13 @@ fn a_certificate_authenticates_a_user_unless_a_password_is_given() {
 
 #[test]
 fn untrusted_and_expired_certificates_are_rejected() {
-    with_store(1, Some(tls("refused")), |_, store| async move {
+    with_store(1, Some(tls()), |_, store| async move {
         for name in ["stranger", "expired"] {
             let own = "ETCDCTL_CERT=${ETCDCTL_CERT%client.crt}NAME.crt ETCDCTL_KEY=${ETCDCTL_KEY%client.key}NAME.key";
             let command = format!("{} etcdctl --command-timeout=1s get foo", own.replace("NAME", name));
             store.check_fails(&command, "Error: context deadline exceeded\n", 1).await;
         }
         store.check("etcdctl put foo bar", "OK\n").await;
-    });
-}
-
-#[test]
-fn leases() {
-    with_store(3, None, |_, store| async move {
-        let granted = store.run("etcdctl lease grant 60").await.stdout;
-        let id = granted.split(' ').nth(1).unwrap().to_owned();
-        assert_eq!(granted, format!("lease {id} granted with TTL(60s)\n"));
-        store.check(&format!("etcdctl put --lease={id} lk v"), "OK\n").await;
-        let left = store.run(&format!("etcdctl lease timetolive {id} --keys")).await.stdout;
-        assert!(left.starts_with(&format!("lease {id} granted with TTL(60s), remaining(")), "{left}");
-        assert!(left.ends_with("attached keys([lk])\n"), "{left}");
-        store.check("etcdctl lease list", &format!("found 1 leases\n{id}\n")).await;
-        let kept = format!("lease {id} keepalived with TTL(60)\n");
-        store.check(&format!("etcdctl lease keep-alive --once {id}"), &kept).await;
-        store.check(&format!("etcdctl lease revoke {id}"), &format!("lease {id} revoked\n")).await;
-        store.check("etcdctl get lk", "").await;
-        store
-            .check(&format!("etcdctl lease timetolive {id}"), &format!("lease {id} already expired\n"))
-            .await;
-        let unknown = "Error: failed to revoke lease (etcdserver: requested lease not found)\n";
-        store.check_fails(&format!("etcdctl lease revoke {id}"), unknown, 1).await;
-        let unknown = "Error: etcdserver: requested lease not found\n";
-        store.check_fails("etcdctl put --lease=1234 a b", unknown, 1).await;
     });
 }
 

@@ -2,15 +2,15 @@
 //! also run with a real etcd, which verifies the recording. Ids, times, addresses, sizes and log lines are masked.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
 use std::process::Child;
-use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::LazyLock;
 
 use labkit_etcd::grpc;
 use labkit_etcd::process::tls::TlsFiles;
 use labkit_etcd::process::{Listeners, MemberConfig, Process};
 use labkit_test_host::{has, isolated};
 use regex::{Captures, Regex};
+use tempfile::TempDir;
 use tokio::net::TcpListener;
 
 use super::*;
@@ -22,6 +22,8 @@ const QUORUM: &str = include_str!("../golden/etcd-quorum-3.4.23.txt");
 /// to 16 MiB by then.
 const QUOTA_BYTES: i64 = 12_500_000;
 const QUOTA_BYTES_OF_REAL: &str = "16777216";
+
+static ID: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"\b[0-9a-f]{12,16}\b").unwrap());
 
 struct Step {
     line: usize,
@@ -66,7 +68,7 @@ pub(super) struct TestCluster {
     driver: Driver,
     /// Names and client URLs of the members.
     pub(super) members: Vec<(String, String)>,
-    directory: PathBuf,
+    directory: TempDir,
     /// Ids in the table, and the corresponding ids of this run.
     ids: BTreeMap<String, String>,
     /// Names and addresses in the table, and the corresponding ones of this run.
@@ -83,7 +85,6 @@ impl Drop for TestCluster {
                 let _ = child.wait();
             }
         }
-        let _ = std::fs::remove_dir_all(&self.directory);
     }
 }
 
@@ -92,8 +93,7 @@ pub(super) async fn free_port() -> u16 {
 }
 
 impl TestCluster {
-    fn new(driver: Driver, members: Vec<(String, String)>, directory: PathBuf) -> TestCluster {
-        std::fs::create_dir_all(&directory).unwrap();
+    fn new(driver: Driver, members: Vec<(String, String)>, directory: TempDir) -> TestCluster {
         TestCluster {
             driver,
             members,
@@ -102,12 +102,6 @@ impl TestCluster {
             words: Vec::new(),
             differences: Vec::new(),
         }
-    }
-
-    fn directory(name: &str) -> PathBuf {
-        static COUNT: AtomicU32 = AtomicU32::new(0);
-        let number = COUNT.fetch_add(1, Ordering::Relaxed);
-        std::env::temp_dir().join(format!("labkit-golden-{name}-{}-{number}", std::process::id()))
     }
 
     async fn ours(world: &World, members: u8) -> TestCluster {
@@ -121,12 +115,11 @@ impl TestCluster {
             grpc::serve(&etcd, &member.name, listener, None).unwrap();
             served.push((member.name, url));
         }
-        TestCluster::new(Driver::Ours(etcd), served, TestCluster::directory(&format!("ours{members}")))
+        TestCluster::new(Driver::Ours(etcd), served, tempfile::tempdir().unwrap())
     }
 
     async fn processes(world: &World, names: &[&str]) -> TestCluster {
-        let directory = TestCluster::directory(&format!("processes{}", names.len()));
-        let _ = std::fs::remove_dir_all(&directory);
+        let directory = tempfile::tempdir().unwrap();
         let (mut sockets, mut initial_cluster) = (Vec::new(), BTreeMap::new());
         let url = |listener: &TcpListener| format!("http://{}", listener.local_addr().unwrap());
         for name in names {
@@ -140,7 +133,7 @@ impl TestCluster {
             members.push(((*name).to_owned(), url(&client)));
             let config = MemberConfig {
                 name: (*name).to_owned(),
-                data_dir: directory.join(name),
+                data_dir: directory.path().join(name),
                 advertise_client_urls: vec![url(&client)],
                 initial_advertise_peer_urls: vec![url(&peer)],
                 initial_cluster: initial_cluster.clone(),
@@ -166,8 +159,7 @@ impl TestCluster {
     }
 
     async fn real(names: &[&str]) -> TestCluster {
-        let directory = TestCluster::directory(&format!("real{}", names.len()));
-        let _ = std::fs::remove_dir_all(&directory);
+        let directory = tempfile::tempdir().unwrap();
         let mut ports = Vec::new();
         for _ in names {
             ports.push((free_port().await, free_port().await));
@@ -178,9 +170,9 @@ impl TestCluster {
         let mut children = Vec::new();
         let mut members = Vec::new();
         for (number, (name, (client, peer))) in names.iter().zip(&ports).enumerate() {
-            let data = directory.join(format!("d{}", number + 1));
+            let data = directory.path().join(format!("d{}", number + 1));
             std::fs::create_dir_all(&data).unwrap();
-            let log = std::fs::File::create(directory.join(format!("log{number}"))).unwrap();
+            let log = std::fs::File::create(directory.path().join(format!("log{number}"))).unwrap();
             let mut etcd = isolated("etcd");
             etcd.args(["--name", name, "--data-dir"]).arg(&data).args(["--enable-v2", "--logger=zap"]);
             etcd.args(["--quota-backend-bytes", QUOTA_BYTES_OF_REAL]);
@@ -205,7 +197,7 @@ impl TestCluster {
     async fn run(&self, command: &str) -> (String, i32) {
         let endpoints: Vec<&str> = self.members.iter().map(|(_, url)| url.as_str()).collect();
         let mut process = isolated("bash");
-        process.arg("-c").arg(format!("exec 2>&1; {command}")).current_dir(&self.directory);
+        process.arg("-c").arg(format!("exec 2>&1; {command}")).current_dir(self.directory.path());
         process.env("ETCDCTL_API", "3");
         if !command.contains("--endpoints") {
             process.env("ETCDCTL_ENDPOINTS", endpoints.join(","));
@@ -216,8 +208,7 @@ impl TestCluster {
 
     /// Replaces names and ids in the table's command with those of this run.
     async fn translate(&mut self, command: &str) -> String {
-        let ids = Regex::new(r"\b[0-9a-f]{12,16}\b").unwrap();
-        for id in ids.find_iter(command) {
+        for id in ID.find_iter(command) {
             if !self.ids.contains_key(id.as_str()) {
                 // The recorded session granted this lease between two commands.
                 let granted = self.run("etcdctl lease grant 60").await.0;
@@ -225,7 +216,7 @@ impl TestCluster {
                 self.ids.insert(id.as_str().to_owned(), lease);
             }
         }
-        let mut command = ids.replace_all(command, |id: &Captures<'_>| self.ids[&id[0]].clone()).into_owned();
+        let mut command = ID.replace_all(command, |id: &Captures<'_>| self.ids[&id[0]].clone()).into_owned();
         for (from, to) in &self.words {
             command = command.replace(from, to);
         }
@@ -245,10 +236,9 @@ impl TestCluster {
     async fn check(&mut self, step: &Step) {
         let command = self.translate(&step.command).await;
         let (mut output, code) = self.run(&command).await;
-        let ids = Regex::new(r"\b[0-9a-f]{12,16}\b").unwrap();
         let (expected_ids, found_ids): (Vec<_>, Vec<_>) = (
-            ids.find_iter(&without_log(&step.output)).map(|id| id.as_str().to_owned()).collect(),
-            ids.find_iter(&without_log(&output)).map(|id| id.as_str().to_owned()).collect(),
+            ID.find_iter(&without_log(&step.output)).map(|id| id.as_str().to_owned()).collect(),
+            ID.find_iter(&without_log(&output)).map(|id| id.as_str().to_owned()).collect(),
         );
         if expected_ids.len() == found_ids.len() {
             for (expected, found) in expected_ids.into_iter().zip(found_ids) {
@@ -321,10 +311,9 @@ fn without_log(text: &str) -> String {
     text.lines().filter(|line| !line.starts_with("{\"level\"")).map(|line| format!("{line}\n")).collect()
 }
 
-/// Replaces values that differ between runs, or between etcd 3.4 and 3.5.
-fn mask(text: &str) -> String {
-    let mut text = without_log(text);
-    for (pattern, mask) in [
+/// Values that differ between runs, or between etcd 3.4 and 3.5, and their replacements.
+static MASKS: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
+    let masks = [
         (r"[ \t]+\|", " |"),
         (r"\|[ \t]+", "| "),
         (r"-{2,}", "-"),
@@ -350,8 +339,14 @@ fn mask(text: &str) -> String {
         (r"\| [0-9a-f]{5,8} \| (\d+) \| \d+ \| SIZE \|", "| HASH | $1 | KEYS | SIZE |"),
         (r"(?m)^\d{4}-\d\d-\d\d \S+ I \| ", "TIME I | "),
         (r"(proposals_failed_total|leader_changes_seen_total) \d+", "$1 COUNT"),
-    ] {
-        text = Regex::new(pattern).unwrap().replace_all(&text, mask).into_owned();
+    ];
+    masks.into_iter().map(|(pattern, mask)| (Regex::new(pattern).unwrap(), mask)).collect()
+});
+
+fn mask(text: &str) -> String {
+    let mut text = without_log(text);
+    for (pattern, mask) in MASKS.iter() {
+        text = pattern.replace_all(&text, *mask).into_owned();
     }
     let mut lines: Vec<String> = text.trim_end().lines().map(sorted_cluster).collect();
     // Members are sorted by their ids.

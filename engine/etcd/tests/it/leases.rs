@@ -11,8 +11,7 @@ async fn leased(client: &Client, lease: i64, key: &str) {
 
 #[test]
 fn the_keys_of_an_expired_lease_are_deleted() {
-    run_virtual(1, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(1, 3, |_, etcd| async move {
         let client = etcd.client("etcdctl");
         let lease = client.lease_grant(0, 5).await.unwrap();
         assert_eq!(lease.ttl, 5);
@@ -33,8 +32,7 @@ fn the_keys_of_an_expired_lease_are_deleted() {
 
 #[test]
 fn a_renewed_lease_does_not_expire() {
-    run_virtual(2, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(2, 3, |_, etcd| async move {
         let client = etcd.client("etcdctl");
         let lease = client.lease_grant(0, 2).await.unwrap();
         leased(&client, lease.id, "a").await;
@@ -51,8 +49,7 @@ fn a_renewed_lease_does_not_expire() {
 #[test]
 fn a_leader_change_never_shortens_a_lease() {
     for seed in seeds() {
-        run_virtual(seed, |world| async move {
-            let etcd = boot(&world, 3).await;
+        run_cluster(seed, 3, |world, etcd| async move {
             let client = etcd.client("etcdctl").with_deadline(Duration::from_secs(20));
             let lease = client.lease_grant(0, 10).await.unwrap();
             leased(&client, lease.id, "a").await;
@@ -70,8 +67,7 @@ fn a_leader_change_never_shortens_a_lease() {
 
 #[test]
 fn the_keys_of_a_revoked_lease_are_deleted_immediately() {
-    run_virtual(3, |world| async move {
-        let etcd = boot(&world, 1).await;
+    run_cluster(3, 1, |_, etcd| async move {
         let client = etcd.client("etcdctl");
         let lease = client.lease_grant(7, 1).await.unwrap();
         assert_eq!((lease.id, lease.ttl), (7, 2), "less than the minimum is not granted");
@@ -90,8 +86,7 @@ fn the_keys_of_a_revoked_lease_are_deleted_immediately() {
 
 #[test]
 fn a_clock_jump_causes_a_warning_but_expires_no_lease() {
-    run_virtual(5, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(5, 3, |world, etcd| async move {
         let client = etcd.client("etcdctl");
         let lease = client.lease_grant(0, 60).await.unwrap();
         leased(&client, lease.id, "a").await;

@@ -41,6 +41,14 @@ async fn boot(world: &World, members: u8) -> Etcd {
     Etcd::boot(world, EtcdConfig { members, ..EtcdConfig::default() }).await
 }
 
+/// Runs `body` with a cluster of this size.
+fn run_cluster<Fut: Future>(seed: u64, members: u8, body: impl FnOnce(World, Etcd) -> Fut) -> Fut::Output {
+    run_virtual(seed, |world| async move {
+        let etcd = boot(&world, members).await;
+        body(world, etcd).await
+    })
+}
+
 fn follower(etcd: &Etcd) -> String {
     etcd.members().into_iter().find(|member| !member.is_leader).expect("three members").name
 }

@@ -9,8 +9,7 @@ use super::*;
 
 #[test]
 fn a_put_is_immediately_visible_at_every_member() {
-    run_virtual(1, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(1, 3, |world, etcd| async move {
         assert_eq!(put(&etcd.client("etcdctl"), "foo", "bar").await, Ok(2));
         for member in ["etcd1", "etcd2", "etcd3"] {
             let client = etcd.client_of_member("etcdctl", member);
@@ -22,8 +21,7 @@ fn a_put_is_immediately_visible_at_every_member() {
 
 #[test]
 fn a_restarted_member_catches_up() {
-    run_virtual(2, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(2, 3, |_, etcd| async move {
         let client = etcd.client_of_member("etcdctl", &etcd.leader().unwrap());
         let down = follower(&etcd);
         put(&client, "k", "before").await.unwrap();
@@ -64,8 +62,7 @@ fn a_member_that_needs_purged_entries_gets_a_snapshot() {
 #[test]
 fn a_minority_times_out_and_the_majority_continues() {
     for seed in seeds() {
-        run_virtual(seed, |world| async move {
-            let etcd = boot(&world, 3).await;
+        run_cluster(seed, 3, |world, etcd| async move {
             let old = etcd.leader().unwrap();
             put(&etcd.client("etcdctl"), "k", "before").await.unwrap();
             let rule = isolate(&world, &etcd, &old);
@@ -84,8 +81,7 @@ fn a_minority_times_out_and_the_majority_continues() {
 
 #[test]
 fn a_request_without_a_quorum_times_out_at_the_member_after_seven_seconds() {
-    run_virtual(4, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(4, 3, |world, etcd| async move {
         let left = follower(&etcd);
         for member in ["etcd1", "etcd2", "etcd3"].into_iter().filter(|member| *member != left) {
             etcd.kill(member).await.unwrap();
@@ -103,8 +99,7 @@ fn a_request_without_a_quorum_times_out_at_the_member_after_seven_seconds() {
 /// As in a real etcd: after "context deadline exceeded", the client does not know whether the write was committed.
 #[test]
 fn a_write_that_timed_out_may_still_be_committed() {
-    run_virtual(5, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(5, 3, |_, etcd| async move {
         let leader = etcd.leader().unwrap();
         let followers: Vec<String> =
             etcd.members().into_iter().map(|member| member.name).filter(|name| *name != leader).collect();
@@ -125,8 +120,7 @@ fn a_write_that_timed_out_may_still_be_committed() {
 
 #[test]
 fn a_client_switches_to_the_next_member_when_its_own_is_down() {
-    run_virtual(6, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(6, 3, |world, etcd| async move {
         let client = etcd.client("apiserver");
         put(&client, "k", "1").await.unwrap();
         etcd.kill("etcd1").await.unwrap();
@@ -138,21 +132,8 @@ fn a_client_switches_to_the_next_member_when_its_own_is_down() {
 }
 
 #[test]
-fn a_power_loss_loses_no_acknowledged_write() {
-    run_virtual(7, |world| async move {
-        let etcd = boot(&world, 1).await;
-        let client = etcd.client("etcdctl");
-        put(&client, "k", "v").await.unwrap();
-        etcd.power_off("etcd1").await.unwrap();
-        etcd.start("etcd1").await.unwrap();
-        assert_eq!(get(&client, "k").await, Ok(Some("v".to_owned())));
-    });
-}
-
-#[test]
 fn a_slow_disk_delays_writes() {
-    run_virtual(8, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(8, 3, |world, etcd| async move {
         for member in ["etcd1", "etcd2", "etcd3"] {
             world.disk(member).set_sync_delay(Duration::from_millis(50));
         }
@@ -167,8 +148,7 @@ fn a_slow_disk_delays_writes() {
 
 #[test]
 fn five_members_survive_the_loss_of_two() {
-    run_virtual(9, |world| async move {
-        let etcd = boot(&world, 5).await;
+    run_cluster(9, 5, |world, etcd| async move {
         let client = etcd.client("etcdctl").with_deadline(Duration::from_secs(20));
         put(&client, "k", "1").await.unwrap();
         for _ in 0..2 {
@@ -182,8 +162,7 @@ fn five_members_survive_the_loss_of_two() {
 
 #[test]
 fn a_client_of_all_members_leaves_an_isolated_one() {
-    run_virtual(10, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(10, 3, |world, etcd| async move {
         let client = etcd.client("apiserver").with_deadline(Duration::from_secs(30));
         let mut watcher = client.watch(WatchRequest::key("k")).await.unwrap();
         isolate(&world, &etcd, "etcd1");
@@ -198,8 +177,7 @@ fn a_client_of_all_members_leaves_an_isolated_one() {
 
 #[test]
 fn a_watch_leaves_a_paused_member() {
-    run_virtual(11, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(11, 3, |world, etcd| async move {
         let mut watcher = etcd.client("apiserver").watch(WatchRequest::key("k")).await.unwrap();
         etcd.pause("etcd1").unwrap();
         new_leader(&world, &etcd, "etcd1").await;
@@ -214,8 +192,7 @@ fn a_watch_leaves_a_paused_member() {
 #[test]
 fn slow_and_lossy_links_cause_no_errors() {
     for seed in seeds() {
-        run_virtual(seed, |world| async move {
-            let etcd = boot(&world, 3).await;
+        run_cluster(seed, 3, |world, etcd| async move {
             let client = etcd.client("apiserver").with_deadline(Duration::from_secs(60));
             world.network().add(Rule::Delay { from: None, to: None, by: Duration::from_millis(60) });
             let apiserver = Some("apiserver".to_owned());

@@ -9,14 +9,13 @@ use tokio::net::TcpListener;
 use super::golden::free_port;
 use super::*;
 
-struct RunningEtcd(std::process::Child, std::path::PathBuf);
+struct RunningEtcd(std::process::Child);
 
 impl Drop for RunningEtcd {
     fn drop(&mut self) {
         // The process may have ended by itself.
         let _ = self.0.kill();
         let _ = self.0.wait();
-        let _ = std::fs::remove_dir_all(&self.1);
     }
 }
 
@@ -49,12 +48,11 @@ fn a_real_etcd_restores_a_labkit_snapshot() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let ours = format!("http://{}", listener.local_addr().unwrap());
         grpc::serve(&etcd, "etcd1", listener, None).unwrap();
-        let directory = std::env::temp_dir().join(format!("labkit-snapshot-{}", std::process::id()));
-        let _ = std::fs::remove_dir_all(&directory);
-        std::fs::create_dir_all(&directory).unwrap();
-        let saved = sh(&directory, format!("etcdctl --endpoints {ours} snapshot save snap.db")).await;
+        let folder = tempfile::tempdir().unwrap();
+        let directory = folder.path();
+        let saved = sh(directory, format!("etcdctl --endpoints {ours} snapshot save snap.db")).await;
         assert!(saved.1, "{}", saved.0);
-        let status = sh(&directory, "etcdctl snapshot status snap.db -w json".to_owned()).await;
+        let status = sh(directory, "etcdctl snapshot status snap.db -w json".to_owned()).await;
         assert!(status.1 && status.0.contains(&format!("\"revision\":{revision}")), "{}", status.0);
 
         let (peer, port) = (free_port().await, free_port().await);
@@ -63,14 +61,14 @@ fn a_real_etcd_restores_a_labkit_snapshot() {
             "etcdctl snapshot restore snap.db --name n1 --data-dir d --initial-cluster n1={peer} \
              --initial-advertise-peer-urls {peer}"
         );
-        let restored = sh(&directory, restore).await;
+        let restored = sh(directory, restore).await;
         assert!(restored.1, "{}", restored.0);
         let mut process = isolated("etcd");
         process.args(["--name", "n1", "--data-dir", "d", "--listen-client-urls", &real]);
         process.args(["--advertise-client-urls", &real, "--listen-peer-urls", &peer]);
-        process.current_dir(&directory).stdout(Stdio::null()).stderr(Stdio::null());
-        let _real = RunningEtcd(process.spawn().unwrap(), directory.clone());
-        while !sh(&directory, format!("etcdctl --endpoints {real} endpoint health")).await.1 {}
+        process.current_dir(directory).stdout(Stdio::null()).stderr(Stdio::null());
+        let _real = RunningEtcd(process.spawn().unwrap());
+        while !sh(directory, format!("etcdctl --endpoints {real} endpoint health")).await.1 {}
         for read in [
             "get /k/ --prefix",
             "get large",
@@ -79,8 +77,8 @@ fn a_real_etcd_restores_a_labkit_snapshot() {
             "get /k/0050 --rev=2500",
         ] {
             let (expected, found) = (
-                sh(&directory, format!("etcdctl --endpoints {ours} {read}")).await,
-                sh(&directory, format!("etcdctl --endpoints {real} {read}")).await,
+                sh(directory, format!("etcdctl --endpoints {ours} {read}")).await,
+                sh(directory, format!("etcdctl --endpoints {real} {read}")).await,
             );
             assert!(expected.1, "{read}: {}", expected.0);
             assert_eq!(expected, found, "{read}");

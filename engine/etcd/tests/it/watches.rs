@@ -27,8 +27,7 @@ fn text(response: &WatchResponse) -> Vec<String> {
 
 #[test]
 fn a_watch_reports_new_events() {
-    run_virtual(1, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(1, 3, |_, etcd| async move {
         let client = etcd.client("etcdctl");
         put(&client, "a/1", "before").await.unwrap();
         let mut watcher =
@@ -56,8 +55,7 @@ fn a_watch_of_an_empty_range_is_rejected() {
 
 #[test]
 fn a_watch_from_an_old_revision_reports_past_and_new_events() {
-    run_virtual(2, |world| async move {
-        let etcd = boot(&world, 1).await;
+    run_cluster(2, 1, |_, etcd| async move {
         let client = etcd.client("etcdctl");
         for value in ["1", "2", "3"] {
             put(&client, "k", value).await.unwrap();
@@ -73,8 +71,7 @@ fn a_watch_from_an_old_revision_reports_past_and_new_events() {
 
 #[test]
 fn a_watch_of_a_compacted_revision_is_canceled() {
-    run_virtual(3, |world| async move {
-        let etcd = boot(&world, 1).await;
+    run_cluster(3, 1, |_, etcd| async move {
         let client = etcd.client("etcdctl");
         for value in ["1", "2", "3", "4"] {
             put(&client, "k", value).await.unwrap();
@@ -97,8 +94,7 @@ fn a_watch_of_a_compacted_revision_is_canceled() {
 
 #[test]
 fn an_event_contains_the_trace_record_that_caused_it() {
-    run_virtual(4, |world| async move {
-        let etcd = boot(&world, 3).await;
+    run_cluster(4, 3, |world, etcd| async move {
         let at_follower = follower(&etcd);
         let mut watcher =
             etcd.client_of_member("apiserver", &at_follower).watch(WatchRequest::key("k")).await.unwrap();
@@ -113,8 +109,7 @@ fn an_event_contains_the_trace_record_that_caused_it() {
 #[test]
 fn a_watch_continues_at_another_member_without_a_gap() {
     for seed in seeds() {
-        run_virtual(seed, |world| async move {
-            let etcd = boot(&world, 3).await;
+        run_cluster(seed, 3, |_, etcd| async move {
             let watcher = etcd.client("apiserver");
             let mut watcher = watcher.watch(WatchRequest::prefix("k")).await.unwrap();
             let client = etcd.client("etcdctl").with_deadline(Duration::from_secs(20));
