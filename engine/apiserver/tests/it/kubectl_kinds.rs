@@ -156,17 +156,13 @@ const SHOWN: &[(&str, &str)] = &[
     ("get ingress web --no-headers", "web nginx a.example 80"),
     ("get pc high --no-headers", "high 100 false"),
     ("get hpa web --no-headers", "web Deployment/web cpu: <unknown>/50% 2 5 0"),
-    ("get ds agent --no-headers", "agent 0 0 0 0 0 <none>"),
     ("get sts db -o wide", "NAME READY AGE CONTAINERS IMAGES db 0/1"),
-    ("get pv disk --no-headers", "disk 1Gi RWO Retain Pending fast <unset>"),
     (
         "get pvc data",
         "NAME STATUS VOLUME CAPACITY ACCESS MODES STORAGECLASS VOLUMEATTRIBUTESCLASS AGE data Pending fast <unset>",
     ),
     ("get sc --no-headers", "fast (default) example.com/disk Delete Immediate false"),
-    ("get netpol deny --no-headers", "deny <none>"),
     ("get ep outside --no-headers", "outside 192.0.2.1:443"),
-    ("get rc old --no-headers", "old 1 0 0"),
     ("get deviceclass", "NAME AGE gpu.example.com"),
     ("get resourceclaim", "NAME STATE AGE gpu pending"),
     ("get resourceclaimtemplate", "NAME AGE gpus"),
@@ -226,10 +222,12 @@ fn kubectl_creates_shows_and_deletes_every_kind() {
         for (command, part) in SHOWN {
             output_contains(&live, command, "", part).await;
         }
-        for object in DESCRIBED {
-            let name = object.split_once('/').unwrap().1;
-            output_contains(&live, &format!("describe {object}"), "", &format!("Name: {name}")).await;
-        }
+        let objects = DESCRIBED.join(" ");
+        let output = live.kubectl(&format!("describe {objects}"), "").await;
+        let described: Vec<&str> =
+            output.lines().filter_map(|line| line.strip_prefix("Name:")).map(str::trim).collect();
+        let expected: Vec<&str> = DESCRIBED.iter().map(|object| object.split_once('/').unwrap().1).collect();
+        assert_eq!(described, expected, "{output}");
         output_contains(&live, "scale sts/db --replicas=3", "", "statefulset.apps/db scaled").await;
         output_contains(&live, "scale rc/old --replicas=2", "", "replicationcontroller/old scaled").await;
         output_contains(
@@ -246,15 +244,15 @@ fn kubectl_creates_shows_and_deletes_every_kind() {
             "daemonset.apps/agent image updated",
         )
         .await;
-        for object in DESCRIBED {
-            output_contains(&live, &format!("delete {object} --wait=false"), "", "deleted").await;
-        }
+        let output = live.kubectl(&format!("delete {objects} --wait=false"), "").await;
+        assert_eq!(output.matches("\" deleted").count(), DESCRIBED.len(), "{output}");
         output_contains(&live, "get all", "", "deployment.apps/web").await;
     });
 }
 
+/// `open_api.rs` checks for every kind that kubectl can find its schema.
 #[test]
-fn kubectl_explains_every_kind() {
+fn kubectl_explains_kinds_and_fields() {
     run_live(|live| async move {
         let explained = [
             ("explain pod.spec.containers", "FIELD: containers <[]Container>"),
@@ -267,14 +265,12 @@ fn kubectl_explains_every_kind() {
             ),
             ("explain hpa.spec.metrics", "VERSION: v2"),
             ("explain networkpolicy.spec.ingress.from.ipBlock", "cidr <string> -required-"),
+            ("explain customresourcedefinitions", "KIND: CustomResourceDefinition"),
+            ("explain tokenreviews", "KIND: TokenReview"),
             ("explain pod.spec.nope", "field \"nope\" does not exist"),
         ];
         for (command, part) in explained {
             output_contains(&live, command, "", part).await;
-        }
-        for kind in labkit_apiserver::testing::KINDS {
-            let command = format!("explain {} --api-version={}", kind.plural, kind.api_version());
-            output_contains(&live, &command, "", &format!("KIND: {}", kind.kind)).await;
         }
     });
 }

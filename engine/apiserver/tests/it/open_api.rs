@@ -163,18 +163,22 @@ fn every_kind_has_a_schema_with_valid_references() {
         let paths = index["paths"].as_object().unwrap();
         let groups = group_versions();
         assert_eq!(paths.len(), groups.len());
-        for kind in KINDS {
-            let path = if kind.group.is_empty() {
-                "api/v1".to_owned()
-            } else {
-                format!("apis/{}", kind.api_version())
-            };
+        for &(group, version) in groups {
+            let path = if group.is_empty() { "api/v1".to_owned() } else { format!("apis/{group}/{version}") };
             let document = cluster.get(paths[&path]["serverRelativeURL"].as_str().unwrap()).await;
             let schemas = document["components"]["schemas"].as_object().unwrap();
-            let own = json!([{"group": kind.group, "version": kind.version, "kind": kind.kind}]);
-            let of_kind =
-                schemas.values().filter(|schema| schema["x-kubernetes-group-version-kind"] == own).count();
-            assert_eq!(of_kind, 1, "{}", kind.plural);
+            for kind in KINDS.iter().filter(|kind| kind.group == group && kind.version == version) {
+                let own = json!({"group": group, "version": version, "kind": kind.kind});
+                let is_own = |schema: &&Value| schema["x-kubernetes-group-version-kind"] == json!([own]);
+                assert_eq!(schemas.values().filter(is_own).count(), 1, "{}", kind.plural);
+                // `kubectl explain` learns the kind of a resource from the operations of its path.
+                let collection = kind.resource().path("{namespace}", None);
+                let mut operations = document["paths"][collection.as_str()].as_object().unwrap().values();
+                assert!(
+                    operations.any(|operation| operation["x-kubernetes-group-version-kind"] == own),
+                    "{collection}"
+                );
+            }
             let text = document.to_string();
             for reference in text.split("\"#/components/schemas/").skip(1) {
                 let name = reference.split('"').next().unwrap();
