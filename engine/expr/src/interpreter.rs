@@ -312,10 +312,19 @@ impl<'a: 's, 's> Interpreter<'a, 's> {
         let mut arguments = self.all(&call.args)?;
         arguments.splice(..0, receiver);
         let name = qualified.as_deref().unwrap_or(&call.func_name);
-        if self.has_answers {
-            return numerals::call(name, &arguments, |arguments| self.apply(name, call, arguments));
+        match self.apply(name, call, &arguments) {
+            Err(why) if self.has_answers => self.retry(name, call, &arguments, why),
+            outcome => outcome,
         }
-        self.apply(name, call, &arguments)
+    }
+
+    /// Repeats a failed call with the texts or the numbers of its numerals. That copies the arguments.
+    #[inline(never)]
+    fn retry(&mut self, name: &str, call: &CallExpr, arguments: &[Value], why: Failure) -> Outcome {
+        for argument in arguments {
+            self.meter.charge(0, argument.extent().weight.saturating_mul(budget::ALLOCATION_WORK))?;
+        }
+        numerals::retry(name, arguments, why, |arguments| self.apply(name, call, arguments))
     }
 
     #[inline(never)]

@@ -41,29 +41,25 @@ pub(crate) fn answers(json: &Json) -> Value {
     }
 }
 
-type Reading = fn(&Arc<Numeral>) -> Value;
+type Reading = fn(&Numeral) -> Value;
 
-const BOTH: Reading = |numeral| Value::Numeral(numeral.clone());
 const GIVEN: Reading = |numeral| numeral.given.clone();
 const NUMBER: Reading = |numeral| numeral.number.clone();
 const TEXT: Reading = |numeral| numeral.text.clone();
 
-/// Calls a function with the first reading of its numerals that it accepts.
-#[inline(never)]
-pub(crate) fn call(
+/// Calls a function that has failed for its numerals with the first of their readings that it accepts.
+pub(crate) fn retry(
     name: &str,
     arguments: &[Value],
+    mut failure: Failure,
     mut apply: impl FnMut(&[Value]) -> Result<Value, Failure>,
 ) -> Result<Value, Failure> {
     let readings: &[Reading] = match name {
-        _ if !arguments.iter().any(has_numeral) => return apply(arguments),
+        _ if !arguments.iter().any(has_numeral) => return Err(failure),
         ADD if arguments.iter().any(|argument| matches!(argument, Value::String(_))) => &[TEXT],
-        ADD => &[BOTH, NUMBER],
-        // Numerals among strings have no total order.
-        "sort" | "@sortByAssociatedKeys" => &[GIVEN, NUMBER, TEXT],
-        _ => &[BOTH, GIVEN, NUMBER, TEXT],
+        ADD => &[NUMBER],
+        _ => &[GIVEN, NUMBER, TEXT],
     };
-    let mut failure = Failure::NotInLibrary;
     for reading in readings {
         match apply(&Vec::from_iter(arguments.iter().map(|argument| read(argument, *reading)))) {
             // A failure such as a division by zero says more than a wrong type.
@@ -99,6 +95,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::failure::Stop;
 
     #[track_caller]
     fn eval(source: &str) -> Result<Json, String> {
@@ -138,12 +135,21 @@ mod tests {
             "answers.a.endsWith('20') && answers.b.matches('^1') && size(answers.a) == 4",
             "answers.a in {'1.20': 1} && {answers.a: 1}['1.20'] == 1 && ['x'][?answers.n].hasValue()",
             "[answers.c, answers.a].max() == '10.50' && [answers.a, answers.c].sum() == 11.7",
+            "[answers.c, answers.b].sort() == [1.21, 10.5] && [answers.c, '2'].sort() == ['10.50', '2']",
+            "[answers.c, answers.a].sortBy(x, x) == [1.2, '10.50'] && [answers.list[1], 1].sort() == [1, 3]",
             "answers.list.join() == '1.203' && '%s %d'.format(answers.list) == '1.20 3'",
             "type(answers.a) == string && type(answers.n) == int && math.ceil(answers.a) == 2.0",
         ] {
             assert_eq!(eval(source), Ok(json!(true)), "{source}");
         }
         assert_eq!(eval("1 / answers.n"), Err("division by zero".to_owned()));
+    }
+
+    #[test]
+    fn the_search_for_numerals_is_charged() {
+        let huge = format!("[answers.a]{}", ".map(x, [x, x, x, x])".repeat(20));
+        assert_eq!(eval(&format!("size({huge})")), Ok(json!(1)));
+        assert_eq!(eval(&format!("{huge}[1]")), Err(Failure::Stopped(Stop::Cost).lab_message()));
     }
 
     #[test]

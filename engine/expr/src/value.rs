@@ -279,6 +279,7 @@ impl Value {
     pub(crate) fn double(&self) -> Option<f64> {
         match self {
             Value::Double(number) => Some(*number),
+            Value::Numeral(numeral) => numeral.number.double(),
             other => other.integer().map(|number| number as f64),
         }
     }

@@ -91,7 +91,9 @@ fn sort(items: &[Value], keys: &[Value]) -> Result<Value, Failure> {
     if keys.first().is_some_and(|first| first.compare(first).is_none()) {
         return Err("list elements must be comparable".into());
     }
-    if keys.iter().any(|key| key.type_name() != keys[0].type_name()) {
+    // Numerals have a total order among themselves, but not among strings.
+    let kind = |key: &Value| if matches!(key, Value::Numeral(_)) { "numeral" } else { key.type_name() };
+    if keys.iter().any(|key| kind(key) != kind(&keys[0])) {
         return Err("list elements must have the same type".into());
     }
     let places = keys.iter().cloned().map(Key).zip(0_usize..);
