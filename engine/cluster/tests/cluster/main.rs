@@ -1,8 +1,10 @@
 //! Tests of complete clusters in virtual pace: start, faults, healing, determinism.
 
+mod control_plane;
 mod extension_server;
 mod large;
 mod metrics;
+mod network;
 mod node_plugins;
 #[cfg(target_os = "linux")]
 mod ports;

@@ -5,8 +5,8 @@ use std::time::Duration;
 use k8s_openapi::api::core::v1::Node;
 use labkit_cluster::{Cluster, Fault};
 
+use super::host_programs::check;
 use super::{log, on_node, run};
-use crate::host_programs::check;
 
 const YEAR_AND_A_DAY: Duration = Duration::from_secs(366 * 24 * 3600);
 const EXPIRED: &str = "x509: certificate has expired or is not yet valid: current time 2027-01-0";

@@ -5,8 +5,8 @@ use labkit_cluster::{Cluster, ClusterSpec};
 use labkit_sim::Pace;
 use serde_json::{Value, json};
 
-use crate::host_programs::{check, start_pod};
-use crate::{AUDIT_POLICY, MANIFESTS, run};
+use super::host_programs::{check, start_pod};
+use super::{AUDIT_POLICY, MANIFESTS, run};
 
 const MANAGER: &str = "curl -sSk https://127.0.0.1:10257";
 const SCHEDULER: &str = "curl -sSk https://127.0.0.1:10259";

@@ -6,8 +6,8 @@ use labkit_cluster::spec::{ApiServerSpec, ControlPlaneSpec, NetworkSpec};
 use labkit_cluster::{Cluster, ClusterSpec, Fault, PreviewHost};
 use labkit_sim::Pace;
 
-use crate::host_programs::check;
-use crate::{log, run};
+use super::host_programs::check;
+use super::{log, run};
 
 /// Runs a test on a cluster with RBAC and network policies.
 fn run_secured<F: Future<Output = ()>>(test: impl FnOnce(Cluster) -> F) {

@@ -9,7 +9,7 @@ use labkit_cluster::node::SessionOptions;
 use labkit_sim::Rule;
 use serde_json::{Value, json};
 
-use crate::{TLS, on_node, options, result_of, run};
+use super::{TLS, on_node, options, result_of, run};
 
 /// Creates a pod and waits until it has had time to start.
 pub async fn start_pod(cluster: &Cluster, name: &str, spec: Value) {
