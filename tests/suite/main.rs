@@ -23,4 +23,3 @@ mod replicas_live;
 mod short_runs;
 mod stores;
 mod timed_out_write;
-mod workloads;

@@ -1,17 +1,17 @@
 //! Pods that work with the API server's access control: the sample API server behind an APIService, and a client that
 //! verifies its token.
 
-use std::time::Duration;
-
 use http::Method;
 use k8s_openapi::ByteString;
 use labkit_api::UserInfo;
 use labkit_client::Client;
-use labkit_cluster::spec::{ApiServerSpec, NetworkSpec};
-use labkit_cluster::{Cluster, ClusterSpec};
+use labkit_cluster::ClusterSpec;
+use labkit_cluster::spec::NetworkSpec;
 use labkit_pki::{Authority, LeafSpec};
-use labkit_sim::{Pace, World};
+use labkit_sim::World;
 use serde_json::{Value, json};
+
+use crate::{wait, with_cluster, with_flags};
 
 const DEFAULT: &str = "/api/v1/namespaces/default";
 const RBAC: &str = "/apis/rbac.authorization.k8s.io/v1";
@@ -21,19 +21,10 @@ const WARDLE: &str = "/apis/wardle.example.com/v1alpha1";
 const FLUNDERS: &str = "/apis/wardle.example.com/v1alpha1/namespaces/default/flunders";
 
 fn run<F: Future<Output = ()>>(test: impl FnOnce(World, Client) -> F) {
-    labkit_sim::run(Pace::Virtual, 1, |world| async move {
-        let flags = [("authorization-mode".to_owned(), "Node,RBAC".to_owned())].into();
-        let api_server = Some(ApiServerSpec { flags, ..ApiServerSpec::default() });
-        let spec =
-            ClusterSpec { api_server, network: Some(NetworkSpec::default()), ..ClusterSpec::whole(1, 1) };
-        let cluster = Cluster::boot(&world, &spec).await.unwrap();
-        test(world.clone(), cluster.client("kubectl").unwrap()).await;
-        assert_eq!(world.bugs(), [""; 0]);
+    let spec = ClusterSpec { network: Some(NetworkSpec::default()), ..ClusterSpec::whole(1, 1) };
+    with_cluster(1, with_flags(spec, &[crate::RBAC]), |cluster| {
+        test(cluster.world().clone(), cluster.client("kubectl").unwrap())
     });
-}
-
-async fn wait() {
-    tokio::time::sleep(Duration::from_secs(10)).await;
 }
 
 /// Sends a request, whose response must have this code and contain this text.
@@ -95,12 +86,12 @@ async fn install(client: &Client, authority: &Authority, name: &str) {
         "service": {"namespace": "default", "name": "wardle"}, "caBundle": encoded(authority.cert_pem()),
     });
     create(client, API_SERVICES, "v1alpha1.wardle.example.com", json!({"spec": spec})).await;
-    wait().await;
+    wait(10).await;
 }
 
 async fn change(client: &Client, spec: Value) {
     check(client, Method::PATCH, API_SERVICE, Some(json!({"spec": spec})), (200, "")).await;
-    wait().await;
+    wait(10).await;
 }
 
 fn flunder(name: &str) -> Value {
@@ -144,7 +135,7 @@ fn the_sample_server_keeps_objects_and_delegates_access_control() {
         let direct = format!("{DEFAULT}/pods/https:wardle:443/proxy{FLUNDERS}");
         get(&ana, &direct, (403, "system:anonymous")).await;
         check(&client, Method::DELETE, &format!("{DEFAULT}/pods/wardle"), None, (200, "")).await;
-        wait().await;
+        wait(10).await;
         get(&ana, FLUNDERS, (503, "service unavailable")).await;
         for container in ["server", "etcd"] {
             let component = world.find(&format!("pod/default/wardle/{container}")).unwrap();
@@ -156,16 +147,12 @@ fn the_sample_server_keeps_objects_and_delegates_access_control() {
 #[test]
 fn the_certificate_of_an_aggregated_server_must_match() {
     run(|world, client| async move {
+        let reports = async |message: &str| get(&client, API_SERVICE, (200, message)).await;
         let authority = Authority::new(&world, "wardle");
         install(&client, &authority, "wardle.default.svc").await;
         get(&client, FLUNDERS, (200, "FlunderList")).await;
         change(&client, json!({"caBundle": encoded(Authority::new(&world, "other").cert_pem())})).await;
-        get(
-            &client,
-            API_SERVICE,
-            (200, "tls: failed to verify certificate: x509: certificate signed by unknown authority"),
-        )
-        .await;
+        reports("tls: failed to verify certificate: x509: certificate signed by unknown authority").await;
         get(&client, FLUNDERS, (503, "service unavailable")).await;
         change(&client, json!({"caBundle": null, "insecureSkipTLSVerify": true})).await;
         get(&client, FLUNDERS, (200, "FlunderList")).await;
@@ -174,19 +161,9 @@ fn the_certificate_of_an_aggregated_server_must_match() {
         let (ca_bundle, service) = (encoded(authority.cert_pem()), json!({"name": "other"}));
         change(&client, json!({"caBundle": ca_bundle, "insecureSkipTLSVerify": null, "service": service}))
             .await;
-        get(
-            &client,
-            API_SERVICE,
-            (200, "certificate is valid for wardle.default.svc, not other.default.svc"),
-        )
-        .await;
+        reports("certificate is valid for wardle.default.svc, not other.default.svc").await;
         change(&client, json!({"service": {"name": "kubernetes"}})).await;
-        get(
-            &client,
-            API_SERVICE,
-            (200, "bad status from https://10.96.0.1:443/apis/wardle.example.com/v1alpha1: 503"),
-        )
-        .await;
+        reports("bad status from https://10.96.0.1:443/apis/wardle.example.com/v1alpha1: 503").await;
         get(&client, FLUNDERS, (503, "v1alpha1.wardle.example.com refers to the API server itself")).await;
     });
 }
@@ -194,7 +171,7 @@ fn the_certificate_of_an_aggregated_server_must_match() {
 #[test]
 fn a_pod_verifies_its_token_with_the_keys_of_the_issuer() {
     run(|_, client| async move {
-        wait().await;
+        wait(10).await;
         // The claims are valid, but nobody has signed them.
         let claims = "eyJpc3MiOiJodHRwczovL2t1YmVybmV0ZXMuZGVmYXVsdC5zdmMuY2x1c3Rlci5sb2NhbCIsImF1ZCI6InNob3AiLCJleHAiOjQwMDAwMDAwMDB9";
         let unsigned = json!({"data": {"unsigned": format!("e30.{claims}.AAAA")}});
@@ -213,7 +190,7 @@ fn a_pod_verifies_its_token_with_the_keys_of_the_issuer() {
             let volumes = json!([{"name": "in", "projected": {"sources": sources}}]);
             let spec = json!({"containers": [container], "restartPolicy": "Never", "volumes": volumes});
             create(&client, &format!("{DEFAULT}/pods"), name, json!({"spec": spec})).await;
-            wait().await;
+            wait(10).await;
             get(&client, &format!("{DEFAULT}/pods/{name}/log"), (200, expected)).await;
             get(&client, &format!("{DEFAULT}/pods/{name}"), (200, &format!("\"phase\":\"{phase}\""))).await;
         }

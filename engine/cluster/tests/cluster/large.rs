@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use http::Method;
-use k8s_openapi::api::core::v1::{Node, Pod};
+use k8s_openapi::api::core::v1::Pod;
 use labkit_client::{Client, Informer, Kind, ListParams, WatchEventKind};
-use labkit_cluster::{Cluster, ClusterSpec};
-use labkit_sim::{Pace, run};
+use labkit_cluster::ClusterSpec;
 use serde_json::{Value, json};
+
+use crate::{list, wait, with_cluster};
 
 const PODS: &str = "/api/v1/namespaces/default/pods";
 
@@ -23,10 +24,9 @@ async fn create_pod(client: &Client, name: &str, node: &str) {
 
 #[test]
 fn nodes_have_their_own_addresses_and_pods_reach_each_other() {
-    run(Pace::Virtual, 1, |world| async move {
-        let cluster = Cluster::boot(&world, &ClusterSpec::whole(1, 300)).await.unwrap();
+    with_cluster(1, ClusterSpec::whole(1, 300), |cluster| async move {
         let client = cluster.client("test").unwrap();
-        let nodes = client.list(&Node::resource(), &ListParams::default()).await.unwrap().items;
+        let nodes = list(&cluster, "Node").await;
         for path in [&["spec", "podCIDR"], &["status", "addresses"]] {
             let first = |value: &Value| value.get(0).unwrap_or(value).to_string();
             let different: BTreeSet<String> =
@@ -35,32 +35,26 @@ fn nodes_have_their_own_addresses_and_pods_reach_each_other() {
         }
 
         create_pod(&client, "web", "worker300").await;
-        tokio::time::sleep(Duration::from_secs(10)).await;
+        wait(10).await;
         let address =
             client.api::<Pod>().get("default", "web").await.unwrap().status.unwrap().pod_ip.unwrap();
         assert_eq!(address, "10.224.100.2");
         let container = json!({"name": "c", "image": "busybox", "command": ["wget", "-qO-", address]});
         let spec = json!({"restartPolicy": "Never", "containers": [container]});
         post(&client, PODS, json!({"metadata": {"name": "client"}, "spec": spec})).await;
-        tokio::time::sleep(Duration::from_secs(10)).await;
+        wait(10).await;
         let log = client.raw(Method::GET, &format!("{PODS}/client/log"), None).await.unwrap().1;
         assert_eq!(log, "<h1>Welcome to nginx!</h1>\n");
         assert_eq!(cluster.scheduler_decision("default", "client").unwrap().nodes.len(), 300 * 48 / 100);
-        assert_eq!(world.bugs(), Vec::<String>::new());
     });
 }
 
 /// The watch reads its first changes from the window, and the later ones from its subscription.
 #[test]
 fn the_watch_of_a_node_misses_and_repeats_nothing() {
-    run(Pace::Virtual, 1, |world| async move {
-        let spec = ClusterSpec {
-            scheduler: None,
-            nodes: None,
-            controller_manager: None,
-            ..ClusterSpec::whole(1, 1)
-        };
-        let cluster = Cluster::boot(&world, &spec).await.unwrap();
+    let spec =
+        ClusterSpec { scheduler: None, nodes: None, controller_manager: None, ..ClusterSpec::whole(1, 1) };
+    with_cluster(1, spec, |cluster| async move {
         let client = cluster.client("test").unwrap();
         let params = ListParams { field_selector: "spec.nodeName=a".to_owned(), ..ListParams::default() };
         let version = client.list(&Pod::resource(), &params).await.unwrap().resource_version;
@@ -68,7 +62,7 @@ fn the_watch_of_a_node_misses_and_repeats_nothing() {
         for (name, node) in [("early", "a"), ("other", "b"), ("bound", "")] {
             create_pod(&client, name, node).await;
         }
-        world.settle().await;
+        cluster.world().settle().await;
 
         let mut watch = client.watch(&Pod::resource(), &params, &version).await.unwrap();
         let binding = json!({"metadata": {"name": "bound"}, "target": {"name": "a"}});

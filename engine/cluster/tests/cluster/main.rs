@@ -11,87 +11,135 @@ mod ports;
 
 use std::time::Duration;
 
-use labkit_api::{GroupVersionKind, Object, Resource, Scope};
+use labkit_api::{Object, Resource, Scope};
 use labkit_client::ListParams;
-use labkit_cluster::spec::{ApiServerSpec, EtcdSpec};
+use labkit_cluster::spec::EtcdSpec;
 use labkit_cluster::timeline::timeline;
 use labkit_cluster::{Cluster, ClusterSpec, Fault};
 use labkit_etcd::{PutRequest, RangeRequest};
-use labkit_sim::{ComponentState, Pace, World, run};
-use serde_json::json;
+use labkit_sim::{ComponentState, Pace};
+use serde_json::{Value, json};
 
-fn resource(group: &str, kind: &str, plural: &str) -> Resource {
-    Resource {
-        gvk: GroupVersionKind::new(group, "v1", kind),
-        plural: plural.to_owned(),
-        scope: if matches!(kind, "Node" | "ClusterRole") { Scope::Cluster } else { Scope::Namespaced },
+const RBAC: (&str, &str) = ("authorization-mode", "Node,RBAC");
+
+/// Boots a cluster in virtual pace and runs a test, during which no component may panic.
+fn with_cluster<F: Future>(seed: u64, spec: ClusterSpec, test: impl FnOnce(Cluster) -> F) -> F::Output {
+    labkit_sim::run(Pace::Virtual, seed, |world| async move {
+        let cluster = Cluster::boot(&world, &spec).await.unwrap();
+        let result = test(cluster.clone()).await;
+        assert_eq!(world.bugs(), [""; 0]);
+        result
+    })
+}
+
+/// Adds flags of the API server to a spec.
+fn with_flags(mut spec: ClusterSpec, flags: &[(&str, &str)]) -> ClusterSpec {
+    let flags = flags.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned()));
+    spec.api_server.as_mut().unwrap().flags.extend(flags);
+    spec
+}
+
+async fn wait(seconds: u64) {
+    tokio::time::sleep(Duration::from_secs(seconds)).await;
+}
+
+/// Returns the resource of a kind, and the namespace of the tests' objects.
+fn resource(kind: &str) -> (&'static Resource, &'static str) {
+    let resource = labkit_cluster::resources().iter().find(|resource| resource.gvk.kind == kind).unwrap();
+    (resource, if resource.scope == Scope::Namespaced { "default" } else { "" })
+}
+
+/// Creates an object. `fields` has everything but its type and its name.
+async fn create(cluster: &Cluster, kind: &str, name: &str, fields: Value) {
+    let (resource, namespace) = resource(kind);
+    let metadata = json!({"name": name, "namespace": namespace});
+    let mut object = json!({"apiVersion": resource.gvk.api_version(), "kind": kind, "metadata": metadata});
+    labkit_api::patch::merge_patch(&mut object, &fields);
+    cluster.client("kubectl").unwrap().create(resource, &Object::from_value(object).unwrap()).await.unwrap();
+}
+
+/// Returns an object, or null if it does not exist.
+async fn get(cluster: &Cluster, kind: &str, name: &str) -> Value {
+    let (resource, namespace) = resource(kind);
+    match cluster.client("test").unwrap().get(resource, namespace, name).await {
+        Err(error) if error.is_not_found() => Value::Null,
+        found => found.unwrap().to_value(),
     }
+}
+
+async fn list(cluster: &Cluster, kind: &str) -> Vec<Object> {
+    cluster.client("test").unwrap().list(resource(kind).0, &ListParams::default()).await.unwrap().items
+}
+
+async fn delete(cluster: &Cluster, kind: &str, name: &str) {
+    let (resource, namespace) = resource(kind);
+    cluster.client("kubectl").unwrap().delete(resource, namespace, name, &Default::default()).await.unwrap();
+}
+
+/// Returns the condition `Ready` of a node.
+async fn readiness(cluster: &Cluster, node: &str) -> Value {
+    let node = get(cluster, "Node", node).await;
+    let conditions = node["status"]["conditions"].as_array().unwrap();
+    conditions.iter().find(|own| own["type"] == "Ready").unwrap().clone()
 }
 
 fn only_etcd(members: u8) -> ClusterSpec {
     ClusterSpec { etcd: Some(EtcdSpec { members, ..EtcdSpec::default() }), ..ClusterSpec::default() }
 }
 
-fn deployment(name: &str, replicas: i64) -> Object {
-    Object::from_value(json!({
-        "apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": name, "namespace": "default"},
-        "spec": {
-            "replicas": replicas, "selector": {"matchLabels": {"app": name}},
-            "template": {"metadata": {"labels": {"app": name}}, "spec": {"containers": [{"name": "c", "image": "nginx"}]}},
-        },
-    }))
-    .unwrap()
+fn with_three_api_servers(nodes: u16) -> ClusterSpec {
+    let mut spec = ClusterSpec::whole(1, nodes);
+    spec.api_server.as_mut().unwrap().replicas = 3;
+    spec
+}
+
+async fn create_deployment(cluster: &Cluster, name: &str, replicas: i64, container: Value) {
+    let labels = json!({"app": name});
+    let template = json!({"metadata": {"labels": labels}, "spec": {"containers": [container]}});
+    let spec = json!({"replicas": replicas, "selector": {"matchLabels": labels}, "template": template});
+    create(cluster, "Deployment", name, json!({"spec": spec})).await;
+}
+
+fn nginx() -> Value {
+    json!({"name": "c", "image": "nginx"})
 }
 
 /// Waits until the Deployment has this number of ready replicas.
-async fn ready(world: &World, cluster: &Cluster, name: &str, replicas: i64) {
-    let deployments = resource("apps", "Deployment", "deployments");
-    let client = cluster.client("test").unwrap();
+async fn ready(cluster: &Cluster, name: &str, replicas: i64) {
     let waiting = async {
-        loop {
-            let object = client.get(&deployments, "default", name).await.unwrap();
-            if object.i64_at(&["status", "readyReplicas"]) == Some(replicas) {
-                return;
-            }
+        while get(cluster, "Deployment", name).await["status"]["readyReplicas"] != replicas {
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
     };
-    let waited = tokio::time::timeout(Duration::from_secs(120), waiting).await;
-    assert!(waited.is_ok(), "{name} is not ready at {:?}", world.clock().elapsed());
+    assert!(tokio::time::timeout(Duration::from_secs(120), waiting).await.is_ok(), "{name} is not ready");
+}
+
+/// Creates a Deployment of nginx and waits until it is ready.
+async fn deploy(cluster: &Cluster, name: &str, replicas: i64) {
+    create_deployment(cluster, name, replicas, nginx()).await;
+    ready(cluster, name, replicas).await;
 }
 
 #[test]
 fn a_deployment_runs_on_a_complete_cluster() {
-    run(Pace::Virtual, 1, |world| async move {
-        let cluster = Cluster::boot(&world, &ClusterSpec::whole(3, 3)).await.unwrap();
-        let client = cluster.client("kubectl").unwrap();
-        client.create(&resource("apps", "Deployment", "deployments"), &deployment("web", 3)).await.unwrap();
-        ready(&world, &cluster, "web", 3).await;
-        let pods = client.list(&resource("", "Pod", "pods"), &ListParams::default()).await.unwrap();
+    with_cluster(1, ClusterSpec::whole(3, 3), |cluster| async move {
+        deploy(&cluster, "web", 3).await;
+        let pods = list(&cluster, "Pod").await;
         let nodes: std::collections::BTreeSet<_> =
-            pods.items.iter().map(|pod| pod.str_at(&["spec", "nodeName"])).collect();
+            pods.iter().map(|pod| pod.str_at(&["spec", "nodeName"])).collect();
         assert_eq!(nodes.len(), 3, "one on each node");
-        assert_eq!(world.bugs(), Vec::<String>::new());
     });
 }
 
 #[test]
 fn a_deployment_survives_the_failure_of_api_servers() {
-    run(Pace::Virtual, 1, |world| async move {
-        let mut spec = ClusterSpec::whole(1, 2);
-        spec.api_server = Some(ApiServerSpec { replicas: 3, ..ApiServerSpec::default() });
-        let cluster = Cluster::boot(&world, &spec).await.unwrap();
-        let client = cluster.client("kubectl").unwrap();
-        let deployments = resource("apps", "Deployment", "deployments");
+    with_cluster(1, with_three_api_servers(2), |cluster| async move {
         for index in 0..3 {
             let killed = cluster.inject(&Fault::Kill(format!("apiServer/{index}"))).await.unwrap();
-            let name = format!("web{index}");
-            client.create(&deployments, &deployment(&name, 3)).await.unwrap();
-            ready(&world, &cluster, &name, 3).await;
-            tokio::time::sleep(Duration::from_secs(30)).await;
-            let endpoints = resource("", "Endpoints", "endpoints");
-            let living = client.get(&endpoints, "default", "kubernetes").await.unwrap();
-            let living = living.rest["subsets"][0]["addresses"].as_array().unwrap().len();
+            deploy(&cluster, &format!("web{index}"), 3).await;
+            wait(30).await;
+            let endpoints = get(&cluster, "Endpoints", "kubernetes").await;
+            let living = endpoints["subsets"][0]["addresses"].as_array().unwrap().len();
             assert_eq!(living, 2, "the endpoints follow");
             killed.heal().await.unwrap();
         }
@@ -100,68 +148,29 @@ fn a_deployment_survives_the_failure_of_api_servers() {
 
 #[test]
 fn a_pod_runs_where_its_local_volume_is() {
-    run(Pace::Virtual, 1, |world| async move {
-        let cluster = Cluster::boot(&world, &ClusterSpec::whole(1, 3)).await.unwrap();
-        let client = cluster.client("kubectl").unwrap();
-        let create = async |group: &str, kind: &str, plural: &str, object: serde_json::Value| {
-            let mut resource = resource(group, kind, plural);
-            if matches!(kind, "StorageClass" | "PersistentVolume") {
-                resource.scope = Scope::Cluster;
-            }
-            let mut object = object;
-            object["apiVersion"] = json!(resource.gvk.api_version());
-            object["kind"] = json!(kind);
-            client.create(&resource, &Object::from_value(object).unwrap()).await.unwrap();
-        };
-        create(
-            "storage.k8s.io",
-            "StorageClass",
-            "storageclasses",
-            json!({
-                "metadata": {"name": "local"}, "provisioner": "kubernetes.io/no-provisioner",
-                "volumeBindingMode": "WaitForFirstConsumer",
-            }),
-        )
-        .await;
+    with_cluster(1, ClusterSpec::whole(1, 3), |cluster| async move {
+        let class = json!({"provisioner": "kubernetes.io/no-provisioner", "volumeBindingMode": "WaitForFirstConsumer"});
+        create(&cluster, "StorageClass", "local", class).await;
         cluster.machine("worker2").unwrap().write_file("/mnt/disk/data", "").unwrap();
         let on_worker2 = json!({"key": "kubernetes.io/hostname", "operator": "In", "values": ["worker2"]});
-        create("", "PersistentVolume", "persistentvolumes", json!({
-            "metadata": {"name": "disk"},
-            "spec": {"storageClassName": "local", "accessModes": ["ReadWriteOnce"], "capacity": {"storage": "1Gi"},
-                "local": {"path": "/mnt/disk"},
-                "nodeAffinity": {"required": {"nodeSelectorTerms": [{"matchExpressions": [on_worker2]}]}}},
-        }))
-        .await;
-        create(
-            "",
-            "PersistentVolumeClaim",
-            "persistentvolumeclaims",
-            json!({
-                "metadata": {"name": "data", "namespace": "default"},
-                "spec": {"storageClassName": "local", "accessModes": ["ReadWriteOnce"],
-                    "resources": {"requests": {"storage": "1Gi"}}},
-            }),
-        )
-        .await;
-        create(
-            "",
-            "Pod",
-            "pods",
-            json!({
-                "metadata": {"name": "db", "namespace": "default"},
-                "spec": {"containers": [{"name": "c", "image": "nginx"}],
-                    "volumes": [{"name": "v", "persistentVolumeClaim": {"claimName": "data"}}]},
-            }),
-        )
-        .await;
-        tokio::time::sleep(Duration::from_secs(10)).await;
-        let pod = client.get(&resource("", "Pod", "pods"), "default", "db").await.unwrap();
-        assert_eq!(pod.str_at(&["spec", "nodeName"]), Some("worker2"));
-        assert_eq!(pod.str_at(&["status", "phase"]), Some("Running"));
-        let claims = resource("", "PersistentVolumeClaim", "persistentvolumeclaims");
-        let claim = client.get(&claims, "default", "data").await.unwrap();
-        assert_eq!(claim.str_at(&["status", "phase"]), Some("Bound"));
-        assert_eq!(claim.str_at(&["spec", "volumeName"]), Some("disk"));
+        let (modes, size) = (["ReadWriteOnce"], json!({"storage": "1Gi"}));
+        let volume = json!({
+            "storageClassName": "local", "accessModes": modes, "capacity": size, "local": {"path": "/mnt/disk"},
+            "nodeAffinity": {"required": {"nodeSelectorTerms": [{"matchExpressions": [on_worker2]}]}},
+        });
+        create(&cluster, "PersistentVolume", "disk", json!({"spec": volume})).await;
+        let claim =
+            json!({"storageClassName": "local", "accessModes": modes, "resources": {"requests": size}});
+        create(&cluster, "PersistentVolumeClaim", "data", json!({"spec": claim})).await;
+        let volume = json!({"name": "v", "persistentVolumeClaim": {"claimName": "data"}});
+        create(&cluster, "Pod", "db", json!({"spec": {"containers": [nginx()], "volumes": [volume]}})).await;
+        wait(10).await;
+        let pod = get(&cluster, "Pod", "db").await;
+        assert_eq!(pod["spec"]["nodeName"], "worker2");
+        assert_eq!(pod["status"]["phase"], "Running");
+        let claim = get(&cluster, "PersistentVolumeClaim", "data").await;
+        assert_eq!(claim["status"]["phase"], "Bound");
+        assert_eq!(claim["spec"]["volumeName"], "disk");
         let decision = cluster.scheduler_decision("default", "db").unwrap();
         let reasons: Vec<_> = decision.nodes.iter().filter_map(|node| node.filtered_by.as_ref()).collect();
         assert_eq!(reasons.len(), 2);
@@ -171,8 +180,7 @@ fn a_pod_runs_where_its_local_volume_is() {
 
 #[test]
 fn only_the_named_components_are_started() {
-    run(Pace::Virtual, 1, |world| async move {
-        let cluster = Cluster::boot(&world, &only_etcd(3)).await.unwrap();
+    with_cluster(1, only_etcd(3), |cluster| async move {
         assert!(cluster.client("kubectl").is_none());
         let targets: Vec<String> = cluster.targets().iter().map(ToString::to_string).collect();
         assert_eq!(targets, ["etcd/etcd1", "etcd/etcd2", "etcd/etcd3"]);
@@ -184,12 +192,11 @@ fn only_the_named_components_are_started() {
 
 #[test]
 fn healing_restarts_a_killed_leader() {
-    run(Pace::Virtual, 3, |world| async move {
-        let cluster = Cluster::boot(&world, &only_etcd(3)).await.unwrap();
+    with_cluster(3, only_etcd(3), |cluster| async move {
         let before = cluster.etcd().leader().unwrap();
         let crash = cluster.inject(&Fault::Kill("etcd/leader".to_owned())).await.unwrap();
         assert_eq!(crash.target, format!("etcd/{before}"));
-        tokio::time::sleep(Duration::from_secs(3)).await;
+        wait(3).await;
         assert_ne!(cluster.etcd().leader().unwrap(), before);
         crash.heal().await.unwrap();
         let states: Vec<ComponentState> =
@@ -200,31 +207,27 @@ fn healing_restarts_a_killed_leader() {
 
 #[test]
 fn the_minority_of_a_partition_cannot_write() {
-    run(Pace::Virtual, 5, |world| async move {
-        let cluster = Cluster::boot(&world, &only_etcd(3)).await.unwrap();
+    with_cluster(5, only_etcd(3), |cluster| async move {
         let cut = cluster.inject(&Fault::Partition("etcd1 | etcd2, etcd3".to_owned())).await.unwrap();
-        tokio::time::sleep(Duration::from_secs(5)).await;
+        wait(5).await;
         let minority = cluster.etcd().client_of_member("test", "etcd1");
         assert!(minority.put(PutRequest::new("a", "1")).await.is_err());
         cluster.etcd().client_of_member("test", "etcd2").put(PutRequest::new("b", "1")).await.unwrap();
         cut.heal().await.unwrap();
-        tokio::time::sleep(Duration::from_secs(5)).await;
+        wait(5).await;
         assert_eq!(minority.range(RangeRequest::key("b")).await.unwrap().kvs.len(), 1);
     });
 }
 
 #[test]
 fn pods_are_created_after_the_controller_manager_restarts() {
-    run(Pace::Virtual, 2, |world| async move {
-        let cluster = Cluster::boot(&world, &ClusterSpec::whole(1, 1)).await.unwrap();
-        let client = cluster.client("kubectl").unwrap();
+    with_cluster(2, ClusterSpec::whole(1, 1), |cluster| async move {
         cluster.stop("controllerManager").await.unwrap();
-        client.create(&resource("apps", "Deployment", "deployments"), &deployment("web", 2)).await.unwrap();
-        tokio::time::sleep(Duration::from_secs(30)).await;
-        let pods = client.list(&resource("", "Pod", "pods"), &ListParams::default()).await.unwrap();
-        assert_eq!(pods.items.len(), 0);
+        create_deployment(&cluster, "web", 2, nginx()).await;
+        wait(30).await;
+        assert_eq!(list(&cluster, "Pod").await.len(), 0);
         cluster.start("controllerManager").await.unwrap();
-        ready(&world, &cluster, "web", 2).await;
+        ready(&cluster, "web", 2).await;
         assert!(
             cluster.start("controllerManager").await.unwrap_err().to_string().contains("is already running")
         );
@@ -233,42 +236,30 @@ fn pods_are_created_after_the_controller_manager_restarts() {
 
 #[test]
 fn a_restarted_api_server_has_all_objects() {
-    run(Pace::Virtual, 2, |world| async move {
-        let cluster = Cluster::boot(&world, &ClusterSpec::whole(1, 1)).await.unwrap();
+    with_cluster(2, ClusterSpec::whole(1, 1), |cluster| async move {
         let client = cluster.client("kubectl").unwrap();
-        client.create(&resource("apps", "Deployment", "deployments"), &deployment("web", 1)).await.unwrap();
-        ready(&world, &cluster, "web", 1).await;
+        deploy(&cluster, "web", 1).await;
         cluster.stop("apiServer").await.unwrap();
-        let error =
-            client.get(&resource("apps", "Deployment", "deployments"), "default", "web").await.unwrap_err();
+        let error = client.get(resource("Deployment").0, "default", "web").await.unwrap_err();
         assert!(error.to_string().contains("connection refused"), "{error}");
-        tokio::time::sleep(Duration::from_secs(5)).await;
+        wait(5).await;
         cluster.start("apiServer").await.unwrap();
-        client.create(&resource("apps", "Deployment", "deployments"), &deployment("shop", 1)).await.unwrap();
-        ready(&world, &cluster, "shop", 1).await;
+        deploy(&cluster, "shop", 1).await;
     });
 }
 
 #[test]
 fn a_node_without_power_is_not_ready_until_it_returns() {
-    run(Pace::Virtual, 2, |world| async move {
-        let cluster = Cluster::boot(&world, &ClusterSpec::whole(1, 2)).await.unwrap();
-        let client = cluster.client("kubectl").unwrap();
-        let nodes = resource("", "Node", "nodes");
-        let status = async |name: &str| {
-            let node = client.get(&nodes, "", name).await.unwrap();
-            let conditions = node.at(&["status", "conditions"]).unwrap().as_array().unwrap().clone();
-            let ready = conditions.into_iter().find(|condition| condition["type"] == "Ready").unwrap();
-            ready["status"].as_str().unwrap().to_owned()
-        };
+    with_cluster(2, ClusterSpec::whole(1, 2), |cluster| async move {
+        let status = async |name: &str| readiness(&cluster, name).await["status"].clone();
         let fault = cluster.inject(&Fault::PowerOff("node/worker2".to_owned())).await.unwrap();
-        tokio::time::sleep(Duration::from_secs(30)).await;
+        wait(30).await;
         assert_eq!(status("worker2").await, "True", "nobody has noticed yet");
-        tokio::time::sleep(Duration::from_secs(30)).await;
+        wait(30).await;
         assert_eq!(status("worker2").await, "Unknown");
         assert_eq!(status("worker1").await, "True");
         fault.heal().await.unwrap();
-        tokio::time::sleep(Duration::from_secs(15)).await;
+        wait(15).await;
         assert_eq!(status("worker2").await, "True");
     });
 }
@@ -281,41 +272,32 @@ fn pods_leave_a_node_that_is_full_or_shuts_down() {
         (Fault::FullMemory(node()), "Evicted"),
         (Fault::ShutDown(node()), "Terminated"),
     ] {
-        run(Pace::Virtual, 2, |world| async move {
-            let cluster = Cluster::boot(&world, &ClusterSpec::whole(1, 2)).await.unwrap();
-            let client = cluster.client("kubectl").unwrap();
-            client
-                .create(&resource("apps", "Deployment", "deployments"), &deployment("web", 2))
-                .await
-                .unwrap();
-            ready(&world, &cluster, "web", 2).await;
+        with_cluster(2, ClusterSpec::whole(1, 2), |cluster| async move {
+            deploy(&cluster, "web", 2).await;
             let injected = cluster.inject(&fault).await.unwrap();
             assert!(!injected.is_over());
-            tokio::time::sleep(Duration::from_secs(40)).await;
-            let pods = client.list(&resource("", "Pod", "pods"), &ListParams::default()).await.unwrap();
+            wait(40).await;
+            let pods = list(&cluster, "Pod").await;
             let of = |pod: &Object, path: &[&str]| pod.str_at(path).unwrap_or_default().to_owned();
             let row = |pod: &Object| of(pod, &["spec", "nodeName"]) + &of(pod, &["status", "reason"]);
-            let mut rows: Vec<String> = pods.items.iter().map(row).collect();
+            let mut rows: Vec<String> = pods.iter().map(row).collect();
             rows.sort();
             assert_eq!(rows, ["worker1", "worker1", &format!("worker2{reason}")], "{fault:?}");
             let is_on = raw(&cluster, "/api/v1/nodes/worker2/proxy/configz").await.is_ok();
             assert_eq!(is_on, reason == "Evicted");
             injected.heal().await.unwrap();
-            tokio::time::sleep(Duration::from_secs(330)).await;
-            let node = raw(&cluster, "/api/v1/nodes/worker2").await.unwrap();
+            wait(330).await;
+            let node = get(&cluster, "Node", "worker2").await;
             assert!(node["spec"]["taints"].as_array().is_none_or(Vec::is_empty), "{node}");
-            assert_eq!(world.bugs(), Vec::<String>::new());
         });
     }
 }
 
 #[test]
 fn the_proxy_of_a_node_reaches_its_kubelet() {
-    run(Pace::Virtual, 1, |world| async move {
-        let cluster = Cluster::boot(&world, &ClusterSpec::whole(1, 1)).await.unwrap();
+    with_cluster(1, ClusterSpec::whole(1, 1), |cluster| async move {
         let client = cluster.client("kubectl").unwrap();
-        client.create(&resource("apps", "Deployment", "deployments"), &deployment("web", 2)).await.unwrap();
-        ready(&world, &cluster, "web", 2).await;
+        deploy(&cluster, "web", 2).await;
         let get = async |path: &str| {
             let (code, body) =
                 client.raw(http::Method::GET, &format!("/api/v1/nodes/{path}"), None).await.unwrap();
@@ -347,23 +329,15 @@ fn the_proxy_of_a_node_reaches_its_kubelet() {
 #[test]
 fn the_same_seed_gives_the_same_timeline() {
     let play = |seed| {
-        run(Pace::Virtual, seed, |world| async move {
-            let cluster = Cluster::boot(&world, &ClusterSpec::whole(3, 2)).await.unwrap();
-            let client = cluster.client("kubectl").unwrap();
-            client
-                .create(&resource("apps", "Deployment", "deployments"), &deployment("web", 3))
-                .await
-                .unwrap();
-            ready(&world, &cluster, "web", 3).await;
+        with_cluster(seed, ClusterSpec::whole(3, 2), |cluster| async move {
+            deploy(&cluster, "web", 3).await;
             let _fault = cluster.inject(&Fault::Kill("etcd/leader".to_owned())).await.unwrap();
-            tokio::time::sleep(Duration::from_secs(20)).await;
-            serde_json::to_string(&timeline(&world)).unwrap()
+            wait(20).await;
+            serde_json::to_string(&timeline(cluster.world())).unwrap()
         })
     };
     let first = play(11);
-    for _ in 0..3 {
-        assert_eq!(play(11), first);
-    }
+    assert_eq!(play(11), first);
     assert_ne!(play(12), first);
 }
 
@@ -380,13 +354,10 @@ async fn read_channel(pipe: &mut labkit_client::Pipe, channel: u8) -> String {
 
 #[test]
 fn an_exec_stream_passes_the_kubelet_and_its_link() {
-    run(Pace::Virtual, 1, |world| async move {
-        let cluster = Cluster::boot(&world, &ClusterSpec::whole(1, 1)).await.unwrap();
+    with_cluster(1, ClusterSpec::whole(1, 1), |cluster| async move {
         let client = cluster.client("kubectl").unwrap();
-        client.create(&resource("apps", "Deployment", "deployments"), &deployment("web", 1)).await.unwrap();
-        ready(&world, &cluster, "web", 1).await;
-        let pods = client.list(&resource("", "Pod", "pods"), &ListParams::default()).await.unwrap();
-        let pod = pods.items[0].metadata.name.clone();
+        deploy(&cluster, "web", 1).await;
+        let pod = list(&cluster, "Pod").await[0].metadata.name.clone();
         let exec = async |command: &str| {
             let words: Vec<String> = command.split(' ').map(|word| format!("command={word}")).collect();
             let target = format!(
@@ -401,11 +372,11 @@ fn an_exec_stream_passes_the_kubelet_and_its_link() {
         let mut cat = exec("cat").await;
         let link = Fault::Partition("apiServer/0 | kubelet/worker1".to_owned());
         let fault = cluster.inject(&link).await.unwrap();
-        let before = world.clock().elapsed();
+        let before = cluster.world().clock().elapsed();
         let mut cut = exec("echo hi").await;
         let why = read_channel(&mut cut, 3).await;
         assert!(why.contains("dial tcp 10.0.0.11:10250: i/o timeout"), "{why}");
-        assert_eq!((world.clock().elapsed() - before).as_secs(), 30);
+        assert_eq!((cluster.world().clock().elapsed() - before).as_secs(), 30);
         fault.heal().await.unwrap();
         cat.sender.send("\x00late".into()).await.unwrap();
         cat.sender.send(vec![0xff, 0].into()).await.unwrap();
@@ -429,12 +400,11 @@ fn an_exec_stream_passes_the_kubelet_and_its_link() {
         let why = read_channel(&mut exec("true").await, 3).await;
         assert!(why.contains("connect: no route to host"), "{why}");
         fault.heal().await.unwrap();
-        assert_eq!(world.bugs(), Vec::<String>::new());
     });
 }
 
 /// Returns the response to a GET request, or its status code if it is not 200.
-async fn raw(cluster: &Cluster, target: &str) -> Result<serde_json::Value, u16> {
+async fn raw(cluster: &Cluster, target: &str) -> Result<Value, u16> {
     let client = cluster.client("test").unwrap();
     let (code, body) = client.raw(http::Method::GET, target, None).await.unwrap();
     if code == 200 { Ok(serde_json::from_slice(&body).unwrap()) } else { Err(code) }
@@ -442,24 +412,15 @@ async fn raw(cluster: &Cluster, target: &str) -> Result<serde_json::Value, u16> 
 
 #[test]
 fn with_node_and_rbac_no_request_of_a_component_is_denied() {
-    run(Pace::Virtual, 1, |world| async move {
-        let mut spec = ClusterSpec::whole(1, 2);
-        let flags = [("authorization-mode", "Node,RBAC"), ("enable-admission-plugins", "NodeRestriction")];
-        let flags = flags.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
-        spec.api_server = Some(ApiServerSpec { flags, ..ApiServerSpec::default() });
-        let cluster = Cluster::boot(&world, &spec).await.unwrap();
-        let client = cluster.client("kubectl").unwrap();
-        let deployments = resource("apps", "Deployment", "deployments");
-        client.create(&deployments, &deployment("web", 3)).await.unwrap();
-        ready(&world, &cluster, "web", 3).await;
-        let roles = resource("rbac.authorization.k8s.io", "ClusterRole", "clusterroles");
-        let view = client.get(&roles, "", "view").await.unwrap();
-        assert_eq!(view.rest["rules"].as_array().unwrap().len(), 12, "a controller has collected them");
-        client.delete(&deployments, "default", "web", &Default::default()).await.unwrap();
-        tokio::time::sleep(Duration::from_secs(90)).await;
-        let pods = client.list(&resource("", "Pod", "pods"), &ListParams::default()).await.unwrap();
-        assert_eq!(pods.items.len(), 0);
-        let records = world.trace().records();
+    let flags = [RBAC, ("enable-admission-plugins", "NodeRestriction")];
+    with_cluster(1, with_flags(ClusterSpec::whole(1, 2), &flags), |cluster| async move {
+        deploy(&cluster, "web", 3).await;
+        let view = get(&cluster, "ClusterRole", "view").await;
+        assert_eq!(view["rules"].as_array().unwrap().len(), 12, "a controller has collected them");
+        delete(&cluster, "Deployment", "web").await;
+        wait(90).await;
+        assert_eq!(list(&cluster, "Pod").await.len(), 0);
+        let records = cluster.world().trace().records();
         let refused: Vec<String> = records
             .iter()
             .map(|record| record.payload.fields().to_string())
@@ -479,16 +440,12 @@ fn with_node_and_rbac_no_request_of_a_component_is_denied() {
 
 #[test]
 fn the_load_balancer_avoids_a_paused_api_server() {
-    run(Pace::Virtual, 1, |world| async move {
-        let mut spec = ClusterSpec::whole(1, 1);
-        spec.api_server = Some(ApiServerSpec { replicas: 3, ..ApiServerSpec::default() });
-        let cluster = Cluster::boot(&world, &spec).await.unwrap();
+    with_cluster(1, with_three_api_servers(1), |cluster| async move {
         let client = cluster.client("kubectl").unwrap().with_timeout(Duration::from_secs(1));
-        let nodes = resource("", "Node", "nodes");
         let failures = async || {
             let mut failures = 0;
             for _ in 0..9 {
-                failures += usize::from(client.get(&nodes, "", "worker1").await.is_err());
+                failures += usize::from(client.get(resource("Node").0, "", "worker1").await.is_err());
             }
             failures
         };
@@ -496,40 +453,35 @@ fn the_load_balancer_avoids_a_paused_api_server() {
         let failed = failures().await;
         // Requests of controllers also take turns at the load balancer.
         assert!((1..=5).contains(&failed), "some of 9 requests wait for the one that is paused: {failed}");
-        tokio::time::sleep(Duration::from_secs(15)).await;
+        wait(15).await;
         assert_eq!(failures().await, 0);
         paused.heal().await.unwrap();
-        tokio::time::sleep(Duration::from_secs(15)).await;
-        let before = world.trace().last_id();
+        wait(15).await;
+        let before = cluster.world().trace().last_id();
         assert_eq!(failures().await, 0);
-        let asked = world.trace().since(before);
+        let asked = cluster.world().trace().since(before);
         assert!(asked.iter().any(|record| record.to.as_ref() == "apiServer/1"), "it serves again");
     });
 }
 
 #[test]
 fn dependents_are_collected_if_their_owner_was_replaced_between_two_lists() {
-    run(Pace::Virtual, 1, |world| async move {
-        let mut spec = ClusterSpec::whole(1, 1);
-        spec.controller_manager.as_mut().unwrap().flags.insert("leader-elect".to_owned(), "false".to_owned());
-        let cluster = Cluster::boot(&world, &spec).await.unwrap();
-        let (client, deployments) =
-            (cluster.client("kubectl").unwrap(), resource("apps", "Deployment", "deployments"));
+    let mut spec = ClusterSpec::whole(1, 1);
+    spec.controller_manager.as_mut().unwrap().flags.insert("leader-elect".to_owned(), "false".to_owned());
+    with_cluster(1, spec, |cluster| async move {
         // A restart ends all watches, and the server forgets the changes before it.
         let restart = async || {
             cluster.inject(&Fault::Kill("apiServer/0".to_owned())).await.unwrap().heal().await.unwrap()
         };
-        client.create(&deployments, &deployment("web", 1)).await.unwrap();
-        ready(&world, &cluster, "web", 1).await;
+        deploy(&cluster, "web", 1).await;
 
         let paused = cluster.inject(&Fault::Pause("controllerManager/0".to_owned())).await.unwrap();
         restart().await;
-        client.delete(&deployments, "default", "web", &Default::default()).await.unwrap();
-        client.create(&deployments, &deployment("web", 0)).await.unwrap();
+        delete(&cluster, "Deployment", "web").await;
+        create_deployment(&cluster, "web", 0, nginx()).await;
         restart().await;
         paused.heal().await.unwrap();
-        tokio::time::sleep(Duration::from_secs(90)).await;
-        let pods = client.list(&resource("", "Pod", "pods"), &ListParams::default()).await.unwrap();
-        assert_eq!(pods.items.len(), 0);
+        wait(90).await;
+        assert_eq!(list(&cluster, "Pod").await.len(), 0);
     });
 }

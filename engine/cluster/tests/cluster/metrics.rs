@@ -2,22 +2,18 @@
 
 use super::*;
 
+fn with_metrics_server(images: Value) -> ClusterSpec {
+    let images = serde_json::from_value(images).unwrap();
+    ClusterSpec { metrics_server: Some(Default::default()), images, ..ClusterSpec::whole(1, 2) }
+}
+
 #[test]
 fn the_metrics_server_reports_the_usage_of_nodes_and_pods() {
-    run(Pace::Virtual, 1, |world| async move {
-        let spec = ClusterSpec {
-            metrics_server: Some(Default::default()),
-            images: serde_json::from_value(json!({"busy": {"uses": {"cpu": "250m", "memory": "64Mi"}}}))
-                .unwrap(),
-            ..ClusterSpec::whole(1, 2)
-        };
-        let cluster = Cluster::boot(&world, &spec).await.unwrap();
+    let spec = with_metrics_server(json!({"busy": {"uses": {"cpu": "250m", "memory": "64Mi"}}}));
+    with_cluster(1, spec, |cluster| async move {
         assert_eq!(raw(&cluster, "/apis/metrics.k8s.io/v1beta1/nodes").await, Err(503));
-        let mut web = deployment("web", 1);
-        web.set_at(&["spec", "template", "spec", "containers"], json!([{"name": "c", "image": "busy"}]));
-        let client = cluster.client("kubectl").unwrap();
-        client.create(&resource("apps", "Deployment", "deployments"), &web).await.unwrap();
-        tokio::time::sleep(Duration::from_secs(70)).await;
+        create_deployment(&cluster, "web", 1, json!({"name": "c", "image": "busy"})).await;
+        wait(70).await;
         let pods = raw(&cluster, "/apis/metrics.k8s.io/v1beta1/namespaces/default/pods").await.unwrap();
         assert_eq!(pods["items"].as_array().unwrap().len(), 1, "{pods}");
         let usage = &pods["items"][0]["containers"][0];
@@ -28,7 +24,7 @@ fn the_metrics_server_reports_the_usage_of_nodes_and_pods() {
         let gone = raw(&cluster, "/apis/metrics.k8s.io/v1beta1/namespaces/default/pods/nope").await;
         assert_eq!(gone, Err(404));
         let _fault = cluster.inject(&Fault::Kill("kubelet/worker2".to_owned())).await.unwrap();
-        tokio::time::sleep(Duration::from_secs(16)).await;
+        wait(16).await;
         let nodes = raw(&cluster, "/apis/metrics.k8s.io/v1beta1/nodes").await.unwrap();
         assert_eq!(nodes["items"].as_array().unwrap().len(), 1, "nobody asks a kubelet that is dead");
     });
@@ -37,36 +33,42 @@ fn the_metrics_server_reports_the_usage_of_nodes_and_pods() {
 /// A load of 400m, a request of 100m per replica and a target of 80 % need five replicas.
 #[test]
 fn an_autoscaler_finds_the_number_of_replicas_for_a_shared_load() {
-    run(Pace::Virtual, 1, |world| async move {
-        let spec = ClusterSpec {
-            metrics_server: Some(Default::default()),
-            images: serde_json::from_value(json!({"shop": {"uses": {"cpu": "0", "sharedCpu": "400m"}}}))
-                .unwrap(),
-            ..ClusterSpec::whole(1, 2)
-        };
-        let cluster = Cluster::boot(&world, &spec).await.unwrap();
-        let client = cluster.client("kubectl").unwrap();
-        let mut shop = deployment("shop", 1);
-        let requests = json!({"requests": {"cpu": "100m"}});
-        let container = json!({"name": "shop", "image": "shop", "resources": requests});
-        shop.set_at(&["spec", "template", "spec", "containers"], json!([container]));
-        client.create(&resource("apps", "Deployment", "deployments"), &shop).await.unwrap();
+    let spec = with_metrics_server(json!({"shop": {"uses": {"cpu": "0", "sharedCpu": "400m"}}}));
+    with_cluster(1, spec, |cluster| async move {
+        let container = json!({"name": "shop", "image": "shop", "resources": {"requests": {"cpu": "100m"}}});
+        create_deployment(&cluster, "shop", 1, container).await;
         let target = json!({"type": "Utilization", "averageUtilization": 80});
-        let autoscaler = json!({
-            "apiVersion": "autoscaling/v2", "kind": "HorizontalPodAutoscaler",
-            "metadata": {"name": "shop", "namespace": "default"},
-            "spec": {
-                "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "shop"}, "maxReplicas": 20,
-                "metrics": [{"type": "Resource", "resource": {"name": "cpu", "target": target}}],
-            },
+        let spec = json!({
+            "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "shop"}, "maxReplicas": 20,
+            "metrics": [{"type": "Resource", "resource": {"name": "cpu", "target": target}}],
         });
-        let mut autoscalers = resource("autoscaling", "HorizontalPodAutoscaler", "horizontalpodautoscalers");
-        autoscalers.gvk.version = "v2".to_owned();
-        client.create(&autoscalers, &Object::from_value(autoscaler).unwrap()).await.unwrap();
-        tokio::time::sleep(Duration::from_secs(600)).await;
-        let shop = client.get(&autoscalers, "default", "shop").await.unwrap();
-        assert_eq!(shop.i64_at(&["status", "currentReplicas"]), Some(5), "{:?}", shop.rest["status"]);
-        let current = &shop.rest["status"]["currentMetrics"][0]["resource"]["current"];
+        create(&cluster, "HorizontalPodAutoscaler", "shop", json!({"spec": spec})).await;
+        wait(600).await;
+        let status = get(&cluster, "HorizontalPodAutoscaler", "shop").await["status"].take();
+        assert_eq!(status["currentReplicas"], 5, "{status}");
+        let current = &status["currentMetrics"][0]["resource"]["current"];
         assert_eq!(current, &json!({"averageUtilization": 80, "averageValue": "80m"}));
     });
+}
+
+/// An autoscaler syncs every 15 s. Its first sync raises the replicas to the minimum.
+#[test]
+fn a_new_autoscaler_knows_the_usage_of_cpu_at_its_second_sync() {
+    // Each delay gives another distance between the start of the pod and the next scrape.
+    for delay_ms in [0, 3500, 7000, 10_500, 14_000] {
+        let spec = ClusterSpec { metrics_server: Some(Default::default()), ..ClusterSpec::whole(1, 1) };
+        with_cluster(1, spec, |cluster| async move {
+            tokio::time::sleep(Duration::from_millis(delay_ms)).await;
+            let container =
+                json!({"name": "c", "image": "nginx", "resources": {"requests": {"cpu": "100m"}}});
+            create_deployment(&cluster, "web", 1, container).await;
+            let target = json!({"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"});
+            let spec = json!({"scaleTargetRef": target, "minReplicas": 2, "maxReplicas": 4});
+            create(&cluster, "HorizontalPodAutoscaler", "web", json!({"spec": spec})).await;
+            wait(31).await;
+            let status = get(&cluster, "HorizontalPodAutoscaler", "web").await["status"].take();
+            let usage = &status["currentMetrics"][0]["resource"]["current"]["averageUtilization"];
+            assert_eq!([&status["currentReplicas"], usage], [2, 1], "after {delay_ms} ms: {status}");
+        });
+    }
 }

@@ -1,42 +1,48 @@
 //! Connections between containers, in virtual pace: services, names, policies, and faults that cut them.
 
-use std::time::Duration;
-
 use k8s_openapi::api::core::v1::{ConfigMap, Event, Service};
-use labkit_api::{GroupVersionKind, Object, Resource, Scope};
-use labkit_client::{Api, DeleteOptions, Informer, ListParams, Output};
+use labkit_client::{Api, Informer, ListParams, Output, Session};
 use labkit_cluster::network::Protocol;
 use labkit_cluster::network::dns::KUBEADM_COREFILE;
-use labkit_cluster::spec::{ApiServerSpec, NetworkSpec};
+use labkit_cluster::spec::NetworkSpec;
 use labkit_cluster::{Cluster, ClusterSpec, ExplainError, Fault, PacketOutcome};
 use labkit_node::SessionOptions;
-use labkit_sim::{Pace, World, run};
+use labkit_sim::Pace;
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
+use crate::{RBAC, create, delete, nginx, wait, with_cluster, with_flags};
+
 /// A cluster with a network, two nodes, and the pods `client1` and `client2`, one on each node.
 struct Network {
-    world: World,
     cluster: Cluster,
 }
 
-impl Network {
-    async fn boot(world: &World) -> Network {
-        Network::boot_with(world, NetworkSpec::default()).await
-    }
+fn spec(network: NetworkSpec) -> ClusterSpec {
+    with_flags(ClusterSpec { network: Some(network), ..ClusterSpec::whole(1, 2) }, &[RBAC])
+}
 
-    async fn boot_with(world: &World, network: NetworkSpec) -> Network {
-        let flags = [("authorization-mode".to_owned(), "Node,RBAC".to_owned())].into();
-        let spec = ClusterSpec {
-            api_server: Some(ApiServerSpec { flags, ..ApiServerSpec::default() }),
-            network: Some(network),
-            ..ClusterSpec::whole(1, 2)
-        };
-        let cluster = Cluster::boot(world, &spec).await.unwrap();
-        let network = Network { world: world.clone(), cluster };
+fn run<F: Future<Output = ()>>(network: NetworkSpec, test: impl FnOnce(Network) -> F) {
+    with_cluster(1, spec(network), |cluster| async move { test(Network::new(cluster).await).await });
+}
+
+fn sleeper() -> Value {
+    json!({"name": "c", "image": "busybox", "command": ["sleep", "1d"]})
+}
+
+async fn output_of(mut session: Session) -> String {
+    let mut text = String::new();
+    while let Some(Output::Stdout(bytes) | Output::Stderr(bytes)) = session.output.recv().await {
+        text.push_str(&String::from_utf8_lossy(&bytes));
+    }
+    text
+}
+
+impl Network {
+    async fn new(cluster: Cluster) -> Network {
+        let network = Network { cluster };
         for number in [1, 2] {
-            let container = json!({"name": "c", "image": "busybox", "command": ["sleep", "1d"]});
-            let spec = json!({"nodeName": format!("worker{number}"), "containers": [container]});
+            let spec = json!({"nodeName": format!("worker{number}"), "containers": [sleeper()]});
             network.pod(&format!("client{number}"), &json!({}), spec).await;
         }
         network.until_prints("client1", "echo up", "up\n").await;
@@ -44,19 +50,8 @@ impl Network {
         network
     }
 
-    async fn create(&self, api_version: &str, kind: &str, name: &str, rest: Value) {
-        let mut object = json!({"apiVersion": api_version, "kind": kind, "metadata": {"name": name, "namespace": "default"}});
-        labkit_api::patch::merge_patch(&mut object, &rest);
-        let (group, version) = api_version.split_once('/').unwrap_or(("", api_version));
-        let plural = kind.to_lowercase().replace("policy", "policie") + "s";
-        let gvk = GroupVersionKind::new(group, version, kind);
-        let resource = Resource { gvk, plural, scope: Scope::Namespaced };
-        let client = self.cluster.client("kubectl").unwrap();
-        client.create(&resource, &Object::from_value(object).unwrap()).await.unwrap();
-    }
-
     async fn pod(&self, name: &str, labels: &Value, spec: Value) {
-        self.create("v1", "Pod", name, json!({"metadata": {"labels": labels}, "spec": spec})).await;
+        create(&self.cluster, "Pod", name, json!({"metadata": {"labels": labels}, "spec": spec})).await;
     }
 
     /// Creates web servers with the label `app: web`, one on each node. Their page is their name.
@@ -74,39 +69,24 @@ impl Network {
     async fn service(&self, name: &str, spec: Value) {
         let mut own = json!({"selector": {"app": "web"}, "ports": [{"port": 80}]});
         labkit_api::patch::merge_patch(&mut own, &spec);
-        self.create("v1", "Service", name, json!({"spec": own})).await;
+        create(&self.cluster, "Service", name, json!({"spec": own})).await;
     }
 
     /// Runs a script in a pod. Returns what it prints.
     async fn sh(&self, pod: &str, script: &str) -> String {
-        let command = ["sh", "-c", script].map(str::to_owned).to_vec();
-        let options = SessionOptions {
-            command: Some(command),
-            stdout: true,
-            stderr: true,
-            ..SessionOptions::default()
-        };
-        let nodes = ["worker1", "worker2"].into_iter().filter_map(|node| self.cluster.machine(node));
-        let opened = nodes
-            .into_iter()
-            .find_map(|machine| machine.open_session("default", pod, "c", options.clone()).ok());
-        let Some(mut session) = opened else { return format!("{pod} does not run") };
-        let mut text = String::new();
-        while let Some(Output::Stdout(bytes) | Output::Stderr(bytes)) = session.output.recv().await {
-            text.push_str(&String::from_utf8_lossy(&bytes));
+        let options =
+            SessionOptions { stdin: false, ..SessionOptions::on_machine(vec![script.to_owned()], false) };
+        let mut nodes = ["worker1", "worker2"].into_iter().filter_map(|node| self.cluster.machine(node));
+        match nodes.find_map(|machine| machine.open_session("default", pod, "c", options.clone()).ok()) {
+            Some(session) => output_of(session).await,
+            None => format!("{pod} does not run"),
         }
-        text
     }
 
     /// Runs a script on a node. Returns what it prints.
     async fn on_node(&self, node: &str, script: &str) -> String {
         let options = SessionOptions::on_machine(vec![script.to_owned()], false);
-        let mut session = self.cluster.machine(node).unwrap().open_host_session(options).unwrap();
-        let mut text = String::new();
-        while let Some(Output::Stdout(bytes) | Output::Stderr(bytes)) = session.output.recv().await {
-            text.push_str(&String::from_utf8_lossy(&bytes));
-        }
-        text
+        output_of(self.cluster.machine(node).unwrap().open_host_session(options).unwrap()).await
     }
 
     fn services(&self) -> Api<Service> {
@@ -123,11 +103,11 @@ impl Network {
                 if printed == expected {
                     return;
                 }
-                tokio::time::sleep(Duration::from_secs(1)).await;
+                wait(1).await;
             }
             panic!(
                 "{caller}: {script} prints {printed:?}, not {expected:?}, at {:?}",
-                self.world.clock().elapsed()
+                self.cluster.world().clock().elapsed()
             );
         }
     }
@@ -137,18 +117,16 @@ const PAGE: &str = "<h1>Welcome to nginx!</h1>\n";
 
 #[test]
 fn a_kubelet_asks_for_a_token_and_a_permission() {
-    run(Pace::Virtual, 1, |world| async move {
-        let network = Network::boot(&world).await;
+    run(NetworkSpec::default(), |network| async move {
         let curl = "curl -sk https://10.0.0.12:10250/healthz";
         assert_eq!(network.sh("client1", curl).await, "Unauthorized");
         assert_eq!(
             network.sh("client1", &format!("{curl} -H 'Authorization: Bearer wrong'")).await,
             "Unauthorized"
         );
-        let container = json!({"name": "c", "image": "busybox", "command": ["sleep", "1d"]});
-        network.create("v1", "ServiceAccount", "reader", json!({})).await;
+        create(&network.cluster, "ServiceAccount", "reader", json!({})).await;
         network
-            .pod("reader", &json!({}), json!({"serviceAccountName": "reader", "containers": [container]}))
+            .pod("reader", &json!({}), json!({"serviceAccountName": "reader", "containers": [sleeper()]}))
             .await;
         let token = "$(cat /var/run/secrets/kubernetes.io/serviceaccount/token)";
         let with_token = format!("{curl} -H \"Authorization: Bearer {token}\"");
@@ -156,15 +134,10 @@ fn a_kubelet_asks_for_a_token_and_a_permission() {
                        subresource(s)=[healthz proxy])\n";
         network.until_prints("reader", &with_token, refused).await;
         let binding = json!({
-            "metadata": {"name": "reader"},
             "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "system:kubelet-api-admin"},
             "subjects": [{"kind": "ServiceAccount", "name": "reader", "namespace": "default"}],
         });
-        let (client, bindings) = (
-            network.cluster.client("kubectl").unwrap(),
-            "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
-        );
-        assert_eq!(client.raw(http::Method::POST, bindings, Some(binding)).await.unwrap().0, 201);
+        create(&network.cluster, "ClusterRoleBinding", "reader", binding).await;
         network.until_prints("reader", &with_token, "ok").await;
         network.cluster.stop("kubelet/worker2").await.unwrap();
         assert_eq!(network.sh("client1", &format!("{curl}; echo $?")).await, "7\n");
@@ -173,16 +146,15 @@ fn a_kubelet_asks_for_a_token_and_a_permission() {
 
 #[test]
 fn a_service_leads_to_its_pods_on_all_nodes() {
-    run(Pace::Virtual, 1, |world| async move {
-        let network = Network::boot(&world).await;
+    run(NetworkSpec::default(), |network| async move {
         network.web_servers().await;
         network.service("web", json!({"type": "NodePort", "ports": [{"port": 80, "nodePort": 30080}]})).await;
         network.until_prints("client1", "wget -qO- http://web", PAGE).await;
-        let before = world.trace().last_id();
+        let before = network.cluster.world().trace().last_id();
         network
             .until_prints("client1", "for i in 1 2 3 4 5 6 7 8; do wget -qO- web; done", &PAGE.repeat(8))
             .await;
-        let requests = world.trace().since(before);
+        let requests = network.cluster.world().trace().since(before);
         let requests = requests.iter().filter(|record| record.payload.kind() == "HTTP");
         let nodes: std::collections::BTreeSet<&str> = requests.map(|record| &*record.to).collect();
         assert_eq!(nodes, ["node/worker1", "node/worker2"].into(), "the service balances its connections");
@@ -197,8 +169,7 @@ fn a_service_leads_to_its_pods_on_all_nodes() {
         let pages =
             network.sh("client1", "for i in 1 2 3 4 5 6 7 8; do wget -qO- web; done | sort | uniq").await;
         assert_eq!(pages, "web1\nweb2\n");
-        let container = json!({"name": "c", "image": "busybox", "command": ["sleep", "1d"]});
-        let host = json!({"nodeName": "worker1", "hostNetwork": true, "containers": [container]});
+        let host = json!({"nodeName": "worker1", "hostNetwork": true, "containers": [sleeper()]});
         network.pod("host", &json!({}), host).await;
         let rules = "iptables-save -t nat | grep -c -e 'default/web ->'";
         network.until_prints("host", rules, "2\n").await;
@@ -211,38 +182,35 @@ fn a_service_leads_to_its_pods_on_all_nodes() {
 
 #[test]
 fn connections_fail_as_on_linux() {
-    run(Pace::Virtual, 1, |world| async move {
-        let network = Network::boot(&world).await;
+    run(NetworkSpec::default(), |network| async move {
         network.service("web", json!({"clusterIP": "10.96.0.80"})).await;
         let refused = "wget: can't connect to remote host (10.96.0.80): Connection refused\n";
         network.until_prints("client1", "wget -qO- web", refused).await;
-        let check =
-            async |script: &str, expected: &str| assert_eq!(network.sh("client1", script).await, expected);
-        check("wget -q nope", "wget: bad address 'nope'\n").await;
-        check("wget -qT 2 10.96.9.9", "wget: download timed out\n").await;
-        check("curl 10.244.1.200", "curl: (7) Failed to connect to 10.244.1.200 port 80 after 3000 ms: Could not connect to server\n").await;
-        check(
-            "curl -m 2 10.96.9.9; echo $?",
-            "curl: (28) Connection timed out after 2000 milliseconds\n28\n",
-        )
-        .await;
-        check(
-            "curl --http3 web",
-            "curl: option --http3: is unknown\ncurl: try 'curl --help' for more information\n",
-        )
-        .await;
-        check(
-            "ping -c 1 -W 1 10.96.0.80 | tail -n 1",
-            "1 packets transmitted, 0 packets received, 100% packet loss\n",
-        )
-        .await;
+        for (script, expected) in [
+            ("wget -q nope", "wget: bad address 'nope'\n"),
+            ("wget -qT 2 10.96.9.9", "wget: download timed out\n"),
+            (
+                "curl 10.244.1.200",
+                "curl: (7) Failed to connect to 10.244.1.200 port 80 after 3000 ms: Could not connect to server\n",
+            ),
+            ("curl -m 2 10.96.9.9; echo $?", "curl: (28) Connection timed out after 2000 milliseconds\n28\n"),
+            (
+                "curl --http3 web",
+                "curl: option --http3: is unknown\ncurl: try 'curl --help' for more information\n",
+            ),
+            (
+                "ping -c 1 -W 1 10.96.0.80 | tail -n 1",
+                "1 packets transmitted, 0 packets received, 100% packet loss\n",
+            ),
+        ] {
+            assert_eq!(network.sh("client1", script).await, expected);
+        }
     });
 }
 
 #[test]
 fn without_kube_proxy_old_services_work_and_new_ones_do_not() {
-    run(Pace::Virtual, 1, |world| async move {
-        let network = Network::boot(&world).await;
+    run(NetworkSpec::default(), |network| async move {
         network.web_servers().await;
         network.service("old", json!({})).await;
         network.until_prints("client1", "wget -qO- old", PAGE).await;
@@ -263,8 +231,7 @@ fn without_kube_proxy_old_services_work_and_new_ones_do_not() {
 
 #[test]
 fn a_partition_cuts_the_connections_between_two_nodes() {
-    run(Pace::Virtual, 1, |world| async move {
-        let network = Network::boot(&world).await;
+    run(NetworkSpec::default(), |network| async move {
         network.web_servers().await;
         network.service("hosts", json!({"clusterIP": "None"})).await;
         network.until_prints("client1", "wget -qO- web-2.hosts", PAGE).await;
@@ -283,8 +250,7 @@ fn a_partition_cuts_the_connections_between_two_nodes() {
 
 #[test]
 fn names_are_resolved_with_the_search_list() {
-    run(Pace::Virtual, 1, |world| async move {
-        let network = Network::boot(&world).await;
+    run(NetworkSpec::default(), |network| async move {
         network.web_servers().await;
         network.service("hosts", json!({"clusterIP": "None", "ports": [{"port": 80, "name": "http"}]})).await;
         network.service("mail", json!({"type": "ExternalName", "externalName": "mail.example.com", "selector": null, "ports": null})).await;
@@ -309,23 +275,21 @@ fn names_are_resolved_with_the_search_list() {
 
 #[test]
 fn a_network_policy_drops_connections() {
-    run(Pace::Virtual, 1, |world| async move {
-        let network = Network::boot(&world).await;
+    run(NetworkSpec::default(), |network| async move {
         network.web_servers().await;
         network.service("web", json!({})).await;
         let (get, dropped) = ("wget -qT 2 -O- web", "wget: download timed out\n");
         network.until_prints("client1", get, PAGE).await;
         let deny =
             json!({"spec": {"podSelector": {"matchLabels": {"app": "web"}}, "policyTypes": ["Ingress"]}});
-        network.create("networking.k8s.io/v1", "NetworkPolicy", "deny", deny).await;
+        create(&network.cluster, "NetworkPolicy", "deny", deny).await;
         network.until_prints("client1", &format!("{get}; {get}"), &dropped.repeat(2)).await;
         let allow = json!({"spec": {
             "podSelector": {"matchLabels": {"app": "web"}}, "policyTypes": ["Ingress"],
             "ingress": [{"from": [{"podSelector": {"matchLabels": {"role": "client"}}}], "ports": [{"port": 80}]}],
         }});
-        network.create("networking.k8s.io/v1", "NetworkPolicy", "allow", allow).await;
-        let container = json!({"name": "c", "image": "busybox", "command": ["sleep", "1d"]});
-        network.pod("friend", &json!({"role": "client"}), json!({"containers": [container]})).await;
+        create(&network.cluster, "NetworkPolicy", "allow", allow).await;
+        network.pod("friend", &json!({"role": "client"}), json!({"containers": [sleeper()]})).await;
         network.until_prints("friend", get, PAGE).await;
         assert_eq!(network.sh("client1", get).await, dropped);
     });
@@ -333,8 +297,7 @@ fn a_network_policy_drops_connections() {
 
 #[test]
 fn the_way_of_a_packet_can_be_explained() {
-    run(Pace::Virtual, 1, |world| async move {
-        let network = Network::boot(&world).await;
+    run(NetworkSpec::default(), |network| async move {
         network.web_servers().await;
         network.service("web", json!({"clusterIP": "10.96.0.80"})).await;
         network.service("idle", json!({"selector": {"app": "nobody"}})).await;
@@ -346,9 +309,9 @@ fn the_way_of_a_packet_can_be_explained() {
         let chains: Vec<&str> = report.hops[0].rules.iter().map(|step| &step.chain[..8]).collect();
         assert_eq!(chains, ["PREROUTI", "KUBE-SER", "KUBE-SVC", "KUBE-SEP"]);
         assert_eq!(explain("web", 80).await.unwrap(), report, "an explanation changes nothing");
-        let before = world.trace().last_id();
+        let before = network.cluster.world().trace().last_id();
         network.sh("client1", "wget -qO- 10.96.0.80").await;
-        let requests = world.trace().since(before);
+        let requests = network.cluster.world().trace().since(before);
         let request = requests.iter().find(|record| record.payload.kind() == "HTTP").unwrap();
         let target = format!("http://{}:80/", report.arrived.destination);
         assert_eq!(request.payload.fields()["target"], target, "the next packet takes the explained way");
@@ -359,7 +322,7 @@ fn the_way_of_a_packet_can_be_explained() {
         assert_eq!(explain("10.244.1.99", 80).await.unwrap().outcome, PacketOutcome::NoRoute);
         assert_eq!(explain("nope", 80).await, Err(ExplainError::UnknownHost("nope".to_owned())));
         let deny = json!({"spec": {"podSelector": {}, "policyTypes": ["Egress"]}});
-        network.create("networking.k8s.io/v1", "NetworkPolicy", "deny", deny).await;
+        create(&network.cluster, "NetworkPolicy", "deny", deny).await;
         network.until_prints("client1", "wget -qT 1 10.96.0.80", "wget: download timed out\n").await;
         let report = explain("web", 80).await.unwrap();
         assert_eq!(report.outcome, PacketOutcome::DroppedByPolicy);
@@ -373,14 +336,13 @@ fn in_mode(mode: &str) -> NetworkSpec {
 
 #[test]
 fn ipvs_sends_connections_to_the_pods_in_turn() {
-    run(Pace::Virtual, 1, |world| async move {
-        let network = Network::boot_with(&world, in_mode("ipvs")).await;
+    run(in_mode("ipvs"), |network| async move {
         network.web_servers().await;
         network.service("web", json!({"clusterIP": "10.96.0.80"})).await;
         for name in ["web1", "web2"] {
             network.until_prints(name, &format!("echo {name} >/usr/share/nginx/html/index.html"), "").await;
         }
-        tokio::time::sleep(Duration::from_secs(5)).await;
+        wait(5).await;
         let pages = network.sh("client1", "for i in 1 2 3 4; do wget -qO- web; done").await;
         assert_eq!(pages, "web1\nweb2\nweb1\nweb2\n");
         let counts = "ipvsadm -Ln -t 10.96.0.80:80 | awk '/Masq/ {print $6}'; ip a | grep -c 10.96.0.80/32";
@@ -397,8 +359,7 @@ fn ipvs_sends_connections_to_the_pods_in_turn() {
 
 #[test]
 fn nftables_looks_services_up_in_a_map() {
-    run(Pace::Virtual, 1, |world| async move {
-        let network = Network::boot_with(&world, in_mode("nftables")).await;
+    run(in_mode("nftables"), |network| async move {
         network.web_servers().await;
         network.service("web", json!({"clusterIP": "10.96.0.80"})).await;
         network.until_prints("client1", "wget -qO- web", PAGE).await;
@@ -418,10 +379,9 @@ fn nftables_looks_services_up_in_a_map() {
 
 #[test]
 fn without_a_cloud_a_load_balancer_has_no_address() {
-    run(Pace::Virtual, 1, |world| async move {
-        let network = Network::boot(&world).await;
+    run(NetworkSpec::default(), |network| async move {
         network.service("web", json!({"type": "LoadBalancer"})).await;
-        tokio::time::sleep(Duration::from_secs(60)).await;
+        wait(60).await;
         let service = network.services().get("default", "web").await.unwrap();
         assert_eq!(service.status.unwrap().load_balancer.unwrap().ingress, None);
     });
@@ -430,16 +390,9 @@ fn without_a_cloud_a_load_balancer_has_no_address() {
 #[test]
 fn a_load_balancer_has_an_address_a_firewall_and_a_health_check() {
     for mode in ["iptables", "ipvs", "nftables"] {
-        run(Pace::Virtual, 1, |world| async move {
-            let network = Network::boot_with(&world, in_mode(mode)).await;
-            let container = json!({"name": "c", "image": "nginx"});
-            network
-                .pod(
-                    "web1",
-                    &json!({"app": "web"}),
-                    json!({"nodeName": "worker1", "containers": [container]}),
-                )
-                .await;
+        run(in_mode(mode), |network| async move {
+            let web = json!({"nodeName": "worker1", "containers": [nginx()]});
+            network.pod("web1", &json!({"app": "web"}), web).await;
             let spec = json!({
                 "type": "LoadBalancer", "externalTrafficPolicy": "Local", "healthCheckNodePort": 32000,
                 "loadBalancerSourceRanges": ["10.244.2.0/24"],
@@ -460,7 +413,7 @@ fn a_load_balancer_has_an_address_a_firewall_and_a_health_check() {
 
             let finalizers = network.services().get("default", "web").await.unwrap().metadata.finalizers;
             assert_eq!(finalizers.unwrap(), ["service.kubernetes.io/load-balancer-cleanup"]);
-            network.services().delete("default", "web", &DeleteOptions::default()).await.unwrap();
+            delete(&network.cluster, "Service", "web").await;
             network.service("next", json!({"type": "LoadBalancer", "loadBalancerIP": "192.0.2.1"})).await;
             network.until_prints("client2", "wget -qT 2 -O- web", "wget: bad address 'web'\n").await;
             network.until_prints("client2", get, PAGE).await;
@@ -479,13 +432,12 @@ fn a_load_balancer_has_an_address_a_firewall_and_a_health_check() {
 
 #[test]
 fn coredns_follows_its_config_map() {
-    run(Pace::Virtual, 1, |world| async move {
-        let network = Network::boot(&world).await;
+    run(NetworkSpec::default(), |network| async move {
         let maps = network.cluster.client("kubectl").unwrap().api::<ConfigMap>();
         let edit = async |old: &str, new: &str| {
             let patch = json!({"data": {"Corefile": KUBEADM_COREFILE.replace(old, new)}});
             maps.patch("kube-system", "coredns", None, patch).await.unwrap();
-            tokio::time::sleep(Duration::from_secs(120)).await;
+            wait(120).await;
         };
         let log = async || {
             let script = "crictl logs $(crictl ps -a | awk '/coredns/ {print $1; exit}')";
@@ -509,11 +461,12 @@ fn coredns_follows_its_config_map() {
 
 #[test]
 fn a_node_port_opens_on_the_loopback_address_once_it_is_free() {
-    run(Pace::Wall, 1, |world| async move {
+    labkit_sim::run(Pace::Wall, 1, |world| async move {
         let bind =
             |port| std::net::TcpListener::bind(("127.0.0.1", port)).ok().map(|listener| (port, listener));
         let (port, taken) = (31_500..32_000_u16).find_map(bind).unwrap();
-        let network = Network::boot_with(&world, NetworkSpec { dns: false, ..NetworkSpec::default() }).await;
+        let spec = spec(NetworkSpec { dns: false, ..NetworkSpec::default() });
+        let network = Network::new(Cluster::boot(&world, &spec).await.unwrap()).await;
         let mut ports = network.cluster.serve_node_ports();
         network.web_servers().await;
         network.service("web", json!({"type": "NodePort", "ports": [{"port": 80, "nodePort": port}]})).await;
@@ -528,17 +481,16 @@ fn a_node_port_opens_on_the_loopback_address_once_it_is_free() {
         stream.read_to_string(&mut response).await.unwrap();
         assert!(response.ends_with(PAGE), "{response}");
 
-        network.services().delete("default", "web", &DeleteOptions::default()).await.unwrap();
+        delete(&network.cluster, "Service", "web").await;
         ports.wait_for(Vec::is_empty).await.unwrap();
-        tokio::time::sleep(Duration::from_millis(1)).await;
+        world.settle().await;
         assert!(bind(port).is_some(), "the port is free again");
     });
 }
 
 #[test]
 fn the_guestbook_reads_from_its_replica_what_it_wrote_to_its_primary() {
-    run(Pace::Virtual, 1, |world| async move {
-        let network = Network::boot(&world).await;
+    run(NetworkSpec::default(), |network| async move {
         let servers = [
             ("agnhost-primary", json!(["guestbook", "--http-port=6379"])),
             ("agnhost-replica", json!(["guestbook", "--http-port=6379", "--replicaof=agnhost-primary"])),
@@ -558,8 +510,7 @@ fn the_guestbook_reads_from_its_replica_what_it_wrote_to_its_primary() {
 
 #[test]
 fn the_servers_of_the_tutorials_answer() {
-    run(Pace::Virtual, 1, |world| async move {
-        let network = Network::boot(&world).await;
+    run(NetworkSpec::default(), |network| async move {
         for (name, image, port) in [("echo", "echoserver:1.10", 8080), ("hostnames", "serve_hostname", 9376)]
         {
             let container = json!({"name": "c", "image": format!("registry.k8s.io/{image}")});

@@ -1,13 +1,10 @@
 //! The kubelet's calls to the plugins of its node, and what faults of the plugins do.
 
-use std::time::Duration;
-
-use labkit_api::{Object, Resource, Scope};
-use labkit_client::{DeleteOptions, ListParams};
 use labkit_cluster::timeline::timeline;
 use labkit_cluster::{Cluster, ClusterSpec, Fault, InjectedFault};
-use labkit_sim::{Pace, run};
 use serde_json::{Value, json};
+
+use crate::{create, delete, get, list, readiness, wait, with_cluster};
 
 const DRIVER: &str = "hostpath.csi.k8s.io";
 
@@ -15,96 +12,55 @@ const DRIVER: &str = "hostpath.csi.k8s.io";
 struct Test(Cluster);
 
 fn with_plugins(test: impl AsyncFnOnce(Test)) {
-    run(Pace::Virtual, 1, |world| async move {
-        let mut spec = ClusterSpec::whole(1, 1);
-        spec.nodes.as_mut().unwrap().plugins =
-            ["cri", "cni", "csi", "devicePlugin"].map(str::to_owned).into();
-        let cluster = Test(Cluster::boot(&world, &spec).await.unwrap());
+    let mut spec = ClusterSpec::whole(1, 1);
+    spec.nodes.as_mut().unwrap().plugins = ["cri", "cni", "csi", "devicePlugin"].map(str::to_owned).into();
+    with_cluster(1, spec, |cluster| async move {
         let (modes, size) = (["ReadWriteOnce"], json!({"storage": "1Gi"}));
         let volume = json!({"accessModes": modes, "capacity": size, "csi": {"driver": DRIVER, "volumeHandle": "disk"}});
-        cluster.create("PersistentVolume", "data", volume).await;
-        cluster
-            .create(
-                "PersistentVolumeClaim",
-                "data",
-                json!({"accessModes": modes, "resources": {"requests": size}}),
-            )
-            .await;
+        create(&cluster, "PersistentVolume", "data", json!({"spec": volume})).await;
+        let claim = json!({"accessModes": modes, "resources": {"requests": size}});
+        create(&cluster, "PersistentVolumeClaim", "data", json!({"spec": claim})).await;
         // The claim is bound at the next resync of the volume controller.
-        sleep(20).await;
-        test(cluster).await;
-        assert_eq!(world.bugs(), Vec::<String>::new());
+        wait(20).await;
+        test(Test(cluster)).await;
     });
 }
 
-fn resource(kind: &str) -> (Resource, &'static str) {
-    let resource = crate::resource("", kind, &format!("{}s", kind.to_lowercase()));
-    match kind {
-        "Node" | "PersistentVolume" => (Resource { scope: Scope::Cluster, ..resource }, ""),
-        _ => (resource, "default"),
-    }
-}
-
-async fn sleep(seconds: u64) {
-    tokio::time::sleep(Duration::from_secs(seconds)).await;
-}
-
 impl Test {
-    async fn create(&self, kind: &str, name: &str, spec: Value) {
-        let (resource, namespace) = resource(kind);
-        let object = json!({"apiVersion": "v1", "kind": kind, "metadata": {"name": name, "namespace": namespace}, "spec": spec});
-        self.0.client("test").unwrap().create(&resource, &Object::from_value(object).unwrap()).await.unwrap();
-    }
-
     /// Creates a pod with the claim and with devices, and gives it time to start.
     async fn pod(&self, name: &str, devices: u8) {
         let container = json!({"name": "c", "image": "nginx", "resources": {"limits": {"example.com/gpu": devices.to_string()}}});
         let volume = json!({"name": "v", "persistentVolumeClaim": {"claimName": "data"}});
-        self.create(
-            "Pod",
-            name,
-            json!({"nodeName": "worker1", "containers": [container], "volumes": [volume]}),
-        )
-        .await;
-        sleep(10).await;
+        let spec = json!({"nodeName": "worker1", "containers": [container], "volumes": [volume]});
+        create(&self.0, "Pod", name, json!({"spec": spec})).await;
+        wait(10).await;
     }
 
     async fn delete(&self, pod: &str) {
-        let client = self.0.client("test").unwrap();
-        client.delete(&resource("Pod").0, "default", pod, &DeleteOptions::default()).await.unwrap();
-        sleep(10).await;
+        delete(&self.0, "Pod", pod).await;
+        wait(10).await;
     }
 
-    /// Returns the status of an object, or null if it does not exist.
-    async fn status(&self, kind: &str, name: &str) -> Value {
-        let (resource, namespace) = resource(kind);
-        let found = self.0.client("test").unwrap().get(&resource, namespace, name).await;
-        found.map(|object| object.to_value()["status"].clone()).unwrap_or_default()
-    }
-
+    /// Returns null if the pod does not exist.
     async fn phase(&self, pod: &str) -> Value {
-        self.status("Pod", pod).await["phase"].clone()
+        get(&self.0, "Pod", pod).await["status"]["phase"].clone()
     }
 
     /// Returns the status and the message of the node's condition `Ready`.
     async fn readiness(&self) -> String {
-        let status = self.status("Node", "worker1").await;
-        let ready =
-            status["conditions"].as_array().unwrap().iter().find(|own| own["type"] == "Ready").unwrap();
+        let ready = readiness(&self.0, "worker1").await;
         format!("{}: {}", ready["status"].as_str().unwrap(), ready["message"].as_str().unwrap())
     }
 
     async fn devices(&self) -> [Value; 2] {
-        let status = self.status("Node", "worker1").await;
-        ["capacity", "allocatable"].map(|list| status[list]["example.com/gpu"].clone())
+        let node = get(&self.0, "Node", "worker1").await;
+        ["capacity", "allocatable"].map(|field| node["status"][field]["example.com/gpu"].clone())
     }
 
     async fn expect_event(&self, reason: &str, text: &str) {
-        let events = self.0.client("test").unwrap().list(&resource("Event").0, &ListParams::default()).await;
-        let events =
-            events.unwrap().items.into_iter().filter(|event| event.str_at(&["reason"]) == Some(reason));
-        let messages: Vec<String> =
-            events.map(|event| event.str_at(&["message"]).unwrap().to_owned()).collect();
+        let events = list(&self.0, "Event").await;
+        let events = events.iter().filter(|event| event.str_at(&["reason"]) == Some(reason));
+        let messages: Vec<&str> = events.map(|event| event.str_at(&["message"]).unwrap()).collect();
         assert!(messages.iter().any(|message| message.contains(text)), "{reason}: {messages:?}");
     }
 
@@ -143,7 +99,7 @@ fn the_kubelet_calls_the_plugins_for_each_pod() {
         test.pod("d", 2).await;
         let power = test.inject(Fault::PowerOff, "node").await;
         power.heal().await.unwrap();
-        sleep(30).await;
+        wait(30).await;
         assert_eq!(test.calls("d").matches("NodeStageVolume NodePublishVolume RunPodSandbox ADD").count(), 2);
         assert!(test.0.inject(&Fault::Partition("cni/worker1 | kubelet/worker1".to_owned())).await.is_err());
     });
@@ -159,11 +115,11 @@ fn a_node_without_its_runtime_is_not_ready() {
         test.delete("old").await;
         test.expect_event("FailedKillPod", "connection refused").await;
         assert!(test.readiness().await.starts_with("True"));
-        sleep(15).await;
+        wait(15).await;
         assert_eq!(test.readiness().await, "False: container runtime is down");
         assert_eq!([test.phase("old").await, test.phase("new").await], ["Running", "Pending"]);
         fault.heal().await.unwrap();
-        sleep(20).await;
+        wait(20).await;
         assert!(test.readiness().await.starts_with("True"));
         assert_eq!([test.phase("old").await, test.phase("new").await], [Value::Null, json!("Running")]);
     });
@@ -174,18 +130,19 @@ fn pods_wait_for_the_network_plugin() {
     with_plugins(async |test| {
         let fault = test.inject(Fault::Pause, "cni").await;
         test.pod("web", 0).await;
-        sleep(120).await;
+        wait(120).await;
         test.expect_event("FailedCreatePodSandBox", "DeadlineExceeded").await;
         assert!(test.readiness().await.starts_with("True"));
         fault.heal().await.unwrap();
         let fault = test.inject(Fault::Kill, "cni").await;
-        test.create("Pod", "host", json!({"nodeName": "worker1", "hostNetwork": true, "containers": [{"name": "c", "image": "nginx"}]})).await;
+        let host = json!({"nodeName": "worker1", "hostNetwork": true, "containers": [{"name": "c", "image": "nginx"}]});
+        create(&test.0, "Pod", "host", json!({"spec": host})).await;
         test.pod("late", 0).await;
         test.expect_event("NetworkNotReady", "cni plugin not initialized").await;
         assert!(test.readiness().await.starts_with("False: container runtime network not ready"));
         assert_eq!([test.phase("host").await, test.phase("late").await], ["Running", "Pending"]);
         fault.heal().await.unwrap();
-        sleep(20).await;
+        wait(20).await;
         assert_eq!([test.phase("web").await, test.phase("late").await], ["Running", "Running"]);
     });
 }
@@ -201,13 +158,13 @@ fn volumes_and_devices_need_their_plugins() {
         test.expect_event("UnexpectedAdmissionError", "no healthy devices present").await;
         assert_eq!(test.devices().await, ["2", "0"]);
         test.delete("old").await;
-        sleep(300).await;
+        wait(300).await;
         assert_eq!(test.devices().await, ["0", "0"]);
         assert_eq!([test.phase("old").await, test.phase("new").await], ["Running", "Pending"]);
         for fault in faults {
             fault.heal().await.unwrap();
         }
-        sleep(70).await;
+        wait(70).await;
         assert_eq!(test.devices().await, ["2", "2"]);
         assert_eq!([test.phase("old").await, test.phase("new").await], [Value::Null, json!("Running")]);
     });

@@ -20,17 +20,10 @@ plugins:
 ";
 
 fn run_with_flags<F: Future<Output = ()>>(flags: &[(&str, &str)], test: impl FnOnce(Cluster) -> F) {
-    let flags = flags.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
-    let static_tokens = StaticTokens::parse("static-token-of-ana,ana,1").unwrap();
-    labkit_sim::run(Pace::Virtual, 1, |world| async move {
-        let spec = ClusterSpec {
-            control_plane: Some(ControlPlaneSpec {}),
-            api_server: Some(ApiServerSpec { flags, static_tokens, ..ApiServerSpec::default() }),
-            ..ClusterSpec::whole(1, 1)
-        };
-        test(Cluster::boot(&world, &spec).await.unwrap()).await;
-        assert_eq!(world.bugs(), [""; 0]);
-    });
+    let mut spec = with_flags(spec(1), flags);
+    spec.api_server.as_mut().unwrap().static_tokens =
+        StaticTokens::parse("static-token-of-ana,ana,1").unwrap();
+    with_cluster(1, spec, test);
 }
 
 /// Sends a request as administrator. Returns the object, or the error as a string.
@@ -66,7 +59,7 @@ fn configuration_files_are_files_of_the_node() {
              && sed -i 's/--v=2/--requestheader-client-ca-file=\\/etc\\/kubernetes\\/pki\\/front-proxy-ca.crt/' {manifest}"
         );
         assert_eq!(on_node(&cluster, "master", &script).await, "");
-        tokio::time::sleep(Duration::from_secs(40)).await;
+        wait(40).await;
         assert_eq!(pool().await, "second", "{}", log(&cluster, "kube-apiserver"));
         let published =
             send(&cluster, "GET", "kube-system/configmaps/extension-apiserver-authentication", Value::Null)
@@ -98,7 +91,7 @@ fn secrets_are_encrypted_at_rest_and_keys_are_rotated() {
                 encryption(providers)
             );
             on_node(&cluster, "master", &script).await;
-            tokio::time::sleep(Duration::from_secs(120)).await;
+            wait(120).await;
         };
         let get = format!("{TLS} get --print-value-only /registry/secrets/default/a");
         let stored = async || etcdctl(&cluster, "master", &get).await.0;
@@ -136,7 +129,7 @@ fn a_flag_without_effect_is_logged() {
     run(1, |cluster| async move {
         let edit = format!("sed -i s/--v=2/--profiling=false/ {MANIFESTS}/kube-scheduler.yaml");
         on_node(&cluster, "master", &edit).await;
-        tokio::time::sleep(Duration::from_secs(60)).await;
+        wait(60).await;
         let logged = log(&cluster, "kube-scheduler");
         assert!(logged.starts_with("labkit: kube-scheduler has the flag --profiling, but"), "{logged}");
         assert!(logged.contains("successfully acquired lease"), "{logged}");
@@ -146,10 +139,10 @@ fn a_flag_without_effect_is_logged() {
 #[test]
 fn secrets_appear_in_no_log_report_or_trace() {
     let policy = "{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: Metadata}]}";
-    let flags = [("authorization-mode", "Node,RBAC"), ("audit-policy-file", policy), ("audit-log-path", "-")];
+    let flags = [crate::RBAC, ("audit-policy-file", policy), ("audit-log-path", "-")];
     run_with_flags(&flags, |cluster| async move {
         on_node(&cluster, "master", &format!("sed -i s/--v=2/--v=9/ {MANIFESTS}/kube-*.yaml")).await;
-        tokio::time::sleep(Duration::from_secs(60)).await;
+        wait(60).await;
         // `hunter2hunter` is `aHVudGVyMmh1bnRlcg==` in Base64.
         let secret = |name: &str, kind: &str, key: &str| json!({"metadata": {"name": name}, "type": kind, "immutable": true, "stringData": {key: "hunter2hunter"}});
         assert_eq!(
@@ -169,13 +162,7 @@ fn secrets_appear_in_no_log_report_or_trace() {
             assert!(answer.is_string(), "it is refused: {answer}");
         }
         let container = json!({"name": "c", "image": "nginx", "envFrom": [{"secretRef": {"name": "a"}}]});
-        send(
-            &cluster,
-            "POST",
-            "default/pods",
-            json!({"metadata": {"name": "a"}, "spec": {"containers": [container]}}),
-        )
-        .await;
+        create(&cluster, "Pod", "a", json!({"spec": {"containers": [container]}})).await;
         let issued =
             send(&cluster, "POST", "default/serviceaccounts/default/token", json!({"spec": {}})).await;
         let token = issued["status"]["token"].as_str().unwrap();
@@ -185,7 +172,7 @@ fn secrets_appear_in_no_log_report_or_trace() {
             let answer = on_node(&cluster, "master", &curl).await;
             assert!(answer.contains(code), "{answer}");
         }
-        tokio::time::sleep(Duration::from_secs(10)).await;
+        wait(10).await;
 
         let components = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"];
         let records = cluster.world().trace().records();

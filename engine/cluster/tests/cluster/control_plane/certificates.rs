@@ -7,6 +7,7 @@ use labkit_cluster::{Cluster, Fault};
 
 use super::host_programs::check;
 use super::{log, on_node, run};
+use crate::{readiness, wait};
 
 const YEAR_AND_A_DAY: Duration = Duration::from_secs(366 * 24 * 3600);
 const EXPIRED: &str = "x509: certificate has expired or is not yet valid: current time 2027-01-0";
@@ -20,9 +21,7 @@ async fn kubectl_error(cluster: &Cluster) -> String {
 }
 
 async fn is_ready(cluster: &Cluster, node: &str) -> bool {
-    let node = cluster.client("test").unwrap().api::<Node>().get("", node).await.unwrap();
-    let conditions = node.status.and_then(|status| status.conditions).unwrap_or_default();
-    conditions.iter().any(|condition| condition.type_ == "Ready" && condition.status == "True")
+    readiness(cluster, node).await["status"] == "True"
 }
 
 #[test]
@@ -68,12 +67,12 @@ fn after_a_year_the_control_plane_needs_new_certificates() {
         );
         assert!(renewed.contains("certificate for serving the Kubernetes API renewed\n"), "{renewed}");
         // The API server and etcd read the new files. A component reads its kubeconfig only when it starts.
-        tokio::time::sleep(Duration::from_secs(60)).await;
+        wait(60).await;
         assert_eq!(kubectl_error(&cluster).await, "");
         let scheduler = log(&cluster, "kube-scheduler");
         assert!(scheduler.lines().last().unwrap().contains("Unauthorized"), "{scheduler}");
         on_node(&cluster, "master", RESTART).await;
-        tokio::time::sleep(Duration::from_secs(60)).await;
+        wait(60).await;
         assert_eq!(kubectl_error(&cluster).await, "");
         assert!(is_ready(&cluster, "master").await && is_ready(&cluster, "worker1").await);
         let leader =
@@ -88,7 +87,7 @@ fn an_api_server_with_an_old_certificate_cannot_connect_to_etcd() {
         cluster.world().clock().fast_forward(YEAR_AND_A_DAY).await;
         on_node(&cluster, "master", "kubeadm certs renew apiserver").await;
         on_node(&cluster, "master", "crictl stop $(crictl ps | grep apiserver | cut -d' ' -f1)").await;
-        tokio::time::sleep(Duration::from_secs(20)).await;
+        wait(20).await;
         let logged = log(&cluster, "kube-apiserver");
         let expected = "transport: authentication handshake failed: tls: failed to verify certificate: ";
         assert!(logged.contains(&format!("{expected}{EXPIRED}")), "{logged}");
@@ -99,7 +98,7 @@ fn an_api_server_with_an_old_certificate_cannot_connect_to_etcd() {
 fn certificate_faults_are_injected_and_healed() {
     run(1, |cluster| async move {
         // A kubelet waits longer for each restart.
-        let restart = || tokio::time::sleep(Duration::from_secs(120));
+        let restart = || wait(120);
         let inject = async |fault: Fault| {
             let injected = cluster.inject(&fault).await.unwrap();
             restart().await;
@@ -128,23 +127,18 @@ fn certificate_faults_are_injected_and_healed() {
 /// Injects a fault, waits for the restarts, and runs `observe`. Then heals the fault, after which the cluster must work.
 async fn during(cluster: &Cluster, fault: Fault, observe: impl AsyncFnOnce()) {
     let injected = cluster.inject(&fault).await.unwrap();
-    tokio::time::sleep(Duration::from_secs(50)).await;
+    wait(50).await;
     observe().await;
     injected.heal().await.unwrap();
-    tokio::time::sleep(Duration::from_secs(100)).await;
+    wait(100).await;
     assert_eq!(cluster.etcd().members().iter().filter(|member| member.is_leader).count(), 1, "{fault:?}");
     assert!(is_ready(cluster, "worker1").await, "{fault:?}");
 }
 
 /// Checks the log of a component's newest container on a node.
 async fn check_log(cluster: &Cluster, node: &str, component: &str, expected: &str) {
-    check(
-        cluster,
-        node,
-        &format!("crictl logs $(crictl ps | grep {component} | cut -d' ' -f1)"),
-        &[expected],
-    )
-    .await;
+    let command = format!("crictl logs $(crictl ps | grep {component} | cut -d' ' -f1)");
+    check(cluster, node, &command, &[expected]).await;
 }
 
 fn expire(name: &str) -> Fault {
@@ -215,7 +209,7 @@ fn after_a_year_only_a_restarted_member_is_refused() {
         cluster.world().clock().fast_forward(YEAR_AND_A_DAY).await;
         let old = cluster.etcd().leader().unwrap();
         cluster.stop(&format!("etcd/{old}")).await.unwrap();
-        tokio::time::sleep(Duration::from_secs(60)).await;
+        wait(60).await;
         assert!(
             cluster.etcd().leader().is_some_and(|new| new != old),
             "open connections are not checked again"

@@ -2,20 +2,19 @@
 
 use std::time::Duration;
 
-use k8s_openapi::api::core::v1::Pod;
 use labkit_cluster::Cluster;
-use labkit_cluster::client::{Decode, Input, Output, Session};
+use labkit_cluster::client::{Input, Output, Session};
 use labkit_cluster::node::SessionOptions;
 use labkit_sim::Rule;
 use serde_json::{Value, json};
 
 use super::{TLS, on_node, options, result_of, run};
+use crate::{create, wait};
 
 /// Creates a pod and waits until it has had time to start.
 pub async fn start_pod(cluster: &Cluster, name: &str, spec: Value) {
-    let pod = json!({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, "namespace": "default"}, "spec": spec});
-    cluster.client("test").unwrap().api::<Pod>().create(&Pod::from_value(&pod).unwrap()).await.unwrap();
-    tokio::time::sleep(Duration::from_secs(10)).await;
+    create(cluster, "Pod", name, json!({"spec": spec})).await;
+    wait(10).await;
 }
 
 fn nginx() -> Value {

@@ -2,26 +2,17 @@
 
 use std::time::Duration;
 
-use labkit_cluster::spec::{ApiServerSpec, ControlPlaneSpec, NetworkSpec};
+use labkit_cluster::spec::NetworkSpec;
 use labkit_cluster::{Cluster, ClusterSpec, Fault, PreviewHost};
-use labkit_sim::Pace;
 
 use super::host_programs::check;
-use super::{log, run};
+use super::{log, run, spec};
+use crate::{RBAC, with_cluster, with_flags};
 
 /// Runs a test on a cluster with RBAC and network policies.
 fn run_secured<F: Future<Output = ()>>(test: impl FnOnce(Cluster) -> F) {
-    labkit_sim::run(Pace::Virtual, 1, |world| async move {
-        let flags = [("authorization-mode".to_owned(), "Node,RBAC".to_owned())].into();
-        let spec = ClusterSpec {
-            api_server: Some(ApiServerSpec { flags, ..ApiServerSpec::default() }),
-            control_plane: Some(ControlPlaneSpec {}),
-            network: Some(NetworkSpec::default()),
-            ..ClusterSpec::whole(1, 1)
-        };
-        test(Cluster::boot(&world, &spec).await.unwrap()).await;
-        assert_eq!(world.bugs(), [""; 0]);
-    });
+    let spec = ClusterSpec { network: Some(NetworkSpec::default()), ..spec(1) };
+    with_cluster(1, with_flags(spec, &[RBAC]), test);
 }
 
 #[test]

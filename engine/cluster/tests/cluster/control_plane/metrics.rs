@@ -1,12 +1,10 @@
 //! The metrics of the controller manager, the scheduler and the API server.
 
-use labkit_cluster::spec::{ApiServerSpec, ControlPlaneSpec};
-use labkit_cluster::{Cluster, ClusterSpec};
-use labkit_sim::Pace;
 use serde_json::{Value, json};
 
 use super::host_programs::{check, start_pod};
-use super::{AUDIT_POLICY, MANIFESTS, run};
+use super::{AUDIT_POLICY, MANIFESTS, run, spec};
+use crate::{RBAC, create, with_cluster, with_flags};
 
 const MANAGER: &str = "curl -sSk https://127.0.0.1:10257";
 const SCHEDULER: &str = "curl -sSk https://127.0.0.1:10259";
@@ -72,27 +70,13 @@ fn the_scheduler_reports_its_attempts_and_its_pending_pods() {
 
 #[test]
 fn with_rbac_metrics_need_a_permission_and_refusals_are_counted() {
-    let flags = [
-        ("authorization-mode", "Node,RBAC"),
-        ("audit-policy-file", AUDIT_POLICY),
-        ("audit-log-path", "/var/log/audit.log"),
-    ];
-    let flags = flags.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
-    labkit_sim::run(Pace::Virtual, 1, |world| async move {
-        let spec = ClusterSpec {
-            control_plane: Some(ControlPlaneSpec {}),
-            api_server: Some(ApiServerSpec { flags, ..ApiServerSpec::default() }),
-            ..ClusterSpec::whole(1, 1)
-        };
-        let cluster = Cluster::boot(&world, &spec).await.unwrap();
-        let client = cluster.client("test").unwrap();
-        let post = async |path: &str, body: Value| {
-            let (_, body) = client.raw(http::Method::POST, path, Some(body)).await.unwrap();
-            serde_json::from_slice::<Value>(&body).unwrap()
-        };
-        post("/api/v1/namespaces/default/serviceaccounts", json!({"metadata": {"name": "reader"}})).await;
-        let token =
-            post("/api/v1/namespaces/default/serviceaccounts/reader/token", json!({"spec": {}})).await;
+    let flags = [RBAC, ("audit-policy-file", AUDIT_POLICY), ("audit-log-path", "/var/log/audit.log")];
+    with_cluster(1, with_flags(spec(1), &flags), |cluster| async move {
+        create(&cluster, "ServiceAccount", "reader", json!({})).await;
+        let (client, path) =
+            (cluster.client("test").unwrap(), "/api/v1/namespaces/default/serviceaccounts/reader/token");
+        let (_, token) = client.raw(http::Method::POST, path, Some(json!({"spec": {}}))).await.unwrap();
+        let token: Value = serde_json::from_slice(&token).unwrap();
         let token = token["status"]["token"].as_str().unwrap();
         let with_token = |url: &str| format!("{url}/metrics -H 'Authorization: Bearer {token}'");
         for port in [MANAGER, SCHEDULER] {
@@ -113,11 +97,10 @@ fn with_rbac_metrics_need_a_permission_and_refusals_are_counted() {
         )
         .await;
         let binding = json!({
-            "metadata": {"name": "reader"},
             "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "system:monitoring"},
             "subjects": [{"kind": "ServiceAccount", "name": "reader", "namespace": "default"}],
         });
-        post("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", binding).await;
+        create(&cluster, "ClusterRoleBinding", "reader", binding).await;
         check(&cluster, "master", &with_token(SCHEDULER), &["scheduler_pending_pods{"]).await;
         let events = check(&cluster, "master", "grep -c . /var/log/audit.log", &[]).await;
         let expected = [
@@ -127,6 +110,5 @@ fn with_rbac_metrics_need_a_permission_and_refusals_are_counted() {
             &format!("apiserver_audit_event_total {events}"),
         ];
         check(&cluster, "master", &format!("{} | grep -v _request_", with_token(server)), &expected).await;
-        assert_eq!(world.bugs(), [""; 0]);
     });
 }

@@ -9,27 +9,25 @@ mod kubectl;
 mod metrics;
 mod operating;
 
-use std::time::Duration;
-
-use k8s_openapi::api::core::v1::{ConfigMap, Node, Pod};
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use labkit_cluster::client::{Body, Decode, Input, Kind, ListParams, Output, Session};
+use k8s_openapi::api::core::v1::{Node, Pod};
+use labkit_cluster::client::{Body, Input, Output, Session};
 use labkit_cluster::node::{LogOptions, SessionOptions};
-use labkit_cluster::spec::{ApiServerSpec, ControlPlaneSpec, EtcdSpec};
+use labkit_cluster::spec::{ControlPlaneSpec, EtcdSpec};
 use labkit_cluster::{Cluster, ClusterSpec};
-use labkit_sim::Pace;
+use serde_json::json;
+
+use crate::{create, list, readiness, wait, with_cluster, with_flags};
 
 const TLS: &str = "--endpoints=https://127.0.0.1:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt \
                    --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key";
 const MANIFESTS: &str = "/etc/kubernetes/manifests";
 
+fn spec(members: u8) -> ClusterSpec {
+    ClusterSpec { control_plane: Some(ControlPlaneSpec {}), ..ClusterSpec::whole(members, 1) }
+}
+
 fn run<F: Future<Output = ()>>(members: u8, test: impl FnOnce(Cluster) -> F) {
-    labkit_sim::run(Pace::Virtual, 1, |world| async move {
-        let spec = ClusterSpec { control_plane: Some(ControlPlaneSpec {}), ..ClusterSpec::whole(members, 1) };
-        let cluster = Cluster::boot(&world, &spec).await.unwrap();
-        test(cluster).await;
-        assert_eq!(world.bugs(), [""; 0]);
-    });
+    with_cluster(1, spec(members), test);
 }
 
 /// Returns the output and the exit code of a session.
@@ -46,14 +44,7 @@ async fn result_of(mut session: Session) -> (String, i32) {
 }
 
 fn options(command: &str) -> SessionOptions {
-    let command = ["sh", "-c", command].map(str::to_owned).to_vec();
-    SessionOptions {
-        command: Some(command),
-        stdin: true,
-        stdout: true,
-        stderr: true,
-        ..SessionOptions::default()
-    }
+    SessionOptions::on_machine(vec![command.to_owned()], false)
 }
 
 async fn on_node(cluster: &Cluster, node: &str, command: &str) -> String {
@@ -77,11 +68,8 @@ fn log(cluster: &Cluster, component: &str) -> String {
 }
 
 async fn pods(cluster: &Cluster) -> Vec<(String, String)> {
-    let client = cluster.client("test").unwrap();
-    let list = client.list(&Pod::resource(), &ListParams::default()).await.unwrap();
-    let pods = list.items.iter().map(|pod| Pod::from_value(&pod.to_value()).unwrap());
-    let phase = |pod: &Pod| pod.status.as_ref().and_then(|status| status.phase.clone()).unwrap_or_default();
-    pods.map(|pod| (pod.metadata.name.clone().unwrap(), phase(&pod))).collect()
+    let phase = |pod: &labkit_api::Object| pod.str_at(&["status", "phase"]).unwrap_or_default().to_owned();
+    list(cluster, "Pod").await.iter().map(|pod| (pod.metadata.name.clone(), phase(pod))).collect()
 }
 
 #[test]
@@ -143,7 +131,7 @@ fn an_edited_manifest_restarts_the_component_with_its_new_flag() {
     run(1, |cluster| async move {
         let edit = format!("sed -i 's/--v=2/--v=3/' {MANIFESTS}/kube-apiserver.yaml");
         assert_eq!(on_node(&cluster, "master", &edit).await, "");
-        tokio::time::sleep(Duration::from_secs(20)).await;
+        wait(20).await;
         let client = cluster.client("test").unwrap();
         client.api::<Node>().get("", "worker1").await.unwrap();
         assert!(
@@ -159,7 +147,7 @@ fn a_component_without_manifest_is_stopped() {
     run(1, |cluster| async move {
         let command = format!("mv {MANIFESTS}/kube-scheduler.yaml /root");
         on_node(&cluster, "master", &command).await;
-        tokio::time::sleep(Duration::from_secs(5)).await;
+        wait(5).await;
         assert!(!pods(&cluster).await.iter().any(|(name, _)| name == "kube-scheduler-master"));
         let state = |cluster: &Cluster| {
             let all = cluster.components().into_iter();
@@ -167,7 +155,7 @@ fn a_component_without_manifest_is_stopped() {
         };
         assert_eq!(state(&cluster), [labkit_sim::ComponentState::Killed]);
         on_node(&cluster, "master", &format!("mv /root/kube-scheduler.yaml {MANIFESTS}")).await;
-        tokio::time::sleep(Duration::from_secs(5)).await;
+        wait(5).await;
         assert_eq!(state(&cluster), [labkit_sim::ComponentState::Running]);
     });
 }
@@ -177,7 +165,7 @@ fn a_wrong_flag_crashes_the_component_with_its_reason() {
     run(1, |cluster| async move {
         let file = format!("{MANIFESTS}/kube-scheduler.yaml");
         on_node(&cluster, "master", &format!("sed -i 's/--leader-elect=true/--leader=true/' {file}")).await;
-        tokio::time::sleep(Duration::from_secs(20)).await;
+        wait(20).await;
         assert!(log(&cluster, "kube-scheduler").starts_with("Error: unknown flag: --leader"));
     });
 }
@@ -187,7 +175,7 @@ fn a_killed_component_is_restarted_by_its_kubelet() {
     run(1, |cluster| async move {
         let fault = labkit_cluster::Fault::Kill("controllerManager/0".to_owned());
         let killed = cluster.inject(&fault).await.unwrap();
-        tokio::time::sleep(Duration::from_secs(10)).await;
+        wait(10).await;
         let pod = cluster.client("test").unwrap().api::<Pod>();
         let pod = pod.get("kube-system", "kube-controller-manager-master").await.unwrap();
         let statuses = pod.status.unwrap().container_statuses.unwrap();
@@ -201,10 +189,8 @@ fn a_stopped_kubelet_leaves_the_node_not_ready() {
     run(1, |cluster| async move {
         assert!(on_node(&cluster, "worker1", "systemctl status kubelet").await.contains("active (running)"));
         on_node(&cluster, "worker1", "systemctl stop kubelet").await;
-        tokio::time::sleep(Duration::from_secs(60)).await;
-        let node = cluster.client("test").unwrap().api::<Node>().get("", "worker1").await.unwrap();
-        let conditions = node.status.unwrap().conditions.unwrap();
-        assert!(conditions.iter().any(|one| one.type_ == "Ready" && one.status == "Unknown"));
+        wait(60).await;
+        assert_eq!(readiness(&cluster, "worker1").await["status"], "Unknown");
         assert_eq!(
             on_node(&cluster, "worker1", "systemctl start kubelet; systemctl is-active kubelet").await,
             "active\n"
@@ -218,7 +204,7 @@ fn containers_are_listed_and_stopped_on_their_node() {
         let command = "crictl stop $(crictl ps | grep kube-scheduler | cut -d' ' -f1)";
         let stopped = on_node(&cluster, "master", command).await;
         assert_eq!(stopped.trim().len(), 13, "{stopped}");
-        tokio::time::sleep(Duration::from_secs(5)).await;
+        wait(5).await;
         let all = on_node(&cluster, "master", "crictl ps -a | grep kube-scheduler").await;
         assert_eq!((all.matches("Exited").count(), all.matches("Running").count()), (1, 1), "{all}");
     });
@@ -246,25 +232,11 @@ rules:
 #[test]
 fn the_audit_log_is_a_file_of_the_node() {
     let flags = [("audit-policy-file", AUDIT_POLICY), ("audit-log-path", "/var/log/kubernetes/audit.log")];
-    let flags = flags.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
-    labkit_sim::run(Pace::Virtual, 1, |world| async move {
-        let spec = ClusterSpec {
-            control_plane: Some(ControlPlaneSpec {}),
-            api_server: Some(ApiServerSpec { flags, ..ApiServerSpec::default() }),
-            ..ClusterSpec::whole(1, 1)
-        };
-        let cluster = Cluster::boot(&world, &spec).await.unwrap();
-        let client = cluster.client("test").unwrap();
-        let create = async |name: &str| {
-            let (name, namespace) = (Some(name.to_owned()), Some("default".to_owned()));
-            let metadata = ObjectMeta { name, namespace, ..ObjectMeta::default() };
-            let map = ConfigMap { metadata, ..ConfigMap::default() };
-            client.api::<ConfigMap>().create(&map).await.unwrap();
-        };
+    with_cluster(1, with_flags(spec(1), &flags), |cluster| async move {
         let logged =
             async || on_node(&cluster, "master", "grep -c configmaps /var/log/kubernetes/audit.log").await;
         let before: u32 = logged().await.trim().parse().unwrap();
-        create("a").await;
+        create(&cluster, "ConfigMap", "a", json!({})).await;
         assert_eq!(logged().await, format!("{}\n", before + 1));
         let manifest = format!("{MANIFESTS}/kube-apiserver.yaml");
         let shown = on_node(&cluster, "master", &format!("grep audit-policy {manifest}")).await;
@@ -274,17 +246,16 @@ fn the_audit_log_is_a_file_of_the_node() {
         let none = "sed -i 's/level: Metadata/level: None/' /etc/kubernetes/audit-policy.yaml";
         let stop = "crictl stop $(crictl ps | grep kube-apiserver | cut -d' ' -f1)";
         on_node(&cluster, "master", &format!("{none} && {stop}")).await;
-        tokio::time::sleep(Duration::from_secs(30)).await;
-        create("b").await;
+        wait(30).await;
+        create(&cluster, "ConfigMap", "b", json!({})).await;
         assert_eq!(logged().await, format!("{}\n", before + 1));
 
         // Without its mount, the container has no such file.
         let path = "sed -i 's/audit-policy-file=.*/audit-policy-file=\\/etc\\/other.yaml/'";
         on_node(&cluster, "master", &format!("touch /etc/other.yaml && {path} {manifest}")).await;
-        tokio::time::sleep(Duration::from_secs(30)).await;
+        wait(30).await;
         let error = "Error: loading audit policy file: failed to read file path \"/etc/other.yaml\": open /etc/other.yaml: \
                      No such file or directory";
         assert!(log(&cluster, "kube-apiserver").contains(error), "{}", log(&cluster, "kube-apiserver"));
-        assert_eq!(world.bugs(), [""; 0]);
     });
 }

@@ -1,14 +1,9 @@
 //! What operators do on a node: etcd's backup and restore, and the kubelet's configuration.
 
-use std::time::Duration;
-
 use labkit_cluster::Cluster;
 
 use super::{MANIFESTS, TLS, log, on_node, run};
-
-pub(super) async fn wait(seconds: u64) {
-    tokio::time::sleep(Duration::from_secs(seconds)).await;
-}
+use crate::wait;
 
 async fn deployments(cluster: &Cluster, node: &str) -> String {
     on_node(cluster, node, "kubectl get deployments --no-headers | awk '{print $1, $2}'").await
