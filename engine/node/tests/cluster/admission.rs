@@ -24,11 +24,11 @@ fn a_pod_that_does_not_fit_its_node_fails() {
         assert!(cluster.events("second").await.contains(&format!("OutOfcpu: {message}")));
 
         cluster.delete("first", None).await;
-        cluster.until("the first is gone", async |cluster| cluster.get("first").await.is_null()).await;
+        cluster.until_gone("first").await;
         cluster.pod("third", bound("2", json!({}))).await;
         cluster.until_ready("third").await;
         cluster.delete("second", None).await;
-        cluster.until("the second is gone", async |cluster| cluster.get("second").await.is_null()).await;
+        cluster.until_gone("second").await;
         assert_eq!(cluster.records("StartContainer").len(), 2);
     });
 }

@@ -16,22 +16,16 @@ async fn get(cluster: &TestCluster, pod: &str, port: u16, target: &str) -> Optio
 }
 
 async fn start(cluster: &TestCluster, pod: &str, arguments: Value) {
-    cluster.container(pod, AGNHOST, json!({"args": arguments})).await;
-    cluster.until_ready(pod).await;
+    cluster.start(pod, AGNHOST, json!({"args": arguments})).await;
 }
 
 #[test]
 fn test_webserver_serves_the_files_of_its_container() {
     test_cluster::run(1, 1, |cluster| async move {
         let probe = json!({"httpGet": {"path": "/localhost.crt", "port": 80}, "periodSeconds": 1});
-        cluster.container("web", AGNHOST, json!({"args": ["test-webserver"], "readinessProbe": probe})).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", AGNHOST, json!({"args": ["test-webserver"], "readinessProbe": probe})).await;
         assert_eq!(cluster.exec("web", &["mv", "/localhost.crt", "/tmp/"]).await, "");
-        cluster
-            .until("the probe fails", async |cluster| {
-                cluster.get("web").await["status"]["containerStatuses"][0]["ready"] == false
-            })
-            .await;
+        cluster.until_condition("web", "Ready", "False").await;
         let missing = Some((404, "404 page not found\n".to_owned()));
         assert_eq!(get(&cluster, "web", 80, "/localhost.crt").await, missing);
         let listing = Some((200, "<pre>\n<a href=\"localhost.crt\">localhost.crt</a>\n</pre>\n".to_owned()));
@@ -44,10 +38,9 @@ fn a_grpc_server_fails_its_probe_after_its_delay() {
     test_cluster::run(1, 1, |cluster| async move {
         let arguments = json!(["grpc-health-checking", "--delay-unhealthy-sec=20"]);
         let probe = json!({"grpc": {"port": 5000}, "periodSeconds": 1});
-        cluster.container("db", AGNHOST, json!({"args": arguments, "readinessProbe": probe})).await;
-        cluster.until_ready("db").await;
+        cluster.start("db", AGNHOST, json!({"args": arguments, "readinessProbe": probe})).await;
         tokio::time::sleep(Duration::from_secs(25)).await;
-        assert_eq!(cluster.get("db").await["status"]["containerStatuses"][0]["ready"], false);
+        assert_eq!(cluster.container_status("db").await["ready"], false);
     });
 }
 
@@ -77,12 +70,8 @@ fn netexec_answers_and_exits_on_request() {
             assert_eq!(get(&cluster, "web", 8080, target).await, Some((code, body.to_owned())), "{target}");
         }
         get(&cluster, "web", 8080, "/exit?code=3&wait=2s").await.unwrap();
-        cluster
-            .until("it has exited", async |cluster| {
-                let last = &cluster.get("web").await["status"]["containerStatuses"][0]["lastState"];
-                last["terminated"]["exitCode"] == 3
-            })
-            .await;
+        cluster.until_restarted("web").await;
+        assert_eq!(cluster.container_status("web").await["lastState"]["terminated"]["exitCode"], 3);
     });
 }
 

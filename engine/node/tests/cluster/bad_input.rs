@@ -25,6 +25,6 @@ fn endless_scripts_take_bounded_memory_and_let_time_pass() {
             assert!(cluster.log(name).contains("No space left on device"), "{name}: {}", cluster.log(name));
         }
         cluster.delete("loop", Some(1)).await;
-        cluster.until("the loop is killed", async |cluster| cluster.get("loop").await.is_null()).await;
+        cluster.until_gone("loop").await;
     });
 }

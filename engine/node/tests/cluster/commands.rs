@@ -5,13 +5,7 @@ use std::time::Duration;
 use labkit_node::SessionOptions;
 use serde_json::{Value, json};
 
-use crate::test_cluster::{self, TestCluster};
-
-fn once(container: Value) -> Value {
-    let mut spec = json!({"restartPolicy": "Never", "containers": [{"name": "c", "image": "busybox"}]});
-    labkit_api::patch::merge_patch(&mut spec["containers"][0], &container);
-    spec
-}
+use crate::test_cluster::{self, TestCluster, once};
 
 fn terminated(pod: &Value) -> Value {
     pod["status"]["containerStatuses"][0]["state"]["terminated"].clone()
@@ -65,10 +59,8 @@ fn a_misspelt_command_cannot_start() {
         let pod = cluster.get("typo").await;
         let last = &pod["status"]["containerStatuses"][0]["lastState"]["terminated"];
         assert_eq!((&last["reason"], &last["exitCode"]), (&json!("StartError"), &json!(128)));
-        assert_eq!(
-            (&last["message"], &last["startedAt"]),
-            (&json!(expected), &json!("1970-01-01T00:00:00Z"))
-        );
+        assert_eq!(last["message"], expected);
+        assert_eq!(last["startedAt"], "1970-01-01T00:00:00Z");
         assert!(cluster.events("typo").await.contains(&format!("Failed: Error: {expected}")));
 
         cluster.pod("once", once(json!({"args": ["slep", "60"]}))).await;
@@ -85,11 +77,9 @@ fn a_shell_can_start_the_images_own_program() {
         let script = "sleep 5; nginx -g 'daemon off;'";
         let probe = json!({"httpGet": {"path": "/", "port": 80}, "periodSeconds": 1});
         let command = json!({"command": ["bash", "-c", script], "readinessProbe": probe});
-        cluster.container("web", "nginx", command).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "nginx", command).await;
         assert_eq!(cluster.log("web"), "start worker processes\n");
-        let events = cluster.events("web").await;
-        assert!(events.iter().any(|event| event.contains("connection refused")), "{events:#?}");
+        cluster.expect_event("web", "connection refused").await;
     });
 }
 
@@ -99,8 +89,7 @@ fn an_unknown_image_serves_the_ports_that_its_pod_names() {
         let probe = json!({"httpGet": {"path": "/ready", "port": "web"}, "periodSeconds": 1});
         let ports = json!([{"name": "web", "containerPort": 8090}]);
         let container = json!({"ports": ports, "readinessProbe": probe});
-        cluster.container("ledger", "registry.example/ledger:2.1", container).await;
-        cluster.until_ready("ledger").await;
+        cluster.start("ledger", "registry.example/ledger:2.1", container).await;
     });
 }
 
@@ -110,18 +99,13 @@ fn an_exec_probe_reads_the_files_of_its_container() {
         let probe = json!({"exec": {"command": ["cat", "/tmp/burning"]}, "periodSeconds": 1});
         let script = "touch /tmp/burning; sleep 60; rm /tmp/burning; sleep 3600";
         let container = json!({"command": ["sh", "-c", script], "livenessProbe": probe});
-        cluster.container("lamp", "busybox", container).await;
-        cluster.until_ready("lamp").await;
+        cluster.start("lamp", "busybox", container).await;
         tokio::time::sleep(Duration::from_secs(50)).await;
         let failures = async |cluster: &TestCluster| {
             cluster.events("lamp").await.iter().filter(|event| event.starts_with("Unhealthy")).count()
         };
         assert_eq!(failures(&cluster).await, 0);
-        cluster
-            .until("it is restarted", async |cluster| {
-                cluster.get("lamp").await["status"]["containerStatuses"][0]["restartCount"] == 1
-            })
-            .await;
+        cluster.until_restarted("lamp").await;
         assert!(failures(&cluster).await > 0);
     });
 }
@@ -136,24 +120,21 @@ fn a_pod_fails_at_its_deadline() {
         cluster.until_ready("short").await;
         let pod = cluster.until_phase("short", "Failed").await;
         let message = "Pod was active on the node longer than the specified deadline";
-        assert_eq!(
-            (&pod["status"]["reason"], &pod["status"]["message"]),
-            (&json!("DeadlineExceeded"), &json!(message))
-        );
+        assert_eq!(pod["status"]["reason"], "DeadlineExceeded");
+        assert_eq!(pod["status"]["message"], message);
         assert!(cluster.events("short").await.contains(&format!("DeadlineExceeded: {message}")));
         tokio::time::sleep(Duration::from_secs(600)).await;
         assert_eq!(cluster.get("short").await["status"], pod["status"], "it stays as it is");
         assert_eq!(cluster.records("StartContainer").len(), 1);
         cluster.delete("short", None).await;
-        cluster.until("it is gone", async |cluster| cluster.get("short").await.is_null()).await;
+        cluster.until_gone("short").await;
     });
 }
 
 #[test]
 fn the_tools_for_packet_rules_only_list_those_of_the_pods_namespace() {
     test_cluster::run(1, 1, |cluster| async move {
-        cluster.container("web", "nginx", json!({})).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "nginx", json!({})).await;
         for (script, printed) in [
             (
                 "iptables-save -t filter",

@@ -9,11 +9,10 @@ use crate::test_cluster::{self, field};
 #[test]
 fn a_deleted_pod_disappears_after_its_containers_have_stopped() {
     test_cluster::run(1, 1, |cluster| async move {
-        cluster.container("web", "nginx", json!({})).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "nginx", json!({})).await;
         cluster.delete("web", None).await;
         let asked = cluster.world.clock().elapsed();
-        cluster.until("it is gone", async |cluster| cluster.get("web").await.is_null()).await;
+        cluster.until_gone("web").await;
         assert!(cluster.world.clock().elapsed() - asked < Duration::from_secs(1), "nginx heeds SIGTERM");
         assert_eq!(cluster.events("web").await.last().unwrap(), "Killing: Stopping container c");
         let deletes = cluster.records("DELETE");
@@ -38,13 +37,13 @@ fn a_container_that_ignores_sigterm_is_killed_after_the_grace_period() {
         let asked = cluster.world.clock().elapsed();
         cluster.delete("slow", None).await;
         cluster.delete("hurried", None).await;
-        cluster.until("the first is gone", async |cluster| cluster.get("slow").await.is_null()).await;
+        cluster.until_gone("slow").await;
         assert_eq!((cluster.world.clock().elapsed() - asked).as_secs(), 10);
         let died = cluster.records("ContainerDied");
         assert_eq!(field(&died[0], "exitCode"), 137);
         assert!(cluster.get("hurried").await["metadata"]["deletionTimestamp"].is_string());
         cluster.delete("hurried", Some(15)).await;
-        cluster.until("the second is gone", async |cluster| cluster.get("hurried").await.is_null()).await;
+        cluster.until_gone("hurried").await;
         assert_eq!(
             (cluster.world.clock().elapsed() - asked).as_secs(),
             15,
@@ -56,13 +55,10 @@ fn a_container_that_ignores_sigterm_is_killed_after_the_grace_period() {
 #[test]
 fn a_force_deleted_pod_disappears_at_once_and_its_containers_stop() {
     test_cluster::run(1, 1, |cluster| async move {
-        cluster.container("web", "nginx", json!({})).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "nginx", json!({})).await;
         cluster.delete("web", Some(0)).await;
         assert_eq!(cluster.get("web").await, Value::Null);
-        cluster
-            .until("its container ended", async |cluster| !cluster.records("ContainerDied").is_empty())
-            .await;
+        cluster.until_records("ContainerDied", 1).await;
     });
 }
 
@@ -70,9 +66,9 @@ fn a_force_deleted_pod_disappears_at_once_and_its_containers_stop() {
 fn a_pod_deleted_while_its_image_is_pulled_never_starts() {
     test_cluster::run(1, 1, |cluster| async move {
         cluster.container("web", "nginx", json!({})).await;
-        cluster.until("the image is pulled", async |cluster| !cluster.records("PullImage").is_empty()).await;
+        cluster.until_records("PullImage", 1).await;
         cluster.delete("web", None).await;
-        cluster.until("it is gone", async |cluster| cluster.get("web").await.is_null()).await;
+        cluster.until_gone("web").await;
         assert!(cluster.records("StartContainer").is_empty());
     });
 }

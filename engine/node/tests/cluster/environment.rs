@@ -16,8 +16,7 @@ fn variables_come_from_objects_fields_and_services() {
             {"name": "PLATE", "value": "$(UNIT) on $(NODE)"},
         ]);
         let from = json!([{"secretRef": {"name": "key"}, "prefix": "KEY_"}]);
-        cluster.container("web", "nginx", json!({"env": env, "envFrom": from})).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "nginx", json!({"env": env, "envFrom": from})).await;
         let printed = cluster.exec("web", &["env"]).await;
         let ip = cluster.get("web").await["status"]["podIP"].as_str().unwrap().to_owned();
         for line in [

@@ -9,8 +9,7 @@ use crate::test_cluster::{self, condition};
 #[test]
 fn a_greedy_pod_is_evicted() {
     test_cluster::run(1, 1, |cluster| async move {
-        cluster.container("calm", "nginx", json!({})).await;
-        cluster.until_ready("calm").await;
+        cluster.start("calm", "nginx", json!({})).await;
         let arguments = json!(["--vm", "1", "--vm-bytes", "7800M"]);
         cluster
             .container("greedy", "polinux/stress", json!({"command": ["stress"], "args": arguments}))
@@ -18,10 +17,8 @@ fn a_greedy_pod_is_evicted() {
         let pod = cluster.until_phase("greedy", "Failed").await;
         let message = "The node was low on resource: memory. Threshold quantity: 100Mi, available: 36Mi. Container c was \
                        using 7800Mi, request is 0, has larger consumption of memory. ";
-        assert_eq!(
-            (&pod["status"]["reason"], &pod["status"]["message"]),
-            (&json!("Evicted"), &json!(message))
-        );
+        assert_eq!(pod["status"]["reason"], "Evicted");
+        assert_eq!(pod["status"]["message"], message);
         assert_eq!(condition(&pod, "DisruptionTarget")["reason"], "TerminationByKubelet");
         assert!(cluster.events("greedy").await.contains(&format!("Evicted: {message}")));
         tokio::time::sleep(Duration::from_secs(20)).await;
@@ -30,8 +27,7 @@ fn a_greedy_pod_is_evicted() {
         assert_eq!(cluster.get("calm").await["status"]["phase"], "Running");
         tokio::time::sleep(Duration::from_secs(320)).await;
         assert_eq!(pressure().await["status"], "False", "the pressure has ended five minutes ago");
-        let events = cluster.events("worker1").await;
-        assert!(events.iter().any(|event| event.starts_with("NodeHasInsufficientMemory")), "{events:#?}");
+        cluster.expect_event("worker1", "NodeHasInsufficientMemory").await;
     });
 }
 
@@ -73,10 +69,8 @@ fn a_pod_that_exceeds_a_storage_limit_is_evicted() {
             let name = format!("pod{number}");
             cluster.pod(&name, with_empty_dir(containers, empty_dir)).await;
             let pod = cluster.until_phase(&name, "Failed").await;
-            assert_eq!(
-                (&pod["status"]["reason"], &pod["status"]["message"]),
-                (&json!("Evicted"), &json!(message))
-            );
+            assert_eq!(pod["status"]["reason"], "Evicted");
+            assert_eq!(pod["status"]["message"], message);
             assert_eq!(condition(&pod, "DisruptionTarget"), Value::Null);
         }
         tokio::time::sleep(Duration::from_secs(60)).await;
@@ -125,9 +119,7 @@ fn a_full_disk_evicts_pods_in_order_and_rejects_new_ones() {
         }
         let pressure = async || condition(&cluster.node("worker1").await, "DiskPressure");
         assert_eq!(pressure().await["reason"], "KubeletHasDiskPressure");
-        cluster
-            .pod("new", json!({"nodeName": "worker1", "containers": [{"name": "c", "image": "nginx"}]}))
-            .await;
+        cluster.pod("new", json!({"nodeName": "worker1"})).await;
         let new = cluster.until_phase("new", "Failed").await;
         assert_eq!(new["status"]["message"], "Pod was rejected: The node had condition: [DiskPressure]. ");
         tokio::time::sleep(Duration::from_secs(60)).await;

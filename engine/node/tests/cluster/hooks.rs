@@ -18,12 +18,11 @@ fn hooks_run_after_the_start_and_before_the_stop() {
         let script = "trap 'echo stop; exit 0' TERM; while true; do sleep 1; done";
         let exec = |script: &str| json!({"exec": {"command": ["sh", "-c", script]}});
         let lifecycle = json!({"postStart": exec("echo started > /proc/1/fd/1"), "preStop": exec("sleep 5")});
-        cluster.container("web", "busybox", with_hooks(script, lifecycle)).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "busybox", with_hooks(script, lifecycle)).await;
         assert_eq!(cluster.log("web"), "started\n");
         let asked = cluster.world.clock().elapsed();
         cluster.delete("web", None).await;
-        cluster.until("it is gone", async |cluster| cluster.get("web").await.is_null()).await;
+        cluster.until_gone("web").await;
         let took = cluster.world.clock().elapsed() - asked;
         assert!((5..8).contains(&took.as_secs()), "the hook delays SIGTERM: {took:?}");
     });
@@ -34,8 +33,7 @@ fn an_http_hook_waits_for_a_server_that_sends_a_request_itself() {
     test_cluster::run(1, 1, |cluster| async move {
         let dial = json!({"httpGet": {"port": 8080, "path": "/dial?host=127.0.0.1&port=8080&request=echo%3Fmsg%3Dhi"}});
         let container = json!({"args": ["netexec"], "lifecycle": {"postStart": dial}});
-        cluster.container("web", "registry.k8s.io/e2e-test-images/agnhost", container).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "registry.k8s.io/e2e-test-images/agnhost", container).await;
         assert!(cluster.log("web").contains("GET /echo?msg=hi\n"), "{}", cluster.log("web"));
     });
 }
@@ -64,7 +62,7 @@ fn a_pre_stop_hook_shares_the_grace_period() {
             cluster.until_ready(name).await;
             let asked = cluster.world.clock().elapsed();
             cluster.delete(name, None).await;
-            cluster.until("it is gone", async |cluster| cluster.get(name).await.is_null()).await;
+            cluster.until_gone(name).await;
             let took = cluster.world.clock().elapsed() - asked;
             assert!(expected.contains(&took.as_secs()), "{name}: {took:?}");
         };

@@ -25,7 +25,7 @@ fn the_pull_of_a_missing_image_backs_off() {
         let error = "rpc error: code = NotFound desc = failed to pull and unpack image \
                      \"docker.io/library/nginx:missing\": failed to resolve reference \
                      \"docker.io/library/nginx:missing\": docker.io/library/nginx:missing: not found";
-        let waiting = &cluster.get("web").await["status"]["containerStatuses"][0]["state"]["waiting"];
+        let waiting = &cluster.container_status("web").await["state"]["waiting"];
         assert_eq!(
             waiting["message"],
             json!(format!("Back-off pulling image \"nginx:missing\": ErrImagePull: {error}"))
@@ -49,26 +49,13 @@ fn the_pull_of_a_missing_image_backs_off() {
 fn the_pull_policy_decides_whether_an_image_is_pulled() {
     test_cluster::run(1, 1, |cluster| async move {
         cluster.container("never", "nginx:1.27", json!({"imagePullPolicy": "Never"})).await;
-        cluster
-            .until("it cannot start", async |cluster| {
-                let waiting =
-                    &cluster.get("never").await["status"]["containerStatuses"][0]["state"]["waiting"];
-                waiting["reason"] == "ErrImageNeverPull"
-            })
-            .await;
-        cluster.container("first", "nginx:1.27", json!({})).await;
-        cluster.until_ready("first").await;
-        cluster.container("second", "nginx:1.27", json!({})).await;
-        cluster.until_ready("second").await;
+        cluster.until_waiting("never", "ErrImageNeverPull").await;
+        cluster.start("first", "nginx:1.27", json!({})).await;
+        cluster.start("second", "nginx:1.27", json!({})).await;
         let present = "Pulled: Container image \"nginx:1.27\" already present on machine and can be accessed by the pod";
         assert_eq!(cluster.events("second").await[1], present);
         cluster.container("bad", "Nginx", json!({})).await;
-        cluster
-            .until("the name is refused", async |cluster| {
-                let waiting = &cluster.get("bad").await["status"]["containerStatuses"][0]["state"]["waiting"];
-                waiting["reason"] == "InvalidImageName"
-            })
-            .await;
+        cluster.until_waiting("bad", "InvalidImageName").await;
     });
 }
 
@@ -111,8 +98,7 @@ fn a_database_needs_its_password_and_opens_its_port() {
         ] {
             let probe = json!({"tcpSocket": {"port": port}});
             let settings = json!({"env": [{"name": variable, "value": "x"}], "readinessProbe": probe});
-            cluster.container(image, image, settings).await;
-            cluster.until_ready(image).await;
+            cluster.start(image, image, settings).await;
             assert_eq!(cluster.exec(image, &["sh", "-c", client]).await, answer);
             assert_eq!(
                 cluster.machine("worker1").http_get(address(&cluster, image).await, port, "/").await,
@@ -139,8 +125,7 @@ fn httpd_of_busybox_serves_a_directory() {
             let probe = json!({"httpGet": {"port": 8080}});
             let settings =
                 json!({"command": ["sh", "-c", format!("{prepare}; {start}")], "readinessProbe": probe});
-            cluster.container(pod, "busybox", settings).await;
-            cluster.until_ready(pod).await;
+            cluster.start(pod, "busybox", settings).await;
             let (machine, address) = (cluster.machine("worker1"), address(&cluster, pod).await);
             assert_eq!(machine.http_get(address, 8080, "/").await, Some((200, "hello\n".to_owned())));
             assert_eq!(machine.http_get(address, 8080, "/empty/").await.unwrap().0, 404);

@@ -18,8 +18,7 @@ fn renewals(cluster: &test_cluster::TestCluster) -> usize {
 #[test]
 fn containers_survive_a_restart_of_the_kubelet() {
     test_cluster::run(1, 1, |cluster| async move {
-        cluster.container("web", "nginx", json!({})).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "nginx", json!({})).await;
         cluster.kill_kubelet("worker1").await;
         let before = (renewals(&cluster), cluster.get("web").await["status"].clone());
         cluster.container("later", "nginx", json!({})).await;
@@ -42,14 +41,13 @@ fn containers_survive_a_restart_of_the_kubelet() {
 #[test]
 fn a_pod_deleted_while_the_kubelet_is_stopped_disappears_after_its_restart() {
     test_cluster::run(1, 1, |cluster| async move {
-        cluster.container("web", "nginx", json!({})).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "nginx", json!({})).await;
         cluster.kill_kubelet("worker1").await;
         cluster.delete("web", None).await;
         tokio::time::sleep(Duration::from_secs(60)).await;
         assert!(cluster.get("web").await["metadata"]["deletionTimestamp"].is_string());
         cluster.start_kubelet("worker1");
-        cluster.until("it is gone", async |cluster| cluster.get("web").await.is_null()).await;
+        cluster.until_gone("web").await;
         assert_eq!(cluster.records("ContainerDied").len(), 1);
     });
 }
@@ -57,22 +55,18 @@ fn a_pod_deleted_while_the_kubelet_is_stopped_disappears_after_its_restart() {
 #[test]
 fn a_pod_force_deleted_while_the_kubelet_is_stopped_ends_after_its_restart() {
     test_cluster::run(1, 1, |cluster| async move {
-        cluster.container("web", "nginx", json!({})).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "nginx", json!({})).await;
         cluster.kill_kubelet("worker1").await;
         cluster.delete("web", Some(0)).await;
         cluster.start_kubelet("worker1");
-        cluster
-            .until("its container ended", async |cluster| !cluster.records("ContainerDied").is_empty())
-            .await;
+        cluster.until_records("ContainerDied", 1).await;
     });
 }
 
 #[test]
 fn pods_restart_after_a_loss_of_power() {
     test_cluster::run(1, 1, |cluster| async move {
-        cluster.container("web", "nginx", json!({})).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "nginx", json!({})).await;
         cluster.kill_kubelet("worker1").await;
         cluster.machine("worker1").power_off().await;
         let before = renewals(&cluster);
@@ -87,32 +81,19 @@ fn pods_restart_after_a_loss_of_power() {
         );
         cluster.machine("worker1").power_on();
         cluster.start_kubelet("worker1");
-        cluster
-            .until("it was restarted", async |cluster| {
-                let container = &cluster.get("web").await["status"]["containerStatuses"][0];
-                container["ready"] == true && container["restartCount"] == 1
-            })
-            .await;
-        let container = &cluster.get("web").await["status"]["containerStatuses"][0];
+        cluster.until_restarted("web").await;
+        cluster.until_ready("web").await;
+        let container = &cluster.container_status("web").await;
         assert_eq!(container["lastState"]["terminated"]["exitCode"], 255);
-        let events = cluster.events("web").await;
-        assert!(
-            events.iter().any(|event| event.starts_with("SandboxChanged: Pod sandbox changed")),
-            "{events:#?}"
-        );
-        let events = cluster.events("worker1").await;
-        assert!(
-            events.iter().any(|event| event.starts_with("Rebooted: Node worker1 has been rebooted")),
-            "{events:#?}"
-        );
+        cluster.expect_event("web", "SandboxChanged: Pod sandbox changed").await;
+        cluster.expect_event("worker1", "Rebooted: Node worker1 has been rebooted").await;
     });
 }
 
 #[test]
 fn a_kubelet_catches_up_after_a_network_partition() {
     test_cluster::run(1, 1, |cluster| async move {
-        cluster.container("web", "nginx", json!({})).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "nginx", json!({})).await;
         let groups = ["kubelet/worker1", "apiServer/0"].map(|name| BTreeSet::from([name.to_owned()]));
         let cut = cluster.world.network().add(Rule::Partition { groups: groups.to_vec() });
         cluster.container("later", "nginx", json!({})).await;
@@ -123,7 +104,7 @@ fn a_kubelet_catches_up_after_a_network_partition() {
         cluster.world.network().remove(cut);
         let healed = cluster.world.clock().elapsed();
         cluster.until_ready("later").await;
-        cluster.until("it is gone", async |cluster| cluster.get("web").await.is_null()).await;
+        cluster.until_gone("web").await;
         assert!(cluster.world.clock().elapsed() - healed < Duration::from_secs(60));
     });
 }

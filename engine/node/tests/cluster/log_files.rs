@@ -7,8 +7,7 @@ use crate::test_cluster;
 #[test]
 fn logs_are_files_until_their_pod_is_removed() {
     test_cluster::run(1, 1, |cluster| async move {
-        cluster.container("early", "nginx", json!({})).await;
-        cluster.until_ready("early").await;
+        cluster.start("early", "nginx", json!({})).await;
         let uid = cluster.get("early").await["metadata"]["uid"].as_str().unwrap().to_owned();
         let line =
             cluster.on_node(&format!("cut -d ' ' -f 2- /var/log/pods/default_early_{uid}/c/0.log")).await;

@@ -15,10 +15,8 @@ fn a_kubelet_registers_its_node() {
         assert_eq!(node["status"]["capacity"]["memory"], "8Gi");
         assert_eq!(node["status"]["addresses"][0], json!({"type": "InternalIP", "address": "10.0.0.11"}));
         let ready = condition(&node, "Ready");
-        assert_eq!(
-            (&ready["reason"], &ready["message"]),
-            (&json!("KubeletReady"), &json!("kubelet is posting ready status"))
-        );
+        assert_eq!(ready["reason"], "KubeletReady");
+        assert_eq!(ready["message"], "kubelet is posting ready status");
         let events = cluster.events("worker1").await;
         assert_eq!(events[0], "Starting: Starting kubelet.");
         assert_eq!(events[1], "NodeHasSufficientMemory: Node worker1 status is now: NodeHasSufficientMemory");
@@ -46,8 +44,7 @@ fn the_lease_is_renewed_every_ten_seconds_and_the_status_rarely() {
 #[test]
 fn a_pulled_image_is_reported_at_the_next_status_update() {
     test_cluster::run(1, 1, |cluster| async move {
-        cluster.container("web", "nginx", json!({})).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "nginx", json!({})).await;
         tokio::time::sleep(Duration::from_secs(11)).await;
         let images = cluster.node("worker1").await["status"]["images"].clone();
         assert_eq!(images, json!([{"names": ["docker.io/library/nginx:latest"], "sizeBytes": 72_000_000}]));
@@ -70,11 +67,6 @@ fn a_node_marked_unknown_reports_that_it_is_ready_again() {
                 condition(&cluster.node("worker1").await, "Ready")["status"] == "True"
             })
             .await;
-        assert!(
-            cluster
-                .events("worker1")
-                .await
-                .contains(&"NodeReady: Node worker1 status is now: NodeReady".to_owned())
-        );
+        cluster.expect_event("worker1", "NodeReady: Node worker1 status is now: NodeReady").await;
     });
 }

@@ -9,8 +9,7 @@ use crate::test_cluster::{self, condition, field};
 #[test]
 fn a_pod_is_scheduled_and_started_with_events() {
     test_cluster::run(1, 3, |cluster| async move {
-        cluster.container("web", "nginx", json!({})).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "nginx", json!({})).await;
         let pod = cluster.get("web").await;
         let node = pod["spec"]["nodeName"].as_str().unwrap().to_owned();
         let events = cluster.events("web").await;
@@ -43,8 +42,7 @@ fn a_pod_is_scheduled_and_started_with_events() {
 #[test]
 fn a_starting_pod_is_written_four_times() {
     test_cluster::run(1, 1, |cluster| async move {
-        cluster.container("web", "nginx", json!({})).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "nginx", json!({})).await;
         tokio::time::sleep(Duration::from_secs(60)).await;
         let writes: Vec<String> = ["POST", "PATCH", "PUT", "DELETE"]
             .iter()
@@ -73,8 +71,7 @@ fn a_starting_pod_is_written_four_times() {
 #[test]
 fn the_kubelet_calls_the_runtime_in_order() {
     test_cluster::run(1, 1, |cluster| async move {
-        cluster.container("web", "nginx", json!({})).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "nginx", json!({})).await;
         let asked: Vec<String> = cluster
             .world
             .trace()
@@ -103,12 +100,8 @@ fn init_containers_run_in_order_before_the_others() {
         let started: Vec<Value> =
             cluster.records("StartContainer").iter().map(|record| field(record, "container")).collect();
         assert_eq!(started, ["i1", "i2", "c"]);
-        let events = cluster.events("web").await;
-        assert!(
-            events
-                .contains(&"Pulled: Container image \"busybox:1.36\" already present on machine and can be accessed by the pod".to_owned()),
-            "{events:#?}"
-        );
+        let present = "Pulled: Container image \"busybox:1.36\" already present on machine and can be accessed by the pod";
+        cluster.expect_event("web", present).await;
     });
 }
 
@@ -121,23 +114,14 @@ fn a_finished_pod_succeeds_or_fails() {
         };
         cluster.pod("good", once("echo hello; sleep 2")).await;
         cluster.pod("bad", once("sleep 2; exit 3")).await;
-        cluster
-            .until("both are done", async |cluster| {
-                cluster.get("good").await["status"]["phase"] == "Succeeded"
-                    && cluster.get("bad").await["status"]["phase"] == "Failed"
-            })
-            .await;
-        let (good, bad) = (cluster.get("good").await, cluster.get("bad").await);
+        let good = cluster.until_phase("good", "Succeeded").await;
+        let bad = cluster.until_phase("bad", "Failed").await;
         assert_eq!(condition(&good, "Ready")["reason"], "PodCompleted");
         assert_eq!(condition(&bad, "ContainersReady")["reason"], "PodFailed");
         let end = |pod: &Value| pod["status"]["containerStatuses"][0]["state"]["terminated"].clone();
         assert_eq!((&end(&good)["reason"], &end(&good)["exitCode"]), (&json!("Completed"), &json!(0)));
         assert_eq!((&end(&bad)["reason"], &end(&bad)["exitCode"]), (&json!("Error"), &json!(3)));
-        let log = cluster
-            .machine("worker1")
-            .logs("default", "good", "c", &labkit_node::LogOptions::default())
-            .unwrap();
-        assert!(matches!(log, labkit_client::Body::Full(bytes) if bytes == "hello\n"));
+        assert_eq!(cluster.log("good"), "hello\n");
         assert!(good["status"]["podIP"].is_string(), "the address stays in the status");
     });
 }
@@ -171,8 +155,7 @@ fn a_cordoned_node_gets_no_pods() {
     test_cluster::run(1, 2, |cluster| async move {
         cluster.patch_node("worker1", json!({"spec": {"unschedulable": true}})).await;
         for name in ["a", "b", "c"] {
-            cluster.container(name, "nginx", json!({})).await;
-            cluster.until_ready(name).await;
+            cluster.start(name, "nginx", json!({})).await;
             assert_eq!(cluster.get(name).await["spec"]["nodeName"], "worker2");
         }
         cluster.patch_node("worker2", json!({"spec": {"unschedulable": true}})).await;
@@ -186,12 +169,8 @@ fn a_cordoned_node_gets_no_pods() {
 #[test]
 fn the_scheduler_ignores_pods_of_other_schedulers_and_bound_pods() {
     test_cluster::run(1, 1, |cluster| async move {
-        cluster
-            .pod("mine", json!({"schedulerName": "mine", "containers": [{"name": "c", "image": "nginx"}]}))
-            .await;
-        cluster
-            .pod("placed", json!({"nodeName": "worker1", "containers": [{"name": "c", "image": "nginx"}]}))
-            .await;
+        cluster.pod("mine", json!({"schedulerName": "mine"})).await;
+        cluster.pod("placed", json!({"nodeName": "worker1"})).await;
         cluster.until_ready("placed").await;
         tokio::time::sleep(Duration::from_secs(60)).await;
         assert_eq!(cluster.get("mine").await["spec"]["nodeName"], Value::Null);
@@ -203,15 +182,10 @@ fn the_scheduler_ignores_pods_of_other_schedulers_and_bound_pods() {
 #[test]
 fn the_kubelet_corrects_a_condition_that_another_client_wrote() {
     test_cluster::run(1, 1, |cluster| async move {
-        cluster.container("web", "nginx", json!({})).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "nginx", json!({})).await;
         let unready = json!({"status": {"conditions": [{"type": "Ready", "status": "False"}]}});
         let pods = cluster.client.api::<k8s_openapi::api::core::v1::Pod>();
         pods.patch("default", "web", Some("status"), unready).await.unwrap();
-        cluster
-            .until("it is ready again", async |cluster| {
-                condition(&cluster.get("web").await, "Ready")["status"] == "True"
-            })
-            .await;
+        cluster.until_condition("web", "Ready", "True").await;
     });
 }

@@ -22,18 +22,12 @@ fn get(path: &str) -> Value {
 fn readiness_follows_the_readiness_probe() {
     test_cluster::run_with(1, 1, images(), |cluster| async move {
         cluster.container("web", "api", json!({"readinessProbe": get("/ages")})).await;
-        cluster
-            .until("it runs", async |cluster| cluster.get("web").await["status"]["phase"] == "Running")
-            .await;
+        cluster.until_phase("web", "Running").await;
         let pod = cluster.get("web").await;
         assert_eq!(condition(&pod, "Ready")["message"], "containers with unready status: [c]");
         cluster.until_ready("web").await;
         let ready_at = cluster.world.clock().elapsed();
-        cluster
-            .until("it is unready", async |cluster| {
-                condition(&cluster.get("web").await, "Ready")["status"] == "False"
-            })
-            .await;
+        cluster.until_condition("web", "Ready", "False").await;
         assert!(cluster.world.clock().elapsed() - ready_at > Duration::from_secs(20));
         let events = cluster.events("web").await;
         let ip = pod["status"]["podIP"].as_str().unwrap();
@@ -43,7 +37,7 @@ fn readiness_follows_the_readiness_probe() {
         assert!(events.contains(&refused), "{events:#?}");
         let failed = "Unhealthy: Readiness probe failed: HTTP probe failed with statuscode: 500".to_owned();
         assert!(events.contains(&failed), "{events:#?}");
-        assert_eq!(cluster.get("web").await["status"]["containerStatuses"][0]["restartCount"], 0);
+        assert_eq!(cluster.container_status("web").await["restartCount"], 0);
     });
 }
 
@@ -53,24 +47,12 @@ fn a_failing_liveness_probe_restarts_the_container() {
         let mut startup = get("/ok");
         startup["failureThreshold"] = json!(10);
         let probes = json!({"startupProbe": startup, "livenessProbe": get("/ages")});
-        cluster.container("web", "api", probes).await;
-        cluster.until_ready("web").await;
-        cluster
-            .until("it was restarted", async |cluster| {
-                cluster.get("web").await["status"]["containerStatuses"][0]["restartCount"] == 1
-            })
-            .await;
-        let events = cluster.events("web").await;
-        let killing = "Killing: Container c failed liveness probe, will be restarted".to_owned();
-        assert!(events.contains(&killing), "{events:#?}");
-        assert!(
-            events.iter().any(|event| event.starts_with("Unhealthy: Startup probe failed: Get")),
-            "{events:#?}"
-        );
-        assert!(
-            !events.iter().any(|event| event.contains("Liveness probe failed: Get")),
-            "not before it started"
-        );
+        cluster.start("web", "api", probes).await;
+        cluster.until_restarted("web").await;
+        cluster.expect_event("web", "Killing: Container c failed liveness probe, will be restarted").await;
+        cluster.expect_event("web", "Unhealthy: Startup probe failed: Get").await;
+        let events = cluster.events("web").await.concat();
+        assert!(!events.contains("Liveness probe failed: Get"), "not before it started");
     });
 }
 
@@ -87,8 +69,7 @@ fn tcp_and_exec_probes_succeed_and_fail() {
         cluster.container("absent", "nginx", exec(&["foo"])).await;
         cluster.until_ready("open").await;
         tokio::time::sleep(Duration::from_secs(30)).await;
-        let ready =
-            async |name: &str| cluster.get(name).await["status"]["containerStatuses"][0]["ready"].clone();
+        let ready = async |name: &str| cluster.container_status(name).await["ready"].clone();
         assert_eq!((ready("closed").await, ready("exec").await), (json!(false), json!(true)));
         for (name, expected) in [
             ("failing", "Readiness probe failed: cat: can't open '/tmp/healthy': No such file or directory"),
@@ -96,8 +77,7 @@ fn tcp_and_exec_probes_succeed_and_fail() {
             ("absent", "exec: \"foo\": executable file not found in $PATH"),
         ] {
             assert_eq!(ready(name).await, json!(false));
-            let events = cluster.events(name).await;
-            assert!(events.iter().any(|event| event.contains(expected)), "{events:#?}");
+            cluster.expect_event(name, expected).await;
         }
     });
 }

@@ -27,8 +27,7 @@ async fn until_cpu(cluster: &TestCluster, pod: &str, cpu: &str) -> Value {
 #[test]
 fn a_container_gets_more_cpu_without_a_restart() {
     test_cluster::run(1, 1, |cluster| async move {
-        cluster.container("web", "nginx", json!({"resources": resources("1", "1Gi")})).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "nginx", json!({"resources": resources("1", "1Gi")})).await;
         let quota = async || cluster.exec("web", &["cat", "/sys/fs/cgroup/cpu.max"]).await;
         assert_eq!(quota().await, "100000 100000\n");
         resize(&cluster, "web", resources("2", "1Gi")).await;
@@ -36,16 +35,14 @@ fn a_container_gets_more_cpu_without_a_restart() {
         assert_eq!(pod["status"]["containerStatuses"][0]["restartCount"], 0);
         assert_eq!(pod["status"]["containerStatuses"][0]["allocatedResources"]["cpu"], "2");
         assert_eq!(quota().await, "200000 100000\n");
-        let events = cluster.events("web").await;
-        assert!(events.iter().any(|event| event.starts_with("ResizeCompleted")), "{events:#?}");
+        cluster.expect_event("web", "ResizeCompleted").await;
     });
 }
 
 #[test]
 fn a_resize_is_in_progress_until_the_status_has_the_new_resources() {
     test_cluster::run(1, 1, |cluster| async move {
-        cluster.container("web", "nginx", json!({"resources": resources("1", "1Gi")})).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "nginx", json!({"resources": resources("1", "1Gi")})).await;
         let pods = Informer::<Pod>::start(&cluster.client, ListParams::default());
         pods.synced().await;
         let mut changes = pods.subscribe();
@@ -71,12 +68,10 @@ fn a_container_restarts_for_a_resize_if_its_policy_says_so() {
     test_cluster::run(1, 1, |cluster| async move {
         let policy = json!([{"resourceName": "memory", "restartPolicy": "RestartContainer"}]);
         cluster
-            .container("web", "nginx", json!({"resources": resources("1", "1Gi"), "resizePolicy": policy}))
+            .start("web", "nginx", json!({"resources": resources("1", "1Gi"), "resizePolicy": policy}))
             .await;
-        cluster.until_ready("web").await;
         resize(&cluster, "web", resources("1", "2Gi")).await;
-        let restarts = |pod: Value| pod["status"]["containerStatuses"][0]["restartCount"].clone();
-        cluster.until("it restarts", async |cluster| restarts(cluster.get("web").await) == 1).await;
+        cluster.until_restarted("web").await;
         cluster.until_ready("web").await;
         assert_eq!(cluster.exec("web", &["cat", "/sys/fs/cgroup/memory.max"]).await, "2147483648\n");
     });
@@ -88,8 +83,7 @@ fn a_resize_that_the_node_has_no_room_for_waits() {
         let cpus = cluster.node("worker1").await["status"]["allocatable"]["cpu"].clone();
         let cpus: i64 = cpus.as_str().unwrap().parse().unwrap();
         for pod in ["one", "two"] {
-            cluster.container(pod, "nginx", json!({"resources": resources("1", "1Gi")})).await;
-            cluster.until_ready(pod).await;
+            cluster.start(pod, "nginx", json!({"resources": resources("1", "1Gi")})).await;
         }
         resize(&cluster, "one", resources(&(cpus + 1).to_string(), "1Gi")).await;
         let reason =
@@ -97,10 +91,7 @@ fn a_resize_that_the_node_has_no_room_for_waits() {
         cluster.until("the resize is refused", async |_| reason("one").await == "Infeasible").await;
         resize(&cluster, "one", resources(&cpus.to_string(), "1Gi")).await;
         cluster.until("the resize waits", async |_| reason("one").await == "Deferred").await;
-        assert_eq!(
-            cluster.get("one").await["status"]["containerStatuses"][0]["resources"]["limits"]["cpu"],
-            "1"
-        );
+        assert_eq!(cluster.container_status("one").await["resources"]["limits"]["cpu"], "1");
         cluster.delete("two", Some(0)).await;
         until_cpu(&cluster, "one", &cpus.to_string()).await;
         cluster.until("no resize is pending", async |_| reason("one").await.is_null()).await;

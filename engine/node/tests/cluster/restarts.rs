@@ -87,7 +87,7 @@ fn a_container_that_exceeds_its_memory_limit_is_killed() {
         let container = json!({"resources": limits, "command": ["stress"], "args": arguments});
         cluster.container("demo", "polinux/stress", container).await;
         cluster.until_waiting("demo", "CrashLoopBackOff").await;
-        let last = &cluster.get("demo").await["status"]["containerStatuses"][0]["lastState"]["terminated"];
+        let last = &cluster.container_status("demo").await["lastState"]["terminated"];
         assert_eq!((&last["reason"], &last["exitCode"]), (&json!("OOMKilled"), &json!(137)));
     });
 }

@@ -3,33 +3,19 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use labkit_client::{Body, Input, Output, Pipe, PortRequest, Session};
-use labkit_node::{LogOptions, SessionError, SessionOptions};
+use labkit_client::{Input, Output, Pipe, PortRequest, Session};
+use labkit_node::{SessionError, SessionOptions};
 use serde_json::json;
 use tokio::sync::oneshot;
 
-use crate::test_cluster::{self, TestCluster};
+use crate::test_cluster::{self, TestCluster, once};
 
 fn exec(command: &[&str]) -> SessionOptions {
-    let command = command.iter().map(|word| (*word).to_owned()).collect();
-    SessionOptions {
-        command: Some(command),
-        stdin: true,
-        stdout: true,
-        stderr: true,
-        ..SessionOptions::default()
-    }
+    SessionOptions { command: Some(command.iter().map(|word| (*word).to_owned()).collect()), ..attach(false) }
 }
 
 fn attach(tty: bool) -> SessionOptions {
-    SessionOptions {
-        command: None,
-        stdin: true,
-        stdout: true,
-        stderr: true,
-        tty,
-        ..SessionOptions::default()
-    }
+    SessionOptions { stdin: true, stdout: true, stderr: true, tty, ..SessionOptions::default() }
 }
 
 fn open(cluster: &TestCluster, pod: &str, options: SessionOptions) -> Session {
@@ -58,9 +44,8 @@ async fn send_input(session: &Session, text: &'static str) {
 fn commands_share_the_files_of_their_container_until_it_restarts() {
     test_cluster::run(1, 1, |cluster| async move {
         cluster
-            .container("web", "nginx", json!({"env": [{"name": "A", "value": "b"}], "workingDir": "/tmp"}))
+            .start("web", "nginx", json!({"env": [{"name": "A", "value": "b"}], "workingDir": "/tmp"}))
             .await;
-        cluster.until_ready("web").await;
         let mut first = open(&cluster, "web", exec(&["sh", "-c", "cat > heard; echo $A; exit 3"]));
         send_input(&first, "kept").await;
         first.input.send(Input::StdinEnd).await.unwrap();
@@ -70,11 +55,7 @@ fn commands_share_the_files_of_their_container_until_it_restarts() {
 
         let mut killer = open(&cluster, "web", exec(&["sh", "-c", "kill 1; sleep 100"]));
         assert_eq!(rest(&mut killer).await, (String::new(), Some(Ok(137))), "it ends with its container");
-        cluster
-            .until("it restarts", async |cluster| {
-                cluster.get("web").await["status"]["containerStatuses"][0]["restartCount"] == 1
-            })
-            .await;
+        cluster.until_restarted("web").await;
         cluster.until_ready("web").await;
         let mut third = open(&cluster, "web", exec(&["cat", "heard"]));
         let received = "cat: can't open 'heard': No such file or directory\n";
@@ -85,13 +66,9 @@ fn commands_share_the_files_of_their_container_until_it_restarts() {
 #[test]
 fn a_session_needs_a_running_container() {
     test_cluster::run(1, 1, |cluster| async move {
-        let once = json!({"restartPolicy": "Never", "containers": [{"name": "c", "image": "busybox", "command": ["true"]}]});
-        cluster.pod("done", once).await;
-        cluster.container("web", "nginx", json!({})).await;
-        cluster.until_ready("web").await;
-        cluster
-            .until("it is done", async |cluster| cluster.get("done").await["status"]["phase"] == "Succeeded")
-            .await;
+        cluster.pod("done", once(json!({"command": ["true"]}))).await;
+        cluster.start("web", "nginx", json!({})).await;
+        cluster.until_phase("done", "Succeeded").await;
         let refusal = |pod: &str, container: &str| {
             cluster.machine("worker1").open_session("default", pod, container, exec(&["true"])).unwrap_err()
         };
@@ -115,8 +92,7 @@ fn a_session_needs_a_running_container() {
 #[test]
 fn a_loss_of_power_closes_a_session() {
     test_cluster::run(1, 1, |cluster| async move {
-        cluster.container("web", "nginx", json!({})).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "nginx", json!({})).await;
         let mut session = open(&cluster, "web", exec(&["sleep", "1000"]));
         cluster.kill_kubelet("worker1").await;
         cluster.machine("worker1").power_off().await;
@@ -128,33 +104,22 @@ fn a_loss_of_power_closes_a_session() {
 fn an_attached_client_exchanges_data_with_the_first_process() {
     test_cluster::run(1, 1, |cluster| async move {
         let shell = json!({"command": ["sh"], "stdin": true, "stdinOnce": true, "tty": true});
-        let mut pod = json!({"restartPolicy": "Never", "containers": [{"name": "c", "image": "busybox"}]});
-        labkit_api::patch::merge_patch(&mut pod["containers"][0], &shell);
-        cluster.pod("shell", pod).await;
+        cluster.pod("shell", once(shell)).await;
         cluster.until_ready("shell").await;
         let mut session = open(&cluster, "shell", attach(true));
         send_input(&session, "echo hi; exit 4\r").await;
         let (received, end) = rest(&mut session).await;
         assert_eq!((received.as_str(), end), ("echo hi; exit 4\r\nhi\r\n", Some(Ok(0))));
-        cluster
-            .until("it has failed", async |cluster| cluster.get("shell").await["status"]["phase"] == "Failed")
-            .await;
-        let log = cluster.machine("worker1").logs("default", "shell", "c", &LogOptions::default()).unwrap();
-        assert!(matches!(log, Body::Full(text) if text == "/ # echo hi; exit 4\nhi\n"));
+        cluster.until_phase("shell", "Failed").await;
+        assert_eq!(cluster.log("shell"), "/ # echo hi; exit 4\nhi\n");
 
         let cat = json!({"args": ["cat"], "stdin": true, "stdinOnce": true});
-        let mut pod = json!({"restartPolicy": "Never", "containers": [{"name": "c", "image": "busybox"}]});
-        labkit_api::patch::merge_patch(&mut pod["containers"][0], &cat);
-        cluster.pod("cat", pod).await;
+        cluster.pod("cat", once(cat)).await;
         cluster.until_ready("cat").await;
         let session = open(&cluster, "cat", attach(false));
         send_input(&session, "bye").await;
         drop(session);
-        cluster
-            .until("it ends with its client", async |cluster| {
-                cluster.get("cat").await["status"]["phase"] == "Succeeded"
-            })
-            .await;
+        cluster.until_phase("cat", "Succeeded").await;
     });
 }
 
@@ -176,8 +141,7 @@ async fn fetch(cluster: &TestCluster, port: u16, request: &'static [u8]) -> Resu
 #[test]
 fn forwarded_ports_serve_what_the_image_declares() {
     test_cluster::run(1, 1, |cluster| async move {
-        cluster.container("web", "nginx", json!({})).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "nginx", json!({})).await;
         let page = fetch(&cluster, 80, b"GET / HTTP/1.1\r\nHost: x\r\n\r\n").await.unwrap();
         assert!(
             page.starts_with("HTTP/1.1 200 OK\r\ncontent-type: text/html\r\ndate: Thu, 01 Jan 2026 "),
@@ -202,8 +166,7 @@ fn forwarded_ports_serve_what_the_image_declares() {
 #[test]
 fn an_ephemeral_container_starts_in_a_running_pod() {
     test_cluster::run(1, 1, |cluster| async move {
-        cluster.container("web", "nginx", json!({})).await;
-        cluster.until_ready("web").await;
+        cluster.start("web", "nginx", json!({})).await;
         let debugger = json!({"name": "d", "image": "busybox", "stdin": true, "targetContainerName": "c"});
         cluster.add_ephemeral("web", debugger).await;
         cluster

@@ -27,10 +27,8 @@ fn ordinary_pods_end_before_critical_ones() {
         shutdown.await;
         for name in ["slow", "critical"] {
             let pod = cluster.get(name).await;
-            assert_eq!(
-                (&pod["status"]["phase"], &pod["status"]["reason"]),
-                (&json!("Failed"), &json!("Terminated"))
-            );
+            assert_eq!(pod["status"]["phase"], "Failed");
+            assert_eq!(pod["status"]["reason"], "Terminated");
             let message = "Pod was terminated in response to imminent node shutdown.";
             assert_eq!(condition(&pod, "DisruptionTarget")["message"], message);
         }

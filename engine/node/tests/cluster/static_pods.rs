@@ -65,10 +65,8 @@ fn a_changed_manifest_replaces_the_pod_and_a_removed_one_ends_it() {
         assert_eq!(pod["status"]["containerStatuses"][0]["ready"], true);
         assert_eq!(cluster.records("ContainerDied").len(), 1);
         cluster.machine("worker1").remove_file(MANIFEST).unwrap();
-        cluster.until("the pod is gone", async |cluster| cluster.get("web-worker1").await.is_null()).await;
-        cluster
-            .until("its container ended", async |cluster| cluster.records("ContainerDied").len() == 2)
-            .await;
+        cluster.until_gone("web-worker1").await;
+        cluster.until_records("ContainerDied", 2).await;
     });
 }
 

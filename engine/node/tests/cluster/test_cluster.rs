@@ -110,12 +110,46 @@ impl TestCluster {
         self.client.delete(&Pod::resource(), "default", name, &options).await.unwrap();
     }
 
+    /// Returns the status of the pod's first container.
+    pub async fn container_status(&self, pod: &str) -> Value {
+        self.get(pod).await["status"]["containerStatuses"][0].clone()
+    }
+
+    /// Like [`Self::container`], and waits until the container is ready.
+    pub async fn start(&self, name: &str, image: &str, overrides: Value) {
+        self.container(name, image, overrides).await;
+        self.until_ready(name).await;
+    }
+
     /// Waits until the pod's only container is ready.
     pub async fn until_ready(&self, name: &str) {
-        self.until(&format!("{name} is ready"), async |cluster| {
-            cluster.get(name).await["status"]["containerStatuses"][0]["ready"] == true
-        })
-        .await;
+        let is_ready = async |cluster: &TestCluster| cluster.container_status(name).await["ready"] == true;
+        self.until(&format!("{name} is ready"), is_ready).await;
+    }
+
+    pub async fn until_restarted(&self, name: &str) {
+        let restarts = async || self.container_status(name).await["restartCount"].clone();
+        self.until(&format!("{name} has restarted"), async |_| restarts().await == 1).await;
+    }
+
+    pub async fn until_gone(&self, name: &str) {
+        self.until(&format!("{name} is gone"), async |cluster| cluster.get(name).await.is_null()).await;
+    }
+
+    pub async fn until_condition(&self, name: &str, type_: &str, status: &str) {
+        let found = async || condition(&self.get(name).await, type_);
+        self.until(&format!("{name}: {type_}={status}"), async |_| found().await["status"] == status).await;
+    }
+
+    /// Waits until the trace has at least this number of records of a kind.
+    pub async fn until_records(&self, kind: &str, count: usize) {
+        self.until(kind, async |cluster| cluster.records(kind).len() >= count).await;
+    }
+
+    /// Checks that an event about an object contains this text, in the form `reason: message`.
+    pub async fn expect_event(&self, name: &str, text: &str) {
+        let events = self.events(name).await;
+        assert!(events.iter().any(|event| event.contains(text)), "no event {text:?} in {events:#?}");
     }
 
     /// Creates or replaces an object of `default`.
@@ -166,13 +200,8 @@ impl TestCluster {
 
     pub async fn output(mut session: Session) -> String {
         let mut text = String::new();
-        while let Some(output) = session.output.recv().await {
-            match output {
-                Output::Stdout(bytes) | Output::Stderr(bytes) => {
-                    text.push_str(&String::from_utf8_lossy(&bytes))
-                }
-                Output::End(_) => break,
-            }
+        while let Some(Output::Stdout(bytes) | Output::Stderr(bytes)) = session.output.recv().await {
+            text.push_str(&String::from_utf8_lossy(&bytes));
         }
         text
     }
@@ -197,17 +226,25 @@ impl TestCluster {
 
     /// Waits until the pod's only container waits for this reason. Returns the message.
     pub async fn until_waiting(&self, name: &str, reason: &str) -> String {
-        let waiting = |pod: Value| pod["status"]["containerStatuses"][0]["state"]["waiting"].clone();
-        self.until(&format!("{name} waits: {reason}"), async |cluster| {
-            waiting(cluster.get(name).await)["reason"] == reason
-        })
-        .await;
-        waiting(self.get(name).await)["message"].as_str().unwrap_or_default().to_owned()
+        let waiting = async || self.container_status(name).await["state"]["waiting"].clone();
+        self.until(&format!("{name} waits: {reason}"), async |_| waiting().await["reason"] == reason).await;
+        waiting().await["message"].as_str().unwrap_or_default().to_owned()
     }
 
     /// Returns the scheduler's last decision about `default/<name>`.
     pub fn decision(&self, name: &str) -> Option<labkit_scheduler::Decision> {
         self.state.decisions.of(&ObjectKey::new("default", name))
+    }
+
+    /// Adds an ephemeral container to a pod.
+    pub async fn add_ephemeral(&self, name: &str, container: Value) {
+        let patch = json!({"spec": {"ephemeralContainers": [container]}});
+        let pods = self.client.api::<Pod>();
+        pods.patch("default", name, Some("ephemeralcontainers"), patch).await.unwrap();
+    }
+
+    pub async fn patch_node(&self, name: &str, patch: Value) {
+        self.client.api::<Node>().patch("", name, None, patch).await.unwrap();
     }
 }
 
@@ -223,15 +260,9 @@ pub fn condition(object: &Value, type_: &str) -> Value {
     conditions.into_iter().find(|condition| condition["type"] == type_).unwrap_or_default()
 }
 
-impl TestCluster {
-    /// Adds an ephemeral container to a pod.
-    pub async fn add_ephemeral(&self, name: &str, container: Value) {
-        let patch = json!({"spec": {"ephemeralContainers": [container]}});
-        let pods = self.client.api::<Pod>();
-        pods.patch("default", name, Some("ephemeralcontainers"), patch).await.unwrap();
-    }
-
-    pub async fn patch_node(&self, name: &str, patch: Value) {
-        self.client.api::<Node>().patch("", name, None, patch).await.unwrap();
-    }
+/// Returns the spec of a pod that is never restarted. `container` is merged into its container of BusyBox.
+pub fn once(container: Value) -> Value {
+    let mut spec = json!({"restartPolicy": "Never", "containers": [{"name": "c", "image": "busybox"}]});
+    labkit_api::patch::merge_patch(&mut spec["containers"][0], &container);
+    spec
 }

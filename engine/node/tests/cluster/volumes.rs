@@ -43,18 +43,12 @@ fn a_pod_without_its_secret_does_not_start() {
         cluster.pod("porter", with_volume(volume, json!([{"name": "keys", "mountPath": "/keys"}]))).await;
         let expected =
             "FailedMount: MountVolume.SetUp failed for volume \"keys\" : secret \"door-keys\" not found";
-        cluster
-            .until("the mount fails", async |cluster| {
-                cluster.events("porter").await.contains(&expected.to_owned())
-            })
-            .await;
+        cluster.until_event("porter", expected).await;
         tokio::time::sleep(Duration::from_secs(10)).await;
         let pod = cluster.get("porter").await;
         let state = &pod["status"]["containerStatuses"][0]["state"];
-        assert_eq!(
-            (&pod["status"]["phase"], &state["waiting"]["reason"]),
-            (&json!("Pending"), &json!("ContainerCreating"))
-        );
+        assert_eq!(pod["status"]["phase"], "Pending");
+        assert_eq!(state["waiting"]["reason"], "ContainerCreating");
         assert_eq!(cluster.records("RunPodSandbox").len(), 0);
         cluster.put("Secret", "door-keys", json!({"front": "1234"})).await;
         cluster.until_ready("porter").await;
@@ -74,11 +68,7 @@ fn the_containers_of_a_pod_share_an_empty_directory() {
         cluster.until_ready("web").await;
         assert_eq!(cluster.exec("web", &["cat", "/work/it"]).await, "made\n");
         cluster.exec("web", &["sh", "-c", "echo kept > /work/more; kill 1"]).await;
-        cluster
-            .until("it restarts", async |cluster| {
-                cluster.get("web").await["status"]["containerStatuses"][0]["restartCount"] == 1
-            })
-            .await;
+        cluster.until_restarted("web").await;
         cluster.until_ready("web").await;
         assert_eq!(cluster.exec("web", &["cat", "/work/more"]).await, "kept\n");
     });
