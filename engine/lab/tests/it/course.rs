@@ -15,8 +15,9 @@ fn solution(lab: &LabFolder, seed: u64) -> labkit_lab::Report {
 #[test]
 fn the_same_run_gives_the_same_bytes() {
     let lab = lab("session-2/kill-the-leader");
-    assert_eq!(solution(&lab, 7).to_json(), solution(&lab, 7).to_json());
-    assert_ne!(solution(&lab, 7).tables.loads, solution(&lab, 8).tables.loads);
+    let first = solution(&lab, 7);
+    assert_eq!(first.to_json(), solution(&lab, 7).to_json());
+    assert_ne!(first.tables.loads, solution(&lab, 8).tables.loads);
 }
 
 #[test]

@@ -54,4 +54,5 @@ fn the_solutions_have_their_recorded_digests() {
     let expected = std::fs::read_to_string(path).unwrap();
     let changed: Vec<&str> = found.lines().filter(|line| !expected.contains(line)).collect();
     assert_eq!(changed, [""; 0]);
+    assert_eq!(found.lines().count(), expected.lines().count(), "a lab is missing from the course");
 }

@@ -1,11 +1,9 @@
 //! The step `kubectl`, and how a live lab records the built-in kubectl.
 
-use labkit_cluster::Cluster;
 use labkit_lab::duration::LabDuration;
-use labkit_lab::{GradeOptions, Session, grade};
-use labkit_sim::{Pace, run};
+use labkit_sim::Pace;
 
-use crate::{grade_solution, lab_from_yaml};
+use crate::{grade_solution, graded, in_session, lab_from_yaml, printed};
 
 const CLUSTER: &str =
     "{etcd: {members: 1}, apiServer: {}, controllerManager: {}, scheduler: {}, nodes: {count: 1}}";
@@ -33,8 +31,6 @@ fn the_step_prints_and_fails_like_kubectl() {
   - kubectl: get cm b";
     let tasks = task(&["{by: bob, verb: get, resource: configmaps, is: 1}", "{verb: delete, is: 0}"]);
     let report = grade_solution(CLUSTER, " []", &tasks, steps);
-    let outputs: Vec<&str> =
-        report.steps.iter().map(|step| step.error.as_deref().unwrap_or(&step.output)).collect();
     let expected = [
         "namespace/shop created",
         r#"Context "kubernetes-admin@labkit" modified."#,
@@ -43,7 +39,7 @@ fn the_step_prints_and_fails_like_kubectl() {
         "configmap/a",
         r#"Error from server (NotFound): configmaps "b" not found"#,
     ];
-    assert_eq!((outputs, report.points), (expected.to_vec(), 2));
+    assert_eq!((printed(&report), report.points), (expected.to_vec(), 2));
 }
 
 #[test]
@@ -51,23 +47,19 @@ fn only_the_students_own_requests_are_recorded() {
     let by_pod = "{by: 'system:serviceaccount:default:default', verb: create, resource: configmaps, is: 2}";
     let tasks = task(&[by_pod, "{verb: delete, resource: configmaps, is: 0}"]);
     let lab = lab_from_yaml(CLUSTER, " []", &tasks, " []");
-    let (live, submission) = run(Pace::Wall, 1, |world| {
-        let lab = lab.clone();
-        async move {
-            let cluster = Cluster::boot(&world, &lab.lab.cluster).await.unwrap();
-            let session = Session::start(lab, cluster.clone(), 1).await;
-            let script = "kubectl create cm a; kubectl delete cm a --dry-run=server; sleep 1d";
-            for words in [
-                &["run", "tool", "--image=alpine/k8s", "--", "sh", "-c", script][..],
-                &["exec", "tool", "--", "kubectl", "create", "cm", "b"],
-            ] {
-                let words = words.iter().map(|word| (*word).to_owned()).collect();
-                let output = cluster.run_kubectl(&world.component("test"), (words, b""), None).await;
-                assert_eq!(output.code, 0, "{output:?}");
-                session.fast_forward(LabDuration::seconds(10)).await.unwrap();
-            }
-            (session.check().await, session.export().await)
+    let (live, submission) = in_session(&lab, Pace::Wall, 1, async |session| {
+        let cluster = session.cluster();
+        let script = "kubectl create cm a; kubectl delete cm a --dry-run=server; sleep 1d";
+        for words in [
+            &["run", "tool", "--image=alpine/k8s", "--", "sh", "-c", script][..],
+            &["exec", "tool", "--", "kubectl", "create", "cm", "b"],
+        ] {
+            let words = words.iter().map(|word| (*word).to_owned()).collect();
+            let output = cluster.run_kubectl(&cluster.world().component("test"), (words, b""), None).await;
+            assert_eq!(output.code, 0, "{output:?}");
+            session.fast_forward(LabDuration::seconds(10)).await.unwrap();
         }
+        (session.check().await, session.export().await)
     });
     let commands =
         submission.steps.iter().map(|step| step.command()).filter(|line| line.starts_with("kubectl"));
@@ -76,6 +68,6 @@ fn only_the_students_own_requests_are_recorded() {
         "kubectl exec tool -c tool -- kubectl create cm b",
     ];
     assert_eq!(commands.collect::<Vec<_>>(), expected);
-    let replayed = grade(&lab, &submission, &GradeOptions { seed: 1, ..GradeOptions::default() });
+    let replayed = graded(&lab, &submission, 1);
     assert_eq!((live.points, replayed.points), (2, 2), "{}", replayed.to_json());
 }

@@ -44,10 +44,8 @@ fn surviving_mutants_are_reported_but_are_no_problem() {
 #[test]
 fn declared_mutants_are_listed_as_equivalent() {
     let mut lab = put();
-    let because: labkit_lab::Text = serde_json::from_value(
-        serde_json::json!({"en": "c is nobody's key", "ko": "c는 아무도 보지 않는 키"}),
-    )
-    .unwrap();
+    let because = serde_json::json!({"en": "c is nobody's key", "ko": "c는 아무도 보지 않는 키"});
+    let because: labkit_lab::Text = serde_json::from_value(because).unwrap();
     let equivalent = |mutants: &[&str]| Equivalent {
         mutants: mutants.iter().map(|mutant| (*mutant).to_owned()).collect(),
         because: because.clone(),
@@ -63,10 +61,8 @@ fn declared_mutants_are_listed_as_equivalent() {
     lab.solution.equivalent.push(equivalent(&["without-step-1", "step-9.x"]));
     let problems = lint_lab(&lab, 1).problems;
     assert_eq!(problems.len(), 2, "{problems:?}");
-    assert!(
-        problems[0].en.contains("names step-9.x")
-            && problems[1].for_language(Language::Ko).contains("without-step-1")
-    );
+    assert!(problems[0].en.contains("names step-9.x"));
+    assert!(problems[1].for_language(Language::Ko).contains("without-step-1"));
 }
 
 #[test]
@@ -93,10 +89,8 @@ fn a_submission_that_does_nothing_gets_at_most_a_fifth_of_the_points() {
     assert_eq!(lab(1, 4).problems, []);
     let result = lab(2, 6);
     check(&result, "a submission that does nothing gets 2 of 8 points from one/ticks (2)");
-    assert!(
-        result.problems[0].for_language(Language::Ko).contains("8점 중 2점")
-            && result.problems[0].for_language(Language::Ko).contains("`after:`")
-    );
+    let korean = result.problems[0].for_language(Language::Ko);
+    assert!(korean.contains("8점 중 2점") && korean.contains("`after:`"), "{korean}");
 }
 
 #[test]

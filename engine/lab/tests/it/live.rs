@@ -4,31 +4,17 @@
 use std::time::Duration;
 
 use http::Method;
-use labkit_api::{Object, Resource};
 use labkit_cluster::Cluster;
 use labkit_cluster::etcd::PutRequest;
 use labkit_lab::duration::LabDuration;
-use labkit_lab::{GradeOptions, LabFolder, Report, Session, Submission, Verdict, grade};
+use labkit_lab::{LabFolder, Report, Session, Verdict};
 use labkit_sim::{Pace, run};
 use serde_json::{Value, json};
 
-use crate::guided_lab;
-
-async fn begin(world: &labkit_sim::World, lab: &LabFolder, seed: u64) -> Session {
-    let cluster = Cluster::boot(world, &lab.lab.cluster).await.unwrap();
-    Session::start(lab.clone(), cluster, seed).await
-}
+use crate::{graded, guided_lab, in_session};
 
 fn verdicts(report: &Report) -> Vec<(String, Verdict)> {
     report.checks().map(|(_, check)| (check.id.clone(), check.verdict)).collect()
-}
-
-fn replayed(lab: &LabFolder, submission: &Submission, seed: u64) -> Report {
-    grade(lab, submission, &GradeOptions { seed, submission: "exported".into(), ..GradeOptions::default() })
-}
-
-fn resource(kind: &str) -> Resource {
-    labkit_cluster::resources().iter().find(|resource| resource.gvk.kind == kind).unwrap().clone()
 }
 
 /// Equivalent to `labkit fault kill etcd/leader`.
@@ -39,32 +25,24 @@ fn kills_the_leader() -> labkit_lab::faults::FaultSpec {
 #[test]
 fn an_exported_session_gets_the_same_points() {
     let lab = guided_lab("session-2/kill-the-leader");
-    let (live, submission) = run(Pace::Wall, 3, |world| {
-        let lab = lab.clone();
-        async move {
-            let session = begin(&world, &lab, 3).await;
-            let first = session.check().await;
-            assert!(!first.passed());
-            assert!(
-                first.checks().all(|(_, check)| check.verdict != Verdict::Failed),
-                "{:?}",
-                verdicts(&first)
-            );
+    let (live, submission) = in_session(&lab, Pace::Wall, 3, async |session| {
+        let first = session.check().await;
+        assert!(!first.passed());
+        assert!(first.checks().all(|(_, check)| check.verdict != Verdict::Failed), "{:?}", verdicts(&first));
 
-            session.fault(kills_the_leader()).await.unwrap();
-            session.fast_forward(LabDuration::seconds(9)).await.unwrap();
-            let etcdctl = session.cluster().etcd_client("etcdctl");
-            etcdctl.put(PutRequest::new("note", "the leader \"died\"")).await.unwrap();
-            session.fast_forward(LabDuration::seconds(5)).await.unwrap();
+        session.fault(kills_the_leader()).await.unwrap();
+        session.fast_forward(LabDuration::seconds(9)).await.unwrap();
+        let etcdctl = session.cluster().etcd_client("etcdctl");
+        etcdctl.put(PutRequest::new("note", "the leader \"died\"")).await.unwrap();
+        session.fast_forward(LabDuration::seconds(5)).await.unwrap();
 
-            let leader = session.cluster().etcd().leader().unwrap();
-            let outage = session.check().await.tables.loads["writer"]["outageMs"].as_u64().unwrap();
-            session.answer("leader", json!(leader)).await.unwrap();
-            session.answer("outage", json!(format!("{outage}ms"))).await.unwrap();
-            session.answer("term", json!(99)).await.unwrap();
-            assert!(session.answer("leder", json!("x")).await.unwrap_err().en.contains("`leader`"));
-            (session.check().await, session.export().await)
-        }
+        let leader = session.cluster().etcd().leader().unwrap();
+        let outage = session.check().await.tables.loads["writer"]["outageMs"].as_u64().unwrap();
+        session.answer("leader", json!(leader)).await.unwrap();
+        session.answer("outage", json!(format!("{outage}ms"))).await.unwrap();
+        session.answer("term", json!(99)).await.unwrap();
+        assert!(session.answer("leder", json!("x")).await.unwrap_err().en.contains("`leader`"));
+        (session.check().await, session.export().await)
     });
     assert_eq!(live.failed(), ["survive/new-term"]);
     assert_eq!(submission.observed.get("term"), None, "a submission never reveals the correct answer");
@@ -76,43 +54,38 @@ fn an_exported_session_gets_the_same_points() {
             .is_some_and(|line| line.ends_with(r#" -- note "the leader \"died\"""#))),
         "{commands:?}"
     );
-    let replayed = replayed(&lab, &submission, 3);
+    let replayed = graded(&lab, &submission, 3);
     assert_eq!((replayed.points, replayed.failed()), (live.points, live.failed()));
 }
 
 #[test]
 fn kubectl_requests_are_exported_as_steps() {
     let lab = guided_lab("session-1/follow-one-pod");
-    let (live, submission) = run(Pace::Wall, 1, |world| {
-        let lab = lab.clone();
-        async move {
-            let session = begin(&world, &lab, 1).await;
-            let kubectl = session.cluster().client("kubectl").unwrap();
-            let pod = json!({
-                "apiVersion": "v1", "kind": "Pod", "metadata": {"name": "web", "namespace": "default", "labels": {"run": "web"}},
-                "spec": {"containers": [{"name": "web", "image": "nginx"}]}
-            });
-            kubectl.create(&resource("Pod"), &Object::from_value(pod).unwrap()).await.unwrap();
-            session.fast_forward(LabDuration::seconds(20)).await.unwrap();
-            session.answer("order", json!(["kubectl", "scheduler", "kubelet"])).await.unwrap();
-            // The recorder reads the trace in the background.
-            tokio::time::sleep(Duration::from_millis(50)).await;
-            (session.check().await, session.export().await)
-        }
+    let (live, submission) = in_session(&lab, Pace::Wall, 1, async |session| {
+        let kubectl = session.cluster().client("kubectl").unwrap();
+        let pod = json!({
+            "apiVersion": "v1", "kind": "Pod", "metadata": {"name": "web", "namespace": "default", "labels": {"run": "web"}},
+            "spec": {"containers": [{"name": "web", "image": "nginx"}]}
+        });
+        kubectl.raw(Method::POST, "/api/v1/namespaces/default/pods", Some(pod)).await.unwrap();
+        session.fast_forward(LabDuration::seconds(20)).await.unwrap();
+        session.answer("order", json!(["kubectl", "scheduler", "kubelet"])).await.unwrap();
+        // The recorder reads the trace in the background.
+        session.cluster().world().settle().await;
+        (session.check().await, session.export().await)
     });
     let step = submission.steps.iter().find(|step| step.request.is_some()).expect("the pod was created");
     let step = serde_json::to_value(step).unwrap();
     assert_eq!(step["request"]["path"], "/api/v1/namespaces/default/pods");
     assert_eq!(step["request"]["body"]["metadata"]["name"], "web");
-    let replayed = replayed(&lab, &submission, 1);
+    let replayed = graded(&lab, &submission, 1);
     assert_eq!(replayed.points, live.points, "{}", replayed.to_json());
 }
 
 #[test]
 fn hints_are_given_one_at_a_time_and_faults_are_exported() {
     let lab = guided_lab("session-2/kill-the-leader");
-    run(Pace::Wall, 1, |world| async move {
-        let session = begin(&world, &lab, 1).await;
+    in_session(&lab, Pace::Wall, 1, async |session| {
         session.answer("leader", json!("nobody")).await.unwrap();
         assert!(session.fault(kills_the_leader()).await.unwrap().starts_with("kill etcd/etcd"));
         session.fast_forward(LabDuration::seconds(13)).await.unwrap();
@@ -143,27 +116,23 @@ fn asks() -> LabFolder {
 #[test]
 fn an_accepted_answer_still_counts_after_later_changes() {
     let lab = asks();
-    let (live, submission) = run(Pace::Wall, 1, |world| {
-        let lab = lab.clone();
-        async move {
-            let session = begin(&world, &lab, 1).await;
-            let etcdctl = session.cluster().etcd_client("etcdctl");
-            let written = etcdctl.put(PutRequest::new("a", "x")).await.unwrap();
-            session.answer("revision", json!(written.header.revision)).await.unwrap();
-            assert_eq!((session.check().await.points, session.task().id.as_str()), (1, "two"));
-            // The correct answer has changed, but the first answer still counts.
-            etcdctl.put(PutRequest::new("b", "x")).await.unwrap();
-            assert!(session.answer("revision", json!(99)).await.unwrap_err().en.contains("has ended"));
-            session.fast_forward(LabDuration::seconds(20)).await.unwrap();
-            // The exported submission must include the time spent on the current task.
-            session.cluster().world().clock().fast_forward(Duration::from_secs(20)).await;
-            tokio::time::sleep(Duration::from_millis(50)).await;
-            (session.check().await, session.export().await)
-        }
+    let (live, submission) = in_session(&lab, Pace::Wall, 1, async |session| {
+        let etcdctl = session.cluster().etcd_client("etcdctl");
+        let written = etcdctl.put(PutRequest::new("a", "x")).await.unwrap();
+        session.answer("revision", json!(written.header.revision)).await.unwrap();
+        assert_eq!((session.check().await.points, session.task().id.as_str()), (1, "two"));
+        // The correct answer has changed, but the first answer still counts.
+        etcdctl.put(PutRequest::new("b", "x")).await.unwrap();
+        assert!(session.answer("revision", json!(99)).await.unwrap_err().en.contains("has ended"));
+        session.fast_forward(LabDuration::seconds(20)).await.unwrap();
+        // The exported submission must include the time spent on the current task.
+        session.cluster().world().clock().fast_forward(Duration::from_secs(20)).await;
+        session.cluster().world().settle().await;
+        (session.check().await, session.export().await)
     });
     assert_eq!(live.points, 2, "{:?}", verdicts(&live));
     assert_eq!(submission.answers["revision"], submission.observed["revision"], "{submission:?}");
-    let replayed = replayed(&lab, &submission, 1);
+    let replayed = graded(&lab, &submission, 1);
     assert_eq!(replayed.points, 2, "{:?} {:?}", verdicts(&replayed), submission.steps);
 }
 
@@ -185,8 +154,7 @@ fn keeps() -> LabFolder {
 
 #[test]
 fn a_task_ends_when_its_always_checks_have_held_long_enough() {
-    run(Pace::Wall, 1, |world| async move {
-        let session = begin(&world, &keeps(), 1).await;
+    in_session(&keeps(), Pace::Wall, 1, async |session| {
         let etcdctl = session.cluster().etcd_client("etcdctl");
         etcdctl.put(PutRequest::new("a", "x")).await.unwrap();
         session.fast_forward(LabDuration::seconds(30)).await.unwrap();
@@ -216,33 +184,30 @@ fn a_task_ends_when_its_always_checks_have_held_long_enough() {
 fn a_session_can_be_restored_from_a_snapshot() {
     let lab = keeps();
     let digest = lab.digest();
-    let (before, snapshot) = run(Pace::Wall, 1, |world| {
-        let lab = lab.clone();
-        async move {
-            let session = begin(&world, &lab, 1).await;
-            let etcdctl = session.cluster().etcd_client("etcdctl");
-            etcdctl.put(PutRequest::new("a", "x")).await.unwrap();
-            session.fast_forward(LabDuration::seconds(90)).await.unwrap();
-            assert_eq!(session.check().await.points, 2);
-            etcdctl.put(PutRequest::new("c", "x")).await.unwrap();
-            session.fast_forward(LabDuration::seconds(1)).await.unwrap();
-            session.check().await;
-            assert_eq!(session.task().id, "three");
-            (session.check().await, session.snapshot(digest))
-        }
+    let (before, snapshot) = in_session(&lab, Pace::Wall, 1, async |session| {
+        let etcdctl = session.cluster().etcd_client("etcdctl");
+        etcdctl.put(PutRequest::new("a", "x")).await.unwrap();
+        session.fast_forward(LabDuration::seconds(90)).await.unwrap();
+        assert_eq!(session.check().await.points, 2);
+        etcdctl.put(PutRequest::new("c", "x")).await.unwrap();
+        session.fast_forward(LabDuration::seconds(1)).await.unwrap();
+        session.check().await;
+        assert_eq!(session.task().id, "three");
+        (session.check().await, session.snapshot(digest))
     });
     let snapshot: labkit_lab::Snapshot =
         serde_json::from_str(&serde_json::to_string(&snapshot).unwrap()).unwrap();
     assert!(snapshot.at_ms >= 91_000, "{}", snapshot.at_ms);
     run(Pace::Wall, 2, |world| async move {
-        let session = begin(&world, &lab, snapshot.seed).await;
+        let cluster = Cluster::boot(&world, &lab.lab.cluster).await.unwrap();
+        let session = Session::start(lab, cluster, snapshot.seed).await;
         assert_eq!(session.restore(&snapshot).await, Vec::<String>::new());
         assert_eq!(session.task().id, "three");
         let after = session.check().await;
         assert_eq!((after.points, verdicts(&after)), (before.points, verdicts(&before)));
         assert!(after.virtual_ms >= 91_000, "{}", after.virtual_ms);
         // The restored session includes the earlier steps and records new ones.
-        tokio::time::sleep(Duration::from_millis(50)).await;
+        session.cluster().world().settle().await;
         let again = session.snapshot(digest);
         assert_eq!(again.steps(), snapshot.steps());
         session.cluster().etcd_client("etcdctl").put(PutRequest::new("d", "x")).await.unwrap();
@@ -263,23 +228,19 @@ fn reads_and_refused_requests_are_exported_if_a_check_counts_them() {
         check("missing", "{verb: delete, resource: pods, code: 404}"),
     );
     let lab = crate::lab_from_yaml(cluster, " []", &tasks, " []");
-    let (live, submission) = run(Pace::Wall, 1, |world| {
-        let lab = lab.clone();
-        async move {
-            let session = begin(&world, &lab, 1).await;
-            let kubectl = session.cluster().client("kubectl").unwrap();
-            let bob = kubectl.with_user(labkit_api::UserInfo::new("bob", &["dev"]));
-            let pod = "/api/v1/namespaces/default/pods/web";
-            assert_eq!(bob.raw(Method::DELETE, pod, None).await.unwrap().0, 403);
-            kubectl.raw(Method::GET, "/api/v1/nodes/worker1", None).await.unwrap();
-            kubectl.raw(Method::GET, "/api/v1/nodes", None).await.unwrap();
-            assert_eq!(kubectl.raw(Method::DELETE, pod, None).await.unwrap().0, 404);
-            tokio::time::sleep(Duration::from_millis(50)).await;
-            (session.check().await, session.export().await)
-        }
+    let (live, submission) = in_session(&lab, Pace::Wall, 1, async |session| {
+        let kubectl = session.cluster().client("kubectl").unwrap();
+        let bob = kubectl.with_user(labkit_api::UserInfo::new("bob", &["dev"]));
+        let pod = "/api/v1/namespaces/default/pods/web";
+        assert_eq!(bob.raw(Method::DELETE, pod, None).await.unwrap().0, 403);
+        kubectl.raw(Method::GET, "/api/v1/nodes/worker1", None).await.unwrap();
+        kubectl.raw(Method::GET, "/api/v1/nodes", None).await.unwrap();
+        assert_eq!(kubectl.raw(Method::DELETE, pod, None).await.unwrap().0, 404);
+        session.cluster().world().settle().await;
+        (session.check().await, session.export().await)
     });
     assert_eq!(live.points, 3, "{:?}", verdicts(&live));
     assert_eq!(submission.steps.len(), 3, "{submission:?}");
-    let replayed = replayed(&lab, &submission, 1);
+    let replayed = graded(&lab, &submission, 1);
     assert_eq!(replayed.points, 3, "{:?} {:?}", verdicts(&replayed), submission.steps);
 }

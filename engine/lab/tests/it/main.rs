@@ -25,9 +25,12 @@ mod verbs;
 
 use std::path::{Path, PathBuf};
 
+use labkit_cluster::Cluster;
 use labkit_lab::{
-    Files, GradeOptions, LabFolder, Language, MemoryFiles, Report, grade, load_course, load_lab, render_plain,
+    Files, GradeOptions, LabFolder, Language, MemoryFiles, Report, Session, Submission, grade, load_course,
+    load_lab, render_plain,
 };
+use labkit_sim::Pace;
 
 struct Folder(PathBuf);
 
@@ -103,4 +106,22 @@ fn grade_solution(cluster: &str, setup: &str, tasks: &str, steps: &str) -> Repor
         grade(&lab, &lab.solution, &GradeOptions { seed: 1, trusted: true, ..GradeOptions::default() });
     assert_eq!(report.bugs, Vec::<String>::new());
     report
+}
+
+/// Grades a student's submission.
+fn graded(lab: &LabFolder, submission: &Submission, seed: u64) -> Report {
+    grade(lab, submission, &GradeOptions { seed, ..GradeOptions::default() })
+}
+
+/// Returns the error or the output of each step.
+fn printed(report: &Report) -> Vec<&str> {
+    report.steps.iter().map(|step| step.error.as_deref().unwrap_or(step.output.as_str())).collect()
+}
+
+/// Starts a live lab and works in it.
+fn in_session<T>(lab: &LabFolder, pace: Pace, seed: u64, work: impl AsyncFnOnce(&Session) -> T) -> T {
+    labkit_sim::run(pace, seed, |world| async move {
+        let cluster = Cluster::boot(&world, &lab.lab.cluster).await.unwrap();
+        work(&Session::start(lab.clone(), cluster, seed).await).await
+    })
 }

@@ -3,13 +3,14 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
-use labkit_cluster::Cluster;
 use labkit_cluster::client::{Input, Output, Session as ProcessSession};
 use labkit_cluster::shell::Editor;
 use labkit_lab::duration::LabDuration;
 use labkit_lab::{GradeOptions, LabFolder, Session, grade};
-use labkit_sim::{Pace, World, run};
+use labkit_sim::Pace;
 use serde_json::{Value, json};
+
+use crate::{graded, in_session};
 
 const POD: &str =
     "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: web, image: nginx}]}\n";
@@ -26,11 +27,6 @@ fn lab() -> LabFolder {
         check("atMost: 0")
     );
     crate::lab_from_yaml("{etcd: {members: 1}, apiServer: {}, nodes: {count: 1}}", " []", &tasks, " []")
-}
-
-async fn begin(world: &World, lab: &LabFolder) -> Session {
-    let cluster = Cluster::boot(world, &lab.lab.cluster).await.unwrap();
-    Session::start(lab.clone(), cluster, 1).await
 }
 
 fn open(session: &Session, command: &[&str], tty: bool) -> ProcessSession {
@@ -90,13 +86,9 @@ async fn play(session: &Session) {
 #[test]
 fn commands_on_nodes_are_exported_and_repeated() {
     let lab = lab();
-    let (live, submission, snapshot) = run(Pace::Wall, 1, |world| {
-        let lab = lab.clone();
-        async move {
-            let session = begin(&world, &lab).await;
-            play(&session).await;
-            (session.check().await, session.export().await, session.snapshot(1))
-        }
+    let (live, submission, snapshot) = in_session(&lab, Pace::Wall, 1, async |session| {
+        play(session).await;
+        (session.check().await, session.export().await, session.snapshot(1))
     });
     assert_eq!(live.points, 2, "{}", live.to_json());
     let steps: Vec<Value> = submission
@@ -118,13 +110,11 @@ fn commands_on_nodes_are_exported_and_repeated() {
         {"name": "worker1", "terminal": 1, "stdin": "rm web.yaml\n"},
     ]);
     assert_eq!(json!(steps), expected);
-    let options = GradeOptions { seed: 1, ..GradeOptions::default() };
     let read_back = serde_yaml::from_str(&submission.to_yaml()).unwrap();
-    let replayed = grade(&lab, &read_back, &options);
+    let replayed = graded(&lab, &read_back, 1);
     assert_eq!((replayed.points, replayed.bugs.len()), (2, 0), "{}", replayed.to_json());
 
-    run(Pace::Wall, snapshot.chance.unwrap(), |world| async move {
-        let session = begin(&world, &lab).await;
+    in_session(&lab, Pace::Wall, snapshot.chance.unwrap(), async |session| {
         assert_eq!(session.restore(&snapshot).await, Vec::<String>::new());
         assert_eq!(session.snapshot(1).steps().len(), snapshot.steps().len());
         assert_eq!(session.check().await.points, 2);
@@ -134,23 +124,19 @@ fn commands_on_nodes_are_exported_and_repeated() {
 #[test]
 fn edited_lines_and_files_are_exported_and_repeated() {
     let lab = lab();
-    let (live, submission) = run(Pace::Virtual, 1, |world| {
-        let lab = lab.clone();
-        async move {
-            let session = begin(&world, &lab).await;
-            assert_eq!(end_of(open(&session, &["sudo", "vi", "web.yaml"], false)).await, 0);
-            let shell = open(&session, &[], true);
-            shell.input.send(Input::Resize { width: 80, height: 24 }).await.unwrap();
-            for keys in [
-                "kdir -p /etc/kubernetes/manifests\x01m\r",
-                "nano we\t|| mv web.yaml /etc/kub\tman\t\r",
-                "vi new && cmp=$(diff new /etc/kub\tman\t\t) && rm /etc/kub\tman\t\t\r",
-            ] {
-                shell.input.send(Input::Stdin(keys.into())).await.unwrap();
-                tokio::time::sleep(LabDuration::seconds(50).0).await;
-            }
-            (session.check().await, session.export().await)
+    let (live, submission) = in_session(&lab, Pace::Virtual, 1, async |session| {
+        assert_eq!(end_of(open(session, &["sudo", "vi", "web.yaml"], false)).await, 0);
+        let shell = open(session, &[], true);
+        shell.input.send(Input::Resize { width: 80, height: 24 }).await.unwrap();
+        for keys in [
+            "kdir -p /etc/kubernetes/manifests\x01m\r",
+            "nano we\t|| mv web.yaml /etc/kub\tman\t\r",
+            "vi new && cmp=$(diff new /etc/kub\tman\t\t) && rm /etc/kub\tman\t\t\r",
+        ] {
+            shell.input.send(Input::Stdin(keys.into())).await.unwrap();
+            tokio::time::sleep(LabDuration::seconds(50).0).await;
         }
+        (session.check().await, session.export().await)
     });
     let steps: Vec<_> = submission.steps.iter().filter_map(|step| step.node.as_ref()).collect();
     let new_pod = |file: &str| json!([{"file": file, "changes": [{"line": 1, "remove": 0, "insert": POD}]}]);
@@ -164,8 +150,7 @@ fn edited_lines_and_files_are_exported_and_repeated() {
         {"name": "worker1", "terminal": 1, "edits": new_pod("/root/new")},
     ]);
     assert_eq!(json!(steps), expected);
-    let options = GradeOptions { seed: 2, ..GradeOptions::default() };
-    let replayed = grade(&lab, &serde_yaml::from_str(&submission.to_yaml()).unwrap(), &options);
+    let replayed = graded(&lab, &serde_yaml::from_str(&submission.to_yaml()).unwrap(), 2);
     assert_eq!((live.points, replayed.points), (2, 2), "{}", replayed.to_json());
 }
 
@@ -182,8 +167,7 @@ fn a_recorded_editor_without_an_edit_does_not_block_the_terminal() {
 #[test]
 fn a_kill_is_over_when_the_component_runs_again() {
     let lab = lab();
-    run(Pace::Wall, 1, |world| async move {
-        let session = begin(&world, &lab).await;
+    in_session(&lab, Pace::Wall, 1, async |session| {
         let kill = json!({"id": "", "kill": "kubelet/worker1"});
         session.fault(serde_json::from_value(kill).unwrap()).await.unwrap();
         session.fast_forward(LabDuration::seconds(1)).await.unwrap();

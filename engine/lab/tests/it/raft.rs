@@ -2,12 +2,11 @@
 
 use std::time::Duration;
 
-use labkit_cluster::{Cluster, RaftView};
+use labkit_cluster::RaftView;
 use labkit_lab::steps::Raft;
-use labkit_lab::{GradeOptions, Session, grade};
-use labkit_sim::{Pace, run};
+use labkit_sim::Pace;
 
-use crate::{grade_solution, lab_from_yaml};
+use crate::{grade_solution, graded, in_session, lab_from_yaml};
 
 const TASKS: &str = "
   - id: one
@@ -109,37 +108,33 @@ fn invalid_raft_steps_fail_with_an_explanation() {
 #[test]
 fn held_messages_stop_the_clock_and_can_be_replayed() {
     let lab = lab_from_yaml("{etcd: {members: 3}}", " []", TASKS, " []");
-    let (submission, passed) = run(Pace::Wall, 5, |world| {
-        let lab = lab.clone();
-        async move {
-            let cluster = Cluster::boot(&world, &lab.lab.cluster).await.unwrap();
-            let session = Session::start(lab, cluster, 5).await;
-            let view: RaftView = session.raft(Raft::Hold).await.unwrap();
-            assert!(view.held && view.waiting.is_empty() && world.clock().is_frozen());
-            assert!(session.raft(Raft::Hold).await.unwrap_err().en.contains("held already"));
-            let began = world.clock().elapsed();
+    let (submission, passed) = in_session(&lab, Pace::Wall, 5, async |session| {
+        let world = session.cluster().world();
+        let view: RaftView = session.raft(Raft::Hold).await.unwrap();
+        assert!(view.held && view.waiting.is_empty() && world.clock().is_frozen());
+        assert!(session.raft(Raft::Hold).await.unwrap_err().en.contains("held already"));
+        let began = world.clock().elapsed();
 
-            let client = session.cluster().etcd_client("etcdctl");
-            let put = labkit_sim::spawn(async move {
-                client.put(labkit_cluster::etcd::PutRequest::new("a", "1")).await.map(drop)
-            });
-            world.settle().await;
-            let mut delivered = 0;
-            while !put.is_finished() {
-                let view = session.raft(Raft::Deliver(1)).await.unwrap();
-                assert_eq!(view.delivered.len(), 1);
-                delivered += 1;
-                assert!(delivered < 12, "{view:#?}");
-            }
-            put.await.unwrap().unwrap();
-            assert!(delivered >= 2, "{delivered}");
-            assert_eq!(world.clock().elapsed(), began, "time stood");
-            let view = session.raft(Raft::Release).await.unwrap();
-            assert!(!view.held && !world.clock().is_frozen());
-            tokio::time::sleep(Duration::from_millis(20)).await;
-            assert!(world.clock().elapsed() > began);
-            (session.export().await, session.check().await.passed())
+        let client = session.cluster().etcd_client("etcdctl");
+        let put = labkit_sim::spawn(async move {
+            client.put(labkit_cluster::etcd::PutRequest::new("a", "1")).await.map(drop)
+        });
+        world.settle().await;
+        let mut delivered = 0;
+        while !put.is_finished() {
+            let view = session.raft(Raft::Deliver(1)).await.unwrap();
+            assert_eq!(view.delivered.len(), 1);
+            delivered += 1;
+            assert!(delivered < 12, "{view:#?}");
         }
+        put.await.unwrap().unwrap();
+        assert!(delivered >= 2, "{delivered}");
+        assert_eq!(world.clock().elapsed(), began, "time stood");
+        let view = session.raft(Raft::Release).await.unwrap();
+        assert!(!view.held && !world.clock().is_frozen());
+        tokio::time::sleep(Duration::from_millis(20)).await;
+        assert!(world.clock().elapsed() > began);
+        (session.export().await, session.check().await.passed())
     });
     assert!(passed);
     let verbs: Vec<bool> =
@@ -148,7 +143,6 @@ fn held_messages_stop_the_clock_and_can_be_replayed() {
         verbs.len() > 4 && verbs[0] && !verbs[1] && verbs[2..].iter().all(|raft| *raft),
         "{submission:#?}"
     );
-    let options = GradeOptions { seed: 5, ..GradeOptions::default() };
-    let replayed = grade(&lab, &submission, &options);
+    let replayed = graded(&lab, &submission, 5);
     assert!(replayed.passed(), "{:#?}", replayed.steps);
 }

@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use http::Method;
-use labkit_cluster::Cluster;
 use labkit_cluster::client::{Client, Pipe};
 use labkit_cluster::etcd::{
     AuthRequest, Compare, DeleteRangeRequest, PutRequest, RangeRequest, Request, RequestOp, TxnRequest,
@@ -12,11 +11,13 @@ use labkit_cluster::etcd::{
 use labkit_lab::duration::LabDuration;
 use labkit_lab::grade::grade_and_record;
 use labkit_lab::{
-    GradeOptions, LabFolder, Language, MemoryFiles, Report, Session, Submission, grade, load_submission,
+    GradeOptions, LabFolder, Language, MemoryFiles, Report, Session, Submission, load_submission,
     render_plain,
 };
-use labkit_sim::{Pace, run};
+use labkit_sim::Pace;
 use serde_json::{Value, json};
+
+use crate::{graded, in_session};
 
 const ETCD: &str = "{etcd: {members: 3}}";
 const API_SERVER: &str = "{etcd: {members: 1}, apiServer: {flags: {event-ttl: 1m}}}";
@@ -35,26 +36,19 @@ pub fn grade_file(lab: &LabFolder, submission: &Submission, seed: u64) -> Report
     let files = MemoryFiles([("submission.yaml".to_owned(), submission.to_yaml().into_bytes())].into());
     let read = load_submission(&files, "", &lab.lab);
     let read = read.unwrap_or_else(|problems| panic!("{}", render_plain(&problems, Language::En)));
-    grade(lab, &read, &GradeOptions { seed, ..GradeOptions::default() })
-}
-
-fn in_session<T>(lab: &LabFolder, work: impl AsyncFnOnce(&Session) -> T) -> T {
-    run(Pace::Virtual, 1, |world| async move {
-        let cluster = Cluster::boot(&world, &lab.lab.cluster).await.unwrap();
-        work(&Session::start(lab.clone(), cluster, 1).await).await
-    })
+    graded(lab, &read, seed)
 }
 
 /// Checks that the work passes all checks of [`lab`] in each of the three ways. Returns its submission.
 #[track_caller]
 pub fn check(lab: &LabFolder, work: impl AsyncFnOnce(&Session)) -> Submission {
-    let (live, submission, journal) = in_session(lab, async |session| {
+    let (live, submission, journal) = in_session(lab, Pace::Virtual, 1, async |session| {
         work(session).await;
         wait(1).await;
         (session.check().await, session.export().await, session.snapshot(1))
     });
     let journal = serde_json::from_value(json!(journal)).unwrap();
-    let (restored, resubmitted) = in_session(lab, async |session| {
+    let (restored, resubmitted) = in_session(lab, Pace::Virtual, 1, async |session| {
         assert_eq!(session.restore(&journal).await, [""; 0]);
         (session.check().await, session.export().await)
     });
@@ -329,7 +323,7 @@ fn checks_see_events_that_have_expired() {
 #[test]
 fn checks_see_messages_that_the_trace_has_dropped() {
     let checks = ["requests: {verb: create, code: 201, is: 1}", "trace: {order: [{kind: POST}]}"];
-    let points = in_session(&lab(API_SERVER, "[]", &checks), async |session| {
+    let points = in_session(&lab(API_SERVER, "[]", &checks), Pace::Virtual, 1, async |session| {
         send(session, Method::POST, CONFIG_MAPS, json!({"metadata": {"name": "a"}})).await;
         let trace = session.cluster().world().trace();
         let response = trace.records().iter().rev().find_map(|record| record.payload_as().cloned());
@@ -362,10 +356,10 @@ fn large_and_deep_objects_are_submitted() {
 #[test]
 fn a_restored_lab_has_shorter_breaks() {
     let lab = lab("{etcd: {members: 1}}", "[]", &["etcd: {keys: [{key: a, value: x}]}"]);
-    let mut journal = json!(in_session(&lab, async |session| session.snapshot(1)));
+    let mut journal = json!(in_session(&lab, Pace::Virtual, 1, async |session| session.snapshot(1)));
     journal["steps"] = json!([{"atMs": 36_000_000, "step": {"etcdctl": "put a x"}}]);
     journal["atMs"] = json!(36_005_000);
-    let restored = in_session(&lab, async |session| {
+    let restored = in_session(&lab, Pace::Virtual, 1, async |session| {
         session.restore(&serde_json::from_value(journal).unwrap()).await;
         (session.check().await.points, session.snapshot(1).at_ms / 1000)
     });
@@ -380,7 +374,7 @@ fn a_task_that_ends_while_the_clock_is_stopped_keeps_its_last_step() {
         format!("\n  - id: {key}\n    checks: [{check}]")
     };
     let lab = crate::lab_from_yaml("{etcd: {members: 1}}", " []", &["a", "b", "c"].map(task).concat(), " []");
-    let (submission, journal, before_second) = in_session(&lab, async |session| {
+    let (submission, journal, before_second) = in_session(&lab, Pace::Virtual, 1, async |session| {
         wait(1).await;
         // Virtual time stands still as long as there is work to do.
         for key in ["a", "b", "c"] {
@@ -390,7 +384,7 @@ fn a_task_that_ends_while_the_clock_is_stopped_keeps_its_last_step() {
         (session.export().await, session.snapshot(1), session.snapshot_before_task(1, 1).unwrap())
     });
     assert_eq!((before_second.steps().len(), before_second.later_steps().count()), (1, 1));
-    let resubmitted = in_session(&lab, async |session| {
+    let resubmitted = in_session(&lab, Pace::Virtual, 1, async |session| {
         session.restore(&journal).await;
         wait(1).await;
         session.export().await

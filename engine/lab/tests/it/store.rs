@@ -1,14 +1,8 @@
 //! etcdctl commands as steps: transactions, locks, elections, snapshots, and the replacement of lost disks.
 
-use labkit_lab::Report;
-
-use crate::grade_solution;
+use crate::{grade_solution, printed};
 
 const CLUSTER: &str = "{etcd: {members: 3}}";
-
-fn printed(report: &Report) -> Vec<&str> {
-    report.steps.iter().map(|step| step.error.as_deref().unwrap_or(step.output.as_str())).collect()
-}
 
 #[test]
 fn a_transaction_is_read_from_the_lines_after_the_command() {

@@ -1,10 +1,9 @@
 //! The setup of a task, and steps that run only for some variants.
 
-use labkit_cluster::Cluster;
 use labkit_cluster::etcd::PutRequest;
 use labkit_lab::duration::LabDuration;
 use labkit_lab::{GradeOptions, LabFolder, Session, Snapshot, grade, lint_without_mutants};
-use labkit_sim::{Pace, run};
+use labkit_sim::Pace;
 
 const FIRST: &str = "
   - id: first
@@ -25,13 +24,11 @@ fn lab(tasks: &[&str], steps: &str) -> LabFolder {
 }
 
 fn play<T>(lab: &LabFolder, snapshot: Option<&Snapshot>, work: impl AsyncFnOnce(&Session) -> T) -> T {
-    run(Pace::Wall, 1, |world| async move {
-        let session =
-            Session::start(lab.clone(), Cluster::boot(&world, &lab.lab.cluster).await.unwrap(), 1).await;
+    crate::in_session(lab, Pace::Wall, 1, async |session| {
         if let Some(snapshot) = snapshot {
             assert_eq!(session.restore(snapshot).await, [""; 0]);
         }
-        work(&session).await
+        work(session).await
     })
 }
 

@@ -1,6 +1,6 @@
 //! Steps and checks on a small but complete cluster.
 
-use crate::grade_solution;
+use crate::{grade_solution, printed};
 
 const CLUSTER: &str =
     "{etcd: {members: 1}, apiServer: {}, controllerManager: {}, scheduler: {}, nodes: {count: 2}}";
@@ -58,9 +58,8 @@ fn steps_have_the_same_effect_and_output_as_kubectl() {
         title: {en: C, ko: 셀}
         points: 1
         cel: {cel: 'pods.all(p, p.status.phase == \"Running\") && web.spec.replicas == 1', objects: {pods: {kind: Pod, labelSelector: app=web}, web: {kind: Deployment, name: web}}}";
-    let report = grade_solution(CLUSTER, " []", &tasks.replace("\\\"", "\""), &steps);
-    let outputs: Vec<&str> =
-        report.steps.iter().map(|step| step.error.as_deref().unwrap_or(step.output.as_str())).collect();
+    let report = grade_solution(CLUSTER, " []", tasks, &steps);
+    let outputs = printed(&report);
     assert_eq!(
         outputs,
         [
@@ -227,8 +226,7 @@ fn steps_and_checks_support_custom_resources() {
       - {id: b, title: {en: B, ko: 비}, points: 1, resource: {of: {kind: Gadget, apiVersion: example.com/v1, name: b}, absent: true}}
       - {id: n, title: {en: N, ko: 수}, points: 1, count: {of: {kind: Gadget, labelSelector: l=m}, is: 1}}";
     let report = grade_solution("{etcd: {members: 1}, apiServer: {}}", &setup, tasks, &steps);
-    let outputs: Vec<&str> =
-        report.steps.iter().map(|step| step.error.as_deref().unwrap_or(step.output.as_str())).collect();
+    let outputs = printed(&report);
     let expected = [
         "gadget.example.com/a created",
         "gadget.example.com/a configured",
@@ -265,7 +263,7 @@ fn a_skewed_clock_affects_timestamps_but_not_leases() {
   - {id: lease, etcdctl: lease grant 45}
   - etcdctl: put leased 1";
     let cluster = "{etcd: {members: 3}, apiServer: {}, controllerManager: {}, nodes: {count: 1}}";
-    let report = grade_solution(cluster, " []", &tasks.replace("\\\"", "\""), steps);
+    let report = grade_solution(cluster, " []", tasks, steps);
     assert!(report.passed(), "{:#?}", report.checks().collect::<Vec<_>>());
     let drifts: Vec<&str> = report
         .timeline
@@ -297,7 +295,7 @@ fn an_added_member_starts_and_catches_up() {
   - fault: {id: crash, kill: etcd/etcd4}
   - etcdctl: put meanwhile 1
   - heal: crash";
-    let report = grade_solution("{etcd: {members: 3}}", " []", &tasks.replace("\\\"", "\""), steps);
+    let report = grade_solution("{etcd: {members: 3}}", " []", tasks, steps);
     let steps = &report.steps;
     assert!(report.passed(), "{steps:#?} {:#?}", report.checks().collect::<Vec<_>>());
     let error = |index: usize| steps[index].error.clone().unwrap_or_default();
@@ -324,7 +322,7 @@ fn a_removed_member_can_only_start_after_it_is_added_again() {
   - wait: 6s
   - etcdctl: member add etcd3 --peer-urls=https://etcd3:2380
   - start: etcd/etcd3";
-    let report = grade_solution("{etcd: {members: 3}}", " []", tasks, &steps.replace("\\\"", "\""));
+    let report = grade_solution("{etcd: {members: 3}}", " []", tasks, steps);
     let steps = &report.steps;
     assert!(report.passed(), "{steps:#?} {:#?}", report.checks().collect::<Vec<_>>());
     assert!(steps[3].error.as_deref().unwrap().contains("there is no etcd/etcd3 here"), "{:?}", steps[3]);
