@@ -169,7 +169,5 @@ impl PortRange {
 
 /// Converts a selector. A missing one selects everything.
 fn selector(selector: Option<&meta::LabelSelector>) -> LabelSelector {
-    let Some(selector) = selector else { return LabelSelector::everything() };
-    let value = serde_json::to_value(selector).expect("k8s-openapi's types are JSON");
-    LabelSelector::from_value(&value).unwrap_or_else(|_| LabelSelector::nothing())
+    selector.map_or_else(LabelSelector::everything, labkit_client::selectors::selector)
 }

@@ -1,10 +1,10 @@
 //! `ls` and `stat`.
 
 use jiff::Timestamp;
-use unicode_width::UnicodeWidthStr;
 
 use super::lookup::program_names;
 use crate::call::{Call, CommandResult};
+use crate::columns::in_columns;
 use crate::files::{Content, FileError, Node, absolute};
 use crate::streams::Sink;
 
@@ -97,23 +97,6 @@ fn lines(call: &Call<'_>, entries: &[Entry]) -> String {
     let is_terminal = matches!(call.io.stdout, Sink::Session { is_terminal: true, .. });
     let has_columns = is_terminal && !call.has("l") && !call.has("1");
     in_columns(&lines, call.io.stdin.size().filter(|_| has_columns).map_or(0, |(width, _)| width.into()))
-}
-
-/// Fills as many columns as fit, each from the top to the bottom.
-fn in_columns(names: &[String], width: usize) -> String {
-    let column = names.iter().map(|name| name.width() + 2).max().unwrap_or(1);
-    let rows = names.len().div_ceil((width / column).max(1));
-    let mut text = String::new();
-    for (row, index) in (0..rows).flat_map(|row| (row..names.len()).step_by(rows).map(move |at| (row, at))) {
-        if index != row {
-            text += &" ".repeat(column - names[index - rows].width());
-        }
-        text += &names[index];
-        if index + rows >= names.len() {
-            text.push('\n');
-        }
-    }
-    text
 }
 
 fn line(call: &Call<'_>, (name, node): &Entry) -> String {
@@ -230,17 +213,4 @@ fn status(format: &str, name: &str, node: &Node) -> Result<String, String> {
         rest = after.get(width + letter.len_utf8()..).unwrap_or_default();
     }
     Ok(text + rest)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn names_fill_the_columns_of_a_terminal() {
-        let names = ["bin", "dev", "etc", "파일", "root"].map(str::to_owned);
-        assert_eq!(in_columns(&names, 20), "bin   etc   root\ndev   파일\n");
-        assert_eq!(in_columns(&names[..2], 0), "bin\ndev\n");
-        assert_eq!(in_columns(&[], 80), "");
-    }
 }

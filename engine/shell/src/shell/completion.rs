@@ -3,9 +3,8 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use unicode_width::UnicodeWidthStr;
-
 use super::Shell;
+use crate::columns;
 use crate::commands::{self, Lookup};
 
 /// Time that a program has for its suggestions.
@@ -149,14 +148,6 @@ impl Shell {
 /// Arranges names in as many columns as the screen has space for.
 pub(super) fn in_columns(names: &[String], width: usize) -> String {
     let listed = &names[..names.len().min(LISTED_MAX)];
-    let column_width = listed.iter().map(|name| name.width()).max().unwrap_or(0) + 2;
-    let rows = listed.len().div_ceil((width / column_width).max(1));
-    let row = |row: usize| {
-        let cells = listed.iter().skip(row).step_by(rows);
-        let line: String =
-            cells.map(|name| format!("{name}{}", " ".repeat(column_width - name.width()))).collect();
-        format!("{}\n", line.trim_end())
-    };
     let more = (names.len() > LISTED_MAX).then(|| format!("and {} more\n", names.len() - LISTED_MAX));
-    (0..rows).map(row).chain(more).collect()
+    columns::in_columns(listed, width) + &more.unwrap_or_default()
 }
