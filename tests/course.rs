@@ -1,7 +1,7 @@
 //! Loads and grades the labs of this repository.
 
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use labkit_lab::{
     Diagnostic, Files, GradeOptions, LabFolder, Report, Submission, grade, load_course, load_lab_by_name,
@@ -27,7 +27,7 @@ impl Files for Folder {
 
 #[track_caller]
 fn load<T>(read: impl FnOnce(&dyn Files) -> Result<T, Vec<Diagnostic>>) -> T {
-    read(&Folder(Path::new(env!("CARGO_MANIFEST_DIR")).join("../labs")))
+    read(&Folder(crate::repository().join("labs")))
         .unwrap_or_else(|problems| panic!("\n{}", render_plain(&problems, labkit_lab::Language::En)))
 }
 

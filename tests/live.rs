@@ -4,6 +4,7 @@ use std::path::Path;
 use std::process::Stdio;
 use std::time::Duration;
 
+use labkit_cluster::spec::ApiServerSpec;
 use labkit_cluster::{Cluster, ClusterSpec, ServeOptions, ServedEndpoints};
 use labkit_sim::{Pace, World, run};
 use labkit_test_host::isolated;
@@ -12,6 +13,8 @@ use nix::unistd::Pid;
 use tempfile::TempDir;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, BufReader};
 use tokio::process::Command;
+
+use crate::https::Endpoint;
 
 /// Timeout for a client.
 const CLIENT_MAX: Duration = Duration::from_secs(120);
@@ -31,6 +34,12 @@ pub struct ClientOutput {
     pub code: i32,
     pub stdout: String,
     pub stderr: String,
+}
+
+/// Returns the spec of a cluster that has only etcd and API servers.
+pub fn api_servers(replicas: u8) -> ClusterSpec {
+    let api_server = Some(ApiServerSpec { replicas, ..ApiServerSpec::default() });
+    ClusterSpec { etcd: Some(Default::default()), api_server, ..ClusterSpec::default() }
 }
 
 /// Boots a cluster in real time, opens its ports and runs `body`.
@@ -54,7 +63,12 @@ impl LiveCluster {
         self.folder.path()
     }
 
-    /// Writes a file in that folder.
+    /// The address of the API server, with an administrator's credentials.
+    pub fn endpoint(&self) -> Endpoint {
+        Endpoint::of(self.served.kubeconfig.as_deref().unwrap())
+    }
+
+    /// Writes a file in [`Self::folder`].
     pub fn file(&self, name: &str, text: &str) {
         let path = self.folder().join(name);
         std::fs::create_dir_all(path.parent().unwrap()).unwrap();

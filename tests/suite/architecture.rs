@@ -2,9 +2,9 @@
 //! the crates that are listed there.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
 
 use labkit_test_host::isolated;
+use labkit_tests::{entries, repository};
 
 /// Each crate with its dependencies, in the order of the layers.
 const LAYERS: &[(&str, &[&str])] = &[
@@ -68,11 +68,9 @@ fn dependencies(manifest: &str) -> BTreeSet<String> {
 
 #[test]
 fn crates_depend_only_on_lower_layers() {
-    let engine = Path::new(env!("CARGO_MANIFEST_DIR")).join("../engine");
     let allowed: BTreeMap<&str, &[&str]> = LAYERS.iter().copied().collect();
     let mut seen = BTreeSet::new();
-    for entry in std::fs::read_dir(&engine).unwrap() {
-        let path = entry.unwrap().path();
+    for path in entries("engine") {
         let Ok(manifest) = std::fs::read_to_string(path.join("Cargo.toml")) else { continue };
         let name = path.file_name().unwrap().to_str().unwrap().to_owned();
         let allowed = allowed.get(name.as_str()).unwrap_or_else(|| panic!("{name} is in no layer"));
@@ -87,15 +85,8 @@ fn crates_depend_only_on_lower_layers() {
 
 #[test]
 fn only_the_cli_has_a_binary() {
-    let engine = Path::new(env!("CARGO_MANIFEST_DIR")).join("../engine");
-    let mut binaries = Vec::new();
-    for entry in std::fs::read_dir(&engine).unwrap() {
-        let path = entry.unwrap().path();
-        if path.join("src/main.rs").exists() {
-            binaries.push(path.file_name().unwrap().to_owned());
-        }
-    }
-    assert_eq!(binaries, ["cli"]);
+    let binaries = entries("engine").into_iter().filter(|path| path.join("src/main.rs").exists());
+    assert_eq!(Vec::from_iter(binaries), [repository().join("engine/cli")]);
 }
 
 /// Fails if a Rust file below these paths matches a regular expression.
@@ -103,7 +94,7 @@ fn only_the_cli_has_a_binary() {
 fn check_absent(pattern: &str, paths: &str) {
     let mut shell = isolated("sh");
     shell.args(["-c", &format!("grep -rnE --include='*.rs' '{pattern}' {paths}")]);
-    let output = shell.current_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("..")).output().unwrap();
+    let output = shell.current_dir(repository()).output().unwrap();
     assert_eq!(output.status.code(), Some(1), "\n{}", String::from_utf8_lossy(&output.stdout));
 }
 

@@ -35,13 +35,8 @@ fn etcdctl_keeps_working_while_the_leader_is_killed() {
         let (watched, crash) = tokio::join!(watch, fail_over);
         assert_eq!(watched.stdout, "PUT\ncolor\nblue\nPUT\ncolor\nred\n");
 
-        let status = live.shell("etcdctl endpoint status -w table").await;
-        assert_eq!(
-            status.stdout.matches("| true").count() + status.stdout.matches("|      true").count(),
-            1,
-            "{}",
-            status.stdout
-        );
+        let status = live.shell("etcdctl endpoint status -w table").await.stdout;
+        assert_eq!(status.split('|').filter(|cell| cell.trim() == "true").count(), 1, "{status}");
         crash.heal().await.unwrap();
         let output = live.until("three healthy members", || async {
             let health = live.shell("etcdctl endpoint health").await;

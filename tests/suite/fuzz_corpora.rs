@@ -1,7 +1,5 @@
 //! Runs the fuzz targets on their corpora, as regression tests.
 
-use std::path::Path;
-
 #[path = "../fuzz/src/patches.rs"]
 mod patches;
 #[path = "../fuzz/src/paths.rs"]
@@ -14,9 +12,7 @@ mod strategic_merge;
 /// Runs a target on each file of its corpus.
 #[track_caller]
 fn replay(target: &str, run: impl Fn(&[u8])) {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("fuzz/corpus").join(target);
-    let mut files: Vec<_> = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
-    files.sort();
+    let files = labkit_tests::entries(format!("tests/fuzz/corpus/{target}"));
     assert!(!files.is_empty());
     for file in files {
         println!("{}", file.display());

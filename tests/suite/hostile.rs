@@ -3,28 +3,18 @@
 use std::io::ErrorKind;
 use std::time::Duration;
 
-use labkit_cluster::ClusterSpec;
-use labkit_cluster::spec::{ApiServerSpec, EtcdSpec};
-use labkit_tests::https::Endpoint;
-use labkit_tests::live::with_cluster;
+use labkit_test_host::{isolated, skip};
+use labkit_tests::live::{api_servers, with_cluster};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
 const CONFIG_MAPS: &str = "/api/v1/namespaces/default/configmaps";
 const JSON: [(&str, &str); 1] = [("content-type", "application/json")];
 
-fn small() -> ClusterSpec {
-    ClusterSpec {
-        etcd: Some(EtcdSpec::default()),
-        api_server: Some(ApiServerSpec::default()),
-        ..ClusterSpec::default()
-    }
-}
-
 #[test]
 fn hostile_bodies_and_targets_are_refused_over_tls() {
-    with_cluster(small(), |live| async move {
-        let endpoint = Endpoint::of(live.served.kubeconfig.as_deref().unwrap());
+    with_cluster(api_servers(1), |live| async move {
+        let endpoint = live.endpoint();
         let deep = format!("{{\"data\":{}1{}}}", "{\"a\":".repeat(10_000), "}".repeat(10_000));
         let large = vec![b' '; 3 * 1024 * 1024 + 1];
         let long = format!("{CONFIG_MAPS}?labelSelector={}", "a%2C".repeat(20_000));
@@ -53,8 +43,8 @@ fn hostile_bodies_and_targets_are_refused_over_tls() {
 
 #[test]
 fn half_open_connections_do_not_block_others() {
-    with_cluster(small(), |live| async move {
-        let endpoint = Endpoint::of(live.served.kubeconfig.as_deref().unwrap());
+    with_cluster(api_servers(1), |live| async move {
+        let endpoint = live.endpoint();
         let mut open = Vec::new();
         for number in 0..40 {
             let mut silent = TcpStream::connect(endpoint.address).await.unwrap();
@@ -103,8 +93,8 @@ fn half_open_connections_do_not_block_others() {
 
 #[test]
 fn slow_watchers_do_not_block_others() {
-    with_cluster(small(), |live| async move {
-        let endpoint = Endpoint::of(live.served.kubeconfig.as_deref().unwrap());
+    with_cluster(api_servers(1), |live| async move {
+        let endpoint = live.endpoint();
         let target = format!("{CONFIG_MAPS}?watch=true&resourceVersion=0");
         let mut silent = Vec::new();
         for _ in 0..200 {
@@ -139,16 +129,28 @@ fn watches() -> usize {
 
 /// Returns the resident set size of this process in bytes.
 fn resident() -> usize {
-    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+    let status = std::fs::read_to_string("/proc/self/status").unwrap();
     let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"));
     let kib = line.and_then(|line| line.trim().trim_end_matches(" kB").parse::<usize>().ok());
-    kib.unwrap_or_default() * 1024
+    kib.unwrap() * 1024
 }
 
 #[test]
 fn idle_watches_use_little_memory() {
-    with_cluster(small(), |live| async move {
-        let endpoint = Endpoint::of(live.served.kubeconfig.as_deref().unwrap());
+    if !cfg!(target_os = "linux") {
+        return skip("only Linux has /proc/self/status");
+    }
+    // `cargo test` runs other tests in this process, whose memory would count. So the test starts itself again.
+    if !std::env::args().any(|argument| argument == "--exact") {
+        let mut alone = isolated(std::env::current_exe().unwrap());
+        alone.args(["--exact", "hostile::idle_watches_use_little_memory"]);
+        let output = alone.env("LABKIT_WATCHES", watches().to_string()).output().unwrap();
+        let printed = String::from_utf8_lossy(&output.stdout);
+        assert!(printed.contains("ok. 1 passed"), "{printed}");
+        return;
+    }
+    with_cluster(api_servers(1), |live| async move {
+        let endpoint = live.endpoint();
         let target = format!("{CONFIG_MAPS}?watch=true&resourceVersion=0&timeoutSeconds=3000");
         let (count, before) = (watches(), resident());
         let mut idle = Vec::new();
@@ -177,8 +179,8 @@ fn idle_watches_use_little_memory() {
 
 #[test]
 fn a_large_list_is_compressed_on_a_persistent_connection() {
-    with_cluster(small(), |live| async move {
-        let endpoint = Endpoint::of(live.served.kubeconfig.as_deref().unwrap());
+    with_cluster(api_servers(1), |live| async move {
+        let endpoint = live.endpoint();
         let mut client = endpoint.connect().await.unwrap();
         for name in ["a", "b"] {
             let body =

@@ -1,8 +1,9 @@
 //! Files of a crate that import each other in a circle can only be understood together, so circles stay small.
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
+use labkit_tests::entries;
 use petgraph::algo::tarjan_scc;
 use petgraph::graphmap::DiGraphMap;
 use syn::visit::{self, Visit};
@@ -16,8 +17,7 @@ type Module = Vec<String>;
 
 /// The modules of a crate that are files, with their syntax. Tests are left out.
 fn modules(folder: &Path, module: &Module, found: &mut BTreeMap<Module, syn::File>) {
-    for entry in std::fs::read_dir(folder).unwrap() {
-        let path: PathBuf = entry.unwrap().path();
+    for path in entries(folder) {
         let name = path.file_stem().unwrap().to_str().unwrap().to_owned();
         let inner: Module = match name.as_str() {
             "tests" => continue,
@@ -100,8 +100,8 @@ impl Visit<'_> for Imports<'_> {
     }
 }
 
-/// The circles of a crate with more than one file, largest first.
-fn circles(source: &Path) -> Vec<Vec<String>> {
+/// The circles of a crate that have too many files.
+fn large_circles(source: &Path) -> Vec<Vec<String>> {
     let mut all = BTreeMap::new();
     modules(source, &Vec::new(), &mut all);
     let mut graph: DiGraphMap<&Module, ()> = DiGraphMap::new();
@@ -113,29 +113,13 @@ fn circles(source: &Path) -> Vec<Vec<String>> {
         }
     }
     let named = |circle: Vec<&Module>| circle.iter().map(|module| module.join("::")).collect();
-    let mut circles: Vec<Vec<String>> =
-        tarjan_scc(&graph).into_iter().filter(|circle| circle.len() > 1).map(named).collect();
-    circles.sort_by_key(|circle| std::cmp::Reverse(circle.len()));
-    circles
+    tarjan_scc(&graph).into_iter().filter(|circle| circle.len() > FILES_MAX).map(named).collect()
 }
 
 #[test]
 fn circles_of_imports_stay_small() {
-    let engine = Path::new(env!("CARGO_MANIFEST_DIR")).join("../engine");
-    let mut crates: Vec<PathBuf> =
-        std::fs::read_dir(engine).unwrap().map(|entry| entry.unwrap().path()).collect();
-    crates.sort();
-    let mut too_large = Vec::new();
-    for path in crates {
-        let (name, circles) =
-            (path.file_name().unwrap().to_str().unwrap().to_owned(), circles(&path.join("src")));
-        println!("{name}: {:?}", circles.iter().map(Vec::len).collect::<Vec<_>>());
-        too_large.extend(
-            circles
-                .into_iter()
-                .filter(|circle| circle.len() > FILES_MAX)
-                .map(|circle| (name.clone(), circle)),
-        );
+    for path in entries("engine") {
+        let circles = large_circles(&path.join("src"));
+        assert!(circles.is_empty(), "{}: {circles:#?}", path.display());
     }
-    assert!(too_large.is_empty(), "{too_large:#?}");
 }

@@ -1,9 +1,10 @@
 //! Invariant: an acknowledged write is never lost, whatever faults occur. A write without a response may be lost.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use labkit_etcd::{Client, PutRequest, RangeRequest};
+use labkit_etcd::{Client, PutRequest, RangeRequest, RangeResponse};
 use labkit_tests::chaos::{for_each_seed, inject_random_faults};
 
 #[test]
@@ -12,31 +13,34 @@ fn invariant_acknowledged_writes_survive() {
         let acknowledged = Arc::new(Mutex::new(Vec::new()));
         let writers = world.component("writer");
         for writer in 0..4_u64 {
-            writers.spawn(write(etcd.client("writer"), writer, acknowledged.clone()));
+            writers.spawn(write(etcd.client("writer"), writer, 10, acknowledged.clone()));
         }
         inject_random_faults(&world, &etcd, 8).await;
         writers.kill().await;
         let acknowledged = acknowledged.lock().unwrap().clone();
         assert!(acknowledged.len() > 100, "the writer got through: {}", acknowledged.len());
         let stored = etcd.client("auditor").range(RangeRequest::prefix("seq/")).await.unwrap();
-        let stored: std::collections::BTreeMap<_, _> =
-            stored.kvs.into_iter().map(|kv| (kv.key, kv.mod_revision)).collect();
-        for (key, revision) in &acknowledged {
-            assert_eq!(
-                stored.get(key.as_bytes()),
-                Some(revision),
-                "{key} was acknowledged at revision {revision}"
-            );
-        }
+        assert_stored(&acknowledged, &stored);
     });
 }
 
-async fn write(client: Client, writer: u64, acknowledged: Arc<Mutex<Vec<(String, i64)>>>) {
+/// A key and the revision at which its write was acknowledged.
+type Write = (String, i64);
+
+pub(super) fn assert_stored(acknowledged: &[Write], stored: &RangeResponse) {
+    let stored: BTreeMap<_, _> = stored.kvs.iter().map(|kv| (&kv.key[..], kv.mod_revision)).collect();
+    for (key, revision) in acknowledged {
+        assert_eq!(stored.get(key.as_bytes()), Some(revision), "{key} was acknowledged at {revision}");
+    }
+}
+
+/// Writes new keys below `seq/`, one after another.
+pub(super) async fn write(client: Client, writer: u64, pause_ms: u64, acknowledged: Arc<Mutex<Vec<Write>>>) {
     for number in 0_u64.. {
         let key = format!("seq/{writer}/{number}");
         if let Ok(response) = client.put(PutRequest::new(key.clone(), "x")).await {
             acknowledged.lock().unwrap().push((key, response.header.revision));
         }
-        tokio::time::sleep(Duration::from_millis(10)).await;
+        tokio::time::sleep(Duration::from_millis(pause_ms)).await;
     }
 }

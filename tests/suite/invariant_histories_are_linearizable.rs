@@ -34,9 +34,7 @@ fn invariant_histories_are_linearizable() {
         let history = history.lock().unwrap().clone();
         let answered = history.iter().filter(|call| call.outcome != Outcome::Unknown).count();
         assert!(answered > 200, "the clients got through: {answered}");
-        if let Err(calls) = check(&history) {
-            panic!("no order explains what happened to {}:\n{}", calls[0].key, format_calls(&calls));
-        }
+        assert_linearizable(&history);
     });
 }
 
@@ -146,9 +144,14 @@ async fn call(
     })
 }
 
-pub(super) fn format_calls(calls: &[Call]) -> String {
+pub(super) fn assert_linearizable(history: &[Call]) {
+    let Err(calls) = check(history) else { return };
     let line = |call: &Call| {
         format!("{:>8?} - {:<8?} {:?} -> {:?}\n", call.began, call.ended, call.operation, call.outcome)
     };
-    calls.iter().map(line).collect()
+    panic!(
+        "no order explains what happened to {}:\n{}",
+        calls[0].key,
+        String::from_iter(calls.iter().map(line))
+    );
 }

@@ -7,10 +7,10 @@ use std::time::Duration;
 
 use labkit_api::{Object, Resource};
 use labkit_cluster::client::{Client, Error, ListParams, PatchKind, WatchEventKind};
-use labkit_cluster::spec::{ApiServerSpec, EtcdSpec};
-use labkit_cluster::{Cluster, ClusterSpec, Fault};
+use labkit_cluster::{Cluster, Fault};
 use labkit_sim::World;
 use labkit_tests::chaos::{for_each_cluster, seeds};
+use labkit_tests::live::api_servers;
 use rand::Rng;
 use serde_json::json;
 
@@ -21,12 +21,7 @@ const PAUSE: Duration = Duration::from_millis(50);
 
 #[test]
 fn invariant_replicas_lose_nothing() {
-    let spec = ClusterSpec {
-        etcd: Some(EtcdSpec::default()),
-        api_server: Some(ApiServerSpec { replicas: 3, ..ApiServerSpec::default() }),
-        ..ClusterSpec::default()
-    };
-    for_each_cluster(seeds().max(6), &spec, |world, cluster| async move {
+    for_each_cluster(seeds().max(6), &api_servers(3), |world, cluster| async move {
         let acknowledged = Arc::new(Mutex::new(Acknowledged::default()));
         let writers = world.component("writer");
         for writer in 0..WRITERS {

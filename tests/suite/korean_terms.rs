@@ -2,8 +2,9 @@
 
 use std::ffi::OsStr;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
+use labkit_tests::{files, repository};
 use regex::Regex;
 
 /// Files and folders with Korean texts, relative to the repository.
@@ -23,14 +24,6 @@ impl Term {
     }
 }
 
-/// All files below a path, or the path itself if it is a file.
-fn files(path: PathBuf) -> Vec<PathBuf> {
-    let Ok(entries) = fs::read_dir(&path) else { return vec![path] };
-    let mut paths: Vec<PathBuf> = entries.map(|entry| entry.unwrap().path()).collect();
-    paths.sort();
-    paths.into_iter().flat_map(files).collect()
-}
-
 /// The Korean parts of a line: all of it in Markdown, the text after `ko:` in YAML, strings in catalogues, JSON and Rust.
 fn korean_parts<'a>(file: &Path, line: &'a str) -> Vec<&'a str> {
     let mut parts: Vec<&str> = match file.extension().and_then(OsStr::to_str) {
@@ -47,13 +40,12 @@ fn korean_parts<'a>(file: &Path, line: &'a str) -> Vec<&'a str> {
 
 #[test]
 fn korean_texts_use_the_terms_of_the_list() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
     let terms: Vec<Term> = include_str!("../korean-terms.txt").lines().map(Term::parse).collect();
     let mut mistakes = Vec::new();
-    for file in PLACES.iter().flat_map(|place| files(root.join(place))) {
+    for file in PLACES.iter().copied().flat_map(files) {
         // Some test data is not text.
         let Ok(text) = fs::read_to_string(&file) else { continue };
-        let name = file.strip_prefix(root).unwrap().display();
+        let name = file.strip_prefix(repository()).unwrap().display();
         for (index, line) in text.lines().enumerate() {
             for part in korean_parts(&file, line) {
                 for Term { wrong, right } in &terms {

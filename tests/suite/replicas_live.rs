@@ -3,10 +3,9 @@
 
 use std::collections::VecDeque;
 
-use labkit_cluster::spec::{ApiServerSpec, EtcdSpec};
-use labkit_cluster::{ClusterSpec, Fault};
+use labkit_cluster::Fault;
 use labkit_tests::https::{Endpoint, Https};
-use labkit_tests::live::with_cluster;
+use labkit_tests::live::{api_servers, with_cluster};
 use serde_json::Value;
 
 const CONFIG_MAPS: &str = "/api/v1/namespaces/default/configmaps";
@@ -77,13 +76,8 @@ fn version(object: &Value) -> i64 {
 
 #[test]
 fn the_load_balancer_uses_only_running_servers() {
-    let spec = ClusterSpec {
-        etcd: Some(EtcdSpec::default()),
-        api_server: Some(ApiServerSpec { replicas: 3, ..ApiServerSpec::default() }),
-        ..ClusterSpec::default()
-    };
-    with_cluster(spec, |live| async move {
-        let endpoint = Endpoint::of(live.served.kubeconfig.as_deref().unwrap());
+    with_cluster(api_servers(3), |live| async move {
+        let endpoint = live.endpoint();
         let mut watcher = Watcher::new(&endpoint).await;
         for number in 0..9 {
             let victim = format!("apiServer/{}", number % 3);

@@ -1,17 +1,17 @@
 //! Checks all invariants of the store at once, in short runs over thousands of seeds. Each run has two or three random
 //! faults, a writer, a watcher, a reader, and clients that compete for a few keys.
 
-use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use labkit_etcd::{Client, Etcd, PutRequest, RangeRequest, RangeResponse, WatchRequest};
+use labkit_etcd::{Client, Etcd, RangeRequest, RangeResponse, WatchRequest};
 use labkit_sim::World;
 use labkit_tests::chaos::{for_seeds, inject_random_fault, seeds};
-use labkit_tests::linearizability::{Outcome, check};
+use labkit_tests::linearizability::Outcome;
 use rand::Rng;
 
-use super::invariant_histories_are_linearizable::{History, format_calls, make_random_calls};
+use super::invariant_acknowledged_writes_survive::{assert_stored, write};
+use super::invariant_histories_are_linearizable::{History, assert_linearizable, make_random_calls};
 
 /// Number of short runs per seed of the longer tests.
 const RUNS_PER_SEED: u64 = 50;
@@ -34,7 +34,7 @@ fn short_runs_keep_every_invariant() {
             clients.spawn(make_random_calls(world.clone(), client, number, history.clone(), false));
         }
         let acknowledged = Shared::default();
-        clients.spawn(write(etcd.client("writer"), acknowledged.clone()));
+        clients.spawn(write(etcd.client("writer"), 0, 40, acknowledged.clone()));
         let seen = Shared::default();
         // The watcher's component has no faults, so that the watcher can be checked at the end.
         let watcher = world.component("watcher");
@@ -58,20 +58,13 @@ fn short_runs_keep_every_invariant() {
             .expect("a store that is whole answers its clients");
         clients.kill().await;
 
-        let history = history.lock().unwrap().clone();
-        if let Err(calls) = check(&history) {
-            panic!("no order explains what happened to {}:\n{}", calls[0].key, format_calls(&calls));
-        }
+        assert_linearizable(&history.lock().unwrap());
         let stored = read_until_stable(&etcd, stored).await;
-        let revisions: BTreeMap<_, i64> =
-            stored.kvs.iter().map(|kv| (kv.key.clone(), kv.mod_revision)).collect();
-        for (key, revision) in acknowledged.lock().unwrap().iter() {
-            assert_eq!(revisions.get(key.as_bytes()), Some(revision), "{key} was acknowledged at {revision}");
-        }
+        assert_stored(&acknowledged.lock().unwrap(), &stored);
         let reads = reads.lock().unwrap().clone();
         assert!(reads.is_sorted(), "revisions went back: {reads:?}");
         // Each key was written once, so each write causes one event.
-        let mut expected: Vec<i64> = revisions.into_values().collect();
+        let mut expected: Vec<i64> = stored.kvs.iter().map(|kv| kv.mod_revision).collect();
         expected.sort_unstable();
         let told_all = async {
             while seen.lock().unwrap().len() < expected.len() {
@@ -110,17 +103,8 @@ async fn read_until_stable(etcd: &Etcd, mut before: RangeResponse) -> RangeRespo
     }
 }
 
-async fn write(client: Client, acknowledged: Shared<(String, i64)>) {
-    for number in 0_u64.. {
-        let key = format!("seq/{number}");
-        if let Ok(response) = client.put(PutRequest::new(key.clone(), "x")).await {
-            acknowledged.lock().unwrap().push((key, response.header.revision));
-        }
-        tokio::time::sleep(Duration::from_millis(40)).await;
-    }
-}
-
-async fn watch(client: Client, seen: Shared<i64>) {
+/// Collects the revisions of all events below `seq/`.
+pub(super) async fn watch(client: Client, seen: Shared<i64>) {
     let request = WatchRequest { start_revision: 1, ..WatchRequest::prefix("seq/") };
     // The member may be down at first.
     let mut watcher = loop {

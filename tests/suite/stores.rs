@@ -7,10 +7,11 @@ use http::Method;
 use labkit_api::{Object, Resource};
 use labkit_cluster::client::{Client, DeleteOptions, ListParams, PatchKind, WatchEventKind};
 use labkit_cluster::etcd::{self, Etcd, EtcdConfig, EtcdError, KeyValue, RangeRequest, grpc};
-use labkit_cluster::spec::{ApiServerSpec, EtcdSpec, ExternalEtcd};
+use labkit_cluster::spec::{EtcdSpec, ExternalEtcd};
 use labkit_cluster::{BootError, Cluster, ClusterSpec, resources};
 use labkit_sim::{Pace, World, run};
 use labkit_test_host::has;
+use labkit_tests::live::api_servers;
 use labkit_tests::real_etcd::RealEtcd;
 use serde_json::{Value, json};
 use tokio::net::TcpListener;
@@ -45,11 +46,7 @@ impl Store {
 }
 
 fn spec(external: Option<ExternalEtcd>) -> ClusterSpec {
-    ClusterSpec {
-        etcd: Some(EtcdSpec { external, ..EtcdSpec::default() }),
-        api_server: Some(ApiServerSpec::default()),
-        ..ClusterSpec::default()
-    }
+    ClusterSpec { etcd: Some(EtcdSpec { external, ..EtcdSpec::default() }), ..api_servers(1) }
 }
 
 async fn in_process(world: &World) -> StoreSetup {

@@ -7,7 +7,7 @@ mod schemas;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use labkit_text::{Catalogue, Language, Message, placeholders};
 use regex::Regex;
@@ -30,11 +30,8 @@ impl Messages {
 }
 
 /// The files with an extension below a folder of the repository.
-fn files(folder: impl AsRef<Path>, extension: &str) -> Vec<PathBuf> {
-    let entries =
-        fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).with_file_name("").join(folder)).unwrap();
-    let below = |path: PathBuf| if path.is_dir() { files(path, extension) } else { vec![path] };
-    let paths = entries.flat_map(|entry| below(entry.unwrap().path()));
+fn files(folder: &str, extension: &str) -> Vec<PathBuf> {
+    let paths = labkit_tests::files(folder).into_iter();
     paths.filter(|path| path.extension().is_some_and(|own| own == extension)).collect()
 }
 
