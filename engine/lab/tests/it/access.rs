@@ -2,14 +2,10 @@
 
 use labkit_lab::Report;
 
-use crate::grade_solution;
+use crate::{grade_solution, printed};
 
 const CLUSTER: &str = "{etcd: {members: 1}, apiServer: {flags: {authorization-mode: 'Node,RBAC'}}, \
     controllerManager: {replicas: 2}, scheduler: {replicas: 2}, nodes: {count: 1}}";
-
-fn printed(report: &Report) -> Vec<&str> {
-    report.steps.iter().map(|step| step.error.as_deref().unwrap_or(step.output.as_str())).collect()
-}
 
 fn failed(report: &Report) -> Vec<&str> {
     report

@@ -4,7 +4,7 @@ use labkit_lab::grade::grade_and_record;
 use labkit_lab::{GradeOptions, Report};
 use serde_json::{Value, json};
 
-use crate::{grade_solution, lab_from_yaml};
+use crate::{grade_solution, lab_from_yaml, task};
 
 fn cluster(mode: &str) -> String {
     format!(
@@ -43,11 +43,6 @@ const SETUP: &str = "
             volumes: [{name: settings, configMap: {name: settings}}, {name: host, hostPath: {path: /data, type: DirectoryOrCreate}}]
         - {apiVersion: v1, kind: Pod, metadata: {name: job}, spec: {restartPolicy: Never, containers: [{name: job, image: busybox, command: [echo, done]}]}}
   - wait: 15s";
-
-fn task(checks: &[&str]) -> String {
-    let check = |(index, check)| format!("\n      - {{id: c{index}, title: {{en: C}}, points: 1, {check}}}");
-    format!("\n  - id: one\n    checks:{}", checks.iter().enumerate().map(check).collect::<String>())
-}
 
 /// Each case is a check, whether it passes, and a part of the value that it finds.
 #[track_caller]

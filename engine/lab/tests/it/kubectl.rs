@@ -3,18 +3,10 @@
 use labkit_lab::duration::LabDuration;
 use labkit_sim::Pace;
 
-use crate::{grade_solution, graded, in_session, lab_from_yaml, printed};
+use crate::{grade_solution, graded, in_session, lab_from_yaml, printed, task};
 
 const CLUSTER: &str =
     "{etcd: {members: 1}, apiServer: {}, controllerManager: {}, scheduler: {}, nodes: {count: 1}}";
-
-/// Returns a task with one `requests` check for each filter.
-fn task(filters: &[&str]) -> String {
-    let check = |(index, filter)| {
-        format!("\n      - {{id: c{index}, title: {{en: c, ko: c}}, points: 1, requests: {filter}}}")
-    };
-    format!("\n  - id: one\n    checks:{}", filters.iter().enumerate().map(check).collect::<String>())
-}
 
 #[test]
 fn the_step_prints_and_fails_like_kubectl() {
@@ -29,7 +21,10 @@ fn the_step_prints_and_fails_like_kubectl() {
   - {kubectl: 'get cm a -o jsonpath={.metadata.namespace}', as: bob}
   - kubectl: delete cm a --dry-run=server -o name
   - kubectl: get cm b";
-    let tasks = task(&["{by: bob, verb: get, resource: configmaps, is: 1}", "{verb: delete, is: 0}"]);
+    let tasks = task(&[
+        "requests: {by: bob, verb: get, resource: configmaps, is: 1}",
+        "requests: {verb: delete, is: 0}",
+    ]);
     let report = grade_solution(CLUSTER, " []", &tasks, steps);
     let expected = [
         "namespace/shop created",
@@ -44,8 +39,9 @@ fn the_step_prints_and_fails_like_kubectl() {
 
 #[test]
 fn only_the_students_own_requests_are_recorded() {
-    let by_pod = "{by: 'system:serviceaccount:default:default', verb: create, resource: configmaps, is: 2}";
-    let tasks = task(&[by_pod, "{verb: delete, resource: configmaps, is: 0}"]);
+    let by_pod =
+        "requests: {by: 'system:serviceaccount:default:default', verb: create, resource: configmaps, is: 2}";
+    let tasks = task(&[by_pod, "requests: {verb: delete, resource: configmaps, is: 0}"]);
     let lab = lab_from_yaml(CLUSTER, " []", &tasks, " []");
     let (live, submission) = in_session(&lab, Pace::Wall, 1, async |session| {
         let cluster = session.cluster();

@@ -218,15 +218,11 @@ fn a_session_can_be_restored_from_a_snapshot() {
 #[test]
 fn reads_and_refused_requests_are_exported_if_a_check_counts_them() {
     let cluster = "{etcd: {members: 1}, apiServer: {flags: {authorization-mode: 'Node,RBAC'}}}";
-    let check = |id: &str, counts: &str| {
-        format!("{{id: {id}, title: {{en: {id}, ko: {id}}}, points: 1, requests: {counts}}}")
-    };
-    let tasks = format!(
-        "\n  - id: one\n    checks: [{}, {}, {}]",
-        check("refused", "{by: bob, verb: delete, code: 403}"),
-        check("read", "{verb: get, resource: nodes, name: worker1}"),
-        check("missing", "{verb: delete, resource: pods, code: 404}"),
-    );
+    let tasks = crate::task(&[
+        "requests: {by: bob, verb: delete, code: 403}",
+        "requests: {verb: get, resource: nodes, name: worker1}",
+        "requests: {verb: delete, resource: pods, code: 404}",
+    ]);
     let lab = crate::lab_from_yaml(cluster, " []", &tasks, " []");
     let (live, submission) = in_session(&lab, Pace::Wall, 1, async |session| {
         let kubectl = session.cluster().client("kubectl").unwrap();

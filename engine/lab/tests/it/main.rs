@@ -99,6 +99,12 @@ fn lab_from_yaml(cluster: &str, setup: &str, tasks: &str, steps: &str) -> LabFol
     load_lab(&files, "").unwrap_or_else(|problems| panic!("\n{}", render_plain(&problems, Language::En)))
 }
 
+/// Returns the YAML of one task with these checks. Each is worth a point.
+fn task(checks: &[&str]) -> String {
+    let check = |(index, check)| format!("\n      - {{id: c{index}, title: {{en: C}}, points: 1, {check}}}");
+    format!("\n  - id: one\n    checks:{}", checks.iter().enumerate().map(check).collect::<String>())
+}
+
 /// Creates a lab and grades its solution.
 fn grade_solution(cluster: &str, setup: &str, tasks: &str, steps: &str) -> Report {
     let lab = lab_from_yaml(cluster, setup, tasks, steps);

@@ -67,21 +67,18 @@ fn verdicts(report: &Report) -> Vec<String> {
 }
 
 fn played(lab: &LabFolder, play: u64) -> (Report, Submission) {
-    run(Pace::Virtual, play, |world| {
-        let lab = lab.clone();
-        async move {
-            let cluster = Cluster::boot(&world, &lab.lab.cluster).await.unwrap();
-            let session = Session::start(lab, cluster, play).await;
-            let mut student = Student { rng: Seed(play).stream("student"), session };
-            let actions = student.rng.gen_range(5..40);
-            let break_after = (play % BREAK_STEP == FIRST_BREAK).then(|| student.rng.gen_range(0..actions));
-            for action in 0..actions {
-                student.act().await;
-                let pause = Duration::from_millis(student.rng.gen_range(0..5_000));
-                tokio::time::sleep(if break_after == Some(action) { BREAK } else { pause }).await;
-            }
-            (student.session.check().await, student.session.export().await)
+    run(Pace::Virtual, play, |world| async move {
+        let cluster = Cluster::boot(&world, &lab.lab.cluster).await.unwrap();
+        let session = Session::start(lab.clone(), cluster, play).await;
+        let mut student = Student { rng: Seed(play).stream("student"), session };
+        let actions = student.rng.gen_range(5..40);
+        let break_after = (play % BREAK_STEP == FIRST_BREAK).then(|| student.rng.gen_range(0..actions));
+        for action in 0..actions {
+            student.act().await;
+            let pause = Duration::from_millis(student.rng.gen_range(0..5_000));
+            tokio::time::sleep(if break_after == Some(action) { BREAK } else { pause }).await;
         }
+        (student.session.check().await, student.session.export().await)
     })
 }
 

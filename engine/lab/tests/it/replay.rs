@@ -25,9 +25,7 @@ const CONFIG_MAPS: &str = "/api/v1/namespaces/default/configmaps";
 
 /// Creates a lab with one task. Each check is worth a point. A question that is never answered keeps the task open.
 pub fn lab(cluster: &str, setup: &str, checks: &[&str]) -> LabFolder {
-    let checks = checks.iter().chain(&["answer: {id: open, equals: '1'}"]).enumerate();
-    let checks = checks.map(|(id, check)| format!("{{id: c{id}, title: {{en: c}}, points: 1, {check}}}"));
-    let tasks = format!("\n  - id: one\n    checks: [{}]", checks.collect::<Vec<_>>().join(", "));
+    let tasks = crate::task(&[checks, &["answer: {id: open, equals: '1'}"]].concat());
     crate::lab_from_yaml(cluster, &format!(" {setup}"), &tasks, " []")
 }
 

@@ -86,11 +86,7 @@ fn every_kind_of_check_masks_the_values_that_it_reads_but_not_its_own_words() {
     let cluster =
         "{etcd: {members: 1}, apiServer: {flags: {authorization-mode: 'Node,RBAC'}}, nodes: {count: 1}}
 variants: {v: {choice: [a]}}";
-    let listed = checks
-        .iter()
-        .enumerate()
-        .map(|(id, (check, _))| format!("\n      - {{id: c{id}, title: T, points: 1, {check}}}"));
-    let tasks = format!("\n  - id: one\n    checks:{}", String::from_iter(listed));
+    let tasks = crate::task(&checks.map(|(check, _)| check));
     let steps = "\n  - etcdctl: put /v/a a\n  - kubectl: create configmap a --from-literal=a=a\n  - wait: 5s";
     let report = crate::grade_solution(cluster, " []", &tasks, steps);
     assert_eq!(
