@@ -1,6 +1,6 @@
 //! Runs a real etcd (Debian's `etcd-server`) on loopback with its default settings.
 
-use std::process::Child;
+use std::process::{Child, Stdio};
 use std::time::Duration;
 
 use labkit_test_host::isolated;
@@ -8,68 +8,45 @@ use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 
-/// Timeout for starting the cluster.
+/// Timeout for starting the member.
 const BEGIN_MAX: Duration = Duration::from_secs(30);
 
-/// The member processes of a real etcd. Dropping this ends them.
+/// A real etcd with one member. Dropping this ends it.
 #[derive(Debug)]
 pub struct RealEtcd {
-    members: Vec<Child>,
-    /// Client URL of each member.
-    pub urls: Vec<String>,
+    process: Child,
+    /// The URL for clients.
+    pub url: String,
     _folder: TempDir,
 }
 
 impl Drop for RealEtcd {
     fn drop(&mut self) {
-        for member in &mut self.members {
-            // The process may have ended by itself.
-            let _ = member.kill();
-            let _ = member.wait();
-        }
+        // The process may have ended by itself.
+        let _ = self.process.kill();
+        let _ = self.process.wait();
     }
 }
 
 impl RealEtcd {
-    /// Starts the members and waits until all are healthy.
-    pub async fn start(members: u8) -> RealEtcd {
-        let folder = TempDir::new().expect("there is room for a folder");
-        let mut ports = Vec::new();
-        for _ in 0..members {
-            ports.push((free_port().await, free_port().await));
-        }
-        let url = |port: u16| format!("http://127.0.0.1:{port}");
-        let name = |number: usize| format!("m{number}");
-        let cluster: Vec<String> =
-            ports.iter().enumerate().map(|(n, (_, peer))| format!("{}={}", name(n), url(*peer))).collect();
-        let start = |(number, (client, peer)): (usize, &(u16, u16))| {
-            let log = std::fs::File::create(folder.path().join(format!("{number}.log"))).expect("as above");
-            let mut etcd = isolated("etcd");
-            etcd.args(["--name", &name(number), "--data-dir"]).arg(folder.path().join(name(number)));
-            etcd.args(["--listen-client-urls", &url(*client), "--advertise-client-urls", &url(*client)]);
-            etcd.args(["--listen-peer-urls", &url(*peer), "--initial-advertise-peer-urls", &url(*peer)]);
-            etcd.args(["--initial-cluster", &cluster.join(","), "--logger=zap"]);
-            etcd.stdout(log.try_clone().expect("as above")).stderr(log).spawn().expect("etcd starts")
-        };
-        let members = ports.iter().enumerate().map(start).collect();
-        let urls = ports.iter().map(|(client, _)| url(*client)).collect();
-        let etcd = RealEtcd { members, urls, _folder: folder };
+    /// Starts the member and waits until it is healthy.
+    pub async fn start() -> RealEtcd {
+        let (folder, port) = (TempDir::new().unwrap(), free_port().await);
+        let [url, peer] = [port, free_port().await].map(|port| format!("http://127.0.0.1:{port}"));
+        let mut command = isolated("etcd");
+        command.arg("--data-dir").arg(folder.path().join("data"));
+        command.args(["--listen-client-urls", &url, "--advertise-client-urls", &url]);
+        command.args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer]);
+        command.args(["--initial-cluster", &format!("default={peer}"), "--logger=zap"]);
+        let process = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("etcd starts");
+        let etcd = RealEtcd { process, url, _folder: folder };
         let begun = async {
-            for (client, _) in &ports {
-                while !is_healthy(*client).await {
-                    tokio::time::sleep(Duration::from_millis(50)).await;
-                }
+            while !is_healthy(port).await {
+                tokio::time::sleep(Duration::from_millis(50)).await;
             }
         };
         tokio::time::timeout(BEGIN_MAX, begun).await.expect("a real etcd begins");
         etcd
-    }
-
-    /// Sends SIGKILL to a member.
-    pub fn kill(&mut self, member: usize) {
-        // The process may have ended by itself.
-        let _ = self.members[member].kill();
-        let _ = self.members[member].wait();
     }
 }
 

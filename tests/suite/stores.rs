@@ -91,8 +91,8 @@ fn on_every_store(check: impl AsyncFn(&StoreSetup)) {
     if has("etcd") {
         run(Pace::Wall, 1, |world| async move {
             println!("on a real etcd");
-            let real = RealEtcd::start(1).await;
-            check(&external(&world, real.urls.clone()).await).await;
+            let real = RealEtcd::start().await;
+            check(&external(&world, vec![real.url.clone()]).await).await;
             assert_eq!(world.bugs(), [""; 0]);
         });
     }

@@ -93,18 +93,7 @@ fn controller_managers_without_an_election_are_reported() {
 
 #[test]
 fn each_difference_from_a_converged_cluster_is_reported() {
-    let converged = run(Pace::Virtual, 1, |world| async move {
-        let (cluster, history) = (Cluster::boot(&world, &spec()).await.unwrap(), RefCell::default());
-        let converged = async {
-            assert_eq!(converge(&cluster, &User::new(&cluster), &history, false).await, [""; 0]);
-            snapshot(&cluster, &history).await
-        };
-        tokio::select! {
-            biased;
-            () = history::follow(&cluster, &history) => panic!("the watch on etcd has ended"),
-            converged = converged => converged,
-        }
-    });
+    let converged = once_converged(async |cluster, _, history| snapshot(cluster, history).await);
     let check = |doctored: Snapshot, expected: &str| {
         let differences = doctored.differences();
         assert!(differences.iter().any(|own| own.contains(expected)), "{expected}: {differences:#?}");
@@ -140,25 +129,33 @@ fn each_difference_from_a_converged_cluster_is_reported() {
 
 #[test]
 fn an_orphan_with_a_claim_blocks_the_foreground_deletion_of_a_stateful_set() {
+    once_converged(async |cluster, user, history| {
+        let released = json!({"metadata": {"labels": null, "ownerReferences": null}});
+        user.patch("Pod", "db-1", released).await.unwrap();
+        assert_eq!(snapshot(cluster, history).await.blocking_orphans(), [""; 0]);
+        user.delete_in_foreground("StatefulSet", "db").await;
+        sleep(Duration::from_secs(60)).await;
+        assert_eq!(snapshot(cluster, history).await.blocking_orphans(), ["db-1"]);
+        assert_eq!(converge_with_help(cluster, user, history, false).await, [""; 0]);
+    });
+}
+
+/// Runs a test on a cluster that has converged without faults.
+fn once_converged<T>(test: impl AsyncFnOnce(&Cluster, &User, &RefCell<History>) -> T) -> T {
     run(Pace::Virtual, 1, |world| async move {
-        let (cluster, history) = (Cluster::boot(&world, &spec()).await.unwrap(), RefCell::default());
+        let (cluster, history) =
+            (Cluster::boot(&world, &spec()).await.unwrap(), RefCell::<History>::default());
         let user = User::new(&cluster);
         let story = async {
             assert_eq!(converge(&cluster, &user, &history, false).await, [""; 0]);
-            let released = json!({"metadata": {"labels": null, "ownerReferences": null}});
-            user.patch("Pod", "db-1", released).await.unwrap();
-            assert_eq!(snapshot(&cluster, &history).await.blocking_orphans(), [""; 0]);
-            user.delete_in_foreground("StatefulSet", "db").await;
-            sleep(Duration::from_secs(60)).await;
-            assert_eq!(snapshot(&cluster, &history).await.blocking_orphans(), ["db-1"]);
-            assert_eq!(converge_with_help(&cluster, &user, &history, false).await, [""; 0]);
+            test(&cluster, &user, &history).await
         };
         tokio::select! {
             biased;
             () = history::follow(&cluster, &history) => panic!("the watch on etcd has ended"),
-            () = story => {}
+            result = story => result,
         }
-    });
+    })
 }
 
 fn spec() -> ClusterSpec {
