@@ -473,6 +473,8 @@ fn a_node_port_opens_on_the_loopback_address_once_it_is_free() {
         network.until_prints("client1", &format!("wget -qO- 10.0.0.11:{port}"), PAGE).await;
         assert!(ports.borrow()[0].error.as_ref().unwrap().contains("in use"));
         drop(taken);
+        // A port is tried again after five seconds.
+        world.clock().fast_forward(std::time::Duration::from_secs(5)).await;
         ports.wait_for(|ports| ports[0].error.is_none()).await.unwrap();
 
         let mut stream = tokio::net::TcpStream::connect(("127.0.0.1", port)).await.unwrap();

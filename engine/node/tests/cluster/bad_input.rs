@@ -20,11 +20,11 @@ fn endless_scripts_take_bounded_memory_and_let_time_pass() {
         tokio::time::sleep(Duration::from_secs(30)).await;
         assert_eq!(cluster.log("lines").lines().count(), 10_000);
         cluster.delete("lines", Some(1)).await;
+        cluster.delete("loop", Some(1)).await;
+        cluster.until_gone("loop").await;
         tokio::time::sleep(Duration::from_secs(300)).await;
         for name in ["files", "bytes"] {
             assert!(cluster.log(name).contains("No space left on device"), "{name}: {}", cluster.log(name));
         }
-        cluster.delete("loop", Some(1)).await;
-        cluster.until_gone("loop").await;
     });
 }
