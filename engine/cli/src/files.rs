@@ -122,7 +122,7 @@ pub fn create_parent(path: &Path) -> io::Result<()> {
 /// Returns the path of this program.
 pub fn executable() -> Result<PathBuf, Failure> {
     std::env::current_exe()
-        .map_err(|error| Failure::bug(format!("cannot locate the labkit executable: {error}")))
+        .map_err(|error| Failure::bug(text!("cannot locate the labkit executable: {error}")))
 }
 
 pub fn cannot_read(path: &Path, error: &io::Error) -> Failure {

@@ -16,7 +16,7 @@ use std::io::{self, BufWriter, ErrorKind, Read, Write};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
-use labkit_lab::LabFolder;
+use labkit_lab::{LabFolder, Language, text};
 use labkit_live::journal::{Journal, JournalHeader, grading_digest};
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Serialize};
@@ -206,9 +206,11 @@ impl Journals {
     }
 
     /// Archives the current journal. Errors are only logged, because the lab must start or end in any case.
-    pub fn archive_or_log(&self) {
+    pub fn archive_or_log(&self, language: Language) {
         if let Err(error) = self.archive() {
-            crate::terminal::print_error(&format!("cannot archive the previous journal: {error}"));
+            crate::terminal::print_error(
+                text!("cannot archive the previous journal: {error}").for_language(language),
+            );
         }
     }
 

@@ -55,7 +55,7 @@ impl Client for LastRun {
 }
 
 fn read<T>(path: &Path, parse: fn(&[u8]) -> std::io::Result<T>, missing: Text) -> Result<T, Failure> {
-    let next = "labkit shell LAB, or labkit run LAB --solution";
+    let next = text!("labkit shell LAB, or labkit run LAB --solution");
     match fs::read(path).and_then(|bytes| parse(&bytes)) {
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => Err(Failure::usage(missing).next(next)),
         read => read.map_err(|error| cannot_read(path, &error).next(next)),

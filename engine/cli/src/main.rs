@@ -64,7 +64,7 @@ fn main() -> ExitCode {
 
     let outcome = catch_unwind(AssertUnwindSafe(|| commands::run(&screen, arguments)));
     let outcome = outcome.unwrap_or_else(|_| {
-        Err(Failure::bug("labkit panicked; the details are above")
+        Err(Failure::bug(text!("labkit panicked; the details are above"))
             .next(text!("please report it, with the command that you ran")))
     });
     let exit = outcome.unwrap_or_else(|failure| {

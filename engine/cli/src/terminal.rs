@@ -3,7 +3,7 @@
 use std::io::{ErrorKind, IsTerminal, Write, stderr, stdout};
 use std::sync::Arc;
 
-use labkit_lab::Language;
+use labkit_lab::{Language, text};
 use labkit_live::{Screen, Terminal};
 
 /// Exit code of a process that SIGPIPE has ended, as shells report it.
@@ -13,7 +13,7 @@ const EXIT_READER_GONE: i32 = 141;
 pub const LAB_LANGUAGE_VARIABLE: &str = "LABKIT_LANG";
 
 #[derive(Debug)]
-struct StandardStreams;
+struct StandardStreams(Language);
 
 impl Terminal for StandardStreams {
     /// If the reader has gone, as in `labkit run | head`, the process exits without an error message.
@@ -22,7 +22,7 @@ impl Terminal for StandardStreams {
             Ok(()) => {}
             Err(error) if error.kind() == ErrorKind::BrokenPipe => std::process::exit(EXIT_READER_GONE),
             Err(error) => {
-                print_error(&format!("error: cannot write the output: {error}"));
+                print_error(text!("error: cannot write the output: {error}").for_language(self.0));
                 std::process::exit(1);
             }
         }
@@ -42,7 +42,7 @@ pub fn screen(language: Language, json: bool, no_color: bool) -> Screen {
         is_terminal,
         color: color && is_terminal,
         color_errors: color && stderr().is_terminal(),
-        ..Screen::new(Arc::new(StandardStreams), language)
+        ..Screen::new(Arc::new(StandardStreams(language)), language)
     })
 }
 
@@ -69,7 +69,7 @@ pub fn print_raw(text: &str) {
 
 /// Prints a line on stderr. Unlike `eprintln!`, it does not panic if stderr is on a full disk.
 pub fn print_error(line: &str) {
-    StandardStreams.write_error(&format!("{line}\n"));
+    let _ = stderr().write_all(format!("{line}\n").as_bytes());
 }
 
 fn write(text: &str) -> std::io::Result<()> {

@@ -37,7 +37,7 @@ pub struct Failure {
 
 impl From<BootError> for Failure {
     fn from(error: BootError) -> Failure {
-        Failure::bug(format!("the lab's control plane did not start: {error}"))
+        Failure::bug(text!("the lab's control plane did not start: {error}"))
     }
 }
 

@@ -13,7 +13,7 @@ use labkit_cluster::etcd::process::{
 use labkit_cluster::etcd::wal::WalError;
 use labkit_cluster::etcd::{AutoCompaction, EtcdConfig};
 use labkit_lab::duration::LabDuration;
-use labkit_lab::text;
+use labkit_lab::{Text, text};
 use labkit_live::{Exit, Failure, Outcome, Screen};
 use labkit_sim::{Pace, World};
 use serde_json::json;
@@ -237,22 +237,22 @@ fn config(arguments: &EtcdArguments) -> Result<MemberConfig, Failure> {
 
 /// Parses the retention. A plain number means hours in the mode `periodic`, and revisions in the mode `revision`.
 fn auto_compaction(arguments: &EtcdArguments) -> Result<Option<AutoCompaction>, Failure> {
-    let text = arguments.auto_compaction_retention.as_str();
-    let number = text.parse::<u32>().ok();
+    let value = arguments.auto_compaction_retention.as_str();
+    let number = value.parse::<u32>().ok();
     let wrong =
-        |wanted: &str| Failure::usage(format!("--auto-compaction-retention: {text:?} is not {wanted}"));
+        |wanted: Text| Failure::usage(text!("--auto-compaction-retention: {value:?} is not {wanted}"));
     match (arguments.auto_compaction_mode, number) {
         (_, Some(0)) => Ok(None),
         (CompactionMode::Revision, Some(kept)) => Ok(Some(AutoCompaction::Revision(kept.into()))),
-        (CompactionMode::Revision, None) => Err(wrong("a number of revisions")),
+        (CompactionMode::Revision, None) => Err(wrong(text!("a number of revisions"))),
         (CompactionMode::Periodic, Some(hours)) => {
             Ok(Some(AutoCompaction::Periodic(Duration::from_secs(3600) * hours)))
         }
-        (CompactionMode::Periodic, None) => match LabDuration::parse(text) {
+        (CompactionMode::Periodic, None) => match LabDuration::parse(value) {
             Ok(LabDuration(span)) if span >= Duration::from_secs(1) => {
                 Ok(Some(AutoCompaction::Periodic(span)))
             }
-            _ => Err(wrong("a number of hours, or a duration from 1s to 2h such as 10m")),
+            _ => Err(wrong(text!("a number of hours, or a duration from 1s to 2h such as 10m"))),
         },
     }
 }
@@ -262,7 +262,7 @@ fn initial_cluster(text: &str) -> Result<BTreeMap<String, Vec<String>>, Failure>
     let mut members: BTreeMap<String, Vec<String>> = BTreeMap::new();
     for member in text.split(',') {
         let (name, url) = member.trim().split_once('=').ok_or_else(|| {
-            Failure::usage(format!("--initial-cluster: {member:?} is not NAME=URL"))
+            Failure::usage(text!("--initial-cluster: {member:?} is not NAME=URL"))
                 .next("--initial-cluster etcd1=http://127.0.0.1:2380,etcd2=http://127.0.0.1:2480")
         })?;
         members.entry(name.to_owned()).or_default().extend(url_strings("--initial-cluster", url)?);

@@ -71,7 +71,7 @@ fn end(screen: &Screen, lab: &LabState, journals: &Journals, force: bool) -> Res
     // A killed process has neither deleted its files nor archived its journal.
     State::open()?.running();
     if let Ok(Some(_running)) = lab.claim() {
-        journals.archive_or_log();
+        journals.archive_or_log(screen.language);
     }
     Ok(())
 }

@@ -185,13 +185,11 @@ async fn live(
         let cluster = Cluster::boot(&world, &spec).await.map_err(|error| match (external, &error) {
             (Some(external), BootError::ExternalEtcd | BootError::ApiServer(_)) => {
                 let endpoints = external.endpoints.join(",");
-                Failure::failed(format!(
-                    "the control plane did not start on the etcd at {endpoints}: {error}"
-                ))
-                .next(format!("etcdctl --endpoints {endpoints} endpoint health"))
+                Failure::failed(text!("the control plane did not start on the etcd at {endpoints}: {error}"))
+                    .next(format!("etcdctl --endpoints {endpoints} endpoint health"))
             }
             (Some(_), _) => Failure::failed(text!("the control plane did not start: {error}")),
-            (None, _) => Failure::bug(format!("the control plane did not start: {error}")),
+            (None, _) => Failure::bug(text!("the control plane did not start: {error}")),
         })?;
         if storage {
             let installed = cluster.install_storage_class().await;
@@ -200,7 +198,7 @@ async fn live(
         let served = cluster.serve(&options).await.map_err(|error| match error {
             ServeError::ClientCa(why) => Failure::usage(format!("--client-ca-file: {why}")),
             error => {
-                Failure::failed(format!("cannot open the ports: {error}")).next("labkit up --secure-port 0")
+                Failure::failed(text!("cannot open the ports: {error}")).next("labkit up --secure-port 0")
             }
         })?;
         Ok::<_, Failure>((cluster, served))

@@ -239,7 +239,7 @@ async fn live(
     };
     let _ = daemon.lab.save(Some(reason)).await;
     if reason == EndReason::Stopped {
-        options.journals.archive_or_log();
+        options.journals.archive_or_log(options.live.language);
     }
     let history = daemon.lab.session().history().await;
     last_run::store(&daemon.lab.session().timeline_report(&Query::default()), history.as_ref());

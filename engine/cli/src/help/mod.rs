@@ -201,8 +201,11 @@ mod tests {
         check_error("stat", &["모르는 명령 'stat'", "'status'", "인가요?"]);
         check_error("start --coarse x", &["모르는 인자 '--coarse'", "'--course'인가요?"]);
         check_error("grade", &["필요한 인자가 없습니다: '<LAB>', '<DIR>'", "사용법: labkit grade"]);
-        check_error("run 2.4 --seed x", &["'--seed <N>'에 쓸 수 없는 값 'x': "]);
-        check_error("book build --lang german", &["쓸 수 없는 값 'german'"]);
+        check_error("run 2.4 --seed x", &["'--seed <N>'에 쓸 수 없는 값 'x': 숫자만 쓰세요"]);
+        check_error("run 2.4 --seed 99999999999999999999", &["수가 너무 큽니다"]);
+        check_error("drill --level 9", &["1부터 3까지"]);
+        check_error("fault drop a|b often", &["0.3 같은 수"]);
+        check_error("book build --lang german", &["쓸 수 없는 값 'german': `german`은 "]);
         check_error("run 2.4 --format x", &["쓸 수 없는 값 'x'", "[쓸 수 있는 값: text, "]);
         check_error("run 2.4 --seed 1 --seed 2", &["한 번만"]);
         check_error("--help", &[]);

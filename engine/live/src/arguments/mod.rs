@@ -6,10 +6,11 @@ mod fault;
 mod node;
 mod raft;
 
+use std::fmt;
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand, ValueEnum};
-use labkit_lab::Language;
+use labkit_lab::{Language, Text};
 
 pub use explain::{ExplainArguments, ExplainVerb};
 pub use fault::{FaultArguments, FaultVerb, Injection};
@@ -132,9 +133,21 @@ pub struct OutputOptions {
 }
 
 /// Parses a language tag for clap.
-pub fn language(tag: &str) -> Result<Language, String> {
-    tag.parse().map_err(String::from)
+pub fn language(tag: &str) -> Result<Language, InvalidValue> {
+    tag.parse().map_err(InvalidValue)
 }
+
+/// Carries a parser's message through clap, with its translations.
+#[derive(Debug)]
+pub struct InvalidValue(pub(crate) Text);
+
+impl fmt::Display for InvalidValue {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(&self.0.en)
+    }
+}
+
+impl std::error::Error for InvalidValue {}
 
 /// Selects one of the running labs.
 #[derive(Debug, Clone, Args)]

@@ -1,10 +1,12 @@
 //! Writes clap's errors as messages of the catalogue, because clap has only English.
 
-use std::error::Error as _;
+use std::error::Error;
+use std::num::{IntErrorKind, ParseFloatError, ParseIntError};
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use labkit_lab::{Text, text};
 
+use crate::arguments::InvalidValue;
 use crate::screen::{Screen, Style};
 
 /// Returns the translated message for a wrong command line. Without a translation, clap's own message is better.
@@ -30,7 +32,7 @@ fn describe(error: &clap::Error) -> Option<Text> {
     let what = match error.kind() {
         ErrorKind::InvalidValue if value == "''" => text!("{argument} needs a value"),
         ErrorKind::InvalidValue | ErrorKind::ValueValidation => {
-            let why = error.source().map(|source| format!(": {source}")).unwrap_or_default();
+            let why = error.source().map(|source| text!(": {why}", why = reason(source))).unwrap_or_default();
             text!("invalid value {value} for {argument}{why}")
         }
         ErrorKind::UnknownArgument => text!("unexpected argument {argument}"),
@@ -55,6 +57,25 @@ fn describe(error: &clap::Error) -> Option<Text> {
         }
         _ => what,
     })
+}
+
+/// Says why a parser has rejected a value.
+fn reason(error: &(dyn Error + 'static)) -> Text {
+    if let Some(InvalidValue(reason)) = error.downcast_ref::<InvalidValue>() {
+        return reason.clone();
+    }
+    match error.downcast_ref::<ParseIntError>().map(ParseIntError::kind) {
+        Some(IntErrorKind::PosOverflow) => return text!("the number is too large"),
+        Some(_) => return text!("use only digits"),
+        None if error.is::<ParseFloatError>() => return text!("use a number such as 0.3"),
+        None => {}
+    }
+    // clap's error for a range has no type of its own: `9 is not in 1..=3`.
+    let english = error.to_string();
+    match english.split_once(" is not in ").and_then(|(_, range)| range.split_once("..")) {
+        Some((min, max)) => text!("use a number from {min} to {max}", max = max.trim_start_matches('=')),
+        None => Text::plain(english.as_str()),
+    }
 }
 
 /// Returns the values of a context in quotation marks.

@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 use futures::future::BoxFuture;
 use labkit_cluster::shell::Editor;
+use labkit_lab::text;
 use tokio::sync::oneshot;
 
 use super::messages::{Outbox, ToPage};
@@ -83,7 +84,9 @@ impl Editor for PageEditor {
         content: &'a [u8],
     ) -> BoxFuture<'a, Result<Vec<u8>, String>> {
         Box::pin(async move {
-            let old = str::from_utf8(content).map_err(|_| "the editor opens only text files in UTF-8")?;
+            let old = str::from_utf8(content).map_err(|_| {
+                text!("the editor opens only text files in UTF-8").in_language(self.outbox.language)
+            })?;
             let (answer, answered) = oneshot::channel();
             let _open = self.open(file, old, answer);
             let Ok(Some(text)) = answered.await else { return Ok(content.to_vec()) };

@@ -6,7 +6,7 @@ use std::path::Path;
 
 const DEPENDENCIES: &str = "labkit-lab labkit-cluster labkit-sim async-trait base64 clap futures jiff serde serde_json serde_yaml textwrap tokio";
 const MODULES: [(&str, &str); 2] = [
-    ("std::", "cmp collections error ffi fmt future iter marker mem ops path pin sync time"),
+    ("std::", "cmp collections error ffi fmt future iter marker mem num ops path pin sync time"),
     ("tokio::", "join select sync time"),
 ];
 const FORBIDDEN: [&str; 5] = ["print!", "println!", "dbg!", "disallowed_methods", "labkit_sim::run"];

@@ -226,7 +226,7 @@ fn serve(screen: &Screen, global: &Global, arguments: &BookServeArguments) -> Ou
     let token = access::Token::generate()?;
     block_on(async {
         let listener = tokio::net::TcpListener::from_std(listener);
-        let failed = |error| Failure::failed(format!("cannot serve: {error}"));
+        let failed = |error: io::Error| Failure::failed(text!("cannot serve: {error}"));
         let listener = listener.map_err(failed)?;
         let address = listener.local_addr().map_err(failed)?;
         screen.print_prose(text!(

@@ -2,7 +2,7 @@
 //! previous gradebook.
 
 use std::fs::File;
-use std::io::{self, Read};
+use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use labkit_grader::{Class, CourseDownloads, Download, KnownLab, Roster, Rules, StoredGradebook, readable};
@@ -160,7 +160,7 @@ fn read(path: &Path) -> Result<Vec<u8>, Failure> {
     let mut bytes = Vec::new();
     let read = File::open(path).and_then(|file| file.take(FILE_MAX + 1).read_to_end(&mut bytes));
     if read.map_err(|error| cannot_read(path, &error))? as u64 > FILE_MAX {
-        return Err(cannot_read(path, &io::Error::other("larger than 32 MiB")));
+        return Err(Failure::usage(text!("cannot read {path}: larger than 32 MiB", path = path.display())));
     }
     Ok(bytes)
 }

@@ -173,21 +173,15 @@ fn background(
         None => {
             let _ = child.wait();
             let log = fs::read_to_string(place.log()).unwrap_or_default();
-            let why = log
-                .lines()
-                .rev()
-                .find(|line| !line.trim().is_empty())
-                .unwrap_or("no reason given")
-                .to_owned();
-            let log = place.log();
+            let why = log.lines().rfind(|line| !line.trim().is_empty());
+            let why = why.map_or_else(|| text!("no reason given"), Text::plain);
+            let see_log = text!("see the log in {log}", log = place.log().display().to_string());
             let next = match start.resumed() {
-                None => format!("see the log in {}", log.display()),
+                None => see_log,
                 // Replaying the saved work may be what fails. `--fresh` avoids it.
-                Some(_) => {
-                    format!("labkit start {} --fresh; see the log in {}", lab.name(), log.display())
-                }
+                Some(_) => text!("labkit start {name} --fresh; {see_log}", name = lab.name()),
             };
-            Err(Failure::bug(format!("the lab exited before it was ready: {why}")).next(next))
+            Err(Failure::bug(text!("the lab exited before it was ready: {why}")).next(next))
         }
     }
 }

@@ -146,7 +146,7 @@ impl StartPoint {
                 found.header.student.or(self.student)
             }
             _ => {
-                journals.archive_or_log();
+                journals.archive_or_log(language);
                 self.student
             }
         };
