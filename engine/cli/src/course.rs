@@ -292,7 +292,8 @@ pub fn as_path(word: &str) -> Option<PathBuf> {
     let path = Path::new(word);
     let is_lab_file = path.file_name().is_some_and(|name| name == "lab.yaml");
     if is_lab_file {
-        return Some(path.parent().unwrap_or(Path::new("")).to_owned());
+        let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
+        return Some(folder.unwrap_or(Path::new(".")).to_owned());
     }
     (word.contains('/') || word == "." || path.join("lab.yaml").is_file()).then(|| path.to_owned())
 }
@@ -384,5 +385,6 @@ mod tests {
         assert_eq!(as_path("2.4"), None);
         assert_eq!(as_path("./mine"), Some(PathBuf::from("./mine")));
         assert_eq!(as_path("labs/mine/lab.yaml"), Some(PathBuf::from("labs/mine")));
+        assert_eq!(as_path("lab.yaml"), Some(PathBuf::from(".")));
     }
 }

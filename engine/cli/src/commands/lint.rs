@@ -70,15 +70,8 @@ fn labs(screen: &Screen, global: &Global, arguments: &LintArguments) -> Result<V
     for path in arguments.labs.iter().filter(|path| in_catalogue(path).is_none()) {
         let read = if is_course(path) {
             of_course(screen, &Global { course: Some(path.clone()), ..global.clone() })
-        } else if path.join("lab.yaml").exists() || path.is_file() {
-            let is_file = path.ends_with("lab.yaml");
-            let folder = if is_file { path.parent().unwrap_or(Path::new(".")) } else { path };
-            misnamed_pages(&FolderFiles::new(folder), "")
-                .into_iter()
-                .for_each(|warning| screen.warn(warning));
-            course::read_lab(folder).map(|lab| vec![lab])
         } else {
-            course::find(global, &path.to_string_lossy()).map(|found| vec![found.folder])
+            one_lab(screen, global, &path.to_string_lossy()).map(|lab| vec![lab])
         };
         match read {
             Ok(read) => labs.extend(read),
@@ -87,6 +80,23 @@ fn labs(screen: &Screen, global: &Global, arguments: &LintArguments) -> Result<V
         }
     }
     if problems.is_empty() { Ok(labs) } else { Err(Failure::diagnostics(problems)) }
+}
+
+/// Loads a lab by its name, number or path, and warns about translations that are not read.
+fn one_lab(screen: &Screen, global: &Global, word: &str) -> Result<LabFolder, Failure> {
+    let warn = |root: Option<&Path>, folder: &str| {
+        misnamed_pages(course::files(root).as_ref(), folder)
+            .into_iter()
+            .for_each(|warning| screen.warn(warning));
+    };
+    if let Some(path) = course::as_path(word) {
+        // The warning may explain why the lab does not load.
+        warn(Some(path.as_path()), "");
+        return course::read_lab(&path);
+    }
+    let lab = course::find(global, word)?.folder;
+    warn(course::folder(global)?.as_deref(), &lab.dir.to_string_lossy());
+    Ok(lab)
 }
 
 /// Loads the drills that the arguments name, each with the only cause to test, if one is named.

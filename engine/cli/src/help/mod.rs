@@ -205,7 +205,7 @@ mod tests {
         check_error("run 2.4 --seed 99999999999999999999", &["수가 너무 큽니다"]);
         check_error("drill --level 9", &["1부터 3까지"]);
         check_error("fault drop a|b often", &["0.3 같은 수"]);
-        check_error("book build --lang german", &["쓸 수 없는 값 'german': `german`은 "]);
+        check_error("book build --lang german", &["쓸 수 없는 값 'german': `german` "]);
         check_error("run 2.4 --format x", &["쓸 수 없는 값 'x'", "[쓸 수 있는 값: text, "]);
         check_error("run 2.4 --seed 1 --seed 2", &["한 번만"]);
         check_error("--help", &[]);

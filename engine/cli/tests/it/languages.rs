@@ -121,6 +121,10 @@ fn no_translation_is_dropped_in_silence() {
             assert!(said.contains(warning), "{warning}: {said}");
         }
     }
+    for lab in ["second", "notes/second"] {
+        let said = run(&home, &format!("lint {lab} --quick --seeds 1")).exits_with(0).err;
+        assert!(said.contains("README.zh_CN.md is not read as a translation"), "{said}");
+    }
     assert!(read(&home, "site/pt-BR/labs/two-replicas/index.html").contains("has not been translated"));
     home.write("notes/locales/pt_BR.po", CATALOGUE.replace("検索", "{typo}"));
     assert!(run(&home, "lint").exits_with(2).err.contains("locales/pt_BR.po:4:1"));

@@ -70,7 +70,7 @@ fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>, fil
     }
     screen.print_prose(text!("To grade it as your instructor will:"));
     let student = submitted.student.as_deref().map(|student| format!(" --student {}", shell_quoted(student)));
-    let (out, student) = (out.unwrap_or(name), student.unwrap_or_default());
+    let (out, student) = (shell_quoted(out.unwrap_or(name)), student.unwrap_or_default());
     screen.print(format!("  labkit run {name} --submission {out}{student}"));
 }
 
