@@ -1,8 +1,8 @@
 //! The `labkit` binary: arguments, the terminal, files and sockets. A running lab is in `labkit-live`, and grading a class
 //! in `labkit-grader`.
 //!
-//! - [`arguments`]: the command line; [`help`]: its help texts.
-//! - [`commands`]: one file per command.
+//! - [`arguments`]: the global options; [`help`]: parses the command line and prints its help.
+//! - [`commands`]: one file per command, with its arguments.
 //! - [`course`]: finds the course and the lab; [`files`]: reads them from a folder or from the binary, and writes files.
 //! - [`daemon`]: runs a lab; [`control`]: connects a terminal to it, unless it is [`suspended`].
 //! - [`node_session`]: sessions on the nodes of a cluster.

@@ -2,7 +2,8 @@
 //!
 //! - [`commands`]: `labkit check`, `labkit fault` and so on. Each sends requests to a [`Client`] and prints the replies
 //!   on a [`Screen`].
-//! - [`arguments`], [`help`]: their command line. `workstation`: the `labkit` program of the workstation, which runs them.
+//! - [`arguments`]: the options that they share; [`help`]: parses a command line and prints its help. `workstation`: the
+//!   `labkit` program of the workstation, which runs them.
 //! - [`protocol`]: the requests and replies. [`page`]: the messages of a lab's page, with its terminals and its editor.
 //! - [`LiveLab`]: executes the requests. Its [`Host`] stores the journal and the points, and its [`Machine`] measures
 //!   real time.

@@ -1,18 +1,43 @@
 //! `labkit certs`: runs `kubeadm certs` on the nodes of the control plane. A lab records these commands like those of
 //! `labkit node`.
 
+use clap::{Args, Subcommand};
 use labkit_lab::text;
+use labkit_live::arguments::LabSelector;
 use labkit_live::protocol::requests;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::{Value, json};
 
 use super::node;
-use crate::arguments::{CertsArguments, CertsVerb};
 use crate::control::{ask, select_cluster};
 use crate::state::LabState;
 
 /// Ends the containers of the control plane. The kubelet starts them again.
 const RESTART: &str = "crictl stop $(crictl ps -q)";
+
+#[derive(Debug, Args)]
+#[command(subcommand_help_heading = "Verbs", subcommand_value_name = "VERB", disable_help_subcommand = true)]
+pub struct CertsArguments {
+    #[command(subcommand)]
+    pub verb: CertsVerb,
+    /// Run only on this node [default: all control plane nodes].
+    #[arg(long, global = true, value_name = "NODE")]
+    pub node: Option<String>,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
+
+#[derive(Debug, Clone, PartialEq, Subcommand)]
+pub enum CertsVerb {
+    /// Show when each certificate expires, according to the lab's clock.
+    CheckExpiration,
+    /// Renew certificates for one year. A component uses its new certificate after a restart.
+    Renew {
+        /// The certificate to renew, as listed by `check-expiration`, or `all`.
+        #[arg(default_value = "all")]
+        certificate: String,
+    },
+}
 
 pub fn run(screen: &Screen, arguments: &CertsArguments) -> Outcome {
     let place = select_cluster(&arguments.selector)?;

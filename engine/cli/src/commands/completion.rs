@@ -1,12 +1,19 @@
 //! `labkit completion`: prints a script that completes labkit's commands, their flags, and the names of the course's labs.
 
 use clap::builder::PossibleValuesParser;
-use clap::{Arg, Command};
+use clap::{Arg, Args, Command};
 use clap_complete::Shell;
 use labkit_live::{Exit, Outcome, Screen};
 
 use crate::arguments::Global;
 use crate::{course, help};
+
+#[derive(Debug, Args)]
+pub struct CompletionArguments {
+    /// The shell to print the script for, such as bash, zsh or fish.
+    #[arg(value_enum, hide_possible_values = true)]
+    pub shell: Shell,
+}
 
 pub fn run(screen: &Screen, global: &Global, shell: Shell) -> Outcome {
     screen.print(script(screen, global, shell));

@@ -2,17 +2,41 @@
 
 use std::hash::{BuildHasher, RandomState};
 
+use clap::Args;
 use labkit_lab::drills::{Catalogue, Drill};
 use labkit_lab::text;
 use labkit_live::{Exit, Failure, Outcome, Screen};
 use serde_json::json;
 
-use super::shell;
-use crate::arguments::{DrillArguments, Global, ShellArguments};
+use super::shell::{self, ShellArguments};
+use crate::arguments::Global;
 use crate::course;
 
 /// Drawn numbers are short enough to read aloud.
 const NUMBER_MAX: u32 = 9999;
+
+#[derive(Debug, Args)]
+pub struct DrillArguments {
+    /// The drill's number. The same number gives everyone the same incident [default: a random one].
+    #[arg(conflicts_with_all = ["topic", "level"], value_parser = drill_number)]
+    pub number: Option<u32>,
+    /// Draw a drill with a cause from this topic, such as network or etcd.
+    #[arg(long)]
+    pub topic: Option<String>,
+    /// The number of causes, from 1 to 3. Higher levels also have harder causes.
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=3))]
+    pub level: u8,
+    /// Print the causes and the shortest way to find them, instead of starting the drill.
+    #[arg(long)]
+    pub explain: bool,
+    /// Start from the beginning, even if the lab has saved work.
+    #[arg(long)]
+    pub fresh: bool,
+}
+
+fn drill_number(word: &str) -> Result<u32, std::num::ParseIntError> {
+    word.to_lowercase().trim_start_matches("drill-").parse()
+}
 
 pub fn run(screen: &Screen, global: &Global, arguments: &DrillArguments) -> Outcome {
     let catalogue = course::drills(global)?.ok_or_else(|| {

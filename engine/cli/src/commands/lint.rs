@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use clap::Args;
 use labkit_lab::drills::{self, Catalogue};
 use labkit_lab::executor::{Executor, in_order};
 use labkit_lab::{
@@ -11,7 +12,7 @@ use labkit_lab::{
 use labkit_live::{Exit, Failure, Outcome, Screen, Style, paste};
 use labkit_sim::Pace;
 
-use crate::arguments::{Global, LintArguments};
+use crate::arguments::Global;
 use crate::course;
 use crate::files::FolderFiles;
 use crate::parallel;
@@ -20,6 +21,19 @@ use crate::progress_bar::Progress;
 /// If pasting earns a larger share of the points, `lint` prints advice.
 const LAB_PASTED_PERCENT_MAX: u32 = 50;
 const COURSE_PASTED_PERCENT_MAX: u32 = 25;
+
+#[derive(Debug, Args)]
+pub struct LintArguments {
+    /// Labs to test, by name, number (such as 2.4), or path to a lab or course folder [default: the whole course].
+    #[arg(value_name = "LAB")]
+    pub labs: Vec<PathBuf>,
+    /// The number of seeds to grade with.
+    #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u64).range(1..=10_000))]
+    pub seeds: u64,
+    /// Grade only the lab's own submissions, without mutants, pauses and shortcuts.
+    #[arg(long)]
+    pub quick: bool,
+}
 
 pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outcome {
     let (labs, catalogues) = (labs(screen, global, arguments)?, catalogues(global, arguments)?);

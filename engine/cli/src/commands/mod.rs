@@ -1,11 +1,12 @@
-//! One module for each command. Those that also work on the workstation are in `labkit_live::commands`.
+//! The list of commands, whose doc comments clap prints as help, and one module for each, with its arguments. The commands
+//! that also work on the workstation are in `labkit_live::commands`.
 
 #[cfg(feature = "book")]
 mod book;
 mod certs;
 mod completion;
 mod drill;
-mod etcd;
+pub mod etcd;
 pub mod etcdctl;
 mod grade;
 mod home;
@@ -26,12 +27,158 @@ mod tour;
 mod up;
 mod watch;
 
-use labkit_live::arguments::HostCommand;
+use clap::Subcommand;
+use labkit_live::arguments::LabSelector;
+use labkit_live::commands::{HostCommand, LabCommand};
 use labkit_live::{Outcome, Screen};
 
-use crate::arguments::{Arguments, Command, NewCommand};
+use crate::arguments::Arguments;
 use crate::control::block_on;
 use host::ThisComputer;
+use new::NewCommand;
+
+#[derive(Debug, Subcommand)]
+pub enum Command {
+    /// Take a 60-second tour.
+    ///
+    /// Boots a control plane with three etcd members, kills the leader while a client writes, shows the messages
+    /// between the members, and explains one failed check. Start here if you are new to labkit.
+    Tour(tour::TourArguments),
+    /// Start or continue a lab, and open a shell for it.
+    ///
+    /// Opens your own shell, with kubectl and etcdctl connected to the lab. If you have not installed them, the shell uses
+    /// the ones that are built into labkit. In bash, zsh and fish, the prompt shows the lab, and the Tab key completes
+    /// commands. Run `labkit shell` in each terminal that you use. Inside such a shell, `labkit shell LAB` switches it to
+    /// another lab. The lab keeps running after you exit the shell. Your ~/.kube/config is not modified.
+    Shell(shell::ShellArguments),
+    /// Practice on an incident whose cause you do not know.
+    ///
+    /// Starts a small application that is broken by one to three causes, and opens a shell. Repair it, and run
+    /// `labkit check`, which then explains the causes. A drill is a lab with a name such as drill-42, so all other
+    /// commands work with it, including submit, grade and pack.
+    Drill(drill::DrillArguments),
+    /// Start a lab in the background, without opening a shell.
+    ///
+    /// The control plane runs until you run `labkit stop`, even if you close this terminal. The command prints the first
+    /// task and a shell command that points kubectl and etcdctl at the lab. Your ~/.kube/config is not modified. Your
+    /// work is saved automatically. If the lab's process exited without `labkit stop`, the lab resumes where you left
+    /// off.
+    Start(start::StartArguments),
+    #[command(flatten)]
+    Lab(LabCommand),
+    #[command(flatten)]
+    Host(HostCommand),
+    /// Check continuously while you work.
+    ///
+    /// Shows the text of the current task, which checks pass and why the others fail, and reruns the checks whenever the
+    /// lab changes. Keep it open in a second terminal. Keys: t shows only the task, j and k scroll its text, n begins the
+    /// next task, h gives a hint, l lists the labs, c checks now, and q quits without stopping the lab. If the output is
+    /// not a terminal, the command prints one line per change. With --json, it prints one JSON document per line.
+    Watch(LabSelector),
+    /// Run labkit's built-in kubectl.
+    ///
+    /// It has the commands, flags and output of kubectl 1.36, and names those that it does not support. It uses
+    /// $KUBECONFIG, or else the running lab, and never changes ~/.kube/config. Run `labkit kubectl --help` to list its
+    /// commands.
+    Kubectl {
+        #[arg(trailing_var_arg = true, allow_hyphen_values = true, hide = true)]
+        arguments: Vec<std::ffi::OsString>,
+    },
+    /// Run labkit's built-in etcdctl.
+    ///
+    /// It has the commands, flags and output of etcdctl 3.5, and names those that it does not support. It uses
+    /// --endpoints or $ETCDCTL_ENDPOINTS, or else the running lab, or else 127.0.0.1:2379. Run `labkit etcdctl --help`
+    /// to list its commands.
+    Etcdctl {
+        #[arg(trailing_var_arg = true, allow_hyphen_values = true, hide = true)]
+        arguments: Vec<std::ffi::OsString>,
+    },
+    /// Check or renew the control plane certificates.
+    ///
+    /// Runs `kubeadm certs` on the control plane nodes, in the same way as `labkit node`. Available in a lab that has
+    /// control plane nodes, or with `labkit up --control-plane`.
+    Certs(certs::CertsArguments),
+    /// Stop the running lab.
+    ///
+    /// Stops the control plane and removes its files. Your work is saved. Run `labkit shell LAB` to resume it,
+    /// and add --fresh to start over.
+    Stop(stop::StopArguments),
+    /// Print a script that completes labkit's commands in your shell.
+    ///
+    /// The script also completes the names of the labs in the current course. `labkit shell` loads it automatically.
+    Completion(completion::CompletionArguments),
+    /// Run a cluster without tasks in the foreground.
+    ///
+    /// Use this for your own experiments or for test suites that need an API server. Accepts a subset of the
+    /// kube-apiserver flags. In another terminal, run `labkit shell up` to work with the cluster. Commands such as
+    /// `labkit fault`, `labkit clock` and `labkit timeline` work as in a lab. Press Ctrl-C or run `labkit stop` to stop
+    /// the cluster and remove its files.
+    Up(up::UpArguments),
+    /// Grade a submission in virtual time.
+    ///
+    /// By default, grades start/ (the state that students start from), so that you can see every check fail. The same
+    /// lab, submission and seed always produce an identical report.
+    Run(run::RunArguments),
+    /// Grade all submissions in a folder, in parallel.
+    ///
+    /// DIR must contain one folder per student, named after the student, with submission.yaml in it (or in a subfolder
+    /// named after the lab, as created by `labkit submit`). The student's ID determines which variants are used, and
+    /// --roster maps the names in a download to IDs. With --all, every lab of the course is graded into one gradebook. The
+    /// grades do not depend on the number of jobs. Submissions are treated as data: each one is read and replayed in an
+    /// unprivileged process with limited time and memory. A submission that exceeds its limits does not affect the
+    /// others, and its report states which limit was exceeded. With --out, each report is written as soon as it is
+    /// ready, so finished reports are kept if you press Ctrl-C or the disk fills up. Use --resume to grade the
+    /// remaining submissions.
+    ///
+    /// Exit codes: 0 when every submission was graded, regardless of its score; 1 when some were not, because they
+    /// exceeded their limits or grading was interrupted; 2 when the command or the lab is invalid; 3 when labkit itself
+    /// failed on a submission.
+    Grade(grade::GradeArguments),
+    /// Validate and test labs.
+    ///
+    /// Validates every file, then grades the lab: start/ must score below full marks, solution/ and right/ must get
+    /// full marks, each submission in wrong/ must fail exactly the checks that it lists, and the results must be the
+    /// same across several seeds. Finally, the command lists mistakes in the solution that cost no points, long pauses
+    /// that cost points, and shortcuts that earn points.
+    Lint(lint::LintArguments),
+    /// Save your work in a running lab as its solution.
+    ///
+    /// Writes solution/submission.yaml in the lab's folder, or another correct or a wrong solution. The values of
+    /// variants are replaced by templates, and a wrong solution lists the checks that it fails.
+    Record(record::RecordArguments),
+    /// Write a copy of the course for students, without solutions.
+    ///
+    /// The copy contains the specified labs (all labs by default) with their instructions, start/, and the files that
+    /// they refer to. Students run `labkit shell LAB` in it.
+    Pack(pack::PackArguments),
+    /// Create a lab or a course.
+    #[command(subcommand)]
+    New(NewCommand),
+    /// Generate JSON Schemas for lab files, for use in your editor.
+    ///
+    /// The schemas are written to the schemas/ folder, where files created by `labkit new lab` expect them: next to
+    /// labs/, inside a course folder, or next to a standalone lab. With --check, only reports whether the schemas are
+    /// up to date.
+    Schema(schema::SchemaArguments),
+    /// Run a single etcd member in the foreground, using etcd's flags.
+    ///
+    /// To form a cluster, run three members in separate terminals or on separate machines. Give each member its own
+    /// --name and URLs, and give all of them the same --initial-cluster. You can connect to the cluster with the
+    /// standard etcdctl. A write is acknowledged once a majority of members have written it to disk, so you can kill a
+    /// member at any time and start it again with the same command line. It then reads its log and its last snapshot
+    /// from the data directory. The --initial-* flags apply only to the first start. Press Ctrl-C to stop the member.
+    Etcd(etcd::EtcdArguments),
+    /// Build or serve the course book.
+    #[cfg(feature = "book")]
+    #[command(subcommand)]
+    Book(book::BookCommand),
+    /// Run a lab's control plane. `labkit start` runs this command.
+    #[command(hide = true)]
+    Daemon(start::StartArguments),
+    /// Grade the submissions that `labkit grade` sends to this process.
+    #[command(hide = true)]
+    GradeWorker(grade::WorkerArguments),
+}
 
 /// Runs the command of the command line, or [`home`] if there is none.
 pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
@@ -42,7 +189,7 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         Command::Shell(arguments) => shell::run(screen, global, &arguments),
         Command::Drill(arguments) => drill::run(screen, global, &arguments),
         Command::Start(arguments) => start::run(screen, global, &arguments),
-        Command::Watch(arguments) => watch::run(screen, global, &arguments),
+        Command::Watch(selector) => watch::run(screen, global, &selector),
         Command::Host(HostCommand::Timeline(arguments)) => timeline::run(screen, &arguments),
         Command::Host(HostCommand::Node(arguments)) => node::run(screen, arguments),
         Command::Kubectl { arguments } => kubectl::run(&arguments),

@@ -6,8 +6,7 @@ use std::os::unix::net::UnixStream;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use labkit_lab::text;
-use labkit_live::arguments::NodeArguments;
-use labkit_live::commands::node::{note_after_failure, note_before};
+use labkit_live::commands::node::{NodeArguments, note_after_failure, note_before};
 use labkit_live::protocol::{Request, requests};
 use labkit_live::{Failure, Outcome, Screen};
 

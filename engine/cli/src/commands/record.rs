@@ -2,7 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
+use clap::Args;
 use labkit_lab::{MemoryFiles, Recorded, Text, load_submission, record, text};
+use labkit_live::arguments::LabSelector;
 use labkit_live::layout::steps_and_answers;
 use labkit_live::protocol::replies::ExportedSubmission;
 use labkit_live::protocol::requests;
@@ -10,13 +12,31 @@ use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
 
 use super::new::schema;
-use crate::arguments::{Global, RecordArguments};
+use crate::arguments::Global;
 use crate::control::{ask, select_lab};
 use crate::course;
 use crate::files::{cannot_write, create_parent, write_atomically};
 use crate::progress_bar::Progress;
 
 const SUBMISSION: &str = "submission.yaml";
+
+#[derive(Debug, Args)]
+pub struct RecordArguments {
+    /// Save another correct solution, as right/NAME.
+    #[arg(long, value_name = "NAME", conflicts_with = "wrong")]
+    pub right: Option<String>,
+    /// Save a wrong solution, as wrong/NAME.
+    #[arg(long, value_name = "NAME")]
+    pub wrong: Option<String>,
+    /// The lab's folder [default: found in the current folder or course].
+    #[arg(long, value_name = "DIR")]
+    pub dir: Option<PathBuf>,
+    /// Replace an existing submission.
+    #[arg(long)]
+    pub force: bool,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
 
 pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Outcome {
     let running = select_lab(&arguments.selector)?;

@@ -1,20 +1,55 @@
 //! `labkit run`: grades a submission for each lab in virtual time, and prints the reports.
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
+use clap::{Args, ValueEnum};
 use labkit_lab::{
     GradeOptions, Report, StoreHistory, Submission, grade, grade_with_history, student_seed, text,
 };
 use labkit_live::{BestScore, Exit, Failure, Outcome, Screen, Style};
 
-use crate::arguments::{Format, Global, RunArguments};
+use crate::arguments::Global;
 use crate::course::{self, SelectedLab};
 use crate::files::{cannot_write, write_atomically};
 use crate::last_run;
 use crate::parallel;
 use crate::progress;
 use crate::progress_bar::Progress;
+
+#[derive(Debug, Args)]
+pub struct RunArguments {
+    /// Labs to grade, by name, number (such as 2.4) or path.
+    #[arg(required = true, value_name = "LAB")]
+    pub labs: Vec<String>,
+    /// Grade the reference solution.
+    #[arg(long, conflicts_with = "submission")]
+    pub solution: bool,
+    /// Grade the submission in this folder, which must contain submission.yaml.
+    #[arg(long, value_name = "DIR")]
+    pub submission: Option<PathBuf>,
+    /// Seed for the variants and for any random choices that the submission does not record [default: the seed of the
+    /// student who recorded the submission, or 1].
+    #[arg(long, value_name = "N")]
+    pub seed: Option<u64>,
+    /// Grade the submission as this student, using the same variants and random choices as `labkit grade`.
+    #[arg(long, value_name = "ID", conflicts_with = "seed")]
+    pub student: Option<String>,
+    /// Also write the report to this file, as JSON unless --format is specified.
+    #[arg(long, value_name = "FILE")]
+    pub report: Option<PathBuf>,
+    /// Format of the report.
+    #[arg(long, value_enum)]
+    pub format: Option<Format>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub enum Format {
+    Text,
+    Json,
+    Junit,
+    Markdown,
+}
 
 pub fn run(screen: &Screen, global: &Global, arguments: &RunArguments) -> Outcome {
     if arguments.submission.is_some() && arguments.labs.len() > 1 {

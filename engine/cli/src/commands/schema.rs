@@ -3,13 +3,24 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use clap::Args;
 use labkit_lab::text;
 use labkit_live::{Exit, Failure, Outcome, Screen};
 use serde_json::json;
 
-use crate::arguments::{Global, SchemaArguments};
+use crate::arguments::Global;
 use crate::course;
 use crate::files::{cannot_create, cannot_write};
+
+#[derive(Debug, Args)]
+pub struct SchemaArguments {
+    /// Do not write any files; exit with status 1 if a schema is out of date.
+    #[arg(long)]
+    pub check: bool,
+    /// Output folder [default: schemas/ next to labs/, or inside the course folder].
+    #[arg(long, value_name = "DIR")]
+    pub out: Option<PathBuf>,
+}
 
 pub fn run(screen: &Screen, global: &Global, arguments: &SchemaArguments) -> Outcome {
     let folder = match &arguments.out {

@@ -2,14 +2,15 @@
 
 use std::time::Duration;
 
+use clap::Args;
 use labkit_lab::{shell_quoted, text};
+use labkit_live::arguments::LabSelector;
 use labkit_live::protocol::requests;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use serde_json::json;
 
-use crate::arguments::StopArguments;
 use crate::control::{ask, find_cluster};
 use crate::journal::Journals;
 use crate::state::{LabState, State};
@@ -17,6 +18,18 @@ use crate::unfinished::describe_progress;
 
 /// A lab normally ends within milliseconds. A busy machine may take longer.
 const END_TIMEOUT: Duration = Duration::from_secs(10);
+
+#[derive(Debug, Args)]
+pub struct StopArguments {
+    /// Stop every running lab.
+    #[arg(long, conflicts_with = "name")]
+    pub all: bool,
+    /// Stop the lab even if your latest work cannot be saved because the disk is full.
+    #[arg(long)]
+    pub force: bool,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
 
 pub fn run(screen: &Screen, arguments: StopArguments) -> Outcome {
     let labs =

@@ -1,9 +1,8 @@
 //! `labkit timeline`: selects the running lab or the last run, and the format.
 
-use labkit_live::arguments::TimelineArguments;
 #[cfg(feature = "book")]
-use labkit_live::arguments::TimelineFormat;
-use labkit_live::commands::timeline;
+use labkit_live::commands::timeline::TimelineFormat;
+use labkit_live::commands::timeline::{self, TimelineArguments};
 use labkit_live::{Client, Outcome, Screen};
 
 use crate::control::{Connection, block_on};

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use clap::Args;
 use include_dir::{Dir, include_dir};
 use labkit_cluster::{Cluster, TimelineEntry};
 use labkit_lab::{GradeOptions, LabFolder, Report, Text, grade, load_lab, text};
@@ -11,7 +12,7 @@ use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use labkit_sim::Pace;
 use serde_json::Value;
 
-use crate::arguments::{Global, TourArguments};
+use crate::arguments::Global;
 use crate::files::EmbeddedFiles;
 use crate::{course, real_time};
 
@@ -22,6 +23,13 @@ const SEED: u64 = 1;
 
 /// Pause after a line, so that it can be read.
 const PAUSE: Duration = Duration::from_millis(900);
+
+#[derive(Debug, Args)]
+pub struct TourArguments {
+    /// Print everything at once, without pauses.
+    #[arg(long)]
+    pub fast: bool,
+}
 
 pub fn run(screen: &Screen, global: &Global, arguments: &TourArguments) -> Outcome {
     let lab = load_lab(&EmbeddedFiles::of(&TOUR), "")

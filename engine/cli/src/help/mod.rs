@@ -8,7 +8,7 @@ use labkit_live::help::{self, EarlyOptions, Help};
 use labkit_live::{Exit, Failure, Screen};
 
 use crate::arguments::Arguments;
-use crate::arguments::etcd_flags;
+use crate::commands::etcd;
 use crate::terminal::{self, language};
 
 /// Examples for each command.
@@ -139,7 +139,7 @@ pub fn command(screen: &Screen) -> Command {
 
 /// Translates the flags and variables of `labkit etcd` into flags that clap knows.
 fn translate_etcd_flags(screen: &Screen, arguments: Vec<OsString>) -> Result<Vec<OsString>, Failure> {
-    let words = etcd_flags::translate(arguments, std::env::vars_os())?;
+    let words = etcd::flags::translate(arguments, std::env::vars_os())?;
     for variable in &words.unknown {
         screen.warn(text!("unrecognized environment variable {variable}: `labkit etcd` has no such flag"));
     }

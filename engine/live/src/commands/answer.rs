@@ -1,13 +1,29 @@
 //! `labkit answer`: answers a question of the running lab, or lists the open questions.
 
+use clap::Args;
 use labkit_lab::{parse_answer, text};
 use serde_json::json;
 
 use super::check::questions;
+use crate::arguments::LabSelector;
 use crate::failure::{Exit, Failure, Outcome};
 use crate::protocol::replies::CheckResults;
 use crate::protocol::{Client, requests};
 use crate::screen::Screen;
+
+#[derive(Debug, Args)]
+pub struct AnswerArguments {
+    /// ID of the question, as shown by `labkit check`.
+    pub id: Option<String>,
+    /// Your answer: a word, a number, or a JSON value.
+    #[arg(allow_hyphen_values = true)]
+    pub value: Option<String>,
+    /// Remaining words of an unquoted answer, such as `a, b`.
+    #[arg(hide = true)]
+    pub more: Vec<String>,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
 
 /// Answers a question. `words` are the rest of the command line.
 pub async fn run(screen: &Screen, lab: &dyn Client, id: &str, words: &[String]) -> Outcome {

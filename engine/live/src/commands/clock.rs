@@ -1,8 +1,10 @@
 //! `labkit clock`, `pause`, `step` and `resume`: control the lab's time.
 
+use clap::Args;
 use labkit_lab::duration::{LabDuration, SkippedTime};
 use labkit_lab::text;
 
+use crate::arguments::LabSelector;
 use crate::failure::{Exit, Failure, Outcome};
 use crate::layout::{format_duration, millis};
 use crate::protocol::replies::Clock;
@@ -11,6 +13,22 @@ use crate::screen::Screen;
 
 /// Default length of a step.
 const STEP_MS: u64 = 1_000;
+
+#[derive(Debug, Args)]
+pub struct ClockArguments {
+    /// How far to advance the clock, for example +40s, +5m, +1h30m or +366d.
+    pub by: Option<String>,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
+
+#[derive(Debug, Args)]
+pub struct StepArguments {
+    /// Length of the step, for example 1s, 200ms or 1m30s [default: 1s].
+    pub by: Option<String>,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
 
 /// Fast-forwards the lab. Without a duration, prints its time.
 pub async fn run(screen: &Screen, lab: &dyn Client, by: Option<&str>) -> Outcome {

@@ -1,12 +1,180 @@
 //! `labkit fault`: injects faults, heals them, and lists them.
 
+use clap::{Args, Subcommand};
+use labkit_lab::duration::{LabDuration, Offset};
 use labkit_lab::{Text, text};
+use serde_json::{Value, json};
 
 use super::status::{hides_faults, print_components, print_faults};
-use crate::arguments::FaultVerb;
-use crate::failure::{Exit, Outcome};
+use crate::arguments::LabSelector;
+use crate::failure::{Exit, Failure, Outcome};
 use crate::protocol::{Client, requests};
 use crate::screen::Screen;
+
+#[derive(Debug, Args)]
+#[command(subcommand_help_heading = "Verbs", subcommand_value_name = "VERB", disable_help_subcommand = true)]
+pub struct FaultArguments {
+    #[command(subcommand)]
+    pub verb: Option<FaultVerb>,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
+
+#[derive(Debug, Clone, PartialEq, Subcommand)]
+pub enum FaultVerb {
+    #[command(flatten)]
+    Inject(Injection),
+    /// Heal the fault with the given ID, or all faults if no ID is given.
+    Heal {
+        /// ID of the fault, as listed by `labkit fault` [default: all faults].
+        id: Option<String>,
+    },
+    /// Stop a component gracefully. Use `labkit fault start` to start it again.
+    Stop {
+        /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
+        target: String,
+    },
+    /// Start a component that was stopped or killed.
+    Start {
+        /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
+        target: String,
+    },
+}
+
+// The faults have the same names as in lab files, but in kebab case.
+#[derive(Debug, Clone, PartialEq, Subcommand)]
+pub enum Injection {
+    /// Kill a process immediately, like SIGKILL. Its disk is preserved.
+    Kill {
+        /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
+        target: String,
+    },
+    /// Freeze a process, like SIGSTOP.
+    Pause {
+        /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
+        target: String,
+    },
+    /// Cut the power to a machine, such as node/worker2.
+    PowerOff {
+        /// The target machine, such as node/worker1.
+        target: String,
+    },
+    /// Shut down a machine after its kubelet has terminated the pods.
+    ShutDown {
+        /// The target machine, such as node/worker1.
+        target: String,
+    },
+    /// Kill an etcd member and discard any data that it has not synced to disk.
+    PowerLoss {
+        /// The target etcd member, such as etcd/leader or etcd/etcd1.
+        target: String,
+    },
+    /// Drop all messages between groups of components, such as "etcd1 | etcd2, etcd3".
+    Partition {
+        /// Two or more groups of components separated by `|`, for example "etcd1 | etcd2, etcd3".
+        link: String,
+    },
+    /// Delay messages between groups of components.
+    Delay {
+        /// Two or more groups of components separated by `|`, for example "etcd1 | etcd2, etcd3".
+        link: String,
+        /// The delay to add, such as 200ms or 1s.
+        by: String,
+    },
+    /// Randomly drop messages between groups of components.
+    Drop {
+        /// Two or more groups of components separated by `|`, for example "etcd1 | etcd2, etcd3".
+        link: String,
+        /// The probability that a message is dropped, from 0 to 1 (for example, 0.3).
+        probability: f64,
+    },
+    /// Delay every disk sync on an etcd member.
+    SlowDisk {
+        /// The target etcd member, such as etcd/leader or etcd/etcd1.
+        target: String,
+        /// The delay to add, such as 200ms or 1s.
+        by: String,
+    },
+    /// Fill the disk of an etcd member (so that writes fail) or of a machine (so that pods are evicted).
+    FullDisk {
+        /// The target etcd member or machine, such as etcd/leader or node/worker1.
+        target: String,
+    },
+    /// Fill a machine's memory so that pods are evicted.
+    FullMemory {
+        /// The target machine, such as node/worker1.
+        target: String,
+    },
+    /// Flip a byte in an etcd member's log. The member detects the corruption the next time it starts.
+    CorruptByte {
+        /// The target etcd member, such as etcd/leader or etcd/etcd1.
+        target: String,
+    },
+    /// Kill an etcd member and erase its disk. The member must then be removed and added again.
+    WipeDisk {
+        /// The target etcd member, such as etcd/leader or etcd/etcd1.
+        target: String,
+    },
+    /// Set a component's clock forward or back. This affects its timestamps but not its timers.
+    ClockSkew {
+        /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
+        target: String,
+        /// The clock offset, such as 10m or -30s.
+        #[arg(allow_hyphen_values = true)]
+        by: String,
+    },
+    /// Replace a control plane certificate with an expired one.
+    ExpireCertificate {
+        /// The certificate to replace. One of: apiserver, apiserver-etcd-client, apiserver-kubelet-client, etcd-server,
+        /// etcd-peer, controller-manager.conf, scheduler.conf.
+        certificate: String,
+    },
+    /// Replace a control plane certificate authority with a different one that has the same name.
+    SwapAuthority {
+        /// The certificate authority to replace, either ca or etcd-ca.
+        certificate: String,
+    },
+    /// Replace a server's certificate with one issued for different hostnames.
+    WrongNames {
+        /// The certificate to replace. One of: apiserver, etcd-server, etcd-peer.
+        certificate: String,
+    },
+}
+
+impl Injection {
+    /// Returns the fault in the form of a lab file.
+    pub(crate) fn to_json(&self) -> Result<Value, Failure> {
+        let by = |text: &str| LabDuration::parse(text).map(|span| span.to_string()).map_err(Failure::usage);
+        Ok(match self {
+            Injection::Kill { target } => json!({ "kill": target }),
+            Injection::Pause { target } => json!({ "pause": target }),
+            Injection::PowerOff { target } => json!({ "powerOff": target }),
+            Injection::ShutDown { target } => json!({ "shutDown": target }),
+            Injection::PowerLoss { target } => json!({ "powerLoss": target }),
+            Injection::Partition { link } => json!({ "partition": link }),
+            Injection::Delay { link, by: text } => json!({ "delay": {"link": link, "by": by(text)?} }),
+            Injection::Drop { link, probability } => {
+                json!({ "drop": {"link": link, "probability": probability} })
+            }
+            Injection::SlowDisk { target, by: text } => {
+                json!({ "slowDisk": {"target": target, "by": by(text)?} })
+            }
+            Injection::FullDisk { target } => json!({ "fullDisk": target }),
+            Injection::FullMemory { target } => json!({ "fullMemory": target }),
+            Injection::CorruptByte { target } => json!({ "corruptByte": target }),
+            Injection::WipeDisk { target } => json!({ "wipeDisk": target }),
+            Injection::ClockSkew { target, by: text } => {
+                let by = Offset::parse(text).map_err(Failure::usage)?;
+                json!({ "clockSkew": {"target": target, "by": by.to_string()} })
+            }
+            Injection::ExpireCertificate { certificate } => {
+                json!({ "expireCertificate": certificate })
+            }
+            Injection::SwapAuthority { certificate } => json!({ "swapAuthority": certificate }),
+            Injection::WrongNames { certificate } => json!({ "wrongNames": certificate }),
+        })
+    }
+}
 
 /// Injects or heals a fault, or stops or starts a component.
 pub async fn run(screen: &Screen, lab: &dyn Client, verb: FaultVerb) -> Outcome {
@@ -59,4 +227,18 @@ pub async fn list(screen: &Screen, lab: &dyn Client) -> Outcome {
     screen.print("");
     screen.print(text!("To inject a fault: labkit fault kill TARGET (see labkit fault --help)"));
     Ok(Exit::Passed)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn faults_are_sent_in_the_form_of_lab_files() {
+        let link = || "etcd1 | etcd2".to_owned();
+        let delay = Injection::Delay { link: link(), by: "0.2s".to_owned() }.to_json().unwrap();
+        assert_eq!(delay, json!({"delay": {"link": "etcd1 | etcd2", "by": "200ms"}}));
+        let wrong = Injection::Delay { link: link(), by: "soon".to_owned() }.to_json().unwrap_err();
+        assert!(wrong.exit == crate::Exit::Usage && wrong.message.en.contains("`soon` is not a duration"));
+    }
 }

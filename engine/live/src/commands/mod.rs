@@ -1,5 +1,5 @@
-//! The commands for a running lab, one file each. They are the same on every [`CommandHost`]. With `--json` they print
-//! the lab's reply.
+//! The commands for a running lab: their list, whose doc comments clap prints as help, and one file for each, with its
+//! arguments. They are the same on every [`CommandHost`]. With `--json` they print the lab's reply.
 
 pub mod answer;
 pub mod check;
@@ -20,23 +20,127 @@ pub mod submit;
 pub mod task;
 pub mod timeline;
 
+use clap::Subcommand;
 use labkit_lab::steps::Raft;
 
-use crate::arguments::{ExplainVerb, LabCommand, RaftVerb, RestoreArguments, SnapshotArguments};
+use crate::arguments::LabSelector;
 use crate::failure::Outcome;
-use crate::protocol::Client;
 use crate::screen::Screen;
+use raft::RaftVerb;
+use restore::RestoreArguments;
+use snapshot::SnapshotArguments;
 
 pub use host::{CommandHost, SavedState, Store};
+
+// The commands that are the same on every host. A doc comment would replace the help of `labkit`.
+#[derive(Debug, Subcommand)]
+pub enum LabCommand {
+    /// Show the text of the current task.
+    ///
+    /// The first task is shown with the introduction of the lab. To read another task, give its number or ID.
+    Task(task::TaskArguments),
+    /// Check the running lab and explain any checks that fail.
+    ///
+    /// Run it as often as you like. For a check that fails, it prints what was expected, what was found, and where to
+    /// look. It also lists the questions that are still open.
+    Check(LabSelector),
+    /// Finish the current task with its current score, and begin the next one.
+    ///
+    /// Your score for the task becomes final. When all checks of a task pass, the next task begins automatically and
+    /// this command is not needed.
+    Next(LabSelector),
+    /// Get the next hint for the checks that still fail.
+    ///
+    /// Each run reveals one more hint. The first hints are general, and later ones are more specific.
+    Hint(LabSelector),
+    /// Answer one of the lab's questions.
+    ///
+    /// Some tasks ask about your observations. If no ID is given, the questions are listed.
+    Answer(answer::AnswerArguments),
+    /// Inject or heal a fault.
+    ///
+    /// If no verb is given, lists the faults and the available targets. TARGET is a name such as etcd/etcd1, scheduler,
+    /// kubelet/worker2 or node/worker2 (the whole machine), or a role such as etcd/leader, scheduler/leader or
+    /// controllerManager/leader. LINK specifies the two sides of a connection, separated by `|`, for example "etcd1 |
+    /// etcd2, etcd3".
+    Fault(fault::FaultArguments),
+    /// Fast-forward the lab's clock.
+    ///
+    /// Timers that expire along the way fire in order, so you do not have to wait 40 seconds for a node to become
+    /// NotReady. If no duration is given, prints the current lab time.
+    Clock(clock::ClockArguments),
+    /// Pause the lab's clock.
+    ///
+    /// Requests are still served, but timers do not fire, so there are no heartbeats, lease expirations or retries.
+    /// Continue with `labkit step` or `labkit resume`.
+    Pause(LabSelector),
+    /// Advance the paused clock by one step.
+    ///
+    /// A step is one second unless you specify a duration. Timers that expire during the step fire in order, and then
+    /// the clock is paused again.
+    Step(clock::StepArguments),
+    /// Resume the lab's clock.
+    Resume(LabSelector),
+    /// Step through Raft, one message at a time.
+    ///
+    /// If no verb is given, shows each member's role, term, last index, committed index and applied index. While
+    /// messages are held, the lab's clock is paused: no election starts unless you advance time with `labkit step`, and
+    /// a write waits until you have delivered the messages that commit it.
+    Raft(raft::RaftArguments),
+    /// Explain a decision made in the running lab.
+    ///
+    /// `labkit explain schedule POD` shows how the scheduler chose a node. `labkit explain packet FROM TO:PORT` follows
+    /// the next packet from a pod through the rules of kube-proxy and the network policies, without sending it. `labkit
+    /// explain request` shows what the API server decided about a request.
+    Explain(explain::ExplainArguments),
+    /// Show the components, their addresses and your points.
+    Status(LabSelector),
+    /// Restart the running lab from the beginning, or restart one task.
+    ///
+    /// Ports and files stay the same, so your terminals keep working. Your best score is also kept, and `labkit restore
+    /// previous` brings back your work.
+    Reset(reset::ResetArguments),
+    /// Save the running lab's state so that you can return to it later.
+    ///
+    /// Saves everything that you have done so far. `labkit restore` brings the lab back to this moment as often as you
+    /// like, even after `labkit stop`, so you can experiment and then undo your changes.
+    Snapshot(SnapshotArguments),
+    /// Restore the running lab from a snapshot.
+    ///
+    /// Restarts the lab and replays the steps of the snapshot at their original times, as fast as possible. Ports,
+    /// files and generated names stay the same, so your terminals keep working.
+    Restore(RestoreArguments),
+    /// Save your work as a submission.
+    ///
+    /// Your writes, faults and answers are saved to DIR/submission.yaml with their timestamps. `labkit run LAB
+    /// --submission DIR` grades it the same way your instructor will.
+    Submit(submit::SubmitArguments),
+}
+
+// The commands that each host runs in its own way: only the student's computer has a last run, and the streams differ.
+#[derive(Debug, Subcommand)]
+pub enum HostCommand {
+    /// Show what happened, message by message.
+    ///
+    /// Shows the messages and faults of the running lab, or of the last run if no lab is running. Heartbeats are
+    /// omitted. With --at, shows the store or an object as it was at the given revision; etcd keeps every revision
+    /// until it is compacted.
+    Timeline(timeline::TimelineArguments),
+    /// Run a command on a node of the cluster, or open a shell there.
+    ///
+    /// Works like SSH: you can run `ps`, `systemctl status kubelet`, `journalctl -u kubelet`, `crictl ps`, and the
+    /// usual file utilities. Exits with the exit code of the command.
+    Node(node::NodeArguments),
+}
 
 pub async fn run(screen: &Screen, command: LabCommand, host: &dyn CommandHost) -> Outcome {
     match command {
         LabCommand::Task(arguments) => {
             task::run(screen, &*host.lab(&arguments.selector), arguments.task, arguments.commands).await
         }
-        LabCommand::Check(arguments) => check::run(screen, &*host.lab(&arguments.selector)).await,
-        LabCommand::Next(arguments) => next::run(screen, &*host.lab(&arguments.selector)).await,
-        LabCommand::Hint(arguments) => hint::run(screen, &*host.lab(&arguments.selector)).await,
+        LabCommand::Check(selector) => check::run(screen, &*host.lab(&selector)).await,
+        LabCommand::Next(selector) => next::run(screen, &*host.lab(&selector)).await,
+        LabCommand::Hint(selector) => hint::run(screen, &*host.lab(&selector)).await,
         LabCommand::Answer(arguments) => {
             let (lab, words) = (
                 &*host.lab(&arguments.selector),
@@ -57,11 +161,11 @@ pub async fn run(screen: &Screen, command: LabCommand, host: &dyn CommandHost) -
         LabCommand::Clock(arguments) => {
             clock::run(screen, &*host.cluster(&arguments.selector), arguments.by.as_deref()).await
         }
-        LabCommand::Pause(arguments) => clock::pause(screen, &*host.cluster(&arguments.selector)).await,
+        LabCommand::Pause(selector) => clock::pause(screen, &*host.cluster(&selector)).await,
         LabCommand::Step(arguments) => {
             clock::step(screen, &*host.cluster(&arguments.selector), arguments.by.as_deref()).await
         }
-        LabCommand::Resume(arguments) => clock::resume(screen, &*host.cluster(&arguments.selector)).await,
+        LabCommand::Resume(selector) => clock::resume(screen, &*host.cluster(&selector)).await,
         LabCommand::Raft(arguments) => {
             let verb = arguments.verb.map(|verb| match verb {
                 RaftVerb::Hold => Raft::Hold,
@@ -71,10 +175,10 @@ pub async fn run(screen: &Screen, command: LabCommand, host: &dyn CommandHost) -
             raft::run(screen, &*host.cluster(&arguments.selector), verb).await
         }
         LabCommand::Explain(arguments) => {
-            run_explain(screen, &*host.cluster(&arguments.selector), arguments.verb).await
+            explain::run(screen, &*host.cluster(&arguments.selector), arguments.verb).await
         }
-        LabCommand::Status(arguments) => {
-            status::run(screen, &*host.cluster(&arguments.selector), |status| host.best_scores(status)).await
+        LabCommand::Status(selector) => {
+            status::run(screen, &*host.cluster(&selector), |status| host.best_scores(status)).await
         }
         LabCommand::Reset(arguments) => {
             reset::run(screen, &*host.lab(&arguments.selector), arguments.task).await
@@ -91,21 +195,6 @@ pub async fn run(screen: &Screen, command: LabCommand, host: &dyn CommandHost) -
         LabCommand::Submit(arguments) => {
             let selector = &arguments.selector;
             submit::run(screen, &*host.lab(selector), &*host.store(selector)?, &arguments).await
-        }
-    }
-}
-
-async fn run_explain(screen: &Screen, cluster: &dyn Client, verb: ExplainVerb) -> Outcome {
-    match verb {
-        ExplainVerb::Schedule(pod) => {
-            let screen = screen.with_json(screen.json || pod.output.is_some());
-            explain::schedule::run(&screen, cluster, &pod.namespace, &pod.pod).await
-        }
-        ExplainVerb::Packet(packet) => {
-            explain::packet::run(screen, cluster, &packet.packet_from, &packet.packet_to, packet.udp).await
-        }
-        ExplainVerb::Request(request) => {
-            explain::request::run(screen, cluster, request.audit_id.as_deref()).await
         }
     }
 }

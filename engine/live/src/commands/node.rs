@@ -3,15 +3,29 @@
 
 use std::sync::Arc;
 
+use clap::Args;
 use labkit_cluster::client::Session;
 use labkit_cluster::shell::Editor;
 use labkit_lab::{Text, text};
 
+use crate::arguments::LabSelector;
 use crate::failure::Failure;
 use crate::protocol::requests;
 
 /// The commands of etcdctl that only version 2 of the API had.
 const VERSION_2: [&str; 5] = ["backup", "cluster-health", "mk", "mkdir", "set"];
+
+#[derive(Debug, Args)]
+pub struct NodeArguments {
+    /// Name of the node, as shown by `kubectl get nodes`, or `workstation` for a simulated computer with kubectl.
+    #[arg(value_name = "NODE")]
+    pub node: String,
+    /// The command to run. A single argument is passed to the node's shell [default: an interactive shell].
+    #[arg(value_name = "COMMAND", last = true)]
+    pub node_command: Vec<String>,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
 
 /// Opens a session on a node. The lab records it.
 pub fn open(

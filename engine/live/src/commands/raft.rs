@@ -1,9 +1,11 @@
 //! `labkit raft`: delivers the messages between the etcd members one by one.
 
+use clap::{Args, Subcommand};
 use labkit_cluster::{RaftMember, RaftMessage, RaftView};
 use labkit_lab::steps::Raft;
 use labkit_lab::{Text, text};
 
+use crate::arguments::LabSelector;
 use crate::failure::{Exit, Outcome};
 use crate::layout::{columns, pad, truncate};
 use crate::protocol::{Client, requests};
@@ -11,6 +13,29 @@ use crate::screen::{Screen, Style};
 
 /// Maximum number of waiting messages that are listed.
 const LISTED: usize = 8;
+
+#[derive(Debug, Args)]
+#[command(subcommand_help_heading = "Verbs", subcommand_value_name = "VERB", disable_help_subcommand = true)]
+pub struct RaftArguments {
+    #[command(subcommand)]
+    pub verb: Option<RaftVerb>,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
+
+#[derive(Debug, Clone, PartialEq, Subcommand)]
+pub enum RaftVerb {
+    /// Hold the messages between the members, and pause the lab's clock.
+    Hold,
+    /// Deliver the next message, and show what it changed.
+    Deliver {
+        /// Number of messages to deliver.
+        #[arg(default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=1000))]
+        count: u32,
+    },
+    /// Resume automatic message delivery and unpause the lab's clock.
+    Release,
+}
 
 /// Executes `raft` if it is given, and shows the members and the waiting messages.
 pub async fn run(screen: &Screen, lab: &dyn Client, raft: Option<Raft>) -> Outcome {

@@ -1,13 +1,25 @@
 //! `labkit reset`: restarts the lab or one of its tasks, with the same ports and files.
 
+use clap::Args;
 use labkit_lab::text;
 
 use super::exam;
 use super::restore::print_differences;
+use crate::arguments::LabSelector;
 use crate::failure::{Exit, Outcome};
 use crate::protocol::replies::Ready;
 use crate::protocol::{Client, requests};
 use crate::screen::Screen;
+
+#[derive(Debug, Args)]
+pub struct ResetArguments {
+    /// Restart only this task, given by its number or ID [default: the current task]. Earlier tasks keep their points,
+    /// and your work in later tasks is repeated afterwards.
+    #[arg(long, value_name = "TASK")]
+    pub task: Option<Option<String>>,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
 
 /// `task` is set for `--task`, and holds the number or id that follows it.
 pub async fn run(screen: &Screen, lab: &dyn Client, task: Option<Option<String>>) -> Outcome {

@@ -2,16 +2,30 @@
 
 use std::path::{Path, PathBuf};
 
+use clap::Args;
 use labkit_lab::{Snapshot, text};
 use serde_json::json;
 
 use super::{SavedState, Store, snapshot};
+use crate::arguments::LabSelector;
 use crate::failure::{Exit, Failure, Outcome};
 use crate::lab::LiveLab;
 use crate::layout::format_duration;
 use crate::protocol::replies::Ready;
 use crate::protocol::{Client, requests};
 use crate::screen::{Screen, Style};
+
+#[derive(Debug, Args)]
+pub struct RestoreArguments {
+    /// Name of the snapshot to restore, or the path to a file that you exported from a lab's page.
+    #[arg(value_name = "NAME", default_value = "last")]
+    pub snapshot: String,
+    /// List the running lab's snapshots instead of restoring one.
+    #[arg(long)]
+    pub list: bool,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
 
 pub async fn run(screen: &Screen, lab: &dyn Client, store: &dyn Store, name: &str) -> Outcome {
     let file = find(store, name)?.display().to_string();

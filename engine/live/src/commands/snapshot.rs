@@ -2,10 +2,12 @@
 
 use std::path::PathBuf;
 
+use clap::Args;
 use labkit_lab::{Snapshot, text};
 use serde_json::json;
 
 use super::Store;
+use crate::arguments::LabSelector;
 use crate::failure::{Exit, Failure, Outcome};
 use crate::layout::format_duration;
 use crate::protocol::{Client, requests};
@@ -13,6 +15,15 @@ use crate::screen::Screen;
 
 /// Maximum length of a snapshot's name. It is used as a file name.
 const NAME_MAX: usize = 100;
+
+#[derive(Debug, Args)]
+pub struct SnapshotArguments {
+    /// Name of the snapshot. An existing snapshot with the same name is overwritten.
+    #[arg(value_name = "NAME", default_value = "last")]
+    pub snapshot: String,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
 
 pub async fn run(screen: &Screen, lab: &dyn Client, store: &dyn Store, name: &str) -> Outcome {
     let file = file(store, name)?;

@@ -1,12 +1,13 @@
 //! `labkit submit`: writes the student's work as a submission.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
+use clap::Args;
 use labkit_lab::{shell_quoted, text};
 
 use super::Store;
 use super::check::lost_points;
-use crate::arguments::SubmitArguments;
+use crate::arguments::LabSelector;
 use crate::failure::{Exit, Failure, Outcome};
 use crate::layout::steps_and_answers;
 use crate::protocol::replies::ExportedSubmission;
@@ -15,6 +16,18 @@ use crate::screen::{Screen, Style};
 
 /// The name of a submission's main file.
 pub const FILE: &str = "submission.yaml";
+
+#[derive(Debug, Args)]
+pub struct SubmitArguments {
+    /// Output folder [default: a subfolder of the current folder, named after the lab].
+    #[arg(long, value_name = "DIR")]
+    pub out: Option<PathBuf>,
+    /// Replace an existing submission.
+    #[arg(long)]
+    pub force: bool,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
 
 pub async fn run(
     screen: &Screen,

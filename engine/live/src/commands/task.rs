@@ -1,10 +1,23 @@
 //! `labkit task`: prints the text of a task.
 
+use clap::Args;
 use labkit_lab::text;
 
+use crate::arguments::LabSelector;
 use crate::failure::{Exit, Outcome};
 use crate::protocol::{Client, requests};
 use crate::screen::{Localize, Screen, Style};
+
+#[derive(Debug, Args)]
+pub struct TaskArguments {
+    /// Number or ID of the task [default: the current task].
+    pub task: Option<String>,
+    /// Also show the commands that solve the task.
+    #[arg(long)]
+    pub commands: bool,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
 
 /// `wanted` is the number or id of a task. The default is the current one.
 pub async fn run(screen: &Screen, lab: &dyn Client, wanted: Option<String>, commands: bool) -> Outcome {

@@ -1,10 +1,11 @@
 //! `labkit timeline`: shows the messages and faults of a run, or the store at a revision.
 
+use clap::{Args, ValueEnum};
 use labkit_cluster::TimelineEntry;
 use labkit_lab::{FaultReport, ObjectOrKey, Query, Report, StepReport, StoreAtRevision, text};
 use serde_json::json;
 
-use crate::arguments::{TimelineArguments, TimelineFormat};
+use crate::arguments::LabSelector;
 use crate::failure::{Exit, Failure, Outcome};
 use crate::layout::{pad, truncate};
 use crate::protocol::{Client, requests};
@@ -15,6 +16,38 @@ const MESSAGES_ON_TERMINAL: usize = 60;
 
 /// Minimum width at which a message takes one line.
 const WIDE_MIN: usize = 70;
+
+#[derive(Debug, Args)]
+pub struct TimelineArguments {
+    /// Show only messages about this object, such as pod/web. Use key/NAME for an etcd key.
+    #[arg(long, value_name = "KIND/NAME")]
+    pub object: Option<String>,
+    /// Show only messages to or from this component, such as scheduler, etcd1 or worker1.
+    #[arg(long, value_name = "NAME")]
+    pub component: Option<String>,
+    /// Show the store, or the object given by --object, at this revision. Use 0 for the current revision.
+    #[arg(long, value_name = "REV", allow_negative_numbers = true, conflicts_with_all = ["component", "format", "limit"])]
+    pub at: Option<i64>,
+    /// The output format.
+    #[arg(long, value_enum)]
+    pub format: Option<TimelineFormat>,
+    /// Show only the last N messages [default: 60 in a terminal, otherwise all].
+    #[arg(long, value_name = "N")]
+    pub limit: Option<usize>,
+    /// Show the last run, even while a lab is running.
+    #[arg(long, conflicts_with = "name")]
+    pub last: bool,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub enum TimelineFormat {
+    Text,
+    Json,
+    Mermaid,
+    Html,
+}
 
 pub async fn run(screen: &Screen, lab: &dyn Client, filter: &TimelineArguments) -> Outcome {
     if let Some(revision) = filter.at {

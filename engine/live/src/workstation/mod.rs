@@ -15,8 +15,8 @@ use labkit_cluster::shell::{Call, CommandResult, Editor, ProcessContext, Program
 use labkit_lab::{Language, text};
 use tokio::sync::mpsc;
 
-use crate::arguments::{HostCommand, LabCommand, LabSelector, OutputOptions};
-use crate::commands::{self, CommandHost, check, timeline};
+use crate::arguments::{LabSelector, OutputOptions};
+use crate::commands::{self, CommandHost, HostCommand, LabCommand, check, timeline};
 use crate::failure::{Exit, Failure, Outcome};
 use crate::help::{self, EarlyOptions, Help};
 use crate::lab::LiveLab;

@@ -5,8 +5,7 @@ use labkit_cluster::shell::{Call, CommandResult};
 use labkit_lab::text;
 
 use super::Invocation;
-use crate::arguments::NodeArguments;
-use crate::commands::node::{self, note_after_failure, note_before};
+use crate::commands::node::{self, NodeArguments, note_after_failure, note_before};
 use crate::failure::Failure;
 use crate::protocol::requests;
 use crate::screen::Screen;

@@ -2,7 +2,7 @@
 
 use labkit_lab::steps::Raft;
 use labkit_live::Exit::{Passed, Usage};
-use labkit_live::arguments::{FaultVerb, Injection};
+use labkit_live::commands::fault::{FaultVerb, Injection};
 use labkit_live::commands::{fault, raft};
 use labkit_live::protocol::requests;
 use serde_json::json;

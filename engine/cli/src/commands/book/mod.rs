@@ -14,6 +14,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use clap::{Args, Subcommand};
 use labkit_book::{Audience, BookError, BuildOptions, ReferenceRun};
 use labkit_lab::{GradeOptions, Language, LoadedCourse, Report, grade_with_excerpt, lint_languages, text};
 use labkit_live::layout::{format_duration, truncate};
@@ -22,7 +23,7 @@ use serde_json::json;
 use tokio::signal::unix::{SignalKind, signal};
 use warp::Filter;
 
-use crate::arguments::{BookBuildArguments, BookCommand, BookServeArguments, Global, PreprocessQuestion};
+use crate::arguments::Global;
 use crate::commands::pack::Handout;
 use crate::commands::run::exit;
 use crate::control::block_on;
@@ -31,6 +32,57 @@ use crate::files::cannot_read;
 use crate::parallel;
 use crate::progress_bar::Progress;
 use source::Source;
+
+#[derive(Debug, Subcommand)]
+pub enum BookCommand {
+    /// Grade the course and build its book.
+    ///
+    /// Grades each lab's reference solution and adds the results, diagrams and timelines from those runs to the book.
+    /// The book works offline.
+    Build(BookBuildArguments),
+    /// Build the book and serve it on a local port.
+    ///
+    /// You can then work on a lab in its page, which starts or continues the lab on this computer. This requires the
+    /// token in the printed address.
+    Serve(BookServeArguments),
+    /// Act as an mdBook preprocessor, for `mdbook build book`.
+    Preprocess(BookPreprocessArguments),
+}
+
+#[derive(Debug, Args)]
+pub struct BookBuildArguments {
+    /// The folder to write the book to [default: target/book in a source checkout, otherwise labkit-book].
+    #[arg(long, value_name = "DIR")]
+    pub out: Option<PathBuf>,
+    /// Leave out the answers, the solutions and the notes for lecturers. The pictures are kept.
+    #[arg(long = "student")]
+    pub for_students: bool,
+    /// The engine with which labs run in the browser, as `just site` builds it [default: the one in a released binary].
+    #[arg(long, value_name = "FILE")]
+    pub engine: Option<PathBuf>,
+}
+
+#[derive(Debug, Args)]
+pub struct BookServeArguments {
+    #[command(flatten)]
+    pub build: BookBuildArguments,
+    /// Port to listen on (127.0.0.1 only). Use 0 to pick a free port.
+    #[arg(long, value_name = "PORT", default_value_t = 3000)]
+    pub port: u16,
+}
+
+#[derive(Debug, Args)]
+pub struct BookPreprocessArguments {
+    #[command(subcommand)]
+    pub question: Option<PreprocessQuestion>,
+}
+
+/// The query that mdBook makes before it sends the book to the preprocessor.
+#[derive(Debug, Subcommand)]
+pub enum PreprocessQuestion {
+    /// Check whether a renderer is supported, and report the result in the exit code.
+    Supports { renderer: String },
+}
 
 /// Prints a run as a Mermaid diagram, or as a page.
 pub(super) fn print_run(screen: &Screen, report: &Report, as_page: bool) -> Exit {

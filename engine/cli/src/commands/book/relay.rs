@@ -12,8 +12,8 @@ use labkit_live::{Failure, Screen, Terminal};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
 
-use crate::arguments::{Global, StartArguments};
-use crate::commands::start;
+use crate::arguments::Global;
+use crate::commands::start::{self, StartArguments};
 use crate::control::{connect, json_line};
 use crate::journal::CurrentJournal;
 use crate::state::{LabState, State};

@@ -7,7 +7,7 @@ use labkit_grader::{ClassError, StoredGradebook};
 use labkit_lab::{Text, text};
 use labkit_live::Failure;
 
-use crate::arguments::{GradeArguments, GradeFormat};
+use super::arguments::{GradeArguments, GradeFormat};
 use crate::files::cannot_read;
 
 /// Refuses combinations of arguments that clap cannot express.

@@ -7,10 +7,10 @@ use labkit_lab::{ClassReport, Text, text};
 use labkit_live::layout::truncate;
 use labkit_live::{Failure, Screen};
 
+use super::arguments::GradeFormat;
 use super::failures::not_written;
 use super::lab::{LabRun, Run};
 use super::{copies, summary};
-use crate::arguments::GradeFormat;
 use crate::files::cannot_read;
 
 /// Maximum width of an id or a name in a table.

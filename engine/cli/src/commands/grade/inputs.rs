@@ -9,8 +9,9 @@ use labkit_grader::{Class, CourseDownloads, Download, KnownLab, Roster, Rules, S
 use labkit_lab::{LabFolder, MemoryFiles, PolicyFile, Text, text};
 use labkit_live::{Failure, Screen};
 
+use super::arguments::GradeArguments;
 use super::failures::{missing_input, no_class, no_downloads};
-use crate::arguments::{Global, GradeArguments};
+use crate::arguments::Global;
 use crate::course;
 use crate::files::cannot_read;
 

@@ -8,7 +8,8 @@ use labkit_lab::{LabFolder, Text, shell_quoted, text};
 use labkit_live::{Exit, Failure, Outcome, Screen};
 use serde_json::{Value, json};
 
-use crate::arguments::{Global, GradeArguments};
+use super::arguments::GradeArguments;
+use crate::arguments::Global;
 use crate::course;
 
 /// Default number of pods.

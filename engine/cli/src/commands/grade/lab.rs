@@ -13,10 +13,11 @@ use labkit_lab::{ClassReport, GradedSubmission, LabFolder, Outcome as GradeOutco
 use labkit_live::layout::truncate;
 use labkit_live::{Failure, Screen};
 
+use super::arguments::{GradeArguments, GradeFormat};
 use super::failures::no_worker;
 use super::inputs::Inputs;
 use super::scripts::sandbox;
-use crate::arguments::{Global, GradeArguments, GradeFormat};
+use crate::arguments::Global;
 use crate::files::{cannot_write, executable};
 use crate::progress_bar::Progress;
 

@@ -1,5 +1,6 @@
 //! `labkit grade`: grades a class or a whole course in worker processes.
 
+mod arguments;
 mod copies;
 mod failures;
 mod gradebook;
@@ -19,12 +20,15 @@ use labkit_lab::report::gradescope_without_points;
 use labkit_lab::{Outcome as GradeOutcome, Text, text};
 use labkit_live::{Exit, Failure, Outcome, Screen};
 
-use crate::arguments::{Global, GradeArguments, GradeFormat, GradeOn, WorkerArguments};
+use crate::arguments::Global;
 use crate::course;
+use arguments::{GradeFormat, GradeOn};
 use failures::{check_arguments, not_finished, not_written, why_nothing_is_graded};
 use gradebook::CourseRun;
 use inputs::Inputs;
 use lab::{LabRun, Run};
+
+pub use arguments::{GradeArguments, WorkerArguments};
 
 pub fn run(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Outcome {
     let graded = catch_unwind(AssertUnwindSafe(|| grade(screen, global, arguments)));

@@ -6,8 +6,9 @@ use labkit_grader::{Limits, Sandbox};
 use labkit_lab::{LabFolder, MemoryFiles};
 use labkit_live::Failure;
 
+use super::arguments::GradeArguments;
 use super::failures::no_sandbox;
-use crate::arguments::{Global, GradeArguments};
+use crate::arguments::Global;
 use crate::commands::pack::practice_copy;
 use crate::course;
 use crate::files::executable;

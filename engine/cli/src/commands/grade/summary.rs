@@ -6,7 +6,7 @@ use labkit_lab::{ClassReport, GradedSubmission, Outcome as GradeOutcome, Text, V
 use labkit_live::layout::{columns, pad, truncate};
 use labkit_live::{Screen, Style};
 
-use crate::arguments::{GradeArguments, GradeFormat};
+use super::arguments::{GradeArguments, GradeFormat};
 
 /// Prints a class in the requested format. `folder` contains its `reports/`.
 pub fn print(

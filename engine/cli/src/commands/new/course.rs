@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use clap::Args;
 use include_dir::{Dir, include_dir};
 use labkit_lab::{Language, schema_text, schemas, text};
 use labkit_live::{Exit, Failure, Outcome, Screen};
@@ -9,13 +10,22 @@ use serde_json::json;
 
 use super::template::{TemplateValues, write};
 use super::{LAB, new_folder, steps};
-use crate::arguments::NewCourseArguments;
 use crate::files::{cannot_read, write_file};
 
 static COURSE: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/new-course");
 
 /// Name of the course's first lab.
 const FIRST_LAB: &str = "two-replicas";
+
+#[derive(Debug, Args)]
+pub struct NewCourseArguments {
+    /// Name of the course. May contain lowercase letters, digits and dashes.
+    #[arg(value_name = "NAME")]
+    pub new_name: String,
+    /// Parent folder for the new course [default: the current folder].
+    #[arg(long, value_name = "DIR")]
+    pub dir: Option<PathBuf>,
+}
 
 pub fn course(screen: &Screen, arguments: &NewCourseArguments) -> Outcome {
     let (name, language) =

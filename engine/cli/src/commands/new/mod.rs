@@ -8,13 +8,13 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
+use clap::{Args, Subcommand};
 use include_dir::{Dir, include_dir};
 use labkit_lab::{Language, Text, add_lab_to_course, load_course, text};
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
 
 use super::schema::nearest;
-use crate::arguments::NewLabArguments;
 use crate::course::course_above;
 use crate::files::{FolderFiles, cannot_read, write_atomically};
 use template::{TemplateValues, write};
@@ -26,6 +26,40 @@ static LAB: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/new-lab");
 
 /// Maximum length of a lab's or a course's name. The name is used in Kubernetes labels, which have this limit.
 const NAME_MAX: usize = 63;
+
+#[derive(Debug, Subcommand)]
+pub enum NewCommand {
+    /// Create a working lab to use as a starting point.
+    ///
+    /// Creates a folder with lab.yaml, both READMEs, start/, solution/ and two wrong submissions. `labkit lint` passes
+    /// on the new lab, so you can change one thing at a time and test as you go. Inside a course, the lab is
+    /// added to course.yaml.
+    Lab(NewLabArguments),
+    /// Create a course that contains one example lab.
+    ///
+    /// Creates a folder with course.yaml, a working lab, and README.md, the first page of the course's book. The course
+    /// uses the language selected by --lang. Run `labkit lint` to test it and `labkit book build` to build its book.
+    Course(course::NewCourseArguments),
+    /// Create an empty catalogue for translating labkit's messages.
+    ///
+    /// Writes locales/LANGUAGE.po into the course, in gettext's format. The course then uses its translations in commands,
+    /// reports and the book.
+    Translation {
+        /// The language of the translation, such as ja or pt-BR.
+        #[arg(value_name = "LANGUAGE", value_parser = labkit_live::arguments::language)]
+        new_language: Language,
+    },
+}
+
+#[derive(Debug, Args)]
+pub struct NewLabArguments {
+    /// Name of the lab. May contain lowercase letters, digits and dashes.
+    #[arg(value_name = "NAME")]
+    pub new_name: String,
+    /// Parent folder for the new lab [default: the current folder].
+    #[arg(long, value_name = "DIR")]
+    pub dir: Option<PathBuf>,
+}
 
 pub fn lab(screen: &Screen, arguments: &NewLabArguments) -> Outcome {
     let name = &arguments.new_name;

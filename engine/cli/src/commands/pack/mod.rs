@@ -5,8 +5,9 @@ mod contents;
 mod exam;
 
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
+use clap::Args;
 use labkit_lab::page::{Page, Reader};
 use labkit_lab::{
     Files, LabFolder, MemoryFiles, Text, decode, drill_files, load_lab, schema_text, schemas, text,
@@ -14,10 +15,29 @@ use labkit_lab::{
 use labkit_live::{Exit, Failure, Outcome, Screen};
 use serde_json::json;
 
-use crate::arguments::{Global, PackArguments};
+use crate::arguments::Global;
 use crate::course::{self, OpenCourse};
 use crate::files::{cannot_read, write_file};
 use contents::Contents;
+
+#[derive(Debug, Args)]
+pub struct PackArguments {
+    /// Labs to include, by name or number (such as 2.4) [default: all].
+    #[arg(value_name = "LAB")]
+    pub labs: Vec<String>,
+    /// Write a copy for practice, in which students can check their work.
+    #[arg(long, required_unless_present = "exam")]
+    pub student: bool,
+    /// Write a copy for an exam: without checks or hints, and with a time limit.
+    #[arg(long)]
+    pub exam: bool,
+    /// Time limit for each lab of the exam [default: the lab's expected working time].
+    #[arg(long, value_name = "N", requires = "exam", value_parser = clap::value_parser!(u32).range(1..=240))]
+    pub minutes: Option<u32>,
+    /// Output folder, which must not already exist.
+    #[arg(long, value_name = "DIR", default_value = "labkit-student")]
+    pub out: PathBuf,
+}
 
 /// What a copy of a lab contains. No copy has the solutions.
 #[derive(Debug, Clone, Copy)]

@@ -8,9 +8,11 @@ mod environment;
 mod interactive;
 pub(super) mod link;
 
+use std::ffi::OsString;
 use std::io::ErrorKind;
 use std::os::unix::process::CommandExt;
 
+use clap::Args;
 use labkit_lab::{shell_quoted, text};
 use labkit_live::arguments::LabSelector;
 use labkit_live::commands::task;
@@ -19,8 +21,8 @@ use labkit_live::protocol::requests;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 
 use super::home;
-use super::start::{self, Started};
-use crate::arguments::{Global, ShellArguments, StartArguments};
+use super::start::{self, StartArguments, Started};
+use crate::arguments::Global;
 use crate::control::{ask, select_cluster, terminals_cluster};
 use crate::course;
 use crate::journal::CurrentJournal;
@@ -28,6 +30,32 @@ use crate::state::{LAB_VARIABLE, LabState, State};
 use crate::terminal::variable;
 use environment::Environment;
 use interactive::UserShell;
+
+#[derive(Debug, Default, Args)]
+pub struct ShellArguments {
+    /// The lab's name, its number (such as 2.4), or the path to its folder [default: the lab that was started last, or
+    /// your next lab if none is running].
+    pub lab: Option<String>,
+    /// Use this student's variants of the lab, as `labkit grade` does [default: $LABKIT_STUDENT, or the same variants
+    /// as `labkit run`].
+    #[arg(long, value_name = "ID")]
+    pub student: Option<String>,
+    /// Start from the beginning, even if the lab has saved work.
+    #[arg(long)]
+    pub fresh: bool,
+    /// Run this line in your shell, and exit with its exit code.
+    #[arg(short = 'c', value_name = "LINE", conflicts_with = "shell_command")]
+    pub line: Option<String>,
+    /// Run this command instead of a shell, and exit with its exit code.
+    #[arg(last = true, value_name = "COMMAND")]
+    pub shell_command: Vec<OsString>,
+}
+
+impl ShellArguments {
+    pub fn is_interactive(&self) -> bool {
+        self.line.is_none() && self.shell_command.is_empty()
+    }
+}
 
 pub fn run(screen: &Screen, global: &Global, arguments: &ShellArguments) -> Outcome {
     let (place, started) = find_or_start(screen, global, arguments)?;

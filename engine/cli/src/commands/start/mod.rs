@@ -8,12 +8,13 @@ use std::io::{BufRead, BufReader, Write};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::process::{Command, Stdio};
 
+use clap::Args;
 use labkit_lab::{LabFolder, Mode, Text, text};
 use labkit_live::protocol::ErrorReply;
 use labkit_live::protocol::replies::Ready;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 
-use crate::arguments::{Global, StartArguments};
+use crate::arguments::Global;
 use crate::commands::shell::link;
 use crate::course::{self, SelectedLab};
 use crate::daemon::{self, Announcement};
@@ -24,6 +25,28 @@ use crate::work_folder;
 use start_point::StartPoint;
 
 pub(super) use banner::{Started, print_connected};
+
+#[derive(Debug, Clone, Default, Args)]
+pub struct StartArguments {
+    /// The lab's name, its number (such as 2.4), or the path to its folder.
+    pub lab: String,
+    /// Run the lab in the foreground. Press Ctrl-C to stop it.
+    #[arg(long)]
+    pub foreground: bool,
+    /// Use this student's variants of the lab, as `labkit grade` does [default: $LABKIT_STUDENT, or the same variants
+    /// as `labkit run`].
+    #[arg(long, value_name = "ID", conflicts_with = "snapshot")]
+    pub student: Option<String>,
+    /// Start from the given snapshot, or from a file that you exported from a lab's page.
+    #[arg(long, value_name = "NAME")]
+    pub snapshot: Option<String>,
+    /// Continue where you left off, even if you stopped the lab.
+    #[arg(long = "continue", conflicts_with_all = ["snapshot", "fresh"])]
+    pub continue_last: bool,
+    /// Start from the beginning, even if the previous session was interrupted.
+    #[arg(long, conflicts_with = "snapshot")]
+    pub fresh: bool,
+}
 
 pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outcome {
     let found = course::find(global, &arguments.lab)?;

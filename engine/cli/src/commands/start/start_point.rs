@@ -9,7 +9,7 @@ use labkit_live::journal::Work;
 use labkit_live::protocol::replies::Resumed;
 use labkit_live::{Failure, LiveOptions, Screen};
 
-use crate::arguments::StartArguments;
+use super::StartArguments;
 use crate::commands::host::Disk;
 use crate::course::SelectedLab;
 use crate::daemon::DaemonOptions;

@@ -7,7 +7,7 @@ mod view;
 use std::time::Duration;
 
 use labkit_lab::text;
-use labkit_live::arguments::LiveArguments;
+use labkit_live::arguments::LabSelector;
 use labkit_live::commands::{check, hint};
 use labkit_live::protocol::replies::{CheckResults, CheckUpdate};
 use labkit_live::protocol::requests;
@@ -31,8 +31,8 @@ const PAUSE_PER_CHECK: u32 = 2;
 /// Delay before reconnecting to a lab that does not answer, for example during a reset.
 const RECONNECT_DELAY: Duration = Duration::from_millis(50);
 
-pub fn run(screen: &Screen, global: &Global, arguments: &LiveArguments) -> Outcome {
-    let lab = select_lab(&arguments.selector)?;
+pub fn run(screen: &Screen, global: &Global, selector: &LabSelector) -> Outcome {
+    let lab = select_lab(selector)?;
     block_on(async {
         let mut input = TerminalInput::listen(View::is_page(screen))?;
         let view = View::open(screen, input.has_keys());

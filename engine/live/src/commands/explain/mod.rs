@@ -3,3 +3,88 @@
 pub mod packet;
 pub mod request;
 pub mod schedule;
+
+use clap::{Args, Subcommand, ValueEnum};
+
+use crate::arguments::LabSelector;
+use crate::failure::Outcome;
+use crate::protocol::Client;
+use crate::screen::Screen;
+
+#[derive(Debug, Args)]
+#[command(subcommand_help_heading = "Verbs", subcommand_value_name = "VERB", disable_help_subcommand = true)]
+pub struct ExplainArguments {
+    #[command(subcommand)]
+    pub verb: ExplainVerb,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
+
+#[derive(Debug, Subcommand)]
+pub enum ExplainVerb {
+    /// Show why the scheduler placed a pod on its node, or why it could not place the pod.
+    ///
+    /// For each node, shows either the plugin that rejected it and why, or the score from each plugin. A plugin's raw
+    /// score is normalized to a number from 0 to 100 and multiplied by the plugin's weight; the node with the highest
+    /// total wins.
+    Schedule(ExplainScheduleArguments),
+    /// Show the rules and policies that apply to the next packet from a pod.
+    Packet(ExplainPacketArguments),
+    /// Show what the API server decided about a request.
+    ///
+    /// Shows the user, the authorization decision, the result of each admission plugin, and the revision that the
+    /// request wrote to etcd. `kubectl -v=8` prints the audit ID of each request, which also appears in the audit log.
+    /// If no ID is given, lists the most recent requests.
+    Request(ExplainRequestArguments),
+}
+
+#[derive(Debug, Args)]
+pub struct ExplainScheduleArguments {
+    /// Name of the pod.
+    #[arg(value_name = "POD")]
+    pub pod: String,
+    /// Namespace of the pod.
+    #[arg(short, long, value_name = "NAMESPACE", default_value = "default")]
+    pub namespace: String,
+    /// The output format, as in kubectl. `-o json` is equivalent to --json.
+    #[arg(short, long, value_enum, value_name = "FORMAT")]
+    pub output: Option<ExplainFormat>,
+}
+
+#[derive(Debug, Args)]
+pub struct ExplainPacketArguments {
+    /// The pod that sends the packet, as NAME or NAMESPACE/NAME.
+    #[arg(value_name = "FROM")]
+    pub packet_from: String,
+    /// The destination service, node or IP address, followed by a port.
+    #[arg(value_name = "TO:PORT")]
+    pub packet_to: String,
+    /// Use UDP instead of TCP.
+    #[arg(long)]
+    pub udp: bool,
+}
+
+#[derive(Debug, Args)]
+pub struct ExplainRequestArguments {
+    /// Audit ID of the request.
+    #[arg(value_name = "AUDIT-ID")]
+    pub audit_id: Option<String>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub enum ExplainFormat {
+    Json,
+}
+
+pub async fn run(screen: &Screen, cluster: &dyn Client, verb: ExplainVerb) -> Outcome {
+    match verb {
+        ExplainVerb::Schedule(pod) => {
+            let screen = screen.with_json(screen.json || pod.output.is_some());
+            schedule::run(&screen, cluster, &pod.namespace, &pod.pod).await
+        }
+        ExplainVerb::Packet(packet) => {
+            packet::run(screen, cluster, &packet.packet_from, &packet.packet_to, packet.udp).await
+        }
+        ExplainVerb::Request(request) => request::run(screen, cluster, request.audit_id.as_deref()).await,
+    }
+}

@@ -1,5 +1,8 @@
 //! `labkit etcd`: runs one etcd member, with etcd's flags.
 
+mod arguments;
+pub mod flags;
+
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
 use std::path::PathBuf;
@@ -19,8 +22,10 @@ use labkit_sim::{Pace, World};
 use serde_json::json;
 use tokio::net::TcpListener;
 
-use crate::arguments::{ClusterState, CompactionMode, EtcdArguments};
 use crate::daemon::ShutdownSignals;
+use arguments::{ClusterState, CompactionMode};
+
+pub use arguments::EtcdArguments;
 
 /// Maximum election timeout and default client URL, as in etcd.
 const ELECTION_TIMEOUT_MAX: u64 = 50_000;

@@ -9,7 +9,8 @@ use clap::{Args, Command};
 use labkit_lab::text;
 use labkit_live::Failure;
 
-use super::{EtcdArguments, Global};
+use super::EtcdArguments;
+use crate::arguments::Global;
 
 const PREFIX: &str = "ETCD_";
 
