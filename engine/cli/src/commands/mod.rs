@@ -30,6 +30,7 @@ mod watch;
 use clap::Subcommand;
 use labkit_live::arguments::LabSelector;
 use labkit_live::commands::{HostCommand, LabCommand};
+use labkit_live::help::examples;
 use labkit_live::{Outcome, Screen};
 
 use crate::arguments::Arguments;
@@ -43,6 +44,7 @@ pub enum Command {
     ///
     /// Boots a control plane with three etcd members, kills the leader while a client writes, shows the messages
     /// between the members, and explains one failed check. Start here if you are new to labkit.
+    #[command(after_help = examples(&["labkit tour", "labkit tour --lang ko"]))]
     Tour(tour::TourArguments),
     /// Start or continue a lab, and open a shell for it.
     ///
@@ -50,12 +52,25 @@ pub enum Command {
     /// the ones that are built into labkit. In bash, zsh and fish, the prompt shows the lab, and the Tab key completes
     /// commands. Run `labkit shell` in each terminal that you use. Inside such a shell, `labkit shell LAB` switches it to
     /// another lab. The lab keeps running after you exit the shell. Your ~/.kube/config is not modified.
+    #[command(after_help = examples(&[
+        "labkit shell kill-the-leader",
+        "labkit shell",
+        "labkit shell 2.4 --student ID",
+        "labkit shell -c 'kubectl get pods | grep web'",
+        "labkit shell up -- kubectl get nodes",
+    ]))]
     Shell(shell::ShellArguments),
     /// Practice on an incident whose cause you do not know.
     ///
     /// Starts a small application that is broken by one to three causes, and opens a shell. Repair it, and run
     /// `labkit check`, which then explains the causes. A drill is a lab with a name such as drill-42, so all other
     /// commands work with it, including submit, grade and pack.
+    #[command(after_help = examples(&[
+        "labkit drill",
+        "labkit drill --topic network --level 2",
+        "labkit drill 42",
+        "labkit drill 42 --explain",
+    ]))]
     Drill(drill::DrillArguments),
     /// Start a lab in the background, without opening a shell.
     ///
@@ -63,6 +78,12 @@ pub enum Command {
     /// task and a shell command that points kubectl and etcdctl at the lab. Your ~/.kube/config is not modified. Your
     /// work is saved automatically. If the lab's process exited without `labkit stop`, the lab resumes where you left
     /// off.
+    #[command(after_help = examples(&[
+        "labkit start kill-the-leader",
+        "labkit start ./labs/my-lab --foreground",
+        "labkit start 2.4 --student kim",
+        "labkit start kill-the-leader --continue",
+    ]))]
     Start(start::StartArguments),
     #[command(flatten)]
     Lab(LabCommand),
@@ -74,12 +95,14 @@ pub enum Command {
     /// lab changes. Keep it open in a second terminal. Keys: t shows only the task, j and k scroll its text, n begins the
     /// next task, h gives a hint, l lists the labs, c checks now, and q quits without stopping the lab. If the output is
     /// not a terminal, the command prints one line per change. With --json, it prints one JSON document per line.
+    #[command(after_help = examples(&["labkit watch", "labkit watch --json | jq .points"]))]
     Watch(LabSelector),
     /// Run labkit's built-in kubectl.
     ///
     /// It has the commands, flags and output of kubectl 1.36, and names those that it does not support. It uses
     /// $KUBECONFIG, or else the running lab, and never changes ~/.kube/config. Run `labkit kubectl --help` to list its
     /// commands.
+    #[command(after_help = examples(&["labkit kubectl get pods", "labkit kubectl apply -f web.yaml"]))]
     Kubectl {
         #[arg(trailing_var_arg = true, allow_hyphen_values = true, hide = true)]
         arguments: Vec<std::ffi::OsString>,
@@ -89,6 +112,7 @@ pub enum Command {
     /// It has the commands, flags and output of etcdctl 3.5, and names those that it does not support. It uses
     /// --endpoints or $ETCDCTL_ENDPOINTS, or else the running lab, or else 127.0.0.1:2379. Run `labkit etcdctl --help`
     /// to list its commands.
+    #[command(after_help = examples(&["labkit etcdctl put color blue", "labkit etcdctl endpoint status -w table"]))]
     Etcdctl {
         #[arg(trailing_var_arg = true, allow_hyphen_values = true, hide = true)]
         arguments: Vec<std::ffi::OsString>,
@@ -97,15 +121,26 @@ pub enum Command {
     ///
     /// Runs `kubeadm certs` on the control plane nodes, in the same way as `labkit node`. Available in a lab that has
     /// control plane nodes, or with `labkit up --control-plane`.
+    #[command(after_help = examples(&[
+        "labkit certs check-expiration",
+        "labkit certs renew",
+        "labkit certs --node master2 renew apiserver",
+    ]))]
     Certs(certs::CertsArguments),
     /// Stop the running lab.
     ///
     /// Stops the control plane and removes its files. Your work is saved. Run `labkit shell LAB` to resume it,
     /// and add --fresh to start over.
+    #[command(after_help = examples(&["labkit stop", "labkit stop --all"]))]
     Stop(stop::StopArguments),
     /// Print a script that completes labkit's commands in your shell.
     ///
     /// The script also completes the names of the labs in the current course. `labkit shell` loads it automatically.
+    #[command(after_help = examples(&[
+        "eval \"$(labkit completion bash)\"     # ~/.bashrc",
+        "eval \"$(labkit completion zsh)\"      # ~/.zshrc",
+        "labkit completion fish | source      # ~/.config/fish/config.fish",
+    ]))]
     Completion(completion::CompletionArguments),
     /// Run a cluster without tasks in the foreground.
     ///
@@ -113,11 +148,25 @@ pub enum Command {
     /// kube-apiserver flags. In another terminal, run `labkit shell up` to work with the cluster. Commands such as
     /// `labkit fault`, `labkit clock` and `labkit timeline` work as in a lab. Press Ctrl-C or run `labkit stop` to stop
     /// the cluster and remove its files.
+    #[command(after_help = examples(&[
+        "labkit up",
+        "labkit up --nodes 3 --etcd 3",
+        "labkit up --nodes 0 --secure-port 6443 --controllers \"*,-deployment-controller\"",
+        "labkit up --authorization-mode Node,RBAC --token-auth-file tokens.csv",
+        "labkit up --control-plane --network",
+        "labkit up --config kubeadm.yaml",
+    ]))]
     Up(up::UpArguments),
     /// Grade a submission in virtual time.
     ///
     /// By default, grades start/ (the state that students start from), so that you can see every check fail. The same
     /// lab, submission and seed always produce an identical report.
+    #[command(after_help = examples(&[
+        "labkit run kill-the-leader --solution",
+        "labkit run kill-the-leader --submission ~/submissions/kill-the-leader",
+        "labkit run kill-the-leader --submission ~/submissions/kill-the-leader --student kim",
+        "labkit run kill-the-leader --seed 7 --report report.json",
+    ]))]
     Run(run::RunArguments),
     /// Grade all submissions in a folder, in parallel.
     ///
@@ -133,6 +182,15 @@ pub enum Command {
     /// Exit codes: 0 when every submission was graded, regardless of its score; 1 when some were not, because they
     /// exceeded their limits or grading was interrupted; 2 when the command or the lab is invalid; 3 when labkit itself
     /// failed on a submission.
+    #[command(after_help = examples(&[
+        "labkit grade kill-the-leader submissions/",
+        "labkit grade kill-the-leader submissions/ --out grades/",
+        "labkit grade kill-the-leader submissions/ --out grades/ --resume",
+        "labkit grade --all downloads/ --roster roster.csv --policy grading.yaml --out grades/",
+        "labkit grade kill-the-leader submissions/ --format csv > grades.csv",
+        "labkit grade kill-the-leader submissions/ --on kubernetes --image registry.example/labkit --shards 8 > job.yaml",
+        "labkit grade kill-the-leader submission/ --student kim --format gradescope > results.json",
+    ]))]
     Grade(grade::GradeArguments),
     /// Validate and test labs.
     ///
@@ -140,16 +198,26 @@ pub enum Command {
     /// full marks, each submission in wrong/ must fail exactly the checks that it lists, and the results must be the
     /// same across several seeds. Finally, the command lists mistakes in the solution that cost no points, long pauses
     /// that cost points, and shortcuts that earn points.
+    #[command(after_help = examples(&[
+        "labkit lint",
+        "labkit lint kill-the-leader",
+        "labkit lint labs/my-lab --seeds 20",
+    ]))]
     Lint(lint::LintArguments),
     /// Save your work in a running lab as its solution.
     ///
     /// Writes solution/submission.yaml in the lab's folder, or another correct or a wrong solution. The values of
     /// variants are replaced by templates, and a wrong solution lists the checks that it fails.
+    #[command(after_help = examples(&["labkit record --force", "labkit record --wrong too-few"]))]
     Record(record::RecordArguments),
     /// Write a copy of the course for students, without solutions.
     ///
     /// The copy contains the specified labs (all labs by default) with their instructions, start/, and the files that
     /// they refer to. Students run `labkit shell LAB` in it.
+    #[command(after_help = examples(&[
+        "labkit pack --student --out handout/",
+        "labkit pack midterm --exam --minutes 60",
+    ]))]
     Pack(pack::PackArguments),
     /// Create a lab or a course.
     #[command(subcommand)]
@@ -159,6 +227,7 @@ pub enum Command {
     /// The schemas are written to the schemas/ folder, where files created by `labkit new lab` expect them: next to
     /// labs/, inside a course folder, or next to a standalone lab. With --check, only reports whether the schemas are
     /// up to date.
+    #[command(after_help = examples(&["labkit schema", "labkit schema --check"]))]
     Schema(schema::SchemaArguments),
     /// Run a single etcd member in the foreground, using etcd's flags.
     ///
@@ -167,6 +236,14 @@ pub enum Command {
     /// standard etcdctl. A write is acknowledged once a majority of members have written it to disk, so you can kill a
     /// member at any time and start it again with the same command line. It then reads its log and its last snapshot
     /// from the data directory. The --initial-* flags apply only to the first start. Press Ctrl-C to stop the member.
+    #[command(after_help = examples(&[
+        "labkit etcd",
+        "labkit etcd --name etcd1 --data-dir /tmp/etcd1 \\\n    \
+         --listen-client-urls http://127.0.0.1:2379 --advertise-client-urls http://127.0.0.1:2379 \\\n    \
+         --listen-peer-urls http://127.0.0.1:2380 --initial-advertise-peer-urls http://127.0.0.1:2380 \\\n    \
+         --initial-cluster etcd1=http://127.0.0.1:2380,etcd2=http://127.0.0.1:2480,etcd3=http://127.0.0.1:2580",
+        "ETCDCTL_API=3 etcdctl --endpoints 127.0.0.1:2379 endpoint status -w table",
+    ]))]
     Etcd(etcd::EtcdArguments),
     /// Build or serve the course book.
     #[cfg(feature = "book")]

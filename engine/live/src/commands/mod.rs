@@ -25,6 +25,7 @@ use labkit_lab::steps::Raft;
 
 use crate::arguments::LabSelector;
 use crate::failure::Outcome;
+use crate::help::examples;
 use crate::screen::Screen;
 use raft::RaftVerb;
 use restore::RestoreArguments;
@@ -38,24 +39,29 @@ pub enum LabCommand {
     /// Show the text of the current task.
     ///
     /// The first task is shown with the introduction of the lab. To read another task, give its number or ID.
+    #[command(after_help = examples(&["labkit task", "labkit task 1", "labkit task --commands"]))]
     Task(task::TaskArguments),
     /// Check the running lab and explain any checks that fail.
     ///
     /// Run it as often as you like. For a check that fails, it prints what was expected, what was found, and where to
     /// look. It also lists the questions that are still open.
+    #[command(after_help = examples(&["labkit check"]))]
     Check(LabSelector),
     /// Finish the current task with its current score, and begin the next one.
     ///
     /// Your score for the task becomes final. When all checks of a task pass, the next task begins automatically and
     /// this command is not needed.
+    #[command(after_help = examples(&["labkit next"]))]
     Next(LabSelector),
     /// Get the next hint for the checks that still fail.
     ///
     /// Each run reveals one more hint. The first hints are general, and later ones are more specific.
+    #[command(after_help = examples(&["labkit hint"]))]
     Hint(LabSelector),
     /// Answer one of the lab's questions.
     ///
     /// Some tasks ask about your observations. If no ID is given, the questions are listed.
+    #[command(after_help = examples(&["labkit answer", "labkit answer leader etcd2"]))]
     Answer(answer::AnswerArguments),
     /// Inject or heal a fault.
     ///
@@ -63,57 +69,91 @@ pub enum LabCommand {
     /// kubelet/worker2 or node/worker2 (the whole machine), or a role such as etcd/leader, scheduler/leader or
     /// controllerManager/leader. LINK specifies the two sides of a connection, separated by `|`, for example "etcd1 |
     /// etcd2, etcd3".
+    #[command(after_help = examples(&[
+        "labkit fault",
+        "labkit fault kill etcd/leader",
+        "labkit fault partition \"etcd1 | etcd2, etcd3\"",
+        "labkit fault delay \"etcd1 | etcd2\" 200ms",
+        "labkit fault stop scheduler",
+        "labkit fault heal",
+    ]))]
     Fault(fault::FaultArguments),
     /// Fast-forward the lab's clock.
     ///
     /// Timers that expire along the way fire in order, so you do not have to wait 40 seconds for a node to become
     /// NotReady. If no duration is given, prints the current lab time.
+    #[command(after_help = examples(&["labkit clock +40s", "labkit clock +5m"]))]
     Clock(clock::ClockArguments),
     /// Pause the lab's clock.
     ///
     /// Requests are still served, but timers do not fire, so there are no heartbeats, lease expirations or retries.
     /// Continue with `labkit step` or `labkit resume`.
+    #[command(after_help = examples(&["labkit pause"]))]
     Pause(LabSelector),
     /// Advance the paused clock by one step.
     ///
     /// A step is one second unless you specify a duration. Timers that expire during the step fire in order, and then
     /// the clock is paused again.
+    #[command(after_help = examples(&[
+        "labkit pause",
+        "kubectl create deployment web --image=nginx",
+        "labkit step",
+        "labkit step 200ms",
+    ]))]
     Step(clock::StepArguments),
     /// Resume the lab's clock.
+    #[command(after_help = examples(&["labkit resume"]))]
     Resume(LabSelector),
     /// Step through Raft, one message at a time.
     ///
     /// If no verb is given, shows each member's role, term, last index, committed index and applied index. While
     /// messages are held, the lab's clock is paused: no election starts unless you advance time with `labkit step`, and
     /// a write waits until you have delivered the messages that commit it.
+    #[command(after_help = examples(&[
+        "labkit raft hold",
+        "etcdctl --command-timeout=10m put a 1     (in another terminal)",
+        "labkit raft deliver",
+        "labkit raft deliver 3",
+        "labkit raft release",
+    ]))]
     Raft(raft::RaftArguments),
     /// Explain a decision made in the running lab.
     ///
     /// `labkit explain schedule POD` shows how the scheduler chose a node. `labkit explain packet FROM TO:PORT` follows
     /// the next packet from a pod through the rules of kube-proxy and the network policies, without sending it. `labkit
     /// explain request` shows what the API server decided about a request.
+    #[command(after_help = examples(&[
+        "labkit explain schedule web",
+        "labkit explain packet client web:80",
+        "labkit explain request",
+    ]))]
     Explain(explain::ExplainArguments),
     /// Show the components, their addresses and your points.
+    #[command(after_help = examples(&["labkit status", "labkit status --json"]))]
     Status(LabSelector),
     /// Restart the running lab from the beginning, or restart one task.
     ///
     /// Ports and files stay the same, so your terminals keep working. Your best score is also kept, and `labkit restore
     /// previous` brings back your work.
+    #[command(after_help = examples(&["labkit reset", "labkit reset --task", "labkit reset --task 2"]))]
     Reset(reset::ResetArguments),
     /// Save the running lab's state so that you can return to it later.
     ///
     /// Saves everything that you have done so far. `labkit restore` brings the lab back to this moment as often as you
     /// like, even after `labkit stop`, so you can experiment and then undo your changes.
+    #[command(after_help = examples(&["labkit snapshot", "labkit snapshot before-the-crash"]))]
     Snapshot(SnapshotArguments),
     /// Restore the running lab from a snapshot.
     ///
     /// Restarts the lab and replays the steps of the snapshot at their original times, as fast as possible. Ports,
     /// files and generated names stay the same, so your terminals keep working.
+    #[command(after_help = examples(&["labkit restore", "labkit restore before-the-crash", "labkit restore --list"]))]
     Restore(RestoreArguments),
     /// Save your work as a submission.
     ///
     /// Your writes, faults and answers are saved to DIR/submission.yaml with their timestamps. `labkit run LAB
     /// --submission DIR` grades it the same way your instructor will.
+    #[command(after_help = examples(&["labkit submit --out ~/submissions/kill-the-leader"]))]
     Submit(submit::SubmitArguments),
 }
 
@@ -125,11 +165,26 @@ pub enum HostCommand {
     /// Shows the messages and faults of the running lab, or of the last run if no lab is running. Heartbeats are
     /// omitted. With --at, shows the store or an object as it was at the given revision; etcd keeps every revision
     /// until it is compacted.
+    #[command(after_help = examples(&[
+        "labkit timeline",
+        "labkit timeline --object pod/web",
+        "labkit timeline --component scheduler --limit 20",
+        "labkit timeline --object pod/web --at 42",
+        "labkit timeline --format html > timeline.html",
+    ]))]
     Timeline(timeline::TimelineArguments),
     /// Run a command on a node of the cluster, or open a shell there.
     ///
     /// Works like SSH: you can run `ps`, `systemctl status kubelet`, `journalctl -u kubelet`, `crictl ps`, and the
     /// usual file utilities. Exits with the exit code of the command.
+    #[command(after_help = examples(&[
+        "labkit node master",
+        "labkit node workstation",
+        "labkit node master -- vi /etc/kubernetes/manifests/kube-scheduler.yaml",
+        "labkit node master -- cat /etc/kubernetes/manifests/kube-apiserver.yaml",
+        "labkit node worker1 -- journalctl -u kubelet -f",
+        "labkit node worker1 -- 'ps aux | grep kubelet'",
+    ]))]
     Node(node::NodeArguments),
 }
 

@@ -2,7 +2,6 @@
 //! translations.
 
 mod errors;
-mod examples;
 mod translation;
 
 use std::ffi::OsString;
@@ -13,7 +12,6 @@ use labkit_lab::{Language, Text, text};
 use crate::failure::Exit;
 use crate::layout::{NO_BREAK, pad, protect_commands, wrap};
 use crate::screen::Screen;
-use examples::EXAMPLES;
 
 type Heading = fn() -> Text;
 
@@ -58,13 +56,9 @@ const GROUPS: &[(Heading, &[&str])] = &[
     (|| text!("Experiments"), &["up", "etcd"]),
 ];
 
-/// The texts of a program, in addition to those of [`crate::arguments`].
-#[derive(Debug, Default)]
-pub struct Help {
-    /// The last paragraph of the program's help.
-    pub footer: Text,
-    /// Examples by the path of their command, such as `book build`.
-    pub examples: &'static [(&'static str, &'static [&'static str])],
+/// Formats the examples of a command, for clap's `after_help`.
+pub fn examples(lines: &[&str]) -> String {
+    format!("Examples:\n  {}", lines.join("\n  "))
 }
 
 /// Whether labkit has this command on the student's computer.
@@ -142,8 +136,8 @@ impl EarlyOptions {
     }
 }
 
-/// Adds the help texts to the clap command of a program.
-pub fn command(screen: &Screen, mut command: Command, own: &Help) -> Command {
+/// Adds the help texts to the clap command of a program. `footer` is the last paragraph of its help.
+pub fn command(screen: &Screen, mut command: Command, footer: &Text) -> Command {
     if screen.language != Language::En {
         command = translation::of_descriptions(command, screen.language);
     }
@@ -154,26 +148,8 @@ pub fn command(screen: &Screen, mut command: Command, own: &Help) -> Command {
     let mut command = command.disable_help_flag(true).disable_version_flag(true).arg(help).arg(version);
     let color = if screen.color || screen.color_errors { ColorChoice::Auto } else { ColorChoice::Never };
     command = command.color(color).max_term_width(100);
-    for (path, lines) in EXAMPLES.iter().chain(own.examples) {
-        let heading = screen.localize(text!("Examples:"));
-        let text = lines.iter().fold(heading, |text, line| format!("{text}\n  {line}"));
-        command = change_subcommand(command, path, |command| command.after_help(text));
-    }
-
-    let template = root_template(screen, &command, &own.footer);
+    let template = root_template(screen, &command, footer);
     command.help_template(template)
-}
-
-/// Changes the subcommand at a path such as `book build`. Does nothing if the program does not have it.
-fn change_subcommand(command: Command, path: &str, change: impl FnOnce(Command) -> Command) -> Command {
-    let (first, rest) = path.split_once(' ').map_or((path, None), |(first, rest)| (first, Some(rest)));
-    if command.find_subcommand(first).is_none() {
-        return command;
-    }
-    command.mut_subcommand(first, |command| match rest {
-        Some(rest) => change_subcommand(command, rest, change),
-        None => change(command),
-    })
 }
 
 fn root_template(screen: &Screen, command: &Command, footer: &Text) -> String {

@@ -38,6 +38,8 @@ pub(super) fn of_labels(help: &str, language: Language) -> String {
         text!("Arguments:"),
         text!("Options:"),
         text!("Global options:"),
+        text!("Examples:"),
+        text!("(in another terminal)"),
         text!("[default:"),
         text!("[possible values:"),
         text!("Print this message or the help of the given subcommand(s)"),

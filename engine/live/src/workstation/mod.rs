@@ -18,7 +18,7 @@ use tokio::sync::mpsc;
 use crate::arguments::{LabSelector, OutputOptions};
 use crate::commands::{self, CommandHost, HostCommand, LabCommand, check, timeline};
 use crate::failure::{Exit, Failure, Outcome};
-use crate::help::{self, EarlyOptions, Help};
+use crate::help::{self, EarlyOptions};
 use crate::lab::LiveLab;
 use crate::protocol::requests;
 use crate::screen::{Screen, Terminal};
@@ -205,8 +205,8 @@ fn words_of(call: &Call<'_>) -> Vec<OsString> {
 }
 
 fn command(screen: &Screen) -> clap::Command {
-    let own = Help { footer: text!("Run `labkit help COMMAND` for details."), ..Help::default() };
-    help::command(screen, Arguments::command(), &own).term_width(screen.prose_width())
+    let footer = text!("Run `labkit help COMMAND` for details.");
+    help::command(screen, Arguments::command(), &footer).term_width(screen.prose_width())
 }
 
 fn not_available(command: &str) -> Failure {

@@ -17,6 +17,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use clap::{Args, Subcommand};
 use labkit_book::{Audience, BookError, BuildOptions, ReferenceRun};
 use labkit_lab::{GradeOptions, Language, LoadedCourse, Report, grade_with_excerpt, lint_languages, text};
+use labkit_live::help::examples;
 use labkit_live::layout::{format_duration, truncate};
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
@@ -39,11 +40,13 @@ pub enum BookCommand {
     ///
     /// Grades each lab's reference solution and adds the results, diagrams and timelines from those runs to the book.
     /// The book works offline.
+    #[command(after_help = examples(&["labkit book build --student --out ~/public/labkit"]))]
     Build(BookBuildArguments),
     /// Build the book and serve it on a local port.
     ///
     /// You can then work on a lab in its page, which starts or continues the lab on this computer. This requires the
     /// token in the printed address.
+    #[command(after_help = examples(&["labkit book serve --port 3000"]))]
     Serve(BookServeArguments),
     /// Act as an mdBook preprocessor, for `mdbook build book`.
     Preprocess(BookPreprocessArguments),

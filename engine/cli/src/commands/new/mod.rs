@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 use clap::{Args, Subcommand};
 use include_dir::{Dir, include_dir};
 use labkit_lab::{Language, Text, add_lab_to_course, load_course, text};
+use labkit_live::help::examples;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
 
@@ -34,16 +35,22 @@ pub enum NewCommand {
     /// Creates a folder with lab.yaml, both READMEs, start/, solution/ and two wrong submissions. `labkit lint` passes
     /// on the new lab, so you can change one thing at a time and test as you go. Inside a course, the lab is
     /// added to course.yaml.
+    #[command(after_help = examples(&[
+        "labkit new lab lease-expires",
+        "labkit new lab lease-expires --dir labs/session-2",
+    ]))]
     Lab(NewLabArguments),
     /// Create a course that contains one example lab.
     ///
     /// Creates a folder with course.yaml, a working lab, and README.md, the first page of the course's book. The course
     /// uses the language selected by --lang. Run `labkit lint` to test it and `labkit book build` to build its book.
+    #[command(after_help = examples(&["labkit new course storage-class", "labkit new course storage-class --lang ko"]))]
     Course(course::NewCourseArguments),
     /// Create an empty catalogue for translating labkit's messages.
     ///
     /// Writes locales/LANGUAGE.po into the course, in gettext's format. The course then uses its translations in commands,
     /// reports and the book.
+    #[command(after_help = examples(&["labkit new translation ja"]))]
     Translation {
         /// The language of the translation, such as ja or pt-BR.
         #[arg(value_name = "LANGUAGE", value_parser = labkit_live::arguments::language)]

@@ -8,6 +8,7 @@ use clap::{Args, Subcommand, ValueEnum};
 
 use crate::arguments::LabSelector;
 use crate::failure::Outcome;
+use crate::help::examples;
 use crate::protocol::Client;
 use crate::screen::Screen;
 
@@ -27,14 +28,26 @@ pub enum ExplainVerb {
     /// For each node, shows either the plugin that rejected it and why, or the score from each plugin. A plugin's raw
     /// score is normalized to a number from 0 to 100 and multiplied by the plugin's weight; the node with the highest
     /// total wins.
+    #[command(after_help = examples(&[
+        "labkit explain schedule web",
+        "labkit explain schedule coredns -n kube-system -o json",
+    ]))]
     Schedule(ExplainScheduleArguments),
     /// Show the rules and policies that apply to the next packet from a pod.
+    #[command(after_help = examples(&[
+        "labkit explain packet client web:80",
+        "labkit explain packet shop/web 10.96.0.10:53 --udp",
+    ]))]
     Packet(ExplainPacketArguments),
     /// Show what the API server decided about a request.
     ///
     /// Shows the user, the authorization decision, the result of each admission plugin, and the revision that the
     /// request wrote to etcd. `kubectl -v=8` prints the audit ID of each request, which also appears in the audit log.
     /// If no ID is given, lists the most recent requests.
+    #[command(after_help = examples(&[
+        "labkit explain request",
+        "labkit explain request 5d0c0a5e-1f0a-4c39-9a5b-2a0b1f8f3d11",
+    ]))]
     Request(ExplainRequestArguments),
 }
 

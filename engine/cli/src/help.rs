@@ -1,120 +1,15 @@
-//! The help of the `labkit` program: its own examples, added to those of [`labkit_live::help`].
+//! Parses the command line of the `labkit` program, with the help of [`labkit_live::help`].
 
 use std::ffi::OsString;
 
 use clap::{Command, CommandFactory};
 use labkit_lab::text;
-use labkit_live::help::{self, EarlyOptions, Help};
+use labkit_live::help::{self, EarlyOptions};
 use labkit_live::{Exit, Failure, Screen};
 
 use crate::arguments::Arguments;
 use crate::commands::etcd;
 use crate::terminal::{self, language};
-
-/// Examples for each command.
-const EXAMPLES: &[(&str, &[&str])] = &[
-    ("tour", &["labkit tour", "labkit tour --lang ko"]),
-    (
-        "drill",
-        &[
-            "labkit drill",
-            "labkit drill --topic network --level 2",
-            "labkit drill 42",
-            "labkit drill 42 --explain",
-        ],
-    ),
-    (
-        "shell",
-        &[
-            "labkit shell kill-the-leader",
-            "labkit shell",
-            "labkit shell 2.4 --student ID",
-            "labkit shell -c 'kubectl get pods | grep web'",
-            "labkit shell up -- kubectl get nodes",
-        ],
-    ),
-    (
-        "completion",
-        &[
-            "eval \"$(labkit completion bash)\"     # ~/.bashrc",
-            "eval \"$(labkit completion zsh)\"      # ~/.zshrc",
-            "labkit completion fish | source      # ~/.config/fish/config.fish",
-        ],
-    ),
-    (
-        "start",
-        &[
-            "labkit start kill-the-leader",
-            "labkit start ./labs/my-lab --foreground",
-            "labkit start 2.4 --student kim",
-            "labkit start kill-the-leader --continue",
-        ],
-    ),
-    ("watch", &["labkit watch", "labkit watch --json | jq .points"]),
-    ("etcdctl", &["labkit etcdctl put color blue", "labkit etcdctl endpoint status -w table"]),
-    ("kubectl", &["labkit kubectl get pods", "labkit kubectl apply -f web.yaml"]),
-    (
-        "certs",
-        &[
-            "labkit certs check-expiration",
-            "labkit certs renew",
-            "labkit certs --node master2 renew apiserver",
-        ],
-    ),
-    ("stop", &["labkit stop", "labkit stop --all"]),
-    (
-        "up",
-        &[
-            "labkit up",
-            "labkit up --nodes 3 --etcd 3",
-            "labkit up --nodes 0 --secure-port 6443 --controllers \"*,-deployment-controller\"",
-            "labkit up --authorization-mode Node,RBAC --token-auth-file tokens.csv",
-            "labkit up --control-plane --network",
-            "labkit up --config kubeadm.yaml",
-        ],
-    ),
-    (
-        "run",
-        &[
-            "labkit run kill-the-leader --solution",
-            "labkit run kill-the-leader --submission ~/submissions/kill-the-leader",
-            "labkit run kill-the-leader --submission ~/submissions/kill-the-leader --student kim",
-            "labkit run kill-the-leader --seed 7 --report report.json",
-        ],
-    ),
-    (
-        "grade",
-        &[
-            "labkit grade kill-the-leader submissions/",
-            "labkit grade kill-the-leader submissions/ --out grades/",
-            "labkit grade kill-the-leader submissions/ --out grades/ --resume",
-            "labkit grade --all downloads/ --roster roster.csv --policy grading.yaml --out grades/",
-            "labkit grade kill-the-leader submissions/ --format csv > grades.csv",
-            "labkit grade kill-the-leader submissions/ --on kubernetes --image registry.example/labkit --shards 8 > job.yaml",
-            "labkit grade kill-the-leader submission/ --student kim --format gradescope > results.json",
-        ],
-    ),
-    ("lint", &["labkit lint", "labkit lint kill-the-leader", "labkit lint labs/my-lab --seeds 20"]),
-    ("record", &["labkit record --force", "labkit record --wrong too-few"]),
-    ("pack", &["labkit pack --student --out handout/", "labkit pack midterm --exam --minutes 60"]),
-    ("new lab", &["labkit new lab lease-expires", "labkit new lab lease-expires --dir labs/session-2"]),
-    ("new course", &["labkit new course storage-class", "labkit new course storage-class --lang ko"]),
-    ("new translation", &["labkit new translation ja"]),
-    ("schema", &["labkit schema", "labkit schema --check"]),
-    (
-        "etcd",
-        &[
-            "labkit etcd",
-            "labkit etcd --name etcd1 --data-dir /tmp/etcd1 \\\n    \
-             --listen-client-urls http://127.0.0.1:2379 --advertise-client-urls http://127.0.0.1:2379 \\\n    \
-             --listen-peer-urls http://127.0.0.1:2380 --initial-advertise-peer-urls http://127.0.0.1:2380 \\\n    \
-             --initial-cluster etcd1=http://127.0.0.1:2380,etcd2=http://127.0.0.1:2480,etcd3=http://127.0.0.1:2580",
-            "ETCDCTL_API=3 etcdctl --endpoints 127.0.0.1:2379 endpoint status -w table",
-        ],
-    ),
-    ("book build", &["labkit book build --student --out ~/public/labkit"]),
-    ("book serve", &["labkit book serve --port 3000"]),
-];
 
 /// Parses the command line. Returns `Err` if help was printed or the command line is wrong.
 pub fn parse(arguments: Vec<OsString>) -> Result<(Arguments, Screen), Exit> {
@@ -133,8 +28,7 @@ pub fn command(screen: &Screen) -> Command {
     let footer = text!(
         "Run `labkit` without a command to see the course and your next step, or `labkit help COMMAND` for details."
     );
-    let own = Help { footer, examples: EXAMPLES };
-    help::command(screen, Arguments::command(), &own)
+    help::command(screen, Arguments::command(), &footer)
 }
 
 /// Translates the flags and variables of `labkit etcd` into flags that clap knows.
@@ -205,7 +99,10 @@ mod tests {
         check_error("run 2.4 --seed 99999999999999999999", &["수가 너무 큽니다"]);
         check_error("drill --level 9", &["1부터 3까지"]);
         check_error("fault drop a|b often", &["0.3 같은 수"]);
-        check_error("book build --lang german", &["쓸 수 없는 값 'german': `german` "]);
+        check_error(
+            "book build --lang german",
+            &["쓸 수 없는 값 'german': `german`", "언어 태그가 아닙니다"],
+        );
         check_error("run 2.4 --format x", &["쓸 수 없는 값 'x'", "[쓸 수 있는 값: text, "]);
         check_error("run 2.4 --seed 1 --seed 2", &["한 번만"]);
         check_error("--help", &[]);
