@@ -30,13 +30,13 @@ fn the_book_is_built_and_its_path_printed() {
     let home = Home::new();
     small_course(&home);
     let built = home.run(&["book", "build", "--out", "site", "--course", "notes"]).exits_with(0);
-    assert!(built.out.contains("site/index.html") && built.out.contains("Two replicas"), "{}", built.out);
+    built.out_has(&["site/index.html", "Two replicas", "no engine"]);
     assert!(home.path().join("site/en/labs/two-replicas/index.html").is_file());
-    assert!(built.out.contains("no engine"), "{}", built.out);
 
     home.write("mine/thesis.txt", "years of work");
-    let refused = home.run(&["book", "build", "--out", "mine", "--course", "notes"]).exits_with(2);
-    assert!(refused.err.contains("mine") && refused.err.contains("--out"), "{}", refused.err);
+    home.run(&["book", "build", "--out", "mine", "--course", "notes"])
+        .exits_with(2)
+        .err_has(&["mine", "--out"]);
     assert!(home.path().join("mine/thesis.txt").exists());
 }
 
@@ -53,8 +53,7 @@ fn a_book_of_an_earlier_version_keeps_its_chapters_and_gets_the_current_theme() 
     home.write("book/src/en/using/student.md", "# Our guide\n");
     home.write("book/src/en/index.md", "# Welcome to room 101\n");
     home.write("book/src/en/labs/index.md", "# The course\n\n{{labs}}\n");
-    let built = home.run(&["book", "build", "--course", "notes"]).exits_with(0);
-    assert!(built.err.contains("labkit's own theme"), "{}", built.err);
+    home.run(&["book", "build", "--course", "notes"]).exits_with(0).err_has(&["labkit's own theme"]);
     let read = |path: &str| std::fs::read_to_string(home.path().join("target/book").join(path)).unwrap();
     assert!(read("en/index.html").contains("room 101"));
     assert!(read("en/using/student.html").contains("Our guide"));
@@ -74,7 +73,7 @@ fn a_book_with_an_engine_contains_the_labs_without_solutions() {
     let parse = |path: &str| serde_json::from_slice::<serde_json::Value>(&read(path)).unwrap();
 
     home.write("engine.wasm", "\0asm");
-    assert!(build(&["--engine", "engine.wasm"]).exits_with(2).err.contains("gzip"));
+    build(&["--engine", "engine.wasm"]).exits_with(2).err_has(&["gzip"]);
 
     std::fs::write(home.path().join("engine.gz"), b"\x1f\x8bmodule").unwrap();
     assert!(!build(&["--engine", "engine.gz"]).exits_with(0).out.contains("no engine"));
@@ -120,8 +119,7 @@ fn mdbook_can_ask_for_supported_renderers() {
     let home = Home::new();
     home.run(&["book", "preprocess", "supports", "html"]).exits_with(0);
     home.run(&["book", "preprocess", "supports", "epub"]).exits_with(1);
-    let wrong = home.run(&["book", "preprocess"]).exits_with(2);
-    assert!(wrong.err.contains("mdbook build"), "{}", wrong.err);
+    home.run(&["book", "preprocess"]).exits_with(2).err_has(&["mdbook build"]);
 }
 
 /// Returns the data of the next server-sent event of a kind.
@@ -222,7 +220,7 @@ fn chromium_shows_diagrams_and_slides() {
     }
     let home = Home::new();
     home.run(&["book", "build", "--out", "site"]).exits_with(0);
-    assert!(std::fs::read_to_string(home.path().join("site/index.html")).unwrap().contains("한국어"));
+    assert!(home.read("site/index.html").contains("한국어"));
     check_diagrams_and_slides(&home, "en", "passed");
     check_diagrams_and_slides(&home, "ko", "통과");
 }
@@ -255,10 +253,6 @@ fn a_port_in_use_is_reported_before_building() {
     let taken = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let port = taken.local_addr().unwrap().port().to_string();
     let refused = home.run(&["book", "serve", "--port", &port, "--out", "site"]).exits_with(2);
-    assert!(
-        refused.err.contains(&port) && refused.err.contains("labkit book serve --port 0"),
-        "{}",
-        refused.err
-    );
+    refused.err_has(&[&port, "labkit book serve --port 0"]);
     assert!(!home.path().join("site").exists());
 }

@@ -5,12 +5,13 @@ use std::net::TcpStream;
 use std::process::Child;
 use std::time::Duration;
 
+use nix::sys::signal::Signal;
 use serde_json::{Value, json};
 use tokio_tungstenite::tungstenite::protocol::Role;
 use tokio_tungstenite::tungstenite::{Message, WebSocket};
 
 use crate::book::{serve, small_course};
-use crate::home::{Home, interrupt};
+use crate::home::{Home, send_signal};
 
 const LAB: &str = "two-replicas";
 
@@ -56,7 +57,9 @@ impl Server {
 
 impl Drop for Server {
     fn drop(&mut self) {
-        interrupt(&mut self.child);
+        send_signal(self.child.id(), Signal::SIGTERM);
+        let code = self.child.wait().unwrap().code();
+        assert!(code == Some(0) || std::thread::panicking(), "labkit book serve ended with {code:?}");
     }
 }
 

@@ -23,8 +23,7 @@ fn certificates_are_listed_and_renewed_and_openssl_accepts_them() {
     let home = Home::new();
     let cluster = Playground::start(&home, &["--control-plane", "--nodes", "0"]);
     let folder = cluster.ready["env"]["LABKIT_UP"].as_str().unwrap();
-    let run =
-        |words: &[&str]| CommandOutput::of(home.command(words).env("LABKIT_UP", folder).output().unwrap());
+    let run = |words: &[&str]| home.run_with("LABKIT_UP", folder, words);
     let file =
         |name: &str| run(&["node", "master", "--", "cat", &format!("/etc/kubernetes/pki/{name}.crt")]).out;
     let verify = |name: &str, authority: &str, purpose: &str| {
@@ -35,38 +34,26 @@ fn certificates_are_listed_and_renewed_and_openssl_accepts_them() {
             isolated("openssl").args(line.split(' ')).current_dir(home.path()).output().unwrap(),
         )
     };
-    let (listed, json) = (run(&["certs", "check-expiration"]), run(&["certs", "check-expiration", "--json"]));
-    let before = file("apiserver");
-    let (renewed, after) = (run(&["certs", "renew", "apiserver"]), file("apiserver"));
-    let (unknown, elsewhere) =
-        (run(&["certs", "renew", "web"]), run(&["certs", "renew", "--node", "worker1"]));
-    let verified = has("openssl").then(|| {
-        (
-            PURPOSES.map(|(name, authority, purpose)| verify(name, authority, purpose)),
-            verify("apiserver", "etcd/ca", "any"),
-        )
-    });
-
-    assert!(
-        listed.out.contains("\napiserver-etcd-client ") && listed.out.contains(" 364d "),
-        "{}",
-        listed.out
-    );
-    let json: Value = json.out.parse().unwrap();
+    run(&["certs", "check-expiration"]).out_has(&["\napiserver-etcd-client ", " 364d "]);
+    let json: Value = run(&["certs", "check-expiration", "--json"]).out.parse().unwrap();
     let node = &json["nodes"][0];
     assert_eq!(
         [&node["node"], &node["certificates"][1]["name"], &node["certificateAuthorities"][0]["name"]],
         ["master", "apiserver", "ca"]
     );
-    assert!(renewed.exits_with(0).out.contains("certificate for serving the Kubernetes API renewed"));
-    assert_ne!(before, after);
-    assert!(unknown.exits_with(1).err.contains("unknown command \"web\""));
-    assert!(elsewhere.exits_with(2).err.contains("worker1 is not a control-plane node"));
-    if let Some((accepted, foreign)) = verified {
-        for (output, purpose) in accepted.iter().zip(PURPOSES) {
-            assert_eq!(output.out, "leaf.crt: OK\n", "{purpose:?}: {}", output.err);
+    let before = file("apiserver");
+    run(&["certs", "renew", "apiserver"]).exits_with(0).out_has(&["serving the Kubernetes API renewed"]);
+    assert_ne!(file("apiserver"), before);
+    run(&["certs", "renew", "web"]).exits_with(1).err_has(&["unknown command \"web\""]);
+    run(&["certs", "renew", "--node", "worker1"])
+        .exits_with(2)
+        .err_has(&["worker1 is not a control-plane node"]);
+    if has("openssl") {
+        for (name, authority, purpose) in PURPOSES {
+            let output = verify(name, authority, purpose);
+            assert_eq!(output.out, "leaf.crt: OK\n", "{name} {purpose}: {}", output.err);
         }
-        assert!(!foreign.out.contains("OK"), "{}", foreign.out);
+        assert!(!verify("apiserver", "etcd/ca", "any").out.contains("OK"));
     }
 }
 

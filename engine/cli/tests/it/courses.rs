@@ -6,31 +6,24 @@
 
 use std::fs;
 
-use labkit_test_host::isolated;
 use nix::sys::signal::Signal;
 use serde_json::{Value, json};
 
-use crate::home::{Home, is_alive, send_signal, wait_for};
+use crate::home::{DATA, Home, is_alive, send_signal, wait_for};
 
-const DATA: &str = ".local/share/labkit";
+fn home_with_released_work() -> Home {
+    Home::with_samples("2718534/state")
+}
 
 /// Returns a home folder with the three courses, and no saved work.
 fn home() -> Home {
-    let home = Home::new();
-    let samples = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/samples/2718534/state/.");
-    assert!(isolated("cp").args(["-R", samples]).arg(home.path()).status().unwrap().success());
-    home
-}
-
-fn home_with_released_work() -> Home {
-    let home = home();
-    fs::create_dir_all(home.path().join(".local/share")).unwrap();
-    fs::rename(home.path().join("data"), home.path().join(DATA)).unwrap();
+    let home = home_with_released_work();
+    fs::remove_dir_all(home.path().join(DATA)).unwrap();
     home
 }
 
 fn replace(home: &Home, file: &str, old: &str, new: &str) {
-    home.write(file, fs::read_to_string(home.path().join(file)).unwrap().replace(old, new));
+    home.write(file, home.read(file).replace(old, new));
 }
 
 /// Continues the lab, and stops it. Returns its steps and answers.
@@ -39,7 +32,7 @@ fn saved_work(home: &Home, course: &str) -> Value {
     home.run(&["start", "note", "--continue", "--course", course]).exits_with(0);
     home.run(&["submit", "--force", "--out", "mine"]).exits_with(0);
     home.run(&["stop"]).exits_with(0);
-    let text = fs::read_to_string(home.path().join("mine/submission.yaml")).unwrap();
+    let text = home.read("mine/submission.yaml");
     let submission: Value = serde_yaml::from_str(&text).unwrap();
     let mut steps = submission["steps"].as_array().into_iter().flatten();
     json!([
@@ -75,9 +68,8 @@ fn work_follows_a_course_that_is_moved_or_renamed() {
     replace(&home, "moved/course.yaml", "Storage", "Disks");
     assert_eq!(saved_work(&home, "moved")[0], "storage");
     home.run(&["pack", "--student", "--course", "moved", "--out", "handout"]).exits_with(0);
-    let listed =
-        home.run(&["shell", "note", "--course", "handout", "-c", "labkit restore --list; labkit stop"]);
-    assert!(listed.out.contains("mine") && listed.out.contains("previous"), "{listed:?}");
+    home.run(&["shell", "note", "--course", "handout", "-c", "labkit restore --list; labkit stop"])
+        .out_has(&["mine", "previous"]);
     home.run(&["start", "moved/note", "--snapshot", "mine"]).exits_with(0);
 }
 
@@ -89,14 +81,14 @@ fn a_running_lab_belongs_to_its_course() {
     join(&[]).exits_with(0);
     join(&["--course", "networks"]).exits_with(0);
     for other in ["storage", "exam"] {
-        assert!(join(&["--course", other]).exits_with(1).err.contains("(Networks)"));
+        join(&["--course", other]).exits_with(1).err_has(&["(Networks)"]);
     }
     let listed = |state: &str| {
         ["networks", "storage"].map(|course| home.json(&["--course", course])["labs"][0][state] == true)
     };
     assert_eq!(listed("running"), [true, false]);
     replace(&home, "exam/course.yaml", "sessions", "seasons");
-    assert!(join(&["--course", "exam"]).exits_with(0).err.contains("cannot be loaded"));
+    join(&["--course", "exam"]).exits_with(0).err_has(&["cannot be loaded"]);
     send_signal(pid, Signal::SIGKILL);
     wait_for("the process is gone", || !is_alive(pid));
     assert_eq!(listed("unfinished"), [true, false]);
@@ -125,8 +117,7 @@ fn released_work_goes_to_its_course_in_any_order() {
 fn released_work_waits_for_the_files_that_it_fits() {
     let home = home_with_released_work();
     replace(&home, "storage/note/lab.yaml", "key: topic", "key: subject");
-    let started = home.run(&["start", "note", "--course", "storage"]).exits_with(0);
-    assert!(started.err.contains("note@released"), "{started:?}");
+    home.run(&["start", "note", "--course", "storage"]).exits_with(0).err_has(&["note@released"]);
     home.run(&["stop"]).exits_with(0);
     replace(&home, "storage/note/lab.yaml", "key: subject", "key: topic");
     assert_eq!(saved_work(&home, "storage")[0], "storage");
@@ -142,6 +133,5 @@ fn status_sums_the_labs_that_the_course_lists() {
         json!({"courses": [{"id": "networks", "labs": labs}]}).to_string(),
     );
     home.run(&["start", "note", "--course", "networks"]).exits_with(0);
-    let status = home.run(&["status"]).exits_with(0).out;
-    assert!(status.contains("in this lab: 2; in the course: 2 points in 1 lab"), "{status}");
+    home.run(&["status"]).exits_with(0).out_has(&["in this lab: 2; in the course: 2 points in 1 lab"]);
 }

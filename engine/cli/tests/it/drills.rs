@@ -39,7 +39,7 @@ fn a_drill_is_explained_after_its_repair_and_graded_by_its_number() {
     home.run(&["drill", "42"]).exits_with(0);
     assert!(!home.run(&["check", "--json"]).exits_with(1).out.contains("Nobody gets in."));
     home.run(&["shell", "-c", REPAIR]).exits_with(0);
-    assert!(home.run(&["check"]).exits_with(0).out.contains("Nobody gets in."));
+    home.run(&["check"]).exits_with(0).out_has(&["Nobody gets in."]);
     home.run(&["submit", "--out", "class/kim"]).exits_with(0);
     assert_eq!(home.json(&["grade", "drill-42", "class"])["submissions"][0]["points"], 5);
 }
@@ -48,7 +48,7 @@ fn a_drill_is_explained_after_its_repair_and_graded_by_its_number() {
 fn a_drill_is_packed_as_an_exam() {
     let home = course();
     home.run(&["pack", "drill-42", "--exam", "--out", "exam"]).exits_with(0);
-    let handout = std::fs::read_to_string(home.path().join("exam/labs/drill-42/lab.yaml")).unwrap();
+    let handout = home.read("exam/labs/drill-42/lab.yaml");
     assert!(!handout.contains("Nobody gets in.") && !handout.contains("checks"), "{handout}");
     home.run(&["shell", "drill-42", "--course", "exam", "-c", REPAIR]).exits_with(0);
     home.run(&["submit", "--out", "class/kim"]).exits_with(0);
@@ -69,7 +69,7 @@ fn a_drill_is_drawn_by_topic_and_level() {
         "the causes that use the door exclude each other"
     );
     assert_eq!(home.json(&["drill", hard["lab"].as_str().unwrap(), "--explain"]), hard);
-    assert!(home.run(&["drill", "--topic", "roof"]).exits_with(2).err.contains("door, gate"));
+    home.run(&["drill", "--topic", "roof"]).exits_with(2).err_has(&["door, gate"]);
 }
 
 #[test]
@@ -78,10 +78,8 @@ fn lint_finds_causes_that_break_nothing_or_are_not_repaired() {
     home.run(&["lint", "--quick"]).exits_with(0);
     write_cause(&home, "harmless", "door", ("open", "open"));
     write_cause(&home, "stuck", "door", ("stuck", "ajar"));
-    let out = home.run(&["lint", "drills"]).exits_with(1).out;
-    assert!(
-        out.contains("harmless: break: the first check passes") && out.contains("stuck: repair: failed"),
-        "{out}"
-    );
+    home.run(&["lint", "drills"])
+        .exits_with(1)
+        .out_has(&["harmless: break: the first check passes", "stuck: repair: failed"]);
     home.run(&["lint", "drills/causes/shut.yaml"]).exits_with(0);
 }

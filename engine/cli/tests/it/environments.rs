@@ -9,6 +9,7 @@ use std::time::Duration;
 use labkit_test_host::{isolated, skip};
 use nix::sys::signal::Signal;
 
+use crate::class::folder_contents;
 use crate::home::{CommandOutput, Home, send_signal, wait_for};
 
 /// Returns a folder in which not even root can create files.
@@ -33,7 +34,7 @@ fn the_binary_runs_without_other_files() {
         command.args(words).current_dir(&folder).stdin(Stdio::null()).env_clear().env("TMPDIR", home.path());
         CommandOutput::of(command.output().unwrap())
     };
-    assert!(bare(&[]).exits_with(0).out.contains("kill-the-leader"));
+    bare(&[]).exits_with(0).out_has(&["kill-the-leader"]);
     bare(&["run", "kill-the-leader", "--solution"]).exits_with(0);
     bare(&["schema", "--out", "schemas"]).exits_with(0);
     assert!(folder.join("schemas/lab.schema.json").is_file());
@@ -46,7 +47,7 @@ fn the_binary_runs_without_other_files() {
     bare(&["start", "kill-the-leader"]).exits_with(0);
     bare(&["fault", "kill", "etcd/leader"]).exits_with(0);
     bare(&["clock", "+10s"]).exits_with(0);
-    assert!(bare(&["check"]).out.contains("✓"));
+    bare(&["check"]).out_has(&["✓"]);
     bare(&["stop"]).exits_with(0);
 }
 
@@ -67,19 +68,13 @@ fn a_read_only_folder_is_reported() {
         &["schema", "--out", &inside],
     ];
     for words in cases {
-        let ran = home.run(words).exits_with(2);
-        assert!(
-            ran.err.contains(&*folder.to_string_lossy()) && ran.err.contains("error: cannot"),
-            "{words:?} {}",
-            ran.err
-        );
+        home.run(words).exits_with(2).err_has(&[&*folder.to_string_lossy(), "error: cannot"]);
     }
-    let mut command = home.command(&["start", "kill-the-leader"]);
-    let ran = CommandOutput::of(command.env("XDG_STATE_HOME", &inside).output().unwrap()).exits_with(2);
-    assert!(ran.err.contains("XDG_STATE_HOME"), "{}", ran.err);
+    home.run_with("XDG_STATE_HOME", &inside, &["start", "kill-the-leader"])
+        .exits_with(2)
+        .err_has(&["XDG_STATE_HOME"]);
     // Grading must succeed even if the progress cannot be recorded.
-    let mut command = home.command(&["run", "kill-the-leader", "--solution"]);
-    CommandOutput::of(command.env("XDG_DATA_HOME", &inside).output().unwrap()).exits_with(0);
+    home.run_with("XDG_DATA_HOME", &inside, &["run", "kill-the-leader", "--solution"]).exits_with(0);
 }
 
 #[test]
@@ -88,11 +83,10 @@ fn a_full_disk_is_reported() {
         return skip("there is no /dev/full");
     }
     let home = Home::new();
-    let report = home.run(&["run", "kill-the-leader", "--report", "/dev/full"]).exits_with(2);
-    assert!(report.err.contains("No space left"), "{}", report.err);
+    home.run(&["run", "kill-the-leader", "--report", "/dev/full"]).exits_with(2).err_has(&["No space left"]);
     let full = File::create("/dev/full").unwrap();
     let ran = home.command(&["run", "kill-the-leader"]).stdout(full).output().unwrap();
-    assert!(CommandOutput::of(ran).exits_with(1).err.contains("cannot write the output"));
+    CommandOutput::of(ran).exits_with(1).err_has(&["cannot write the output"]);
     let full = || File::create("/dev/full").unwrap();
     let mut command = home.command(&["run", "kill-the-leader", "--solution"]);
     assert_eq!(command.stderr(full()).output().unwrap().status.code(), Some(0));
@@ -103,20 +97,10 @@ fn a_full_disk_is_reported() {
 fn windows_line_endings_are_accepted() {
     let home = Home::new();
     home.run(&["new", "lab", "mine"]).exits_with(0);
-    let mut folders = vec![home.path().join("mine")];
-    while let Some(folder) = folders.pop() {
-        for entry in std::fs::read_dir(folder).unwrap().flatten() {
-            let path = entry.path();
-            if path.is_dir() {
-                folders.push(path);
-                continue;
-            }
-            let text = std::fs::read_to_string(&path).unwrap().replace('\n', "\r\n");
-            std::fs::write(path, text).unwrap();
-        }
+    for (path, bytes) in folder_contents(&home.path().join("mine")) {
+        std::fs::write(path, String::from_utf8(bytes).unwrap().replace('\n', "\r\n")).unwrap();
     }
-    let proven = home.run(&["lint", "mine", "--seeds", "1", "--quick"]).exits_with(0);
-    assert!(proven.out.contains('✓'), "{}", proven.out);
+    home.run(&["lint", "mine", "--seeds", "1", "--quick"]).exits_with(0).out_has(&["✓"]);
     let started = home.run(&["start", "./mine"]).exits_with(0);
     assert!(!started.out.contains('\r'), "{:?}", started.out);
     assert!(!home.run(&["check"]).out.contains('\r'));

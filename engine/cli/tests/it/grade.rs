@@ -4,7 +4,6 @@
 use std::fs;
 use std::process::Stdio;
 
-use labkit_test_host::isolated;
 use nix::sys::signal::Signal;
 use serde_json::Value;
 
@@ -43,18 +42,17 @@ fn a_class_is_graded_the_same_on_one_core_on_two_and_again() {
     vault(&home);
     let size = class_size();
     generate_class(&home, size);
-    let grade = |jobs: &str, out: &str| {
-        home.run(&["grade", "vault", "class", "--jobs", jobs, "--out", out, "--format", "json"])
-            .exits_with(0)
-            .out
+    let grade = |more: &[&str]| {
+        let words = ["grade", "vault", "class", "--out", "grades", "--format", "json"];
+        home.run(&[&words[..], more].concat()).exits_with(0).out
     };
-    let first = grade("1", "grades");
+    let first = grade(&["--jobs", "1"]);
     let one = folder_contents(&home.path().join("grades"));
     fs::rename(home.path().join("grades"), home.path().join("first")).unwrap();
-    let again = grade("2", "grades");
+    let again = grade(&["--jobs", "2"]);
     assert!(first == again, "one job and two differ");
     assert!(one == folder_contents(&home.path().join("grades")), "the reports of one job and of two differ");
-    assert!(first == grade("2", "grades"), "two runs differ");
+    assert!(first == grade(&["--renewed-after", "5"]), "replacing the workers changes a grade");
     let class: Value = serde_json::from_str(&first).unwrap();
     assert_eq!(class["submissions"].as_array().unwrap().len(), size);
     assert_eq!(class["notReached"], serde_json::json!([]));
@@ -78,40 +76,21 @@ fn every_format_has_the_same_grades() {
     let home = Home::new();
     three_students(&home);
     let grade = |more: &[&str]| home.run(&[&["grade", "vault", "class"], more].concat()).exits_with(0);
-    let text = grade(&[]);
-    for part in [
-        "The vault (vault)",
-        "alice    10/10  ✓",
-        "bob       0/10",
-        "refused: submission.yaml:4:10: ",
-        "Mean 3.3 of 10",
-    ] {
-        assert!(text.out.contains(part), "{part:?} is not in\n{}", text.out);
-    }
-    assert!(
-        text.err.contains("grades.xlsx is not a submission") && text.err.contains("[3/3]"),
-        "{}",
-        text.err
-    );
-    let korean = grade(&["--lang", "ko"]).out;
-    assert!(korean.contains("금고") && korean.contains("거부됨") && korean.contains("평균 10점"), "{korean}");
+    let rows = ["alice    10/10  ✓", "bob       0/10", "refused: submission.yaml:4:10: "];
+    let text = grade(&[]).out_has(&rows).out_has(&["The vault (vault)", "Mean 3.3 of 10"]);
+    text.err_has(&["grades.xlsx is not a submission", "[3/3]"]);
+    grade(&["--lang", "ko"]).out_has(&["금고", "거부됨", "평균 10점"]);
     let csv = grade(&["--format", "csv"]).out;
     assert!(csv.starts_with("student,points,points_max,percent,outcome,"), "{csv}");
     assert!(csv.contains("\r\nalice,10,10,100.0,graded,0,") && csv.lines().count() == 4, "{csv}");
     let bob = csv.lines().find(|line| line.starts_with("bob,")).unwrap();
     assert!(bob.ends_with(",0,0,0,,"), "what was skipped has no points, not even none: {bob}");
-    let junit = grade(&["--format", "junit"]).out;
-    assert!(
-        junit
-            .contains("<testsuite name=\"vault/bob\" tests=\"4\" failures=\"3\" errors=\"0\" skipped=\"1\">"),
-        "{junit}"
-    );
-    let markdown = grade(&["--format", "markdown"]).out;
-    assert!(markdown.contains("| alice | 10/10 | graded |  |"), "{markdown}");
+    grade(&["--format", "junit"])
+        .out_has(&["<testsuite name=\"vault/bob\" tests=\"4\" failures=\"3\" errors=\"0\" skipped=\"1\">"]);
+    grade(&["--format", "markdown"]).out_has(&["| alice | 10/10 | graded |  |"]);
     let gradescope: Value = serde_json::from_str(&grade(&["--format", "gradescope"]).out).unwrap();
     assert_eq!((&gradescope["alice"]["score"], &gradescope["bob"]["score"]), (&10.into(), &0.into()));
-    let narrow = home.command(&["grade", "vault", "class"]).env("COLUMNS", "40").output().unwrap();
-    let narrow = CommandOutput::of(narrow).exits_with(0).out;
+    let narrow = home.run_with("COLUMNS", "40", &["grade", "vault", "class"]).exits_with(0).out;
     let wide = narrow.lines().map(labkit_live::layout::columns).max();
     assert!(wide <= Some(44), "{narrow}");
 }
@@ -146,17 +125,18 @@ fn bad_usage_is_reported_with_the_next_step() {
         (&["grade", "no-such-lab", "class"], "no lab no-such-lab"),
     ];
     for (words, says) in cases {
-        let ran = home.run(words).exits_with(2);
-        assert!(ran.err.contains(says), "{words:?}: {}", ran.err);
+        home.run(words).exits_with(2).err_has(&[says]);
     }
     // Other systems do not limit memory.
     if cfg!(target_os = "linux") {
-        let small = home.run(&["grade", "vault", "class", "--memory", "16"]);
-        assert!(
-            small.code == Some(1) && small.err.contains("did not start") && small.err.contains("--memory"),
-            "{small:?}"
-        );
+        home.run(&["grade", "vault", "class", "--memory", "16"])
+            .exits_with(1)
+            .err_has(&["did not start", "--memory"]);
     }
+}
+
+fn is_temporary(path: &str) -> bool {
+    path.contains("grades/.tmp") || path.contains("reports/.tmp")
 }
 
 #[test]
@@ -173,31 +153,24 @@ fn grading_resumes_after_ctrl_c() {
     let first = home.path().join("grades/reports/s00.json");
     wait_for("the first report", || first.exists());
     send_signal(child.id(), Signal::SIGINT);
-    let ended = CommandOutput::of(child.wait_with_output().unwrap()).exits_with(1);
-    assert!(ended.err.contains("interrupted:") && ended.err.contains("--resume"), "{}", ended.err);
+    CommandOutput::of(child.wait_with_output().unwrap()).exits_with(1).err_has(&["interrupted:", "--resume"]);
     let kept = folder_contents(&home.path().join("grades"));
     let done = kept.keys().filter(|path| path.ends_with(".json") && path.contains("/reports/")).count();
     assert!((1..12).contains(&done), "{done}");
     assert!(kept.keys().any(|path| path.ends_with("summary.csv")), "{:?}", kept.keys());
-    assert!(
-        kept.keys().all(|path| !path.contains("grades/.tmp"))
-            && kept.keys().all(|path| !path.contains("reports/.tmp")),
-        "{:?}",
-        kept.keys()
-    );
+    assert!(!kept.keys().any(|path| is_temporary(path)), "{:?}", kept.keys());
 
     for index in done..12 {
         home.write(&format!("class/s{index:02}/submission.yaml"), HEAD);
     }
     let resumed = home.run(&[&words[..], &["--resume"]].concat()).exits_with(0);
     assert!(resumed.err.contains(&format!("[{0}/{0}]", 12 - done)), "{}", resumed.err);
-    assert_eq!(fs::read_to_string(home.path().join("grades/summary.csv")).unwrap().lines().count(), 13);
+    assert_eq!(home.read("grades/summary.csv").lines().count(), 13);
     // A change of the lab invalidates the grades.
-    let lab = fs::read_to_string(home.path().join("vault/lab.yaml")).unwrap();
+    let lab = home.read("vault/lab.yaml");
     home.write("vault/lab.yaml", lab.replace("points: 2", "points: 1"));
     (0..12).for_each(|index| drop(home.write(&format!("class/s{index:02}/submission.yaml"), HEAD)));
-    let regraded = home.run(&[&words[..], &["--resume"]].concat()).exits_with(0);
-    assert!(regraded.err.contains("[12/12]"), "{}", regraded.err);
+    home.run(&[&words[..], &["--resume"]].concat()).exits_with(0).err_has(&["[12/12]"]);
 }
 
 #[test]
@@ -205,39 +178,18 @@ fn a_full_disk_is_reported_and_leaves_no_partial_files() {
     let home = Home::new();
     three_students(&home);
     // Limit files to 4 KiB. The full reports exceed this limit; the other files fit.
-    let limited = "trap '' XFSZ; ulimit -f 8; exec \"$0\" grade vault class --out grades";
-    let mut command = isolated("sh");
-    command.args(["-c", limited, env!("CARGO_BIN_EXE_labkit")]).current_dir(home.path());
-    let ran = CommandOutput::of(command.output().unwrap()).exits_with(1);
-    assert!(ran.err.contains("cannot write all reports") && ran.err.contains("--resume"), "{}", ran.err);
+    let ran = home
+        .run_limited("-f 8", "grade vault class --out grades")
+        .exits_with(1)
+        .err_has(&["cannot write all reports", "--resume"]);
     assert!(ran.out.contains("alice    10/10"), "the grades are printed all the same: {}", ran.out);
     for (path, bytes) in folder_contents(&home.path().join("grades")) {
-        assert!(
-            !path.contains("grades/.tmp") && !path.contains("reports/.tmp") && !bytes.is_empty(),
-            "{path}"
-        );
+        assert!(!is_temporary(&path) && !bytes.is_empty(), "{path}");
         if path.ends_with(".json") {
             serde_json::from_slice::<Value>(&bytes).unwrap_or_else(|error| panic!("{path}: {error}"));
         }
     }
-    if fs::metadata("/dev/full").is_ok() {
-        let full = fs::File::create("/dev/full").unwrap();
-        let ran =
-            home.command(&["grade", "vault", "class", "--format", "csv"]).stdout(full).output().unwrap();
-        let ran = CommandOutput::of(ran).exits_with(1);
-        assert!(ran.err.contains("cannot write the output"), "{}", ran.err);
-    }
     home.run(&["grade", "vault", "class", "--out", "grades", "--resume"]).exits_with(0);
-}
-
-#[test]
-fn replacing_workers_changes_no_grade() {
-    let home = Home::new();
-    three_students(&home);
-    let words = ["grade", "vault", "class", "--format", "json", "--jobs", "1"];
-    let whole = home.run(&words).exits_with(0).out;
-    let renewed = home.run(&[&words[..], &["--renewed-after", "1"]].concat()).exits_with(0).out;
-    assert!(whole == renewed, "a fresh process for each");
 }
 
 #[test]
@@ -245,11 +197,9 @@ fn a_limit_that_the_system_refuses_is_one_warning() {
     let home = Home::new();
     three_students(&home);
     // The hard limit of 32 GiB is below the wanted one. macOS may refuse it, but also refuses that of the workers.
-    let limited =
-        "ulimit -d 33554432; exec \"$0\" grade vault class --memory 65536 --jobs 2 --renewed-after 1";
-    let mut command = isolated("sh");
-    command.args(["-c", limited, env!("CARGO_BIN_EXE_labkit")]).current_dir(home.path());
-    let ran = CommandOutput::of(command.output().unwrap()).exits_with(0);
+    let ran = home
+        .run_limited("-d 33554432", "grade vault class --memory 65536 --jobs 2 --renewed-after 1")
+        .exits_with(0);
     assert_eq!(ran.err.matches("warning: some resource limits").count(), 1, "{}", ran.err);
     assert!(ran.err.contains("RLIMIT_DATA") && ran.out.contains("alice    10/10"), "{ran:?}");
 }

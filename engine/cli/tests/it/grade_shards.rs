@@ -1,12 +1,10 @@
 //! Tests grading a class in shards, as the pods of an Indexed Job do.
 
-use std::process::Stdio;
-
 use labkit_test_host::has;
 use serde_json::{Value, json};
 
 use crate::class::{HEAD, full_marks, read_vault, row, vault};
-use crate::home::{CommandOutput, Home};
+use crate::home::Home;
 use crate::live::start;
 
 const JOB: [&str; 8] = [
@@ -35,11 +33,11 @@ fn the_job_grades_one_shard_per_pod() {
     assert!(yaml.contains("# 2. kubectl apply") && yaml.contains("복사"), "{yaml}");
     let parsed: Value = serde_yaml::from_str(&yaml).unwrap();
     assert_eq!(parsed, job);
-    let by_number = home.run(&["grade", "2.4", "in", "--on", "kubernetes", "--image", "i"]).exits_with(0).out;
-    assert!(by_number.contains("job/labkit-grade-kill-the-leader\n"), "{by_number}");
-    assert!(home.run(&JOB[..5]).exits_with(2).err.contains("--image"));
-    let path = home.run(&["grade", "./x", "in", "--on", "kubernetes", "--image", "i"]).exits_with(2);
-    assert!(path.err.contains("./x"), "{}", path.err);
+    home.run(&["grade", "2.4", "in", "--on", "kubernetes", "--image", "i"])
+        .exits_with(0)
+        .out_has(&["job/labkit-grade-kill-the-leader\n"]);
+    home.run(&JOB[..5]).exits_with(2).err_has(&["--image"]);
+    home.run(&["grade", "./x", "in", "--on", "kubernetes", "--image", "i"]).exits_with(2).err_has(&["./x"]);
 }
 
 #[test]
@@ -72,12 +70,9 @@ fn the_shards_cover_the_whole_class() {
     }
     let whole = home.run(&["grade", "vault", "class", "--format", "json"]).exits_with(0).out;
     let words = ["grade", "vault", "class", "--out", "grades", "--shards", "2", "--resume"];
-    let part = |index: &str| {
-        let mut command = home.command(&words);
-        CommandOutput::of(command.env("JOB_COMPLETION_INDEX", index).stdin(Stdio::null()).output().unwrap())
-    };
-    assert!(part("2").exits_with(2).err.contains("JOB_COMPLETION_INDEX"));
-    assert!(home.run(&words).exits_with(2).err.contains("from 0 to 1"));
+    let part = |index: &str| home.run_with("JOB_COMPLETION_INDEX", index, &words);
+    part("2").exits_with(2).err_has(&["JOB_COMPLETION_INDEX"]);
+    home.run(&words).exits_with(2).err_has(&["from 0 to 1"]);
     let (first, second) = (part("0").exits_with(0), part("1").exits_with(0));
     assert!(first.err.contains("[3/3]") && second.err.contains("[2/2]"), "{} {}", first.err, second.err);
     assert!(!home.path().join("grades/summary.csv").exists(), "a part has no summary");

@@ -1,5 +1,6 @@
 //! Runs `labkit` in a temporary home folder.
 
+use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 use std::time::{Duration, Instant};
@@ -8,6 +9,10 @@ use labkit_test_host::{find_program, isolated};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use serde_json::Value;
+
+pub const SAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/samples");
+/// labkit's data folder, in a home folder.
+pub const DATA: &str = ".local/share/labkit";
 
 /// A temporary home folder. Dropping it stops the labs that still run.
 pub struct Home {
@@ -27,6 +32,17 @@ impl Home {
         Home { folder: tempfile::tempdir().expect("a temporary folder") }
     }
 
+    /// Returns a home folder with a copy of a folder of `samples/`. Its `data` is labkit's data folder.
+    pub fn with_samples(folder: &str) -> Home {
+        let (home, samples) = (Home::new(), format!("{SAMPLES}/{folder}/."));
+        assert!(isolated("cp").args(["-R", &samples]).arg(home.path()).status().unwrap().success());
+        if home.path().join("data").exists() {
+            std::fs::create_dir_all(home.path().join(".local/share")).unwrap();
+            std::fs::rename(home.path().join("data"), home.path().join(DATA)).unwrap();
+        }
+        home
+    }
+
     pub fn path(&self) -> &Path {
         self.folder.path()
     }
@@ -42,11 +58,35 @@ impl Home {
         CommandOutput::of(self.command(words).output().expect("labkit starts"))
     }
 
+    /// Runs a command with an environment variable.
+    pub fn run_with(&self, name: &str, value: impl AsRef<OsStr>, words: &[&str]) -> CommandOutput {
+        CommandOutput::of(self.command(words).env(name, value).output().expect("labkit starts"))
+    }
+
+    /// Runs a command in a folder below the home folder.
+    pub fn run_in(&self, folder: &str, words: &[&str]) -> CommandOutput {
+        let output = self.command(words).current_dir(self.path().join(folder)).output();
+        CommandOutput::of(output.expect("labkit starts"))
+    }
+
+    /// Runs a command under a limit of `ulimit`, such as `-f 8`.
+    pub fn run_limited(&self, limit: &str, words: &str) -> CommandOutput {
+        let line = format!("trap '' XFSZ; ulimit {limit}; exec \"$0\" {words}");
+        let mut shell = isolated("sh");
+        shell.args(["-c", &line, env!("CARGO_BIN_EXE_labkit")]).current_dir(self.path());
+        CommandOutput::of(shell.output().expect("sh starts"))
+    }
+
     /// Runs a command with `--json` and parses its output.
     #[track_caller]
     pub fn json(&self, words: &[&str]) -> Value {
         let ran = self.run(&[words, &["--json"]].concat());
         serde_json::from_str(&ran.out).unwrap_or_else(|error| panic!("{error}: {ran:?}"))
+    }
+
+    #[track_caller]
+    pub fn read(&self, path: &str) -> String {
+        std::fs::read_to_string(self.path().join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
     }
 
     pub fn write(&self, path: &str, text: impl AsRef<[u8]>) -> PathBuf {
@@ -105,6 +145,27 @@ impl CommandOutput {
     pub fn exits_with(self, code: i32) -> CommandOutput {
         assert_eq!(self.code, Some(code), "stdout:\n{}\nstderr:\n{}", self.out, self.err);
         self
+    }
+
+    #[track_caller]
+    pub fn out_has(self, texts: &[&str]) -> CommandOutput {
+        check_contains(&self.out, texts);
+        self
+    }
+
+    #[track_caller]
+    pub fn err_has(self, texts: &[&str]) -> CommandOutput {
+        check_contains(&self.err, texts);
+        self
+    }
+}
+
+/// Checks that an output contains each of the texts, even if its lines are wrapped.
+#[track_caller]
+fn check_contains(output: &str, texts: &[&str]) {
+    let joined = output.split_whitespace().collect::<Vec<_>>().join(" ");
+    for &text in texts {
+        assert!(output.contains(text) || joined.contains(text), "{text:?} is not in:\n{output}");
     }
 }
 

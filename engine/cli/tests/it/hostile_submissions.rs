@@ -378,7 +378,7 @@ fn hostile_submissions_have_no_effect() {
         assert!(!text.contains(['\x1b', '\x07', '\u{202e}']), "{path} steers the terminal");
         assert!(bytes.len() < 4 << 20, "{path} has {} bytes", bytes.len());
     }
-    let csv = fs::read_to_string(home.path().join("grades/summary.csv")).unwrap();
+    let csv = home.read("grades/summary.csv");
     assert!(csv.contains("\n'=cmd|") && csv.contains("\n'-rf,"), "{csv}");
 }
 
@@ -391,7 +391,7 @@ fn the_time_limit_applies_to_each_half_hour_of_a_recorded_run() {
     let steps: String = (0..20).map(load).collect();
     let played = "played: {chance: 1, tasks: [{id: open, lasted: 31m}]}";
     home.write("class/long.yaml", format!("{HEAD}{played}\nsteps:\n{steps}"));
-    let graded =
-        home.run(&["grade", "vault", "class", "--time-limit", "1", "--format", "json"]).exits_with(1);
-    assert!(graded.out.contains("more than 2 s of CPU time"), "{}", graded.out);
+    home.run(&["grade", "vault", "class", "--time-limit", "1", "--format", "json"])
+        .exits_with(1)
+        .out_has(&["more than 2 s of CPU time"]);
 }

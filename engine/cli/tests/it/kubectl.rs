@@ -18,8 +18,7 @@ fn start_lab(home: &Home) -> String {
 #[track_caller]
 fn check_error(home: &Home, line: &str, expected: &str) {
     let words: Vec<&str> = ["kubectl"].into_iter().chain(line.split(' ')).collect();
-    let ran = home.run(&words).exits_with(1);
-    assert!(ran.err.contains(expected), "{ran:?}");
+    home.run(&words).exits_with(1).err_has(&[expected]);
 }
 
 #[test]
@@ -29,7 +28,7 @@ fn kubectl_finds_the_running_lab_and_explains_why_it_cannot_connect() {
     check_error(&home, "auth whoami", "labkit shell");
     check_error(&home, "config set-context shop", "labkit shell");
     let current = start_lab(&home);
-    assert!(home.run(&["kubectl", "auth", "whoami"]).exits_with(0).out.contains("kubernetes-admin"));
+    home.run(&["kubectl", "auth", "whoami"]).exits_with(0).out_has(&["kubernetes-admin"]);
 
     // The lab of another student has another authority.
     let other = start_lab(&Home::new());
@@ -37,9 +36,10 @@ fn kubectl_finds_the_running_lab_and_explains_why_it_cannot_connect() {
     home.write("other", other.replace(&line(&other, "server:"), &line(&current, "server:")));
     check_error(&home, "--kubeconfig other auth whoami", "x509: certificate signed by unknown authority");
     home.run(&["stop"]).exits_with(0);
-    let mut stale = home.command(&["kubectl", "auth", "whoami"]);
-    stale.env("KUBECONFIG", home.state().join("rest-by-curl/kubeconfig"));
-    assert!(CommandOutput::of(stale.output().unwrap()).exits_with(1).err.contains("If its lab has stopped"));
+    let stale = home.state().join("rest-by-curl/kubeconfig");
+    home.run_with("KUBECONFIG", stale, &["kubectl", "auth", "whoami"])
+        .exits_with(1)
+        .err_has(&["If its lab has stopped"]);
 
     std::fs::write(&own, &current).unwrap();
     check_error(&home, "--kubeconfig .kube/config config set-context shop", "labkit never changes this file");
@@ -58,8 +58,7 @@ fn ages_follow_the_clock_of_the_lab() {
     home.write("event", format!("{{apiVersion: v1, kind: Event, metadata: {{name: a}}, {about}, {times}}}"));
     home.run(&["kubectl", "create", "-f", "event"]).exits_with(0);
     home.run(&["clock", "+30m5s"]).exits_with(0);
-    let events = home.run(&["kubectl", "events"]).exits_with(0).out;
-    assert!(events.contains("\n30m "), "{events}");
+    home.run(&["kubectl", "events"]).exits_with(0).out_has(&["\n30m "]);
 }
 
 #[test]
@@ -143,9 +142,10 @@ fn manifests_are_downloaded_from_urls() {
     };
     let url = format!("{}/version", field("`server`"));
     check_error(&home, &format!("apply -f {url}"), "x509: certificate signed by unknown authority");
-    let mut trusting = home.command(&["kubectl", "apply", "-f", &url]);
-    trusting.env("SSL_CERT_FILE", home.write("ca.crt", field("`certificate-authority-data` | base64decode")));
-    assert!(CommandOutput::of(trusting.output().unwrap()).exits_with(1).err.contains("kind not set"));
+    let authority = home.write("ca.crt", field("`certificate-authority-data` | base64decode"));
+    home.run_with("SSL_CERT_FILE", authority, &["kubectl", "apply", "-f", &url])
+        .exits_with(1)
+        .err_has(&["kind not set"]);
 }
 
 #[test]

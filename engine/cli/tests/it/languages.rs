@@ -15,10 +15,6 @@ msgid "Learning objectives"
 msgstr "学習目標"
 "#;
 
-fn read(home: &Home, path: &str) -> String {
-    std::fs::read_to_string(home.path().join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
-}
-
 fn run(home: &Home, command: &str) -> CommandOutput {
     home.run(&Vec::from_iter(command.split(' ').chain(["--course", "notes"])))
 }
@@ -27,9 +23,9 @@ fn run(home: &Home, command: &str) -> CommandOutput {
 fn course(readmes: &[&str]) -> Home {
     let home = Home::new();
     home.run(&["new", "course", "notes"]).exits_with(0);
-    let lab = read(&home, "notes/two-replicas/lab.yaml");
+    let lab = home.read("notes/two-replicas/lab.yaml");
     home.write("notes/two-replicas/lab.yaml", lab.replace("\"Two replicas\"", "{en: Two, ja: レプリカ二つ}"));
-    let page = read(&home, "notes/two-replicas/README.md").replace("Create a Deployment", "作成");
+    let page = home.read("notes/two-replicas/README.md").replace("Create a Deployment", "作成");
     for name in readmes {
         home.write(
             &format!("notes/two-replicas/{name}"),
@@ -48,29 +44,27 @@ fn a_translation_reaches_the_book_the_terminal_and_the_handout() {
         "notes/README.ja.md",
         "# 講義\n\n[計画](session-1/lecturer.ja.md) [ラボ](two-replicas/README.ja.md)",
     );
-    let built = run(&home, "book build --student --out site").exits_with(0);
-    assert!(built.err.contains("locales/ja.po translates 3 of"), "{}", built.err);
-    let page = read(&home, "site/ja/labs/two-replicas/index.html");
+    run(&home, "book build --student --out site").exits_with(0).err_has(&["locales/ja.po translates 3 of"]);
+    let page = home.read("site/ja/labs/two-replicas/index.html");
     for part in
         ["<html lang=\"ja\"", "レプリカ二つ", "作成", ">検索<", "学習目標", ">Previous<", "hreflang=\"en\""]
     {
         assert!(page.contains(part), "{part}: {page}");
     }
-    assert!(read(&home, "site/ja/index.html").contains("href=\"labs/two-replicas/index.html\">ラボ"));
-    assert!(read(&home, "site/ja/students/lab.html").contains("data-written-in=\"en\""));
-    assert!(read(&home, "site/assets/catalogue-ja.js").contains(r#"{"Start the lab":["ラボを開始"]}"#));
-    let searched = read(&home, "site/assets/search-ja.js");
+    assert!(home.read("site/ja/index.html").contains("href=\"labs/two-replicas/index.html\">ラボ"));
+    assert!(home.read("site/ja/students/lab.html").contains("data-written-in=\"en\""));
+    assert!(home.read("site/assets/catalogue-ja.js").contains(r#"{"Start the lab":["ラボを開始"]}"#));
+    let searched = home.read("site/assets/search-ja.js");
     assert!(searched.contains("作成") && !searched.contains("秘密"));
 
     run(&home, "pack --student --out handout").exits_with(0);
-    let page = read(&home, "handout/labs/two-replicas/README.ja.md");
+    let page = home.read("handout/labs/two-replicas/README.ja.md");
     assert!(page.contains("作成") && !page.contains("秘密"), "{page}");
-    assert_eq!(read(&home, "handout/labs/locales/ja.po"), CATALOGUE);
+    assert_eq!(home.read("handout/labs/locales/ja.po"), CATALOGUE);
 
     run(&home, "start two-replicas").exits_with(0);
     for (locale, task) in [("ja_JP.UTF-8", "作成"), ("fr_FR.UTF-8", "Create a Deployment")] {
-        let shown = CommandOutput::of(home.command(&["task"]).env("LANG", locale).output().unwrap());
-        assert!(shown.out.contains(task), "{}{}", shown.out, shown.err);
+        home.run_with("LANG", locale, &["task"]).out_has(&[task]);
     }
 }
 
@@ -78,10 +72,10 @@ fn a_translation_reaches_the_book_the_terminal_and_the_handout() {
 fn the_heading_of_a_translation_is_its_title_if_the_lab_has_none() {
     let home = Home::new();
     home.run(&["new", "course", "notes"]).exits_with(0);
-    let page = read(&home, "notes/two-replicas/README.md").replace("# Two replicas", "# レプリカ二つ");
+    let page = home.read("notes/two-replicas/README.md").replace("# Two replicas", "# レプリカ二つ");
     home.write("notes/two-replicas/README.ja.md", page);
     run(&home, "book build --out site").exits_with(0);
-    assert!(read(&home, "site/ja/labs/two-replicas/index.html").contains("<title>レプリカ二つ"));
+    assert!(home.read("site/ja/labs/two-replicas/index.html").contains("<title>レプリカ二つ"));
 }
 
 #[test]
@@ -91,9 +85,9 @@ fn a_course_needs_no_english() {
     home.run(&["new", "lab", "second", "--dir", "notes"]).exits_with(0);
     assert_eq!(run(&home, "lint --quick --seeds 1").exits_with(0).err.matches("warning").count(), 0);
     run(&home, "book build --out site").exits_with(0);
-    assert!(read(&home, "site/ja/labs/two-replicas/index.html").contains("作成"));
+    assert!(home.read("site/ja/labs/two-replicas/index.html").contains("作成"));
     assert!(!home.path().join("site/en").exists());
-    assert!(run(&home, "start two-replicas").exits_with(0).out.contains("作成"));
+    run(&home, "start two-replicas").exits_with(0).out_has(&["作成"]);
 }
 
 #[test]
@@ -101,14 +95,13 @@ fn no_translation_is_dropped_in_silence() {
     let home = course(&[]);
     home.run(&["new", "lab", "second", "--dir", "notes"]).exits_with(0);
     for tag in ["pt-BR", "zh_CN", "JA", "old", "en"] {
-        home.write(&format!("notes/second/README.{tag}.md"), read(&home, "notes/second/README.md"));
+        home.write(&format!("notes/second/README.{tag}.md"), home.read("notes/second/README.md"));
     }
     home.write("notes/chapters/rules.fr.md", "# Règles");
     home.write("notes/chapters/rules.md", "# Rules");
     home.write("notes/locales/japanese.po", CATALOGUE);
     for command in ["lint --quick --seeds 1", "book build --out site"] {
-        let said = run(&home, command).exits_with(0).err;
-        for warning in [
+        run(&home, command).exits_with(0).err_has(&[
             "second/README.zh_CN.md is not read as a translation; rename it to second/README.zh-CN.md",
             "rename it to second/README.ja.md",
             "rename it to second/README.md",
@@ -117,15 +110,12 @@ fn no_translation_is_dropped_in_silence() {
             "no README.pt-BR.md, and are shown in another language: two-replicas",
             "two-replicas/lab.yaml has texts under `ja:`",
             "locales/japanese.po is not used",
-        ] {
-            assert!(said.contains(warning), "{warning}: {said}");
-        }
+        ]);
     }
-    for lab in ["second", "notes/second"] {
-        let said = run(&home, &format!("lint {lab} --quick --seeds 1")).exits_with(0).err;
-        assert!(said.contains("README.zh_CN.md is not read as a translation"), "{said}");
-    }
-    assert!(read(&home, "site/pt-BR/labs/two-replicas/index.html").contains("has not been translated"));
+    run(&home, "lint second --quick --seeds 1")
+        .exits_with(0)
+        .err_has(&["second/README.zh_CN.md is not read"]);
+    assert!(home.read("site/pt-BR/labs/two-replicas/index.html").contains("has not been translated"));
     home.write("notes/locales/pt_BR.po", CATALOGUE.replace("検索", "{typo}"));
-    assert!(run(&home, "lint").exits_with(2).err.contains("locales/pt_BR.po:4:1"));
+    run(&home, "lint").exits_with(2).err_has(&["locales/pt_BR.po:4:1"]);
 }

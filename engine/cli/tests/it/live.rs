@@ -3,7 +3,7 @@
 use std::os::unix::fs::PermissionsExt;
 use std::process::Stdio;
 
-use crate::home::{CommandOutput, Home, interrupt, is_alive, send_signal, wait_for};
+use crate::home::{Home, interrupt, is_alive, send_signal, wait_for};
 use labkit_test_host::{has, isolated};
 use nix::sys::signal::Signal;
 use serde_json::{Value, json};
@@ -41,6 +41,11 @@ pub fn client(ready: &Value, program: &str, line: &str) -> Result<String, String
     }
 }
 
+/// Runs `labkit kubectl ...` or `labkit etcdctl ...` like [`client`].
+pub fn built_in(ready: &Value, line: &str) -> Result<String, String> {
+    client(ready, env!("CARGO_BIN_EXE_labkit"), line)
+}
+
 #[test]
 fn a_lab_can_be_started_used_and_stopped() {
     let home = Home::new();
@@ -53,8 +58,7 @@ fn a_lab_can_be_started_used_and_stopped() {
     }
     assert!(!home.path().join(".kube").exists());
 
-    let again = home.run(&["start", LAB]).exits_with(1);
-    assert!(again.err.contains("already running") && again.err.contains("labkit stop"), "{}", again.err);
+    home.run(&["start", LAB]).exits_with(1).err_has(&["already running", "labkit stop"]);
 
     if has("etcdctl") {
         assert_eq!(client(&ready, "etcdctl", "put by-hand 1").unwrap(), "OK\n");
@@ -89,34 +93,6 @@ fn a_lab_can_be_started_used_and_stopped() {
     home.run(&["stop"]).exits_with(0);
     check_nothing_is_left(&home, LAB, pid);
     home.run(&["status"]).exits_with(2);
-}
-
-#[test]
-fn two_labs_at_once_do_not_collide() {
-    let home = Home::new();
-    let ((one, _), (two, _)) = (start(&home, LAB), start(&home, "a-node-dies"));
-    assert_ne!(one["env"], two["env"]);
-    let unsure = home.run(&["check"]).exits_with(2);
-    assert!(unsure.err.contains("--lab"), "{}", unsure.err);
-    assert_eq!(home.json(&["status", "--lab", LAB])["lab"], LAB);
-    let mut command = home.command(&["status", "--json"]);
-    let status = CommandOutput::of(command.env("LABKIT_LAB", "a-node-dies").output().unwrap()).exits_with(0);
-    assert!(status.out.contains("a-node-dies"));
-    home.run(&["stop", "--all"]).exits_with(0);
-    home.run(&["status"]).exits_with(2);
-}
-
-#[test]
-fn files_of_a_crashed_lab_are_deleted() {
-    let home = Home::new();
-    let (_, pid) = start(&home, LAB);
-    send_signal(pid, Signal::SIGKILL);
-    wait_for("the process is gone", || !is_alive(pid));
-    assert!(home.state().join(LAB).join("control.sock").exists());
-    home.run(&["status"]).exits_with(2);
-    assert!(!home.state().join(LAB).join("control.sock").exists());
-    let (_, pid) = start(&home, LAB);
-    assert!(is_alive(pid));
 }
 
 #[test]

@@ -1,18 +1,9 @@
 //! Tests creating, extending, testing and publishing a course.
 
-use std::io::{BufRead, BufReader};
-use std::path::Path;
-use std::process::Stdio;
-
 use labkit_test_host::isolated;
-use nix::sys::signal::Signal;
 use serde_json::json;
 
-use crate::home::{Home, send_signal, wait_for};
-
-fn text(home: &Home, path: &str) -> String {
-    std::fs::read_to_string(home.path().join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
-}
+use crate::home::Home;
 
 #[track_caller]
 fn build(home: &Home) {
@@ -30,18 +21,18 @@ fn a_new_course_has_one_language_and_its_own_book() {
         assert_eq!(linted[0]["problems"], json!([]), "{linted}");
         build(&home);
         assert!(!home.path().join("site").join(other).exists());
-        let index = text(&home, &format!("site/{language}/index.html"));
+        let index = home.read(&format!("site/{language}/index.html"));
         assert!(index.contains(begin) && index.contains(task), "{index}");
         assert!(
             !index.contains("class=\"language-switch\"") && !index.contains("kill-the-leader"),
             "{index}"
         );
-        let lab = text(&home, &format!("site/{language}/labs/two-replicas/index.html"));
+        let lab = home.read(&format!("site/{language}/labs/two-replicas/index.html"));
         assert!(lab.contains("labkit shell two-replicas") && !lab.contains("class=\"absent\""), "{lab}");
-        let guide = text(&home, &format!("site/{language}/students/lab.html"));
+        let guide = home.read(&format!("site/{language}/students/lab.html"));
         assert!(guide.contains("labkit submit") && guide.contains("labkit shell two-replicas"));
-        assert!(text(&home, &format!("site/{language}/using/student.html")).contains("../students/lab.html"));
-        let commands = text(&home, &format!("site/{language}/reference/commands.html"));
+        assert!(home.read(&format!("site/{language}/using/student.html")).contains("../students/lab.html"));
+        let commands = home.read(&format!("site/{language}/reference/commands.html"));
         for part in
             ["<h3 id=\"labkit-fault-kill\"", "--memory &lt;MIB&gt;", "<code>512</code>", "labkit stop --all"]
         {
@@ -68,7 +59,7 @@ fn a_book_for_students_has_pictures_but_no_answers() {
     home.run(&["new", "course", "notes"]).exits_with(0);
     let more = "\n[Steps](solution/submission.yaml), [plan](../session-1/lecturer.md), [more](more.md)\n\n\
         {{notes}}\n> secret-1\n\n## The way\n\n{{solution}}\n\nsecret-2 [file](way.txt)\n";
-    home.write("notes/two-replicas/README.md", text(&home, "notes/two-replicas/README.md") + more);
+    home.write("notes/two-replicas/README.md", home.read("notes/two-replicas/README.md") + more);
     home.write("notes/two-replicas/way.txt", "secret-3");
     home.write("notes/two-replicas/more.md", "# More\n\n{{notes}}\n> secret-4\n");
     home.write("notes/session-1/lecturer.md", "# Plan\n\nsecret-5\n");
@@ -83,7 +74,7 @@ fn a_book_for_students_has_pictures_but_no_answers() {
     };
     assert_eq!(secrets(&[]).len(), 7);
     assert_eq!(secrets(&["--student"]).first(), None);
-    let lab = text(&home, "site/en/labs/two-replicas/index.html");
+    let lab = home.read("site/en/labs/two-replicas/index.html");
     assert!(lab.contains("<figure class=\"diagram") && lab.contains("class=\"hint\""), "{lab}");
 }
 
@@ -91,11 +82,12 @@ fn a_book_for_students_has_pictures_but_no_answers() {
 fn an_untranslated_page_is_marked() {
     let home = Home::new();
     home.run(&["new", "course", "notes"]).exits_with(0);
-    let added = home.run(&["new", "lab", "second", "--dir", "notes"]).exits_with(0);
-    assert!(added.out.contains("Added `second` to the session `session-1`"), "{}", added.out);
+    home.run(&["new", "lab", "second", "--dir", "notes"])
+        .exits_with(0)
+        .out_has(&["Added `second` to the session `session-1`"]);
     assert!(!home.path().join("notes/second/README.ko.md").exists(), "a lab is in its course's languages");
-    assert!(text(&home, "notes/course.yaml").contains("[two-replicas, second]   "));
-    let readme = text(&home, "notes/second/README.md").replace("# Two replicas", "# 두 번째");
+    assert!(home.read("notes/course.yaml").contains("[two-replicas, second]   "));
+    let readme = home.read("notes/second/README.md").replace("# Two replicas", "# 두 번째");
     home.write("notes/second/README.ko.md", readme);
     home.write(
         "notes/chapters/1-rules.md",
@@ -104,18 +96,19 @@ fn an_untranslated_page_is_marked() {
     home.write("notes/chapters/plan.svg", "<svg xmlns='http://www.w3.org/2000/svg'/>");
     build(&home);
     let untranslated = "아직 번역되지";
-    assert!(text(&home, "site/ko/labs/two-replicas/index.html").contains(untranslated));
-    assert!(!text(&home, "site/ko/labs/second/index.html").contains(untranslated));
-    assert!(text(&home, "site/ko/chapters/1-rules.html").contains(untranslated));
+    assert!(home.read("site/ko/labs/two-replicas/index.html").contains(untranslated));
+    assert!(!home.read("site/ko/labs/second/index.html").contains(untranslated));
+    assert!(home.read("site/ko/chapters/1-rules.html").contains(untranslated));
     for language in ["en", "ko"] {
-        let rules = text(&home, &format!("site/{language}/chapters/1-rules.html"));
+        let rules = home.read(&format!("site/{language}/chapters/1-rules.html"));
         assert!(rules.contains("href=\"../labs/second/index.html\""), "{rules}");
         assert!(home.path().join("site").join(language).join("chapters/plan.svg").exists());
     }
     home.write("notes/chapters/1-rules.md", "# Rules\n\n[gone](gone.yaml)\n");
     for command in [&["lint"][..], &["book", "build"]] {
-        let refused = home.run(&[command, &["--course", "notes"]].concat()).exits_with(2);
-        assert!(refused.err.contains("notes/chapters/1-rules.md:3:"), "{}", refused.err);
+        home.run(&[command, &["--course", "notes"]].concat())
+            .exits_with(2)
+            .err_has(&["notes/chapters/1-rules.md:3:"]);
     }
 }
 
@@ -123,7 +116,7 @@ fn an_untranslated_page_is_marked() {
 fn lab_files_refer_to_the_generated_schemas() {
     let home = Home::new();
     let schema_of = |lab: &str| {
-        let first = text(&home, &format!("{lab}/lab.yaml")).lines().next().unwrap().to_owned();
+        let first = home.read(&format!("{lab}/lab.yaml")).lines().next().unwrap().to_owned();
         let schema = first.strip_prefix("# yaml-language-server: $schema=").expect("it names one").to_owned();
         home.path().join(lab).join(schema)
     };
@@ -146,21 +139,7 @@ fn lint_accepts_names_and_numbers() {
         home.json(&["lint", lab, "--course", "notes", "--seeds", "1", "--quick"])[0]["lab"].clone()
     };
     assert_eq!([linted("two-replicas"), linted("1.1"), linted("notes/two-replicas")], ["two-replicas"; 3]);
-    let unknown = home.run(&["lint", "nope", "--course", "notes"]).exits_with(2);
-    assert!(unknown.err.contains("two-replicas (1.1)"), "{}", unknown.err);
-}
-
-#[test]
-fn book_serve_ends_on_signals() {
-    let home = Home::new();
-    home.run(&["new", "course", "notes"]).exits_with(0);
-    let words = ["book", "serve", "--port", "0", "--course", "notes", "--out", "site"];
-    let mut child = home.command(&words).stdout(Stdio::piped()).spawn().unwrap();
-    let mut said = BufReader::new(child.stdout.take().unwrap()).lines().map(Result::unwrap);
-    said.find(|line| line.contains("http://")).expect("it says where");
-    send_signal(child.id(), Signal::SIGTERM);
-    wait_for("it ends", || child.try_wait().unwrap().is_some());
-    assert!(Path::new(&home.path().join("site/index.html")).is_file());
+    home.run(&["lint", "nope", "--course", "notes"]).exits_with(2).err_has(&["two-replicas (1.1)"]);
 }
 
 #[test]

@@ -28,8 +28,8 @@ fn an_editor_changes_a_file_and_a_failure_loses_nothing() {
         let path = ran.err.lines().find_map(|line| line.split_once("on your computer: ")).expect(&ran.err).1;
         std::fs::read_to_string(path).unwrap()
     };
-    assert!(node("", "vi switch").exits_with(1).err.contains("an editor needs a terminal"));
-    assert!(node("true", "vi /nope/switch").exits_with(1).err.contains("No such file or directory"));
+    node("", "vi switch").exits_with(1).err_has(&["an editor needs a terminal"]);
+    node("true", "vi /nope/switch").exits_with(1).err_has(&["No such file or directory"]);
     assert_eq!(node("true", "nano switch && ls").exits_with(0).out, "", "nothing was saved");
     assert_eq!(kept(&node("f() { echo lost > \"$1\"; false; }; f", "vi switch").exits_with(1)), "lost\n");
     node("echo other >", "sudo vim switch").exits_with(0);
@@ -66,19 +66,10 @@ fn a_terminal_edits_lines_and_opens_the_editor() {
 #[test]
 fn the_workstation_reaches_the_lab_and_keeps_its_files_after_a_reset() {
     let home = start_lab();
-    let run = |script: &str| {
-        CommandOutput::of(
-            home.command(&["node", "workstation", "--", script]).env("EDITOR", "echo on >").output().unwrap(),
-        )
-    };
+    let run = |script: &str| home.run_with("EDITOR", "echo on >", &["node", "workstation", "--", script]);
     assert_eq!(run("kubectl get nodes -o json | jq -r .items[].metadata.name | tee nodes").out, "worker1\n");
-    assert!(
-        run("curl --cacert nodes https://localhost:6443")
-            .exits_with(60)
-            .err
-            .contains("SSL certificate problem")
-    );
-    assert!(run("labkit up").exits_with(2).err.contains("not available on the workstation"));
+    run("curl --cacert nodes https://localhost:6443").exits_with(60).err_has(&["SSL certificate problem"]);
+    run("labkit up").exits_with(2).err_has(&["not available on the workstation"]);
     run("labkit pause; for i in 1 2 3; do true; done; labkit resume").exits_with(0);
     run("labkit node worker1 -- vi switch; until labkit check; do sleep 0.2; done").exits_with(0);
     assert_eq!(home.json(&["submit"])["points"], 1);

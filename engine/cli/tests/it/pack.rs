@@ -5,9 +5,8 @@ use crate::home::Home;
 #[test]
 fn packed_labs_work_without_solutions() {
     let home = Home::new();
-    assert!(home.run(&["pack"]).exits_with(2).err.contains("--student"));
-    let packed = home.run(&["pack", "--student", "--out", "handout"]).exits_with(0);
-    assert!(packed.out.contains("cd handout"), "{}", packed.out);
+    home.run(&["pack"]).exits_with(2).err_has(&["--student"]);
+    home.run(&["pack", "--student", "--out", "handout"]).exits_with(0).out_has(&["cd handout"]);
     let lab = home.path().join("handout/labs/session-2/kill-the-leader");
     for there in ["lab.yaml", "README.md", "README.ko.md", "start/submission.yaml"] {
         assert!(lab.join(there).is_file(), "{there}");
@@ -19,36 +18,33 @@ fn packed_labs_work_without_solutions() {
     let text = std::fs::read_to_string(with_solution).unwrap();
     assert!(text.contains("{{task repair}}") && !text.contains("kubectl scale deployment"), "{text}");
     assert!(home.path().join("handout/schemas/lab.schema.json").is_file());
-    assert!(
-        home.run(&["pack", "--student", "--out", "handout"]).exits_with(2).err.contains("already exists")
-    );
+    home.run(&["pack", "--student", "--out", "handout"]).exits_with(2).err_has(&["already exists"]);
 
-    let within = |words: &[&str]| {
-        let mut command = home.command(words);
-        command.current_dir(home.path().join("handout"));
-        crate::home::CommandOutput::of(command.output().unwrap())
-    };
-    assert!(within(&["run", "kill-the-leader"]).exits_with(1).out.contains("Kill the leader"));
-    let none = within(&["run", "kill-the-leader", "--solution"]).exits_with(2);
-    assert!(none.err.contains("packed for students"), "{}", none.err);
-    let proven = within(&["lint", "labs/session-2/kill-the-leader", "--lang", "ko"]).exits_with(1);
-    assert!(proven.out.contains("원래 실습을"), "{}", proven.out);
+    let within = |words: &[&str]| home.run_in("handout", words);
+    within(&["run", "kill-the-leader"]).exits_with(1).out_has(&["Kill the leader"]);
+    within(&["run", "kill-the-leader", "--solution"]).exits_with(2).err_has(&["packed for students"]);
+    within(&["lint", "labs/session-2/kill-the-leader", "--lang", "ko"])
+        .exits_with(1)
+        .out_has(&["원래 실습을"]);
     within(&["start", "kill-the-leader"]).exits_with(0);
     within(&["stop"]).exits_with(0);
 
     home.run(&["pack", "2.4", "--student", "--out", "one"]).exits_with(0);
-    let course = std::fs::read_to_string(home.path().join("one/labs/course.yaml")).unwrap();
+    let course = home.read("one/labs/course.yaml");
     assert!(course.contains("kill-the-leader") && !course.contains("follow-one-pod"), "{course}");
-    assert!(home.run(&["pack", "no-such", "--student", "--out", "x"]).exits_with(2).err.contains("no-such"));
+    home.run(&["pack", "no-such", "--student", "--out", "x"]).exits_with(2).err_has(&["no-such"]);
+}
+
+fn write_course(home: &Home, lab: &str) {
+    let sessions = format!("sessions: [{{id: one, title: One, labs: [{lab}]}}]");
+    home.write(
+        "course.yaml",
+        format!("apiVersion: labkit.dev/v1alpha1\nkind: Course\ntitle: One\n{sessions}\n"),
+    );
 }
 
 /// A lab with constant answers.
 const LAB: &str = "\
-apiVersion: labkit.dev/v1alpha1
-kind: Lab
-metadata: {name: ports}
-title: {en: Ports, ko: 포트}
-minutes: 5
 cluster: {etcd: {members: 1}}
 submission: {allow: [wait]}
 tasks:
@@ -64,19 +60,10 @@ tasks:
 fn a_packed_lab_checks_answers_without_revealing_them() {
     let home = Home::new();
     let head = "apiVersion: labkit.dev/v1alpha1\nkind: Submission\nlab: ports\n";
-    home.write("labs/ports/lab.yaml", LAB);
-    home.write("labs/ports/README.md", "# Ports\n\n{{task ask}}\n");
-    home.write("labs/ports/README.ko.md", "# 포트\n\n{{task ask}}\n");
-    home.write("labs/ports/start/submission.yaml", head);
-    home.write(
-        "labs/ports/solution/submission.yaml",
-        format!("{head}answers: {{port: 2379, order: \"listen, serve\"}}\n"),
-    );
-    let course = "apiVersion: labkit.dev/v1alpha1\nkind: Course\ntitle: {en: One, ko: 하나}\n\
-        sessions: [{id: one, title: {en: One, ko: 하나}, labs: [ports]}]\n";
-    home.write("labs/course.yaml", course);
+    home.write_lab("ports", LAB);
+    write_course(&home, "ports");
     home.run(&["pack", "--student", "--out", "handout"]).exits_with(0);
-    let lab = std::fs::read_to_string(home.path().join("handout/labs/ports/lab.yaml")).unwrap();
+    let lab = home.read("handout/labs/ports/lab.yaml");
     for answer in ["2379", "listen", "client port"] {
         assert!(!lab.contains(answer), "{answer} is in\n{lab}");
     }
@@ -100,7 +87,7 @@ fn a_packed_lab_checks_answers_without_revealing_them() {
     assert_eq!(checked["points"], 1, "{checked:#}");
     words(&["submit", "--out", "handed"]).exits_with(0);
     words(&["stop"]).exits_with(0);
-    assert_eq!(home.json(&["run", "./labs/ports", "--submission", "handed"])["points"], 1);
+    assert_eq!(home.json(&["run", "./ports", "--submission", "handed"])["points"], 1);
 }
 
 /// Writes a course with the lab `final`, whose second task depends on a variant and on a fault of the student.
@@ -125,8 +112,7 @@ tasks:
         {{hints read}}\n\n{{task elect}}\n\nReplace the leader.\n\n## What happened\n\nA secret explanation.\n";
     home.write("final/README.md", page);
     home.write("final/plan 1.svg", "<svg/>");
-    let course = "apiVersion: labkit.dev/v1alpha1\nkind: Course\ntitle: {en: One}\nsessions: [{id: one, title: {en: One}, labs: [final]}]\n";
-    home.write("course.yaml", course);
+    write_course(home, "final");
 }
 
 #[test]
@@ -180,8 +166,7 @@ tasks:
 ",
     );
     home.write("final/solution/base.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: base}\n");
-    let refused = home.run(&["pack", "--exam", "--out", "exam"]).exits_with(2);
-    assert!(refused.err.contains("a handout omits"), "{}", refused.err);
+    home.run(&["pack", "--exam", "--out", "exam"]).exits_with(2).err_has(&["a handout omits"]);
     assert!(!home.path().join("exam").exists());
 }
 
@@ -198,30 +183,27 @@ fn an_exam_is_taken_without_checks_and_graded_by_the_replay() {
             "{path}:\n{text}"
         );
     }
-    let in_exam = |words: &[&str]| {
-        let output = home.command(words).current_dir(home.path().join("exam")).output();
-        crate::home::CommandOutput::of(output.unwrap())
-    };
-    assert!(in_exam(&["run", "final"]).exits_with(2).err.contains("exam handout"));
-    assert!(in_exam(&["start", "final"]).exits_with(2).err.contains("--student"));
+    let in_exam = |words: &[&str]| home.run_in("exam", words);
+    in_exam(&["run", "final"]).exits_with(2).err_has(&["exam handout"]);
+    in_exam(&["start", "final"]).exits_with(2).err_has(&["--student"]);
 
     // The original lab has checks and hints, so it must not pass for the exam.
     home.run(&["start", "final", "--student", "lee"]).exits_with(0);
-    assert!(in_exam(&["shell", "final", "-c", "true"]).exits_with(1).err.contains("as a practice lab"));
+    in_exam(&["shell", "final", "-c", "true"]).exits_with(1).err_has(&["as a practice lab"]);
     home.run(&["answer", "code", "7"]);
     home.run(&["submit", "--force", "--out", "class/lee"]).exits_with(0);
     home.run(&["stop"]).exits_with(0);
 
-    assert!(in_exam(&["start", "final", "--student", "kim"]).exits_with(0).out.contains("Exam: 4"));
+    in_exam(&["start", "final", "--student", "kim"]).exits_with(0).out_has(&["Exam: 4"]);
     home.run(&["answer", "code", "7"]).exits_with(0);
     home.run(&["next"]).exits_with(0);
-    assert!(home.run(&["next"]).exits_with(2).err.contains("labkit submit"));
+    home.run(&["next"]).exits_with(2).err_has(&["labkit submit"]);
     home.run(&["fault", "kill", "etcd/leader"]).exits_with(0);
     let submitted = home.json(&["submit", "--out", "class/kim"]);
     assert_eq!((submitted.get("points"), &submitted["exam"]["minutes"]), (None, &45.into()));
 
     // A reset continues the attempt.
-    assert!(home.run(&["reset"]).exits_with(0).out.contains("Exam: 4"));
+    home.run(&["reset"]).exits_with(0).out_has(&["Exam: 4"]);
     home.run(&["submit", "--out", "again"]).exits_with(0);
     let attempt = |folder: &str| {
         let text = std::fs::read_to_string(home.path().join(folder).join("submission.yaml")).unwrap();
@@ -239,12 +221,9 @@ fn an_exam_is_taken_without_checks_and_graded_by_the_replay() {
 #[test]
 fn built_in_labs_are_packed_as_exams_with_a_warning() {
     let home = Home::new();
-    assert!(
-        home.run(&["pack", "2.4", "black-friday", "--exam", "--out", "exam"])
-            .exits_with(0)
-            .err
-            .contains("is a built-in lab")
-    );
+    home.run(&["pack", "2.4", "black-friday", "--exam", "--out", "exam"])
+        .exits_with(0)
+        .err_has(&["is a built-in lab"]);
     let listed = home.run(&["--course", "exam"]).exits_with(0).out;
     assert!(listed.contains(" ?/") && !listed.contains("points"), "an exam has no score yet: {listed}");
 }

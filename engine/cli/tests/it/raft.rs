@@ -1,9 +1,7 @@
 //! Tests `labkit raft`.
 
-use labkit_test_host::has;
-
 use crate::home::Home;
-use crate::live::{client, start};
+use crate::live::{built_in, start};
 
 #[test]
 fn a_put_is_delivered_message_by_message_while_time_is_paused() {
@@ -11,31 +9,28 @@ fn a_put_is_delivered_message_by_message_while_time_is_paused() {
     let (ready, _) = start(&home, "kill-the-leader");
     let view = home.json(&["raft"]);
     assert!(view["held"] == false && view["members"].as_array().unwrap().len() == 3, "{view}");
-    let refused = home.run(&["raft", "deliver"]).exits_with(2);
-    assert!(refused.err.contains("are not held"), "{}", refused.err);
+    home.run(&["raft", "deliver"]).exits_with(2).err_has(&["are not held"]);
 
     assert_eq!(home.json(&["raft", "hold"])["held"], true);
     let stood = home.json(&["clock"]);
     assert_eq!(stood["paused"], true);
-    if has("etcdctl") {
-        let mut delivered = Vec::new();
-        let put = std::thread::scope(|scope| {
-            let put = scope.spawn(|| client(&ready, "etcdctl", "--command-timeout=60s put slowly 1"));
-            while !put.is_finished() {
-                let view = home.json(&["raft"]);
-                if view["waiting"].as_array().unwrap().is_empty() {
-                    std::thread::sleep(std::time::Duration::from_millis(20));
-                    continue;
-                }
-                let view = home.json(&["raft", "deliver"]);
-                delivered.push(view["delivered"][0]["message"]["kind"].as_str().unwrap().to_owned());
+    let mut delivered = Vec::new();
+    let put = std::thread::scope(|scope| {
+        let put = scope.spawn(|| built_in(&ready, "etcdctl --command-timeout=60s put slowly 1"));
+        while !put.is_finished() {
+            let view = home.json(&["raft"]);
+            if view["waiting"].as_array().unwrap().is_empty() {
+                std::thread::sleep(std::time::Duration::from_millis(20));
+                continue;
             }
-            put.join().unwrap()
-        });
-        assert_eq!(put.unwrap(), "OK\n");
-        assert!(delivered.iter().any(|kind| kind == "AppendEntriesResponse"), "{delivered:?}");
-        assert_eq!(home.json(&["clock"])["elapsedMs"], stood["elapsedMs"], "time stood");
-    }
+            let view = home.json(&["raft", "deliver"]);
+            delivered.push(view["delivered"][0]["message"]["kind"].as_str().unwrap().to_owned());
+        }
+        put.join().unwrap()
+    });
+    assert_eq!(put.unwrap(), "OK\n");
+    assert!(delivered.iter().any(|kind| kind == "AppendEntriesResponse"), "{delivered:?}");
+    assert_eq!(home.json(&["clock"])["elapsedMs"], stood["elapsedMs"], "time stood");
     assert_eq!(home.json(&["raft", "release"])["held"], false);
     assert_eq!(home.json(&["clock"])["paused"], false);
     for (language, heading) in [("en", "LAST INDEX"), ("ko", "마지막 인덱스")] {

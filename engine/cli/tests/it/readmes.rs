@@ -186,7 +186,7 @@ impl Walkthrough {
             return;
         }
         let graded = self.home.json(&["run", lab, "--submission", "handin", "--student", STUDENT]);
-        let file = || std::fs::read_to_string(self.home.path().join("handin/submission.yaml")).unwrap();
+        let file = || self.home.read("handin/submission.yaml");
         assert_eq!(marks(&graded), marks(&live), "{}\n{}", graded["tasks"], file());
     }
 }

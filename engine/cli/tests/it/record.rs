@@ -19,8 +19,7 @@ fn recorded_solutions_pass_lint_with_every_variant() {
     home.write("mine/README.md", "# Mine\n\n{{task one}}\n\nType ${code} into ${SHELL}.\n");
     let started = home.run(&["start", "./mine", "--student", "author"]).exits_with(0).out;
     let refused = |words: &[&str], code: i32, message: &str| {
-        let error = home.run(&[&["record"][..], words].concat()).exits_with(code).err;
-        assert!(error.contains(message), "{error}");
+        home.run(&[&["record"][..], words].concat()).exits_with(code).err_has(&[message]);
     };
     refused(&[], 1, "fails one/code");
     refused(&["--wrong", "early"], 2, "no solution yet");

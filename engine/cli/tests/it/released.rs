@@ -10,24 +10,16 @@ use serde_json::json;
 
 use crate::home::{Home, wait_for};
 
-/// Returns a home folder with the course, the class and kim's data.
-fn home() -> Home {
-    let home = Home::new();
-    let samples = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/samples/b510a86a/.");
-    assert!(isolated("cp").args(["-R", samples]).arg(home.path()).status().unwrap().success());
-    std::fs::create_dir_all(home.path().join(".local/share")).unwrap();
-    std::fs::rename(home.path().join("data"), home.path().join(".local/share/labkit")).unwrap();
-    home
-}
-
 #[test]
 fn the_solutions_of_a_course_keep_their_points() {
-    home().run(&["run", "--solution", "two-replicas", "wrong-port", "db-settings"]).exits_with(0);
+    Home::with_samples("b510a86a")
+        .run(&["run", "--solution", "two-replicas", "wrong-port", "db-settings"])
+        .exits_with(0);
 }
 
 #[test]
 fn played_submissions_keep_their_points() {
-    let home = home();
+    let home = Home::with_samples("b510a86a");
     for (lab, folder, points) in
         [("two-replicas", "class/kim", 10), ("the-first-pod", "plays/the-first-pod", 15)]
     {
@@ -38,12 +30,12 @@ fn played_submissions_keep_their_points() {
 
 #[test]
 fn recorded_points_are_shown() {
-    assert_eq!(home().json(&[])["labs"][0]["points"], 10);
+    assert_eq!(Home::with_samples("b510a86a").json(&[])["labs"][0]["points"], 10);
 }
 
 #[test]
 fn a_journal_is_continued_and_a_snapshot_is_restored() {
-    let home = home();
+    let home = Home::with_samples("b510a86a");
     assert_eq!(home.json(&["start", "two-replicas"])["resumed"]["answers"], 1);
     assert_eq!(home.json(&["check"])["points"], 10);
     home.run(&["restore", "deployed"]).exits_with(0);
@@ -52,7 +44,7 @@ fn a_journal_is_continued_and_a_snapshot_is_restored() {
 
 #[test]
 fn grading_resumes_with_the_reports_of_a_class() {
-    let home = home();
+    let home = Home::with_samples("b510a86a");
     let report = || std::fs::read(home.path().join("grades/reports/kim.json")).unwrap();
     let before = report();
     let class = home.json(&["grade", "two-replicas", "class", "--out", "grades", "--resume"]);
@@ -66,7 +58,7 @@ fn a_data_directory_of_etcd_is_served() {
     if !has("etcdctl") {
         return;
     }
-    let home = home();
+    let home = Home::with_samples("b510a86a");
     let sockets = [(); 2].map(|()| std::net::TcpListener::bind("127.0.0.1:0").unwrap());
     let [client, peer] = sockets.map(|socket| format!("http://{}", socket.local_addr().unwrap()));
     let urls =

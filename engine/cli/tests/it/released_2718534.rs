@@ -4,22 +4,9 @@
 //! and the policy. `handout/` and `exam/` were packed from the course, and `plays/` were submitted from running labs.
 //! `engine/live/tests/it/released.rs` opens the files in `browser/`.
 
-use std::fs;
-
-use labkit_test_host::isolated;
 use serde_json::json;
 
-use crate::home::Home;
-
-const SAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/samples/2718534");
-
-fn home() -> Home {
-    let home = Home::new();
-    assert!(
-        isolated("cp").arg("-R").arg(format!("{SAMPLES}/.")).arg(home.path()).status().unwrap().success()
-    );
-    home
-}
+use crate::home::{Home, SAMPLES};
 
 #[track_caller]
 fn check_points(home: &Home, lab: &str, play: &str, student: &str, points: u32) {
@@ -29,12 +16,10 @@ fn check_points(home: &Home, lab: &str, play: &str, student: &str, points: u32) 
 
 #[test]
 fn a_straggler_is_graded_into_a_gradebook_with_its_policy() {
-    let home = home();
-    home.write(
-        "late/1003/note/submission.yaml",
-        fs::read(home.path().join("in/1001/note/submission.yaml")).unwrap(),
-    );
-    home.write("late/1003/note/note.yaml", fs::read(home.path().join("in/1001/note/note.yaml")).unwrap());
+    let home = Home::with_samples("2718534");
+    for file in ["submission.yaml", "note.yaml"] {
+        home.write(&format!("late/1003/note/{file}"), home.read(&format!("in/1001/note/{file}")));
+    }
     let words = ["--roster", "roster.csv", "--policy", "grading.yaml", "--out", "grades"];
     let graded =
         home.run(&[&["grade", "--all", "late", "--format", "csv"], &words[..]].concat()).exits_with(0);
@@ -48,12 +33,12 @@ fn a_straggler_is_graded_into_a_gradebook_with_its_policy() {
 
 #[test]
 fn declared_images_run() {
-    home().run(&["run", "shop", "--solution"]).exits_with(0);
+    Home::with_samples("2718534").run(&["run", "shop", "--solution"]).exits_with(0);
 }
 
 #[test]
 fn handouts_start_and_their_work_is_graded() {
-    let home = home();
+    let home = Home::with_samples("2718534");
     home.run(&["run", "note", "--course", "handout", "--submission", "in/1001/note"]).exits_with(0);
     let solve =
         "labkit answer number $(labkit etcdctl get hidden --print-value-only) && labkit submit --out new";
@@ -64,7 +49,7 @@ fn handouts_start_and_their_work_is_graded() {
 
 #[test]
 fn a_drill_from_own_causes_is_graded_and_restored() {
-    let home = home();
+    let home = Home::with_samples("2718534");
     check_points(&home, "drill-42", "plays/drill-42", "1001", 5);
     home.run(&["drill", "42"]).exits_with(0);
     home.run(&["restore", "./drill-42.snapshot.json"]).exits_with(0);
@@ -74,8 +59,8 @@ fn a_drill_from_own_causes_is_graded_and_restored() {
 #[test]
 fn work_in_the_built_in_course_keeps_its_points() {
     let home = Home::new();
-    check_points(&home, "drill-33", &format!("{SAMPLES}/plays/drill-33"), "20260001", 20);
+    check_points(&home, "drill-33", &format!("{SAMPLES}/2718534/plays/drill-33"), "20260001", 20);
     home.run(&["start", "kill-the-leader", "--student", "20260001"]).exits_with(0);
-    home.run(&["restore", &format!("{SAMPLES}/browser/kill-the-leader.labkit.json")]).exits_with(0);
-    assert!(home.run(&["check"]).out.contains("/24 points"));
+    home.run(&["restore", &format!("{SAMPLES}/2718534/browser/kill-the-leader.labkit.json")]).exits_with(0);
+    home.run(&["check"]).out_has(&["/24 points"]);
 }

@@ -4,7 +4,6 @@
 use std::fs;
 
 use labkit_lab::student_seed;
-use labkit_test_host::isolated;
 use nix::sys::signal::Signal;
 use serde_json::{Value, json};
 
@@ -31,16 +30,11 @@ fn a_second_lab_does_not_overwrite_the_reports_of_the_first() {
     let grade = |lab: &str, class: &str, more: &[&str]| {
         home.run(&[&["grade", lab, class, "--out", "grades"], more].concat()).exits_with(0)
     };
-    let first = grade("vault", "class", &[]);
-    assert!(first.out.contains("Reports: grades/reports, summary: grades/summary.csv"), "{}", first.out);
+    grade("vault", "class", &[]).out_has(&["Reports: grades/reports, summary: grades/summary.csv"]);
     let of_first = folder_contents(&home.path().join("grades"));
 
-    let second = grade("cellar", "other", &[]);
-    assert!(
-        second
-            .err
-            .contains("grades contains the reports for vault; the reports for cellar are in grades/cellar")
-    );
+    let second = grade("cellar", "other", &[])
+        .err_has(&["grades contains the reports for vault; the reports for cellar are in grades/cellar"]);
     assert!(second.out.contains("summary: grades/cellar/summary.csv"), "{}", second.out);
     let both = folder_contents(&home.path().join("grades"));
     assert!(
@@ -114,16 +108,14 @@ fn changed_submissions_are_graded_again() {
     // again.
     home.write("class/jiu/submission.yaml", HEAD);
     home.write("class/kim/submission.yaml", full_marks(&read_vault(), "kim"));
-    let second = resume(&[]);
-    assert!(second.out.contains("kim   10/10"), "{}", second.out);
+    let second = resume(&[]).out_has(&["kim   10/10"]);
     assert!(
         second.err.contains("regrading 1: 1 resubmitted") && second.err.contains("[1/1]"),
         "{}",
         second.err
     );
     // Other options invalidate the grades.
-    let strict = resume(&["--replay-only", "--lang", "ko"]);
-    assert!(strict.err.contains("3개를 새로 채점합니다") && strict.err.contains("[3/3]"), "{}", strict.err);
+    resume(&["--replay-only", "--lang", "ko"]).err_has(&["3개를 새로 채점합니다", "[3/3]"]);
     assert_eq!(resume(&["--replay-only"]).err, "");
     // The results for Gradescope are added even if the earlier run has not written them.
     resume(&["--replay-only", "--format", "gradescope"]);
@@ -189,7 +181,7 @@ fn the_summary_is_written_for_spreadsheets_and_stdout_for_programs() {
     home.write("class/한지우/submission.yaml", HEAD);
     let printed =
         home.run(&["grade", "vault", "class", "--out", "grades", "--format", "csv"]).exits_with(0).out;
-    let file = fs::read_to_string(home.path().join("grades/summary.csv")).unwrap();
+    let file = home.read("grades/summary.csv");
     assert!(printed.starts_with("student,points,"), "{printed}");
     assert!(file.starts_with("\u{feff}student,points,"), "{file}");
     let seed = student_seed("vault", "한지우").to_string();
@@ -205,10 +197,7 @@ fn a_missing_summary_is_not_announced() {
     vault(&home);
     home.write("class/kim/submission.yaml", HEAD);
     // Limits the size of files to 512 bytes.
-    let limited = "trap '' XFSZ; ulimit -f 1; exec \"$0\" grade vault class --out grades";
-    let mut command = isolated("sh");
-    command.args(["-c", limited, env!("CARGO_BIN_EXE_labkit")]).current_dir(home.path());
-    let ran = CommandOutput::of(command.output().unwrap()).exits_with(1);
+    let ran = home.run_limited("-f 1", "grade vault class --out grades").exits_with(1);
     assert!(ran.out.contains("kim    0/10") && !ran.out.contains("summary.csv"), "{}", ran.out);
     assert!(ran.err.contains("free up space"), "{}", ran.err);
 }

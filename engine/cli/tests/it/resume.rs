@@ -3,12 +3,11 @@
 use std::fs;
 use std::net::TcpListener;
 
-use labkit_test_host::has;
 use nix::sys::signal::Signal;
 use serde_json::{Value, json};
 
 use crate::home::{CommandOutput, Home, is_alive, send_signal, wait_for};
-use crate::live::{client, start};
+use crate::live::{built_in, start};
 use crate::running_lab::tiny;
 
 fn end_process(pid: &Value, signal: Signal) {
@@ -30,10 +29,8 @@ fn journal(home: &Home, name: &str) -> std::path::PathBuf {
 fn play_first_task(home: &Home) -> Value {
     tiny(home);
     let ready = home.json(&["start", "./tiny"]);
-    if has("etcdctl") {
-        client(&ready, "etcdctl", "put a b").unwrap();
-        assert_eq!(home.json(&["check"])["points"], 2);
-    }
+    built_in(&ready, "etcdctl put a b").unwrap();
+    assert_eq!(home.json(&["check"])["points"], 2);
     home.json(&["fault", "kill", "etcd1"]);
     home.json(&["fault", "heal"]);
     home.json(&["answer", "leader", "nobody"]);
@@ -43,13 +40,11 @@ fn play_first_task(home: &Home) -> Value {
 #[track_caller]
 fn check_state_is_kept(home: &Home, ready: &Value) {
     home.run(&["submit", "--out", "mine", "--force"]).exits_with(0);
-    let submitted = fs::read_to_string(home.path().join("mine/submission.yaml")).unwrap();
+    let submitted = home.read("mine/submission.yaml");
     assert!(submitted.contains("leader: nobody"), "{submitted}");
     assert_eq!(home.json(&["fault"])["faults"].as_array().unwrap().len(), 1);
-    if has("etcdctl") {
-        assert_eq!(client(ready, "etcdctl", "get a --print-value-only").unwrap(), "b\n");
-        assert_eq!(home.json(&["check"])["points"], 2);
-    }
+    assert_eq!(built_in(ready, "etcdctl get a --print-value-only").unwrap(), "b\n");
+    assert_eq!(home.json(&["check"])["points"], 2);
 }
 
 #[test]
@@ -57,25 +52,21 @@ fn a_lab_continues_after_a_crash() {
     let home = Home::new();
     let ready = play_first_task(&home);
     end_process(&ready["pid"], Signal::SIGKILL);
-    let output = join_lines(&home.run(&["status"]).exits_with(2).err);
-    assert!(
-        output.contains("tiny was interrupted a moment ago")
-            && output.contains("to continue, run labkit shell"),
-        "{output}"
-    );
-    let output = home.run(&[]).exits_with(0).out;
+    home.run(&["status"])
+        .exits_with(2)
+        .err_has(&["tiny was interrupted a moment ago", "to continue, run labkit shell"]);
+    assert!(!home.state().join("tiny/control.sock").exists(), "the files of the crashed lab are deleted");
+
     let word = home.path().canonicalize().unwrap().join("tiny").display().to_string();
-    assert!(output.contains(&format!("Next: labkit shell {word}")), "{output}");
-    let output = home.run(&["start", &word, "--lang", "ko"]).exits_with(0).out;
-    assert!(output.contains("갑자기 중단되었습니다") && output.contains("labkit reset"), "{output}");
+    home.run(&[]).exits_with(0).out_has(&[&format!("Next: labkit shell {word}")]);
+    home.run(&["start", &word, "--lang", "ko"])
+        .exits_with(0)
+        .out_has(&["갑자기 중단되었습니다", "labkit reset"]);
     check_state_is_kept(&home, &ready);
     // A shutdown of the machine sends SIGTERM. The lab must continue after that, too.
     end_process(&home.json(&["status"])["pid"], Signal::SIGTERM);
     let resumed = home.json(&["start", "./tiny"])["resumed"].clone();
-    assert_eq!(
-        (&resumed["answers"], &resumed["task"]),
-        (&json!(1), &json!(if has("etcdctl") { 2 } else { 1 }))
-    );
+    assert_eq!((&resumed["answers"], &resumed["task"]), (&json!(1), &json!(2)));
     check_state_is_kept(&home, &ready);
 }
 
@@ -83,13 +74,8 @@ fn a_lab_continues_after_a_crash() {
 fn a_stopped_lab_restarts_and_can_be_continued() {
     let home = Home::new();
     let ready = play_first_task(&home);
-    let output = home.run(&["stop"]).exits_with(0).out;
-    assert!(output.contains("Your work is saved") && output.contains("labkit shell"), "{output}");
-    let restarted = home.run(&["start", "./tiny"]).exits_with(0).out;
-    assert!(
-        restarted.contains("Task 1 of 2") && restarted.contains("labkit restore previous"),
-        "{restarted}"
-    );
+    home.run(&["stop"]).exits_with(0).out_has(&["Your work is saved", "labkit shell"]);
+    home.run(&["start", "./tiny"]).exits_with(0).out_has(&["Task 1 of 2", "labkit restore previous"]);
     assert_eq!(home.json(&["fault"])["faults"], json!([]));
     home.run(&["restore", "previous"]).exits_with(0);
     check_state_is_kept(&home, &ready);
@@ -101,7 +87,7 @@ fn a_stopped_lab_restarts_and_can_be_continued() {
     // `--fresh` begins from the start, but keeps the old journal.
     end_process(&home.json(&["status"])["pid"], Signal::SIGKILL);
     assert_eq!(home.json(&["start", "./tiny", "--fresh"]).get("resumed"), None);
-    assert!(home.run(&["restore", "--list"]).exits_with(0).out.contains("previous-2"));
+    home.run(&["restore", "--list"]).exits_with(0).out_has(&["previous-2"]);
     home.run(&["restore"]).exits_with(2);
     home.run(&["restore", "previous"]).exits_with(0);
     check_state_is_kept(&home, &ready);
@@ -113,16 +99,15 @@ fn a_changed_lab_continues_only_if_its_checks_are_the_same() {
     let home = Home::new();
     let ready = play_first_task(&home);
     end_process(&ready["pid"], Signal::SIGKILL);
-    let lab = fs::read_to_string(home.path().join("tiny/lab.yaml")).unwrap();
+    let lab = home.read("tiny/lab.yaml");
     home.write("tiny/lab.yaml", lab.replace("The key is there", "The key has its value"));
     let ready = home.json(&["start", "./tiny"]);
     assert_eq!(ready["resumed"]["answers"], 1, "a better title costs nothing");
     check_state_is_kept(&home, &ready);
     end_process(&ready["pid"], Signal::SIGKILL);
     home.write("tiny/lab.yaml", lab.replace("points: 2", "points: 3"));
-    let output = join_lines(&home.run(&["start", "./tiny"]).exits_with(0).out);
-    assert!(output.contains("files have changed since") && output.contains("previous.json"), "{output}");
-    assert!(join_lines(&home.run(&["restore", "previous"]).exits_with(2).err).contains("have changed since"));
+    home.run(&["start", "./tiny"]).exits_with(0).out_has(&["files have changed since", "previous.json"]);
+    home.run(&["restore", "previous"]).exits_with(2).err_has(&["have changed since"]);
     // Later work on the other version does not hide the earlier work.
     home.json(&["fault", "kill", "etcd1"]);
     home.run(&["stop"]).exits_with(0);
@@ -139,8 +124,7 @@ fn a_damaged_journal_is_kept_and_reported() {
     for name in ["now.json", "before.json"] {
         fs::write(journal(&home, name), "{\"kept\":").unwrap();
     }
-    let output = join_lines(&home.run(&["start", "./tiny"]).exits_with(0).out);
-    assert!(output.contains("cannot be read") && output.contains("damaged.json"), "{output}");
+    home.run(&["start", "./tiny"]).exits_with(0).out_has(&["cannot be read", "damaged.json"]);
     assert_eq!(fs::read_to_string(journal(&home, "damaged.json")).unwrap(), "{\"kept\":");
 }
 
@@ -151,11 +135,9 @@ fn a_truncated_journal_falls_back_to_the_previous_version() {
     end_process(&ready["pid"], Signal::SIGKILL);
     fs::copy(journal(&home, "now.json"), journal(&home, "before.json")).unwrap();
     fs::write(journal(&home, "now.json"), "").unwrap();
-    let output = join_lines(&home.run(&["start", "./tiny"]).exits_with(0).out);
-    assert!(
-        output.contains("where you left off") && output.contains("the previous one was used"),
-        "{output}"
-    );
+    home.run(&["start", "./tiny"])
+        .exits_with(0)
+        .out_has(&["where you left off", "the previous one was used"]);
     assert!(journal(&home, "damaged.json").exists());
     check_state_is_kept(&home, &ready);
 }
@@ -165,9 +147,8 @@ fn an_interrupted_lab_without_steps_restarts() {
     let home = Home::new();
     tiny(&home);
     end_process(&home.json(&["start", "./tiny"])["pid"], Signal::SIGKILL);
-    assert!(home.run(&["check"]).exits_with(2).err.contains("tiny was interrupted"));
-    let output = join_lines(&home.run(&["start", "./tiny"]).exits_with(0).out);
-    assert!(output.contains("There was no progress to save") && output.contains("Put it."), "{output}");
+    home.run(&["check"]).exits_with(2).err_has(&["tiny was interrupted"]);
+    home.run(&["start", "./tiny"]).exits_with(0).out_has(&["There was no progress to save", "Put it."]);
 }
 
 #[test]
@@ -197,8 +178,7 @@ fn a_write_error_is_reported_and_the_lab_continues() {
         drop(fs::remove_dir_all(&folder));
         fs::write(&in_the_way, "").is_ok()
     });
-    let answered = home.run(&["answer", "leader", "nobody"]).exits_with(0);
-    assert!(answered.err.contains("is not being saved"), "{}", answered.err);
+    home.run(&["answer", "leader", "nobody"]).exits_with(0).err_has(&["is not being saved"]);
     fs::remove_file(in_the_way).unwrap();
     let answered = home.run(&["answer", "leader", "somebody"]).exits_with(0);
     assert_eq!(answered.err, "", "it is saved again");
@@ -213,9 +193,7 @@ fn a_restarted_lab_keeps_its_ports() {
     home.run(&["stop"]).exits_with(0);
     let after = home.json(&["start", "./tiny"]);
     assert_eq!(before["env"], after["env"]);
-    if has("etcdctl") {
-        client(&before, "etcdctl", "put mine 1").unwrap();
-    }
+    built_in(&before, "etcdctl put mine 1").unwrap();
     let env = after["env"].as_array().unwrap();
     let endpoint = env.iter().find(|pair| pair[0] == "ETCDCTL_ENDPOINTS").unwrap()[1].as_str().unwrap();
     let address = endpoint.strip_prefix("https://").unwrap().to_owned();
@@ -231,16 +209,12 @@ fn a_terminal_uses_only_its_own_lab() {
     tiny(&home);
     start(&home, "./tiny");
     let (_, other) = start(&home, "kill-the-leader");
-    let here =
-        |words: &[&str]| CommandOutput::of(home.command(words).env("LABKIT_LAB", "tiny").output().unwrap());
+    home.run(&["check"]).exits_with(2).err_has(&["several labs are running", "--lab"]);
+    let here = |words: &[&str]| home.run_with("LABKIT_LAB", "tiny", words);
     assert!(here(&["check"]).exits_with(1).out.starts_with("tiny: Tiny\n"));
-    assert!(here(&["stop"]).exits_with(0).out.contains("Stopped: tiny"));
+    here(&["stop"]).exits_with(0).out_has(&["Stopped: tiny"]);
     for words in [["stop"], ["check"], ["status"]] {
-        let error = here(&words).exits_with(2).err;
-        assert!(
-            error.contains("belongs to the lab tiny") && error.contains("--lab kill-the-leader"),
-            "{error}"
-        );
+        here(&words).exits_with(2).err_has(&["belongs to the lab tiny", "--lab kill-the-leader"]);
     }
     assert!(is_alive(other));
     assert!(here(&["check", "--lab", "kill-the-leader"]).exits_with(1).out.starts_with("kill-the-leader: "));
@@ -284,7 +258,7 @@ fn points_survive_changes_of_the_course() {
     assert_eq!(points(), 3);
     home.run(&["new", "lab", "another", "--dir", "labs"]).exits_with(0);
     course("Small things and more", "another, tiny");
-    let lab = fs::read_to_string(home.path().join("labs/tiny/lab.yaml")).unwrap();
+    let lab = home.read("labs/tiny/lab.yaml");
     home.write("labs/tiny/lab.yaml", lab.replace("points: 2", "points: 5"));
     home.run(&["run", "tiny", "--submission", "labs/tiny/start"]).exits_with(1);
     assert_eq!(points(), 3);
@@ -297,8 +271,7 @@ fn one_task_can_be_reset_and_the_reset_undone() {
     home.json(&["start", "./tiny"]);
     home.json(&["next"]);
     home.json(&["answer", "leader", "etcd1"]);
-    let reset = join_lines(&home.run(&["reset", "--task", "put"]).exits_with(0).out);
-    assert!(reset.contains("start of task 1") && reset.contains("repeats your work"), "{reset}");
+    home.run(&["reset", "--task", "put"]).exits_with(0).out_has(&["start of task 1", "repeats your work"]);
     assert_eq!(home.json(&["check"])["points"], 0);
     assert_eq!(home.json(&["next"])["points"], 1);
     assert_eq!(home.json(&["reset", "--task"])["task"], 2);
@@ -319,11 +292,10 @@ fn a_suspended_lab_is_named_and_restored() {
     // The lab ignores a shorter suspension.
     std::thread::sleep(std::time::Duration::from_millis(2100));
     send_signal(pid, Signal::SIGCONT);
-    let status = home.run(&["status"]).exits_with(0);
-    assert!(status.err.contains("was suspended for"), "{}", status.err);
+    home.run(&["status"]).exits_with(0).err_has(&["was suspended for"]);
     check_state_is_kept(&home, &ready);
     send_signal(pid, Signal::SIGSTOP);
-    assert!(home.run(&["stop"]).exits_with(0).out.contains("Your work is saved"));
+    home.run(&["stop"]).exits_with(0).out_has(&["Your work is saved"]);
 }
 
 #[cfg(target_os = "linux")]
@@ -335,10 +307,9 @@ fn a_lab_does_not_end_if_a_full_disk_would_lose_work() {
     home.json(&["next"]);
     let new = journal(&home, "new.json");
     wait_for("no write is in progress", || std::os::unix::fs::symlink("/dev/full", &new).is_ok());
-    let answered = home.run(&["answer", "leader", "nobody"]).exits_with(0);
-    assert!(answered.err.contains("No space left"), "{}", answered.err);
+    home.run(&["answer", "leader", "nobody"]).exits_with(0).err_has(&["No space left"]);
     for command in ["stop", "reset"] {
-        assert!(home.run(&[command]).exits_with(2).err.contains("the disk is full"));
+        home.run(&[command]).exits_with(2).err_has(&["the disk is full"]);
     }
     fs::remove_file(new).unwrap();
     home.run(&["stop"]).exits_with(0);

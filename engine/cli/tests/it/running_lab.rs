@@ -7,25 +7,37 @@ use labkit_test_host::{has, isolated};
 use serde_json::{Value, json};
 
 use crate::home::{Home, interrupt, wait_for};
-use crate::live::{client, start};
+use crate::live::{built_in, start};
 
 const LAB: &str = "kill-the-leader";
 
-/// Writes a lab with one etcd member, one key to set, and one question.
+/// A lab with one etcd member, one key to set, and one question.
+pub const TINY: &str = "\
+apiVersion: labkit.dev/v1alpha1
+kind: Lab
+metadata: {name: tiny}
+title: {en: Tiny, ko: 작은 실습}
+minutes: 1
+cluster: {etcd: {members: 1}}
+submission: {allow: [etcdctl]}
+tasks:
+  - id: put
+    title: {en: Put it, ko: 넣기}
+    checks:
+      - {id: there, title: {en: The key is there, ko: 키가 있다}, points: 2, etcd: {keys: [{key: a, value: b}]}}
+  - id: name
+    title: {en: Name it, ko: 이름}
+    checks:
+      - {id: leader, title: {en: The leader, ko: 리더}, points: 1, answer: {id: leader, equals: etcd.leader.name}}
+";
+pub const SUBMISSION: &str = "apiVersion: labkit.dev/v1alpha1\nkind: Submission\nlab: tiny\n";
+
 pub fn tiny(home: &Home) {
-    let head = "apiVersion: labkit.dev/v1alpha1\n";
-    let lab = "kind: Lab\nmetadata: {name: tiny}\ntitle: {en: Tiny, ko: 작은 실습}\nminutes: 1\n\
-        cluster: {etcd: {members: 1}}\nsubmission: {allow: [etcdctl]}\ntasks:\n\
-        \x20 - id: put\n    title: {en: Put it, ko: 넣기}\n    checks:\n\
-        \x20     - {id: there, title: {en: The key is there, ko: 키가 있다}, points: 2, etcd: {keys: [{key: a, value: b}]}}\n\
-        \x20 - id: name\n    title: {en: Name it, ko: 이름}\n    checks:\n\
-        \x20     - {id: leader, title: {en: The leader, ko: 리더}, points: 1, answer: {id: leader, equals: etcd.leader.name}}\n";
-    home.write("tiny/lab.yaml", format!("{head}{lab}"));
+    home.write("tiny/lab.yaml", TINY);
     home.write("tiny/README.md", "# Tiny\n\n{{task put}}\n\nPut it.\n\n{{task name}}\n\nName it.\n");
     home.write("tiny/README.ko.md", "# 작은 실습\n\n{{task put}}\n\n넣으세요.\n\n{{task name}}\n\n이름은?\n");
-    let submission = format!("{head}kind: Submission\nlab: tiny\n");
-    home.write("tiny/start/submission.yaml", &submission);
-    let solution = format!("{submission}steps: [{{etcdctl: put a b}}]\nanswers: {{leader: etcd1}}\n");
+    home.write("tiny/start/submission.yaml", SUBMISSION);
+    let solution = format!("{SUBMISSION}steps: [{{etcdctl: put a b}}]\nanswers: {{leader: etcd1}}\n");
     home.write("tiny/solution/submission.yaml", solution);
 }
 
@@ -38,23 +50,18 @@ fn watch_prints_each_change_and_ends_with_the_last_task() {
     let mut lines = BufReader::new(child.stdout.take().unwrap()).lines().map(Result::unwrap);
     assert_eq!(lines.next().unwrap(), "task 1 of 2: Put it");
     assert!(lines.next().unwrap().starts_with("0/3 not yet: put/there: The key is there (expected"));
-    if !has("etcdctl") {
-        interrupt(&mut child);
-        return;
-    }
-    client(&ready, "etcdctl", "put a b").unwrap();
+    built_in(&ready, "etcdctl put a b").unwrap();
     assert_eq!(lines.next().unwrap(), "2/3 done: put/there: The key is there");
     assert_eq!(lines.next().unwrap(), "task 2 of 2: Name it");
     assert_eq!(lines.next().unwrap(), "2/3 not yet: name/leader: The leader");
     // The passed check stays passed, and the next task has begun without `labkit check`.
-    client(&ready, "etcdctl", "del a").unwrap();
+    built_in(&ready, "etcdctl del a").unwrap();
     home.run(&["answer", "leader", "etcd1"]).exits_with(0);
     let rest: Vec<String> = lines.collect();
     assert_eq!(rest[0], "3/3 done: name/leader: The leader");
     assert!(rest[2].contains("All done"), "{rest:?}");
     assert_eq!(child.wait().unwrap().code(), Some(0));
-    let status = home.run(&["status"]).exits_with(0);
-    assert!(status.out.contains("3 points in 1 lab,"), "{}", status.out);
+    home.run(&["status"]).exits_with(0).out_has(&["3 points in 1 lab,"]);
     assert!(home.path().join(".local/share/labkit/points.json").exists());
 }
 
@@ -66,12 +73,9 @@ fn watch_continues_after_a_reset_and_ends_with_ctrl_c() {
     let mut lines = BufReader::new(child.stdout.take().unwrap()).lines().map(Result::unwrap);
     let first: Value = serde_json::from_str(&lines.next().unwrap()).unwrap();
     assert_eq!((&first["lab"], &first["currentTask"]), (&json!(LAB), &json!(0)));
-    if has("etcdctl") {
-        client(&before, "etcdctl", "put mine 1").unwrap();
-    }
+    built_in(&before, "etcdctl put mine 1").unwrap();
     for missing in [&["answer", "leader"][..], &["answer", "leader="], &["answer", "leader", "..."]] {
-        let ran = home.run(missing).exits_with(2);
-        assert!(ran.err.contains("labkit answer leader VALUE"), "{}", ran.err);
+        home.run(missing).exits_with(2).err_has(&["labkit answer leader VALUE"]);
     }
     home.run(&["answer", "leader=nobody"]).exits_with(0);
     let asked = |line: &str| serde_json::from_str::<Value>(line).unwrap()["questions"].to_string();
@@ -79,15 +83,13 @@ fn watch_continues_after_a_reset_and_ends_with_ctrl_c() {
 
     let after = home.json(&["reset"]);
     assert_eq!((&before["env"], &before["pid"]), (&after["env"], &after["pid"]));
-    if has("etcdctl") {
-        assert_eq!(client(&before, "etcdctl", "get mine").unwrap(), "", "the cluster is a fresh one");
-    }
+    assert_eq!(built_in(&before, "etcdctl get mine").unwrap(), "", "the cluster is a fresh one");
     assert!(home.json(&["status"])["elapsedMs"].as_u64().unwrap() < 60_000);
     assert!(lines.any(|line| !asked(&line).contains("nobody")), "the watch has found the new lab");
     assert_eq!(interrupt(&mut child), Some(1), "left before all was done");
     home.run(&["status"]).exits_with(0);
     let filtered = home.json(&["timeline", "--last", "--object", "key/mine"]);
-    assert!(!has("etcdctl") || !filtered["timeline"].as_array().unwrap().is_empty(), "{filtered}");
+    assert!(!filtered["timeline"].as_array().unwrap().is_empty(), "{filtered}");
 
     let mut child = home.command(&["watch"]).stdout(Stdio::piped()).spawn().unwrap();
     let mut out = BufReader::new(child.stdout.take().unwrap());
@@ -104,20 +106,16 @@ fn watch_continues_after_a_reset_and_ends_with_ctrl_c() {
 fn time_is_paused_and_stepped_while_clients_are_served() {
     let home = Home::new();
     let (ready, _) = start(&home, "follow-one-pod");
-    let refused = home.run(&["step"]).exits_with(2);
-    assert!(refused.err.contains("labkit pause"), "{}", refused.err);
-    let refused = home.run(&["step", "--lang", "ko"]).exits_with(2);
-    assert!(refused.err.contains("시간이 흐르고 있습니다"), "{}", refused.err);
+    home.run(&["step"]).exits_with(2).err_has(&["labkit pause"]);
+    home.run(&["step", "--lang", "ko"]).exits_with(2).err_has(&["시간이 흐르고 있습니다"]);
     home.run(&["step", "soon"]).exits_with(2);
     let paused = home.json(&["pause"]);
     assert_eq!(paused["paused"], true);
     assert_eq!(home.json(&["pause"])["elapsedMs"], paused["elapsedMs"]);
-    if has("kubectl") {
-        client(&ready, "kubectl", "create deployment web --image=nginx").unwrap();
-        wait_for("the deployment is stored", || {
-            client(&ready, "kubectl", "get deployments").is_ok_and(|list| list.contains("web"))
-        });
-    }
+    built_in(&ready, "kubectl create deployment web --image=nginx").unwrap();
+    wait_for("the deployment is stored", || {
+        built_in(&ready, "kubectl get deployments").is_ok_and(|list| list.contains("web"))
+    });
     home.json(&["check"]);
     assert_eq!(home.json(&["clock"])["elapsedMs"], paused["elapsedMs"], "nothing takes time");
     let stepped = |words: &[&str]| home.json(words)["elapsedMs"].as_u64().unwrap();
@@ -127,11 +125,9 @@ fn time_is_paused_and_stepped_while_clients_are_served() {
     assert_is(stepped(&["step"]), 1_000);
     assert_is(stepped(&["step", "200ms"]), 1_200);
     assert_is(stepped(&["clock", "+10s"]), 11_200);
-    if has("kubectl") {
-        let pods = client(&ready, "kubectl", "get pods").unwrap();
-        assert!(pods.contains("Running"), "{pods}");
-    }
-    assert!(home.run(&["status"]).exits_with(0).out.contains("time is paused"));
+    let pods = built_in(&ready, "kubectl get pods").unwrap();
+    assert!(pods.contains("Running"), "{pods}");
+    home.run(&["status"]).exits_with(0).out_has(&["time is paused"]);
     assert_eq!(home.json(&["resume"])["paused"], false);
     wait_for("time runs", || stepped(&["clock"]) > at + 11_300);
     // A lab can be stopped while its time is paused.
@@ -142,22 +138,20 @@ fn time_is_paused_and_stepped_while_clients_are_served() {
 #[test]
 fn the_timeline_can_be_filtered_and_shows_old_revisions() {
     let home = Home::new();
-    let nothing = home.run(&["timeline"]).exits_with(2);
-    assert!(nothing.err.contains("labkit shell"), "{}", nothing.err);
+    home.run(&["timeline"]).exits_with(2).err_has(&["labkit shell"]);
     home.run(&["run", LAB, "--solution"]).exits_with(0);
     let whole = home.run(&["timeline"]).exits_with(0).out;
     assert!(whole.contains("⚡ kill etcd/etcd") && whole.contains("BecomeLeader"), "{whole}");
     let one = home.run(&["timeline", "--component", "etcd1"]).exits_with(0).out;
     assert!(one.lines().count() < whole.lines().count() && one.contains("etcd1"));
-    let none = home.run(&["timeline", "--component", "nobody"]).exits_with(0).out;
-    assert!(none.contains("No messages match"), "{none}");
-    assert!(home.run(&["timeline", "--object", "pdo/web"]).exits_with(2).err.contains("did you mean `pod`"));
+    home.run(&["timeline", "--component", "nobody"]).exits_with(0).out_has(&["No messages match"]);
+    home.run(&["timeline", "--object", "pdo/web"]).exits_with(2).err_has(&["did you mean `pod`"]);
     home.run(&["timeline", "--object", "web"]).exits_with(2);
     let past = home.json(&["timeline", "--at", "5"]);
     assert_eq!((&past["revision"], past["count"].as_i64() > Some(0)), (&json!(5), true), "{past}");
     let first = home.json(&["timeline", "--object", "key/seq/1", "--at", "0"]);
     assert_eq!((&first["keys"][0]["value"], &first["keys"][0]["version"]), (&json!(1), &json!(1)), "{first}");
-    assert!(home.run(&["timeline", "--at", "999999"]).exits_with(2).err.contains("does not exist yet"));
+    home.run(&["timeline", "--at", "999999"]).exits_with(2).err_has(&["does not exist yet"]);
     assert!(home.json(&["timeline", "--limit", "5"])["timeline"].as_array().unwrap().len() == 5);
     #[cfg(feature = "book")]
     {
@@ -168,16 +162,12 @@ fn the_timeline_can_be_filtered_and_shows_old_revisions() {
         assert!(html.contains("<svg viewBox") && html.len() < 200_000);
         assert!(!html.contains("src="), "it needs no other file");
     }
-    if !has("kubectl") {
-        return;
-    }
     let (ready, _) = start(&home, "follow-one-pod");
-    client(&ready, "kubectl", "run web --image=nginx").unwrap();
+    built_in(&ready, "kubectl run web --image=nginx").unwrap();
     wait_for("the pod runs", || {
-        client(&ready, "kubectl", "get pods").is_ok_and(|list| list.contains("Running"))
+        built_in(&ready, "kubectl get pods").is_ok_and(|list| list.contains("Running"))
     });
-    let output = home.run(&["timeline", "--object", "pod/web"]).exits_with(0).out;
-    assert!(output.contains("POST") && output.contains("/pods/web/binding"), "{output}");
+    home.run(&["timeline", "--object", "pod/web"]).exits_with(0).out_has(&["POST", "/pods/web/binding"]);
     let now = home.json(&["timeline", "--object", "pod/web", "--at", "0"]);
     let written: Vec<i64> = serde_json::from_value(now["writtenAt"].clone()).unwrap();
     assert!(written.len() > 2, "{now}");
@@ -185,11 +175,12 @@ fn the_timeline_can_be_filtered_and_shows_old_revisions() {
     assert_eq!(at(written[0])["keys"][0]["value"]["spec"].get("nodeName"), None);
     assert!(now["keys"][0]["value"]["spec"]["nodeName"].is_string());
     let before = (written[0] - 1).to_string();
-    let absent = home.run(&["timeline", "--object", "pod/web", "--at", &before]).exits_with(1).out;
-    assert!(absent.contains("there was no pod/web") && absent.contains("was written at"), "{absent}");
-    assert!(home.run(&["timeline", "--at", "2"]).exits_with(0).out.contains("/registry/"));
-    let far = home.run(&["timeline", "--at", "999999"]).exits_with(2).err;
-    assert!(far.contains("does not exist yet"), "{far}");
+    home.run(&["timeline", "--object", "pod/web", "--at", &before])
+        .exits_with(1)
+        .out_has(&["there was no pod/web", "was written at"]);
+    home.run(&["timeline", "--at", "2"]).exits_with(0).out_has(&["/registry/"]);
+    home.run(&["timeline", "--at", "999999"]).exits_with(2).err_has(&["does not exist yet"]);
+
     // The timeline is also available after the lab has ended.
     home.run(&["stop"]).exits_with(0);
     let after = home.json(&["timeline", "--object", "pod/web", "--at", &written[0].to_string()]);
@@ -209,16 +200,11 @@ fn a_new_lab_passes_lint() {
         assert_eq!(linted[0][list], json!([]), "{linted}");
     }
     home.run(&["run", "./my-lab", "--solution"]).exits_with(0);
-    let again = home.run(&["new", "lab", "my-lab"]).exits_with(2);
-    assert!(again.err.contains("already exists"), "{}", again.err);
-    let bad = home.run(&["new", "lab", "My Lab"]).exits_with(2);
-    assert!(bad.err.contains("my-lab"), "{}", bad.err);
-    let korean = home.run(&["new", "lab", "other", "--dir", "labs/x", "--lang", "ko"]).exits_with(0);
-    assert!(
-        korean.out.contains("labkit lint labs/x/other") && korean.out.contains("동작하는"),
-        "{}",
-        korean.out
-    );
+    home.run(&["new", "lab", "my-lab"]).exits_with(2).err_has(&["already exists"]);
+    home.run(&["new", "lab", "My Lab"]).exits_with(2).err_has(&["my-lab"]);
+    home.run(&["new", "lab", "other", "--dir", "labs/x", "--lang", "ko"])
+        .exits_with(0)
+        .out_has(&["labkit lint labs/x/other", "동작하는"]);
     home.run(&["new"]).exits_with(2);
 }
 
@@ -227,24 +213,20 @@ fn a_snapshot_can_be_restored_in_a_running_and_in_a_new_lab() {
     let home = Home::new();
     tiny(&home);
     let ready = home.json(&["start", "./tiny"]);
-    assert!(home.run(&["restore"]).exits_with(2).err.contains("labkit snapshot"));
-    assert!(home.run(&["snapshot", "../x"]).exits_with(2).err.contains("is not a valid snapshot name"));
-    if has("etcdctl") {
-        client(&ready, "etcdctl", "put a b").unwrap();
-        assert_eq!(home.json(&["check"])["points"], 2);
-    }
+    home.run(&["restore"]).exits_with(2).err_has(&["labkit snapshot"]);
+    home.run(&["snapshot", "../x"]).exits_with(2).err_has(&["is not a valid snapshot name"]);
+    built_in(&ready, "etcdctl put a b").unwrap();
+    assert_eq!(home.json(&["check"])["points"], 2);
     home.json(&["clock", "+10m"]);
     home.json(&["fault", "kill", "etcd1"]);
-    assert!(home.run(&["fault", "kill", "etcd1"]).err.contains("is not running"));
+    home.run(&["fault", "kill", "etcd1"]).err_has(&["is not running"]);
     assert!(!home.run(&["status"]).exits_with(0).out.contains("fault-2"));
     home.json(&["fault", "heal"]);
-    assert!(home.run(&["snapshot", "here"]).exits_with(0).out.contains("labkit restore here"));
+    home.run(&["snapshot", "here"]).exits_with(0).out_has(&["labkit restore here"]);
     home.json(&["fault", "kill", "etcd1"]);
-    if has("etcdctl") {
-        client(&ready, "etcdctl", "put a spoiled").unwrap_err();
-    }
-    assert!(home.run(&["restore", "there"]).exits_with(2).err.contains("available snapshots: here"));
-    assert!(home.run(&["restore", "--list", "--lang", "ko"]).exits_with(0).out.contains("here: 시작 후 10m"));
+    built_in(&ready, "etcdctl --command-timeout=200ms put a spoiled").unwrap_err();
+    home.run(&["restore", "there"]).exits_with(2).err_has(&["available snapshots: here"]);
+    home.run(&["restore", "--list", "--lang", "ko"]).exits_with(0).out_has(&["here: 시작 후 10m"]);
     let restored = home.json(&["restore", "here"]);
     assert_eq!(
         (&restored["env"], &restored["pid"], restored.get("trouble")),
@@ -255,16 +237,14 @@ fn a_snapshot_can_be_restored_in_a_running_and_in_a_new_lab() {
         assert!(now["elapsedMs"].as_u64() >= Some(600_000), "{now}");
         assert_eq!(now["components"][0]["state"], "running");
         assert_eq!(now["faults"].as_array().unwrap().len(), 1, "{now}");
-        if has("etcdctl") {
-            assert_eq!(client(&ready, "etcdctl", "get a --print-value-only").unwrap(), "b\n");
-            assert_eq!(home.json(&["check"])["points"], 2);
-        }
+        assert_eq!(built_in(&ready, "etcdctl get a --print-value-only").unwrap(), "b\n");
+        assert_eq!(home.json(&["check"])["points"], 2);
     };
     same(&home);
     // The submission contains all steps, from before and after the restore.
     home.run(&["submit", "--out", "mine"]).exits_with(0);
-    let text = std::fs::read_to_string(home.path().join("mine/submission.yaml")).unwrap();
-    assert!(!has("etcdctl") || text.matches("put -- a b").count() == 1, "{text}");
+    let text = home.read("mine/submission.yaml");
+    assert_eq!(text.matches("put -- a b").count(), 1, "{text}");
     home.run(&["reset"]).exits_with(0);
     assert!(
         home.json(&["status"])["elapsedMs"].as_u64().unwrap() < 60_000,
@@ -276,10 +256,11 @@ fn a_snapshot_can_be_restored_in_a_running_and_in_a_new_lab() {
     assert_eq!(again.get("trouble"), None);
     assert!(home.json(&["status"])["elapsedMs"].as_u64() >= Some(600_000));
     home.run(&["stop"]).exits_with(0);
-    let lab = std::fs::read_to_string(home.path().join("tiny/lab.yaml")).unwrap();
+    let lab = home.read("tiny/lab.yaml");
     home.write("tiny/lab.yaml", lab.replace("points: 2", "points: 3"));
-    let changed = home.run(&["start", "./tiny", "--snapshot", "here"]).exits_with(2);
-    assert!(changed.err.contains("is from another version of tiny"), "{}", changed.err);
+    home.run(&["start", "./tiny", "--snapshot", "here"])
+        .exits_with(2)
+        .err_has(&["is from another version of tiny"]);
 }
 
 /// A lab that kills the etcd leader at a time that depends on the student.
@@ -339,7 +320,7 @@ fn watch_fits_a_narrow_terminal_and_restores_it() {
         return;
     }
     let home = Home::new();
-    let (_, _) = start(&home, LAB);
+    start(&home, LAB);
     let labkit = env!("CARGO_BIN_EXE_labkit");
     let line = format!("trap : INT; echo BEFORE; {labkit} watch --lang ko; echo LEFT $?; sleep 60");
     tmux(&home, &["new-session", "-d", "-x", "40", "-y", "24", &line]);
@@ -392,12 +373,12 @@ fn watch_accepts_keys() {
     press("c", "q quit");
     press("q", "LEFT 1");
     wait_for("the terminal was looked at", || home.path().join("after").exists());
-    let stty = |name: &str| std::fs::read_to_string(home.path().join(name)).unwrap();
+    let stty = |name: &str| home.read(name);
     wait_for("the terminal is as it was", || stty("after") == stty("before"));
     tmux(&home, &["kill-server"]);
 }
 
-/// Runs a whole session in a terminal: start, check, watch, hint, clock, reset. `LABKIT_RECORD=DIR` saves the screens.
+/// Runs a whole session in a terminal: start, check, watch, hint, clock, reset.
 #[test]
 fn a_session_fits_80_and_40_columns_in_both_languages() {
     if !has("tmux") {
@@ -450,13 +431,6 @@ fn a_session_fits_80_and_40_columns_in_both_languages() {
                 || line.contains(".local/state");
             let width = labkit_live::layout::columns(line);
             assert!(is_copied || width <= columns, "{width} columns: {line}");
-        }
-        if let Some(folder) = std::env::var_os("LABKIT_RECORD") {
-            std::fs::write(
-                std::path::Path::new(&folder).join(format!("session-{language}.txt")),
-                whole + &watched,
-            )
-            .unwrap();
         }
         tmux(&home, &["kill-server"]);
     }

@@ -1,15 +1,12 @@
 //! Tests submissions that are scripts. They are refused without `--allow-scripts`, and otherwise run in a sandbox.
 
+use std::net::TcpListener;
+
 use labkit_test_host::{has, isolated, skip};
 use serde_json::Value;
 
 use crate::class::{HEAD, LAB, row};
 use crate::home::{CommandOutput, Home};
-
-/// Writes a class with a valid script, and with scripts that try to break out.
-fn class(home: &Home) {
-    class_with_connection_attempt(home, 9);
-}
 
 const PUT: &str = "etcdctl put door open";
 
@@ -19,8 +16,10 @@ fn vault(home: &Home) {
     home.write("vault/lab.yaml", LAB.replace("kill: etcd/leader", "kill: controllerManager"));
 }
 
-/// Writes a class in which one script tries to connect to a port of this machine.
-fn class_with_connection_attempt(home: &Home, port: u16) {
+/// Writes a class with a valid script, and with scripts that try to break out. One connects to the returned listener.
+fn class(home: &Home) -> TcpListener {
+    let host = TcpListener::bind("127.0.0.1:0").unwrap();
+    let port = host.local_addr().unwrap().port();
     vault(home);
     let outside = home.write("secret", "a secret of the machine");
     let script = |text: &str| {
@@ -47,6 +46,7 @@ fn class_with_connection_attempt(home: &Home, port: u16) {
     let forges = format!("echo 'points: 10' ; labkit() {{ echo forged; }}; {PUT}");
     home.write("class/forges/submission.yaml", script(&forges));
     home.write("class/plain/submission.yaml", HEAD);
+    host
 }
 
 fn graded(ran: CommandOutput) -> Value {
@@ -64,17 +64,16 @@ fn a_script_is_refused_without_allow_scripts() {
         assert!(row["problems"][0].as_str().unwrap().contains("--allow-scripts"), "{row}");
     }
     assert_eq!(row(&grades, "plain")["outcome"], "graded");
-    let run = home.run(&["run", "./vault", "--submission", "class/plays"]).exits_with(2);
-    assert!(run.err.contains("--allow-scripts"), "{}", run.err);
+    home.run(&["run", "./vault", "--submission", "class/plays"]).exits_with(2).err_has(&["--allow-scripts"]);
 }
 
 #[test]
 fn missing_bubblewrap_is_reported_before_grading() {
     let home = Home::new();
     class(&home);
-    let mut command = home.command(&["grade", "vault", "class", "--allow-scripts"]);
-    let ran = CommandOutput::of(command.env("PATH", "/nowhere").output().unwrap()).exits_with(2);
-    assert!(ran.err.contains("bubblewrap") && ran.err.contains("apt-get install"), "{}", ran.err);
+    home.run_with("PATH", "/nowhere", &["grade", "vault", "class", "--allow-scripts"])
+        .exits_with(2)
+        .err_has(&["bubblewrap", "apt-get install"]);
 }
 
 /// Whether bubblewrap works on this machine.
@@ -145,8 +144,7 @@ fn a_script_can_use_the_lab_but_not_the_host() {
         return;
     }
     let home = Home::new();
-    let host = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
-    class_with_connection_attempt(&home, host.local_addr().unwrap().port());
+    let _host = class(&home);
     let words = ["grade", "vault", "class", "--allow-scripts", "--format", "json", "--jobs", "2"];
     let grades = graded(home.run(&words).exits_with(0));
     let of = |student: &str| row(&grades, student).clone();

@@ -33,13 +33,13 @@ fn shell(home: &Home, words: &[&str]) -> CommandOutput {
 #[test]
 fn a_command_runs_in_the_lab_with_the_built_in_clients() {
     let home = home_with_labs();
-    assert!(shell(&home, &["-c", "true"]).exits_with(2).err.contains("no lab is running"));
+    shell(&home, &["-c", "true"]).exits_with(2).err_has(&["no lab is running"]);
     let started = shell(&home, &["./one", "--", "kubectl", "config", "current-context"]).exits_with(0);
     assert!(started.out.ends_with("one\n") && started.out.lines().count() == 1, "{started:?}");
     assert!(started.err.contains("Started one"), "{started:?}");
     let joined = shell(&home, &["-c", "labkit task | grep Task; exit 7"]).exits_with(7);
     assert_eq!((joined.out.as_str(), joined.err.as_str()), ("Task 1 of 2: first\n", ""));
-    assert!(shell(&home, &["--", "absent"]).exits_with(127).err.contains("cannot run absent"));
+    shell(&home, &["--", "absent"]).exits_with(127).err_has(&["cannot run absent"]);
 
     let own = home.write("bin/kubectl", "#!/bin/sh\necho installed\n");
     std::fs::set_permissions(own, std::fs::Permissions::from_mode(0o755)).unwrap();
@@ -48,9 +48,10 @@ fn a_command_runs_in_the_lab_with_the_built_in_clients() {
     // Without an API server, kubectl must not reach the cluster that the terminal had before.
     let kubeconfig = shell(&home, &["./two", "-c", "echo $KUBECONFIG"]).exits_with(0).out;
     assert!(kubeconfig.ends_with("/two/kubeconfig\n"), "{kubeconfig}");
-    assert!(shell(&home, &["-c", "true"]).exits_with(2).err.contains("several labs"));
-    let refused = shell(&home, &["two", "-c", "labkit kubectl get pods"]).exits_with(1);
-    assert!(refused.err.contains("the lab two has no API server"), "{refused:?}");
+    shell(&home, &["-c", "true"]).exits_with(2).err_has(&["several labs"]);
+    shell(&home, &["two", "-c", "labkit kubectl get pods"])
+        .exits_with(1)
+        .err_has(&["the lab two has no API server"]);
 }
 
 #[test]
@@ -64,8 +65,7 @@ fn the_students_credentials_work_when_the_lab_continues() {
     let user = ["./one", "-c", "kubectl get configmaps && kubectl config view --minify"];
     for restart in [&["stop"][..], &["reset", "--task"]] {
         home.run(restart).exits_with(0);
-        let shown = shell(&home, &user).exits_with(0).out;
-        assert!(shown.contains("user: jane") && shown.contains("namespace: kube-public"), "{shown}");
+        shell(&home, &user).exits_with(0).out_has(&["user: jane", "namespace: kube-public"]);
     }
     home.run(&["reset"]).exits_with(0);
     assert!(!shell(&home, &user).exits_with(0).out.contains("jane"));
@@ -76,8 +76,8 @@ fn a_stopped_lab_continues_unless_it_is_started_fresh() {
     let home = home_with_labs();
     shell(&home, &["./two", "--student", "a", "-c", "labkit answer a 1"]).exits_with(0);
     shell(&home, &["./two", "--student", "a", "-c", "true"]).exits_with(0);
-    assert!(shell(&home, &["two", "--student", "b"]).exits_with(1).err.contains("not for the student b"));
-    assert!(shell(&home, &["two", "--fresh"]).exits_with(1).err.contains("labkit reset"));
+    shell(&home, &["two", "--student", "b"]).exits_with(1).err_has(&["not for the student b"]);
+    shell(&home, &["two", "--fresh"]).exits_with(1).err_has(&["labkit reset"]);
     for (flags, task) in [(&[][..], "Task 2 of 2"), (&["--fresh"], "Task 1 of 2")] {
         home.run(&["stop"]).exits_with(0);
         let shown = shell(&home, &[&["./two", "-c", "labkit task"], flags].concat()).exits_with(0);
@@ -90,10 +90,11 @@ fn without_a_name_the_next_lab_of_the_course_starts_but_not_an_exam() {
     let home = Home::new();
     home.run(&["new", "course", "notes"]).exits_with(0);
     home.run(&["pack", "--exam", "--course", "notes", "--out", "exam"]).exits_with(0);
-    assert!(shell(&home, &["--course", "exam"]).exits_with(2).err.contains("time limit"));
+    shell(&home, &["--course", "exam"]).exits_with(2).err_has(&["time limit"]);
     // The shell ends at once, because it has no input.
-    let shown = shell(&home, &["--course", "notes"]).exits_with(0).out;
-    assert!(shown.contains("Task 1 of") && shown.contains("two-replicas is still running"), "{shown}");
+    shell(&home, &["--course", "notes"])
+        .exits_with(0)
+        .out_has(&["Task 1 of", "two-replicas is still running"]);
 }
 
 /// A terminal in tmux, which ends when this is dropped.

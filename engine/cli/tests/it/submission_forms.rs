@@ -16,11 +16,6 @@ use crate::home::Home;
 
 /// A lab that is graded quickly, with a different number for each student.
 const LAB: &str = "\
-apiVersion: labkit.dev/v1alpha1
-kind: Lab
-metadata: {name: dice}
-title: {en: The dice, ko: 주사위}
-minutes: 5
 cluster: {etcd: {members: 1}}
 variants: {number: {integer: [1000, 999999]}}
 submission: {allow: [wait]}
@@ -30,19 +25,12 @@ tasks:
     checks: [{id: told, title: {en: The number, ko: 번호}, points: 10, answer: {id: number, equals: \"int(${number})\"}}]
 ";
 const HEAD: &str = "apiVersion: labkit.dev/v1alpha1\nkind: Submission\nlab: dice\n";
-const README: &str = "# Dice\n\n{{task find}}\n";
 
 /// Writes the lab into a home folder, and loads it.
 fn dice_lab(home: &Home) -> LabFolder {
-    let files = [
-        ("lab.yaml", LAB),
-        ("README.md", README),
-        ("README.ko.md", README),
-        ("start/submission.yaml", HEAD),
-        ("solution/submission.yaml", HEAD),
-    ];
-    files.iter().for_each(|(path, text)| drop(home.write(&format!("dice/{path}"), text)));
-    let files = files.map(|(path, text)| (path.to_owned(), text.as_bytes().to_vec()));
+    home.write_lab("dice", LAB);
+    let files = ["lab.yaml", "README.md", "start/submission.yaml"];
+    let files = files.map(|name| (name.to_owned(), home.read(&format!("dice/{name}")).into_bytes()));
     load_lab(&MemoryFiles(files.into()), "").expect("the lab is good")
 }
 
@@ -187,8 +175,7 @@ fn run_and_grade_find_the_same_submission() {
         assert!(ran.out.contains("10/10"), "{path}: {}", ran.out);
     }
     home.write("d/report.docx", "PK");
-    let ran = home.run(&["run", "./dice", "--submission", "d"]).exits_with(2);
-    assert!(ran.err.contains("found report.docx"), "{}", ran.err);
+    home.run(&["run", "./dice", "--submission", "d"]).exits_with(2).err_has(&["found report.docx"]);
 }
 
 #[test]

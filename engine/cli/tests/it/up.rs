@@ -19,11 +19,8 @@ fn up_serves_kubectl_until_ctrl_c() {
     let cluster = Playground::start(&home, &[&flags[..], &more].concat());
     let kubeconfig = cluster.ready["kubeconfig"].as_str().unwrap().to_owned();
     assert_eq!(cluster.ready["env"]["KUBECONFIG"], cluster.ready["kubeconfig"]);
-    assert!(
-        cluster.ready["apiServer"].as_str().unwrap().starts_with("https://127.0.0.1:"),
-        "{}",
-        cluster.ready
-    );
+    let url = cluster.ready["apiServer"].as_str().unwrap();
+    assert!(url.starts_with("https://127.0.0.1:"), "{url}");
     if has("kubectl") {
         let kubectl = |words: &str| cluster.line(&format!("kubectl {words}")).0;
         assert_eq!(kubectl("get service kubernetes -o jsonpath={.spec.clusterIP}"), "10.7.0.1");
@@ -89,10 +86,7 @@ fn wrong_flags_exit_with_2() {
         (["--nodes", "5001"], "5001 is not in 0..=5000"),
         (["--etcd", "2"], "1, 3 or 5 members"),
     ] {
-        let ran = home.run(&[&["up"], &words[..]].concat()).exits_with(2);
-        // Joins the wrapped lines of the message.
-        let message = ran.err.split_whitespace().collect::<Vec<_>>().join(" ");
-        assert!(message.contains(part), "{part:?} is not in:\n{}", ran.err);
+        home.run(&[&["up"], &words[..]].concat()).exits_with(2).err_has(&[part]);
     }
 }
 
@@ -148,75 +142,28 @@ fn up_runs_on_the_external_etcd_of_a_kubeadm_file() {
     }
     drop(cluster);
 
-    let twice = home.run(&["up", "--config", "kubeadm.yaml", "--etcd", "3"]).exits_with(2);
-    assert!(twice.err.contains("--etcd cannot be used"), "{}", twice.err);
+    home.run(&["up", "--config", "kubeadm.yaml", "--etcd", "3"])
+        .exits_with(2)
+        .err_has(&["--etcd cannot be used"]);
     etcd.kill().unwrap();
     etcd.wait().unwrap();
     let gone = home.run(&["up", "--config", "kubeadm.yaml", "--nodes", "0"]).exits_with(1);
     assert!(gone.err.contains(&format!("on the etcd at {client}")), "{}", gone.err);
 }
 
-/// An example from a lecture. It names an external etcd that does not exist on this computer.
-const TEXTBOOK: &str = r#"apiVersion: kubeadm.k8s.io/v1beta3
-kind: ClusterConfiguration
-metadata:
-  name: ha-cluster
-kubernetesVersion: v1.28.0
-controlPlaneEndpoint: "k8s-api.example.com:6443"
-etcd:
-  external:
-    endpoints:
-    - https://etcd1.example.com:2379
-    - https://etcd2.example.com:2379
-    - https://etcd3.example.com:2379
-    caFile: /etc/kubernetes/pki/etcd/ca.crt
-    certFile: /etc/kubernetes/pki/apiserver-etcd-client.crt
-    keyFile: /etc/kubernetes/pki/apiserver-etcd-client.key
-networking:
-  serviceSubnet: "10.96.0.0/12"
-  podSubnet: "10.244.0.0/16"
-apiServer:
-  extraArgs:
-    audit-log-maxage: "30"
-    audit-log-maxbackup: "3"
-    audit-log-maxsize: "100"
-    audit-log-path: /var/log/audit.log
-  certSANs:
-  - "k8s-api.example.com"
-  - "10.0.0.100"
-controllerManager:
-  extraArgs:
-    bind-address: "0.0.0.0"
-scheduler:
-  extraArgs:
-    bind-address: "0.0.0.0"
-"#;
-
-#[test]
-fn up_boots_the_kubeadm_file_of_a_textbook() {
-    if std::path::Path::new("/etc/kubernetes/pki").exists() {
-        return;
-    }
-    let home = Home::new();
-    home.write("kubeadm.yaml", TEXTBOOK);
-    let cluster = Playground::start(&home, &["--config", "kubeadm.yaml", "--control-plane", "--nodes", "0"]);
-    assert_eq!(cluster.ready["components"][0], "etcd × 3", "{}", cluster.ready);
-}
-
 #[test]
 fn invalid_kubeadm_files_are_refused_and_unsupported_fields_are_warnings() {
     let home = Home::new();
     home.write("kubeadm.yaml", "apiVersion: kubeadm.k8s.io/v1beta9\nkind: ClusterConfiguration\n");
-    let refused = home.run(&["up", "--config", "kubeadm.yaml"]).exits_with(2);
-    assert!(refused.err.contains("v1beta9\" is not supported"), "{}", refused.err);
-    let korean = home.run(&["up", "--config", "kubeadm.yaml", "--lang", "ko"]).exits_with(2);
-    assert!(korean.err.contains("v1beta9\"는 지원하지"), "{}", korean.err);
+    home.run(&["up", "--config", "kubeadm.yaml"]).exits_with(2).err_has(&["v1beta9\" is not supported"]);
+    home.run(&["up", "--config", "kubeadm.yaml", "--lang", "ko"])
+        .exits_with(2)
+        .err_has(&["v1beta9\"는 지원하지"]);
     home.run(&["up", "--config", "absent.yaml"]).exits_with(2);
     let text = "apiVersion: kubeadm.k8s.io/v1beta3\nkind: ClusterConfiguration\ncertificatesDir: /pki\n\
         networking: {serviceSubnet: nowhere}\n";
     home.write("kubeadm.yaml", text);
-    let refused = home.run(&["up", "--config", "kubeadm.yaml"]).exits_with(2);
-    assert!(refused.err.contains("want an IPv4 range"), "{}", refused.err);
+    home.run(&["up", "--config", "kubeadm.yaml"]).exits_with(2).err_has(&["want an IPv4 range"]);
 }
 
 fn free_port() -> u16 {

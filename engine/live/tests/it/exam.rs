@@ -1,10 +1,8 @@
 //! Tests the time limit of an exam, and the record of hints and tries.
 
 use std::cell::Cell;
-use std::sync::Mutex;
 
 use jiff::Timestamp;
-use labkit_cluster::etcd::PutRequest;
 use labkit_lab::ExamAttempt;
 use labkit_live::Exit::{Failed, Passed, Usage};
 use labkit_live::LiveOptions;
@@ -12,7 +10,7 @@ use labkit_live::commands::{check, clock, hint, next};
 use labkit_live::protocol::{Reply, requests};
 use serde_json::json;
 
-use crate::student::{Student, play};
+use crate::student::play;
 
 const HANDOUT: &str = "\
 cluster: {etcd: {members: 1}}
@@ -31,19 +29,13 @@ fn now() -> Timestamp {
     Timestamp::from_second(MINUTE.get() * 60).unwrap()
 }
 
-async fn put(student: &Student, key: &str) {
-    let etcdctl = student.lab.session().cluster().etcd_client("etcdctl");
-    etcdctl.put(PutRequest::new(key.to_owned(), "v".to_owned())).await.unwrap();
-    student.send(requests::Clock { forward_ms: 100 }).await;
-}
-
 #[test]
 fn an_exam_shows_no_verdicts_and_records_nothing_after_its_time() {
     play(HANDOUT, None, async |student| {
         let (screen, lab) = (&student.screen, &student.lab);
         let attempt = ExamAttempt::current(None, 30, now());
         lab.session().limit_time(attempt, now);
-        put(student, "early").await;
+        student.put("early", b"v").await;
         student.check(clock::run(screen, lab, Some("+1m")), Passed, &[]).await;
         let page =
             student.check(check::run(screen, lab), Passed, &["30m00s left", "Do put.", "labkit next"]).await;
@@ -63,7 +55,7 @@ fn an_exam_shows_no_verdicts_and_records_nothing_after_its_time() {
         );
 
         MINUTE.set(30);
-        put(student, "late").await;
+        student.put("late", b"v").await;
         student.check(student.answer("members", "2"), Failed, &["is up", "labkit submit"]).await;
         student.check(check::run(screen, lab), Passed, &["the time is up", "no longer recorded"]).await;
         let submission = lab.session().export().await;
@@ -96,12 +88,9 @@ fn restoring_an_earlier_attempt_gains_no_time() {
 fn an_exam_warns_once_about_a_verb_that_is_not_allowed() {
     play(&HANDOUT.replace("[etcdctl]", "[wait]"), None, async |student| {
         student.lab.session().limit_time(ExamAttempt::current(None, 30, now()), now);
-        put(student, "a").await;
-        let events = Mutex::new(Vec::new());
-        for request in [requests::Check {}.into(), requests::Next {}.into()] {
-            student.lab.execute(request, &|event| events.lock().unwrap().push(event)).await.unwrap();
-        }
-        let events = events.into_inner().unwrap();
+        student.put("a", b"v").await;
+        let events =
+            [student.events(requests::Check {}).await, student.events(requests::Next {}).await].concat();
         let [Reply::Warning(warning)] = &events[..] else { panic!("{events:?}") };
         assert!(warning.contains("these actions: etcdctl."), "{warning}");
     });

@@ -1,13 +1,11 @@
 //! Tests the warnings about work that a submission cannot contain, and the pauses in a submission.
 
-use std::sync::Mutex;
-
 use labkit_cluster::etcd::PutRequest;
 use labkit_live::Exit::{Failed, Passed};
 use labkit_live::commands::{check, clock};
 use labkit_live::protocol::{Reply, requests};
 
-use crate::student::{Student, play};
+use crate::student::play;
 
 fn lab(allow: &str, check: &str) -> String {
     format!(
@@ -18,19 +16,13 @@ fn lab(allow: &str, check: &str) -> String {
 
 const HAS_KEY: &str = "etcd: {keys: [{prefix: a, count: 1}]}";
 
-async fn put(student: &Student, key: &'static str, value: Vec<u8>) {
-    let etcdctl = student.lab.session().cluster().etcd_client("etcdctl");
-    etcdctl.put(PutRequest::new(key, value)).await.unwrap();
-    student.send(requests::Clock { forward_ms: 10 }).await;
-}
-
 #[test]
 fn check_reports_points_that_depend_on_a_verb_that_is_not_allowed() {
     play(&lab("wait", HAS_KEY), None, async |student| {
         let (screen, lab) = (&student.screen, &student.lab);
-        put(student, "other", vec![b'x']).await;
+        student.put("other", b"x").await;
         assert!(!student.check(check::run(screen, lab), Failed, &[]).await.contains("grading"));
-        put(student, "a", vec![b'x']).await;
+        student.put("a", b"x").await;
         let texts = ["but scores 0 in grading", "these actions: etcdctl.", "labkit reset --task one"];
         assert!(!student.check(check::run(screen, lab), Passed, &texts).await.contains("All done"));
     });
@@ -40,18 +32,12 @@ fn check_reports_points_that_depend_on_a_verb_that_is_not_allowed() {
 fn check_warns_once_about_a_step_that_does_not_fit_into_the_submission() {
     play(&lab("etcdctl", HAS_KEY), None, async |student| {
         // Each of these bytes takes four in a file.
+        let large = vec![1; 1 << 20];
         for _ in 0..2 {
-            put(student, "large", vec![1; 1 << 20]).await;
+            student.put("large", &large).await;
         }
-        let events = Mutex::new(Vec::new());
-        for _ in 0..2 {
-            student
-                .lab
-                .execute(requests::Check {}.into(), &|event| events.lock().unwrap().push(event))
-                .await
-                .unwrap();
-        }
-        let events = events.into_inner().unwrap();
+        let events =
+            [student.events(requests::Check {}).await, student.events(requests::Check {}).await].concat();
         let [Reply::Warning(warning)] = &events[..] else { panic!("{events:?}") };
         assert!(warning.contains("limited to 8 MiB and 10,000 steps: etcdctl put -- large"), "{warning}");
     });
@@ -65,7 +51,7 @@ fn a_long_pause_is_shortened_unless_a_check_depends_on_it() {
             let lease = etcdctl.lease_grant(0, 1860).await.unwrap().id;
             etcdctl.put(PutRequest { lease, ..PutRequest::new("leased", "x") }).await.unwrap();
             student.check(clock::run(&student.screen, &student.lab, Some("+32m")), Passed, &[]).await;
-            put(student, "a", vec![b'x']).await;
+            student.put("a", b"x").await;
             let submitted = student.send(requests::Submit {}).await;
             assert_eq!(submitted["points"], 2);
             submitted["files"][0][1].as_str().unwrap().split_once("lasted: ").unwrap().1.to_owned()

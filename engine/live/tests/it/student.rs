@@ -6,13 +6,14 @@ use std::time::Duration;
 use async_trait::async_trait;
 use jiff::Timestamp;
 use labkit_cluster::Cluster;
+use labkit_cluster::etcd::PutRequest;
 use labkit_lab::{
     GradeOptions, LabFolder, Language, MemoryFiles, Report, Session, Snapshot, Submission, Text, grade,
     load_lab,
 };
 use labkit_live::commands::answer;
 use labkit_live::journal::Journal;
-use labkit_live::protocol::Request;
+use labkit_live::protocol::{Reply, Request, requests};
 use labkit_live::{
     BestScore, Client, Exit, Failure, Host, LiveLab, LiveOptions, Machine, Outcome, Screen, Terminal,
 };
@@ -147,6 +148,20 @@ impl Student {
 
     pub async fn answer(&self, id: &str, value: &str) -> Outcome {
         answer::run(&self.screen, &self.lab, id, &[value.to_owned()]).await
+    }
+
+    /// Returns the progress and the warnings that precede the result of a request.
+    pub async fn events(&self, request: impl Into<Request>) -> Vec<Reply> {
+        let events = Mutex::new(Vec::new());
+        self.lab.execute(request.into(), &|event| events.lock().unwrap().push(event)).await.unwrap();
+        events.into_inner().unwrap()
+    }
+
+    /// Writes a key, and lets the lab record it.
+    pub async fn put(&self, key: &str, value: &[u8]) {
+        let etcdctl = self.lab.session().cluster().etcd_client("etcdctl");
+        etcdctl.put(PutRequest::new(key.to_owned(), value.to_vec())).await.unwrap();
+        self.send(requests::Clock { forward_ms: 100 }).await;
     }
 
     pub async fn send(&self, request: impl Into<Request>) -> Value {

@@ -1,8 +1,5 @@
 //! Tests checks, answers, hints, the journal and submissions.
 
-use std::sync::Mutex;
-
-use labkit_cluster::etcd::PutRequest;
 use labkit_live::BestScore;
 use labkit_live::Exit::{Failed, Passed, Usage};
 use labkit_live::commands::{check, clock, hint, next, status, task, timeline};
@@ -46,8 +43,7 @@ fn a_lab_is_completed_submitted_and_continued_from_its_journal() {
         student.check(student.answer("quorum", "1"), Usage, &["labkit answer lists"]).await;
         student.check(check::run(screen, lab), Failed, &["Next: task 2 of 3", "Do put."]).await;
 
-        let etcdctl = lab.session().cluster().etcd_client("etcdctl");
-        etcdctl.put(PutRequest::new("a".to_owned(), "b".to_owned())).await.unwrap();
+        student.put("a", b"b").await;
         student.check(clock::run(screen, lab, Some("+1m")), Passed, &["1m0"]).await;
         student.check(timeline::at(screen, lab, 0, Some("key/a")), Passed, &["version 1 b"]).await;
         student.check(student.answer("first", "etcd1"), Passed, &["the task is done"]).await;
@@ -119,10 +115,7 @@ fn a_hint_that_check_has_shown_is_not_repeated() {
 fn progress_and_a_failed_write_of_the_journal_are_events() {
     play(LAB, None, async |student| {
         student.memory.lock().unwrap().is_full = true;
-        let events = Mutex::new(Vec::new());
-        let record = |event| events.lock().unwrap().push(event);
-        student.lab.execute(requests::Clock { forward_ms: 1500 }.into(), &record).await.unwrap();
-        let events = events.into_inner().unwrap();
+        let events = student.events(requests::Clock { forward_ms: 1500 }).await;
         let [Reply::Progress { done: 1000, total: 1500 }, Reply::Warning(warning)] = &events[..] else {
             panic!("{events:?}")
         };
@@ -134,13 +127,8 @@ fn progress_and_a_failed_write_of_the_journal_are_events() {
 fn a_score_that_could_not_be_recorded_is_recorded_later() {
     play(LAB, None, async |student| {
         student.memory.lock().unwrap().is_full = true;
-        let events = Mutex::new(Vec::new());
-        student
-            .lab
-            .execute(requests::Check {}.into(), &|event| events.lock().unwrap().push(event))
-            .await
-            .unwrap();
-        assert_eq!(events.into_inner().unwrap()[0], Reply::Warning("no space for the score".to_owned()));
+        let events = student.events(requests::Check {}).await;
+        assert_eq!(events[0], Reply::Warning("no space for the score".to_owned()));
         student.memory.lock().unwrap().is_full = false;
         student.send(requests::Check {}).await;
         assert_eq!(student.memory.lock().unwrap().score, Some(BestScore { points: 0, points_max: 6 }));

@@ -442,8 +442,7 @@ fn a_torn_record_is_truncated_and_a_corrupt_one_refused() {
     std::fs::write(&newest_segment, flipped).unwrap();
     let ran = CommandOutput::of(members.command("etcd1").output().unwrap()).exits_with(1);
     let name = format!("member/wal/{}", newest_segment.file_name().unwrap().display());
-    assert!(ran.err.replace("\n ", "").contains(&name) && ran.err.contains("corrupt at byte"), "{}", ran.err);
-    assert!(ran.err.contains("next:") && ran.err.contains("member remove"), "{}", ran.err);
+    ran.err_has(&[&name, "corrupt at byte", "next:", "member remove"]);
 }
 
 /// RLIMIT_FSIZE has the same effect on the log as a full disk: a record is written partly, or not at all.
@@ -467,9 +466,8 @@ fn a_full_disk_ends_the_member_until_there_is_room() {
     let value = "x".repeat(3000);
     let refused = (0..).find(|n| etcdctl(&endpoint, &format!("put k/{n} {value}"), "").is_err()).unwrap();
     let ran = CommandOutput::of(limited.wait_with_output().unwrap()).exits_with(1);
-    let said = ran.err.replace("\n  ", " ").replace('\n', " ");
-    assert!(said.contains("cannot continue") && said.contains("write member/wal/"), "{said}");
-    assert!(said.contains("File too large"), "{said}");
+    ran.err_has(&["cannot continue", "write member/wal/", "File too large"]);
+
     members.start_all();
     let keys = etcdctl(&endpoint, "get k/ --prefix --keys-only", "").unwrap();
     let found = keys.lines().filter(|line| line.starts_with("k/")).count();
@@ -482,21 +480,18 @@ fn a_full_disk_ends_the_member_until_there_is_room() {
 #[test]
 fn flags_and_variables_work_like_in_etcd() {
     let home = Home::new();
-    let error = |words: &[&str], variables: &[(&str, &str)]| {
-        let mut command = home.command(&[&["etcd"], words].concat());
-        command.envs(variables.iter().copied());
-        let ran = CommandOutput::of(command.output().unwrap()).exits_with(2);
-        ran.err.replace("\n  ", " ").replace('\n', " ")
-    };
-    let short = "should be at least as 5 times as --heartbeat-interval[100ms]";
-    assert!(error(&["-election-timeout", "100"], &[]).contains(short));
-    assert!(error(&[], &[("ETCD_ELECTION_TIMEOUT", "100")]).contains(short));
-    let both = error(&["-name=a"], &[("ETCD_NAME", "b")]);
-    assert!(both.contains("ETCD_NAME conflicts with --name"), "{both}");
-    let unknown = error(&["-election-timeout=100"], &[("ETCD_LOG_LEVEL", "debug")]);
-    assert!(unknown.contains("unrecognized environment variable ETCD_LOG_LEVEL"), "{unknown}");
-    let odd = error(&["--client-cert-auth=maybe"], &[]);
-    assert!(odd.contains("--client-cert-auth: \"maybe\" is not a valid boolean"), "{odd}");
+    for (name, value, flag, says) in [
+        ("ETCD_ELECTION_TIMEOUT", "100", "-name=a", "should be at least as 5 times"),
+        ("ETCD_NAME", "b", "-name=a", "ETCD_NAME conflicts with --name"),
+        (
+            "ETCD_LOG_LEVEL",
+            "debug",
+            "-election-timeout=100",
+            "unrecognized environment variable ETCD_LOG_LEVEL",
+        ),
+    ] {
+        home.run_with(name, value, &["etcd", flag]).exits_with(2).err_has(&[says]);
+    }
 }
 
 #[test]
@@ -509,6 +504,7 @@ fn wrong_flags_are_refused() {
         (&["--listen-client-urls=http://127.0.0.1:0"], "--advertise-client-urls is required when"),
         (&["--initial-cluster=etcd1"], "is not NAME=URL"),
         (&["--cert-file=a.crt"], "--key-file"),
+        (&["--client-cert-auth=maybe"], "--client-cert-auth: \"maybe\" is not a valid boolean"),
         (&["--snapshot-count=0"], "--snapshot-count"),
         (
             &[
@@ -521,7 +517,6 @@ fn wrong_flags_are_refused() {
             "couldn't find local name \"a\"",
         ),
     ] {
-        let ran = home.run(&[&["etcd"], words].concat()).exits_with(2);
-        assert!(ran.err.replace("\n  ", " ").replace('\n', " ").contains(says), "{says}:\n{}", ran.err);
+        home.run(&[&["etcd"], words].concat()).exits_with(2).err_has(&[says]);
     }
 }

@@ -36,7 +36,7 @@ tasks:
     assert_eq!(home.run(&["etcdctl", "get", "report"]).exits_with(0).out, "report\na\n");
     home.run(&["submit", "--out", "handin"]).exits_with(0);
     home.run(&["stop"]).exits_with(0);
-    let submission = std::fs::read_to_string(home.path().join("handin/submission.yaml")).unwrap();
+    let submission = home.read("handin/submission.yaml");
     (masked(&String::from_utf8_lossy(&printed)), masked(&submission))
 }
 

@@ -49,16 +49,18 @@ fn a_service_answers_and_the_way_to_it_is_explained() {
         assert!(shown.contains(expected) && shown.contains("-j DNAT --to-destination"), "{shown}");
     }
     home.run(&["explain", "packet", "client", "web:81"]).exits_with(1);
-    let refused = home.run(&["explain", "packet", "nobody", "web:80"]).exits_with(2);
-    assert!(refused.err.contains("no pod nobody with an IP address"), "{}", refused.err);
+    home.run(&["explain", "packet", "nobody", "web:80"])
+        .exits_with(2)
+        .err_has(&["no pod nobody with an IP address"]);
     home.run(&["explain", "packet", "client", "web"]).exits_with(2);
 }
 
 #[test]
 fn up_explains_packets_in_the_terms_of_its_proxy_mode() {
     let home = Home::new();
-    let refused = home.run(&["up", "--network", "--proxy-mode", "userspace"]).exits_with(2);
-    assert!(refused.err.contains("Invalid value: \"userspace\""), "{}", refused.err);
+    home.run(&["up", "--network", "--proxy-mode", "userspace"])
+        .exits_with(2)
+        .err_has(&["Invalid value: \"userspace\""]);
     let cluster = Playground::start(&home, &["--network", "--control-plane", "--proxy-mode", "ipvs"]);
     let explain = || cluster.line("labkit explain packet kube-system/etcd-master kubernetes.default:443").0;
     wait_for("IPVS selects the API server", || {

@@ -53,8 +53,9 @@ fn a_request_is_in_the_audit_log_and_is_explained() {
         listed.contains(id) && listed.contains("get /api/v1/namespaces/default/configmaps/a"),
         "{listed}"
     );
-    let refused = home.run(&["explain", "request", "nothing"]).exits_with(2);
-    assert!(refused.err.contains("no request with the audit ID nothing"), "{}", refused.err);
+    home.run(&["explain", "request", "nothing"])
+        .exits_with(2)
+        .err_has(&["no request with the audit ID nothing"]);
 }
 
 #[test]

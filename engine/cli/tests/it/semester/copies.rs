@@ -25,12 +25,9 @@ fn a_copy_by_a_straggler_is_reported_to_the_instructor_only_and_keeps_its_points
         "late/bomi.yaml",
         own.replace(own.lines().find(|line| line.contains("chance")).unwrap(), seed),
     );
-    let late = home.run(&["grade", "lab-0", "late", "--out", "grades"]).exits_with(0);
-    assert!(
-        late.out.contains("bomi   10/10") && late.out.contains("ara, bomi\n    - the same random seed"),
-        "{}",
-        late.out
-    );
+    home.run(&["grade", "lab-0", "late", "--out", "grades"])
+        .exits_with(0)
+        .out_has(&["bomi   10/10", "ara, bomi\n    - the same random seed"]);
 
     let read = |path: &str| fs::read_to_string(home.path().join("grades").join(path)).unwrap();
     let summary: serde_json::Value = serde_json::from_str(&read("summary.json")).unwrap();

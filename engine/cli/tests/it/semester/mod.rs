@@ -148,7 +148,7 @@ fn semester(platform: Platform) -> Home {
 }
 
 fn lines(home: &Home, path: &str) -> Vec<String> {
-    fs::read_to_string(home.path().join(path)).unwrap().lines().map(str::to_owned).collect()
+    home.read(path).lines().map(str::to_owned).collect()
 }
 
 /// Checks that a platform's tables have every grade once, and no cell without a grade, which an import would remove.

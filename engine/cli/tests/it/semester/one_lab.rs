@@ -31,24 +31,20 @@ fn a_roster_restores_the_points_that_a_platform_name_costs() {
         "class/Guest_70312_assignsubmission_file_/submission.yaml",
         course.submission(0, "Guest", false),
     );
-    let without = run(&home, "grade lab-0 class --out grades").exits_with(0);
-    assert!(without.out.contains(" 4/10") && without.out.contains("earns 10/10"), "{}", without.out);
+    let without =
+        run(&home, "grade lab-0 class --out grades").exits_with(0).out_has(&[" 4/10", "earns 10/10"]);
     assert!(without.err.contains("pass --roster FILE"), "{}", without.err);
 
     home.write("roster.csv", "id;name\n203177;Han, Sora\n203178;Ko, Bomi\n");
-    let with = run(&home, "grade lab-0 class --out grades --roster roster.csv --resume").exits_with(0);
-    assert!(
-        with.err.contains("lab-0  203177  4 → 10") && with.err.contains("Guest (70312) is not on the roster"),
-        "{}",
-        with.err
-    );
+    run(&home, "grade lab-0 class --out grades --roster roster.csv --resume")
+        .exits_with(0)
+        .err_has(&["lab-0  203177  4 → 10", "Guest (70312) is not on the roster"]);
     assert_eq!(
         rows(&home, "grades/summary.csv", 5),
         ["203177,10,10,100.0,graded", "203178,0,10,0.0,not submitted", "Guest,6,10,60.0,graded"]
     );
     assert!(!home.path().join("grades/reports/Sora Han.md").exists());
-    let forgotten = run(&home, "grade lab-0 class --out grades").exits_with(2);
-    assert!(forgotten.err.contains("was made with --roster"), "{}", forgotten.err);
+    run(&home, "grade lab-0 class --out grades").exits_with(2).err_has(&["was made with --roster"]);
 }
 
 #[test]
@@ -102,8 +98,7 @@ fn the_job_for_a_course_writes_the_reports_of_a_local_run() {
     let words: Vec<&str> =
         words.iter().map(|word| word.as_str().unwrap().trim_start_matches("/class/")).collect();
     for index in ["0", "1"] {
-        CommandOutput::of(home.command(&words).env("JOB_COMPLETION_INDEX", index).output().unwrap())
-            .exits_with(0);
+        home.run_with("JOB_COMPLETION_INDEX", index, &words).exits_with(0);
     }
     let mode = |path: &str| fs::metadata(home.path().join(path)).unwrap().permissions().mode();
     assert_eq!(
@@ -117,12 +112,9 @@ fn the_job_for_a_course_writes_the_reports_of_a_local_run() {
     let contents =
         |folder: &str| folder_contents(&home.path().join(folder)).into_values().collect::<Vec<_>>();
     assert!(contents("grades") == contents("local"));
-    assert!(
-        run(&home, &format!("{grade} --on kubernetes --image i --claim My_Claim"))
-            .exits_with(2)
-            .err
-            .contains("--claim")
-    );
+    run(&home, &format!("{grade} --on kubernetes --image i --claim My_Claim"))
+        .exits_with(2)
+        .err_has(&["--claim"]);
 }
 
 #[test]
