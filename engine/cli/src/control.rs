@@ -205,9 +205,7 @@ fn no_lab_running(state: &State) -> Failure {
             let (end, word) = (describe_end(name, found), shell_quoted(&found.header.lab_argument));
             text!("{end}; to continue, run labkit shell {word}")
         }
-        None => {
-            text!("labkit shell LAB (run labkit to list the labs)")
-        }
+        None => text!("labkit shell LAB (run labkit to list the labs)"),
     };
     Failure::usage(message).next(next)
 }

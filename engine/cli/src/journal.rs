@@ -178,16 +178,11 @@ impl Journals {
         names.filter_map(|name| read_summary(&self.file(&name)).ok().map(|found| (name, found))).collect()
     }
 
-    /// Archives the current journal as `previous`. A journal without any steps is deleted. A damaged one is renamed,
-    /// and its new path returned.
-    pub fn archive(&self) -> io::Result<Option<PathBuf>> {
-        let mut damaged = None;
+    /// Archives the current journal as `previous`. A journal without any steps is deleted. A damaged one is renamed.
+    fn archive(&self) -> io::Result<()> {
         match self.current() {
-            CurrentJournal::Missing => return Ok(None),
-            CurrentJournal::Damaged(file) => {
-                damaged = Some(self.file("damaged"));
-                fs::rename(file, self.file("damaged"))?;
-            }
+            CurrentJournal::Missing => return Ok(()),
+            CurrentJournal::Damaged(file) => fs::rename(file, self.file("damaged"))?,
             CurrentJournal::Readable(found) if found.has_progress() => {
                 for number in (1..PREVIOUS_MAX).rev() {
                     rename_if_there(
@@ -202,7 +197,7 @@ impl Journals {
         for name in ["now", "before", "new"] {
             let _ = fs::remove_file(self.file(name));
         }
-        Ok(damaged)
+        Ok(())
     }
 
     /// Archives the current journal. Errors are only logged, because the lab must start or end in any case.
@@ -350,7 +345,7 @@ mod tests {
         let (_folder, journals) = journals();
         for count in [1, 0, 2, 3, 4, 5, 6] {
             journals.write(&journal(count)).unwrap();
-            assert_eq!(journals.archive().unwrap(), None);
+            journals.archive().unwrap();
             assert_eq!(journals.current(), CurrentJournal::Missing);
         }
         let kept = journals.all_previous().into_iter().map(|(name, found)| (name, found.answers));
@@ -360,8 +355,8 @@ mod tests {
         assert_eq!(kept.collect::<Vec<_>>(), expected);
 
         fs::write(journals.file("now"), "not json").unwrap();
-        let kept = journals.archive().unwrap().unwrap();
-        assert_eq!(fs::read(kept).unwrap(), b"not json");
+        journals.archive().unwrap();
+        assert_eq!(fs::read(journals.file("damaged")).unwrap(), b"not json");
         assert_eq!((journals.current(), journals.previous().unwrap().answers), (CurrentJournal::Missing, 6));
     }
 }

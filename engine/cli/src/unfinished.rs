@@ -39,9 +39,7 @@ pub fn describe_end(name: &str, found: &JournalSummary) -> Text {
         Some(EndReason::Idle) => {
             text!("{name} stopped automatically {ago}, after 12 hours of inactivity ({place})")
         }
-        Some(EndReason::Stopped) => {
-            text!("{name} was stopped {ago} ({place})")
-        }
+        Some(EndReason::Stopped) => text!("{name} was stopped {ago} ({place})"),
     }
 }
 

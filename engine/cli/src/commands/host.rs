@@ -67,8 +67,7 @@ impl Store for Disk {
     }
 
     fn write_submission(&self, file: &Path, text: &str) -> Result<(), Failure> {
-        let schema = schema("submission", file).filter(|_| file.ends_with(submit::FILE));
-        write(file, &(schema.map(|line| line + "\n").unwrap_or_default() + text), 0o666)
+        write_submission(file, text)
     }
 
     fn archived_journals(&self) -> Vec<SavedState> {
@@ -78,6 +77,12 @@ impl Store for Disk {
         });
         saved.collect()
     }
+}
+
+/// Writes a file of a submission. The main file names its schema for editors.
+pub(super) fn write_submission(file: &Path, text: &str) -> Result<(), Failure> {
+    let schema = schema("submission", file).filter(|_| file.ends_with(submit::FILE));
+    write(file, &(schema.map(|line| line + "\n").unwrap_or_default() + text), 0o666)
 }
 
 fn write(file: &Path, text: &str, mode: u32) -> Result<(), Failure> {

@@ -5,20 +5,18 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use labkit_lab::{MemoryFiles, Recorded, Text, load_submission, record, text};
 use labkit_live::arguments::LabSelector;
+use labkit_live::commands::submit;
 use labkit_live::layout::steps_and_answers;
 use labkit_live::protocol::replies::ExportedSubmission;
 use labkit_live::protocol::requests;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
 
-use super::new::schema;
+use super::host::write_submission;
 use crate::arguments::Global;
 use crate::control::{ask, select_lab};
 use crate::course;
-use crate::files::{cannot_write, create_parent, write_atomically};
 use crate::progress_bar::Progress;
-
-const SUBMISSION: &str = "submission.yaml";
 
 #[derive(Debug, Args)]
 pub struct RecordArguments {
@@ -47,7 +45,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
         let message = text!("an exam has no checks to record a solution for");
         return Err(Failure::usage(message).next(text!("to submit your work, run labkit submit")));
     }
-    let path = folder.join(target(arguments, lab.is_students_copy)?).join(SUBMISSION);
+    let path = folder.join(target(arguments, lab.is_students_copy)?).join(submit::FILE);
     if path.exists() && !arguments.force {
         let shown = path.display();
         let message = text!("{shown} already exists");
@@ -67,10 +65,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
         warnings.iter().for_each(|warning| screen.print_prose(screen.paint(Style::Yellow, warning)));
     }
     check_points(&recorded, arguments.wrong.is_some())?;
-    let head = schema("submission", &path).map(|line| line + "\n").unwrap_or_default();
-    let text = head + &recorded.submission.to_yaml();
-    let written = create_parent(&path).and_then(|()| write_atomically(&path, text.as_bytes(), 0o666));
-    written.map_err(|error| cannot_write(&path, &error))?;
+    write_submission(&path, &recorded.submission.to_yaml())?;
     print(screen, &path, &recorded, &warnings);
     Ok(Exit::Passed)
 }

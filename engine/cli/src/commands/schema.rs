@@ -10,7 +10,7 @@ use serde_json::json;
 
 use crate::arguments::Global;
 use crate::course;
-use crate::files::{cannot_create, cannot_write};
+use crate::files::write_file;
 
 #[derive(Debug, Args)]
 pub struct SchemaArguments {
@@ -27,16 +27,10 @@ pub fn run(screen: &Screen, global: &Global, arguments: &SchemaArguments) -> Out
         Some(out) => out.clone(),
         None => default_folder(global)?,
     };
-    let schemas = labkit_lab::schemas();
-    let files: Vec<(PathBuf, String)> =
-        schemas.iter().map(|(name, schema)| (folder.join(name), labkit_lab::schema_text(schema))).collect();
-    let stale: Vec<&(PathBuf, String)> =
-        files.iter().filter(|(path, text)| fs::read_to_string(path).ok().as_deref() != Some(text)).collect();
+    let mut stale = files(&folder);
+    stale.retain(|(path, text)| fs::read_to_string(path).ok().as_ref() != Some(text));
     if !arguments.check {
-        fs::create_dir_all(&folder).map_err(|error| cannot_create(&folder, &error))?;
-        for (path, text) in &stale {
-            fs::write(path, text).map_err(|error| cannot_write(path, &error))?;
-        }
+        stale.iter().try_for_each(|(path, text)| write_file(path, text))?;
     }
     let names: Vec<String> = stale.iter().map(|(path, _)| path.display().to_string()).collect();
     let (list, folder) = (names.join(", "), folder.display());
@@ -52,6 +46,17 @@ pub fn run(screen: &Screen, global: &Global, arguments: &SchemaArguments) -> Out
         screen.print_prose(text!("Wrote {list}"));
     }
     Ok(Exit::Passed)
+}
+
+/// Writes the schemas into a folder, and returns their paths.
+pub(super) fn write_all(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
+    files(folder).into_iter().map(|(path, text)| write_file(&path, text).map(|()| path)).collect()
+}
+
+/// Returns the path and the text of each schema.
+fn files(folder: &Path) -> Vec<(PathBuf, String)> {
+    let schemas = labkit_lab::schemas();
+    schemas.iter().map(|(name, schema)| (folder.join(name), labkit_lab::schema_text(schema))).collect()
 }
 
 /// Returns the schemas/ of the course. Without a course, returns the one beside the current lab, or in the current

@@ -1,6 +1,5 @@
 //! Tests grading a class in shards, as the pods of an Indexed Job do.
 
-use labkit_test_host::has;
 use serde_json::{Value, json};
 
 use crate::class::{HEAD, full_marks, read_vault, row, vault};
@@ -42,22 +41,12 @@ fn the_job_grades_one_shard_per_pod() {
 
 #[test]
 fn an_api_server_accepts_the_job_with_strict_validation() {
-    if !has("kubectl") {
-        return;
-    }
     let home = Home::new();
-    let (ready, _) = start(&home, "follow-one-pod");
-    let yaml = home.run(&[&JOB[..], &["3"]].concat()).exits_with(0).out;
-    let file = home.write("job.yaml", yaml);
-    let kubectl = |line: &str| crate::live::client(&ready, "kubectl", line);
-    let created = kubectl(&format!("create -f {} --validate=strict", file.display()));
-    assert_eq!(created.unwrap(), "job.batch/labkit-grade-kill-the-leader created\n");
-    let stored: Value =
-        serde_json::from_str(&kubectl("get job labkit-grade-kill-the-leader -o json").unwrap()).unwrap();
-    assert_eq!(
-        (&stored["spec"]["completions"], &stored["spec"]["backoffLimitPerIndex"]),
-        (&json!(3), &json!(2))
-    );
+    start(&home, "rest-by-curl");
+    home.write("job.yaml", home.run(&[&JOB[..], &["3"]].concat()).exits_with(0).out);
+    let stored = "--output=jsonpath={.spec.completions} {.spec.backoffLimitPerIndex}";
+    let created = home.run(&["kubectl", "create", "-f", "job.yaml", "--validate=strict", stored]);
+    assert_eq!(created.exits_with(0).out, "3 2");
 }
 
 #[test]

@@ -167,9 +167,7 @@ impl Injection {
                 let by = Offset::parse(text).map_err(Failure::usage)?;
                 json!({ "clockSkew": {"target": target, "by": by.to_string()} })
             }
-            Injection::ExpireCertificate { certificate } => {
-                json!({ "expireCertificate": certificate })
-            }
+            Injection::ExpireCertificate { certificate } => json!({ "expireCertificate": certificate }),
             Injection::SwapAuthority { certificate } => json!({ "swapAuthority": certificate }),
             Injection::WrongNames { certificate } => json!({ "wrongNames": certificate }),
         })
@@ -190,16 +188,12 @@ pub async fn run(screen: &Screen, lab: &dyn Client, verb: FaultVerb) -> Outcome 
     }
     let targets = affected.targets.join(", ");
     let text = match (verb, affected.id) {
-        (FaultVerb::Heal { .. }, _) if affected.targets.is_empty() => {
-            text!("There is no fault to heal.")
-        }
+        (FaultVerb::Heal { .. }, _) if affected.targets.is_empty() => text!("There is no fault to heal."),
         (FaultVerb::Heal { .. }, _) => text!("Healed: {targets}"),
         (FaultVerb::Stop { .. }, _) => {
             text!("Stopped {targets}. To start it again: labkit fault start {targets}")
         }
-        (FaultVerb::Start { .. }, _) => {
-            text!("Started {targets}.")
-        }
+        (FaultVerb::Start { .. }, _) => text!("Started {targets}."),
         (_, Some(id)) => text!("Injected a fault into {targets}. To heal it: labkit fault heal {id}"),
         (_, None) => Text::plain(targets),
     };

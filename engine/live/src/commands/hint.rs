@@ -32,9 +32,7 @@ pub fn page(screen: &Screen, hints: &Hints) -> Vec<String> {
         (true, 0) => {
             text!("There are no hints for the remaining checks. Run labkit check to see why they fail.")
         }
-        (false, 0) => {
-            text!("That was the last hint for now.")
-        }
+        (false, 0) => text!("That was the last hint for now."),
         (_, count) => text!("{count} more hint: labkit hint" | "{count} more hints: labkit hint"),
     };
     page.extend(screen.wrap("", more));

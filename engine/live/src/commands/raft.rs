@@ -124,9 +124,7 @@ fn print_waiting(screen: &Screen, view: &RaftView) {
 
 fn next(view: &RaftView, raft: Option<Raft>) -> Text {
     match (view.held, view.waiting.is_empty()) {
-        (false, _) if raft == Some(Raft::Release) => {
-            text!("Automatic message delivery has resumed.")
-        }
+        (false, _) if raft == Some(Raft::Release) => text!("Automatic message delivery has resumed."),
         (false, _) => text!("Messages are delivered automatically. To hold them: labkit raft hold"),
         (true, true) => text!(
             "No messages are pending, and time is paused. Send a request from another terminal (etcdctl --command-timeout=10m put a 1), \

@@ -54,9 +54,7 @@ fn no_request(audit_id: &str) -> Failure {
 /// Says why a packet cannot be explained.
 fn packet_failure(error: ExplainError) -> Failure {
     Failure::usage(match error {
-        ExplainError::NoPod(pod) => {
-            text!("there is no pod {pod} with an IP address")
-        }
+        ExplainError::NoPod(pod) => text!("there is no pod {pod} with an IP address"),
         ExplainError::UnknownHost(host) => text!("{host} is not an IP address, a service or a node"),
         ExplainError::NoClusterIp(service) => {
             text!("the service {service} has no cluster IP; use the address of a pod")

@@ -4,13 +4,14 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use include_dir::{Dir, include_dir};
-use labkit_lab::{Language, schema_text, schemas, text};
+use labkit_lab::{Language, text};
 use labkit_live::{Exit, Failure, Outcome, Screen};
 use serde_json::json;
 
 use super::template::{TemplateValues, write};
 use super::{LAB, new_folder, steps};
-use crate::files::{cannot_read, write_file};
+use crate::commands::schema;
+use crate::files::cannot_read;
 
 static COURSE: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/new-course");
 
@@ -45,21 +46,13 @@ pub fn course(screen: &Screen, arguments: &NewCourseArguments) -> Outcome {
     let of_course = [values.names, &[("@@NAME@@", name.as_str())]].concat();
     let mut written = write(&COURSE, &folder, &TemplateValues { names: &of_course, ..values })?;
     written.extend(write(&LAB, &folder.join(FIRST_LAB), &TemplateValues { names: &of_lab, ..values })?);
-    written.extend(write_schemas(&folder.join("schemas"))?);
+    written.extend(schema::write_all(&folder.join("schemas"))?);
     if screen.json {
         screen.print_json(&json!({"course": name, "folder": folder, "lab": FIRST_LAB, "files": written}));
         return Ok(Exit::Passed);
     }
     print_next_steps(screen, &folder);
     Ok(Exit::Passed)
-}
-
-fn write_schemas(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
-    let write = |(name, schema): (&str, serde_json::Value)| {
-        let path = folder.join(name);
-        write_file(&path, schema_text(&schema)).map(|()| path)
-    };
-    schemas().into_iter().map(write).collect()
 }
 
 fn print_next_steps(screen: &Screen, folder: &Path) {

@@ -5,7 +5,7 @@ use labkit_live::{Exit, Failure, Outcome, Screen};
 use serde_json::json;
 
 use crate::arguments::Global;
-use crate::files::{cannot_create, create_parent, write_file};
+use crate::files::write_file;
 
 pub fn translation(screen: &Screen, global: &Global, language: Language) -> Outcome {
     if language == Language::En {
@@ -16,7 +16,6 @@ pub fn translation(screen: &Screen, global: &Global, language: Language) -> Outc
     if path.symlink_metadata().is_ok() {
         return Err(Failure::usage(text!("{shown} already exists")));
     }
-    create_parent(&path).map_err(|error| cannot_create(&path, &error))?;
     write_file(&path, text::template(language))?;
     if screen.json {
         screen.print_json(&json!({ "language": language, "file": path }));

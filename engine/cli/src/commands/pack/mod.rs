@@ -9,9 +9,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use labkit_lab::page::{Page, Reader};
-use labkit_lab::{
-    Files, LabFolder, MemoryFiles, Text, decode, drill_files, load_lab, schema_text, schemas, text,
-};
+use labkit_lab::{Files, LabFolder, MemoryFiles, Text, decode, drill_files, load_lab, text};
 use labkit_live::{Exit, Failure, Outcome, Screen};
 use serde_json::json;
 
@@ -76,10 +74,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
     for (path, bytes) in &files.0 {
         write_file(&out.join("labs").join(path), bytes)?;
     }
-    let schemas = schemas();
-    for (name, schema) in &schemas {
-        write_file(&out.join("schemas").join(name), schema_text(schema))?;
-    }
+    let schemas = super::schema::write_all(&out.join("schemas"))?;
     if arguments.exam {
         chosen.iter().flat_map(|lab| exam::warnings(lab)).for_each(|warning| screen.warn(warning));
     }

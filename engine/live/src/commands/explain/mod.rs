@@ -32,13 +32,33 @@ pub enum ExplainVerb {
         "labkit explain schedule web",
         "labkit explain schedule coredns -n kube-system -o json",
     ]))]
-    Schedule(ExplainScheduleArguments),
+    Schedule {
+        /// Name of the pod.
+        #[arg(value_name = "POD")]
+        pod: String,
+        /// Namespace of the pod.
+        #[arg(short, long, value_name = "NAMESPACE", default_value = "default")]
+        namespace: String,
+        /// The output format, as in kubectl. `-o json` is equivalent to --json.
+        #[arg(short, long, value_enum, value_name = "FORMAT")]
+        output: Option<ExplainFormat>,
+    },
     /// Show the rules and policies that apply to the next packet from a pod.
     #[command(after_help = examples(&[
         "labkit explain packet client web:80",
         "labkit explain packet shop/web 10.96.0.10:53 --udp",
     ]))]
-    Packet(ExplainPacketArguments),
+    Packet {
+        /// The pod that sends the packet, as NAME or NAMESPACE/NAME.
+        #[arg(value_name = "FROM")]
+        packet_from: String,
+        /// The destination service, node or IP address, followed by a port.
+        #[arg(value_name = "TO:PORT")]
+        packet_to: String,
+        /// Use UDP instead of TCP.
+        #[arg(long)]
+        udp: bool,
+    },
     /// Show what the API server decided about a request.
     ///
     /// Shows the user, the authorization decision, the result of each admission plugin, and the revision that the
@@ -48,40 +68,11 @@ pub enum ExplainVerb {
         "labkit explain request",
         "labkit explain request 5d0c0a5e-1f0a-4c39-9a5b-2a0b1f8f3d11",
     ]))]
-    Request(ExplainRequestArguments),
-}
-
-#[derive(Debug, Args)]
-pub struct ExplainScheduleArguments {
-    /// Name of the pod.
-    #[arg(value_name = "POD")]
-    pub pod: String,
-    /// Namespace of the pod.
-    #[arg(short, long, value_name = "NAMESPACE", default_value = "default")]
-    pub namespace: String,
-    /// The output format, as in kubectl. `-o json` is equivalent to --json.
-    #[arg(short, long, value_enum, value_name = "FORMAT")]
-    pub output: Option<ExplainFormat>,
-}
-
-#[derive(Debug, Args)]
-pub struct ExplainPacketArguments {
-    /// The pod that sends the packet, as NAME or NAMESPACE/NAME.
-    #[arg(value_name = "FROM")]
-    pub packet_from: String,
-    /// The destination service, node or IP address, followed by a port.
-    #[arg(value_name = "TO:PORT")]
-    pub packet_to: String,
-    /// Use UDP instead of TCP.
-    #[arg(long)]
-    pub udp: bool,
-}
-
-#[derive(Debug, Args)]
-pub struct ExplainRequestArguments {
-    /// Audit ID of the request.
-    #[arg(value_name = "AUDIT-ID")]
-    pub audit_id: Option<String>,
+    Request {
+        /// Audit ID of the request.
+        #[arg(value_name = "AUDIT-ID")]
+        audit_id: Option<String>,
+    },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -91,13 +82,12 @@ pub enum ExplainFormat {
 
 pub async fn run(screen: &Screen, cluster: &dyn Client, verb: ExplainVerb) -> Outcome {
     match verb {
-        ExplainVerb::Schedule(pod) => {
-            let screen = screen.with_json(screen.json || pod.output.is_some());
-            schedule::run(&screen, cluster, &pod.namespace, &pod.pod).await
+        ExplainVerb::Schedule { pod, namespace, output } => {
+            schedule::run(&screen.with_json(screen.json || output.is_some()), cluster, &namespace, &pod).await
         }
-        ExplainVerb::Packet(packet) => {
-            packet::run(screen, cluster, &packet.packet_from, &packet.packet_to, packet.udp).await
+        ExplainVerb::Packet { packet_from, packet_to, udp } => {
+            packet::run(screen, cluster, &packet_from, &packet_to, udp).await
         }
-        ExplainVerb::Request(request) => request::run(screen, cluster, request.audit_id.as_deref()).await,
+        ExplainVerb::Request { audit_id } => request::run(screen, cluster, audit_id.as_deref()).await,
     }
 }

@@ -79,9 +79,7 @@ fn policy(step: &PolicyStep) -> Text {
 fn outcome(report: &PacketReport) -> Text {
     let (address, port) = (report.arrived.destination, report.arrived.port);
     match report.outcome {
-        PacketOutcome::Accepted => {
-            text!("{address} accepts the connection.")
-        }
+        PacketOutcome::Accepted => text!("{address} accepts the connection."),
         PacketOutcome::PortClosed => {
             text!("Connection refused: nothing is listening on port {port} of {address}.")
         }
@@ -89,9 +87,7 @@ fn outcome(report: &PacketReport) -> Text {
         PacketOutcome::PortRejected => {
             text!("Connection refused: the service at {address} has no port {port}.")
         }
-        PacketOutcome::DroppedByRule => {
-            text!("No response: a rule drops the packet.")
-        }
+        PacketOutcome::DroppedByRule => text!("No response: a rule drops the packet."),
         PacketOutcome::DroppedByPolicy => text!("No response: a network policy drops the packet."),
         PacketOutcome::NoRoute => text!("No route to host: the address {address} is not in use."),
         PacketOutcome::Lost => {

@@ -37,9 +37,7 @@ fn summary(decision: &Decision) -> Text {
     let tied = feasible.iter().filter(|node| Some(node.total) == best).count();
     match (feasible.len(), tied) {
         (1, _) => text!("{pod} → {chosen}, the only node that can run it"),
-        (_, 1) => {
-            text!("{pod} → {chosen}, which has the highest score")
-        }
+        (_, 1) => text!("{pod} → {chosen}, which has the highest score"),
         _ => text!("{pod} → {chosen}, chosen at random among the {tied} nodes with the highest score"),
     }
 }
