@@ -57,15 +57,13 @@ fn a_read_only_folder_is_reported() {
     let folder = read_only(&home);
     home.run(&["new", "course", "notes"]).exits_with(0);
     let inside = folder.join("x").display().to_string();
-    let cases: [&[&str]; 5] = [
+    let cases: &[&[&str]] = &[
         &["run", "kill-the-leader", "--report", &inside],
         &["schema", "--out", &inside],
         &["new", "lab", "mine", "--dir", &inside],
-        &["pack", "--student", "--out", &inside],
+        &["pack", "--student", "--course", "notes", "--out", &inside],
         #[cfg(feature = "book")]
         &["book", "build", "--course", "notes", "--out", &inside],
-        #[cfg(not(feature = "book"))]
-        &["schema", "--out", &inside],
     ];
     for words in cases {
         home.run(words).exits_with(2).err_has(&[&*folder.to_string_lossy(), "error: cannot"]);

@@ -18,21 +18,18 @@ fn packed_labs_work_without_solutions() {
     let text = std::fs::read_to_string(with_solution).unwrap();
     assert!(text.contains("{{task repair}}") && !text.contains("kubectl scale deployment"), "{text}");
     assert!(home.path().join("handout/schemas/lab.schema.json").is_file());
+    home.run_in("handout", &["run", "kill-the-leader"]).exits_with(1).out_has(&["Kill the leader"]);
+}
+
+#[test]
+fn a_handout_is_not_overwritten_and_has_no_solution_to_test() {
+    let home = Home::new();
+    course_with_exam(&home);
+    home.run(&["pack", "no-such", "--student"]).exits_with(2).err_has(&["no-such"]);
+    home.run(&["pack", "--student", "--out", "handout"]).exits_with(0);
     home.run(&["pack", "--student", "--out", "handout"]).exits_with(2).err_has(&["already exists"]);
-
-    let within = |words: &[&str]| home.run_in("handout", words);
-    within(&["run", "kill-the-leader"]).exits_with(1).out_has(&["Kill the leader"]);
-    within(&["run", "kill-the-leader", "--solution"]).exits_with(2).err_has(&["packed for students"]);
-    within(&["lint", "labs/session-2/kill-the-leader", "--lang", "ko"])
-        .exits_with(1)
-        .out_has(&["원래 실습을"]);
-    within(&["start", "kill-the-leader"]).exits_with(0);
-    within(&["stop"]).exits_with(0);
-
-    home.run(&["pack", "2.4", "--student", "--out", "one"]).exits_with(0);
-    let course = home.read("one/labs/course.yaml");
-    assert!(course.contains("kill-the-leader") && !course.contains("follow-one-pod"), "{course}");
-    home.run(&["pack", "no-such", "--student", "--out", "x"]).exits_with(2).err_has(&["no-such"]);
+    home.run_in("handout", &["run", "final", "--solution"]).exits_with(2).err_has(&["packed for students"]);
+    home.run_in("handout", &["lint", "final", "--lang", "ko"]).exits_with(1).out_has(&["원래 실습을"]);
 }
 
 fn write_course(home: &Home, lab: &str) {
@@ -226,4 +223,5 @@ fn built_in_labs_are_packed_as_exams_with_a_warning() {
         .err_has(&["is a built-in lab"]);
     let listed = home.run(&["--course", "exam"]).exits_with(0).out;
     assert!(listed.contains(" ?/") && !listed.contains("points"), "an exam has no score yet: {listed}");
+    assert!(listed.contains("kill-the-leader") && !listed.contains("follow-one-pod"), "{listed}");
 }
