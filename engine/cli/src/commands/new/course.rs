@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use include_dir::{Dir, include_dir};
 use labkit_lab::{Language, text};
-use labkit_live::{Exit, Failure, Outcome, Screen};
+use labkit_live::{Exit, Outcome, Screen};
 use serde_json::json;
 
 use super::template::{TemplateValues, write};
