@@ -248,7 +248,7 @@ impl ClassReport {
     /// Formats the results as Markdown, with a table of students and a table of checks.
     pub fn to_markdown(&self, language: Language) -> String {
         let [student, points, result, check] =
-            [text!("Student"), text!("points"), text!("Result"), text!("Check")]
+            [text!("Student"), text!("points", context = "column"), text!("Result"), text!("Check")]
                 .map(|word| word.in_language(language));
         let mut out = format!("# {}\n\n", escaped(self.title.for_language(language)));
         let _ = writeln!(out, "| {student} | {points} | {result} | |\n|---|---:|---|---|");

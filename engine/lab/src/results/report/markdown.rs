@@ -21,12 +21,8 @@ impl Report {
             let _ =
                 writeln!(out, "> {}: {}\n", word(text!("warning")), escaped(warning.for_language(language)));
         }
-        let _ = writeln!(
-            out,
-            "| {} | {} | {points} |\n|---|---|---:|",
-            word(text!("Check")),
-            word(text!("Result"))
-        );
+        let columns = [text!("Check"), text!("Result"), text!("points", context = "column")].map(word);
+        let _ = writeln!(out, "| {} |\n|---|---|---:|", columns.join(" | "));
         for (_, check) in self.checks() {
             let title = escaped(check.title.for_language(language));
             let (mark, verdict) = (check.verdict.mark(), check.verdict.word(language));
