@@ -30,6 +30,12 @@ async function usage() {
   return usages.sort((one, other) => other.megabytes - one.megabytes)[0];
 }
 
+test("the module is a download of at most 10 MB", (context) => {
+  const { size } = fs.statSync(`${process.env.CARGO_TARGET_DIR ?? "target"}/engine.wasm.gz`);
+  context.diagnostic(`the module has ${size} bytes`);
+  assert.ok(size <= 10_000_000);
+});
+
 test("a page without a running lab loads at most 500 kB", async (context) => {
   const files = fs.readdirSync(SITE, { recursive: true, encoding: "utf8" });
   const sizeOf = (/** @type {string} */ path) => fs.statSync(`${SITE}/${path}`, { throwIfNoEntry: false })?.size ?? 0;
