@@ -98,12 +98,15 @@ fn remove_omitted_chapters(source: &Path, built: &Path) -> Result<(), BookError>
     for path in list_files(source)? {
         let folders =
             Vec::from_iter(path.ancestors().skip(1).filter(|folder| !folder.as_os_str().is_empty()));
-        let copy = built.join(&path);
-        if copy.is_file() && folders.last().is_some_and(|top| !custom_course::has_student_chapters(top)) {
-            fs::remove_file(&copy).map_err(cannot_write(&copy))?;
-            // This fails for a folder that contains other files, which must be kept.
-            let _ = folders.iter().try_for_each(|folder| fs::remove_dir(built.join(folder)));
+        if folders.last().is_none_or(|top| custom_course::has_student_chapters(top)) {
+            continue;
         }
+        let copy = built.join(&path);
+        if copy.is_file() {
+            fs::remove_file(&copy).map_err(cannot_write(&copy))?;
+        }
+        // This fails for a folder that contains other files, which must be kept.
+        let _ = folders.iter().try_for_each(|folder| fs::remove_dir(built.join(folder)));
     }
     Ok(())
 }
