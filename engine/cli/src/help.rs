@@ -7,8 +7,7 @@ use labkit_lab::text;
 use labkit_live::help::{self, EarlyOptions};
 use labkit_live::{Exit, Failure, Screen};
 
-use crate::arguments::Arguments;
-use crate::commands::etcd;
+use crate::commands::{Arguments, etcd};
 use crate::terminal::{self, language};
 
 /// Parses the command line. Returns `Err` if help was printed or the command line is wrong.

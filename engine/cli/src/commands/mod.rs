@@ -27,16 +27,27 @@ mod tour;
 mod up;
 mod watch;
 
-use clap::Subcommand;
+use clap::{Parser, Subcommand};
 use labkit_live::arguments::LabSelector;
 use labkit_live::commands::{HostCommand, LabCommand};
 use labkit_live::help::examples;
 use labkit_live::{Outcome, Screen};
 
-use crate::arguments::Arguments;
+use crate::arguments::Global;
 use crate::control::block_on;
 use host::ThisComputer;
 use new::NewCommand;
+
+/// Hands-on labs for learning Kubernetes internals. Use kubectl and etcdctl against a control plane that boots
+/// in milliseconds.
+#[derive(Debug, Parser)]
+#[command(name = "labkit", version, disable_help_subcommand = false, infer_subcommands = false)]
+pub struct Arguments {
+    #[command(flatten)]
+    pub global: Global,
+    #[command(subcommand)]
+    pub command: Option<Command>,
+}
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
