@@ -7,7 +7,7 @@ use std::process::Stdio;
 use crate::home::{Home, interrupt, send_signal, wait_for};
 use crate::live::start;
 use crate::playground::Playground;
-use labkit_test_host::{has, isolated};
+use labkit_test_host::{has, isolated, skip};
 use nix::sys::signal::Signal;
 
 #[test]
@@ -149,6 +149,53 @@ fn up_runs_on_the_external_etcd_of_a_kubeadm_file() {
     etcd.wait().unwrap();
     let gone = home.run(&["up", "--config", "kubeadm.yaml", "--nodes", "0"]).exits_with(1);
     assert!(gone.err.contains(&format!("on the etcd at {client}")), "{}", gone.err);
+}
+
+/// An example from a lecture. It names an external etcd that does not exist on this computer.
+const TEXTBOOK: &str = r#"apiVersion: kubeadm.k8s.io/v1beta3
+kind: ClusterConfiguration
+metadata:
+  name: ha-cluster
+kubernetesVersion: v1.28.0
+controlPlaneEndpoint: "k8s-api.example.com:6443"
+etcd:
+  external:
+    endpoints:
+    - https://etcd1.example.com:2379
+    - https://etcd2.example.com:2379
+    - https://etcd3.example.com:2379
+    caFile: /etc/kubernetes/pki/etcd/ca.crt
+    certFile: /etc/kubernetes/pki/apiserver-etcd-client.crt
+    keyFile: /etc/kubernetes/pki/apiserver-etcd-client.key
+networking:
+  serviceSubnet: "10.96.0.0/12"
+  podSubnet: "10.244.0.0/16"
+apiServer:
+  extraArgs:
+    audit-log-maxage: "30"
+    audit-log-maxbackup: "3"
+    audit-log-maxsize: "100"
+    audit-log-path: /var/log/audit.log
+  certSANs:
+  - "k8s-api.example.com"
+  - "10.0.0.100"
+controllerManager:
+  extraArgs:
+    bind-address: "0.0.0.0"
+scheduler:
+  extraArgs:
+    bind-address: "0.0.0.0"
+"#;
+
+#[test]
+fn up_boots_the_kubeadm_file_of_a_textbook() {
+    if Path::new("/etc/kubernetes/pki").exists() {
+        return skip("this computer has the certificates that the file names");
+    }
+    let home = Home::new();
+    home.write("kubeadm.yaml", TEXTBOOK);
+    let cluster = Playground::start(&home, &["--config", "kubeadm.yaml", "--control-plane", "--nodes", "0"]);
+    assert_eq!(cluster.ready["components"][0], "etcd × 3", "{}", cluster.ready);
 }
 
 #[test]
