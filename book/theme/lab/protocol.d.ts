@@ -208,7 +208,7 @@ export type CheckView = {
 /** Result of a check. */
 export type Verdict = "passed" | "failed" | "skipped" | "notYet" | "soFar";
 
-/** The expected and the actual value of a check in one language. */
+/** The expected and the actual value of a check, and its error, in one language. */
 export type Values = { expected: string; actual: string; error?: string | null };
 
 export type ShownValues = { expected: boolean; actual: boolean };
