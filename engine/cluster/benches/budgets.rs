@@ -24,10 +24,10 @@ struct Budget {
 
 /// The budgets are for the `release` profile on x86-64. Lower a budget when a change makes its work cheaper.
 const BUDGETS: [Budget; 4] = [
-    Budget { name: "boot", times: 1, thousand_instructions: 171_500, allocations: 99_000 },
-    Budget { name: "idle-minute", times: 2, thousand_instructions: 139_000, allocations: 42_300 },
-    Budget { name: "pod", times: 30, thousand_instructions: 10_300, allocations: 7_650 },
-    Budget { name: "request", times: 200, thousand_instructions: 592, allocations: 300 },
+    Budget { name: "boot", times: 1, thousand_instructions: 137_300, allocations: 99_000 },
+    Budget { name: "idle-minute", times: 2, thousand_instructions: 101_600, allocations: 40_400 },
+    Budget { name: "pod", times: 30, thousand_instructions: 8_280, allocations: 7_600 },
+    Budget { name: "request", times: 200, thousand_instructions: 461, allocations: 300 },
 ];
 
 fn main() -> ExitCode {
