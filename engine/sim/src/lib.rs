@@ -2,7 +2,7 @@
 //! This crate does not depend on Kubernetes.
 //!
 //! - [`world`]: [`World`], the handle to a simulation, and [`run`], which creates a runtime and a world.
-//! - `stepped`: [`Stepped`], a live world for hosts without threads.
+//! - `stepped`: [`Stepped`], a live world for hosts without threads. `aside`: work in a second world.
 //! - [`clock`]: [`Clock`], the only source of time, with fast-forward and date shifts. [`Pace`] selects virtual or real
 //!   time. `date_shift`: long times, in which all machines are suspended.
 //! - [`seed`]: [`Seed`], the only source of randomness, with named streams.
@@ -18,6 +18,7 @@
 //! Invariants: a world runs on one thread, on a current-thread runtime. Virtual pace uses neither the host's clock nor
 //! other threads. Faults act on links, components, disks and clocks. Components contain no code for faults.
 
+mod aside;
 pub mod clock;
 mod date_shift;
 pub mod disk;

@@ -1,11 +1,13 @@
 //! A live world whose host lets time pass in steps, for example from the event loop of a browser. It needs no threads and
 //! never sleeps.
 
+use std::cell::RefCell;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
 use tokio::runtime::Runtime;
 
+use crate::aside::Aside;
 use crate::clock::Pace;
 use crate::world::{self, World};
 
@@ -13,30 +15,47 @@ use crate::world::{self, World};
 pub struct Stepped {
     world: World,
     runtime: Runtime,
+    asides: RefCell<Vec<Aside>>,
 }
 
 impl Stepped {
     /// Creates a world whose component `driver` starts with the task that `body` returns.
     pub fn new(seed: u64, secret: u64, body: impl FnOnce(World) -> BoxFuture<'static, ()>) -> Stepped {
-        let runtime = world::runtime(Pace::Stepped);
+        Stepped::in_pace(Pace::Stepped, seed, secret, body)
+    }
+
+    pub(crate) fn in_pace(
+        pace: Pace,
+        seed: u64,
+        secret: u64,
+        body: impl FnOnce(World) -> BoxFuture<'static, ()>,
+    ) -> Stepped {
+        let runtime = world::runtime(pace);
         let in_runtime = runtime.enter();
-        let world = World::with_secret(Pace::Stepped, seed, secret);
+        let world = World::with_secret(pace, seed, secret);
         world.component("driver").spawn(body(world.clone()));
         drop(in_runtime);
-        Stepped { world, runtime }
+        Stepped { world, runtime, asides: RefCell::default() }
     }
 
     /// Lets `by` pass unless the clock is frozen, and returns when no task can run.
     ///
-    /// Returns true while a fast-forward or accelerated work is in progress. The host should then take the next step at
-    /// once. Each such step adds at most one second, so that the host stays responsive.
+    /// Returns true while a fast-forward, accelerated work or work in a second world is in progress. The host should
+    /// then take the next step at once. Each such step adds at most one second, so that the host stays responsive.
     pub fn step(&self, by: Duration) -> bool {
-        self.runtime.block_on(async {
-            self.world.wait_until_idle(0).await;
-            self.world.clock().step(by).await;
-            self.world.wait_until_idle(0).await;
-            self.world.clock().is_skipping()
-        })
+        let (mut asides, clock) = (self.asides.borrow_mut(), self.world.clock());
+        asides.retain_mut(Aside::advance);
+        self.runtime.block_on(self.world.wait_until_idle(0));
+        asides.extend(self.world.jobs().begin());
+        // A fast-forward waits for the second world, as it does in wall pace.
+        if asides.is_empty() || !clock.is_skipping() {
+            self.runtime.block_on(async {
+                clock.step(by).await;
+                self.world.wait_until_idle(0).await;
+            });
+        }
+        asides.extend(self.world.jobs().begin());
+        clock.is_skipping() || !asides.is_empty()
     }
 }
 

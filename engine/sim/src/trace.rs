@@ -245,6 +245,13 @@ impl Trace {
         older.chain(recent).map(|(stored, id)| stored.record(id)).collect()
     }
 
+    /// Returns a record, unless it is old enough to be dropped or thinned out.
+    pub fn recent(&self, id: RecordId) -> Option<Record> {
+        let State { records, last_id, .. } = &*self.locked();
+        let later = usize::try_from(last_id.checked_sub(id)?).ok()?;
+        records.iter().nth_back(later).map(|stored| stored.record(id))
+    }
+
     /// Returns all records that the trace still has, oldest first.
     pub fn records(&self) -> Vec<Record> {
         self.since(0)

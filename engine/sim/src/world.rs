@@ -9,6 +9,7 @@ use std::sync::{Arc, Mutex, OnceLock};
 use futures::FutureExt;
 use futures::future::LocalBoxFuture;
 
+use crate::aside::{Aside, Jobs};
 use crate::clock::{Clock, Pace};
 use crate::disk::Disk;
 use crate::log::LogSink;
@@ -36,6 +37,7 @@ struct Inner {
     races: Mutex<Races>,
     /// Number of polls of component tasks.
     polls: AtomicU64,
+    jobs: Jobs,
 }
 
 /// A random generator for one draw from a series. See [`World::draw`].
@@ -103,12 +105,23 @@ fn block_on<'a>(
     secret: u64,
     body: Box<dyn FnOnce(World) -> LocalBoxFuture<'a, ()> + 'a>,
 ) {
-    runtime(pace).block_on(async {
-        let world = World::with_secret(pace, seed, secret);
+    let runtime = runtime(pace);
+    let world = runtime.block_on(async { World::with_secret(pace, seed, secret) });
+    let mut driver = std::pin::pin!(async {
         let body = body(world.clone());
         world.component("driver").run(body).await;
         world.end().await;
     });
+    let mut is_interrupted = async || {
+        tokio::select! {
+            biased;
+            () = &mut driver => false,
+            () = world.jobs().added() => true,
+        }
+    };
+    while runtime.block_on(is_interrupted()) {
+        world.jobs().begin().into_iter().for_each(Aside::finish);
+    }
 }
 
 pub(crate) fn runtime(pace: Pace) -> tokio::runtime::Runtime {
@@ -134,8 +147,8 @@ impl World {
         let network = Network::new(seed.stream("network"), trace.clone());
         let (network, registry, series) = (OnceLock::from(network), Mutex::default(), Mutex::default());
         let polls = AtomicU64::new(0);
-        let races = Mutex::default();
-        let inner = Inner { clock, seed, secret, trace, network, registry, series, races, polls };
+        let (races, jobs) = Default::default();
+        let inner = Inner { clock, seed, secret, trace, network, registry, series, races, polls, jobs };
         World { inner: Arc::new(inner) }
     }
 
@@ -260,6 +273,10 @@ impl World {
             let alone = self.inner.polls.load(Ordering::Relaxed) == before + own_polls;
             (idle_rounds, rounds) = (if alone { idle_rounds + 1 } else { 0 }, rounds + 1);
         }
+    }
+
+    pub(crate) fn jobs(&self) -> &Jobs {
+        &self.inner.jobs
     }
 
     pub(crate) fn count_poll(&self) {
