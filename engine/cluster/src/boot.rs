@@ -3,6 +3,7 @@
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, OnceLock};
+use std::time::Duration;
 
 use futures::future::BoxFuture;
 use k8s_openapi::api::core::v1::Node;
@@ -15,18 +16,26 @@ use labkit_network::cloud::UNINITIALIZED;
 use labkit_node::{Machine, NodeConfig};
 use labkit_pki::Authority;
 use labkit_scheduler::Decisions;
-use labkit_sim::{Pace, World};
+use labkit_sim::{Pace, SignedDuration, World};
 use labkit_text::text;
+use tokio::time::Instant;
 
 use crate::balancer::Balancer;
 use crate::cluster::{BOOT_MAX, BootError, Cluster, EXTERNAL_ETCD_MAX, Inner, admin_kubeconfig};
 use crate::control_plane::{self, Caller, ControlPlane, EtcdPeers, kubeadm};
+use crate::image::ClusterImage;
 use crate::layout::node_configs;
 use crate::pod_network::PodNetwork;
 use crate::pod_stores::PodStores;
 use crate::spec::{ClusterSpec, SpecProblem};
 use crate::target::Target;
 use crate::{add_on, cloud, dns, ingress, metrics_server, node_plugins, policy_agent, process};
+
+/// How long a copy waits for its pods.
+const COPY_READY_MAX: Duration = Duration::from_secs(120);
+
+/// The time in which endpoints and the rules of nodes follow a pod that has become ready.
+const COPY_SETTLES: Duration = Duration::from_secs(2);
 
 impl Cluster {
     /// Starts the components of `spec` and waits until etcd has a leader, the API servers serve and the nodes are
@@ -44,48 +53,7 @@ impl Cluster {
             if !problems.is_empty() {
                 return Err(BootError::Spec(problems));
             }
-            let control_plane = ControlPlane::new(world, spec);
-            let etcd = match external {
-                Some(_) => None,
-                None => Some(Etcd::boot(world, etcd_config(spec)).await),
-            };
-            let machines = machines(world, spec);
-            let booted = targets(spec, etcd.as_ref());
-            let authority = Authority::new(world, "kubernetes");
-            let kubectl = spec.control_plane.as_ref().map(|_| kubectl(&authority, world));
-            let inner = Inner {
-                world: world.clone(),
-                spec: spec.clone(),
-                etcd,
-                authority,
-                kubectl,
-                kubeconfig: OnceLock::new(),
-                files_of_steps: OnceLock::new(),
-                balancer: Balancer::default(),
-                machines,
-                decisions: Decisions::default(),
-                requests: RequestReports::default(),
-                control_plane,
-                pod_stores: PodStores::default(),
-                cloud: cloud::create(spec),
-                booted,
-                state_changes: Mutex::default(),
-                #[cfg(feature = "edge")]
-                serving: Mutex::default(),
-                held: Mutex::default(),
-                session_observer: OnceLock::new(),
-            };
-            let cluster = Cluster { inner: Arc::new(inner) };
-            for machine in cluster.inner.machines.values() {
-                if spec.control_plane.is_some() || world.clock().pace() != Pace::Virtual {
-                    machine.keep_journal();
-                }
-                machine.set_cluster_access(Arc::new(PodNetwork { cluster: Arc::downgrade(&cluster.inner) }));
-            }
-            control_plane::write_files(&cluster.inner);
-            if let Some(etcd) = cluster.inner.etcd.as_ref().filter(|_| spec.control_plane.is_some()) {
-                etcd.set_peer_handshake(Box::new(EtcdPeers::new(&cluster.inner)));
-            }
+            let cluster = Cluster::create(world, spec, None).await;
             for target in &cluster.inner.booted {
                 if spec.control_plane.is_some() && matches!(target, Target::Etcd(_)) {
                     let certificates = &cluster.inner.control_plane.certificates;
@@ -103,10 +71,7 @@ impl Cluster {
                     process::start(&cluster, target).await?;
                 }
             }
-            if spec.api_server.as_ref().is_some_and(|spec| spec.replicas > 1) {
-                let checks = cluster.inner.balancer.clone().check_health();
-                world.component("loadBalancerHealth").spawn(checks);
-            }
+            cluster.start_health_checks();
             let ready = tokio::time::timeout(BOOT_MAX, cluster.nodes_ready()).await;
             ready.map_err(|_| BootError::NotReady("the nodes".to_owned()))?;
             cluster.wait_for_leaders().await;
@@ -154,6 +119,110 @@ impl Cluster {
             }
             Ok(cluster)
         })
+    }
+
+    /// Boots a copy of a cluster, and waits until as many pods are ready as were in the original. What is broken in the
+    /// original is broken in the copy, so a component that does not start is no error.
+    pub fn boot_copy<'a>(world: &'a World, image: &'a ClusterImage) -> BoxFuture<'a, Cluster> {
+        Box::pin(async move {
+            world
+                .clock()
+                .shift_date(image.date.duration_since(world.clock().now()) + SignedDuration::from_secs(1));
+            let (cluster, spec) = (Cluster::create(world, &image.spec, Some(image)).await, &image.spec);
+            for target in &cluster.inner.booted {
+                if image.down.contains(target) {
+                    process::end(&cluster, target).await;
+                    world.network().set_down(&target.component(), true);
+                    cluster.log_state(target);
+                } else if !matches!(target, Target::Node(_)) {
+                    let _ = tokio::time::timeout(BOOT_MAX, process::start(&cluster, target)).await;
+                }
+            }
+            cluster.start_health_checks();
+            if spec.network.as_ref().is_some_and(|network| network.policies) {
+                let nodes = cluster.inner.machines.keys();
+                nodes
+                    .filter(|node| !image.down.contains(&Target::Node((*node).clone())))
+                    .for_each(|node| policy_agent::start(&cluster, node));
+            }
+            if spec.cloud.is_none() && spec.network.as_ref().is_some_and(|network| network.load_balancers) {
+                cluster.start_load_balancers();
+            }
+            let deadline = Instant::now() + COPY_READY_MAX;
+            while cluster.ready_pods() < image.ready_pods && Instant::now() < deadline {
+                tokio::time::sleep(COPY_SETTLES).await;
+            }
+            tokio::time::sleep(COPY_SETTLES).await;
+            cluster
+        })
+    }
+
+    /// Starts etcd, and creates the machines with their files.
+    async fn create(world: &World, spec: &ClusterSpec, image: Option<&ClusterImage>) -> Cluster {
+        let control_plane = ControlPlane::new(world, spec);
+        let etcd = match spec.etcd.as_ref().and_then(|etcd| etcd.external.as_ref()) {
+            Some(_) => None,
+            None => Some(Etcd::boot_from(world, etcd_config(spec), image.map(|image| &image.store)).await),
+        };
+        let machines = machines(world, spec);
+        let booted = targets(spec, etcd.as_ref());
+        let authority = match image.map(|image| &image.authority) {
+            Some((certificate, key)) => Authority::load(world, certificate, key).expect("a CA wrote them"),
+            None => Authority::new(world, "kubernetes"),
+        };
+        let kubectl = spec.control_plane.as_ref().map(|_| kubectl(&authority, world));
+        let inner = Inner {
+            world: world.clone(),
+            spec: spec.clone(),
+            etcd,
+            authority,
+            kubectl,
+            kubeconfig: OnceLock::new(),
+            files_of_steps: OnceLock::new(),
+            balancer: Balancer::default(),
+            machines,
+            decisions: Decisions::default(),
+            requests: RequestReports::default(),
+            control_plane,
+            pod_stores: PodStores::default(),
+            cloud: cloud::create(spec),
+            booted,
+            state_changes: Mutex::default(),
+            #[cfg(feature = "edge")]
+            serving: Mutex::default(),
+            held: Mutex::default(),
+            session_observer: OnceLock::new(),
+        };
+        let cluster = Cluster { inner: Arc::new(inner) };
+        for machine in cluster.inner.machines.values() {
+            if spec.control_plane.is_some() || world.clock().pace() != Pace::Virtual {
+                machine.keep_journal();
+            }
+            machine.set_cluster_access(Arc::new(PodNetwork { cluster: Arc::downgrade(&cluster.inner) }));
+        }
+        match image {
+            Some(image) => cluster.start_from(image),
+            None => control_plane::write_files(&cluster.inner),
+        }
+        if let Some(etcd) = cluster.inner.etcd.as_ref().filter(|_| spec.control_plane.is_some()) {
+            etcd.set_peer_handshake(Box::new(EtcdPeers::new(&cluster.inner)));
+        }
+        cluster
+    }
+
+    fn start_from(&self, image: &ClusterImage) {
+        self.inner.machines.iter().for_each(|(name, machine)| machine.start_from(&image.machines[name]));
+        self.inner.control_plane.start_from(&image.control_plane);
+        if let (Some(cloud), Some(state)) = (&self.inner.cloud, &image.cloud) {
+            cloud.state().clone_from(state);
+        }
+    }
+
+    fn start_health_checks(&self) {
+        if self.spec().api_server.as_ref().is_some_and(|spec| spec.replicas > 1) {
+            let checks = self.inner.balancer.clone().check_health();
+            self.world().component("loadBalancerHealth").spawn(checks);
+        }
     }
 
     /// Creates the default storage class. It needs the controller manager's flag `enable-hostpath-provisioner`.

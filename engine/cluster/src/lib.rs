@@ -2,6 +2,7 @@
 //!
 //! - [`spec`]: [`ClusterSpec`], the field `cluster` of a lab file.
 //! - [`cluster`]: [`Cluster`], which gives access to the components. `boot`: starts them.
+//! - [`image`]: [`ClusterImage`], from which a copy of a cluster boots in another world.
 //! - [`target`]: [`Target`], a component by the name that faults and steps use.
 //! - `layout`: the nodes, their addresses and the components on each, computed from the spec.
 //! - [`process`]: starts and stops single components. `states`: the log of their states.
@@ -39,6 +40,7 @@ mod control_plane;
 mod dns;
 mod explain;
 pub mod faults;
+pub mod image;
 mod ingress;
 mod kubeconfig;
 mod kubelet_ports;
@@ -67,6 +69,7 @@ pub use cluster::{BootError, Cluster, ComponentInfo, LocalNodePort};
 pub use control_plane::flag_files::{names_a_file, with_referenced_files};
 pub use explain::{ExplainError, PacketOutcome, PacketReport};
 pub use faults::{Fault, FaultError, InjectedFault};
+pub use image::ClusterImage;
 pub use kubeconfig::renew_kubeconfig;
 pub use kubelet_ports::SessionObserver;
 pub use preview::{CommandOutput, PreviewError, PreviewHost, Unreachable};

@@ -62,6 +62,7 @@ pub mod watch;
 pub use admin::*;
 pub use api::*;
 pub use client::{Client, Handshake};
+pub use cluster::inspect::{KeyWrite, StoreImage};
 pub use cluster::{Etcd, MemberStatus};
 pub use command_line::{etcdctl_args, is_change, request_of};
 pub use config::{AutoCompaction, EtcdConfig};

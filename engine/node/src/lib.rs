@@ -32,7 +32,7 @@ pub use kubelet_call::KUBELET_PORT;
 pub use labkit_images::{Catalogue, Image, Registry};
 pub use machine::host::workstation::{HOME, WORKSTATION, Workstation, WorkstationDisk};
 pub use machine::{
-    LogError, LogOptions, Machine, PodContainer, PreviewSockets, SessionError, SessionOptions,
+    LogError, LogOptions, Machine, MachineImage, PodContainer, PreviewSockets, SessionError, SessionOptions,
     streaming_reply,
 };
 pub use plugin::{CSI_DRIVER, Plugin};

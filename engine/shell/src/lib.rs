@@ -50,7 +50,7 @@ pub use sockets::{
 };
 pub use streams::{Io, Sink, Stdin, StdinClient, StdinWriter, StreamError, for_terminal};
 pub use terminal::{History, RawMode, TypedInput};
-pub use volume::{FileError, FileView, Volume, VolumeFiles};
+pub use volume::{Content, FileError, FileView, Volume, VolumeFiles};
 
 use self::commands::Lookup;
 use self::shell::Shell;

@@ -2,6 +2,7 @@
 //! and `..`, which [`absolute`](super::files::absolute) returns.
 
 use std::collections::BTreeMap;
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::{Arc, LazyLock, Mutex};
 
 use jiff::Timestamp;
@@ -50,7 +51,7 @@ pub struct Node {
     pub modified: Timestamp,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub enum Content {
     Directory,
     File(Vec<u8>),
@@ -241,6 +242,15 @@ impl Volume {
         let copy = Volume::of_nodes(tree.nodes.clone(), tree.bytes);
         copy.locked().is_in_memory = tree.is_in_memory;
         copy
+    }
+
+    /// Returns a hash of the paths, contents and modes, apart from those that begin with `prefix`.
+    pub fn hash_without(&self, prefix: &str) -> u64 {
+        let mut hasher = DefaultHasher::new();
+        for (path, node) in self.locked().nodes.iter().filter(|(path, _)| !path.starts_with(prefix)) {
+            (path, &node.content, node.mode).hash(&mut hasher);
+        }
+        hasher.finish()
     }
 
     /// Returns a copy with the same limit and views. Nobody is notified of its changes.

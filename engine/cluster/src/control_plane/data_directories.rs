@@ -3,7 +3,7 @@
 //! at its start, such as a restored one, takes its data from there.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Mutex;
+use std::sync::{Mutex, MutexGuard};
 
 use labkit_shell::{Files, parent};
 use labkit_sim::seed::fnv1a;
@@ -15,7 +15,7 @@ const NOTE: &str = "labkit: this file has the data only after etcd's container h
                     To back up a running member, use `etcdctl snapshot save`";
 
 #[derive(Debug, Default)]
-pub(crate) struct DataDirectories(pub(super) Mutex<State>);
+pub(crate) struct DataDirectories(Mutex<State>);
 
 #[derive(Debug, Default)]
 pub(super) struct State {
@@ -51,6 +51,26 @@ pub(super) fn note(number: u32) -> String {
 /// Refuses the database of a running member, and its copies.
 pub(crate) fn refuse_note(content: &[u8]) -> Result<(), String> {
     if content.starts_with(NOTE.as_bytes()) { Err(NOTE.to_owned()) } else { Ok(()) }
+}
+
+/// For each member, the hash of the file that stands for its disk.
+pub(super) type Image = BTreeMap<String, Option<u64>>;
+
+impl DataDirectories {
+    pub(super) fn image(&self) -> Image {
+        self.locked().members.iter().map(|(name, member)| (name.clone(), member.file)).collect()
+    }
+
+    pub(super) fn start_from(&self, image: &Image) {
+        let member = |(name, file): (&String, &Option<u64>)| {
+            (name.clone(), Member { file: *file, ..Member::default() })
+        };
+        self.locked().members = image.iter().map(member).collect();
+    }
+
+    pub(super) fn locked(&self) -> MutexGuard<'_, State> {
+        self.0.lock().expect("no panic happens under this lock")
+    }
 }
 
 impl Member {

@@ -14,7 +14,7 @@ use crate::target::Target;
 
 impl Cluster {
     fn data_directories(&self) -> MutexGuard<'_, State> {
-        self.inner.control_plane.data_directories.0.lock().expect("no panic happens under this lock")
+        self.inner.control_plane.data_directories.locked()
     }
 
     /// Gives a member the data of a directory in its new container, unless it has them already.

@@ -64,6 +64,13 @@ pub(crate) struct ControlPlane {
     data_directories: data_directories::DataDirectories,
 }
 
+/// What a copy of the cluster needs, so that its containers take over the components as they are.
+#[derive(Debug, Clone)]
+pub(crate) struct ControlPlaneImage {
+    settings: BTreeMap<Target, Settings>,
+    data_directories: data_directories::Image,
+}
+
 /// Settings from the command of a component's container.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Settings {
@@ -90,6 +97,18 @@ impl ControlPlane {
             certificates: Certificates::default(),
             data_directories: Default::default(),
         }
+    }
+
+    pub fn image(&self) -> ControlPlaneImage {
+        ControlPlaneImage {
+            settings: self.settings().clone(),
+            data_directories: self.data_directories.image(),
+        }
+    }
+
+    pub fn start_from(&self, image: &ControlPlaneImage) {
+        self.settings().clone_from(&image.settings);
+        self.data_directories.start_from(&image.data_directories);
     }
 
     /// Returns the flags that a component's container has set.

@@ -1,8 +1,10 @@
 //! The cluster of members: boot, faults and status.
 //!
+//! - [`inspect`]: the keys and writes of the store, for checks.
 //! - [`shared`]: state that all members share.
 //! - [`start`]: start and end of a member.
 
+pub(crate) mod inspect;
 pub(crate) mod shared;
 pub(crate) mod start;
 
@@ -21,6 +23,7 @@ use crate::payload::Message;
 use crate::peer::PeerHandshake;
 use crate::server;
 use crate::wal::SEGMENTS;
+use inspect::StoreImage;
 use shared::{Cluster, Peer};
 
 /// Status of a member. A killed member has only a name, an id and a state.
@@ -72,12 +75,25 @@ pub struct Etcd {
 impl Etcd {
     /// Starts the members. Returns when every member knows the first leader.
     pub fn boot(world: &World, config: EtcdConfig) -> BoxFuture<'_, Etcd> {
+        Etcd::boot_from(world, config, None)
+    }
+
+    /// Like [`Etcd::boot`], with the keys of another cluster.
+    pub fn boot_from<'a>(
+        world: &'a World,
+        config: EtcdConfig,
+        image: Option<&'a StoreImage>,
+    ) -> BoxFuture<'a, Etcd> {
         Box::pin(async move {
             let (exits, exited) = mpsc::unbounded_channel();
             let cluster = Arc::new(Cluster::new(world, config, exits));
             labkit_sim::spawn(kill_exited_members(Arc::downgrade(&cluster), exited));
             let peers = cluster.peers();
+            let dump = image.map(StoreImage::dump);
             for peer in &peers {
+                if let Some(dump) = &dump {
+                    cluster.replace_disk(peer, dump).await.expect("a new disk has space");
+                }
                 cluster.start(peer).await;
             }
             // One founding member campaigns immediately. The seed decides which one.

@@ -8,6 +8,7 @@ use labkit_sim::World;
 use rand::RngCore;
 use tokio::sync::mpsc;
 
+use super::inspect::Writes;
 use crate::config::EtcdConfig;
 use crate::entry::Node;
 use crate::error::UnknownMember;
@@ -27,6 +28,7 @@ pub(crate) struct Cluster {
     /// Errors of the members that failed to start, by member id.
     failures: Mutex<BTreeMap<u64, String>>,
     pub(super) exits: mpsc::UnboundedSender<Exit>,
+    pub(super) writes: Arc<Writes>,
     /// Transport to the other members. Set when each member runs in its own process.
     pub peer_transport: Option<Box<dyn PeerTransport>>,
     pub(super) peer_handshake: OnceLock<Box<dyn PeerHandshake>>,
@@ -62,6 +64,7 @@ impl Cluster {
             client_urls,
             failures: Mutex::default(),
             exits,
+            writes: Arc::default(),
             peer_transport: None,
             peer_handshake: OnceLock::new(),
         }

@@ -1,19 +1,21 @@
 //! Starts and kills members.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use labkit_sim::{Pace, log_info};
 
 use super::shared::{Cluster, Peer};
-use crate::entry::Raft;
+use crate::entry::{Node, Raft};
 use crate::member::Member;
+use crate::mvcc::store::Dump;
 use crate::payload::Message;
 use crate::raft::log::{Log, OpenedLog};
 use crate::raft::log_size::{LogLimits, limit_log_size};
 use crate::raft::network::Links;
 use crate::raft::state_machine::StateMachine;
 use crate::wal::{Disk, Identity, TornRecord, WalError};
-use crate::{election, raft, server};
+use crate::{election, raft, restore, server};
 
 /// Reason why a member did not start.
 #[derive(Debug, thiserror::Error)]
@@ -50,9 +52,16 @@ impl Cluster {
         found: OpenedLog,
     ) -> Result<(), StartError> {
         let component = self.world.component(&peer.name);
-        let exits = self.exits.clone();
-        let member =
-            Arc::new(Member::new(&self.world, component.clone(), peer.id, self.id, &self.config, exits));
+        let (exits, writes) = (self.exits.clone(), self.writes.clone());
+        let member = Arc::new(Member::new(
+            &self.world,
+            component.clone(),
+            peer.id,
+            self.id,
+            &self.config,
+            exits,
+            writes,
+        ));
         if let Some(torn) = found.torn {
             let TornRecord { file, offset, bytes } = torn;
             self.world.trace().record(&peer.name, &peer.name, Message::Repair { file, offset, bytes });
@@ -98,6 +107,21 @@ impl Cluster {
         self.locked_running().insert(peer.id, member);
         self.world.network().set_down(&peer.name, false);
         Ok(())
+    }
+
+    /// Replaces the files of a stopped member with those of a new member that has this store.
+    pub async fn replace_disk(&self, peer: &Peer, dump: &Dump) -> Result<(), String> {
+        let node = |peer: &Peer| Node {
+            name: peer.name.to_string(),
+            peer_urls: vec![format!("https://{}:2380", peer.name)],
+        };
+        let members: BTreeMap<u64, Node> = self.peers().iter().map(|peer| (peer.id, node(peer))).collect();
+        let disk = self.world.disk(&peer.name);
+        disk.files("").iter().for_each(|file| disk.remove(file));
+        self.writes.restored(dump.revision());
+        let identity = Identity { member_id: peer.id, cluster_id: self.id };
+        let created = restore::create_member(Disk::Simulated(disk), identity, &members, dump).await;
+        created.map_err(|error| error.to_string())
     }
 
     /// Kills a member as SIGKILL does.

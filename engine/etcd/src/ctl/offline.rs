@@ -1,8 +1,6 @@
 //! Work on the files of a simulated node, without a connection: `snapshot status`, `snapshot restore`, and the data that
 //! a member starts from. Counterpart: `etcdutl`.
 
-use std::collections::BTreeMap;
-
 use bytes::Bytes;
 use futures::future::BoxFuture;
 
@@ -11,12 +9,9 @@ use super::output::{CtlOutput, Failure};
 use super::snapshot;
 use crate::backend;
 use crate::cluster::Etcd;
-use crate::cluster::shared::{Cluster, Peer};
 use crate::config::{EtcdConfig, lease_ttl_min};
-use crate::entry::Node;
 use crate::mvcc::store::{Dump, Store};
-use crate::restore::{self, backup};
-use crate::wal::{self, Identity};
+use crate::restore::backup;
 
 const COMMANDS: &[Command] = &[
     Command { words: &["snapshot", "status"], flags: &[] },
@@ -106,20 +101,6 @@ pub fn load_database<'a>(
         let mut store = Store::restore(bumped);
         store.compact(revision).map_err(|error| error.to_string())?;
         let peer = etcd.cluster.peer(member).map_err(|error| error.to_string())?;
-        replace_disk(&etcd.cluster, &peer, &store.dump()).await.map(|()| revision)
+        etcd.cluster.replace_disk(&peer, &store.dump()).await.map(|()| revision)
     })
-}
-
-/// Replaces the files of a stopped member with those of a new member that has this store.
-pub(super) async fn replace_disk(cluster: &Cluster, peer: &Peer, dump: &Dump) -> Result<(), String> {
-    let node = |peer: &Peer| Node {
-        name: peer.name.to_string(),
-        peer_urls: vec![format!("https://{}:2380", peer.name)],
-    };
-    let members: BTreeMap<u64, Node> = cluster.peers().iter().map(|peer| (peer.id, node(peer))).collect();
-    let disk = cluster.world.disk(&peer.name);
-    disk.files("").iter().for_each(|file| disk.remove(file));
-    let identity = Identity { member_id: peer.id, cluster_id: cluster.id };
-    let created = restore::create_member(wal::Disk::Simulated(disk), identity, &members, dump).await;
-    created.map_err(|error| error.to_string())
 }

@@ -7,7 +7,6 @@ use serde_json::json;
 
 use super::args::{Args, Flag, Format};
 use super::connection::Connection;
-use super::offline::replace_disk;
 use super::output::Failure;
 use super::print;
 use crate::client::Client;
@@ -91,7 +90,7 @@ pub(super) async fn restore(client: &Client, args: &Args, files: &Disk) -> Resul
     let (ttl_min, skip) = (lease_ttl_min(&cluster.config), args.is_set("skip-hash-check"));
     let dump = backup::read(&content, ttl_min, skip).map_err(Failure::new)?;
     for peer in &peers {
-        replace_disk(cluster, peer, &dump).await.map_err(Failure::new)?;
+        cluster.replace_disk(peer, &dump).await.map_err(Failure::new)?;
     }
     Ok(String::new())
 }

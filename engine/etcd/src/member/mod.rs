@@ -25,6 +25,7 @@ pub(crate) use leadership::{Leader, timed_out};
 pub(crate) use tokens::Tokens;
 
 use crate::api::{Answer, EventKind, MemberInfo, Response, ResponseHeader, WatchRequest};
+use crate::cluster::inspect::Writes;
 use crate::config::{EtcdConfig, lease_ttl_min};
 use crate::counters::Counters;
 use crate::entry::{Applied, LogId, Membership, Node, Raft};
@@ -46,6 +47,7 @@ pub(crate) struct Member {
     pub name: Arc<str>,
     pub component: Component,
     world: World,
+    writes: Arc<Writes>,
     cluster_id: u64,
     election_timeout: Duration,
     /// Whether the world records who wins an election. It does so only for the store of the control plane.
@@ -107,6 +109,7 @@ impl Member {
         cluster_id: u64,
         config: &EtcdConfig,
         exits: mpsc::UnboundedSender<Exit>,
+        writes: Arc<Writes>,
     ) -> Member {
         let ticks = config.election_timeout.as_millis() / config.heartbeat_interval.as_millis().max(1);
         let timer = component
@@ -131,6 +134,7 @@ impl Member {
             is_transferring: watch::Sender::new(false),
             transfer_term: AtomicU64::new(0),
             exits,
+            writes,
             counters: Counters::default(),
             raft: OnceLock::new(),
             log: OnceLock::new(),
@@ -336,6 +340,7 @@ impl Member {
         let after = state.store.revision();
         let header = self.header_at(after);
         if after > before {
+            self.writes.applied(&state.store);
             state.watchers.notify(&state.store, after, header);
             state.store.changes_since(after).for_each(|change| match change.kind {
                 EventKind::Put => self.counters.puts.add(),

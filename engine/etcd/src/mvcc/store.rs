@@ -106,6 +106,10 @@ impl Dump {
         self.changes[from..next.unwrap_or(self.changes.len())].iter().map(|change| &change.kv.value)
     }
 
+    pub fn revision(&self) -> i64 {
+        self.revision
+    }
+
     /// Number of key versions in the dump.
     pub fn len(&self) -> usize {
         self.changes.len()
@@ -173,6 +177,13 @@ impl Store {
     /// Returns the key as of `revision`. Does not check whether that revision was compacted.
     pub fn key_at(&self, key: &[u8], revision: i64) -> Option<&KeyValue> {
         self.keys.get(key)?.at(revision)
+    }
+
+    /// Returns the current keys that begin with `prefix`.
+    pub fn with_prefix(&self, prefix: &str) -> Vec<KeyValue> {
+        let from = self.keys.range::<[u8], _>((Bound::Included(prefix.as_bytes()), Bound::Unbounded));
+        let histories = from.take_while(|(key, _)| key.starts_with(prefix.as_bytes()));
+        histories.filter_map(|(_, history)| history.at(self.revision)).cloned().collect()
     }
 
     /// Whether any key existed at `revision`. Does not check whether that revision was compacted.

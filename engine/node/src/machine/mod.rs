@@ -11,6 +11,7 @@
 //! - `volumes`: the volumes of pods. `usage`: current resource usage.
 //! - `plugins`: calls to the network, volume and device plugins.
 //! - `preview`: copies of containers and of the machine, in which checks run commands.
+//! - `image`: the disk, from which a machine in another world can start.
 //! - `host`: the machine itself: its files, its journal, and commands on it.
 
 mod addresses;
@@ -18,6 +19,7 @@ mod cgroup;
 mod container;
 mod first_process;
 pub(crate) mod host;
+mod image;
 mod kubelet_port;
 mod listeners;
 mod log;
@@ -51,6 +53,7 @@ use tokio::sync::mpsc;
 use crate::cluster_access::ClusterAccess;
 use crate::config::NodeConfig;
 use crate::kubelet_call::KubeletCall;
+pub use image::MachineImage;
 use labkit_images::Registry;
 use labkit_shell::{History, Processes, Volume};
 pub use listeners::streaming_reply;

@@ -1,0 +1,106 @@
+//! Looks into the store without a request, for checks: its keys, its writes, and an image from which another cluster can
+//! start.
+
+use std::sync::{Arc, Mutex, MutexGuard};
+
+use labkit_sim::RecordId;
+
+use super::Etcd;
+use crate::admin::Admin;
+use crate::api::{EventKind, KeyValue};
+use crate::lease::Lessor;
+use crate::member::Member;
+use crate::mvcc::Store;
+use crate::mvcc::history::Revision;
+use crate::mvcc::store::{Change, Dump};
+
+/// A committed change of one key.
+#[derive(Debug)]
+pub struct KeyWrite {
+    pub before: Option<KeyValue>,
+    /// `None` for a deletion.
+    pub after: Option<KeyValue>,
+    /// The trace record of the request, or of its way to the leader.
+    pub cause: Option<RecordId>,
+}
+
+type Observer = Box<dyn FnMut(KeyWrite) + Send>;
+
+/// Passes each write to the observer once, when the first member applies it.
+#[derive(Default)]
+pub(crate) struct Writes(Mutex<(i64, Option<Observer>)>);
+
+/// The current keys of a store, without its history.
+#[derive(Debug, Clone)]
+pub struct StoreImage {
+    pub keys: Vec<KeyValue>,
+    revision: i64,
+    leases: Lessor,
+    admin: Admin,
+}
+
+impl Etcd {
+    /// Returns the keys with a prefix, as the most advanced member has them. Returns `None` if no member runs.
+    pub fn peek(&self, prefix: &str) -> Option<Vec<KeyValue>> {
+        Some(self.most_advanced()?.locked().store.with_prefix(prefix))
+    }
+
+    /// Returns `None` if no member runs.
+    pub fn image(&self) -> Option<StoreImage> {
+        let member = self.most_advanced()?;
+        let store = &member.locked().store;
+        let (leases, admin) = (store.leases.clone(), store.admin.clone());
+        Some(StoreImage { keys: store.with_prefix(""), revision: store.revision(), leases, admin })
+    }
+
+    /// Replaces the observer of writes. It is called while a member is locked, so it must not use this cluster.
+    pub fn observe_writes(&self, observer: impl FnMut(KeyWrite) + Send + 'static) {
+        self.cluster.writes.locked().1 = Some(Box::new(observer));
+    }
+
+    fn most_advanced(&self) -> Option<Arc<Member>> {
+        self.cluster.all_running().into_iter().max_by_key(|member| member.locked().store.revision())
+    }
+}
+
+impl Writes {
+    /// Reports the newest revision of a member's store.
+    pub fn applied(&self, store: &Store) {
+        let (revision, (seen, observer)) = (store.revision(), &mut *self.locked());
+        let is_new = revision > *seen;
+        *seen = revision.max(*seen);
+        let Some(observer) = observer.as_mut().filter(|_| is_new) else { return };
+        for Change { kind, kv, cause, .. } in store.changes_since(revision) {
+            let after = (*kind == EventKind::Put).then(|| KeyValue::clone(kv));
+            observer(KeyWrite { before: store.key_at(&kv.key, revision - 1).cloned(), after, cause: *cause });
+        }
+    }
+
+    /// Notes that a restored store repeats revisions.
+    pub fn restored(&self, revision: i64) {
+        self.locked().0 = revision;
+    }
+
+    fn locked(&self) -> MutexGuard<'_, (i64, Option<Observer>)> {
+        self.0.lock().expect("no panic happens under this lock")
+    }
+}
+
+impl std::fmt::Debug for Writes {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Writes").finish_non_exhaustive()
+    }
+}
+
+impl StoreImage {
+    pub(super) fn dump(&self) -> Dump {
+        let change = |(sub, kv): (i64, &KeyValue)| Change {
+            revision: Revision { main: kv.mod_revision, sub },
+            kind: EventKind::Put,
+            kv: Arc::new(kv.clone()),
+            cause: None,
+        };
+        let changes = (0..).zip(&self.keys).map(change).collect();
+        Dump::from_copy(self.revision, self.revision, changes, self.leases.clone(), self.admin.clone())
+    }
+}

@@ -1,0 +1,62 @@
+//! What a machine keeps without power: its files and its container images. A machine in another world can start from it.
+
+use std::collections::BTreeMap;
+
+use labkit_shell::{Content, Volume, parent};
+
+use super::{Machine, StoredImage};
+
+/// Logs belong to containers that a copy does not have, and they change all the time.
+const LOGS: &str = "/var/log/";
+
+/// The disk of a machine at one moment.
+#[derive(Debug, Clone)]
+pub struct MachineImage {
+    files: Volume,
+    has_usual_files: bool,
+    images: BTreeMap<String, StoredImage>,
+}
+
+impl Machine {
+    pub fn disk_image(&self) -> MachineImage {
+        let state = self.locked();
+        let files = state.host_files.snapshot();
+        for path in &state.log_paths {
+            // Someone may have removed it.
+            let _ = files.remove(path, true);
+        }
+        let has_usual_files = self.inner.usual_files.is_completed();
+        MachineImage { files, has_usual_files, images: state.images.clone() }
+    }
+
+    /// Returns a number that changes with the machine's files, apart from its logs.
+    pub fn files_hash(&self) -> u64 {
+        self.locked().host_files.hash_without(LOGS)
+    }
+
+    /// Replaces the disk of a machine on which nothing runs yet.
+    pub fn start_from(&self, image: &MachineImage) {
+        if image.has_usual_files {
+            self.inner.usual_files.call_once(|| ());
+        }
+        let mut state = self.locked();
+        (state.host_files, state.images) = (image.files.copy(), image.images.clone());
+    }
+
+    /// Copies a file or a directory from an image.
+    pub fn copy_from(&self, image: &MachineImage, path: &str) -> Result<(), String> {
+        self.write_usual_files();
+        let (files, now) = (self.locked().host_files.clone(), self.world().clock().now());
+        let copy = || {
+            files.make_directories(parent(path), now)?;
+            image.files.tree(path)?.into_iter().try_for_each(|(path, node)| match node.content {
+                Content::Directory => files.make_directories(&path, now),
+                Content::Link(target) => files.make_link(&path, &target, now),
+                Content::File(bytes) => {
+                    files.write(&path, &bytes, false, now).and_then(|()| files.set_mode(&path, node.mode))
+                }
+            })
+        };
+        copy().map_err(|error| error.to_string())
+    }
+}
