@@ -63,6 +63,11 @@ fn require_checks_or_exam(schema: &mut Schema) {
     fields.insert("else".to_owned(), json!({"properties": {"tasks": {"items": {"required": ["checks"]}}}}));
 }
 
+/// Makes the schema require points in the checks of a task. Those of a trial have none.
+fn require_points(checks: &mut Schema) {
+    checks.ensure_object()["items"]["required"] = json!(["points"]);
+}
+
 /// The version of the file format.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum ApiVersion {
@@ -108,7 +113,7 @@ pub struct SubmissionRules {
 }
 
 /// A task. Its instructions are in the lab's README, at `{{task ID}}`.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct Task {
     /// A short name, unique in the lab.
@@ -133,7 +138,7 @@ pub struct Task {
     pub hints: Vec<Hint>,
     /// The checks that decide whether the task is done. Only an exam handout has none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schemars(length(min = 1))]
+    #[schemars(length(min = 1), transform = require_points)]
     pub checks: Vec<Check>,
     /// A text that the student sees once all checks of the task have passed.
     #[serde(default, skip_serializing_if = "Option::is_none")]

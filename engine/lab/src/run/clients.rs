@@ -8,3 +8,10 @@ pub(crate) const KUBECTL: &str = "kubectl";
 
 /// The client of etcdctl steps.
 pub(crate) const ETCDCTL: &str = "etcdctl";
+
+/// Whether a user is not a component, node or service account of the control plane.
+pub(crate) fn is_external_user(user: &str) -> bool {
+    const OWN: [&str; 4] =
+        ["system:kube-", "system:node:", "system:apiserver", "system:serviceaccount:kube-system:"];
+    !OWN.iter().any(|own| user.starts_with(own))
+}

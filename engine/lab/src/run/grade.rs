@@ -20,10 +20,10 @@ use crate::results::report::{CheckReport, ComponentRow, Report, Tables, TaskRepo
 use crate::results::store_history::{self, READ_TIMEOUT, StoreHistory};
 use crate::run::checks::Check;
 use crate::run::faults::schedule::schedule_faults;
-use crate::run::play::{follow_trace, run_setup, run_step, run_task_setup};
+use crate::run::play::{begin_checks, run_setup, run_step, run_task_setup};
 use crate::run::state::Run;
 use crate::run::steps::Step;
-use crate::run::verdicts::{failed_check, judge_at_end, judge_now, verdicts, watch_throughout};
+use crate::run::verdicts::{failed_check, judge_at_end, judge_now, verdicts};
 use crate::syntax::duration::{LabDuration, millis};
 use crate::text::{Text, text};
 
@@ -378,8 +378,7 @@ async fn play_task(
 ) -> TaskReport {
     run.begin_task();
     let began = run.now();
-    follow_trace(run, task, Duration::MAX);
-    let watches = watch_throughout(run, task);
+    let watches = begin_checks(run, task, Duration::MAX);
     let faults = schedule_faults(run, &task.faults);
     let moment = |at: LabDuration| (began + at.0).min(run.until);
     let end = ended.lasted().map(moment);

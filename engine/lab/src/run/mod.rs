@@ -1,6 +1,7 @@
 //! A run of a lab. `verbs` defines the interfaces that `steps`, `faults` and `checks` implement, and `state` is what
 //! they act on. `play` drives them over time, and `verdicts` turns the results into points. `grade` replays a
-//! submission in virtual time. `session` is a live lab, which `export` records as a submission.
+//! submission in virtual time. `session` is a live lab, which `export` records as a submission. `trial`
+//! runs steps and checks in a second cluster.
 
 pub mod checks;
 pub(crate) mod clients;
@@ -11,5 +12,6 @@ pub(crate) mod play;
 pub mod session;
 pub(crate) mod state;
 pub mod steps;
+pub(crate) mod trial;
 pub(crate) mod verbs;
 pub(crate) mod verdicts;

@@ -1,6 +1,6 @@
 //! Evaluates the checks of a task, and turns the results into verdicts and points, in a live lab and in grading alike.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use futures::future::join_all;
@@ -9,26 +9,20 @@ use serde_json::Value;
 use crate::files::lab::Task;
 use crate::results::report::{CheckReport, Verdict};
 use crate::run::checks::{Check, Timing};
-use crate::run::play::{Judgement, Watch, evaluate_once, judge, watch};
+use crate::run::play::{Judgement, Watch, evaluate_once, judge};
 use crate::run::state::Run;
 use crate::run::verbs::CheckResult;
 use crate::syntax::duration::millis;
 use crate::text::text;
 
-/// Starts to watch the `throughout` checks of a task. Returns the watches by check id.
-pub(crate) fn watch_throughout(run: &Arc<Run>, task: &Task) -> BTreeMap<String, Watch> {
-    let throughout = task.checks.iter().filter(|check| check.timing() == Timing::Throughout);
-    throughout.map(|check| (check.id.clone(), watch(run, check))).collect()
-}
-
-/// Evaluates a check at this moment. A `throughout` check that was violated earlier stays failed.
+/// Evaluates a check at this moment, unless its watch has a final verdict.
 pub(crate) async fn judge_once(
     run: &Arc<Run>,
     check: &Check,
     watches: &BTreeMap<String, Watch>,
 ) -> Judgement {
-    match watches.get(&check.id).and_then(Watch::violation) {
-        Some(broken) => broken,
+    match watches.get(&check.id).and_then(Watch::final_verdict) {
+        Some(judged) => judged,
         None => evaluate_once(run, check).await,
     }
 }
@@ -39,40 +33,44 @@ pub(crate) async fn judge_now(
     task: &Task,
     watches: &BTreeMap<String, Watch>,
 ) -> Vec<Judgement> {
-    let mut judged = Vec::new();
-    for check in &task.checks {
-        judged.push(judge_once(run, check, watches).await);
-    }
-    judged
+    judge_rest(run, task, watches, BTreeMap::new()).await
 }
 
-/// Evaluates a task at its end, each check by its own timing. A `throughout` check that was violated earlier stays
-/// failed.
+/// Evaluates a task at its end: first the checks with a time window, all at once, then the others.
 pub(crate) async fn judge_at_end(
     run: &Arc<Run>,
     task: &Task,
     watches: &BTreeMap<String, Watch>,
 ) -> Vec<Judgement> {
-    let checks = task.checks.iter().zip(judge_all(run, task).await);
-    checks
-        .map(|(check, judged)| watches.get(&check.id).and_then(Watch::violation).unwrap_or(judged))
-        .collect()
+    let has_window = |check: &&Check| {
+        matches!(check.timing(), Timing::Eventually(_) | Timing::Always(_) | Timing::Never(_))
+    };
+    let timed =
+        task.checks.iter().filter(has_window).map(async |check| (check.id.clone(), judge(run, check).await));
+    judge_rest(run, task, watches, join_all(timed).await.into_iter().collect()).await
 }
 
-/// Evaluates all checks of a task: first those with a time window, all at once, then the others.
-async fn judge_all(run: &Arc<Run>, task: &Task) -> Vec<Judgement> {
-    let is_timed = |check: &&Check| !matches!(check.timing(), Timing::AtTheEnd | Timing::Throughout);
-    let timed: Vec<&Check> = task.checks.iter().filter(is_timed).collect();
-    let mut timed_results = join_all(timed.iter().map(|check| judge(run, check))).await.into_iter();
-    let mut judged = Vec::new();
+/// Evaluates the checks that are not in `known`. A trial does not run if it will be skipped.
+async fn judge_rest(
+    run: &Arc<Run>,
+    task: &Task,
+    watches: &BTreeMap<String, Watch>,
+    mut known: BTreeMap<String, Judgement>,
+) -> Vec<Judgement> {
+    let (mut all, mut good) = (Vec::new(), BTreeSet::new());
     for check in &task.checks {
-        judged.push(if is_timed(&check) {
-            timed_results.next().expect("one result per timed check")
-        } else {
-            judge(run, check).await
-        });
+        let is_skipped = !check.after.iter().all(|id| good.contains(id));
+        let judged = match known.remove(&check.id) {
+            Some(judged) => judged,
+            None if is_skipped && check.trial.is_some() => {
+                Judgement { result: CheckResult::one(false, "", ""), passed: false, at: run.now() }
+            }
+            None => judge_once(run, check, watches).await,
+        };
+        good.extend((judged.passed && !is_skipped).then_some(&check.id));
+        all.push(judged);
     }
-    judged
+    all
 }
 
 /// Turns results into verdicts and points. A check is skipped if a check listed in its `after` has not passed.

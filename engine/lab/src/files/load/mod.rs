@@ -163,6 +163,7 @@ impl LabFolder {
             for (index, check) in task.checks.iter_mut().enumerate() {
                 let own = &written["checks"][index];
                 let titles = [&self.document["title"], &written["title"], &own["title"]];
+                check.trial.iter_mut().for_each(|trial| trial.steps.retain(|step| step.applies_to(&values)));
                 check.secrets = Secrets::of(own, &titles, &values);
             }
         }

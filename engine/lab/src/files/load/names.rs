@@ -6,9 +6,11 @@ use crate::run::verbs::KnownNames;
 pub(super) fn known_names(lab: &Lab) -> KnownNames {
     let owned = |names: Vec<&str>| names.into_iter().map(str::to_owned).collect();
     let earlier_faults = lab.submission.earlier.iter().filter_map(|step| step.fault.as_ref());
-    let loads = lab.setup_steps().filter(|step| step.load.is_some());
+    let of_trials = || lab.checks().filter_map(|check| check.trial.as_ref()).flat_map(|trial| &trial.steps);
+    let faults = lab.faults().chain(of_trials().filter_map(|step| step.fault.as_ref()));
+    let loads = lab.setup_steps().chain(of_trials()).filter(|step| step.load.is_some());
     KnownNames {
-        faults: lab.faults().map(|fault| fault.id.clone()).collect(),
+        faults: faults.map(|fault| fault.id.clone()).collect(),
         earlier_faults: earlier_faults.map(|fault| fault.id.clone()).collect(),
         loads: loads.filter_map(|step| step.id.clone()).collect(),
         answers: owned(lab.answer_ids()),

@@ -12,6 +12,7 @@ use crate::files::drills::Cause;
 use crate::files::kubeadm;
 use crate::files::lab::{Lab, Task};
 use crate::files::submission::Submission;
+use crate::run::checks::{Check, Ground, Timing, TrialCheck};
 use crate::run::steps::Step;
 use crate::run::verbs::{RequestTarget, Validator};
 use crate::syntax::cel::VARIABLES;
@@ -170,7 +171,7 @@ impl Validator<'_> {
         self.unique(&text!("fault"), fault_ids);
         for (index, task) in lab.tasks.iter().enumerate() {
             self.steps(&format!("/tasks/{index}/setup"), &task.setup, lab, false);
-            self.task(&format!("/tasks/{index}"), task);
+            self.task(&format!("/tasks/{index}"), task, lab);
         }
     }
 
@@ -195,7 +196,9 @@ impl Validator<'_> {
         for (pointer, expression) in found {
             let in_setup = matches!(
                 Vec::from_iter(pointer.split('/'))[..],
-                [_, "setup", ..] | [_, "tasks", _, "setup", ..]
+                [_, "setup", ..]
+                    | [_, "tasks", _, "setup", ..]
+                    | [_, "tasks", _, "checks", _, "trial", "steps", ..]
             );
             if self.names.variants.contains(&expression) || (expression == "n" && in_setup) {
                 continue;
@@ -266,7 +269,7 @@ impl Validator<'_> {
         }
     }
 
-    fn task(&mut self, at: &str, task: &Task) {
+    fn task(&mut self, at: &str, task: &Task, lab: &Lab) {
         self.unique(
             &text!("check"),
             task.checks
@@ -311,20 +314,53 @@ impl Validator<'_> {
                 }
             }
             self.check(&at, check);
+            if let Some(trial) = &check.trial {
+                self.trial(&at, check, trial, lab);
+            }
         }
     }
 
-    fn check(&mut self, at: &str, check: &crate::run::checks::Check) {
+    fn trial(&mut self, at: &str, check: &Check, trial: &TrialCheck, lab: &Lab) {
+        if check.timing() != Timing::AtTheEnd {
+            self.report(at, text!("a trial is evaluated once; give the time window to its own checks"));
+        }
+        let at = format!("{at}/trial");
+        for (index, inner) in trial.checks.iter().enumerate() {
+            if let name @ ("trial" | "answer") = inner.verb().0 {
+                self.report(&format!("{at}/checks/{index}/{name}"), text!("a trial cannot contain `{name}`"));
+            }
+        }
+        for (index, file) in trial.files.iter().enumerate() {
+            if trial.on != Some(Ground::Fresh) {
+                self.report(&format!("{at}/files"), text!("a copy has all files; `files` needs `on: fresh`"));
+            }
+            self.one_of(&format!("{at}/files/{index}/node"), &text!("node"), &file.node, &self.node_names());
+        }
+        self.steps(&format!("{at}/steps"), &trial.steps, lab, false);
+        self.task(&at, &Task { checks: trial.checks.clone(), ..Task::default() }, lab);
+    }
+
+    fn check(&mut self, at: &str, check: &Check) {
         let timings = [
             ("eventually", check.eventually.is_some()),
             ("always", check.always.is_some()),
             ("never", check.never.is_some()),
             ("throughout", check.throughout.is_some()),
+            ("sometime", check.sometime.is_some()),
         ];
         let set: Vec<&str> = timings.iter().filter(|(_, set)| *set).map(|(name, _)| *name).collect();
         if set.len() > 1 {
             let set = list_of(set);
             self.report(at, text!("{set} are mutually exclusive"));
+        }
+        if let Some(during) = &check.during {
+            during.validate(&format!("{at}/while"), self);
+            if !matches!(check.timing(), Timing::Throughout | Timing::Sometime) {
+                self.report(
+                    &format!("{at}/while"),
+                    text!("`while` needs `sometime: task` or `throughout: task`"),
+                );
+            }
         }
         let (name, verb) = check.verb();
         verb.validate(&format!("{at}/{name}"), self);

@@ -38,8 +38,12 @@ pub(super) fn content(document: &Document) -> Value {
 pub(super) fn step_lists(file: &Value) -> Vec<String> {
     let mut lists =
         ["/setup", "/steps", "/submission/earlier", "/break", "/repair"].map(str::to_owned).to_vec();
-    lists
-        .extend((0..file["tasks"].as_array().map_or(0, Vec::len)).map(|task| format!("/tasks/{task}/setup")));
+    let indexes = |list: &Value| 0..list.as_array().map_or(0, Vec::len);
+    for task in indexes(&file["tasks"]) {
+        lists.push(format!("/tasks/{task}/setup"));
+        let checks = indexes(&file["tasks"][task]["checks"]);
+        lists.extend(checks.map(|check| format!("/tasks/{task}/checks/{check}/trial/steps")));
+    }
     for field in ["right", "wrong"] {
         let named = file[field].as_object().into_iter().flatten();
         lists.extend(named.map(|(name, _)| format!("/{field}/{}", escaped(name))));

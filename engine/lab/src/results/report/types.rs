@@ -100,6 +100,13 @@ impl CheckReport {
         self.translations.get(language).map_or(&self.actual, |values| &values.actual)
     }
 
+    /// The actual value in all languages.
+    pub(crate) fn actual_text(&self) -> Text {
+        let languages = [Language::En].into_iter().chain(self.translations.languages());
+        let texts = languages.map(|language| (language, self.actual_in(language).to_owned()));
+        Text::from_languages(texts).unwrap_or_default()
+    }
+
     pub fn error_in(&self, language: Language) -> Option<&str> {
         self.translations.error_in(language, self.error.as_deref())
     }

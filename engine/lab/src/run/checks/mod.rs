@@ -1,11 +1,14 @@
 //! Checks evaluate the result of a run. Each verb has its own file and one line in the list.
 
 mod answer;
+mod available;
 mod can;
 mod cel;
+mod changed;
 mod compare;
 mod condition;
 mod count;
+mod during;
 mod etcd;
 mod event;
 mod exec;
@@ -16,8 +19,11 @@ mod reach;
 pub(crate) mod request_info;
 mod requests;
 mod resource;
+mod selection;
 mod text_match;
 mod trace;
+mod trial;
+mod unchanged;
 mod wrote;
 
 use std::time::Duration;
@@ -33,9 +39,11 @@ use crate::text::Text;
 
 pub use answer::AnswerCheck;
 pub use cel::CelCheck;
+pub use during::During;
 pub use trace::MessagePattern;
+pub use trial::{Ground, NodeFile, TrialCheck};
 
-/// The period that `throughout` covers: the whole task.
+/// The period that `throughout` and `sometime` cover: the whole task.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum Period {
@@ -43,15 +51,16 @@ pub enum Period {
 }
 
 verbs! {
-    /// A check has exactly one verb, its points, and at most one of eventually, always, never and throughout. If none
-    /// of these is set, the check is evaluated once, at the end of the task.
+    /// A check has exactly one verb, its points, and at most one of eventually, always, never, throughout and sometime.
+    /// If none of these is set, the check is evaluated once, at the end of the task.
     pub struct Check ("check") does CheckVerb {
         /// A short name, unique in its task.
         #[schemars(regex(pattern = "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$"))]
         pub id: String,
         /// A short description of the goal.
         pub title: Text,
-        /// The points awarded if the check passes.
+        /// The points awarded if the check passes. A check with 0 points is a rule, which others name in `after`.
+        #[serde(default)]
         #[schemars(range(min = 0, max = 1000))]
         pub points: u32,
         /// Checks of the same task that must pass first. If one of them fails, this check is skipped.
@@ -72,6 +81,12 @@ verbs! {
         /// The check must hold from the start of the task to its end.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub throughout: Option<Period>,
+        /// The check must hold at some moment of the task. What happens afterwards does not matter.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub sometime: Option<Period>,
+        /// Limits `sometime` or `throughout` to the moments in this situation.
+        #[serde(default, rename = "while", skip_serializing_if = "Option::is_none")]
+        pub during: Option<During>,
         /// Also accepts the value from the student's own run, if it is close to the value in the graded run. Use this
         /// for answers that vary slightly between runs, such as a revision or a measured time. Such points are marked
         /// as self-reported.
@@ -96,6 +111,14 @@ verbs! {
         "cel" cel: cel::CelCheck,
         /// Counts objects.
         "count" count: count::Count,
+        /// Counts the ready pods of a workload or a Service.
+        "available" available: available::AvailableCheck,
+        /// Counts the changes of objects or keys since the start of the task.
+        "changed" changed: changed::ChangedCheck,
+        /// Checks that objects are as they were at the start of the task.
+        "unchanged" unchanged: unchanged::UnchangedCheck,
+        /// Runs steps in a copy of the cluster, and checks what follows.
+        "trial" trial: trial::TrialCheck,
         /// Checks the log of a container.
         "logs" logs: logs::LogsCheck,
         /// Checks that a pod or a node can reach a URL or a port, or that the connection is blocked.
@@ -129,13 +152,14 @@ pub(crate) enum Timing {
     Always(LabDuration),
     Never(LabDuration),
     Throughout,
+    Sometime,
 }
 
 impl Check {
     /// Whether a failed check passes as soon as the state is right. A wrong answer or a violated `throughout` check
     /// stays failed.
     pub fn can_still_pass(&self) -> bool {
-        self.answer.is_none() && self.timing() != Timing::Throughout
+        self.answer.is_none() && self.timing() != Timing::Throughout && !self.verb().1.is_final_once_failed()
     }
 
     /// How often to evaluate a check whose result can change without a message in the cluster, as a log or a file can.
@@ -143,7 +167,7 @@ impl Check {
         match self.verb().1.input() {
             Input::Clock => Some(Duration::from_millis(100)),
             Input::Containers => Some(Duration::from_secs(1)),
-            Input::State | Input::ComponentMessages | Input::AllMessages => None,
+            Input::State | Input::Store | Input::ComponentMessages | Input::AllMessages => None,
         }
     }
 
@@ -165,7 +189,9 @@ impl Check {
     /// Returns references to all Events that the check looks at. Most verbs can refer to objects of this kind.
     pub(crate) fn events(&self) -> Vec<ObjectRef> {
         let mut events = Vec::from_iter(self.verb().1.events());
-        collect_events(&serde_json::json!(self), &mut events);
+        if self.trial.is_none() {
+            collect_events(&serde_json::json!(self), &mut events);
+        }
         events
     }
 
@@ -175,6 +201,7 @@ impl Check {
             (_, Some(span), ..) => Timing::Always(span),
             (_, _, Some(span), _) => Timing::Never(span),
             (.., Some(Period::Task)) => Timing::Throughout,
+            _ if self.sometime.is_some() => Timing::Sometime,
             _ => Timing::AtTheEnd,
         }
     }

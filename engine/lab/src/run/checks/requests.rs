@@ -12,9 +12,10 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::count::{expected, within};
+use super::during::During;
 use super::request_info::{METHODS, RequestInfo, VERBS, is_dry_run};
 use crate::files::variants::Secrets;
-use crate::run::clients::GRADER;
+use crate::run::clients::{GRADER, is_external_user};
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::syntax::objects::RbacTarget;
@@ -30,6 +31,12 @@ pub struct RequestsCheck {
     /// all requests are counted except those from the control plane and its nodes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub by: Option<String>,
+    /// The beginning of the request's User-Agent, in any letter case, such as curl.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub client: Option<String>,
+    /// Counts only the requests that are sent in this situation.
+    #[serde(default, rename = "while", skip_serializing_if = "Option::is_none")]
+    pub during: Option<During>,
     /// The verb: get, list, watch, create, update, patch, delete or deletecollection; or the HTTP method, such as GET.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub verb: Option<String>,
@@ -92,7 +99,7 @@ impl CheckVerb for RequestsCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, _: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let add = |exchanges: &mut Exchanges, record: &Record| self.add(exchanges, record);
+            let add = |exchanges: &mut Exchanges, record: &Record| self.add(run, exchanges, record);
             let (count, shown) = run.trace_folds().fold(self, add, |exchanges| self.count(exchanges));
             let is_any = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();
             let at_least = if is_any { Some(1) } else { self.at_least };
@@ -107,6 +114,9 @@ impl CheckVerb for RequestsCheck {
         validator.api_server(at);
         if let Some(verb) = &self.verb {
             validator.one_of(&format!("{at}/verb"), &text!("verb"), verb, &[VERBS, METHODS].concat());
+        }
+        if let Some(during) = &self.during {
+            during.validate(&format!("{at}/while"), validator);
         }
         if let Some(resource) = &self.resource {
             validator.resource(&format!("{at}/resource"), resource);
@@ -124,6 +134,10 @@ impl RequestsCheck {
             && self.resource.as_ref().is_none_or(|resource| request.matches(RbacTarget::of(resource)))
             && self.namespace.as_ref().is_none_or(|namespace| namespace == request.namespace)
             && self.name.as_ref().is_none_or(|name| name == request.name)
+            && self
+                .client
+                .as_ref()
+                .is_none_or(|client| sent.user_agent.to_lowercase().starts_with(&client.to_lowercase()))
             && !is_dry_run(sent)
     }
 
@@ -136,10 +150,13 @@ impl RequestsCheck {
         is_theirs && self.code.is_none_or(|expected| expected == code)
     }
 
-    fn add(&self, exchanges: &mut Exchanges, record: &Record) {
+    fn add(&self, run: &Run, exchanges: &mut Exchanges, record: &Record) {
         let Exchanges { counted, recent } = exchanges;
         if let Some(request) = record.payload_as::<HttpRequest>() {
-            if &*record.from != GRADER && self.selects(request) {
+            if &*record.from != GRADER
+                && self.selects(request)
+                && self.during.as_ref().is_none_or(|during| during.held_at(run, record.id))
+            {
                 let code = if request.method == http::Method::GET { 200 } else { 0 };
                 recent.insert(record.id, Exchange { at: record.at, request: request.clone(), code });
             }
@@ -182,13 +199,6 @@ impl RequestsCheck {
         let fields = if fields.is_empty() { String::new() } else { format!(" ({})", fields.join(", ")) };
         text!("requests{fields}")
     }
-}
-
-/// Whether a user is not a component, node or service account of the control plane.
-fn is_external_user(user: &str) -> bool {
-    const OWN: [&str; 4] =
-        ["system:kube-", "system:node:", "system:apiserver", "system:serviceaccount:kube-system:"];
-    !OWN.iter().any(|own| user.starts_with(own))
 }
 
 #[cfg(test)]

@@ -1,15 +1,17 @@
 //! Evaluates checks over time. A check is evaluated again after every change in the cluster, and once more at its
 //! deadline.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use tokio::task::AbortHandle;
 use tokio::time::Instant;
 
 use crate::files::lab::Task;
 use crate::run::checks::{Check, Timing};
 use crate::run::state::Run;
-use crate::run::verbs::CheckResult;
+use crate::run::verbs::{CheckResult, Input};
 use crate::text::text;
 
 /// How often [`follow_trace`] looks at the trace, and the number of new records after which it evaluates the checks. The
@@ -28,18 +30,21 @@ pub(crate) struct Judgement {
     pub at: Duration,
 }
 
-/// Evaluates a check in the background until it is violated. Used for `throughout`, and for `always` and `never` in
-/// live labs.
+/// Evaluates a check in the background until its verdict is final. Used for `throughout` and `sometime`, and for `always`
+/// and `never` in live labs.
 #[derive(Debug, Clone)]
 pub(crate) struct Watch {
-    /// The first violation.
-    violation: Arc<Mutex<Option<Judgement>>>,
+    verdict: Arc<Mutex<Option<Judgement>>>,
+    _task: Arc<AbortOnDrop>,
 }
+
+#[derive(Debug)]
+struct AbortOnDrop(AbortHandle);
 
 /// Evaluates a check by its timing, starting at this moment.
 pub(crate) async fn judge(run: &Arc<Run>, check: &Check) -> Judgement {
     match check.timing() {
-        Timing::AtTheEnd | Timing::Throughout => evaluate_once(run, check).await,
+        Timing::AtTheEnd | Timing::Throughout | Timing::Sometime => evaluate_once(run, check).await,
         Timing::Eventually(span) => evaluate_until(run, check, span.0, true).await,
         Timing::Always(span) => evaluate_until(run, check, span.0, false).await,
         Timing::Never(span) => negated(evaluate_until(run, check, span.0, true).await),
@@ -48,26 +53,50 @@ pub(crate) async fn judge(run: &Arc<Run>, check: &Check) -> Judgement {
 
 /// Evaluates a check once.
 pub(crate) async fn evaluate_once(run: &Arc<Run>, check: &Check) -> Judgement {
-    let judged = judgement(run, check.verb().1.evaluate(run, &check.secrets).await);
+    let judged = judgement(run, evaluate(run, check).await);
     if matches!(check.timing(), Timing::Never(_)) { negated(judged) } else { judged }
 }
 
-/// Starts to watch a check for violations.
+/// Evaluates the verb of a check. Outside the situation in `while`, `throughout` holds and `sometime` does not.
+async fn evaluate(run: &Arc<Run>, check: &Check) -> CheckResult {
+    match check.during.as_ref().filter(|during| !during.holds(run)) {
+        None => check.verb().1.evaluate(run, &check.secrets).await,
+        Some(_) if check.timing() == Timing::Throughout => CheckResult::one(true, "", text!("as expected")),
+        Some(during) => CheckResult::one(false, "", during.missed()),
+    }
+}
+
+/// Starts what the checks of the task that has just begun need in the background. Returns the watches by check id.
+pub(crate) fn begin_checks(
+    run: &Arc<Run>,
+    task: &Task,
+    unread_time_max: Duration,
+) -> BTreeMap<String, Watch> {
+    if task.checks.iter().any(|check| check.verb().1.input() == Input::Store) {
+        run.store.follow(&run.cluster);
+    }
+    follow_trace(run, task, unread_time_max);
+    let watched =
+        task.checks.iter().filter(|check| matches!(check.timing(), Timing::Throughout | Timing::Sometime));
+    watched.map(|check| (check.id.clone(), watch(run, check))).collect()
+}
+
+/// Starts to watch a check until its verdict is final.
 pub(crate) fn watch(run: &Arc<Run>, check: &Check) -> Watch {
-    let violation = Arc::new(Mutex::new(None));
+    let verdict = Arc::new(Mutex::new(None));
     let component = run.component().clone();
-    let (run, check, slot) = (run.clone(), check.clone(), violation.clone());
-    let breaks_when_it_holds = matches!(check.timing(), Timing::Never(_));
-    component.spawn(async move {
-        let judged = evaluate_until(&run, &check, Duration::MAX, breaks_when_it_holds).await;
-        let passed = judged.passed != breaks_when_it_holds;
+    let (run, check, slot) = (run.clone(), check.clone(), verdict.clone());
+    let task = component.spawn(async move {
+        let ends_when_it_holds = matches!(check.timing(), Timing::Never(_) | Timing::Sometime);
+        let judged = evaluate_until(&run, &check, Duration::MAX, ends_when_it_holds).await;
+        let passed = judged.passed != matches!(check.timing(), Timing::Never(_));
         *slot.lock().expect("the lock is not poisoned") = Some(Judgement { passed, ..judged });
     });
-    Watch { violation }
+    Watch { verdict, _task: Arc::new(AbortOnDrop(task.abort_handle())) }
 }
 
 /// Lets the checks of the task that has just begun read each message before the trace drops it.
-pub(crate) fn follow_trace(run: &Arc<Run>, task: &Task, unread_time_max: Duration) {
+fn follow_trace(run: &Arc<Run>, task: &Task, unread_time_max: Duration) {
     let checks: Vec<Check> = task.checks.iter().filter(|check| check.reads_trace()).cloned().collect();
     if checks.is_empty() {
         return;
@@ -92,13 +121,12 @@ pub(crate) fn follow_trace(run: &Arc<Run>, task: &Task, unread_time_max: Duratio
 
 /// Evaluates a check until its result equals `holds` or the time is over. Returns the last result.
 async fn evaluate_until(run: &Arc<Run>, check: &Check, at_most: Duration, holds: bool) -> Judgement {
-    let (_, verb) = check.verb();
     // Longer than any run, but small enough for tokio's timer.
     const FOREVER: Duration = Duration::from_secs(365 * 24 * 3600);
     let deadline = Instant::now() + at_most.min(FOREVER);
     loop {
         let seen = run.change_count();
-        let result = verb.evaluate(run, &check.secrets).await;
+        let result = evaluate(run, check).await;
         if result.holds() == holds || Instant::now() >= deadline {
             return judgement(run, result);
         }
@@ -112,9 +140,15 @@ fn judgement(run: &Run, result: CheckResult) -> Judgement {
 }
 
 impl Watch {
-    /// Returns the first violation, if there is one.
-    pub fn violation(&self) -> Option<Judgement> {
-        self.violation.lock().expect("the lock is not poisoned").clone()
+    /// Returns the first violation, or the first moment at which a `sometime` check has held.
+    pub fn final_verdict(&self) -> Option<Judgement> {
+        self.verdict.lock().expect("the lock is not poisoned").clone()
+    }
+}
+
+impl Drop for AbortOnDrop {
+    fn drop(&mut self) {
+        self.0.abort();
     }
 }
 

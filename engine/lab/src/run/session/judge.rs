@@ -16,8 +16,8 @@ use crate::results::report::{CheckReport, Report, Verdict};
 use crate::run::checks::{AnswerCheck, Check, Timing};
 use crate::run::faults::schedule::schedule_faults;
 use crate::run::grade::{complete_report, empty};
-use crate::run::play::{LIVE_READ_INTERVAL, follow_trace, watch};
-use crate::run::verdicts::{judge_at_end, judge_now, judge_once, verdicts, watch_throughout};
+use crate::run::play::{LIVE_READ_INTERVAL, begin_checks, watch};
+use crate::run::verdicts::{judge_at_end, judge_now, judge_once, verdicts};
 use crate::syntax::document::list_of;
 use crate::text::{Text, text};
 
@@ -79,8 +79,7 @@ impl Session {
         run.begin_task();
         let task = &self.lab().tasks[index];
         self.inner.recorder.begin_task(&task.id, setup_began, self.moment());
-        follow_trace(run, task, LIVE_READ_INTERVAL);
-        let watches = watch_throughout(run, task);
+        let watches = begin_checks(run, task, LIVE_READ_INTERVAL);
         {
             let mut state = self.locked();
             state.task = index;
@@ -116,25 +115,29 @@ impl Session {
         if is_over || is_restoring || !self.mode().shows_results() {
             return false;
         }
+        run.trials.note_actions(Some(self.snapshot_changes()), run.now());
         let task = &self.lab().tasks[index];
         let mut answers = task.checks.iter().filter_map(|check| check.answer.as_ref());
         if answers.any(|answer| run.answered(&answer.id).is_none()) || self.is_in_progress(task) {
             return false;
         }
         let watches = self.locked().watches.clone();
-        let mut judged = Vec::new();
-        for check in &task.checks {
+        // Trials are expensive, so they come last.
+        let mut checks: Vec<(usize, &Check)> = task.checks.iter().enumerate().collect();
+        checks.sort_by_key(|(_, check)| check.trial.is_some());
+        let mut judged = BTreeMap::new();
+        for (position, check) in checks {
             let found = judge_once(run, check, &watches).await;
             if !found.passed {
                 self.locked().window = None;
                 return false;
             }
-            judged.push(found);
+            judged.insert(position, found);
         }
         if !self.has_held(task) {
             return false;
         }
-        self.finish_task(index, verdicts(task, judged), run.now(), true).await;
+        self.finish_task(index, verdicts(task, judged.into_values().collect()), run.now(), true).await;
         true
     }
 
@@ -152,7 +155,7 @@ impl Session {
         let run = &self.inner.run;
         let window = self.locked().window.clone();
         match window {
-            Some(window) if window.watches.values().all(|watch| watch.violation().is_none()) => {
+            Some(window) if window.watches.values().all(|watch| watch.final_verdict().is_none()) => {
                 run.now().saturating_sub(window.since) >= longest
             }
             _ => {
@@ -182,6 +185,7 @@ impl Session {
     /// Evaluates the current task like at the end of a graded run, without waiting in real time.
     pub(super) async fn judge_as_graded(&self, index: usize) -> Vec<CheckReport> {
         let (run, task, watches) = (&self.inner.run, &self.lab().tasks[index], self.locked().watches.clone());
+        run.trials.note_actions(None, run.now());
         let rest = async {
             while self.is_in_progress(task) {
                 tokio::time::sleep(TICK).await;
@@ -332,7 +336,7 @@ impl Session {
             // mistake.
             (Timing::AtTheEnd, Verdict::Failed) if report.error.is_some() => Verdict::NotYet,
             (Timing::Always(_) | Timing::Never(_) | Timing::Throughout, Verdict::Passed) => Verdict::SoFar,
-            (Timing::Eventually(_), Verdict::Failed) => Verdict::NotYet,
+            (Timing::Eventually(_) | Timing::Sometime, Verdict::Failed) => Verdict::NotYet,
             (Timing::AtTheEnd, Verdict::Failed) if answered == Some(false) => Verdict::NotYet,
             // The check may depend on a fault or on time that has yet to pass.
             (Timing::AtTheEnd, Verdict::Failed) if answered.is_none() && self.is_in_progress(task) => {

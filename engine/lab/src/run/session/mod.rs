@@ -8,6 +8,7 @@ mod picture;
 mod reset;
 pub(crate) mod snapshot;
 mod thinning;
+mod trial;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};

@@ -10,8 +10,10 @@ mod load;
 mod pod_sessions;
 mod reads;
 mod removed_events;
+pub(crate) mod store;
 mod terminals;
 mod trace_folds;
+pub(crate) mod trials;
 mod variables;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -38,8 +40,10 @@ pub(crate) use pod_sessions::PodSession;
 use reads::Reads;
 pub(crate) use reads::objects_of;
 use removed_events::RemovedEvents;
+use store::Store;
 use terminals::Terminals;
 use trace_folds::TraceFolds;
+use trials::Trials;
 pub(crate) use variables::Variables;
 
 /// The cluster of a running lab, and its history so far.
@@ -53,6 +57,8 @@ pub(crate) struct Run {
     /// Deadline for the steps of a submission.
     pub until: Duration,
     pub cel_results: CelResults,
+    pub store: Store,
+    pub trials: Trials,
     grader: Component,
     changes: ChangeNotifier,
     reads: Reads,
@@ -96,13 +102,15 @@ impl Run {
         let grader = cluster.world().component(GRADER);
         let changes = ChangeNotifier::start(&grader);
         let state = Mutex::new(State { booted: cluster.world().trace().last_id(), ..State::default() });
-        let (cel_results, reads, removed_events) = Default::default();
+        let (cel_results, store, trials, reads, removed_events) = Default::default();
         Arc::new(Run {
             cluster,
             trusted,
             reveal_answers,
             until,
             cel_results,
+            store,
+            trials,
             grader,
             changes,
             reads,

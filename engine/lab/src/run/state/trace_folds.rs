@@ -8,8 +8,8 @@ use std::sync::Mutex;
 
 use labkit_sim::{Record, RecordId, Trace};
 
-/// The value of each check, and the last record that it includes.
-type Folds = BTreeMap<String, (RecordId, Box<dyn Any + Send>)>;
+/// The value of each check.
+type Folds = BTreeMap<String, Box<dyn Any + Send>>;
 
 /// The folds of a task.
 #[derive(Debug)]
@@ -33,14 +33,23 @@ impl TraceFolds {
         add: impl Fn(&mut T, &Record),
         read: impl FnOnce(&T) -> R,
     ) -> R {
+        self.update(check, |(seen, value): &mut (Option<RecordId>, T)| {
+            for record in self.trace.since(seen.unwrap_or(self.start)) {
+                *seen = Some(record.id);
+                add(value, &record);
+            }
+            read(value)
+        })
+    }
+
+    /// Gives access to the value that a check keeps during the task.
+    pub fn update<T: Default + Send + 'static, R>(
+        &self,
+        check: &impl Debug,
+        update: impl FnOnce(&mut T) -> R,
+    ) -> R {
         let mut folds = self.folds.lock().expect("the lock is not poisoned");
-        let (seen, value) =
-            folds.entry(format!("{check:?}")).or_insert_with(|| (self.start, Box::new(T::default())));
-        let value: &mut T = value.downcast_mut().expect("a check always folds into the same type");
-        for record in self.trace.since(*seen) {
-            *seen = record.id;
-            add(value, &record);
-        }
-        read(value)
+        let value = folds.entry(format!("{check:?}")).or_insert_with(|| Box::new(T::default()));
+        update(value.downcast_mut().expect("a check always keeps the same type"))
     }
 }

@@ -76,6 +76,8 @@ impl CheckResult {
 pub(crate) enum Input {
     /// State that changes only with a message or a step, such as objects, keys and answers.
     State,
+    /// The writes that etcd has committed since the start of the task.
+    Store,
     /// State and the time since the start of the task.
     Clock,
     /// The inside of containers and nodes, such as logs and files. It changes without a message.
@@ -104,6 +106,11 @@ pub(crate) trait CheckVerb: Send + Sync {
 
     /// Whether the expected value is an expression or a command. Students see the check's title instead.
     fn expects_code(&self) -> bool {
+        false
+    }
+
+    /// Whether nothing can repair a failure, because the check forbids a deed.
+    fn is_final_once_failed(&self) -> bool {
         false
     }
 

@@ -1,0 +1,109 @@
+//! `available`: counts the ready pods of a workload or a Service.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use labkit_api::selector::LabelSelector;
+use labkit_cluster::image::is_ready;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::selection::labels;
+use crate::files::variants::Secrets;
+use crate::run::state::Run;
+use crate::run::state::store::current;
+use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
+use crate::syntax::objects::ObjectRef;
+use crate::text::{Text, text};
+
+/// `available: {of: {kind: Deployment, name: blog}}`. With `throughout: task`, it means that the blog never goes down.
+/// Pods that are being deleted are not counted. It reads etcd, so it works without an API server.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct AvailableCheck {
+    /// A Deployment, StatefulSet, DaemonSet, ReplicaSet or Service, by name.
+    pub of: ObjectRef,
+    /// The minimum number of ready pods. The default is 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1))]
+    pub at_least: Option<usize>,
+}
+
+/// The kinds that select pods, with their folders in etcd.
+const KINDS: [(&str, &str); 5] = [
+    ("Deployment", "deployments"),
+    ("StatefulSet", "statefulsets"),
+    ("DaemonSet", "daemonsets"),
+    ("ReplicaSet", "replicasets"),
+    ("Service", "services/specs"),
+];
+
+impl CheckVerb for AvailableCheck {
+    fn input(&self) -> Input {
+        Input::State
+    }
+
+    fn objects(&self) -> Vec<&ObjectRef> {
+        vec![&self.of]
+    }
+
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let (object, count) = (secrets.written(&self.of.description()), self.at_least.unwrap_or(1));
+            let expected = text!(
+                "{object} has at least {count} ready pod." | "{object} has at least {count} ready pods."
+            );
+            let pods = match self.pods(run) {
+                Ok(Some(pods)) => pods,
+                Ok(None) => return CheckResult::one(false, expected, text!("{object} does not exist.")),
+                Err(error) => return CheckResult::failed(expected, error),
+            };
+            let ready = pods.iter().filter(|pod| is_ready(pod)).count();
+            let mut actual = vec![match ready {
+                0 => text!("{object} has no ready pod."),
+                count => text!("{object} has {count} ready pod." | "{object} has {count} ready pods."),
+            }];
+            if let Some(pod) = pods.iter().find(|pod| !is_ready(pod)) {
+                let pod = secrets.found(pod["metadata"]["name"].as_str().unwrap_or_default());
+                actual.insert(0, text!("Pod {pod} is not ready."));
+            }
+            CheckResult::one(ready >= count, expected, Text::joined(&actual, " "))
+        })
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        validator.api_server(at);
+        validator.one_of(
+            &format!("{at}/of/kind"),
+            &text!("kind"),
+            &self.of.kind,
+            &KINDS.map(|(kind, _)| kind),
+        );
+        if self.of.name.is_none() {
+            validator.report(&format!("{at}/of"), text!("the object name is missing; add `name`"));
+        }
+    }
+}
+
+impl AvailableCheck {
+    /// Returns the selected pods that are not being deleted, or `None` if the object does not exist.
+    fn pods(&self, run: &Run) -> Result<Option<Vec<Arc<Value>>>, Text> {
+        let namespace = self.of.namespace.as_deref().unwrap_or("default");
+        let folder = KINDS.iter().find(|(kind, _)| *kind == self.of.kind).map_or("", |(_, folder)| folder);
+        let key = format!("/registry/{folder}/{namespace}/{}", self.of.name.as_deref().unwrap_or_default());
+        let Some(found) = current(&run.cluster, &key)?.into_iter().find(|kv| kv.key == key) else {
+            return Ok(None);
+        };
+        let selector = match (self.of.kind.as_str(), &run.store.decode(&found)["spec"]["selector"]) {
+            (_, Value::Null) => LabelSelector::nothing(),
+            ("Service", labels) => LabelSelector::from_value(&json!({"matchLabels": labels}))?,
+            (_, selector) => LabelSelector::from_value(selector)?,
+        };
+        let pods = current(&run.cluster, &format!("/registry/pods/{namespace}/"))?;
+        let counts = |pod: &Arc<Value>| {
+            pod["metadata"]["deletionTimestamp"].is_null() && selector.matches(&labels(pod))
+        };
+        Ok(Some(pods.iter().map(|kv| run.store.decode(kv)).filter(counts).collect()))
+    }
+}

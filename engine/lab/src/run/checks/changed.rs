@@ -1,0 +1,222 @@
+//! `changed`: counts the writes that etcd has committed since the start of the task.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::compare::compare;
+use super::count::within;
+use super::during::During;
+use super::selection::{Selection, covers, differences, reference_to};
+use crate::files::variants::Secrets;
+use crate::run::state::Run;
+use crate::run::state::store::{Through, Write};
+use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
+use crate::text::{Text, text};
+
+/// `changed: {of: {kind: ConfigMap, name: prices}, field: data.coffee, through: api}`. Reads, dry runs, refused
+/// requests and requests that change nothing store no write, so they are not counted.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[schemars(extend("x-one-of-fields" = {"what": "changed", "fields": ["of", "key", "prefix"]}))]
+pub struct ChangedCheck {
+    /// The objects. A write counts if the object matches before or after it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub of: Option<Selection>,
+    /// A key in etcd. Unless it holds an object, its only field is `value`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub key: Option<String>,
+    /// All keys in etcd that begin with this text.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub prefix: Option<String>,
+    /// The kind of write. By default, all kinds count.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub how: Option<How>,
+    /// A field that must get another value, such as data.coffee.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub field: Option<String>,
+    /// The fields that the object has before the write.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "std::collections::BTreeMap<String, Value>")]
+    pub from: Option<Value>,
+    /// The fields that the object has after the write.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "std::collections::BTreeMap<String, Value>")]
+    pub to: Option<Value>,
+    /// The way in which the write reaches etcd.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub through: Option<Through>,
+    /// Counts only the writes in this situation.
+    #[serde(default, rename = "while", skip_serializing_if = "Option::is_none")]
+    pub during: Option<During>,
+    /// The exact number. If none of `is`, `atLeast` and `atMost` is set, at least one write must match.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub is: Option<u64>,
+    /// The minimum number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at_least: Option<u64>,
+    /// The maximum number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at_most: Option<u64>,
+}
+
+/// A kind of write.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum How {
+    Created,
+    Updated,
+    /// The write that begins the deletion of an object, and the one that ends it.
+    Deleted,
+}
+
+/// The writes that a check has seen.
+#[derive(Debug, Clone, Default)]
+struct Seen {
+    /// The number of writes that were read.
+    read: usize,
+    count: u64,
+    /// The last write that counts.
+    last: Option<Sighting>,
+    /// The last write that would count, but for its way or its moment.
+    near: Option<Sighting>,
+}
+
+#[derive(Debug, Clone)]
+struct Sighting {
+    name: String,
+    how: How,
+    through: Through,
+    at: Duration,
+}
+
+impl CheckVerb for ChangedCheck {
+    fn input(&self) -> Input {
+        Input::Store
+    }
+
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let seen = run.trace_folds().update(self, |seen: &mut Seen| {
+                let writes = run.store.writes();
+                writes.iter().skip(seen.read).for_each(|write| self.add(run, write, seen));
+                seen.read = writes.len();
+                seen.clone()
+            });
+            let is_any = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();
+            let holds = within(seen.count, self.is, self.at_least.or(is_any.then_some(1)), self.at_most);
+            // The title says what was wanted.
+            CheckResult::one(holds, Text::default(), self.describe(run, &seen, secrets))
+        })
+    }
+
+    fn is_final_once_failed(&self) -> bool {
+        self.is == Some(0) || self.at_most.is_some() && self.at_least.is_none()
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        if let Some(of) = &self.of {
+            of.validate(&format!("{at}/of"), validator);
+        }
+        if let Some(during) = &self.during {
+            during.validate(&format!("{at}/while"), validator);
+        }
+    }
+}
+
+impl ChangedCheck {
+    fn add(&self, run: &Run, write: &Write, seen: &mut Seen) {
+        let key = String::from_utf8_lossy(write.key());
+        if self.key.as_ref().is_some_and(|own| *own != key)
+            || self.prefix.as_ref().is_some_and(|own| !key.starts_with(own))
+        {
+            return;
+        }
+        let decode = |kv: &Option<_>| kv.as_ref().map_or_else(Arc::default, |kv| run.store.decode(kv));
+        let (before, after) = (decode(&write.before), decode(&write.after));
+        let is_deleted = |object: &Value| !object["metadata"]["deletionTimestamp"].is_null();
+        let how = match (&*before, &*after) {
+            (Value::Null, _) => How::Created,
+            (_, Value::Null) => How::Deleted,
+            (before, after) if is_deleted(after) && !is_deleted(before) => How::Deleted,
+            _ => How::Updated,
+        };
+        if self.how.is_some_and(|own| own != how) || !self.matches(&before, &after) {
+            return;
+        }
+        let known = if after.is_null() { &before } else { &after };
+        let name = if self.of.is_some() { reference_to(known).description() } else { key.into_owned() };
+        let sighting = Some(Sighting { name, how, through: write.through, at: write.at });
+        if self.through.is_none_or(|own| own == write.through)
+            && self.during.as_ref().is_none_or(|during| during.held_at(run, write.record))
+        {
+            (seen.count, seen.last) = (seen.count + 1, sighting);
+        } else if write.through != Through::Component || seen.near.is_none() {
+            seen.near = sighting;
+        }
+    }
+
+    fn matches(&self, before: &Value, after: &Value) -> bool {
+        let has = |fields: &Option<Value>, object: &Value| {
+            fields.as_ref().is_none_or(|fields| !object.is_null() && compare(fields, object).0.is_empty())
+        };
+        let mut fields = self.field.iter().chain(self.of.iter().flat_map(|of| &of.fields)).peekable();
+        self.of.as_ref().is_none_or(|of| of.matches(before) || of.matches(after))
+            && has(&self.from, before)
+            && has(&self.to, after)
+            && (fields.peek().is_none() || {
+                let paths = differences(before, after);
+                fields.any(|field| paths.iter().any(|path| covers(field, path) || covers(path, field)))
+            })
+    }
+
+    fn describe(&self, run: &Run, seen: &Seen, secrets: &Secrets) -> Text {
+        let sentence = |sighting: &Sighting| sighting.sentence(run.task_start().at, secrets);
+        match (&seen.last, &seen.near, &self.during) {
+            (Some(last), ..) if seen.count == 1 => sentence(last),
+            (Some(last), ..) => {
+                text!("This has happened {count} times. {last}", count = seen.count, last = sentence(last))
+            }
+            (None, Some(near), Some(during)) if self.through.is_none_or(|own| own == near.through) => {
+                Text::joined(&[sentence(near), during.absent_then()], " ")
+            }
+            (None, Some(near), _) => sentence(near),
+            (None, None, _) => {
+                let of = self.of.as_ref().map(|of| of.reference().description());
+                let name =
+                    secrets.written(&of.or(self.key.clone()).or(self.prefix.clone()).unwrap_or_default());
+                match self.how {
+                    _ if self.field.is_some() || self.from.is_some() || self.to.is_some() => {
+                        text!("Since the task began, there has been no such change of {name}.")
+                    }
+                    Some(How::Created) => text!("Since the task began, nobody has created {name}."),
+                    Some(How::Deleted) => text!("Since the task began, nobody has deleted {name}."),
+                    Some(How::Updated) | None => text!("Since the task began, nobody has changed {name}."),
+                }
+            }
+        }
+    }
+}
+
+impl Sighting {
+    fn sentence(&self, task_start: Duration, secrets: &Secrets) -> Text {
+        let name = secrets.found(&self.name);
+        let time = labkit_api::duration::format_duration(Duration::from_secs(
+            self.at.saturating_sub(task_start).as_secs(),
+        ));
+        let way = match self.through {
+            Through::Api => text!("through the API server"),
+            Through::Etcd => text!("directly in etcd"),
+            Through::Component => text!("by Kubernetes itself"),
+        };
+        match self.how {
+            How::Created => text!("{name} was created {way}, {time} into the task."),
+            How::Updated => text!("{name} was changed {way}, {time} into the task."),
+            How::Deleted => text!("{name} was deleted {way}, {time} into the task."),
+        }
+    }
+}

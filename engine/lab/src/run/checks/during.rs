@@ -1,0 +1,111 @@
+//! `while`: a situation, such as a stopped scheduler, to which a check or a deed is limited.
+
+use std::collections::BTreeMap;
+
+use labkit_sim::{ComponentState, RecordId};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::run::faults::FaultSpec;
+use crate::run::state::Run;
+use crate::run::verbs::Validator;
+use crate::text::{Text, text};
+
+/// `while: {down: scheduler}` or `while: {fault: pause, on: controllerManager}`
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[schemars(extend("x-one-of-fields" = {"what": "while", "fields": ["down", "fault"]}))]
+pub struct During {
+    /// A component that is stopped, killed, paused or without power, such as scheduler/0 or kubelet/worker1. A name
+    /// without a slash, such as scheduler or etcd, stands for any one of its replicas.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub down: Option<String>,
+    /// An active fault, by its id or by its kind, such as pause. It does not matter who has injected it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fault: Option<String>,
+    /// A component that the fault must affect.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub on: Option<String>,
+}
+
+/// The first parts of the names of components.
+const COMPONENTS: [&str; 13] = [
+    "etcd",
+    "apiServer",
+    "controllerManager",
+    "scheduler",
+    "cloudControllerManager",
+    "cloud",
+    "kubelet",
+    "kubeProxy",
+    "node",
+    "cni",
+    "csi",
+    "cri",
+    "devicePlugin",
+];
+
+impl During {
+    pub(crate) fn holds(&self, run: &Run) -> bool {
+        self.held_at(run, RecordId::MAX)
+    }
+
+    /// Whether this was the situation when a message was recorded.
+    pub(super) fn held_at(&self, run: &Run, record: RecordId) -> bool {
+        if let Some(name) = &self.down {
+            let changes = run.cluster.state_changes(0).into_iter().take_while(|change| change.after < record);
+            let states: BTreeMap<_, _> = changes.map(|change| (change.component, change.state)).collect();
+            return states
+                .iter()
+                .any(|(component, state)| *state != ComponentState::Running && names(name, component));
+        }
+        run.fault_reports().iter().any(|fault| {
+            let mut targets =
+                fault.target.split(|letter: char| !letter.is_alphanumeric() && !"/-".contains(letter));
+            [&fault.id, &fault.verb].into_iter().any(|name| Some(name) == self.fault.as_ref())
+                && self.on.as_ref().is_none_or(|on| targets.any(|target| names(on, target)))
+                && fault.error.is_none()
+                && fault.after < record
+                && fault.healed_ms.is_none_or(|_| record <= fault.healed_after)
+        })
+    }
+
+    /// Says that this was not the situation at a moment that the previous sentence names.
+    pub(crate) fn absent_then(&self) -> Text {
+        match &self.down {
+            Some(component) => text!("{component} was running at that time."),
+            None => text!("The fault was not active at that time."),
+        }
+    }
+
+    /// Says that a check has never held in this situation.
+    pub(crate) fn missed(&self) -> Text {
+        match &self.down {
+            Some(component) => text!("This has not happened while {component} was down."),
+            None => text!("This has not happened while the fault was active."),
+        }
+    }
+
+    pub(crate) fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        for (field, name) in [("down", &self.down), ("on", &self.on)] {
+            if let Some(kind) =
+                name.as_ref().and_then(|name| name.split('/').next()).filter(|kind| !kind.contains('$'))
+            {
+                validator.one_of(&format!("{at}/{field}"), &text!("component"), kind, &COMPONENTS);
+            }
+        }
+        if let Some(fault) = &self.fault {
+            let mut known = validator.names.faults.clone();
+            known.extend(FaultSpec::VERBS.iter().map(|verb| (*verb).to_owned()));
+            validator.one_of(&format!("{at}/fault"), &text!("fault"), fault, &known);
+        }
+    }
+}
+
+/// Whether a name such as `etcd` or `etcd/etcd1` includes a component. The simulation names etcd's members without a
+/// prefix.
+fn names(name: &str, component: &str) -> bool {
+    let is_member = component.starts_with("etcd") && !component.contains('/');
+    let component = if is_member { format!("etcd/{component}") } else { component.to_owned() };
+    component.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}

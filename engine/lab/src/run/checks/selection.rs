@@ -1,0 +1,131 @@
+//! Selects stored objects, and finds the fields in which two versions of an object differ.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use labkit_api::selector::LabelSelector;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+
+use crate::run::verbs::Validator;
+use crate::syntax::objects::ObjectRef;
+
+/// Objects of one kind. Fields that are left out match everything.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct Selection {
+    /// The kind, such as Pod. It may be a custom kind.
+    #[schemars(length(min = 1))]
+    pub kind: String,
+    /// The API version. It is required only for a custom kind that the lab does not define itself.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub api_version: Option<String>,
+    /// The object's name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// The namespace. By default, all namespaces are included.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub namespace: Option<String>,
+    /// A label selector, such as app=web.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub label_selector: Option<String>,
+    /// Only these fields and those below them, such as spec.replicas. A path has no list indexes:
+    /// spec.containers.image.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub fields: Vec<String>,
+}
+
+impl Selection {
+    pub(super) fn matches(&self, object: &Value) -> bool {
+        let metadata = &object["metadata"];
+        let has_labels = |selector: &String| {
+            LabelSelector::parse(selector).is_ok_and(|selector| selector.matches(&labels(object)))
+        };
+        object["kind"] == *self.kind
+            && self.name.as_ref().is_none_or(|name| metadata["name"] == **name)
+            && self.namespace.as_ref().is_none_or(|namespace| metadata["namespace"] == **namespace)
+            && self.label_selector.as_ref().is_none_or(has_labels)
+    }
+
+    pub(super) fn has_field(&self, path: &str) -> bool {
+        self.fields.is_empty() || self.fields.iter().any(|field| covers(field, path))
+    }
+
+    pub(super) fn reference(&self) -> ObjectRef {
+        let Selection { kind, api_version, name, namespace, label_selector, .. } = self.clone();
+        ObjectRef { kind, api_version, name, namespace, label_selector, ..ObjectRef::default() }
+    }
+
+    pub(super) fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        validator.object(at, &self.reference());
+    }
+}
+
+pub(super) fn labels(object: &Value) -> BTreeMap<String, String> {
+    BTreeMap::deserialize(&object["metadata"]["labels"]).unwrap_or_default()
+}
+
+/// Refers to a stored object by its kind, namespace and name.
+pub(super) fn reference_to(object: &Value) -> ObjectRef {
+    let text = |value: &Value| value.as_str().map(str::to_owned);
+    ObjectRef {
+        kind: text(&object["kind"]).unwrap_or_default(),
+        name: text(&object["metadata"]["name"]),
+        namespace: text(&object["metadata"]["namespace"]).filter(|namespace| namespace != "default"),
+        ..ObjectRef::default()
+    }
+}
+
+/// Whether `path` is this field or lies below it.
+pub(super) fn covers(field: &str, path: &str) -> bool {
+    path.strip_prefix(field).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+}
+
+/// Returns the paths of the values that differ, without list indexes.
+pub(super) fn differences(before: &Value, after: &Value) -> BTreeSet<String> {
+    let mut found = BTreeSet::new();
+    collect_differences("", before, after, &mut found);
+    found
+}
+
+fn collect_differences(path: &str, before: &Value, after: &Value, found: &mut BTreeSet<String>) {
+    let is_map = |value: &Value| value.is_object() || value.is_null();
+    match (before, after) {
+        _ if before == after => {}
+        _ if is_map(before) && is_map(after) => {
+            let names = [before, after].into_iter().filter_map(Value::as_object).flat_map(Map::keys);
+            for name in names.collect::<BTreeSet<_>>() {
+                let path = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
+                collect_differences(&path, &before[name], &after[name], found);
+            }
+        }
+        (Value::Array(before), Value::Array(after)) if before.len() == after.len() => {
+            before
+                .iter()
+                .zip(after)
+                .for_each(|(before, after)| collect_differences(path, before, after, found));
+        }
+        _ => drop(found.insert(path.to_owned())),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[track_caller]
+    fn check(before: Value, after: Value, expected: &str) {
+        assert_eq!(Vec::from_iter(differences(&before, &after)).join(" "), expected);
+    }
+
+    #[test]
+    fn differences_have_no_list_indexes() {
+        check(json!({"a": [{"b": 1, "c": 1}]}), json!({"a": [{"b": 2, "c": 1}]}), "a.b");
+        check(json!({"a": [1]}), json!({"a": [1, 2]}), "a");
+        check(json!({}), json!({"labels": {"app": "web"}}), "labels.app");
+        check(json!({"labels": {}}), json!({}), "");
+        assert!(covers("spec", "spec.replicas") && !covers("spec.node", "spec.nodeName"));
+    }
+}

@@ -1,0 +1,71 @@
+//! `trial`: tries a behaviour in a second cluster. `run::trial` carries it out.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::Check;
+use crate::files::variants::Secrets;
+use crate::run::state::Run;
+use crate::run::steps::Step;
+use crate::run::trial;
+use crate::run::verbs::{CheckResult, CheckVerb, Input};
+use crate::text::Text;
+
+/// `trial: {does: We deleted a pod., steps: [...], checks: [...]}`. It runs in a second cluster, so it may destroy
+/// things. It runs only after the checks in `after` have passed, and may take 10 minutes of the lab's time.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct TrialCheck {
+    /// A sentence that tells the student what the steps do.
+    pub does: Text,
+    /// The cluster in which the trial runs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub on: Option<Ground>,
+    /// The files of the student's nodes that a fresh cluster gets.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub files: Vec<NodeFile>,
+    /// The steps. They can inject faults, and use the student's answers as ${answers.ID}.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub steps: Vec<Step>,
+    /// A step that fails does not fail the trial. Use this to test that a request is refused.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub may_fail: bool,
+    /// The checks, which need no points. All of them must pass. For them, the task begins before the first step.
+    #[schemars(length(min = 1))]
+    pub checks: Vec<Check>,
+}
+
+/// The cluster of a trial.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum Ground {
+    /// A copy of the student's cluster, with its objects and the files of its nodes. Containers start again, stopped
+    /// components stay stopped, and other faults are not copied. This is the default.
+    Copy,
+    /// A new cluster without the lab's setup.
+    Fresh,
+}
+
+/// A file or a directory on a node.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct NodeFile {
+    /// The node's name.
+    pub node: String,
+    /// The absolute path.
+    #[schemars(regex(pattern = "^/"))]
+    pub path: String,
+}
+
+impl CheckVerb for TrialCheck {
+    fn input(&self) -> Input {
+        Input::Containers
+    }
+
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+        Box::pin(trial::evaluate(run, self, secrets))
+    }
+}

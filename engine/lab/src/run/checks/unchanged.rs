@@ -1,0 +1,167 @@
+//! `unchanged`: checks that objects are as they were at the start of the task.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use labkit_cluster::image::is_routine_key;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::selection::{Selection, covers, differences, reference_to};
+use crate::files::variants::Secrets;
+use crate::run::state::Run;
+use crate::run::state::store::{REGISTRY, Through, by_key, current};
+use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
+use crate::text::{Text, text};
+
+/// `unchanged: {except: [{kind: Deployment, name: web, fields: [spec.replicas]}]}`. A change that was taken back does
+/// not count. Neither do annotations, the status, `kubectl rollout restart` and `kubectl debug`.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct UnchangedCheck {
+    /// The objects that must not change, whoever changes them. By default, the student must not change any object, other
+    /// than those that a controller or a kubelet manages.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub of: Vec<Selection>,
+    /// The objects or fields that may change. To allow that an object with `fields` is deleted and created again, add
+    /// the field metadata.uid.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub except: Vec<Selection>,
+    /// New objects count as changes, too.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub nothing_added: bool,
+}
+
+const UID: &str = "metadata.uid";
+const DELETION: &str = "metadata.deletionTimestamp";
+
+/// The metadata that is compared.
+const METADATA: [&str; 5] =
+    [UID, DELETION, "metadata.labels", "metadata.finalizers", "metadata.ownerReferences"];
+
+/// Fields that change when a student only observes or restarts something.
+const IGNORED: [&str; 3] = [
+    "status",
+    "spec.ephemeralContainers",
+    "spec.template.metadata.annotations.kubectl.kubernetes.io/restartedAt",
+];
+
+/// The prefix of the taints that follow from a node's state.
+const STATE_TAINTS: &str = "node.kubernetes.io/";
+
+/// Maximum number of changes that a result describes.
+const SHOWN_MAX: usize = 3;
+
+impl CheckVerb for UnchangedCheck {
+    fn input(&self) -> Input {
+        Input::Store
+    }
+
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let expected = text!("The objects are as they were at the start of the task.");
+            match self.changes(run, secrets) {
+                Err(error) => CheckResult::failed(expected, error),
+                Ok(changes) if changes.is_empty() => {
+                    CheckResult::one(true, expected, text!("Nothing has changed."))
+                }
+                Ok(mut changes) => {
+                    let count = changes.len().saturating_sub(SHOWN_MAX);
+                    changes.truncate(SHOWN_MAX);
+                    changes.extend((count > 0).then(|| {
+                        text!("{count} more object has changed." | "{count} more objects have changed.")
+                    }));
+                    CheckResult::one(false, expected, Text::joined(&changes, " "))
+                }
+            }
+        })
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        validator.api_server(at);
+        for (field, selections) in [("of", &self.of), ("except", &self.except)] {
+            for (index, selection) in selections.iter().enumerate() {
+                selection.validate(&format!("{at}/{field}/{index}"), validator);
+            }
+        }
+    }
+}
+
+impl UnchangedCheck {
+    /// Describes each forbidden change in a sentence.
+    fn changes(&self, run: &Run, secrets: &Secrets) -> Result<Vec<Text>, Text> {
+        let (before, after) = (run.store.at_start()?, by_key(current(&run.cluster, REGISTRY)?));
+        let writes = run.store.writes();
+        let counted =
+            writes.iter().filter(|write| !self.of.is_empty() || write.through != Through::Component);
+        let keys: BTreeSet<_> = counted.map(|write| write.key()).filter(|key| !is_routine_key(key)).collect();
+        let change = |key| {
+            let [before, after] =
+                [before.get(key), after.get(key)].map(|kv| kv.map(|kv| run.store.decode(kv)));
+            self.change(before.as_deref(), after.as_deref(), secrets)
+        };
+        Ok(keys.into_iter().filter_map(change).collect())
+    }
+
+    fn change(&self, before: Option<&Value>, after: Option<&Value>, secrets: &Secrets) -> Option<Text> {
+        // An encrypted object cannot be compared.
+        let is_readable = [before, after].into_iter().flatten().all(|object| object["kind"].is_string());
+        let known = before.or(after).filter(|_| is_readable)?;
+        let is_protected = |path: &str| {
+            let selects = |selection: &Selection| selection.matches(known) && selection.has_field(path);
+            let is_selected =
+                if self.of.is_empty() { !is_managed(known) } else { self.of.iter().any(selects) };
+            is_selected && !self.except.iter().any(selects)
+        };
+        // An object that has lost its protected fields has changed, whichever fields they are.
+        let must_exist = || {
+            is_protected(DELETION)
+                || self
+                    .of
+                    .iter()
+                    .any(|of| of.matches(known) && of.fields.iter().any(|field| is_protected(field)))
+        };
+        let object = secrets.found(&reference_to(known).description());
+        let (before, after) = match (before, after) {
+            (None, _) => return (self.nothing_added && must_exist()).then(|| text!("{object} is new.")),
+            (Some(before), None) => {
+                let was_leaving = !before["metadata"]["deletionTimestamp"].is_null();
+                return (!was_leaving && must_exist()).then(|| text!("{object} was deleted."));
+            }
+            (Some(before), Some(after)) => (without_state_taints(before), without_state_taints(after)),
+        };
+        let mut paths = differences(&before, &after);
+        paths.retain(|path| is_compared(path) && is_protected(path));
+        if paths.contains(UID) {
+            Some(text!("{object} was deleted and created again."))
+        } else if paths.contains(DELETION) {
+            Some(text!("{object} is being deleted."))
+        } else {
+            let field = secrets.found(paths.first()?);
+            Some(text!("In {object}, {field} has changed."))
+        }
+    }
+}
+
+fn is_compared(path: &str) -> bool {
+    let is_in = |fields: &[&str]| fields.iter().any(|field| covers(field, path));
+    !is_in(&IGNORED) && (!covers("metadata", path) || is_in(&METADATA))
+}
+
+/// Whether a controller or a kubelet restores the object.
+fn is_managed(object: &Value) -> bool {
+    let mut owners = object["metadata"]["ownerReferences"].as_array().into_iter().flatten();
+    object["kind"] == "Endpoints" || owners.any(|owner| owner["controller"] == true)
+}
+
+fn without_state_taints(object: &Value) -> Value {
+    let mut object = object.clone();
+    if let Some(taints) = object.pointer_mut("/spec/taints") {
+        let is_set = |taint: &&Value| !taint["key"].as_str().is_some_and(|key| key.starts_with(STATE_TAINTS));
+        let kept: Vec<Value> = taints.as_array().into_iter().flatten().filter(is_set).cloned().collect();
+        *taints = if kept.is_empty() { Value::Null } else { kept.into() };
+    }
+    object
+}

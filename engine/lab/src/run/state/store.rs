@@ -1,0 +1,133 @@
+//! What checks see of etcd without sending a request: the stored objects, and the writes of the current task with their
+//! authors. It works while the API server is down.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
+
+use bytes::Bytes;
+use labkit_cluster::Cluster;
+use labkit_cluster::client::HttpRequest;
+use labkit_cluster::etcd::{KeyValue, KeyWrite};
+use labkit_cluster::image::is_routine_key;
+use labkit_sim::{RecordId, Trace};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use crate::run::clients::is_external_user;
+use crate::text::{Text, text};
+
+/// The keys of Kubernetes begin with this.
+pub(crate) const REGISTRY: &str = "/registry/";
+
+/// The most messages between a request to the API server and the commit of its write.
+const CAUSES_MAX: usize = 16;
+
+/// The way in which a write reaches etcd.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum Through {
+    /// A request of the student to the API server, as any user and with any client.
+    Api,
+    /// A request to etcd that did not come from an API server.
+    Etcd,
+    /// The work of the control plane or a kubelet.
+    Component,
+}
+
+/// A write to one key.
+#[derive(Debug)]
+pub(crate) struct Write {
+    pub at: Duration,
+    /// The request that caused it, or else the last record before it.
+    pub record: RecordId,
+    pub through: Through,
+    pub before: Option<KeyValue>,
+    pub after: Option<KeyValue>,
+}
+
+/// The store as checks see it.
+#[derive(Debug, Default)]
+pub(crate) struct Store {
+    /// The keys of Kubernetes at the start of the task.
+    at_start: Mutex<Option<Arc<BTreeMap<Bytes, KeyValue>>>>,
+    writes: Arc<Mutex<Vec<Write>>>,
+    /// The last version of each key that was decoded.
+    decoded: Mutex<BTreeMap<Bytes, (Bytes, Arc<Value>)>>,
+}
+
+impl Store {
+    /// Notes the keys, and collects the writes from now on. Of routine keys, it collects only the student's writes.
+    pub fn follow(&self, cluster: &Cluster) {
+        let keys = cluster.etcd().peek(REGISTRY);
+        *locked(&self.at_start) = keys.map(|keys| Arc::new(by_key(keys)));
+        locked(&self.writes).clear();
+        locked(&self.decoded).clear();
+        let (world, writes) = (cluster.world(), self.writes.clone());
+        let (trace, clock) = (world.trace().clone(), world.clock().clone());
+        cluster.etcd().observe_writes(move |KeyWrite { before, after, cause }| {
+            let (through, record) = origin(&trace, cause).unwrap_or((Through::Component, trace.last_id()));
+            let write = Write { at: clock.elapsed(), record, through, before, after };
+            if through != Through::Component || !is_routine_key(write.key()) {
+                locked(&writes).push(write);
+            }
+        });
+    }
+
+    pub fn at_start(&self) -> Result<Arc<BTreeMap<Bytes, KeyValue>>, Text> {
+        locked(&self.at_start).clone().ok_or_else(|| text!("etcd was down when the task began"))
+    }
+
+    /// The writes since the start of the task, oldest first. No write can be committed while the result is held.
+    pub fn writes(&self) -> MutexGuard<'_, Vec<Write>> {
+        locked(&self.writes)
+    }
+
+    /// Returns the object in a key. Any other value, such as an encrypted one, is returned as `{value: TEXT}`.
+    pub fn decode(&self, kv: &KeyValue) -> Arc<Value> {
+        let mut decoded = locked(&self.decoded);
+        if let Some((_, value)) = decoded.get(&kv.key).filter(|(bytes, _)| *bytes == kv.value) {
+            return value.clone();
+        }
+        let object =
+            serde_json::from_slice(&kv.value).ok().filter(|_| kv.key.starts_with(REGISTRY.as_bytes()));
+        let plain = || json!({"value": String::from_utf8_lossy(&kv.value)});
+        let value = Arc::new(object.filter(Value::is_object).unwrap_or_else(plain));
+        decoded.insert(kv.key.clone(), (kv.value.clone(), value.clone()));
+        value
+    }
+}
+
+impl Write {
+    pub fn key(&self) -> &Bytes {
+        &self.after.as_ref().or(self.before.as_ref()).expect("a write has a value before or after it").key
+    }
+}
+
+/// Returns the current keys with a prefix.
+pub(crate) fn current(cluster: &Cluster, prefix: &str) -> Result<Vec<KeyValue>, Text> {
+    cluster.etcd().peek(prefix).ok_or_else(|| text!("etcd is down"))
+}
+
+pub(crate) fn by_key(keys: Vec<KeyValue>) -> BTreeMap<Bytes, KeyValue> {
+    keys.into_iter().map(|kv| (kv.key.clone(), kv)).collect()
+}
+
+/// Follows the causes of a write back to a client's request.
+fn origin(trace: &Trace, cause: Option<RecordId>) -> Option<(Through, RecordId)> {
+    let first = trace.recent(cause?);
+    let mut causes = std::iter::successors(first, |record| trace.recent(record.cause?)).take(CAUSES_MAX);
+    causes.find_map(|record| {
+        if let Some(request) = record.payload_as::<HttpRequest>() {
+            let is_student = is_external_user(request.user_name());
+            return Some((if is_student { Through::Api } else { Through::Component }, record.id));
+        }
+        let is_write = matches!(record.payload.kind(), "Put" | "DeleteRange" | "Txn" | "LeaseRevoke");
+        (is_write && !record.from.starts_with("apiServer/")).then_some((Through::Etcd, record.id))
+    })
+}
+
+fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().expect("the lock is not poisoned")
+}

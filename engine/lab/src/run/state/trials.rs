@@ -1,0 +1,70 @@
+//! The last run of each trial. A trial is expensive, and runs again only if the cluster has changed.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
+
+use labkit_cluster::ClusterImage;
+use serde_json::Value;
+
+use crate::run::verbs::CheckResult;
+
+/// The longest time for which a live lab puts off a failed trial, although the cluster has changed by itself.
+const PAUSE_MAX: Duration = Duration::from_secs(900);
+
+/// What a trial starts from.
+#[derive(Debug)]
+pub(crate) struct TrialStart {
+    pub image: ClusterImage,
+    pub answers: BTreeMap<String, Value>,
+}
+
+#[derive(Debug, Clone)]
+pub(crate) struct TrialRun {
+    pub start: Arc<TrialStart>,
+    pub fingerprint: u64,
+    pub result: CheckResult,
+    pub at: Duration,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Trials(Mutex<State>);
+
+#[derive(Debug, Default)]
+struct State {
+    /// By the trial's definition.
+    runs: BTreeMap<String, TrialRun>,
+    /// In a live lab: the number of the student's actions, and the time at which it last rose.
+    actions: Option<(u64, Duration)>,
+}
+
+impl Trials {
+    pub fn last(&self, trial: &str) -> Option<TrialRun> {
+        self.locked().runs.get(trial).cloned()
+    }
+
+    pub fn add(&self, trial: String, run: TrialRun) {
+        self.locked().runs.insert(trial, run);
+    }
+
+    /// Notes how many actions the student has taken. With `None`, no trial is put off.
+    pub fn note_actions(&self, count: Option<u64>, now: Duration) {
+        let actions = &mut self.locked().actions;
+        if actions.map(|(count, _)| count) != count {
+            *actions = count.map(|count| (count, now));
+        }
+    }
+
+    /// Whether a failed trial waits, whatever has changed. Some clusters change all the time, such as one with a crashing
+    /// pod. So the pauses double until the student acts again.
+    pub fn is_put_off(&self, run: &TrialRun, now: Duration) -> bool {
+        let Some((_, acted)) = self.locked().actions.filter(|(_, acted)| *acted < run.at) else {
+            return false;
+        };
+        !run.result.holds() && now < run.at + (run.at - acted).min(PAUSE_MAX)
+    }
+
+    fn locked(&self) -> MutexGuard<'_, State> {
+        self.0.lock().expect("the lock is not poisoned")
+    }
+}
