@@ -17,6 +17,9 @@ use crate::text::{Text, text};
 /// Custom schema keyword: exactly one of these fields must be set.
 const ONE_OF_FIELDS: &str = "x-one-of-fields";
 
+/// Maximum number of characters of a wrong field name or notation that a message repeats.
+const QUOTED_MAX: usize = 200;
+
 type Check = fn(&str) -> Result<(), Text>;
 
 /// Custom string formats and their parsers.
@@ -154,6 +157,7 @@ impl Explainer {
                 let why =
                     FORMATS.iter().find(|(name, _)| name == format).and_then(|(_, check)| check(text).err());
                 let why = why.unwrap_or_else(|| text!("{found} is not a valid {format}"));
+                let why = why.map(|why| why.replace(text, &shortened(text, QUOTED_MAX)));
                 at(Part::Value, text!("{name}{why}"))
             }
             ValidationErrorKind::Pattern { .. } => {
@@ -194,7 +198,8 @@ impl Explainer {
                 });
                 at(Part::Key, problem.unwrap_or_else(|| Text::plain(message.clone())))
             }
-            _ => at(Part::Value, Text::plain(format!("{name}{error}"))),
+            // The library's own message contains the whole value, which can have megabytes.
+            _ => at(Part::Value, Text::plain(format!("{name}{}", error.masked_with(found.en)))),
         };
         problems.push(problem);
     }
@@ -261,7 +266,7 @@ impl Explainer {
             }
         };
         let pointer = format!("{}/{}", error.instance_path().as_str(), escaped(field));
-        let message = text!("unknown field `{field}`");
+        let message = text!("unknown field `{field}`", field = shortened(field, QUOTED_MAX));
         document.problem(&pointer, Part::Key, message).with_help(help)
     }
 
@@ -346,13 +351,16 @@ fn describe_value(value: &Value) -> Text {
         Value::Null => text!("an empty value"),
         Value::Bool(value) => Text::plain(format!("`{value}`")),
         Value::Number(number) => text!("the number {number}"),
-        Value::String(text) if text.chars().count() > 40 => {
-            Text::plain(format!("`{}…`", text.chars().take(40).collect::<String>()))
-        }
-        Value::String(text) => Text::plain(format!("`{text}`")),
+        Value::String(text) => Text::plain(format!("`{}`", shortened(text, 40))),
         Value::Array(_) => text!("a list"),
         Value::Object(_) => text!("a mapping"),
     }
+}
+
+fn shortened(text: &str, length_max: usize) -> String {
+    text.char_indices()
+        .nth(length_max)
+        .map_or_else(|| text.to_owned(), |(end, _)| format!("{}…", &text[..end]))
 }
 
 /// A schema description on one line, with its translations.
@@ -412,5 +420,32 @@ impl Keyword for OneOfFields {
 
     fn is_valid(&self, instance: &Value) -> bool {
         self.problem(instance).is_none()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[track_caller]
+    fn check(schema: Value, value: Value, expected: &str) {
+        let document = Document::parse("a.yaml", "a: 1").unwrap();
+        let problems = Explainer::new(schema).problems(&document, &value);
+        let message = &problems[0].message.en;
+        assert!(message.contains(expected) && message.len() < 400, "{message}");
+    }
+
+    #[test]
+    fn a_refusal_names_the_limit_and_does_not_repeat_a_large_value() {
+        let (list, long) = (json!(vec!["step"; 10_001]), "x".repeat(10_000));
+        check(json!({"maxItems": 10_000}), list.clone(), "more than 10000 items");
+        check(json!({"uniqueItems": true}), list, "a list has non-unique elements");
+        check(json!({"maxLength": 63}), json!(long), "longer than 63 characters");
+        check(json!({"maxProperties": 1}), json!({"a": long, "b": 1}), "a mapping has more than 1");
+        check(json!({"format": "duration"}), json!(long), "is not a duration");
+        let closed = json!({"properties": {"a": {}}, "additionalProperties": false});
+        check(closed, Value::from_iter([(long, 1)]), "unknown field");
     }
 }
