@@ -2,17 +2,17 @@
 // engine. It mounts on `.lab-start`, whose workbench opens beside the text, and on `.lab-embed`, which contains it.
 
 import { t } from "../book/messages.js";
-import { element, store, stored } from "../book/page.js";
+import { element } from "../book/page.js";
 import { progressOf } from "../book/progress.js";
 import { enableCommands } from "./commands.js";
 import { button } from "./controls.js";
 import { findHost } from "./host.js";
+import { studentField } from "./student.js";
 
 /** @import { Host } from "./connection" */
 
 /** The key in session storage whose value is the open lab, so that the lab continues after a reload. */
 const OPEN = "labkit-open";
-const STUDENT = "labkit-student";
 
 /** @param {HTMLElement} place */
 export async function mount(place) {
@@ -42,7 +42,7 @@ function opener(start, options) {
     try {
       loading ??= import("./workbench.js").then(({ createWorkbench }) => createWorkbench(options));
       const workbench = await loading;
-      workbench.open(stored(STUDENT) || undefined);
+      workbench.open();
       if (command) workbench.insert(command);
     } catch (error) {
       console.error(error);
@@ -68,12 +68,13 @@ function offerStart(place, host) {
     start.focus({ preventScroll: true });
   };
   const openWorkbench = opener(start, { host, lab, onClose });
-  const open = (command = "") => {
+  const open = async (command = "") => {
+    if (place.querySelector("input")?.reportValidity() === false) return;
     inSession((storage) => storage.setItem(OPEN, lab ?? ""));
-    return openWorkbench(command);
+    await openWorkbench(command);
   };
   place.prepend(start, element("p", { class: "where" }, describe(host)));
-  if ("needsStudent" in place.dataset) place.append(studentField());
+  if ("needsStudent" in place.dataset) place.append(studentField(host, "requiresStudent" in place.dataset));
   enableCommands(open);
   if (inSession((storage) => storage.getItem(OPEN)) === (lab ?? "")) open();
 }
@@ -98,15 +99,6 @@ function describe({ isNative, downloadBytes }) {
   if (isNative) return t("The cluster runs on your computer.");
   const size = Math.ceil(downloadBytes / 1e6);
   return t("Runs in your browser, after one download of {size} MB.", { size });
-}
-
-function studentField() {
-  const input = element("input", { value: stored(STUDENT) ?? "", autocapitalize: "off", spellcheck: "false" });
-  input.addEventListener("input", () => store(STUDENT, input.value.trim()));
-  const help = t(
-    "Enter your ID before you start. If the text has placeholders in capitals, labkit task shows your own values.",
-  );
-  return element("label", {}, t("Student ID"), input, element("small", {}, help));
 }
 
 /** Uses session storage, unless the browser forbids it. @template T @param {(storage: Storage) => T} use */

@@ -3,6 +3,7 @@
 
 import { language, t } from "../book/messages.js";
 import { SavedWork } from "./storage.js";
+import { rememberStudent, studentId } from "./student.js";
 
 /** @import { Connection, Halt, Progress, SessionEvent, Verb } from "./connection" */
 /** @import { ErrorReply, FromPage, Reply, Requests, Results, ToPage } from "./protocol" */
@@ -21,8 +22,6 @@ const describe = ({ message, next }) => (next ? `${message}\n${next}` : message)
 
 export class Session {
   isRunning = false;
-  /** The ID that selects the variants of a lab. @type {string | undefined} */
-  student;
   /** `null` if the host saves the work itself, and for a cluster inside the text, which is only for trying. */
   work;
   #host;
@@ -71,7 +70,8 @@ export class Session {
       onProgress: (bytes) => this.#emit({ type: "connecting", ...bytes }),
       onClose: (halt) => this.#recover(halt),
     });
-    this.#connection.send({ type: "start", lab: this.lab, language, student: this.student, work: this.work?.text });
+    const student = studentId(this.#host);
+    this.#connection.send({ type: "start", lab: this.lab, language, student, work: this.work?.text });
   }
 
   /** @param {FromPage} message */
@@ -117,6 +117,9 @@ export class Session {
         break;
       case "saved":
         this.work?.save(message.work);
+        break;
+      case "student":
+        rememberStudent(this.#host, message.id);
         break;
       case "warning":
         this.#notices.show(message.message, { kind: "warning" });

@@ -41,7 +41,7 @@ function score({ points, pointsMax }) {
 }
 
 /** @param {ExportedSubmission} submission */
-function warnings({ lost = [], leftOut = {}, pointsOfOthers, tasksLeft }) {
+function warnings({ lost = [], leftOut = {}, studentAdvice, tasksLeft }) {
   const texts = lost.map(({ title, live, graded, ...values }) =>
     t(
       "“{title}” scored {live} in the running lab, but scores {graded} in grading: {actual}. Reset that task and redo it.",
@@ -54,13 +54,6 @@ function warnings({ lost = [], leftOut = {}, pointsOfOthers, tasksLeft }) {
     .join(", ");
   if (verbs) texts.push(t("Not included in the submission: {verbs}.", { verbs }));
   if (tasksLeft > 0) texts.push(t("Tasks that you have not started: {count}.", { count: tasksLeft }));
-  if (pointsOfOthers !== undefined) {
-    texts.push(
-      t(
-        "This lab differs for each student, but you started it without a student ID. Under another ID, the submission earns {points} points.",
-        { points: pointsOfOthers },
-      ),
-    );
-  }
+  if (studentAdvice) texts.push(localized(studentAdvice));
   return texts;
 }

@@ -1,8 +1,9 @@
-// The actions on a lab as a whole: export, import, reset, skip a task, and stop.
+// The actions on a lab as a whole: export, import, reset, skip a task, enter the student ID, and stop.
 
-import { t } from "../book/messages.js";
+import { localized, t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { button, download, openDialog } from "./controls.js";
+import { studentInput } from "./student.js";
 
 /** @import { Notices } from "./notices.js" */
 /** @import { Session } from "./session.js" */
@@ -59,11 +60,30 @@ export function workItems(session, notices) {
   /** @param {Parameters<typeof replace>[0]} request */
   const reset = (request) => notices.attempt(() => replace(request, t("The cluster was reset.")));
 
+  const askForStudent = async () => {
+    const input = studentInput((await session.request({ verb: "student", id: null })).id ?? "", true);
+    const form = element(
+      "form",
+      { method: "dialog" },
+      element("label", {}, t("Student ID"), input),
+      element("button", { class: "button primary" }, t("Use this ID")),
+    );
+    form.addEventListener("submit", () => notices.attempt(() => enterStudent(input.value)));
+    openDialog(t("Enter or correct your ID"), element("p", {}, t("Your work is kept.")), form);
+  };
+  /** @param {string} typed */
+  const enterStudent = async (typed) => {
+    const { id, advice } = await session.request({ verb: "student", id: typed });
+    notices.show(t("Student ID: {id}", { id }));
+    if (advice) notices.show(localized(advice), { kind: "warning" });
+  };
+
   const skip = () => replace({ verb: "next" }, t("The next task has begun."));
   const ofLab = [
     item(t("Go on to the next task"), skip),
     item(t("Export work"), () => exportWork(session)),
     item(t("Import work…"), chooseFile),
+    item(t("Student ID…"), askForStudent),
   ];
   return [
     ...(session.lab ? ofLab : []),

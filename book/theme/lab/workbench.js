@@ -112,12 +112,11 @@ class Workbench {
     session.on("download", ({ name, text }) => download(name, text));
   }
 
-  /** Shows the workbench, and starts the lab unless it is open already. @param {string} [student] */
-  open(student) {
+  /** Shows the workbench, and starts the lab unless it is open already. */
+  open() {
     this.#dock?.raise();
     if (!this.#element.hidden) return;
     this.#show(true);
-    this.#session.student = student;
     this.#session.connect();
   }
 

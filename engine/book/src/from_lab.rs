@@ -52,6 +52,7 @@ pub(crate) fn contents(
         let labs = session.labs.iter().filter_map(|path| Some((path, course.labs.get(path)?)));
         let labs = labs.map(|(path, lab)| {
             let mut page = lab_page(path, lab, runs.get(lab.name()), language);
+            page.course_key.clone_from(course.course.id.as_ref().unwrap_or(&course.course.title.en));
             (page.prose, page.linked_pages) =
                 followed(&format!("{path}/README.md"), &page.chapter(), &page.prose);
             page
@@ -171,6 +172,8 @@ fn lab_page(path: &str, folder: &LabFolder, run: Option<&ReferenceRun>, language
         objectives: lab.objectives.iter().map(|objective| objective.in_language(language)).collect(),
         components: components(lab, language),
         needs_student: lab.mode().assigns_variants() || !lab.variants.is_empty(),
+        requires_student: lab.mode().assigns_variants(),
+        course_key: String::new(),
         tasks: lab.tasks.iter().map(|task| task_page(task, language)).collect(),
         run: run.map(|run| run_page(run, language)),
         prose: readme.map(|(_, text)| text.clone()).unwrap_or_default(),

@@ -50,6 +50,10 @@ pub struct LabPage {
     pub components: Vec<String>,
     /// Whether the page asks for a student ID: the lab is an exam, or has variants.
     pub needs_student: bool,
+    /// Whether the lab does not start without the ID.
+    pub requires_student: bool,
+    /// Identifies the course in every language: its id, else its English title.
+    pub course_key: String,
     pub tasks: Vec<TaskPage>,
     pub run: Option<RunPage>,
     /// README text, before directives are expanded.

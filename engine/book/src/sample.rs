@@ -95,6 +95,8 @@ fn lab(language: Language) -> LabPage {
         )],
         components: vec!["etcd × 3".to_owned()],
         needs_student: false,
+        requires_student: false,
+        course_key: "sample".to_owned(),
         tasks: vec![TaskPage {
             id: "survive".to_owned(),
             title: None,

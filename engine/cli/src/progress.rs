@@ -1,5 +1,5 @@
-//! Records the student's best scores by course and lab, in the user's data folder. Changing a title, adding a lab or
-//! adding points to a check never loses recorded points.
+//! Records the student's ID and best scores for each course, in the user's data folder. Changing a title, adding a lab
+//! or adding points to a check never loses recorded points.
 //!
 //! `progress.json` is the file of the first release, with courses by title. It is never changed, because the first
 //! release may still be in use. Its scores are imported whenever a course is looked up.
@@ -33,6 +33,8 @@ struct Record {
 struct Course {
     #[serde(flatten)]
     known: KnownCourse,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    student: Option<String>,
     labs: BestScores,
 }
 
@@ -73,7 +75,20 @@ pub fn record(screen: &Screen, course: &CourseKey, lab: &str, reached: BestScore
 
 pub fn try_record(course: &CourseKey, lab: &str, reached: BestScore) -> Result<(), Failure> {
     let files = RecordFiles::of(&State::open()?);
-    let changed = files.change(course, |labs| raise_points(labs, lab, reached));
+    let changed = files.change(course, |course| raise_points(&mut course.labs, lab, reached));
+    changed.map(drop).map_err(|error| cannot_write(&files.points, &error))
+}
+
+/// Returns the ID that the student has entered last in a course.
+pub fn remembered_student(course: &CourseKey) -> Option<String> {
+    let mut record: Record = read(&State::open().ok()?.points_file()).ok()?;
+    record.course(course, &LegacyRecord::new()).student.take()
+}
+
+/// Stores the student's ID for a course. An empty ID removes it.
+pub fn remember_student(course: &CourseKey, id: &str) -> Result<(), Failure> {
+    let files = RecordFiles::of(&State::open()?);
+    let changed = files.change(course, |course| course.student = (!id.is_empty()).then(|| id.to_owned()));
     changed.map(drop).map_err(|error| cannot_write(&files.points, &error))
 }
 
@@ -98,8 +113,8 @@ impl RecordFiles {
         read(&self.legacy).unwrap_or_default()
     }
 
-    /// Changes the scores of a course under a lock, and returns them.
-    fn change(&self, key: &CourseKey, change: impl FnOnce(&mut BestScores)) -> io::Result<BestScores> {
+    /// Changes the entry of a course under a lock, and returns its scores.
+    fn change(&self, key: &CourseKey, change: impl FnOnce(&mut Course)) -> io::Result<BestScores> {
         let _lock = lock(&self.points.with_extension("lock"))?;
         let before = match read(&self.points) {
             Ok(record) => record,
@@ -112,10 +127,10 @@ impl RecordFiles {
         };
         let mut record = before.clone();
         let course = record.course(key, &self.legacy());
-        change(&mut course.labs);
+        change(course);
         let labs = course.labs.clone();
         // Looking up a course must not add an empty entry.
-        record.courses.retain(|course| !course.labs.is_empty());
+        record.courses.retain(|course| !course.labs.is_empty() || course.student.is_some());
         if record != before {
             let mut fresh = tempfile::NamedTempFile::new_in(self.points.parent().unwrap_or(Path::new(".")))?;
             fresh.write_all(serde_json::to_string_pretty(&record)?.as_bytes())?;
@@ -183,7 +198,9 @@ mod tests {
     }
 
     fn reach(files: &RecordFiles, key: &CourseKey, points: u32, points_max: u32) -> BestScore {
-        files.change(key, |labs| raise_points(labs, LAB, BestScore { points, points_max })).unwrap()[LAB]
+        files
+            .change(key, |course| raise_points(&mut course.labs, LAB, BestScore { points, points_max }))
+            .unwrap()[LAB]
     }
 
     #[test]

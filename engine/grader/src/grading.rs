@@ -122,10 +122,10 @@ fn store(
     submitted: &StudentSubmission,
     result: GradeResult,
 ) -> (GradedSubmission, Option<io::Error>) {
-    let mut picture = None;
+    let (mut picture, mut claim) = (None, None);
     let (report, outcome, problems, points_as_played, work) = match result {
         GradeResult::Report(replay) => {
-            picture = replay.picture;
+            (picture, claim) = (replay.picture, replay.claim);
             (replay.report, Outcome::Graded, replay.notes, replay.points_as_played, Some(replay.work))
         }
         // No report is written, so that a grade from an earlier run is kept.
@@ -138,7 +138,8 @@ fn store(
     };
     let graded = GradedSubmission::of(&report, outcome, [submitted.notes.clone(), problems].concat());
     let graded = GradedSubmission { source: submitted.source.clone(), points_as_played, work, ..graded };
-    let error = results
-        .and_then(|results| results.write_reports(submitted, &graded, &report, picture.as_deref()).err());
+    let error = results.and_then(|results| {
+        results.write_reports(submitted, &graded, &report, claim.as_ref(), picture.as_deref()).err()
+    });
     (graded, error)
 }

@@ -4,6 +4,7 @@
 //! - [`SubmissionFiles`]: finds a submission in a folder or an archive. [`Download`]: lists those of a class.
 //!   [`CourseDownloads`]: sorts many downloads by lab.
 //! - [`Roster`]: reads the list of students. [`Class`]: finds the student of each submission.
+//! - [`Assignment`]: chooses the variants that a submission is graded with.
 //! - [`Grading`]: grades them and collects the results. [`Results`]: stores the reports, and finds those of an earlier run.
 //! - [`Gradebook`]: the grades of a course, after the [`Rules`] of its policy. `html`: the same as a report to read.
 //! - [`Pool`]: runs the worker processes. [`Sandbox`]: runs the scripts of submissions.
@@ -27,6 +28,7 @@ mod results;
 mod roster;
 mod sandbox;
 mod submission_files;
+mod variants;
 pub mod worker;
 
 pub use class::{Class, StudentSubmission};
@@ -43,3 +45,4 @@ pub use roster::{Enrollment, Roster, Student};
 pub use sandbox::Sandbox;
 pub use submission_files::SubmissionFiles;
 pub use submission_files::names::readable;
+pub use variants::Assignment;

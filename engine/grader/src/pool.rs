@@ -119,9 +119,8 @@ impl Pool {
                 folder: submitted.folder.as_os_str().as_bytes().to_vec(),
                 beside: submitted.beside.clone(),
                 student: submitted.student.clone(),
-                aliases: submitted.aliases.clone(),
+                assignment: submitted.assignment(),
                 full_report: self.full_reports,
-                seed: submitted.seed,
                 replay_only: self.replay_only,
                 played: played.clone(),
             };

@@ -7,6 +7,8 @@ use labkit_lab::Report;
 use labkit_lab::report::Work;
 use serde::{Deserialize, Serialize};
 
+use crate::variants::{Assignment, Claim};
+
 /// Maximum size of an answer, in bytes.
 pub const ANSWER_MAX: u64 = 64 << 20;
 
@@ -18,9 +20,7 @@ pub struct GradeRequest {
     /// Names of the student's other files beside `folder`.
     pub beside: Vec<OsString>,
     pub student: String,
-    /// The ids that the student may have passed to `labkit start`, and the seed of the first one.
-    pub aliases: Vec<String>,
-    pub seed: u64,
+    pub assignment: Assignment,
     /// Whether the report keeps its timeline and all evidence.
     pub full_report: bool,
     /// Whether to ignore the observations that the submission reports from the student's own run.
@@ -36,7 +36,8 @@ pub struct Replay {
     pub report: Report,
     /// Notes for the student about the submitted files.
     pub notes: Vec<String>,
-    /// The points with the variants that the student worked on, if those are not the student's own and earn more.
+    pub claim: Option<Claim>,
+    /// The points with the variants that the student worked on, if the report has others and they earn more.
     pub points_as_played: Option<u32>,
     pub work: Work,
     /// The packed picture of the run.

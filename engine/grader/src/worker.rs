@@ -10,21 +10,19 @@ use std::path::PathBuf;
 use labkit_lab::copies::Fingerprint;
 use labkit_lab::{
     Diagnostic, GradeOptions, LabFolder, Language, MemoryFiles, Report, Submission, Text, grade,
-    grade_with_excerpt, load_submission, student_seed, summarize_work, text,
+    grade_with_excerpt, load_submission, summarize_work, text,
 };
 
 use crate::html::player;
 use crate::limits::{self, Limits};
 use crate::protocol::{Answer, GradeRequest, Replay};
-use crate::roster::is_same_alias;
 use crate::submission_files::SubmissionFiles;
 use crate::submission_files::names::readable;
 use crate::submission_files::survey::{Outline, survey};
+use crate::variants::Claim;
 
 /// A memory limit that is not tried out first, because usual labs need far less.
 const SUFFICIENT_MEMORY_MIB: u64 = 256;
-/// The seed of the variants in a lab that was started without `--student`.
-const DEFAULT_SEED: u64 = 1;
 /// Maximum number of problems in a report.
 const PROBLEMS_MAX: usize = 20;
 /// Maximum length of a problem, in bytes.
@@ -102,30 +100,25 @@ fn answer(lab: &LabFolder, mut request: GradeRequest, limits: Limits, language: 
         let _ = send(&Answer::Long(half_hours)).and(limits::allow_cpu_seconds(limits.cpu_seconds));
     }
     let notes = files.notes.iter().map(|note| note.for_language(language).to_owned()).collect();
-    let (mut report, excerpt) = grade_with_excerpt(lab, &submission, &options(lab, &submission, &request));
+    let options = GradeOptions { submission: request.student, ..GradeOptions::default() };
+    let (mut report, excerpt) = request.assignment.grade(lab, &submission, options, |options| {
+        // Each replay has the full time.
+        let _ = limits::allow_cpu_seconds(limits.cpu_seconds);
+        grade_with_excerpt(lab, &submission, options)
+    });
     let picture = player::pack(&excerpt);
     let mut work = summarize_work(lab, &submission, &report);
     if is_script {
         // The run took place on this machine, so it does not identify the student.
         work.fingerprint = Fingerprint::default();
     }
-    let points_as_played = points_as_played(lab, &submission, &mut report, limits);
+    let claim = Claim::of(lab, &submission);
+    let points_as_played =
+        claim.as_ref().and_then(|claim| points_as_played(lab, &submission, claim.seed, &mut report, limits));
     if !request.full_report {
         report.abridge();
     }
-    Answer::Report(Box::new(Replay { report, notes, points_as_played, work, picture }))
-}
-
-/// Chooses the variants: those of the id that the student worked with, if it is one of the student's own.
-fn options(lab: &LabFolder, submission: &Submission, request: &GradeRequest) -> GradeOptions {
-    let played = submission.played.as_ref().and_then(|played| played.student.as_ref());
-    let own = played.filter(|played| request.aliases.iter().any(|alias| is_same_alias(alias, played)));
-    GradeOptions {
-        seed: own.map_or(request.seed, |own| student_seed(lab.name(), own)),
-        submission: request.student.clone(),
-        student: own.or(request.aliases.first()).cloned(),
-        ..GradeOptions::default()
-    }
+    Answer::Report(Box::new(Replay { report, notes, claim, points_as_played, work, picture }))
 }
 
 /// Replays a submission with the variants that the student worked on, if they differ. If that earns more points, adds a
@@ -133,12 +126,11 @@ fn options(lab: &LabFolder, submission: &Submission, request: &GradeRequest) -> 
 fn points_as_played(
     lab: &LabFolder,
     submission: &Submission,
+    seed: u64,
     report: &mut Report,
     limits: Limits,
 ) -> Option<u32> {
-    let student = submission.played.as_ref()?.student.as_deref();
-    let seed = student.map_or(DEFAULT_SEED, |student| student_seed(lab.name(), student));
-    if lab.lab.variants.is_empty() || seed == report.seed || report.points == report.points_max {
+    if seed == report.seed || report.points == report.points_max {
         return None;
     }
     let _ = limits::allow_cpu_seconds(limits.cpu_seconds);
@@ -147,10 +139,7 @@ fn points_as_played(
     if points <= report.points {
         return None;
     }
-    report.warnings.push(match student {
-        Some(_) => text!("with the variants of the id that it was made with, the submission earns {points}/{most}"),
-        None => text!("the lab was started without --student; with the default variants, the submission earns {points}/{most}"),
-    });
+    report.warnings.push(text!("with the variants that the work was done with, it earns {points}/{most}"));
     Some(points)
 }
 

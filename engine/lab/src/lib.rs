@@ -29,7 +29,7 @@ pub use files::schema::{schema_text, schemas};
 pub use files::source::{FILE_BYTES_MAX, Files, MemoryFiles};
 pub use files::submission::{Equivalent, Expect, Played, PlayedTask, Submission};
 pub use files::translations;
-pub use files::variants::student_seed;
+pub use files::variants::{starting_seed, student_seed};
 pub use files::{drills, kubeadm, page, policy, schema};
 pub use labkit_text::{self as text, Language, Text, text};
 pub use proof::executor;

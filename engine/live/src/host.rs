@@ -33,6 +33,11 @@ pub trait Host: Send + Sync {
     /// Records the lab's points, unless the student had more before.
     fn record_score(&self, score: BestScore) -> Result<(), Text>;
 
+    /// Stores the student's ID for the other labs of the course. A page stores it itself.
+    fn remember_student(&self, _: &str) -> Result<(), Text> {
+        Ok(())
+    }
+
     /// Returns the host's part of `labkit status`.
     fn status(&self) -> HostStatus {
         HostStatus::default()

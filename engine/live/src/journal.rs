@@ -37,7 +37,7 @@ pub struct JournalHeader {
     /// Argument for `labkit start` that finds this lab from any folder.
     #[serde(rename = "word")]
     pub lab_argument: String,
-    /// The student whose variants the lab has, if one was named.
+    /// The student's ID. The variants are those of the snapshot, which may have been started with another ID.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub student: Option<String>,
     /// Why the lab ended. `None` if its process was killed.

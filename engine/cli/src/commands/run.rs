@@ -4,8 +4,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
+use labkit_grader::Assignment;
 use labkit_lab::{
-    GradeOptions, Report, StoreHistory, Submission, grade, grade_with_history, student_seed, text,
+    GradeOptions, Report, StoreHistory, Submission, grade, grade_with_history, starting_seed, text,
 };
 use labkit_live::{BestScore, Exit, Failure, Outcome, Screen, Style};
 
@@ -70,12 +71,8 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RunArguments) -> Outcom
         }
     });
     let graded = parallel::map(started, |(index, (found, submission))| {
-        let own = submission.submission.played.as_ref().and_then(|played| played.student.as_deref());
-        let student = arguments.student.as_deref();
-        let seed_of = |student| student_seed(found.folder.name(), student);
-        let seed = arguments.seed.or(student.or(own).map(seed_of)).unwrap_or(1);
         let is_last = index + 1 == jobs.len();
-        let graded = submission.grade(found, seed, student, is_last);
+        let graded = submission.grade(found, arguments, is_last);
         work.step();
         graded
     });
@@ -146,23 +143,31 @@ impl GradedSubmission {
     fn grade(
         &self,
         found: &SelectedLab,
-        seed: u64,
-        student: Option<&str>,
+        arguments: &RunArguments,
         with_history: bool,
     ) -> (Report, Option<StoreHistory>) {
+        let (lab, student) = (&found.folder, arguments.student.as_deref());
+        let played = self.submission.played.as_ref().filter(|_| student.is_none());
+        let seed = arguments.seed.or(played.map(|played| played.seed(lab.name())));
         let options = GradeOptions {
-            seed,
+            seed: seed.unwrap_or_else(|| starting_seed(lab.name(), student)),
             trusted: !self.is_students,
             submission: self.name.clone(),
             student: student.map(str::to_owned),
             // start/ contains open questions. Their answers must not be revealed.
             reveal_answers: self.name == "solution" && !self.is_students,
         };
-        if with_history {
-            grade_with_history(&found.folder, &self.submission, &options)
-        } else {
-            (grade(&found.folder, &self.submission, &options), None)
-        }
+        let replay = |options: &GradeOptions| {
+            if with_history {
+                grade_with_history(lab, &self.submission, options)
+            } else {
+                (grade(lab, &self.submission, options), None)
+            }
+        };
+        let Some(student) = student.filter(|_| self.is_students) else { return replay(&options) };
+        let assignment =
+            Assignment { aliases: vec![student.to_owned()], class_ids: Vec::new(), is_required: false };
+        assignment.grade(lab, &self.submission, options, replay)
     }
 }
 

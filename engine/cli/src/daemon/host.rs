@@ -82,6 +82,13 @@ impl Host for MachineHost {
             .map_err(|failure| failure.message)
     }
 
+    fn remember_student(&self, id: &str) -> Result<(), Text> {
+        let Some(occupant) = self.work.as_ref().and_then(|work| work.options.place.occupant()) else {
+            return Ok(());
+        };
+        progress::remember_student(&occupant.owner.course, id).map_err(|failure| failure.message)
+    }
+
     fn status(&self) -> HostStatus {
         HostStatus { node_ports: self.node_ports.borrow().clone(), ..self.status.clone() }
     }

@@ -161,7 +161,7 @@ async fn live(
     let mut shutdown = ShutdownSignals::listen(options.foreground)?;
     let lab = &options.live.lab;
     let warning = before.as_ref().and_then(|before| before.warning.clone());
-    let variants = options.snapshot.as_ref().map_or(options.live.variants, |snapshot| snapshot.seed);
+    let variants = options.live.variant_seed(options.snapshot.as_ref());
     let booted = async {
         let cluster = Cluster::boot(&world, &lab.lab.cluster).await?;
         let ports = match &before {
@@ -213,6 +213,7 @@ async fn live(
         task: daemon.lab.task_number(),
         later_tasks: session.later_tasks(),
         seed_text: variants.to_string(),
+        student: options.live.student(),
     };
     // Write a first journal, so that an interrupted lab is always found. The first request reports an error.
     let _ = daemon.lab.save(None).await;

@@ -24,7 +24,7 @@ pub async fn serve_without_tasks(
     let options = LiveOptions::new(lab.clone(), None, screen.language);
     let env = ports::write_files(place, &options, served)?;
     let listener = control::listen(place, None)?;
-    let session = Session::start(lab, cluster.clone(), options.variants).await;
+    let session = Session::start(lab, cluster.clone(), options.variant_seed(None)).await;
     announce(&env);
     let node_ports = cluster.serve_node_ports();
     let host = MachineHost::new(served, env, node_ports.clone(), Activity::new(), None);

@@ -45,6 +45,7 @@ mod running_lab;
 mod scripts;
 mod semester;
 mod shell;
+mod student_id;
 mod submission_forms;
 mod up;
 mod usage;

@@ -325,5 +325,5 @@ fn a_lab_continues_for_its_student_and_expects_refused_requests_to_fail_again() 
     home.run(&["stop"]).exits_with(0);
     let continued = home.run(&["start", "who-are-you", "--continue"]).exits_with(0);
     let output = join_lines(&(continued.out + &continued.err));
-    assert!(!output.contains("--fresh --student") && !output.contains("forbidden"), "{output}");
+    assert!(output.contains("Student ID: kim") && !output.contains("forbidden"), "{output}");
 }

@@ -300,9 +300,12 @@ fn a_student_has_the_same_variants_in_the_lab_and_in_grading() {
         // The setup does not take the same time in each run.
         assert!(fault.abs_diff(expected) < 1000, "{fault} {expected}");
     };
+    live(&[], own);
     live(&["--student", "kim"], kim);
     live(&["--student", "lee"], lee);
-    live(&[], own);
+    // The ID is remembered until an empty one is given.
+    live(&[], lee);
+    live(&["--student", ""], own);
 }
 
 /// Runs tmux with its own server, whose socket is in the home folder.

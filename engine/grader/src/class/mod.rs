@@ -11,6 +11,7 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use labkit_lab::report::Source;
 use labkit_lab::{Language, Text, student_seed, text};
@@ -18,6 +19,7 @@ use labkit_lab::{Language, Text, student_seed, text};
 use crate::download::{Download, Upload};
 use crate::roster::{Roster, Student};
 use crate::submission_files::names::readable;
+use crate::variants::Assignment;
 use owner::{Evidence, Owner};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -34,8 +36,31 @@ pub struct StudentSubmission {
     pub(crate) aliases: Vec<String>,
     /// The seed of the first alias.
     pub(crate) seed: u64,
+    /// The ids of everybody in the class.
+    pub(crate) class_ids: Arc<BTreeSet<String>>,
+    /// Whether the policy requires the variants of the student's own id.
+    pub needs_assigned_variants: bool,
     /// Notes for the report.
     pub(crate) notes: Vec<String>,
+}
+
+impl StudentSubmission {
+    pub(crate) fn assignment(&self) -> Assignment {
+        Assignment {
+            aliases: self.aliases.clone(),
+            class_ids: self.class_ids.iter().cloned().collect(),
+            is_required: self.needs_assigned_variants,
+        }
+    }
+}
+
+/// Adds ids to those that the submissions of a class know as their classmates'.
+pub(crate) fn add_class_ids(submissions: &mut [StudentSubmission], ids: impl Iterator<Item = String>) {
+    let known = submissions.first().into_iter().flat_map(|first| first.class_ids.iter().cloned());
+    let all: Arc<BTreeSet<String>> = Arc::new(known.chain(ids).collect());
+    for submitted in submissions {
+        submitted.class_ids = all.clone();
+    }
 }
 
 /// The submissions for one lab.
@@ -85,6 +110,11 @@ impl Class {
             class.add(lab, candidate, student, roster, language);
         }
         class.submissions.sort_by(|a, b| a.student.cmp(&b.student));
+        let owners: Vec<String> = class.submissions.iter().flat_map(|own| own.aliases.clone()).collect();
+        add_class_ids(
+            &mut class.submissions,
+            roster.students().iter().flat_map(Student::aliases).chain(owners),
+        );
         class
     }
 
@@ -119,6 +149,8 @@ impl Class {
             beside: upload.beside,
             seed: student_seed(lab, &aliases[0]),
             aliases,
+            class_ids: Arc::default(),
+            needs_assigned_variants: false,
             notes: notes.iter().map(|note| note.for_language(language).to_owned()).collect(),
         });
     }

@@ -31,6 +31,7 @@ pub struct Rules {
     pub(super) is_from_file: bool,
     pub(super) time_zone: Option<TimeZone>,
     pub(super) late: LatePenalty,
+    assigned_variants: bool,
     pub(super) labs: BTreeMap<String, LabRules>,
     /// By the lab, and by the key of the student's id.
     pub(super) exceptions: BTreeMap<(String, String), Exception>,
@@ -43,6 +44,7 @@ pub(super) struct LabRules {
     pub weight: Option<f64>,
     pub due: Option<Zoned>,
     pub late: Option<LatePenalty>,
+    pub assigned_variants: Option<bool>,
     pub assignment: Option<String>,
 }
 
@@ -68,16 +70,30 @@ struct Validator<'a> {
 }
 
 impl Rules {
+    /// Whether a lab's submissions are graded with the variants of their students' own ids.
+    pub fn requires_assigned_variants(&self, lab: &str) -> bool {
+        self.labs.get(lab).and_then(|own| own.assigned_variants).unwrap_or(self.assigned_variants)
+    }
+
     pub fn resolve(file: &PolicyFile, labs: &[KnownLab], roster: &Roster) -> Result<Rules, Vec<Diagnostic>> {
         let policy = file.policy();
         let mut validator = Validator { file, labs, roster, time_zone: None, problems: Vec::new() };
         validator.time_zone = policy.time_zone.as_deref().map(|name| validator.time_zone(name));
-        let mut rules =
-            Rules { is_from_file: true, late: policy.late.unwrap_or_default(), ..Rules::default() };
+        let mut rules = Rules {
+            is_from_file: true,
+            late: policy.late.unwrap_or_default(),
+            assigned_variants: policy.assigned_variants,
+            ..Rules::default()
+        };
         for (name, own) in &policy.labs {
             let due = validator.time(&["labs", name, "due"], own.due.as_deref());
-            let own =
-                LabRules { weight: own.weight, due, late: own.late, assignment: own.assignment.clone() };
+            let own = LabRules {
+                weight: own.weight,
+                due,
+                late: own.late,
+                assigned_variants: own.assigned_variants,
+                assignment: own.assignment.clone(),
+            };
             rules.labs.extend(validator.lab(&["labs", name], name).map(|lab| (lab.name.clone(), own)));
         }
         for (index, own) in policy.overrides.iter().enumerate() {

@@ -16,12 +16,13 @@ use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use labkit_lab::report::Visibility;
-use labkit_lab::{ClassReport, GradedSubmission, LabFolder, Language, Outcome, Report};
+use labkit_lab::{ClassReport, GradedSubmission, LabFolder, Language, Outcome, Report, starting_seed};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::class::StudentSubmission;
+use crate::class::{StudentSubmission, add_class_ids};
+use crate::variants::Claim;
 pub use earlier::Merge;
 use lab_folder::ResultsFolder;
 
@@ -80,6 +81,8 @@ struct ReportToWrite<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     submission_digest: Option<&'a String>,
     aliases: &'a [String],
+    #[serde(skip_serializing_if = "Option::is_none")]
+    claim: Option<&'a Claim>,
     /// JavaScript and jq round integers above 2^53.
     seed_text: String,
     graded: &'a GradedSubmission,
@@ -97,6 +100,8 @@ struct StoredReport {
     /// Missing in reports of older versions.
     #[serde(default)]
     aliases: Option<Vec<String>>,
+    #[serde(default)]
+    claim: Option<Claim>,
     graded: GradedSubmission,
 }
 
@@ -137,6 +142,9 @@ impl Results {
             content::digests(submissions.iter().map(|own| (own.folder.as_path(), own.beside.as_slice())));
         let results = Results { lab_folder, options, made_with, digests };
         results.separate_namesakes(submissions);
+        // A straggler's classmates are in the summary of the earlier runs.
+        let earlier = results.earlier_summary().into_iter().flat_map(|summary| summary.submissions);
+        add_class_ids(submissions, earlier.map(|graded| graded.student));
         Ok(results)
     }
 
@@ -156,12 +164,14 @@ impl Results {
         submitted: &StudentSubmission,
         graded: &GradedSubmission,
         report: &Report,
+        claim: Option<&Claim>,
         picture: Option<&str>,
     ) -> io::Result<()> {
         let written = ReportToWrite {
             made_with: &self.made_with,
             submission_digest: self.digests.get(&submitted.folder),
             aliases: &submitted.aliases,
+            claim,
             seed_text: graded.seed.to_string(),
             graded,
             report,
@@ -178,7 +188,8 @@ impl Results {
     /// Looks up the grade of an earlier run.
     pub(crate) fn earlier_grade(&self, submitted: &StudentSubmission) -> EarlierGrade {
         let path = self.report(&submitted.student, "json");
-        let Some(StoredReport { made_with, submission_digest, aliases, graded }) = read_json(&path) else {
+        let Some(StoredReport { made_with, submission_digest, aliases, claim, graded }) = read_json(&path)
+        else {
             return EarlierGrade::Missing;
         };
         if graded.student != submitted.student || made_with.lab != self.made_with.lab {
@@ -195,7 +206,13 @@ impl Results {
             Some(aliases) => aliases == submitted.aliases && graded.source == submitted.source,
             None => graded.seed == submitted.seed && submitted.aliases.len() == 1,
         };
-        if made_with != self.made_with || !is_same_student {
+        // The policy or the class may have changed.
+        let has_same_variants = match &claim {
+            Some(claim) => submitted.assignment().choose(&made_with.lab, claim).0 == graded.seed,
+            None if submitted.needs_assigned_variants => graded.seed != starting_seed(&made_with.lab, None),
+            None => graded.points_as_played.is_none(),
+        };
+        if made_with != self.made_with || !is_same_student || !has_same_variants {
             return EarlierGrade::InputsChanged;
         }
         if !matches!(graded.outcome, Outcome::Graded | Outcome::Refused) {

@@ -19,6 +19,10 @@ pub struct GradingPolicy {
     pub time_zone: Option<String>,
     /// The penalty for late submissions. By default, they are marked but lose no points.
     pub late: Option<LatePenalty>,
+    /// Whether submissions are graded with the variants of the student's own ID, even if they were made with others.
+    /// Exams always are.
+    #[serde(default)]
+    pub assigned_variants: bool,
     /// The settings of each lab, by its name.
     #[serde(default)]
     pub labs: BTreeMap<String, LabPolicy>,
@@ -63,6 +67,8 @@ pub struct LabPolicy {
     pub due: Option<String>,
     /// A penalty for this lab that replaces the penalty of the course.
     pub late: Option<LatePenalty>,
+    /// A setting for this lab that replaces `assignedVariants` of the course.
+    pub assigned_variants: Option<bool>,
     /// The name of the lab's assignment in Canvas or Moodle. The default is the lab's title.
     #[schemars(length(min = 1))]
     pub assignment: Option<String>,

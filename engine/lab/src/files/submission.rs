@@ -9,7 +9,7 @@ use serde_json::Value;
 use crate::files::exam::ExamAttempt;
 use crate::files::lab::ApiVersion;
 use crate::files::mode::Mode;
-use crate::files::variants::template_values;
+use crate::files::variants::{starting_seed, template_values};
 use crate::results::report::Tries;
 use crate::run::steps::Step;
 use crate::syntax::duration::LabDuration;
@@ -64,9 +64,13 @@ pub enum SubmissionKind {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct Played {
-    /// The student for whom the variants were generated, as given to `labkit start --student`.
+    /// The ID that the student has entered. The variants were drawn from it, unless `variantSeed` is set.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub student: Option<String>,
+    /// The seed of the variants, as a string of digits. It is set if the ID was entered or corrected after the start.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(regex(pattern = "^[0-9]{1,20}$"))]
+    pub variant_seed: Option<String>,
     /// The version of the lab that the student worked on. It changes whenever the lab's behaviour changes.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub lab_version: String,
@@ -127,6 +131,12 @@ pub struct Equivalent {
 }
 
 impl Played {
+    /// The seed of the variants that the student worked with.
+    pub fn seed(&self, lab: &str) -> u64 {
+        let stated = self.variant_seed.as_deref().and_then(|seed| seed.parse().ok());
+        stated.unwrap_or_else(|| starting_seed(lab, self.student.as_deref()))
+    }
+
     /// The mode of the lab in which the work was done.
     pub(crate) fn mode(&self) -> Mode {
         self.exam.map_or(Mode::Practice, |_| Mode::Exam)

@@ -25,18 +25,6 @@ fn create(kind: &str, name: &str, data: Value) -> Value {
 }
 
 #[test]
-fn each_seed_has_a_counterpart_whose_variants_all_differ() {
-    let lab = lab(
-        " [{id: a, title: {en: A}, points: 1, resource: {of: {kind: ConfigMap, name: '${color}${code}'}}}]",
-    );
-    let draw = |seed| lab.draw_variants(labkit_sim::Seed(seed)).1;
-    for seed in 0..10 {
-        let (own, other) = (draw(seed), draw(lab.seed_unlike(seed)));
-        assert!(own["code"] != other["code"] && own["color"] != other["color"], "{own:?} {other:?}");
-    }
-}
-
-#[test]
 fn a_check_shows_the_value_that_it_found_but_not_the_variant() {
     let lab = lab("
       - {id: a, title: {en: A}, points: 1, cel: {cel: \"m.data.code == '${code}'\", objects: {m: {kind: ConfigMap, name: m}}}}

@@ -16,6 +16,7 @@ pub mod reset;
 pub mod restore;
 pub mod snapshot;
 pub mod status;
+pub mod student;
 pub mod submit;
 pub mod task;
 pub mod timeline;
@@ -149,6 +150,11 @@ pub enum LabCommand {
     /// files and generated names stay the same, so your terminals keep working.
     #[command(after_help = examples(&["labkit restore", "labkit restore before-the-crash", "labkit restore --list"]))]
     Restore(RestoreArguments),
+    /// Show, enter or correct your student ID.
+    ///
+    /// Your work in the running lab is kept. labkit remembers the ID for the other labs of the course.
+    #[command(after_help = examples(&["labkit student", "labkit student 20260001"]))]
+    Student(student::StudentArguments),
     /// Save your work as a submission.
     ///
     /// Your writes, faults and answers are saved to DIR/submission.yaml with their timestamps. `labkit run LAB
@@ -246,6 +252,9 @@ pub async fn run(screen: &Screen, command: LabCommand, host: &dyn CommandHost) -
         }
         LabCommand::Restore(RestoreArguments { snapshot, selector, .. }) => {
             restore::run(screen, &*host.lab(&selector), &*host.store(&selector)?, &snapshot).await
+        }
+        LabCommand::Student(arguments) => {
+            student::run(screen, &*host.lab(&arguments.selector), arguments.id).await
         }
         LabCommand::Submit(arguments) => {
             let selector = &arguments.selector;

@@ -69,6 +69,9 @@ fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>, fil
         let left_out = left_out.join(", ");
         screen.print_prose(screen.paint(Style::Yellow, text!("Not included in the submission: {left_out}.")));
     }
+    if let Some(advice) = &submitted.student_advice {
+        screen.print_prose(screen.paint(Style::Yellow, advice));
+    }
     if let Some(exam) = &submitted.exam {
         return super::exam::print_submitted(screen, exam, submitted);
     }
@@ -101,11 +104,4 @@ fn print_points(screen: &Screen, submitted: &ExportedSubmission, out_flag: &str)
         (Style::Green, text!("The submission earns {points} of {max} points."))
     };
     screen.print_prose(screen.paint(style, &text));
-    if let Some(others) = submitted.points_of_others {
-        let lab = &submitted.lab;
-        let text = text!(
-            "This lab has per-student variants, but it was started without a student name. Under another name, the submission earns {others} points. Start the lab with your own name: labkit shell {lab} --student ID"
-        );
-        screen.print_prose(screen.paint(Style::Yellow, &text));
-    }
 }

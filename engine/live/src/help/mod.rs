@@ -46,6 +46,7 @@ const GROUPS: &[(Heading, &[&str])] = &[
             "snapshot",
             "restore",
             "reset",
+            "student",
             "submit",
             "stop",
             "completion",

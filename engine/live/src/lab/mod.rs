@@ -11,6 +11,7 @@ mod options;
 mod replay;
 mod reset;
 mod saving;
+mod student;
 mod submit;
 mod targets;
 mod tasks;

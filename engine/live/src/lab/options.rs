@@ -4,7 +4,8 @@ use futures::future::BoxFuture;
 use jiff::Timestamp;
 use labkit_cluster::Cluster;
 use labkit_cluster::node::WorkstationDisk;
-use labkit_lab::{ExamAttempt, LabFolder, Language, Session, Snapshot, student_seed, text};
+use labkit_lab::{ExamAttempt, LabFolder, Language, Session, Snapshot, Text, starting_seed, text};
+use labkit_sim::watch;
 
 use crate::failure::Failure;
 use crate::journal::Work;
@@ -13,10 +14,8 @@ use crate::journal::Work;
 #[derive(Debug, Clone)]
 pub struct LiveOptions {
     pub lab: LabFolder,
-    /// Seed of the lab's variants.
-    pub variants: u64,
-    /// The student whose variants these are, if one was named.
-    pub student: Option<String>,
+    /// The student's ID. Clones share it, so a correction is kept when the lab restarts.
+    pub(crate) student: watch::Sender<Option<String>>,
     /// Language of the person who started the lab.
     pub language: Language,
     pub(crate) disk: WorkstationDisk,
@@ -24,8 +23,43 @@ pub struct LiveOptions {
 
 impl LiveOptions {
     pub fn new(lab: LabFolder, student: Option<String>, language: Language) -> LiveOptions {
-        let variants = student.as_deref().map_or(1, |student| student_seed(lab.name(), student));
-        LiveOptions { lab, variants, student, language, disk: WorkstationDisk::default() }
+        LiveOptions { lab, student: watch::Sender::new(student), language, disk: WorkstationDisk::default() }
+    }
+
+    pub fn student(&self) -> Option<String> {
+        self.student.borrow().clone()
+    }
+
+    /// Sets the student's ID, unless there is one.
+    pub fn default_student(&self, student: Option<String>) {
+        if self.student().is_none() {
+            self.student.send_replace(student);
+        }
+    }
+
+    /// Returns the seed of the variants. Saved work keeps its own, whichever ID is entered later.
+    pub fn variant_seed(&self, snapshot: Option<&Snapshot>) -> u64 {
+        snapshot.map_or_else(
+            || starting_seed(self.lab.name(), self.student().as_deref()),
+            |snapshot| snapshot.seed,
+        )
+    }
+
+    /// Returns advice for a student whose work has the variants of `seed`, unless they are those of the student's ID.
+    pub fn student_advice(lab: &LabFolder, student: Option<&str>, seed: u64) -> Option<Text> {
+        match student {
+            _ if lab.lab.variants.is_empty() => None,
+            None => Some(text!(
+                "This lab differs between students. If an instructor will grade it, enter your ID with `labkit student ID`. Your work is kept."
+            )),
+            Some(_) if starting_seed(lab.name(), student) == seed => None,
+            Some(id) if lab.lab.mode().assigns_variants() => Some(text!(
+                "An exam is graded with the values of your own ID, but this work was not started as {id} and has other values. If {id} is your ID, run `labkit reset` and redo the tasks."
+            )),
+            Some(id) => Some(text!(
+                "This work was not started as {id}, and keeps its values. They count in grading, unless they are a classmate's or your instructor requires your own. To start over with your own, run `labkit reset`."
+            )),
+        }
     }
 
     /// Fails if the lab is an exam with variants, and no student is named.
@@ -39,11 +73,8 @@ impl LiveOptions {
     }
 
     /// Takes over the files of saved work, and its student if none is named yet. Returns its snapshot.
-    pub fn adopt(&mut self, work: Work, now: Timestamp) -> Snapshot {
-        if let (None, Some(student)) = (&self.student, work.student) {
-            self.variants = student_seed(self.lab.name(), &student);
-            self.student = Some(student);
-        }
+    pub fn adopt(&self, work: Work, now: Timestamp) -> Snapshot {
+        self.default_student(work.student);
         work.files.restore(&self.disk.files(now), now);
         work.snapshot
     }
@@ -72,8 +103,7 @@ impl LiveOptions {
         snapshot: Option<&'a Snapshot>,
     ) -> BoxFuture<'a, (Session, Vec<String>)> {
         Box::pin(async move {
-            let variants = snapshot.map_or(self.variants, |snapshot| snapshot.seed);
-            let session = Session::start(self.lab.clone(), cluster, variants).await;
+            let session = Session::start(self.lab.clone(), cluster, self.variant_seed(snapshot)).await;
             let trouble = match snapshot {
                 Some(snapshot) => session.restore(snapshot).await,
                 None => Vec::new(),

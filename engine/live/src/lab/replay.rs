@@ -26,7 +26,11 @@ pub(super) async fn replay(live: &LiveLab) -> Result<Replay, Failure> {
     let shown = live.session.check().await;
     let mut submission = live.session.export().await;
     if let Some(played) = &mut submission.played {
-        played.student.clone_from(&live.options.student);
+        let (lab, seed) = (&live.options.lab, live.session.variant_seed());
+        played.student = live.options.student();
+        if !lab.lab.variants.is_empty() && played.seed(lab.name()) != seed {
+            played.variant_seed = Some(seed.to_string());
+        }
     }
     // An exam has no checks that could show a loss.
     if let Some(brief) = submission.with_shorter_pauses().filter(|_| live.session.mode().shows_results()) {
@@ -40,13 +44,13 @@ pub(super) async fn replay(live: &LiveLab) -> Result<Replay, Failure> {
 
 async fn compare(live: &LiveLab, shown: &Report, submission: Submission) -> Result<Replay, Failure> {
     let text = submission.to_yaml();
-    let graded = grade_text(live, &text, live.options.variants).await?;
+    let graded = grade_text(live, &text, live.session.variant_seed()).await?;
     let lost = lost_points(shown, &graded, left_out(live));
     Ok(Replay { submission, text, graded, lost })
 }
 
 /// Grades the submission as `labkit run` does.
-pub(super) async fn grade_text(live: &LiveLab, text: &str, seed: u64) -> Result<Report, Failure> {
+async fn grade_text(live: &LiveLab, text: &str, seed: u64) -> Result<Report, Failure> {
     let files = MemoryFiles([("submission.yaml".to_owned(), text.as_bytes().to_vec())].into());
     let submission = load_submission(&files, "", &live.options.lab.lab).map_err(|problems| {
         Failure::bug(format!("the submission: {}", render_plain(&problems, Language::En)))

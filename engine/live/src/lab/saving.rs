@@ -53,7 +53,7 @@ impl LiveLab {
             at: self.host.machine().calendar()(),
             grading_digest: self.grading_digest,
             lab_argument: self.options.lab.name().to_owned(),
-            student: self.options.student.clone(),
+            student: self.options.student(),
             end,
             secret: None,
         };

@@ -8,7 +8,9 @@ use labkit_lab::steps::Raft;
 use labkit_lab::text;
 use serde_json::Value;
 
-use super::{Events, LiveLab, checks, dashboard, exam, faults, files, inspection, replay, submit, tasks};
+use super::{
+    Events, LiveLab, checks, dashboard, exam, faults, files, inspection, replay, student, submit, tasks,
+};
 use crate::commands::clock::not_paused;
 use crate::failure::Failure;
 use crate::layout::millis;
@@ -37,6 +39,7 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
         Request::Hint(it) => it.reply(checks::hint(live).await),
         Request::Next(it) => it.reply(replay::with_lost_points(live, checks::next(live).await?).await?),
         Request::Answer(it) => it.reply(checks::answer(live, &it.id, it.value.clone()).await?),
+        Request::Student(it) => it.reply(student::enter(live, it.id.as_deref(), events).await?),
         Request::Submit(it) => it.reply(submit::submit(live).await?),
         Request::Fault(it) => it.reply(faults::inject(live, it.fault.clone()).await?),
         Request::Faults(it) => {

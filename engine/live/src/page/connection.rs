@@ -37,11 +37,15 @@ pub fn serve<'a>(
             task: lab.task_number(),
             notes: notes.iter().map(|note| note.for_language(language).to_owned()).collect(),
         });
+        let mut student = lab.options().student.subscribe();
         let mut connection = Connection { lab, outbox, edits: Edits::default(), terminals: BTreeMap::new() };
         loop {
             tokio::select! {
                 biased;
                 Some(message) = outgoing.recv() => drop(channel.to_page.send(message)),
+                Ok(()) = student.changed() => if let Some(id) = connection.lab.options().student() {
+                    connection.outbox.send(&ToPage::Student { id });
+                },
                 message = channel.from_page.recv() => match message.as_deref().map(FromPage::parse) {
                     Some(Ok(message)) => connection.receive(message),
                     Some(Err(failure)) => connection.outbox.warn(&failure.message),

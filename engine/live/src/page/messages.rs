@@ -131,6 +131,10 @@ pub(super) enum ToPage {
         points: Option<u32>,
         points_max: u32,
     },
+    /// The student has entered or corrected the ID, which the page remembers.
+    Student {
+        id: String,
+    },
     /// A file for the user's own computer.
     Download {
         name: String,

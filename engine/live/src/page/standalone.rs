@@ -64,25 +64,25 @@ impl Standalone {
         {
             return lab.stop(Some(&Failure { next: None, ..failure }), true);
         }
-        match LiveOptions::require_student(&lab.options.lab, lab.options.student.as_deref()) {
+        match LiveOptions::require_student(&lab.options.lab, lab.options.student().as_deref()) {
             Ok(()) => Some(lab),
             Err(failure) => lab.stop(Some(&failure), false),
         }
     }
 
     fn resume(&mut self, work: &str) -> Result<(), Failure> {
-        let LiveOptions { lab, student, language, .. } = &self.options;
+        let LiveOptions { lab, language, .. } = &self.options;
         let name = text!("the saved work");
         let work = Work::parse(name.for_language(*language), work.as_bytes(), lab)?;
-        if student.is_some() && *student != work.student && !lab.lab.variants.is_empty() {
-            return Err(Failure::usage(text!("the saved work was started with another student ID")));
-        }
         if !lab.lab.mode().records_work() {
             self.notes.push(text!(
                 "This is a new cluster. The playground keeps only the files in your home folder."
             ));
         } else if !work.snapshot.steps().is_empty() {
             self.notes.push(text!("Resuming where you left off."));
+        }
+        if let Some(student) = self.options.student().filter(|id| Some(id) != work.student.as_ref()) {
+            self.notes.extend(LiveOptions::student_advice(lab, Some(&student), work.snapshot.seed));
         }
         self.secret = work.secret;
         self.begin_with(Some(work));

@@ -335,7 +335,7 @@ pub struct AffectedTargets {
 #[serde(rename_all = "camelCase")]
 pub struct ExportedSubmission {
     pub lab: String,
-    /// The student whose variants the lab has. `None` if the lab was started without a name.
+    /// The student's ID, if one was entered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub student: Option<String>,
     pub files: Vec<(String, String)>,
@@ -349,10 +349,9 @@ pub struct ExportedSubmission {
     /// Checks that get fewer points in grading than in the running lab.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost: Vec<LostPoints>,
-    /// Points under another student's variants, if they are fewer. Only set for a lab that was started without a
-    /// student's name.
+    /// Advice, if the work does not have the variants of the student's ID.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub points_of_others: Option<u32>,
+    pub student_advice: Option<Text>,
     /// Verbs that the lab does not allow, and actions that could not be recorded, with the number of each.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub left_out: BTreeMap<String, usize>,
@@ -364,6 +363,15 @@ pub struct ExportedSubmission {
     /// The questions of an exam that have no answer.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unanswered: Vec<String>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct StudentView {
+    pub id: Option<String>,
+    /// Advice, if the work does not have the variants of this ID.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub advice: Option<Text>,
 }
 
 /// A check that gets fewer points in grading than in the running lab.
@@ -451,6 +459,9 @@ pub struct Ready {
     /// Seed of the variants. It is a string, because JavaScript and jq round large numbers.
     #[serde(default)]
     pub seed_text: String,
+    /// The student's ID, if one was entered.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub student: Option<String>,
 }
 
 /// The point at which an earlier lab continues.

@@ -91,6 +91,8 @@ requests! {
     /// Records an answer. Returns whether it has completed its task, or nothing if it cannot be checked now.
     "answer": Answer { id: String, value: Value }
         -> Option<bool>, NeedsTasks, NeedsExamTime, ShowsWarnings, ReportsOmissions;
+    /// Returns the student's ID, after changing it if one is given.
+    "student": Student { id: Option<String> } -> replies::StudentView, NeedsTasks;
     "submit": Submit {} -> replies::ExportedSubmission, NeedsTasks, ShowsWarnings;
 
     // Faults

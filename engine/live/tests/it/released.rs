@@ -30,6 +30,20 @@ fn stored_work_is_continued() {
 }
 
 #[test]
+fn stored_work_keeps_its_points_when_the_id_is_corrected() {
+    let start = json!({"student": "1010", "work": sample("browser/secret.stored.json")});
+    Page::open(lab(), start).in_world(async |page, started| {
+        assert!(started["notes"].to_string().contains("not started as 1010"), "{started}");
+        page.request(json!({"verb": "student", "id": " 1011 "})).await;
+        assert_eq!(page.receive("student").await["id"], "1011");
+        let submitted = page.request(json!({"verb": "submit"})).await["done"].take();
+        assert_eq!((&submitted["student"], &submitted["points"]), (&json!("1011"), &json!(10)));
+        let seed = format!("variantSeed: '{}'", labkit_lab::student_seed("secret", "1001"));
+        assert!(submitted["files"].to_string().contains(&seed), "{submitted}");
+    });
+}
+
+#[test]
 fn an_export_is_imported() {
     let mut page = Page::open(lab(), json!({"student": "1001"}));
     page.in_world(async |page, _| {

@@ -15,7 +15,6 @@ use tokio::net::UnixStream;
 use crate::arguments::Global;
 use crate::commands::start::{self, StartArguments};
 use crate::control::{connect, json_line};
-use crate::journal::CurrentJournal;
 use crate::state::{LabState, State};
 use crate::{course, daemon, suspended};
 
@@ -71,16 +70,16 @@ impl Labs {
             return Err(Failure::usage(text!("this book has no lab {name}")));
         }
         let (place, found) = (State::open()?.lab(name), course::find(&self.global, name));
+        let screen = Screen::new(Arc::new(NoTerminal), start.language);
         if place.is_running() {
             // The lab's files may have errors by now, which do not affect the running lab.
             found.iter().try_for_each(|found| start::require_same_lab(&place, found))?;
             suspended::refuse(&place)?;
-            let is_anothers = matches!(place.journals()?.current(), CurrentJournal::Readable(found)
-                if start.student.is_some() && found.header.student != start.student);
-            let note = text!("This lab was already running, and it was not started with your student ID.");
-            return Ok((place, Vec::from_iter(is_anothers.then_some(note))));
+            let refusal = start.student.and_then(|student| start::join_as(&screen, &place, &student).err());
+            let notes =
+                refusal.into_iter().flat_map(|failure| [Some(failure.message), failure.next]).flatten();
+            return Ok((place, notes.collect()));
         }
-        let screen = Screen::new(Arc::new(NoTerminal), start.language);
         let arguments = StartArguments { lab: name.to_owned(), student: start.student, ..Default::default() };
         match start::continue_or_start(&screen, &self.global, &arguments, found?, &place) {
             Ok(started) => Ok((place, started.into_messages())),

@@ -74,6 +74,9 @@ impl Inputs {
             course::require_checks(&lab)?;
             let mut class =
                 Class::new(lab.name(), downloads, &inputs.roster, &inputs.rules.owners, screen.language);
+            for submitted in &mut class.submissions {
+                submitted.needs_assigned_variants = inputs.rules.requires_assigned_variants(lab.name());
+            }
             inputs.warnings.append(&mut class.warnings);
             inputs.classes.push((lab, class));
         }

@@ -25,7 +25,6 @@ use super::start::{self, StartArguments, Started};
 use crate::arguments::Global;
 use crate::control::{ask, select_cluster, terminals_cluster};
 use crate::course;
-use crate::journal::CurrentJournal;
 use crate::state::{LAB_VARIABLE, LabState, State};
 use crate::terminal::variable;
 use environment::Environment;
@@ -36,8 +35,8 @@ pub struct ShellArguments {
     /// The lab's name, its number (such as 2.4), or the path to its folder [default: the lab that was started last, or
     /// your next lab if none is running].
     pub lab: Option<String>,
-    /// Use this student's variants of the lab, as `labkit grade` does [default: $LABKIT_STUDENT, or the same variants
-    /// as `labkit run`].
+    /// Your student ID, which selects the variants of a new lab. labkit remembers it for the course; an empty ID makes
+    /// it forget [default: $LABKIT_STUDENT, or the remembered ID].
     #[arg(long, value_name = "ID")]
     pub student: Option<String>,
     /// Start from the beginning, even if the lab has saved work.
@@ -96,7 +95,7 @@ fn find_or_start(
 ) -> Result<(LabState, Option<Started>), Failure> {
     let join = |place| {
         check_course(screen, global, arguments, &place)?;
-        check_flags(arguments, &place).map(|()| (place, None))
+        check_flags(screen, arguments, &place).map(|()| (place, None))
     };
     let state = State::open()?;
     let wanted = match &arguments.lab {
@@ -142,20 +141,13 @@ fn default_running(state: &State) -> Option<LabState> {
 }
 
 /// Fails if the flags ask for another start than the running lab had.
-fn check_flags(arguments: &ShellArguments, place: &LabState) -> Result<(), Failure> {
+fn check_flags(screen: &Screen, arguments: &ShellArguments, place: &LabState) -> Result<(), Failure> {
     let name = &place.name;
     if arguments.fresh {
         let next = text!("to start over, run labkit reset --lab {name}");
         return Err(start::running_already(place).next(next));
     }
-    if let Some(student) = &arguments.student
-        && let CurrentJournal::Readable(found) = place.journals()?.current()
-        && found.header.student.as_ref() != Some(student)
-    {
-        let message = text!("{name} is already running, but not for the student {student}");
-        return Err(start::must_stop_first(place, message));
-    }
-    Ok(())
+    arguments.student.as_deref().map_or(Ok(()), |student| start::join_as(screen, place, student))
 }
 
 /// Fails if the command means another lab with the name of the running one. Without a course in this folder or in the

@@ -1,9 +1,9 @@
 //! The output of `labkit start` and `labkit shell`: the first task, how to connect, and the next commands.
 
-use labkit_lab::{LabFolder, shell_quoted, text};
+use labkit_lab::{LabFolder, Text, shell_quoted, text};
 use labkit_live::commands::{exam, restore, task};
 use labkit_live::protocol::replies::{ExamView, Ready};
-use labkit_live::{Failure, LiveLab, Screen, Style, readme};
+use labkit_live::{Failure, LiveLab, LiveOptions, Screen, Style, readme};
 
 use super::start_point::StartPoint;
 use crate::state::{LabState, State};
@@ -14,15 +14,15 @@ pub struct Started {
     lab: LabFolder,
     ready: Ready,
     start: StartPoint,
-    /// The lab has variants, and no student is named.
-    needs_student: bool,
+    student_advice: Option<Text>,
 }
 
 impl Started {
     pub(super) fn new(lab: &LabFolder, ready: Ready, start: StartPoint) -> Started {
+        let seed = ready.seed_text.parse().unwrap_or_default();
         Started {
-            needs_student: !start.has_student() && !lab.lab.variants.is_empty(),
-            lab: lab.with_variants_of(ready.seed_text.parse().unwrap_or_default()),
+            student_advice: LiveOptions::student_advice(lab, ready.student.as_deref(), seed),
+            lab: lab.with_variants_of(seed),
             ready,
             start,
         }
@@ -30,13 +30,14 @@ impl Started {
 
     /// Returns the messages about the previous lab.
     #[cfg(feature = "book")]
-    pub fn into_messages(self) -> Vec<labkit_lab::Text> {
-        self.start.messages
+    pub fn into_messages(self) -> Vec<Text> {
+        let advice = self.student_advice.filter(|_| self.ready.student.is_some());
+        self.start.messages.into_iter().chain(advice).collect()
     }
 
     /// Prints the introduction and the current task.
     pub fn print(&self, screen: &Screen) {
-        let (Started { lab, ready, start, needs_student }, language) = (self, screen.language);
+        let (Started { lab, ready, start, student_advice }, language) = (self, screen.language);
         if screen.json {
             return screen.print_json(&Ready { resumed: start.resumed(), ..ready.clone() });
         }
@@ -64,13 +65,15 @@ impl Started {
                 readme::part(page, Some(&task.id), language, false),
             ));
         }
-        if *needs_student {
-            let name = lab.name();
+        if let Some(advice) = student_advice {
             screen.print("");
-            screen.print_prose(screen.paint(Style::Yellow, text!("This lab differs between students. If an instructor will grade it, run labkit stop, and then labkit shell {name} --fresh --student ID.")));
+            screen.print_prose(screen.paint(Style::Yellow, advice));
         }
         let (boot_ms, components) = (ready.boot_ms, ready.components.join(", "));
         screen.print("");
+        if let Some(id) = &ready.student {
+            screen.print_prose(text!("Student ID: {id}"));
+        }
         screen.print_prose(text!("Ready in {boot_ms} ms: {components}"));
     }
 
@@ -78,6 +81,9 @@ impl Started {
     pub fn print_briefly(&self, screen: &Screen) {
         let name = self.lab.name();
         self.start.messages.iter().for_each(|message| screen.print_error(message));
+        if let (Some(advice), Some(_)) = (&self.student_advice, &self.ready.student) {
+            screen.print_error(advice);
+        }
         for step in &self.ready.trouble {
             screen.warn(LiveLab::different_result(step));
         }

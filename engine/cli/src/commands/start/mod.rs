@@ -2,6 +2,7 @@
 
 mod banner;
 mod start_point;
+mod student;
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{BufRead, BufReader, Write};
@@ -25,6 +26,7 @@ use crate::work_folder;
 use start_point::StartPoint;
 
 pub(super) use banner::{Started, print_connected};
+pub(super) use student::join_as;
 
 #[derive(Debug, Clone, Default, Args)]
 pub struct StartArguments {
@@ -33,9 +35,9 @@ pub struct StartArguments {
     /// Run the lab in the foreground. Press Ctrl-C to stop it.
     #[arg(long)]
     pub foreground: bool,
-    /// Use this student's variants of the lab, as `labkit grade` does [default: $LABKIT_STUDENT, or the same variants
-    /// as `labkit run`].
-    #[arg(long, value_name = "ID", conflicts_with = "snapshot")]
+    /// Your student ID, which selects the variants of a new lab. labkit remembers it for the course; an empty ID makes
+    /// it forget [default: $LABKIT_STUDENT, or the remembered ID].
+    #[arg(long, value_name = "ID")]
     pub student: Option<String>,
     /// Start from the given snapshot, or from a file that you exported from a lab's page.
     #[arg(long, value_name = "NAME")]
@@ -60,7 +62,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outc
         return foreground(screen, arguments, found);
     }
     let journals = work_folder::open(screen, &state, &found.owner(), &found.folder);
-    let start = StartPoint::of(arguments, &found.folder, journals)?;
+    let start = StartPoint::of(screen, arguments, &found, journals)?;
     let ready = background(screen, global, arguments, &found.folder, &place, &start)?;
     let (exam, has_switched) = (ready.exam, link::switch_to(&place)?);
     Started::new(&found.folder, ready, start).print(screen);
@@ -81,8 +83,8 @@ pub(super) fn continue_or_start(
     place: &LabState,
 ) -> Result<Started, Failure> {
     let journals = work_folder::open(screen, &State::open()?, &found.owner(), &found.folder);
+    let start = StartPoint::continuing(screen, arguments, &found, journals)?;
     let lab = found.folder;
-    let start = StartPoint::continuing(arguments, &lab, journals)?;
     let ready = background(screen, global, arguments, &lab, place, &start)?;
     Ok(Started::new(&lab, ready, start))
 }
@@ -109,15 +111,11 @@ pub(super) fn require_same_lab(place: &LabState, found: &SelectedLab) -> Result<
                 ),
                 Mode::Free => return Err(running_already(place)),
             };
-            Err(must_stop_first(place, message))
+            Err(Failure::failed(message)
+                .next(text!("run labkit stop --lab {name}, and then this command again")))
         }
         _ => Ok(()),
     }
-}
-
-pub(super) fn must_stop_first(place: &LabState, message: Text) -> Failure {
-    let name = &place.name;
-    Failure::failed(message).next(text!("run labkit stop --lab {name}, and then this command again"))
 }
 
 /// Locks the lab for this process, and decides where it begins.
@@ -132,7 +130,7 @@ fn prepare(
     let (running, owner) = (claimed.ok_or_else(|| running_already(&place))?, found.owner());
     let journals = work_folder::open(screen, &state, &owner, &found.folder);
     running.occupy(owner, &journals.name)?;
-    Ok((running, StartPoint::of(arguments, &found.folder, journals)?))
+    Ok((running, StartPoint::of(screen, arguments, found, journals)?))
 }
 
 fn foreground(screen: &Screen, arguments: &StartArguments, found: SelectedLab) -> Outcome {
@@ -172,8 +170,8 @@ fn background(
     if let Some(course) = &global.course {
         command.arg("--course").arg(course);
     }
-    for (flag, value) in [("--student", &arguments.student), ("--snapshot", &arguments.snapshot)] {
-        command.args(value.iter().flat_map(|value| [flag, value.as_str()]));
+    for (flag, value) in [("--student", &start.student), ("--snapshot", &arguments.snapshot)] {
+        command.args(value.iter().map(|value| format!("{flag}={value}")));
     }
     let spawned = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(log).spawn();
     let mut child = spawned.map_err(|error| Failure::failed(text!("cannot start a process: {error}")))?;

@@ -9,21 +9,21 @@ use labkit_live::journal::Work;
 use labkit_live::protocol::replies::Resumed;
 use labkit_live::{Failure, LiveOptions, Screen};
 
-use super::StartArguments;
+use super::{StartArguments, student};
 use crate::commands::host::Disk;
 use crate::course::SelectedLab;
 use crate::daemon::DaemonOptions;
 use crate::files::cannot_read;
 use crate::journal::{CurrentJournal, JournalSummary, Journals};
-use crate::real_time;
 use crate::state::LabState;
-use crate::terminal::variable;
 use crate::unfinished::{describe_end, is_unfinished};
+use crate::{progress, real_time};
 
 /// The point at which a lab begins, and its student.
 #[derive(Debug, Clone)]
 pub struct StartPoint {
-    student: Option<String>,
+    /// The ID that was given for this start.
+    pub student: Option<String>,
     from: Origin,
     pub journals: Journals,
     /// Messages about the previous lab, one paragraph each.
@@ -38,18 +38,13 @@ enum Origin {
 }
 
 impl StartPoint {
-    /// Whether the arguments or the saved work name a student.
-    pub(super) fn has_student(&self) -> bool {
-        self.student.is_some()
-            || matches!(&self.from, Origin::Journal(found) if found.header.student.is_some())
-    }
-
     pub fn of(
+        screen: &Screen,
         arguments: &StartArguments,
-        lab: &LabFolder,
+        selected: &SelectedLab,
         journals: Journals,
     ) -> Result<StartPoint, Failure> {
-        let student = student(arguments);
+        let (lab, mut student) = (&selected.folder, student::given(arguments));
         let (from, messages) = match &arguments.snapshot {
             Some(name) => (
                 Origin::Snapshot(restore::find(
@@ -60,31 +55,32 @@ impl StartPoint {
             ),
             None if arguments.fresh => (Origin::Beginning, Vec::new()),
             None if arguments.continue_last => (Origin::Journal(latest(lab, &journals)?), Vec::new()),
-            None => continue_interrupted(lab, &journals, student.as_deref()),
+            None => continue_interrupted(lab, &journals),
         };
-        if !matches!(from, Origin::Journal(_)) {
-            let next = format!("labkit shell {} --student ID", lab.name());
-            LiveOptions::require_student(lab, student.as_deref()).map_err(|failure| failure.next(next))?;
+        if matches!(from, Origin::Beginning) && lab.lab.mode().assigns_variants() {
+            student = student.or_else(|| student::ask_before_exam(screen, selected));
+            student::require(lab, student.as_deref())?;
         }
         Ok(StartPoint { student, from, journals, messages })
     }
 
     /// Like [`StartPoint::of`], but continues a lab that was stopped.
     pub fn continuing(
+        screen: &Screen,
         arguments: &StartArguments,
-        lab: &LabFolder,
+        selected: &SelectedLab,
         journals: Journals,
     ) -> Result<StartPoint, Failure> {
-        let student = student(arguments);
+        let lab = &selected.folder;
         let stopped = latest(lab, &journals).ok().filter(|found| {
             !arguments.fresh
                 && !is_unfinished(found)
                 && !matches!(journals.current(), CurrentJournal::Damaged(_))
-                && why_not_continue(lab, &journals, found, student.as_deref()).is_none()
+                && why_not_continue(lab, &journals, found).is_none()
         });
-        let Some(found) = stopped else { return StartPoint::of(arguments, lab, journals) };
+        let Some(found) = stopped else { return StartPoint::of(screen, arguments, selected, journals) };
         Ok(StartPoint {
-            student,
+            student: student::given(arguments),
             journals,
             messages: vec![resuming(lab, &found)],
             from: Origin::Journal(found),
@@ -121,6 +117,7 @@ impl StartPoint {
         place: LabState,
         foreground: bool,
     ) -> Result<DaemonOptions, Failure> {
+        let own_course = found.owner().course;
         let (SelectedLab { folder: lab, course, path }, language) = (found, screen.language);
         let file = match &self.from {
             Origin::Beginning => None,
@@ -135,25 +132,31 @@ impl StartPoint {
         if let (Origin::Journal(found), Some(work)) = (&self.from, &mut work) {
             work.snapshot.at_ms = found.resume_at_ms();
         }
+        let live = LiveOptions::new(lab, self.student.clone().filter(|id| !id.is_empty()), language);
+        let snapshot = work.map(|work| live.adopt(work, real_time::date()));
+        if matches!(self.from, Origin::Snapshot(_)) {
+            student::require(&live.lab, live.student().as_deref())?;
+        }
+        match &self.student {
+            Some(id) => progress::remember_student(&own_course, id)
+                .unwrap_or_else(|failure| screen.warn(failure.message)),
+            None if live.lab.lab.mode().assigns_variants() => {}
+            None => live.default_student(progress::remembered_student(&own_course)),
+        }
         let journals = self.journals;
-        let student = match self.from {
+        match self.from {
             Origin::Journal(found) => {
                 if found.is_fallback
                     && let Err(error) = journals.set_aside_damaged()
                 {
                     screen.warn(text!("cannot keep the damaged journal: {error}"));
                 }
-                found.header.student.or(self.student)
             }
-            _ => {
-                journals.archive_or_log(language);
-                self.student
-            }
-        };
-        let mut live = LiveOptions::new(lab, student, language);
+            _ => journals.archive_or_log(language),
+        }
         Ok(DaemonOptions {
             lab_argument: path.map_or_else(|| live.lab.name().to_owned(), |path| path.display().to_string()),
-            snapshot: work.map(|work| live.adopt(work, real_time::date())),
+            snapshot,
             live,
             course,
             place,
@@ -161,10 +164,6 @@ impl StartPoint {
             foreground,
         })
     }
-}
-
-fn student(arguments: &StartArguments) -> Option<String> {
-    arguments.student.clone().or_else(|| variable("LABKIT_STUDENT"))
 }
 
 fn resuming(lab: &LabFolder, found: &JournalSummary) -> Text {
@@ -194,7 +193,7 @@ fn latest(lab: &LabFolder, journals: &Journals) -> Result<JournalSummary, Failur
 }
 
 /// Without a flag: continues an interrupted lab, unless its files have changed.
-fn continue_interrupted(lab: &LabFolder, journals: &Journals, student: Option<&str>) -> (Origin, Vec<Text>) {
+fn continue_interrupted(lab: &LabFolder, journals: &Journals) -> (Origin, Vec<Text>) {
     let found = match journals.current() {
         CurrentJournal::Damaged(_) => {
             let file = journals.file("damaged").display().to_string();
@@ -214,7 +213,7 @@ fn continue_interrupted(lab: &LabFolder, journals: &Journals, student: Option<&s
         }
     };
     let end = describe_end(lab.name(), &found);
-    if let Some(why) = why_not_continue(lab, journals, &found, student) {
+    if let Some(why) = why_not_continue(lab, journals, &found) {
         return (Origin::Beginning, vec![text!("{end}. {why}")]);
     }
     let mut messages = vec![resuming(lab, &found)];
@@ -225,12 +224,7 @@ fn continue_interrupted(lab: &LabFolder, journals: &Journals, student: Option<&s
 }
 
 /// Returns the reason if an interrupted lab cannot continue.
-fn why_not_continue(
-    lab: &LabFolder,
-    journals: &Journals,
-    found: &JournalSummary,
-    student: Option<&str>,
-) -> Option<Text> {
+fn why_not_continue(lab: &LabFolder, journals: &Journals, found: &JournalSummary) -> Option<Text> {
     if !found.has_progress() {
         return Some(text!("There was no progress to save, so the lab starts from the beginning."));
     }
@@ -240,10 +234,7 @@ fn why_not_continue(
             "The lab's files have changed since then, so it starts from the beginning. Your work is saved in {file}. To recover it, put the old files back and run labkit restore previous."
         ));
     }
-    let is_anothers = student.is_some() && found.header.student.as_deref() != student;
-    (is_anothers && !lab.lab.variants.is_empty()).then(|| {
-        text!("That session was started for another student, so the lab starts from the beginning. To return to the earlier session, run labkit restore previous.")
-    })
+    None
 }
 
 /// Explains how to return to the previous lab.

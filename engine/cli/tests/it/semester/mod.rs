@@ -212,7 +212,7 @@ fn a_class_on_gradescope_gets_its_grades_for_a_semester() {
         gradebook[0],
         "\u{feff}student,name,email,section,lab-0,lab-1,lab-2,lab-3,lab-4,total_percent,notes"
     );
-    assert!(gradebook[1 + OVERRIDDEN].ends_with(",\"lab-2: overridden, oral exam\""), "{gradebook:#?}");
+    assert!(gradebook[1 + OVERRIDDEN].contains("lab-2: overridden, oral exam"), "{gradebook:#?}");
     assert!(gradebook[1 + 6].contains("; lab-2: 2 days late (-20%); "), "{gradebook:#?}");
 }
 

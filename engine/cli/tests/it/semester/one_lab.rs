@@ -23,7 +23,7 @@ fn rows(home: &Home, path: &str, cells: usize) -> Vec<String> {
 }
 
 #[test]
-fn a_roster_restores_the_points_that_a_platform_name_costs() {
+fn a_roster_gives_a_graded_submission_to_its_student() {
     let home = Home::new();
     let course = Course::write(&home);
     home.write(SORA, course.submission(0, "203177", true));
@@ -31,14 +31,12 @@ fn a_roster_restores_the_points_that_a_platform_name_costs() {
         "class/Guest_70312_assignsubmission_file_/submission.yaml",
         course.submission(0, "Guest", false),
     );
-    let without =
-        run(&home, "grade lab-0 class --out grades").exits_with(0).out_has(&[" 4/10", "earns 10/10"]);
-    assert!(without.err.contains("pass --roster FILE"), "{}", without.err);
+    run(&home, "grade lab-0 class --out grades").exits_with(0).out_has(&["10/10", "203177"]);
 
     home.write("roster.csv", "id;name\n203177;Han, Sora\n203178;Ko, Bomi\n");
     run(&home, "grade lab-0 class --out grades --roster roster.csv --resume")
         .exits_with(0)
-        .err_has(&["lab-0  203177  4 → 10", "Guest (70312) is not on the roster"]);
+        .err_has(&["Guest (70312) is not on the roster"]);
     assert_eq!(
         rows(&home, "grades/summary.csv", 5),
         ["203177,10,10,100.0,graded", "203178,0,10,0.0,not submitted", "Guest,6,10,60.0,graded"]

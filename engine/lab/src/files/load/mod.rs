@@ -170,14 +170,6 @@ impl LabFolder {
         (lab, values)
     }
 
-    /// Returns a seed whose variants differ from those of `seed` in as many values as possible.
-    pub fn seed_unlike(&self, seed: u64) -> u64 {
-        let draw = |seed| variants::draw(&self.lab.variants, self.name(), Seed(seed));
-        let own = draw(seed);
-        let equal_count = |other: &u64| draw(*other).iter().zip(&own).filter(|(a, b)| a == b).count();
-        (1..=64).min_by_key(equal_count).expect("the range is not empty")
-    }
-
     /// The lab, its README and its solution with the variants of one seed, whichever seed they are graded with.
     pub fn with_variants_of(&self, seed: u64) -> LabFolder {
         let (lab, values) = self.draw_variants(Seed(seed));

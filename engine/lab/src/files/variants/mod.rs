@@ -101,6 +101,11 @@ pub fn student_seed(lab: &str, student: &str) -> u64 {
     labkit_sim::seed::fnv1a(name.as_bytes())
 }
 
+/// The seed of a lab that is started with this student ID, or with none.
+pub fn starting_seed(lab: &str, student: Option<&str>) -> u64 {
+    student.map_or(1, |student| student_seed(lab, student))
+}
+
 /// Fills in the variants in a README. Any other `${...}` stays, because the page may contain shell commands.
 pub(crate) fn fill_in(page: &str, values: &BTreeMap<String, Value>) -> String {
     values.iter().fold(page.to_owned(), |page, (name, value)| {

@@ -37,10 +37,10 @@ pub struct GradedSubmission {
     pub outcome: Outcome,
     pub points: u32,
     pub points_max: u32,
-    /// The points with the variants that the student worked on, if those are not the student's own and earn more.
+    /// The points with the variants that the student worked on, if the grade is for others and they earn more.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub points_as_played: Option<u32>,
-    /// Seed for variants and random events, derived from the student's id.
+    /// Seed of the variants, and of the random events that the submission does not record.
     pub seed: u64,
     /// Points for answers that were compared with values reported by the student's own run.
     pub self_reported: u32,

@@ -179,6 +179,10 @@ impl Session {
         self.inner.lab.mode()
     }
 
+    pub fn variant_seed(&self) -> u64 {
+        self.inner.seed
+    }
+
     /// Fills in the variants in a part of the lab's README.
     pub fn fill_in_variants(&self, text: &str) -> String {
         crate::files::variants::fill_in(text, &self.inner.variants)
@@ -357,6 +361,7 @@ impl Session {
             let Effort { hints, tries } = self.locked().effort.clone();
             submission.played = Some(Played {
                 student: None,
+                variant_seed: None,
                 lab_version: self.inner.version.clone(),
                 chance: self.cluster().world().seed().0,
                 winners: self.cluster().world().winners(),

@@ -1,0 +1,67 @@
+//! Finds the student's ID for a lab that starts or is joined. The first of these counts: `--student`, `LABKIT_STUDENT`,
+//! the ID of the saved work, and the ID that was entered last in the course. An exam asks instead of using the last.
+
+use std::io::{IsTerminal, stdin};
+
+use labkit_lab::{LabFolder, shell_quoted, text};
+use labkit_live::protocol::requests;
+use labkit_live::{Failure, LiveOptions, Screen};
+
+use super::StartArguments;
+use crate::control::ask;
+use crate::course::SelectedLab;
+use crate::journal::CurrentJournal;
+use crate::progress::remembered_student;
+use crate::state::LabState;
+use crate::terminal::{print_raw, variable};
+
+/// Returns the ID of the flag or the variable. It is empty if the student wants none.
+pub(super) fn given(arguments: &StartArguments) -> Option<String> {
+    arguments.student.clone().or_else(|| variable("LABKIT_STUDENT")).map(|id| id.trim().to_owned())
+}
+
+/// Asks for the ID before an exam starts, if there is a terminal. The remembered ID needs a confirmation, because
+/// computers in an exam room are shared.
+pub(super) fn ask_before_exam(screen: &Screen, found: &SelectedLab) -> Option<String> {
+    if screen.json || !screen.is_terminal || !stdin().is_terminal() {
+        return None;
+    }
+    let remembered = remembered_student(&found.owner().course);
+    screen.print_prose(text!("The exam and its time limit start when you have entered your student ID."));
+    let prompt = match &remembered {
+        Some(id) => text!("Student ID (press Enter for {id}):"),
+        None => text!("Student ID:"),
+    };
+    print_raw(&format!("{} ", screen.localize(prompt)));
+    let line = stdin().lines().next()?.ok()?;
+    Some(line.trim().to_owned()).filter(|id| !id.is_empty()).or(remembered)
+}
+
+/// Fails if the lab cannot start without an ID.
+pub(super) fn require(lab: &LabFolder, student: Option<&str>) -> Result<(), Failure> {
+    LiveOptions::require_student(lab, student.filter(|id| !id.is_empty()))
+        .map_err(|failure| failure.next(format!("labkit shell {} --student ID", lab.name())))
+}
+
+/// Gives a running lab this ID if it has none. Fails if it has another one.
+pub fn join_as(screen: &Screen, place: &LabState, student: &str) -> Result<(), Failure> {
+    let (name, student) = (&place.name, student.trim());
+    let CurrentJournal::Readable(found) = place.journals()?.current() else { return Ok(()) };
+    match found.header.student {
+        _ if student.is_empty() => Ok(()),
+        None => {
+            let entered = ask(screen, place, requests::Student { id: Some(student.to_owned()) })?;
+            entered.advice.into_iter().for_each(|advice| screen.print_error(advice));
+            Ok(())
+        }
+        Some(own) if own == student => Ok(()),
+        Some(_) => {
+            let (message, id) = (
+                text!("{name} is already running, but not for the student {student}"),
+                shell_quoted(student),
+            );
+            let next = text!("to correct the ID and keep your work, run labkit student {id} --lab {name}");
+            Err(Failure::failed(message).next(next))
+        }
+    }
+}

@@ -1,0 +1,114 @@
+//! Tests that work keeps its points if the student's ID was missing, mistyped or entered later, and that copies show.
+
+use labkit_lab::{MemoryFiles, load_lab, starting_seed};
+use labkit_sim::Seed;
+use serde_json::Value;
+
+use crate::class::row;
+use crate::home::Home;
+
+const LAB: &str = "\
+cluster: {etcd: {members: 1}}
+variants: {number: {integer: [1000, 999999999]}}
+tasks:
+  - id: find
+    checks: [{id: number, title: Number, points: 10, answer: {id: number, equals: 'int(${number})'}}]
+";
+
+fn home() -> Home {
+    let home = Home::new();
+    home.write_lab("secret", LAB);
+    home
+}
+
+/// Returns the right answer in a lab that was started with this ID.
+fn number(home: &Home, student: Option<&str>) -> String {
+    let files = ["lab.yaml", "README.md", "start/submission.yaml"]
+        .map(|name| (name.to_owned(), home.read(&format!("secret/{name}")).into_bytes()));
+    let lab = load_lab(&MemoryFiles(files.into()), "").unwrap();
+    lab.draw_variants(Seed(starting_seed("secret", student))).1["number"].to_string()
+}
+
+/// Writes a submission with the right answer for a lab that was started with this ID.
+fn submit(home: &Home, file: &str, student: Option<&str>) {
+    let (number, id) =
+        (number(home, student), student.map(|id| format!("student: '{id}', ")).unwrap_or_default());
+    let text = format!(
+        "apiVersion: labkit.dev/v1alpha1\nkind: Submission\nlab: secret\nanswers: {{number: {number}}}\n\
+         played: {{{id}chance: 1, tasks: [{{id: find, lasted: 1ms}}]}}\n"
+    );
+    home.write(file, text);
+}
+
+#[track_caller]
+fn check(class: &Value, student: &str, points: u32, warning: &str) {
+    let row = row(class, student);
+    assert!(row["points"] == points && row["warnings"].to_string().contains(warning), "{row:#}");
+}
+
+#[test]
+fn work_is_graded_as_it_was_done_unless_it_is_a_classmates_or_the_policy_forbids_it() {
+    let home = home();
+    for (student, id) in [("1", None), ("2", Some("typo")), ("3", Some("0003")), ("4", Some("3"))] {
+        submit(&home, &format!("class/{student}.yaml"), id);
+    }
+    let without_played = home.read("class/1.yaml").split_once("played:").unwrap().0.to_owned();
+    home.write("class/5.yaml", without_played);
+    let words = ["grade", "./secret", "class", "--out", "grades", "--resume"];
+    let class = home.json(&words);
+    for student in ["1", "2", "5"] {
+        check(&class, student, 10, "which are not those of");
+    }
+    check(&class, "3", 10, "`0003`, which is another spelling");
+    check(&class, "4", 0, "as `3`, who is another student");
+
+    submit(&home, "late/6.yaml", Some("2"));
+    check(&home.json(&["grade", "./secret", "late", "--out", "grades"]), "6", 0, "as `2`");
+
+    home.write(
+        "policy.yaml",
+        "apiVersion: labkit.dev/v1alpha1\nkind: GradingPolicy\nassignedVariants: true\n",
+    );
+    let class = home.json(&[&words[..], &["--policy", "policy.yaml"]].concat());
+    check(&class, "1", 0, "earns 10/10");
+    check(&class, "2", 0, "the policy requires");
+    check(&class, "3", 10, "another spelling");
+    assert_eq!(row(&class, "5")["points"], 0);
+}
+
+#[test]
+fn an_id_is_entered_and_corrected_without_losing_work() {
+    let home = home();
+    home.run(&["start", "./secret"]).exits_with(0).out_has(&["labkit student ID"]);
+    home.run(&["answer", "number", &number(&home, None)]).exits_with(0);
+    home.run(&["shell", "secret", "--student", "kin", "--", "true"]).exits_with(0);
+    assert_eq!(home.json(&["student"])["id"], "kin");
+    home.run(&["student", " "]).exits_with(2);
+    home.run(&["stop"]).exits_with(0);
+
+    home.run(&["shell", "./secret", "--student", "kim", "--", "true"])
+        .exits_with(0)
+        .err_has(&["keeps its values"]);
+    assert_eq!(home.json(&["submit", "--out", "mine"])["points"], 10);
+    assert_eq!(home.json(&["run", "./secret", "--submission", "mine", "--student", "kim"])["points"], 10);
+
+    // A reset draws the variants of the corrected ID.
+    home.run(&["student", "lee"]).exits_with(0);
+    assert_eq!(home.json(&["reset"])["seedText"], starting_seed("secret", Some("lee")).to_string());
+    home.run(&["stop"]).exits_with(0);
+    assert_eq!(home.json(&["start", "./secret", "--fresh"])["student"], "lee");
+
+    // A lab outside any course is a course of its own.
+    home.write_lab("other", LAB);
+    assert_eq!(home.json(&["start", "./other"]).get("student"), None);
+}
+
+#[test]
+fn exported_work_keeps_its_id_on_another_computer() {
+    let home = Home::with_samples("2718534");
+    let started = home.run(&["start", "secret", "--snapshot", "./browser/secret.labkit.json"]).exits_with(0);
+    assert!(
+        started.out.contains("Student ID: 1001") && !started.out.contains("labkit student"),
+        "{started:?}"
+    );
+}
