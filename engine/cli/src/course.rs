@@ -173,7 +173,10 @@ fn key(course: &Course, folder: Option<PathBuf>) -> CourseKey {
 
 /// Loads the course of `--course`, else the one in the nearest parent folder, else the built-in one.
 pub fn open(global: &Global) -> Result<OpenCourse, Failure> {
-    let (loaded, place) = load(global, load_course)?;
+    let (mut loaded, place) = load(global, load_course)?;
+    for lab in loaded.labs.values_mut() {
+        locate_problems(global, lab)?;
+    }
     Ok(OpenCourse::new(loaded, place))
 }
 
@@ -271,8 +274,9 @@ pub fn find_all(global: &Global, labs: &[String]) -> Result<Vec<SelectedLab>, Fa
         }
         let by_name = |files: &dyn Files| load_lab_by_name(files, lab);
         if course.is_none()
-            && let (Some((own, folder)), place) = load(global, by_name)?
+            && let (Some((own, mut folder)), place) = load(global, by_name)?
         {
+            locate_problems(global, &mut folder)?;
             found.push(SelectedLab { folder, course: key(&own, place), path: None });
             continue;
         }
@@ -281,7 +285,8 @@ pub fn find_all(global: &Global, labs: &[String]) -> Result<Vec<SelectedLab>, Fa
             None => course.insert(outline(global)?),
         };
         let path = &course.lab(lab)?.path;
-        let (folder, _) = load(global, |files| load_lab(files, path))?;
+        let (mut folder, _) = load(global, |files| load_lab(files, path))?;
+        locate_problems(global, &mut folder)?;
         found.push(SelectedLab { folder, course: course.key(), path: None });
     }
     Ok(found)
@@ -316,14 +321,44 @@ pub fn read_lab(path: &Path) -> Result<LabFolder, Failure> {
     }
     use_catalogues(Some(root));
     let name = name.to_string_lossy();
-    let read = load_lab(&FolderFiles::new(root), &name);
-    read.map_err(|mut problems| {
-        for problem in &mut problems {
-            let inside = problem.file.strip_prefix(&format!("{name}/")).unwrap_or(&problem.file);
-            problem.file = path.join(inside).display().to_string();
+    let locate = |problem: &mut Diagnostic| {
+        let inside = problem.file.strip_prefix(&format!("{name}/")).unwrap_or(&problem.file);
+        problem.file = path.join(inside).display().to_string();
+    };
+    match load_lab(&FolderFiles::new(root), &name) {
+        Ok(mut lab) => {
+            lab.invalid.values_mut().flatten().for_each(locate);
+            Ok(lab)
         }
-        Failure::diagnostics(problems)
-    })
+        Err(mut problems) => {
+            problems.iter_mut().for_each(locate);
+            Err(Failure::diagnostics(problems))
+        }
+    }
+}
+
+/// Prefixes the files of a lab's invalid submissions with the folder of the course.
+fn locate_problems(global: &Global, lab: &mut LabFolder) -> Result<(), Failure> {
+    for problems in lab.invalid.values_mut() {
+        *problems = with_folder(&folder(global)?.unwrap_or_default(), std::mem::take(problems));
+    }
+    Ok(())
+}
+
+/// Fails if one of the labs' own submissions is invalid and needed. Their names are `start`, `solution`, `right/NAME`
+/// and `wrong/NAME`.
+pub fn require_submissions<'a>(
+    labs: impl IntoIterator<Item = &'a LabFolder>,
+    is_needed: impl Fn(&str) -> bool,
+) -> Result<(), Failure> {
+    let invalid = labs.into_iter().flat_map(|lab| &lab.invalid).filter(|(name, _)| is_needed(name.as_str()));
+    let problems: Vec<Diagnostic> = invalid.flat_map(|(_, problems)| problems.clone()).collect();
+    if problems.is_empty() {
+        return Ok(());
+    }
+    Err(Failure::diagnostics(problems).next(text!(
+        "correct or delete these submissions; to replace a solution, work through the lab and run labkit record --force"
+    )))
 }
 
 /// Fails for an exam handout, in which every submission would earn 0 points.

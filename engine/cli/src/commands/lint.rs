@@ -37,6 +37,7 @@ pub struct LintArguments {
 
 pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outcome {
     let (labs, catalogues) = (labs(screen, global, arguments)?, catalogues(global, arguments)?);
+    course::require_submissions(&labs, |_| true)?;
     let progress = Progress::of_steps(screen, labs.len() as u64);
     let lint = |lab: &LabFolder, executor: Executor<'_>| {
         progress.set_message(lab.name());

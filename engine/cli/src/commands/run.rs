@@ -137,6 +137,7 @@ impl GradedSubmission {
         } else {
             (&found.folder.start, "start")
         };
+        course::require_submissions([&found.folder], |own| own == name)?;
         Ok(GradedSubmission { submission: submission.clone(), name: name.to_owned(), is_students: false })
     }
 

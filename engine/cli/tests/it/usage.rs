@@ -73,8 +73,23 @@ fn a_file_that_cannot_be_read_is_named() {
     home.write("tiny/lab.yaml", vec![b'#'; 10 << 20]);
     refused(&home, &["run", "tiny"], &["tiny/lab.yaml", "larger than 8 MiB"]);
     tiny(&home);
-    std::fs::remove_file(home.path().join("tiny/start/submission.yaml")).unwrap();
+    home.write("tiny/start/submission.yaml", vec![b'#'; 10 << 20]);
     refused(&home, &["run", "tiny"], &["tiny/start/submission.yaml"]);
+}
+
+#[test]
+fn a_stale_solution_stops_only_the_commands_that_grade_it() {
+    let home = Home::new();
+    tiny(&home);
+    std::fs::remove_dir_all(home.path().join("tiny/start")).unwrap();
+    let empty = "apiVersion: labkit.dev/v1alpha1\nkind: Submission\nlab: tiny\n";
+    home.write("work/submission.yaml", empty);
+    home.write("tiny/solution/submission.yaml", format!("{empty}answers: {{renamed: 1}}\n"));
+    home.run(&["run", "tiny"]).exits_with(1).out_has(&["0/3"]);
+    home.run(&["run", "tiny", "--submission", "work"]).exits_with(1).out_has(&["0/3"]);
+    for command in [&["lint", "tiny"][..], &["run", "tiny", "--solution"]] {
+        home.run(command).exits_with(2).err_has(&["tiny/solution/submission.yaml:4:"]);
+    }
 }
 
 #[test]

@@ -107,7 +107,7 @@ pub struct SubmissionRules {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub earlier: Vec<Step>,
     /// The digests of earlier versions of the lab whose saved work can be continued. Use this field if you have only
-    /// appended tasks.
+    /// appended tasks. `any` stands for every version.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub continues: Vec<String>,
 }

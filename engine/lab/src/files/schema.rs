@@ -11,13 +11,16 @@ use crate::files::lab::Lab;
 use crate::files::policy::GradingPolicy;
 use crate::files::submission::Submission;
 
+/// The fields of a condition that a check may have beside `cel`. The loader moves them into it.
+pub(crate) const BESIDE_CEL: [&str; 2] = ["objects", "history"];
+
 /// All schemas, by file name under `schemas/`.
 pub fn schemas() -> BTreeMap<&'static str, Value> {
     BTreeMap::from([
         ("cause.schema.json", cause()),
         ("course.schema.json", course()),
         ("grading.schema.json", policy()),
-        ("lab.schema.json", lab()),
+        ("lab.schema.json", lab_as_written()),
         ("submission.schema.json", submission()),
     ])
 }
@@ -43,6 +46,16 @@ pub(crate) fn images() -> Value {
 
 pub(crate) fn lab() -> Value {
     of::<Lab>("lab")
+}
+
+/// The schema for editors, which see a lab before the loader has moved any fields.
+fn lab_as_written() -> Value {
+    let mut schema = lab();
+    for name in BESIDE_CEL {
+        let field = schema["$defs"]["WithObjects"]["properties"][name].clone();
+        schema["$defs"]["Check"]["properties"][name] = field;
+    }
+    schema
 }
 
 pub(crate) fn policy() -> Value {

@@ -109,6 +109,13 @@ pub fn lint_without_mutants(lab: &LabFolder, seeds: u64) -> LintResult {
 pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
     let mut result = LintResult { lab: lab.name().to_owned(), seeds: options.seeds, ..LintResult::default() };
     result.warnings = kubeadm::in_lab::warnings(&lab.lab.cluster);
+    if !lab.invalid.is_empty() {
+        let problems = lab.invalid.values().flatten();
+        result.problems.extend(problems.map(|problem| {
+            problem.message.map(|message| format!("{}:{}: {message}", problem.file, problem.line))
+        }));
+        return result;
+    }
     if lab.is_students_copy {
         result.problems.push(text!("there is no solution/ or wrong/. In a new lab, create them with labkit record; instead of a student copy, lint the original lab"));
         return result;

@@ -2,7 +2,7 @@
 //! must be broken, and the repair must earn all points.
 
 use crate::files::drills::{Catalogue, Drill, FOLDER};
-use crate::files::load::load_lab;
+use crate::files::load::{LabFolder, load_lab};
 use crate::files::submission::Submission;
 use crate::proof::executor::{self, Executor};
 use crate::proof::lint::{LintResult, failure_summary};
@@ -49,7 +49,7 @@ pub fn lint_drills(
 
 /// Returns the problem of each run, if it has one.
 fn test(drill: &Drill<'_>) -> Vec<Option<Text>> {
-    let lab = match load_lab(&drill.files(), &drill.name()) {
+    let lab = match load_lab(&drill.files(), &drill.name()).and_then(LabFolder::with_valid_submissions) {
         Ok(lab) => lab,
         Err(problems) => {
             return vec![Some(Text::from_fn(Language::with_catalogue(), |language| {

@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use labkit_lab::{
-    Diagnostic, Files, Language, MemoryFiles, load_course, load_lab, load_submission, render_plain,
+    Diagnostic, Files, LabFolder, Language, MemoryFiles, load_course, load_lab, load_submission, render_plain,
 };
 
 fn testdata() -> PathBuf {
@@ -30,7 +30,7 @@ fn good() -> MemoryFiles {
 fn problems_with(path: &str, bytes: Vec<u8>) -> Vec<Diagnostic> {
     let mut files = good();
     files.0.insert(format!("good/{path}"), bytes);
-    load_lab(&files, "good").expect_err("the case is bad")
+    load_lab(&files, "good").and_then(LabFolder::with_valid_submissions).expect_err("the case is bad")
 }
 
 #[test]
@@ -124,12 +124,56 @@ fn malicious_files_are_refused() {
 
 #[test]
 fn a_missing_file_is_reported_by_name() {
-    for path in ["lab.yaml", "start/submission.yaml", "solution/submission.yaml"] {
+    for path in ["lab.yaml", "solution/submission.yaml"] {
         let mut files = good();
         files.0.remove(&format!("good/{path}"));
-        let problems = load_lab(&files, "good").unwrap_err();
+        let problems = load_lab(&files, "good").and_then(LabFolder::with_valid_submissions).unwrap_err();
         assert_eq!(problems[0].to_string(), format!("good/{path}:1:1: cannot read the file: no such file"));
     }
+}
+
+/// Loads the good lab with one replacement in its lab.yaml.
+fn edited(from: &str, to: &str) -> Result<LabFolder, Vec<Diagnostic>> {
+    let mut files = good();
+    let lab = String::from_utf8(files.0["good/lab.yaml"].clone()).unwrap();
+    assert!(lab.contains(from), "{from}");
+    files.0.insert("good/lab.yaml".to_owned(), lab.replace(from, to).into_bytes());
+    load_lab(&files, "good")
+}
+
+#[test]
+fn a_lab_with_stale_submissions_loads_but_fails_lint() {
+    let lab = edited("{id: leader,", "{id: renamed,").unwrap();
+    assert!(lab.invalid.contains_key("solution") && lab.solution.answers.is_empty());
+    let problems = labkit_lab::lint_lab(&lab, 1).problems;
+    assert!(problems.iter().any(|problem| problem.en.starts_with("good/solution/")), "{problems:?}");
+}
+
+#[test]
+fn a_template_in_a_flow_collection_is_reported_with_its_remedy() {
+    for value in ["${killAt}", "1${killAt}", "[${killAt}]"] {
+        let problems = edited("\"${killAt}\"", value).unwrap_err();
+        let message = &problems[0].message.en;
+        assert!(message.contains("`${killAt}`") && message.contains("in quotes"), "{message}");
+    }
+}
+
+#[test]
+fn the_names_of_an_expression_may_stand_beside_it() {
+    let verb = "load: {id: writer, acknowledgedLost: 0}";
+    let nested = edited(verb, "cel: {cel: seq.size() > 0, history: {seq: seq}}").unwrap();
+    let beside = edited(verb, "history: {seq: seq}\n        cel: seq.size() > 0").unwrap();
+    assert_eq!(beside.digest(), nested.digest());
+    let problems = edited(verb, "history: {seq: seq}\n        cel: sec.size() > 0").unwrap_err();
+    assert_eq!(&problems[0].source[problems[0].span.clone()], "sec.size() > 0");
+    let problems = edited(verb, &format!("{verb}\n        history: {{seq: seq}}")).unwrap_err();
+    assert!(problems[0].message.en.contains("unknown field `history`"), "{problems:?}");
+}
+
+#[test]
+fn any_continues_the_work_of_every_version() {
+    let lab = |digests: &str| edited("{allow:", &format!("{{continues: [{digests}], allow:")).unwrap();
+    assert_eq!(["'7'", "'8'", "any"].map(|digests| lab(digests).continues(7)), [true, false, true]);
 }
 
 #[test]

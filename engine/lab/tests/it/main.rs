@@ -56,6 +56,7 @@ fn course_files() -> Folder {
 /// Loads a lab of the course.
 fn lab(path: &str) -> LabFolder {
     load_lab(&course_files(), path)
+        .and_then(LabFolder::with_valid_submissions)
         .unwrap_or_else(|problems| panic!("\n{}", render_plain(&problems, Language::En)))
 }
 
@@ -96,7 +97,9 @@ fn lab_from_yaml(cluster: &str, setup: &str, tasks: &str, steps: &str) -> LabFol
         ("solution/submission.yaml", submission(steps)),
     ];
     let files = MemoryFiles(files.map(|(path, text)| (path.to_owned(), text.into_bytes())).into());
-    load_lab(&files, "").unwrap_or_else(|problems| panic!("\n{}", render_plain(&problems, Language::En)))
+    load_lab(&files, "")
+        .and_then(LabFolder::with_valid_submissions)
+        .unwrap_or_else(|problems| panic!("\n{}", render_plain(&problems, Language::En)))
 }
 
 /// Returns the YAML of one task with these checks. Each is worth a point.

@@ -134,7 +134,7 @@ struct Built {
 }
 
 fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Result<Built, Failure> {
-    let course = course::open(global)?;
+    let course = open_course(global)?;
     let source = Source::find(screen, global)?;
     let pages = source.pages()?;
     lint_languages(source.files.as_ref(), &course.loaded)
@@ -170,6 +170,13 @@ fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Re
     let reports = runs.into_iter().map(|run| run.report).collect();
     let labs = course.labs().map(|(_, lab)| lab.name().to_owned()).collect();
     Ok(Built { index: built.map_err(failure)?, has_engine, reports, labs, interrupted })
+}
+
+/// Loads the course. Its book shows the runs of the solutions, and includes start/.
+fn open_course(global: &Global) -> Result<OpenCourse, Failure> {
+    let course = course::open(global)?;
+    course::require_submissions(course.loaded.labs.values(), |name| matches!(name, "start" | "solution"))?;
+    Ok(course)
 }
 
 /// Grades each lab's reference solution.
@@ -328,7 +335,7 @@ fn preprocess(screen: &Screen, global: &Global) -> Outcome {
     let beside =
         root.parent().map(|root| root.join("labs")).filter(|labs| labs.join("course.yaml").is_file());
     let global = Global { course: global.course.clone().or(beside), ..global.clone() };
-    let course = course::open(&global)?;
+    let course = open_course(&global)?;
     let runs = graded(&screen.with_json(true), &course);
     let loaded: &LoadedCourse = &course.loaded;
     let program = |language| program(screen, language);

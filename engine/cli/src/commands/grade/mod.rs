@@ -65,6 +65,12 @@ fn grade(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Result
         return Ok(kubernetes::write(screen, global, arguments, lab.as_ref()));
     }
     let inputs = Inputs::read(screen, global, arguments, lab)?;
+    for (lab, _) in inputs.classes.iter().filter(|(lab, _)| lab.invalid.contains_key("solution")) {
+        let name = lab.name();
+        screen.warn(text!(
+            "the solution of {name} is invalid, so copies of it are not detected; run labkit lint {name}"
+        ));
+    }
     let run = Run { screen, global, arguments, inputs: &inputs, interrupted: &interrupted };
     let mut marks = inputs.previous.as_ref().map(StoredGradebook::marks).unwrap_or_default();
     let labs = inputs.classes.iter().map(|(lab, class)| run.grade(lab, &class.submissions, &mut marks));

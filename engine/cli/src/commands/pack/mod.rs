@@ -58,6 +58,7 @@ impl Handout {
 pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outcome {
     let open_course = course::open(global)?.with_drills(&arguments.labs)?;
     let chosen = chosen(&open_course, &arguments.labs)?;
+    course::require_submissions(chosen.iter().copied(), |name| name == "start")?;
     let out = &arguments.out;
     if out.symlink_metadata().is_ok() {
         let shown = out.display();

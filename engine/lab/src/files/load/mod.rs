@@ -53,6 +53,7 @@ pub struct LabFolder {
     pub lab: Lab,
     /// README text by language.
     pub readme: BTreeMap<Language, String>,
+    /// Empty if the lab has no `start/`.
     pub start: Submission,
     /// Empty in the copy for students.
     pub solution: Submission,
@@ -62,6 +63,9 @@ pub struct LabFolder {
     pub right: BTreeMap<String, Submission>,
     /// Wrong submissions by folder name.
     pub wrong: BTreeMap<String, Submission>,
+    /// The problems of the lab's own submissions, by names such as `solution` and `wrong/NAME`. Such a submission is
+    /// empty or left out above. The lab runs without them, so that its author can record new ones.
+    pub invalid: BTreeMap<String, Vec<Diagnostic>>,
     /// Content of `lab.yaml` and the files that it refers to, before variants are filled in.
     document: Value,
 }
@@ -135,12 +139,18 @@ impl LabFolder {
             is_students_copy: false,
             right: BTreeMap::new(),
             wrong: BTreeMap::new(),
+            invalid: BTreeMap::new(),
             document: Value::Null,
         }
     }
 
     pub fn name(&self) -> &str {
         &self.lab.metadata.name
+    }
+
+    /// Fails if one of the lab's own submissions is invalid.
+    pub fn with_valid_submissions(self) -> Result<LabFolder, Vec<Diagnostic>> {
+        if self.invalid.is_empty() { Ok(self) } else { Err(self.invalid.into_values().flatten().collect()) }
     }
 
     /// The README for a reader of this language. It is in another one if there is no translation.
@@ -211,7 +221,10 @@ impl LabFolder {
 
     /// Whether work that was saved with this [digest](Self::digest) can be continued.
     pub fn continues(&self, digest: u64) -> bool {
-        digest == self.digest() || self.lab.submission.continues.contains(&digest.to_string())
+        let listed = &self.lab.submission.continues;
+        digest == self.digest()
+            || listed.contains(&digest.to_string())
+            || listed.iter().any(|own| own == "any")
     }
 
     /// Identifies the lab's behaviour: the cluster, its faults and the checks. Texts, points and correct answers are
@@ -370,17 +383,14 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
     let low = variants::samples(&loaded.typed.variants).remove(0);
     let lab: Lab = serde_json::from_value(with_variants(&document, &low))
         .expect("the lab was valid before its files were embedded");
-    let own = submissions::load_own(files, folder, &lab, &mut problems);
-    match own {
-        Some(CourseSubmissions { start, solution, right, wrong }) if problems.is_empty() => {
-            document["metadata"]["name"] = Value::from(loaded.typed.metadata.name.clone());
-            let is_students_copy = solution.is_none();
-            let solution = solution.unwrap_or_else(|| Submission::new(&loaded.typed.metadata.name));
-            let dir = PathBuf::from(folder);
-            Ok(LabFolder { dir, lab, readme, start, solution, is_students_copy, right, wrong, document })
-        }
-        _ => Err(problems),
+    if !problems.is_empty() {
+        return Err(problems);
     }
+    let CourseSubmissions { start, solution, is_students_copy, right, wrong, invalid } =
+        submissions::load_own(files, folder, &lab);
+    document["metadata"]["name"] = Value::from(loaded.typed.metadata.name.clone());
+    let dir = PathBuf::from(folder);
+    Ok(LabFolder { dir, lab, readme, start, solution, is_students_copy, right, wrong, invalid, document })
 }
 
 fn read_first_sample(files: &dyn Files, path: &str) -> Result<LoadedFile<Lab>, Vec<Diagnostic>> {

@@ -80,7 +80,10 @@ fn read_text<T: DeserializeOwned>(
     schema: Option<FileKind>,
     variants: &impl Fn(&Value) -> BTreeMap<String, Value>,
 ) -> Result<LoadedFile<T>, Vec<Diagnostic>> {
-    let document = Document::parse(path, text)?;
+    let mut document = Document::parse(path, text)?;
+    for checks in [&["tasks", "checks"][..], &["tasks", "checks", "trial", "checks"][..]] {
+        document.nest(checks, "cel", &schema::BESIDE_CEL);
+    }
     let value = scalars::content(&document);
     let typed = deserialize(&document, &value, schema, &variants(&value))?;
     Ok(LoadedFile { document, value, typed })

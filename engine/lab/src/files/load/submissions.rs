@@ -30,43 +30,51 @@ pub fn load_submission(files: &dyn Files, folder: &str, lab: &Lab) -> Result<Sub
     load(files, folder, lab, Author::Student).map(Submission::without_course_fields)
 }
 
-/// The submissions in a lab's folder. The copy for students has only the start.
+/// The submissions in a lab's folder. One that is missing or invalid is empty or left out.
 pub(super) struct CourseSubmissions {
     pub start: Submission,
-    pub solution: Option<Submission>,
+    pub solution: Submission,
+    pub is_students_copy: bool,
     pub right: BTreeMap<String, Submission>,
     pub wrong: BTreeMap<String, Submission>,
+    pub invalid: BTreeMap<String, Vec<Diagnostic>>,
 }
 
-/// Loads start/, solution/, right/* and wrong/*.
-pub(super) fn load_own(
-    files: &dyn Files,
-    folder: &str,
-    lab: &Lab,
-    problems: &mut Vec<Diagnostic>,
-) -> Option<CourseSubmissions> {
-    let mut of = |name: &str| {
-        load(files, &join(folder, name), lab, Author::Course).map_err(|of| problems.extend(of)).ok()
+/// Loads start/, solution/, right/* and wrong/*. start/ is optional, and the copy for students has no others.
+pub(super) fn load_own(files: &dyn Files, folder: &str, lab: &Lab) -> CourseSubmissions {
+    let mut invalid = BTreeMap::new();
+    let mut of = |name: &str| match load_one(files, folder, name, lab) {
+        Ok(submission) => Some(submission),
+        Err(problems) => {
+            invalid.insert(name.to_owned(), problems);
+            None
+        }
     };
     let list = |kind: &str| files.list(&join(folder, kind));
+    let lacks = |name: &str| is_absent(files, &join(folder, &format!("{name}/submission.yaml")));
     // A script that makes a copy for students may remove only these two folders.
-    let is_students = list("wrong").is_empty() && is_absent(files, &join(folder, "solution/submission.yaml"));
-    let others = ["right", "wrong"].map(|kind| (kind, if is_students { Vec::new() } else { list(kind) }));
-    let start = of("start");
-    let solution = if is_students { Some(None) } else { of("solution").map(Some) };
-    let [right, wrong]: [BTreeMap<String, Submission>; 2] = others.map(|(kind, names)| {
+    let is_students_copy = list("wrong").is_empty() && lacks("solution");
+    let start = if lacks("start") { None } else { of("start") };
+    let solution = if is_students_copy { None } else { of("solution") };
+    let [right, wrong]: [BTreeMap<String, Submission>; 2] = ["right", "wrong"].map(|kind| {
+        let names = if is_students_copy { Vec::new() } else { list(kind) };
         names.into_iter().filter_map(|name| Some((name.clone(), of(&format!("{kind}/{name}"))?))).collect()
     });
-    for (name, submission) in &wrong {
-        if submission.expect.is_none() {
-            let path = join(folder, &format!("wrong/{name}/submission.yaml"));
-            let message = text!(
-                "`expect` is missing: a wrong submission must list the checks that it fails, as in expect: {{fails: [task/check]}}"
-            );
-            problems.push(Diagnostic::of_file(&path, message));
-        }
+    let [start, solution] =
+        [start, solution].map(|own| own.unwrap_or_else(|| Submission::new(&lab.metadata.name)));
+    CourseSubmissions { start, solution, is_students_copy, right, wrong, invalid }
+}
+
+fn load_one(files: &dyn Files, folder: &str, name: &str, lab: &Lab) -> Result<Submission, Vec<Diagnostic>> {
+    let folder = join(folder, name);
+    let submission = load(files, &folder, lab, Author::Course)?;
+    if name.starts_with("wrong/") && submission.expect.is_none() {
+        let message = text!(
+            "`expect` is missing: a wrong submission must list the checks that it fails, as in expect: {{fails: [task/check]}}"
+        );
+        return Err(vec![Diagnostic::of_file(&join(&folder, "submission.yaml"), message)]);
     }
-    Some(CourseSubmissions { start: start?, solution: solution?, right, wrong })
+    Ok(submission)
 }
 
 fn load(files: &dyn Files, folder: &str, lab: &Lab, author: Author) -> Result<Submission, Vec<Diagnostic>> {

@@ -95,6 +95,17 @@ fn intended_character(sign: &str) -> &'static str {
 /// Finds a likely cause of a syntax error near the byte where the parser failed. Returns its position and a message.
 /// Tabs are checked first, because they are invisible.
 pub(crate) fn find_cause(source: &str, at: usize) -> Option<(Range<usize>, Text)> {
+    // Inside `{...}` and `[...]`, the parser stops at the brace of a template.
+    if let Some(start) = at.checked_sub(1)
+        && source.get(start..).is_some_and(|rest| rest.starts_with("${"))
+    {
+        let template = source[start..].split_inclusive('}').next().and_then(|rest| rest.lines().next());
+        let template = template.unwrap_or_default();
+        let message = text!(
+            "inside braces or brackets, YAML reads `{template}` as the start of a mapping; put the whole value in quotes"
+        );
+        return Some((start..start + template.len(), message));
+    }
     let failed = source[..at.min(source.len())].matches('\n').count();
     let mut near: Vec<(usize, usize, &str)> = Vec::new();
     let mut offset = 0;

@@ -104,6 +104,12 @@ impl Document {
         self.root.to_value(|_, spelling| spelling.into())
     }
 
+    /// Rewrites `{key: a, other: b}` as `{key: {key: a, other: b}}` in the mappings at a path, if `a` is a scalar. The
+    /// path passes through all items of a list. Positions stay as they are.
+    pub fn nest(&mut self, path: &[&str], key: &str, others: &[&str]) {
+        self.root.nest(path, key, others);
+    }
+
     /// Returns the position of a JSON pointer, or of its nearest existing parent.
     pub fn locate(&self, pointer: &str, part: Part) -> Range<usize> {
         let mut node = &self.root;
@@ -138,6 +144,29 @@ impl Document {
 }
 
 impl Node {
+    fn nest(&mut self, path: &[&str], key: &str, others: &[&str]) {
+        match (&mut self.kind, path) {
+            (Kind::Scalar(..), _) => {}
+            (Kind::Sequence(items), _) => items.iter_mut().for_each(|item| item.nest(path, key, others)),
+            (Kind::Mapping(entries), [first, rest @ ..]) => {
+                for entry in entries.iter_mut().filter(|entry| entry.key == *first) {
+                    entry.value.nest(rest, key, others);
+                }
+            }
+            (Kind::Mapping(entries), []) => {
+                let is_other = |entry: &Entry| others.contains(&entry.key.as_str());
+                let moved: Vec<Entry> = entries.iter().filter(|&entry| is_other(entry)).cloned().collect();
+                if let Some(own) = entries.iter_mut().find(|entry| entry.key == key)
+                    && matches!(own.value.kind, Kind::Scalar(..))
+                    && !moved.is_empty()
+                {
+                    own.value.kind = Kind::Mapping([vec![own.clone()], moved].concat());
+                    entries.retain(|entry| !is_other(entry));
+                }
+            }
+        }
+    }
+
     fn to_value(&self, scalar: fn(&Value, Option<&str>) -> Value) -> Value {
         match &self.kind {
             Kind::Scalar(value, spelling) => scalar(value, spelling.as_deref()),
