@@ -2,11 +2,17 @@
 //! `--json`.
 
 use std::io::IsTerminal;
-use std::time::Duration;
+use std::sync::Mutex;
+use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressStyle};
 use labkit_lab::Language;
 use labkit_live::{Localize, Screen};
+
+use crate::real_time;
+
+/// Minimum time between two plain lines with details.
+const DETAIL_INTERVAL: Duration = Duration::from_secs(10);
 
 /// The progress of one task.
 #[derive(Debug)]
@@ -14,6 +20,7 @@ pub struct Progress {
     bar: Option<ProgressBar>,
     plain: bool,
     language: Language,
+    last_detail: Mutex<Instant>,
 }
 
 impl Progress {
@@ -36,13 +43,13 @@ impl Progress {
     }
 
     fn new(screen: &Screen, bar: ProgressBar, style: ProgressStyle) -> Progress {
-        let language = screen.language;
+        let (language, last_detail) = (screen.language, Mutex::new(real_time::now()));
         if screen.json || !std::io::stderr().is_terminal() {
-            return Progress { bar: None, plain: !screen.json, language };
+            return Progress { bar: None, plain: !screen.json, language, last_detail };
         }
         bar.set_style(style);
         bar.enable_steady_tick(Duration::from_millis(100));
-        Progress { bar: Some(bar), plain: false, language }
+        Progress { bar: Some(bar), plain: false, language, last_detail }
     }
 
     /// Shows what is being done.
@@ -52,6 +59,15 @@ impl Progress {
             Some(bar) => bar.set_message(text.to_owned()),
             None if self.plain => crate::terminal::print_error(text),
             None => {}
+        }
+    }
+
+    /// Shows a message that changes often. Without a terminal, most of them are left out.
+    pub fn set_detail(&self, text: impl Localize) {
+        let (mut last, now) = (self.last_detail.lock().expect("the lock is not poisoned"), real_time::now());
+        if self.bar.is_some() || now.duration_since(*last) >= DETAIL_INTERVAL {
+            *last = now;
+            self.set_message(text);
         }
     }
 

@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use labkit_lab::drills::{self, Catalogue};
-use labkit_lab::executor::{Executor, in_order};
+use labkit_lab::executor::{Executor, in_order, reporting};
 use labkit_lab::{
-    Files, LabFolder, LintOptions, LintResult, Page, Pasted, lint_drills, lint_languages, lint_with,
+    Files, LabFolder, LintOptions, LintResult, Page, Pasted, Text, lint_drills, lint_languages, lint_with,
     load_pages, misnamed_pages, text,
 };
 use labkit_live::{Exit, Failure, Outcome, Screen, Style, paste};
@@ -30,19 +30,24 @@ pub struct LintArguments {
     /// The number of seeds to grade with.
     #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u64).range(1..=10_000))]
     pub seeds: u64,
-    /// Grade only the lab's own submissions, without mutants, pauses and shortcuts.
+    /// Grade only the lab's own submissions, without mutants and probes.
     #[arg(long)]
     pub quick: bool,
+    /// Try pauses, shortcuts and variations, but no mutants.
+    #[arg(long, conflicts_with = "quick")]
+    pub probes: bool,
 }
 
 pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outcome {
     let (labs, catalogues) = (labs(screen, global, arguments)?, catalogues(global, arguments)?);
     course::require_submissions(&labs, |_| true)?;
-    let progress = Progress::of_steps(screen, labs.len() as u64);
+    let progress = Progress::of_steps(screen, (labs.len() + catalogues.len()) as u64);
     let lint = |lab: &LabFolder, executor: Executor<'_>| {
         progress.set_message(lab.name());
-        let result =
-            lint_with(lab, LintOptions { seeds: arguments.seeds, mutants: !arguments.quick, executor });
+        let report = |stage: Text| progress.set_detail(stage.map(|stage| format!("{}: {stage}", lab.name())));
+        let (seeds, probes) = (arguments.seeds, !arguments.quick);
+        let mutants = probes && !arguments.probes;
+        let result = lint_with(lab, LintOptions { seeds, mutants, probes, executor, progress: &report });
         let pasted = labkit_sim::run(Pace::Virtual, 1, |world| paste(world, lab));
         progress.step();
         LintResult { pasted, ..result }
@@ -59,7 +64,11 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outco
             Some(cause) => (vec![cause.as_str()], 0),
             None => (catalogue.causes.keys().map(String::as_str).collect(), arguments.seeds),
         };
-        results.push(lint_drills(catalogue, &causes, drawn.try_into().unwrap_or(u32::MAX), &on_all_cores));
+        let executor = reporting(&on_all_cores, |done, count| {
+            progress.set_detail(text!("{stage}: {done} of {count}", stage = drills::FOLDER));
+        });
+        results.push(lint_drills(catalogue, &causes, drawn.try_into().unwrap_or(u32::MAX), &executor));
+        progress.step();
     }
     drop(progress);
     let all_right = results.iter().all(|result| result.problems.is_empty());
@@ -182,6 +191,8 @@ fn print(screen: &Screen, result: &LintResult) {
         }
         if result.mutant_seeds > 0 {
             print_mutants(screen, result);
+        }
+        if result.probes > 0 {
             print_probes(screen, result);
         }
         return;
@@ -223,7 +234,7 @@ fn print_mutants(screen: &Screen, result: &LintResult) {
 /// Prints the probes that got the wrong points. Like surviving mutants, they are not errors.
 fn print_probes(screen: &Screen, result: &LintResult) {
     let (probes, findings) = (result.probes, result.findings.len());
-    let text = text!("pauses and shortcuts tried: {probes}; with the wrong points: {findings}");
+    let text = text!("pauses, shortcuts and variations tried: {probes}; with the wrong points: {findings}");
     screen.print_indented("    ", &text);
     for finding in &result.findings {
         let (name, what) =
@@ -232,7 +243,7 @@ fn print_probes(screen: &Screen, result: &LintResult) {
     }
     if findings > 0 {
         let text = text!(
-            "A pause should cost no points, and a shortcut should earn none. Change the check, for example to `reach` or `exec`, or declare the name in solution/submission.yaml under `equivalent:` and give a reason."
+            "A pause or a variation should cost no points, and a shortcut should not pay. Change the checks or the task's text, or declare the name in solution/submission.yaml under `equivalent:` and give a reason."
         );
         screen.print_indented("      ", screen.paint(Style::Dim, &text));
     }

@@ -208,7 +208,7 @@ pub enum Command {
     /// Validates every file, then grades the lab: start/ must score below full marks, solution/ and right/ must get
     /// full marks, each submission in wrong/ must fail exactly the checks that it lists, and the results must be the
     /// same across several seeds. Finally, the command lists mistakes in the solution that cost no points, long pauses
-    /// that cost points, and shortcuts that earn points.
+    /// and other correct approaches that cost points, and shortcuts that earn points.
     #[command(after_help = examples(&[
         "labkit lint",
         "labkit lint kill-the-leader",

@@ -37,9 +37,12 @@ const IDLE_POINTS_DIVISOR: u32 = 5;
 pub struct LintOptions<'a> {
     /// The lab is graded on seeds 1 to `seeds`.
     pub seeds: u64,
-    /// Whether to try mutants and probes, which take most of the time.
+    /// Whether to try mutants, which take most of the time.
     pub mutants: bool,
+    pub probes: bool,
     pub executor: Executor<'a>,
+    /// Called whenever a job has finished, with a text such as `mutants: 3 of 40`.
+    pub progress: &'a (dyn Fn(Text) + Sync),
 }
 
 /// Result of linting a lab.
@@ -63,7 +66,7 @@ pub struct LintResult {
     pub survivors: Vec<Survivor>,
     /// Mutants with full marks that the solution lists under `equivalent`.
     pub equivalent: Vec<Survivor>,
-    /// Number of probes: pauses and shortcuts that were tried.
+    /// Number of probes: pauses, shortcuts and variations that were tried.
     pub probes: u64,
     /// Probes that got the wrong points, except for those that the solution lists under `equivalent`.
     pub findings: Vec<Finding>,
@@ -97,12 +100,24 @@ pub struct Survivor {
 
 /// Lints a lab on the current thread, on seeds 1 to `seeds`.
 pub fn lint_lab(lab: &LabFolder, seeds: u64) -> LintResult {
-    lint_with(lab, LintOptions { seeds, mutants: true, executor: &executor::in_order })
+    lint_with(
+        lab,
+        LintOptions { seeds, mutants: true, probes: true, executor: &executor::in_order, progress: &|_| {} },
+    )
 }
 
 /// Like [`lint_lab`], but with the lab's own submissions only.
 pub fn lint_without_mutants(lab: &LabFolder, seeds: u64) -> LintResult {
-    lint_with(lab, LintOptions { seeds, mutants: false, executor: &executor::in_order })
+    lint_with(
+        lab,
+        LintOptions {
+            seeds,
+            mutants: false,
+            probes: false,
+            executor: &executor::in_order,
+            progress: &|_| {},
+        },
+    )
 }
 
 /// Lints a lab. The result does not depend on the executor.
@@ -126,14 +141,29 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
         result.problems.push(text!("a lab needs at least two wrong submissions, found {wrong}"));
     }
     result.problems.extend(differing_commands(lab));
-    grade_own(lab, options, &mut result);
+    let stage = |stage: Text| {
+        let progress = options.progress;
+        executor::reporting(options.executor, move |done, count| {
+            progress(text!("{stage}: {done} of {count}"))
+        })
+    };
+    grade_own(lab, &stage(text!("submissions", context = "stage of lint")), &mut result);
     // Mutants and probes are only useful if the solution itself is correct.
-    if options.mutants && result.problems.is_empty() {
-        let declared = lab.solution.equivalent.iter();
-        let mut declared: BTreeMap<&str, &Text> =
-            declared.flat_map(|of| of.mutants.iter().map(|mutant| (mutant.as_str(), &of.because))).collect();
-        try_mutants(lab, options.executor, &mut declared, &mut result);
-        let probed = probes::run(lab, options.executor);
+    if !result.problems.is_empty() {
+        return result;
+    }
+    let declared = lab.solution.equivalent.iter();
+    let mut declared: BTreeMap<&str, &Text> =
+        declared.flat_map(|of| of.mutants.iter().map(|mutant| (mutant.as_str(), &of.because))).collect();
+    if options.mutants {
+        try_mutants(lab, &stage(text!("mutants", context = "stage of lint")), &mut declared, &mut result);
+    } else {
+        for mutant in mutants::generate(&lab.solution) {
+            declared.remove(mutant.id.as_str());
+        }
+    }
+    if options.probes {
+        let probed = probes::run(lab, &stage(text!("probes", context = "stage of lint")));
         (result.runs, result.probes) = (result.runs + probed.runs, probed.probes);
         result.findings = probed.findings;
         result.findings.retain(|finding| declared.remove(finding.probe.as_str()).is_none());
@@ -160,7 +190,7 @@ enum Role {
 }
 
 /// Grades the lab's own submissions, and one that does nothing, on all seeds.
-fn grade_own(lab: &LabFolder, options: LintOptions<'_>, result: &mut LintResult) {
+fn grade_own(lab: &LabFolder, executor: Executor<'_>, result: &mut LintResult) {
     let nothing = Submission::new(lab.name());
     let start_is_idle = lab.start.steps.is_empty() && lab.start.answers.is_empty();
     // The first one does nothing.
@@ -182,10 +212,10 @@ fn grade_own(lab: &LabFolder, options: LintOptions<'_>, result: &mut LintResult)
         }));
     }
     let mut jobs: Vec<(u64, usize)> =
-        (1..=options.seeds).flat_map(|seed| (0..all.len()).map(move |index| (seed, index))).collect();
+        (1..=result.seeds).flat_map(|seed| (0..all.len()).map(move |index| (seed, index))).collect();
     let solution = all.iter().position(|own| own.role == Role::Right).expect("it was just added");
-    jobs.extend(seeds_for_every_case(lab).range(options.seeds + 1..).map(|seed| (*seed, solution)));
-    let graded = executor::map(options.executor, &jobs, |&(seed, index)| {
+    jobs.extend(seeds_for_every_case(lab).range(result.seeds + 1..).map(|seed| (*seed, solution)));
+    let graded = executor::map(executor, &jobs, |&(seed, index)| {
         let Own { name, submission, .. } = &all[index];
         let report = grade(lab, submission, &trusted(name, seed));
         let problems = all[index].problems(&report);
@@ -283,12 +313,14 @@ fn try_mutants(
 }
 
 /// Reports checks that test nothing: they pass for a submission that does nothing, and even without the setup and the
-/// faults. In a repair lab, the setup makes such a check fail. Checks with `always`, `never` or `throughout` may pass.
+/// faults. In a repair lab, the setup makes such a check fail. Checks with `always`, `never` or `throughout` may pass,
+/// and so may rules, which have no points.
 fn passing_on_empty_cluster(lab: &LabFolder, idle: &Report) -> Vec<Text> {
     let empty = grade(&lab.without_setup(), &Submission::new(lab.name()), &trusted("nothing", idle.seed));
     let checks = lab.lab.checks().zip(empty.checks().zip(idle.checks()));
     let passed = checks.filter(|(check, ((_, empty), (_, idle)))| {
-        matches!(check.timing(), Timing::AtTheEnd | Timing::Eventually(_))
+        check.points > 0
+            && matches!(check.timing(), Timing::AtTheEnd | Timing::Eventually(_))
             && [empty.verdict, idle.verdict] == [Verdict::Passed; 2]
     });
     passed

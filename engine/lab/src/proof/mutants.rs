@@ -79,7 +79,7 @@ pub(crate) fn generate(solution: &Submission) -> Vec<Mutant> {
 /// An answer that is wrong for every question.
 const WRONG_ANSWER: &str = "mutant";
 
-fn only_reads(step: &Step) -> bool {
+pub(super) fn only_reads(step: &Step) -> bool {
     let line = step.etcdctl.as_ref().map(|etcdctl| etcdctl.0.trim());
     line.is_some_and(|line| READ_ONLY_COMMANDS.iter().any(|reading| line.starts_with(reading)))
         || step.kubectl.as_ref().is_some_and(Kubectl::only_reads)

@@ -1,7 +1,13 @@
 //! Mistakes that only lint finds: checks that test nothing, mutants that cost no points, and different commands in the
 //! two READMEs.
 
-use labkit_lab::{Equivalent, Expect, LabFolder, Language, LintResult, lint_lab, lint_without_mutants};
+use std::sync::Mutex;
+
+use labkit_lab::executor::in_order;
+use labkit_lab::{
+    Equivalent, Expect, LabFolder, Language, LintOptions, LintResult, Text, lint_lab, lint_with,
+    lint_without_mutants,
+};
 
 use crate::lab_from_yaml;
 
@@ -45,7 +51,7 @@ fn surviving_mutants_are_reported_but_are_no_problem() {
 fn declared_mutants_are_listed_as_equivalent() {
     let mut lab = put();
     let because = serde_json::json!({"en": "c is nobody's key", "ko": "c는 아무도 보지 않는 키"});
-    let because: labkit_lab::Text = serde_json::from_value(because).unwrap();
+    let because: Text = serde_json::from_value(because).unwrap();
     let equivalent = |mutants: &[&str]| Equivalent {
         mutants: mutants.iter().map(|mutant| (*mutant).to_owned()).collect(),
         because: because.clone(),
@@ -69,6 +75,31 @@ fn declared_mutants_are_listed_as_equivalent() {
 fn a_check_that_passes_on_an_empty_cluster_is_a_problem() {
     let blind = lab("cel: \"etcd.members.size() == 1\"", " [{etcdctl: put a b}]");
     check(&lint_lab(&blind, 1), "one/seen passes on an empty cluster");
+}
+
+#[test]
+fn a_rule_may_pass_on_an_empty_cluster() {
+    let mut lab = put();
+    let rule = "{id: rule, title: Rule, points: 0, cel: 'etcd.members.size() == 1'}";
+    lab.lab.tasks[0].checks.push(serde_yaml::from_str(rule).unwrap());
+    assert_eq!(lint_without_mutants(&lab, 1).problems, []);
+}
+
+#[test]
+fn probes_run_without_mutants_and_report_their_progress() {
+    let mut lab = put();
+    lab.solution.equivalent =
+        vec![Equivalent { mutants: vec!["without-step-2".to_owned()], because: "Nobody reads c.".into() }];
+    let stages = Mutex::new(Vec::new());
+    let progress = |stage: Text| stages.lock().unwrap().push(stage.en);
+    let options =
+        LintOptions { seeds: 1, mutants: false, probes: true, executor: &in_order, progress: &progress };
+    let result = lint_with(&lab, options);
+    assert_eq!((result.problems.len(), result.mutants, result.probes), (0, 0, 2));
+    assert_eq!(
+        stages.into_inner().unwrap()[3..],
+        ["submissions: 4 of 4", "probes: 1 of 2", "probes: 2 of 2"]
+    );
 }
 
 #[test]

@@ -22,7 +22,7 @@ pub(super) fn dry_runs(step: &Step) -> Vec<Step> {
 }
 
 /// The requests that write what a step writes.
-fn writes(step: &Step) -> Vec<Request> {
+pub(super) fn writes(step: &Step) -> Vec<Request> {
     let path = |kind: &str, version: Option<&str>, place: Option<&str>, name: Option<&str>| {
         let resource = resource(kind, version).ok()?;
         Some(resource.path(&namespace(&resource, place), name))

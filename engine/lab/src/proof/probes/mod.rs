@@ -1,12 +1,28 @@
 //! Tries what students do and a solution does not. Each probe changes the solution's steps in one task.
 //!
 //! - `pause`: a break of two hours, which must cost no points.
-//! - `shortcuts`: dry runs, a patched status, and objects with nothing but the right name, which must earn no points.
-//!   `dry_run`: the requests of a dry run.
+//! - `fakes`: dry runs, reads, a patched status, and objects with nothing but the right name, which must earn no points.
+//! - `shortcuts`: ways around the work, which must not earn the task.
+//! - `guesses`: answers that a student could find without knowing them.
+//! - `variations`: other ways to do the same work, which must keep all points.
+//!
+//! They share `subject`, the task and its runs; `inventory`, the objects after a run; `instructions`, the task's text;
+//! `actions`, the kinds of steps; and `dry_run`, the requests of a step.
+//!
+//! Invariant: a probe that is in doubt reports nothing, because authors stop reading a list with false findings.
 
+mod actions;
 mod dry_run;
+mod fakes;
+mod guesses;
+mod instructions;
+mod inventory;
 mod pause;
 mod shortcuts;
+mod subject;
+#[cfg(test)]
+mod tests;
+mod variations;
 
 use serde::Serialize;
 
@@ -15,6 +31,7 @@ use crate::proof::executor::{self, Executor};
 use crate::run::grade::steps_by_task;
 use crate::run::steps::Step;
 use crate::text::Text;
+use subject::Subject;
 
 /// The seed of all probes. They look for mistakes in checks, which do not depend on chance.
 const SEED: u64 = 1;
@@ -42,7 +59,7 @@ pub(crate) struct Probed {
 pub(crate) fn run(lab: &LabFolder, executor: Executor<'_>) -> Probed {
     let lab = lab.with_variants_of(SEED);
     // Pauses come first, because they take longest.
-    let kinds: [fn(&LabFolder, usize) -> Probed; 2] = [pause::probe, shortcuts::probe];
+    let kinds: [fn(&LabFolder, usize) -> Probed; 2] = [pause::probe, probe_work];
     let jobs: Vec<_> =
         kinds.iter().flat_map(|probe| (0..lab.lab.tasks.len()).map(move |task| (probe, task))).collect();
     let mut all = Probed::default();
@@ -52,6 +69,16 @@ pub(crate) fn run(lab: &LabFolder, executor: Executor<'_>) -> Probed {
         all.findings.extend(probed.findings);
     }
     all
+}
+
+/// Runs the probes that compare their outcome with that of the solution, and with that of no work.
+fn probe_work(lab: &LabFolder, index: usize) -> Probed {
+    let subject = Subject::new(lab, index);
+    fakes::probe(&subject);
+    shortcuts::probe(&subject);
+    guesses::probe(&subject);
+    variations::probe(&subject);
+    subject.probed.into_inner()
 }
 
 /// The solution's steps in each task.

@@ -52,8 +52,8 @@ impl Kubectl {
         shell_words::split(&self.parts().0.replace("\\\n", ""))
     }
 
-    /// Whether the command changes nothing in the cluster.
-    pub(crate) fn only_reads(&self) -> bool {
+    /// The words without the flags that precede the command.
+    pub(crate) fn words_from_command(&self) -> Vec<String> {
         let words = self.words().unwrap_or_default();
         let mut words: &[String] = &words;
         while let [flag, rest @ ..] = words
@@ -61,14 +61,24 @@ impl Kubectl {
         {
             words = if flag.contains('=') { rest } else { rest.get(1..).unwrap_or_default() };
         }
+        words.to_vec()
+    }
+
+    /// Whether the command changes nothing in the cluster.
+    pub(crate) fn only_reads(&self) -> bool {
+        let words = self.words_from_command();
         READING.iter().any(|command| words.get(..command.len()).is_some_and(|first| first == *command))
     }
 
     /// Returns the command with `--dry-run=server`.
     pub(crate) fn dry_run(&self) -> Option<Kubectl> {
-        let mut words = self.words().ok().filter(|_| !self.only_reads())?;
+        self.with_flag("--dry-run=server").filter(|_| !self.only_reads())
+    }
+
+    pub(crate) fn with_flag(&self, flag: &str) -> Option<Kubectl> {
+        let mut words = self.words().ok()?;
         let end = words.iter().position(|word| word == "--").unwrap_or(words.len());
-        words.insert(end, "--dry-run=server".to_owned());
+        words.insert(end, flag.to_owned());
         let words: Vec<String> = words.iter().map(|word| quoted(word)).collect();
         Some(Kubectl(format!("{}\n{}", words.join(" "), self.parts().1)))
     }
