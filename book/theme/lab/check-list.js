@@ -42,14 +42,15 @@ export function checkList(task, questions, insert) {
         sign,
       ),
       element("span", { class: "title" }, ...prose(localized(check.title))),
-      question
+      question && question.triesLeft !== 0
         ? answerButton(question.id, insert)
         : details
           ? foldButton(`${task.id}/${check.id}`, details, verdict === "failed")
           : "",
       verdict === "soFar" ? element("span", { class: "muted" }, VERDICTS.soFar) : "",
       element("span", { class: "points" }, `${check.points}/${check.pointsMax}`),
-      isWrongAnswer ? wrongAnswer(check) : "",
+      isWrongAnswer ? wrongAnswer(check, question) : "",
+      question?.limit ? element("p", { class: "advice" }, ...prose(localized(question.limit))) : "",
       check === first && check.hint ? element("p", { class: "advice" }, ...prose(localized(check.hint))) : "",
       details || "",
     );
@@ -81,8 +82,11 @@ export function answerButton(question, insert) {
   return made;
 }
 
-/** @param {CheckView} check */
-function wrongAnswer({ actual }) {
+/** @param {CheckView} check @param {Question} question */
+function wrongAnswer({ actual }, { answer, triesLeft }) {
+  if (triesLeft === 0) {
+    return answer === null ? "" : element("p", { class: "advice" }, t("“{actual}” is not correct.", { actual }));
+  }
   const text = t("“{actual}” is not correct. Answer again, or choose Hint.", { actual });
   return element("p", { class: "advice" }, text);
 }

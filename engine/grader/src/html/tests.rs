@@ -22,7 +22,8 @@ fn graded(student: &str, seed: u64, wrong: &[&str], steps: &[&str]) -> GradedSub
         error: None,
         localized_error: None,
     };
-    let tries = Tries { count: 2, wrong: wrong.iter().map(|answer| (*answer).to_owned()).collect() };
+    let tries =
+        Tries { count: 2, counted: 0, wrong: wrong.iter().map(|answer| (*answer).to_owned()).collect() };
     let work = Work {
         steps: steps.iter().map(step).collect(),
         steps_total: steps.len(),

@@ -271,6 +271,9 @@ async fn replay(run: &Arc<Run>, lab: &Lab, submission: &Submission, report: &mut
     let mut observed = submission.observed.clone();
     observed.retain(|id, _| live(id));
     run.observe(observed, submission.played.is_some());
+    for (question, tries) in submission.played.iter().flat_map(|played| &played.tries) {
+        run.change_try_log(question, |log| log.recorded = tries.counted);
+    }
     run_setup(run, lab, &mut report.bugs).await;
     let mut steps = steps_by_task(lab, &submission.steps);
     if is_for_earlier_version(lab, submission) {

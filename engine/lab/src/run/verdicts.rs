@@ -103,10 +103,14 @@ pub(crate) fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> 
 
 fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
     let Judgement { result, passed, at } = judged;
+    let earned = check
+        .answer
+        .as_ref()
+        .map_or(check.points, |answer| answer.points_after_penalty(check.points, &result));
     let explanation = if passed { None } else { check.verb().1.explain(&result, &check.secrets) };
     let result = check.secrets.hide(CheckResult { actual: explanation.unwrap_or(result.actual), ..result });
     let points = match (passed, check.partial) {
-        (true, _) => check.points,
+        (true, _) => earned,
         (false, true) if result.total > 0 => check.points * result.held / result.total,
         (false, _) => 0,
     };

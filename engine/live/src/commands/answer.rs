@@ -43,6 +43,11 @@ pub async fn run(screen: &Screen, lab: &dyn Client, id: &str, words: &[String]) 
     }
     let question = checked.iter().flat_map(|checked| &checked.questions).find(|asked| asked.id == id);
     let (is_right, is_wrong) = question.map_or((false, false), |asked| (asked.is_right, asked.is_wrong));
+    let limit = question.and_then(|asked| asked.limit.clone()).filter(|_| is_wrong);
+    if let Some(limit) = limit {
+        screen.print_prose(text!("{id} is {value}: not correct. {limit}"));
+        return Ok(Exit::Passed);
+    }
     screen.print_prose(match is_task_done {
         _ if checked.is_some_and(|checked| !checked.mode().shows_results()) => {
             text!("Recorded: {id} is {value}.")

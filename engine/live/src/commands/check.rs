@@ -240,6 +240,10 @@ pub fn questions(screen: &Screen, questions: &[Question]) -> Vec<String> {
         });
         let text = format!("{title}{}", screen.localize(given.unwrap_or_default()));
         lines.extend(screen.wrap("  ", text));
+        lines.extend(question.limit.iter().flat_map(|limit| screen.wrap("    ", limit)));
+        if question.tries_left == Some(0) {
+            continue;
+        }
         let value = screen.localize(text!("VALUE"));
         let command = screen.paint(Style::Cyan, format!("labkit answer {} {value}", question.id));
         lines.push(format!("    {command}"));

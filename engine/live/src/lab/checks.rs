@@ -28,7 +28,9 @@ pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResult
         }
     }
     let lab = live.session.lab();
-    let complete = report.passed() && lab.mode().shows_results();
+    // Wrong answers may have cost points, although all checks pass.
+    let passes = report.bugs.is_empty() && report.checks().all(|(_, check)| check.verdict.is_good());
+    let complete = passes && lab.mode().shows_results();
     let current = lab.tasks.iter().position(|task| task.id == live.session.task().id).unwrap_or(0);
     let is_new_task = {
         let mut state = live.state();
@@ -47,7 +49,7 @@ pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResult
         .map(|(index, (task, report))| task_view(live, task, &report.checks, index <= current))
         .collect();
     CheckResults {
-        questions: [questions(&lab.tasks, current, &report), exam::questions(lab, current, &report)].concat(),
+        questions: [questions(live, current, &report), exam::questions(lab, current, &report)].concat(),
         lab: report.lab,
         title: report.title,
         points: report.points,
@@ -157,13 +159,14 @@ fn check_view(check: &Check, report: &CheckReport, has_open_question: bool) -> C
 }
 
 /// Returns the questions up to the current task, with their answers.
-fn questions(tasks: &[Task], current: usize, report: &Report) -> Vec<Question> {
+fn questions(live: &LiveLab, current: usize, report: &Report) -> Vec<Question> {
     let mut questions = Vec::new();
-    for (index, task) in tasks.iter().enumerate().take(current + 1) {
+    for (index, task) in live.session.lab().tasks.iter().enumerate().take(current + 1) {
         for check in &task.checks {
             let Some(answer) = &check.answer else { continue };
             let judged = report.checks().find(|(id, judged)| *id == task.id && judged.id == check.id);
             let given = report.tables.answers.get(&answer.id).cloned();
+            let (limit, wrong) = (task.answer_limit(&answer.id), live.session.wrong_answers(&answer.id));
             questions.push(Question {
                 id: answer.id.clone(),
                 title: check.title.clone(),
@@ -172,6 +175,8 @@ fn questions(tasks: &[Task], current: usize, report: &Report) -> Vec<Question> {
                     && judged.is_some_and(|(_, judged)| judged.verdict == Verdict::Failed),
                 is_over: index < current,
                 answer: given,
+                tries_left: limit.and_then(|limit| limit.tries_left(wrong)),
+                limit: limit.map(|limit| limit.describe(wrong)),
             });
         }
     }

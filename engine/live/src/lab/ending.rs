@@ -28,7 +28,11 @@ impl LiveLab {
     ) -> BoxFuture<'a, Result<Option<Ending>, Failure>> {
         Box::pin(async move {
             self.permit(request)?;
-            let (lab, from) = (&self.options.lab, |work| Ending::Restart(Some(Box::new(work))));
+            let lab = &self.options.lab;
+            let from = |mut work: Work| {
+                self.session.keep_tries_in(&mut work.snapshot);
+                Ending::Restart(Some(Box::new(work)))
+            };
             let ending = match request {
                 Request::Stop(_) => Ending::Stop,
                 Request::Reset(_) => Ending::Restart(None),

@@ -70,6 +70,8 @@ pub(super) fn questions(lab: &Lab, current: usize, report: &Report) -> Vec<Quest
             is_right: false,
             is_wrong: false,
             is_over: index < current,
+            tries_left: None,
+            limit: None,
         })
     });
     begun.collect()

@@ -44,5 +44,10 @@ pub(super) fn from_page(live: &LiveLab, unfolds: bool, task: Option<&str>) -> Te
         let part = page.map(|page| readme::part(page, task, language, unfolds));
         live.session.fill_in_variants(&part.unwrap_or_default())
     };
-    Text::from_fn(Language::built_in().chain(live.options.lab.readme.keys().copied()), in_language)
+    let text =
+        Text::from_fn(Language::built_in().chain(live.options.lab.readme.keys().copied()), in_language);
+    match task.and_then(|id| live.session.lab().task(id)) {
+        Some(task) => task.with_answer_limits(text),
+        None => text,
+    }
 }

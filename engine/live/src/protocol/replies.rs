@@ -266,6 +266,12 @@ pub struct Question {
     /// Whether the question's task has ended, so that its answer is final.
     #[serde(default)]
     pub is_over: bool,
+    /// The number of answers that the student can still give, if it is limited.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tries_left: Option<u32>,
+    /// Explains the tries that are left, and the cost of a wrong answer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub limit: Option<Text>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

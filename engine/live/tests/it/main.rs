@@ -13,3 +13,4 @@ mod replay;
 mod reset;
 mod student;
 mod tasks;
+mod tries;

@@ -24,7 +24,9 @@ pub fn obfuscate(text: &str) -> Option<String> {
                 let Some(cel) = source.get_mut("cel") else { continue };
                 source = cel;
             }
-            if let Some(obfuscated) = source.as_str().and_then(obfuscate_expression) {
+            // The JSON of a plain list is an expression.
+            let expression = source.as_str().map_or_else(|| source.to_string(), str::to_owned);
+            if let Some(obfuscated) = obfuscate_expression(&expression) {
                 *source = Value::String(obfuscated);
                 found = true;
             }
@@ -132,6 +134,8 @@ mod tests {
     #[test]
     fn only_labs_with_constant_answers_are_rewritten() {
         assert_eq!(obfuscate("tasks: [{checks: [{answer: {id: a, equals: etcd.term}}]}] # why"), None);
+        let list = obfuscate("tasks: [{checks: [{answer: {id: a, oneOf: [coredns, 53]}}]}]").unwrap();
+        assert!(!list.contains("coredns"), "{list}");
         let text = "# yaml-language-server: $schema=x\n# three is right\ntasks: [{checks: [{answer: {id: a, equals: \"3\"}}]}]\n";
         let packed = obfuscate(text).unwrap();
         assert!(packed.starts_with("# yaml-language-server: $schema=x\ntasks:"), "{packed}");

@@ -57,12 +57,13 @@ impl Started {
         let index = start.task(lab);
         if let Some(task) = lab.lab.tasks.get(index) {
             let title = task.title.as_ref().map_or(task.id.as_str(), |title| title.for_language(language));
+            let instructions = Text::plain(readme::part(page, Some(&task.id), language, false));
             screen.print("");
             screen.print_lines(task::page(
                 screen,
                 (index + 1, lab.lab.tasks.len()),
                 title,
-                readme::part(page, Some(&task.id), language, false),
+                task.with_answer_limits(instructions).in_language(language),
             ));
         }
         if let Some(advice) = student_advice {

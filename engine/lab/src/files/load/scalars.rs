@@ -21,6 +21,9 @@ pub(super) fn content(document: &Document) -> Value {
     }
     for (task, spellings) in items(&mut value, &spellings, "/tasks") {
         for (check, spellings) in items(task, spellings, "/checks") {
+            if let Some(answers) = check.pointer_mut("/answer/oneOf").filter(|answers| answers.is_array()) {
+                keep_as_written(answers, &spellings["answer"]["oneOf"]);
+            }
             let kind = built_in_kind(&check["resource"]["of"]);
             if let Some(fields) = check.pointer_mut("/resource/object") {
                 read_fields_as_kubectl(kind, fields, &spellings["resource"]["object"]);

@@ -37,6 +37,13 @@ pub struct Tries {
     /// The first ten answers that the lab rejected.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub wrong: Vec<String>,
+    /// The number of earlier wrong answers that count against the question's `tries` or `penalty`.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub counted: u32,
+}
+
+fn is_zero(count: &u32) -> bool {
+    *count == 0
 }
 
 impl Tries {

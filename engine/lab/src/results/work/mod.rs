@@ -54,7 +54,8 @@ fn tries(lab: &LabFolder, submission: &Submission, report: &Report, id: &str) ->
     if verdicts.contains(&Verdict::Failed) && !verdicts.contains(&Verdict::Passed) {
         wrong.push(submitted);
     }
-    Some((id.to_owned(), Tries { count: recorded.map_or(1, |tries| tries.count), wrong }))
+    let (count, counted) = recorded.map_or((1, 0), |tries| (tries.count, tries.counted));
+    Some((id.to_owned(), Tries { count, wrong, counted }))
 }
 
 /// Describes a step. For a recorded request, kubectl's message such as `pod/web created` says more than the URL.

@@ -37,7 +37,8 @@ use crate::syntax::duration::LabDuration;
 use crate::syntax::objects::{ObjectRef, collect_events};
 use crate::text::Text;
 
-pub use answer::AnswerCheck;
+pub use answer::{AnswerCheck, AnswerLimit};
+pub(crate) use answer::{answer_key, earlier_wrong_answers};
 pub use cel::CelCheck;
 pub use during::During;
 pub use trace::MessagePattern;

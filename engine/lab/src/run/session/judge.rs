@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use super::{AcceptedAnswer, Session, Window};
 use crate::files::lab::Task;
 use crate::results::report::{CheckReport, Report, Verdict};
-use crate::run::checks::{AnswerCheck, Check, Timing};
+use crate::run::checks::{AnswerCheck, Check, Timing, earlier_wrong_answers};
 use crate::run::faults::schedule::schedule_faults;
 use crate::run::grade::{complete_report, empty};
 use crate::run::play::{LIVE_READ_INTERVAL, begin_checks, watch};
@@ -130,6 +130,9 @@ impl Session {
             let found = judge_once(run, check, &watches).await;
             if !found.passed {
                 self.locked().window = None;
+                if check.answer.is_some() {
+                    self.count_tries_that_block(task).await;
+                }
                 return false;
             }
             judged.insert(position, found);
@@ -169,6 +172,7 @@ impl Session {
 
     /// Stores the results of a task and begins the next one, if there is one.
     pub(super) async fn finish_task(&self, index: usize, checks: Vec<CheckReport>, at: Duration, done: bool) {
+        self.count_tries(&self.lab().tasks[index], &checks);
         let answered = self.answered(&self.lab().tasks[index]).await;
         {
             let mut state = self.locked();
@@ -232,6 +236,7 @@ impl Session {
             let watches = self.locked().watches.clone();
             let judged = judge_now(run, task, &watches).await;
             let mut checks = verdicts(task, judged);
+            self.count_tries(task, &checks);
             for (check, report) in task.checks.iter().zip(&mut checks) {
                 report.verdict = self.live_verdict(task, check, report);
             }
@@ -258,6 +263,8 @@ impl Session {
             };
             // The last action may have completed the task before this question.
             while self.lock_and_advance().await {}
+            // An evaluation must not note its verdict for an answer that was given in the meantime.
+            let guard = self.lock_judging().await;
             let (present, is_over) = {
                 let state = self.locked();
                 (state.task, state.done.contains_key(&asking))
@@ -270,10 +277,12 @@ impl Session {
             if asking > present {
                 return Err(self.not_open_yet(id, asking, present));
             }
+            self.admit_answer(&tasks[asking], id, &value)?;
             if !self.has_answer(id, &value) {
                 self.locked().effort.count_try(id);
             }
             self.inner.run.answer(id, value);
+            drop(guard);
             self.inner.recorder.changed();
             while self.lock_and_advance().await {}
             Ok(self.locked().done.contains_key(&asking))
@@ -304,7 +313,9 @@ impl Session {
             let Some(answer) = &check.answer else { continue };
             let Some(given) = self.inner.run.answered(&answer.id) else { continue };
             let right = if check.live { self.observed(answer, &given).await } else { None };
-            answered.insert(answer.id.clone(), AcceptedAnswer { given, right });
+            let wrong_tries =
+                Some(earlier_wrong_answers(&self.inner.run, &answer.id)).filter(|count| *count > 0);
+            answered.insert(answer.id.clone(), AcceptedAnswer { given, right, wrong_tries });
         }
         answered
     }
@@ -325,13 +336,19 @@ impl Session {
     /// The correct value, if the given answer matches it.
     pub(super) async fn observed(&self, answer: &AnswerCheck, given: &Value) -> Option<Value> {
         let right = answer.correct_answers(&self.inner.run).await.unwrap_or_default();
-        right.into_iter().find(|right| answer.accepts(right, given))
+        right.into_iter().find(|right| answer.accepts(right, given) && self.may_confirm(answer, given))
     }
 
     fn live_verdict(&self, task: &Task, check: &Check, report: &CheckReport) -> Verdict {
         let run = &self.inner.run;
         let answered = check.answer.as_ref().map(|answer| run.answered(&answer.id).is_some());
+        let has_cost_a_try = check.answer.as_ref().is_some_and(|answer| {
+            let wrong = self.wrong_answers(&answer.id);
+            let is_used_up = answer.tries.is_some_and(|tries| wrong >= tries);
+            is_used_up || (answer.is_limited() && answered == Some(true) && report.error.is_none())
+        });
         match (check.timing(), report.verdict) {
+            (_, Verdict::Failed) if has_cost_a_try => Verdict::Failed,
             // The check could not be evaluated, for example because the API server is down. This is not the student's
             // mistake.
             (Timing::AtTheEnd, Verdict::Failed) if report.error.is_some() => Verdict::NotYet,

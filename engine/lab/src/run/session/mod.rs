@@ -9,6 +9,7 @@ mod reset;
 pub(crate) mod snapshot;
 mod thinning;
 mod trial;
+mod tries;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -114,6 +115,9 @@ struct AcceptedAnswer {
     given: Value,
     /// The correct value at that time, for checks that are evaluated live.
     right: Option<Value>,
+    /// The number of earlier wrong answers that have cost a try, if there are any.
+    #[serde(default, skip_serializing_if = "Option::is_none", rename = "wrongTries")]
+    wrong_tries: Option<u32>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -358,7 +362,10 @@ impl Session {
             };
             let (steps, tasks) = self.inner.recorder.steps_and_tasks(&lab.submission.allow, run.now());
             submission.steps = steps;
-            let Effort { hints, tries } = self.locked().effort.clone();
+            let Effort { hints, mut tries } = self.locked().effort.clone();
+            for (question, tries) in &mut tries {
+                tries.counted = self.counted_tries(question);
+            }
             submission.played = Some(Played {
                 student: None,
                 variant_seed: None,

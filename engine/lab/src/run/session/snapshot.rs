@@ -15,6 +15,7 @@ use crate::files::exam::ExamAttempt;
 use crate::results::report::CheckReport;
 use crate::run::export::{Omission, Recording};
 use crate::run::play::{StepProgress, perform};
+use crate::run::state::TryLog;
 use crate::run::steps::Step;
 use crate::run::verbs::RequestTarget;
 use crate::syntax::duration::millis;
@@ -62,6 +63,9 @@ pub struct Snapshot {
     pub(super) later: BTreeMap<usize, LaterWork>,
     #[serde(default)]
     effort: Effort,
+    /// The verdicts on answers, for the questions that have limits.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) tries: BTreeMap<String, TryLog>,
     /// The attempt, if the lab is an exam.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<ExamAttempt>,
@@ -142,6 +146,7 @@ impl Session {
             answered: state.answered.clone(),
             later: state.later.clone(),
             effort: state.effort.clone(),
+            tries: self.inner.run.try_logs(),
             exam: self.exam().map(|(attempt, _)| attempt),
             omissions,
         }
@@ -161,6 +166,9 @@ impl Session {
         }
         for (id, value) in &snapshot.answers {
             self.inner.run.answer(id, value.clone());
+        }
+        for (question, tries) in &snapshot.tries {
+            self.inner.run.change_try_log(question, |log| log.merge(tries.clone()));
         }
         let mut state = self.locked();
         state.done = snapshot.done.clone();

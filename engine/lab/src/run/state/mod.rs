@@ -14,6 +14,7 @@ pub(crate) mod store;
 mod terminals;
 mod trace_folds;
 pub(crate) mod trials;
+mod try_log;
 mod variables;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -44,6 +45,7 @@ use store::Store;
 use terminals::Terminals;
 use trace_folds::TraceFolds;
 use trials::Trials;
+pub(crate) use try_log::TryLog;
 pub(crate) use variables::Variables;
 
 /// The cluster of a running lab, and its history so far.
@@ -78,6 +80,8 @@ struct State {
     faults: BTreeMap<String, FaultState>,
     loads: BTreeMap<String, Load>,
     answers: BTreeMap<String, Value>,
+    /// By question.
+    try_logs: BTreeMap<String, TryLog>,
     observed: BTreeMap<String, Value>,
     is_replay: bool,
     steps: Vec<StepReport>,

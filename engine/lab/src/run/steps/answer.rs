@@ -7,6 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::run::checks::answer_key;
 use crate::run::state::Run;
 use crate::run::verbs::{StepContext, StepResult, StepVerb, Validator};
 use crate::syntax::template::plain_text;
@@ -25,6 +26,8 @@ pub struct AnswerStep {
 impl StepVerb for AnswerStep {
     fn run<'a>(&'a self, run: &'a Arc<Run>, _: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
+            // An answer that a later step replaces counts as a wrong one.
+            run.change_try_log(&self.id, |log| log.rejected.insert(answer_key(&self.value)));
             run.answer(&self.id, self.value.clone());
             Ok(String::new())
         })

@@ -1,13 +1,14 @@
 //! `answer`: compares the student's answer with the result of the run.
 
+mod limit;
 mod reading;
 
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_api::duration::parse_duration;
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use schemars::{JsonSchema, Schema, SchemaGenerator};
+use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Value, json};
 
 use crate::files::variants::Secrets;
@@ -16,6 +17,9 @@ use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::syntax::cel::Condition;
 use crate::syntax::template::plain_text;
 use crate::text::{Text, text};
+
+pub use limit::AnswerLimit;
+pub(crate) use limit::{answer_key, earlier_wrong_answers};
 
 /// `answer: {id: leader, equals: "etcd.leader.name"}`. The comparison ignores case, surrounding whitespace and quotes,
 /// and a kind prefix as in etcd/etcd2. Numbers can be written as 1,250, 3 members or three, and durations as 1400ms,
@@ -30,8 +34,9 @@ pub struct AnswerCheck {
     /// An expression that evaluates to the correct answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub equals: Option<Condition>,
-    /// An expression that evaluates to a list of correct answers. Any of them is accepted.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    /// A list of correct answers, or an expression that evaluates to one. Any of them is accepted.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "list_or_condition")]
+    #[schemars(schema_with = "list_or_condition_schema")]
     pub one_of: Option<Condition>,
     /// The maximum allowed difference for a numeric answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -40,6 +45,33 @@ pub struct AnswerCheck {
     /// Accepts a list in any order.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub any_order: bool,
+    /// The answer is a list of at most this many items, and one of them must be correct.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 100))]
+    pub in_list_of: Option<usize>,
+    /// The number of answers that a student may give. After this many wrong ones, the check has failed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 100))]
+    pub tries: Option<u32>,
+    /// The points that each wrong answer costs. A correct answer still earns at least 1 point.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 1000))]
+    pub penalty: Option<u32>,
+}
+
+/// Reads a plain list as an expression: its JSON is valid CEL.
+fn list_or_condition<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Condition>, D::Error> {
+    let value = Value::deserialize(deserializer)?;
+    let value = if value.is_array() { Value::String(value.to_string()) } else { value };
+    serde_json::from_value(value).map_err(serde::de::Error::custom)
+}
+
+fn list_or_condition_schema(generator: &mut SchemaGenerator) -> Schema {
+    let mut schema = Condition::json_schema(generator);
+    if let Some(Value::Array(forms)) = schema.ensure_object().get_mut("anyOf") {
+        forms.push(json!({"type": "array", "minItems": 1, "items": true}));
+    }
+    schema
 }
 
 /// Accepted difference between a number in the live run and in its replay: a fraction of the number, but at least
@@ -56,6 +88,15 @@ impl CheckVerb for AnswerCheck {
         Box::pin(async move {
             let id = &self.id;
             let hidden = text!("the correct answer to the question `{id}`");
+            let wrong_tries = earlier_wrong_answers(run, id);
+            if self.tries.is_some_and(|tries| wrong_tries >= tries) {
+                let count = wrong_tries;
+                let actual = text!(
+                    "no tries are left after {count} wrong answer"
+                        | "no tries are left after {count} wrong answers"
+                );
+                return CheckResult::one(false, hidden, actual);
+            }
             let Some(answer) = run.answered(&self.id).filter(is_not_blank) else {
                 return CheckResult::one(false, hidden, text!("no answer"));
             };
@@ -76,7 +117,8 @@ impl CheckVerb for AnswerCheck {
                 }
             };
             let holds = right.iter().any(|right| self.accepts(right, &answer));
-            let expected = match (holds, run.reveal_answers) {
+            // The report of a skipped check has the expected value, too. It must not give a verdict that costs no try.
+            let expected = match (holds && !self.is_limited(), run.reveal_answers) {
                 (false, false) => hidden,
                 _ => {
                     let right: Vec<Text> = right.iter().map(plain_text).map(Text::plain).collect();
@@ -86,6 +128,9 @@ impl CheckVerb for AnswerCheck {
             let mut evidence = json!({"answer": answer});
             if is_reported {
                 evidence["selfReported"] = json!(true);
+            }
+            if self.is_limited() && wrong_tries > 0 {
+                evidence[limit::WRONG_TRIES] = json!(wrong_tries);
             }
             CheckResult::one(holds, expected, plain_text(&answer)).with_evidence(evidence)
         })
@@ -128,6 +173,22 @@ impl AnswerCheck {
 
     /// Whether an answer is correct. If it can be read in several ways, one correct reading is enough.
     pub(crate) fn accepts(&self, right: &Value, answer: &Value) -> bool {
+        let Some(count_max) = self.in_list_of else { return self.matches(right, answer) };
+        let items = reading::items(&as_text_list(answer), count_max).unwrap_or_default();
+        items.into_iter().any(|item| self.matches(right, &Value::String(item)))
+    }
+
+    /// Fails if the answer is a list with more items than the question allows.
+    pub(crate) fn check_length(&self, answer: &Value) -> Result<(), Text> {
+        match self.in_list_of {
+            Some(count) if reading::items(&as_text_list(answer), count).is_none() => Err(text!(
+                "the answer can have at most {count} item" | "the answer can have at most {count} items"
+            )),
+            _ => Ok(()),
+        }
+    }
+
+    fn matches(&self, right: &Value, answer: &Value) -> bool {
         match (right, answer) {
             (Value::Number(right), answer) => right.as_f64().is_some_and(|right| self.is_near(right, answer)),
             (Value::Array(right), Value::Array(items)) => self.accepts_list(right, items),
@@ -160,18 +221,25 @@ impl AnswerCheck {
             && if self.any_order {
                 self.is_permutation(right, items.to_vec())
             } else {
-                right.iter().zip(items).all(|(right, item)| self.accepts(right, item))
+                right.iter().zip(items).all(|(right, item)| self.matches(right, item))
             }
     }
 
     fn is_permutation(&self, right: &[Value], mut items: Vec<Value>) -> bool {
-        right.iter().all(|right| match items.iter().position(|item| self.accepts(right, item)) {
+        right.iter().all(|right| match items.iter().position(|item| self.matches(right, item)) {
             Some(index) => {
                 items.swap_remove(index);
                 true
             }
             None => false,
         })
+    }
+}
+
+fn as_text_list(answer: &Value) -> String {
+    match answer {
+        Value::Array(items) => items.iter().map(plain_text).collect::<Vec<_>>().join(", "),
+        other => plain_text(other),
     }
 }
 
@@ -193,8 +261,7 @@ mod tests {
 
     #[track_caller]
     fn check(right: Value, answer: Value, accepted: bool) {
-        let check =
-            AnswerCheck { id: "a".into(), equals: None, one_of: None, tolerance: Some(0.2), any_order: true };
+        let check: AnswerCheck = serde_yaml::from_str("{id: a, tolerance: 0.2, anyOrder: true}").unwrap();
         assert_eq!(check.accepts(&right, &answer), accepted, "{right} / {answer}");
     }
 
@@ -229,6 +296,31 @@ mod tests {
         check(json!("1m30s"), json!("90초"), true);
         check(json!("0042"), json!("42"), false);
         check(json!("1.30"), json!("1.3"), false);
+    }
+
+    #[test]
+    fn a_list_of_guesses_is_not_an_answer() {
+        for guesses in ["three four", "3, 4", "3 4", "3/4", "1s, 2s", "3-4"] {
+            check(json!(3), json!(guesses), false);
+        }
+        for guesses in [json!("a b"), json!("a, b"), json!("b/a"), json!(["a", "b"])] {
+            check(json!("a"), guesses, false);
+        }
+    }
+
+    #[test]
+    fn a_short_list_may_contain_the_correct_answer() {
+        let check: AnswerCheck = serde_yaml::from_str("{id: a, oneOf: [dns, 53], inListOf: 3}").unwrap();
+        assert_eq!(check.one_of.as_ref().unwrap().cel.constant(), Some(json!(["dns", 53])));
+        for answer in [json!("DNS"), json!("a dns, b"), json!("a, b and dns"), json!("the quota, a pod, dns")]
+        {
+            assert!(check.accepts(&json!("dns"), &answer) && check.check_length(&answer).is_ok(), "{answer}");
+        }
+        for answer in [json!("a b c dns"), json!("a,b,c dns"), json!("a,b,c,dns"), json!(["a b c", "d dns"])]
+        {
+            assert!(!check.accepts(&json!("dns"), &answer), "{answer}");
+        }
+        assert!(check.check_length(&json!("a, b, c, d")).is_err());
     }
 
     #[test]

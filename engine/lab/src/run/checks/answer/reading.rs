@@ -165,10 +165,13 @@ fn with_units(text: &str) -> Vec<f64> {
         [] => Vec::new(),
         [(figures, "%")] => figures.iter().flat_map(|figure| [*figure, figure / 100.0]).collect(),
         [(figures, unit)] => {
-            let is_word = !unit.is_empty() && unit.chars().all(char::is_alphabetic);
+            let is_number = NUMBER_WORDS.iter().any(|words| words.contains(unit));
+            let is_word = !unit.is_empty() && unit.chars().all(char::is_alphabetic) && !is_number;
             let factor = factor(unit).or(is_word.then_some(1.0));
             factor.into_iter().flat_map(|factor| figures.iter().map(move |figure| figure * factor)).collect()
         }
+        // The units of one quantity decrease. `1s, 2s` is a list.
+        terms if !terms.is_sorted_by(|one, next| factor(one.1) > factor(next.1)) => Vec::new(),
         terms => {
             let parts = terms.iter().map(|(figures, unit)| Some(figures.first()? * factor(unit)?));
             parts.sum::<Option<f64>>().into_iter().collect()
@@ -187,15 +190,34 @@ pub(super) fn boolean(text: &str) -> Option<bool> {
 
 /// Returns several ways to split a text into a list: at commas, at all common separators, and at spaces.
 pub(super) fn lists(text: &str) -> Vec<Vec<&str>> {
+    let bare = without_brackets(text);
+    vec![text.split(',').map(str::trim).collect(), at_separators(bare), bare.split_whitespace().collect()]
+}
+
+/// Returns the items of a list, or `None` if it has more than `count_max`. Spaces separate items, unless the list
+/// has other separators and would then be too long: `the quota, a pod` has two items, and each must match as a whole.
+pub(super) fn items(text: &str, count_max: usize) -> Option<Vec<String>> {
+    let parts = at_separators(without_brackets(text));
+    let is_item = |word: &&str| !["and", "&", "그리고", "및"].contains(word);
+    let words: Vec<&str> = parts.iter().flat_map(|part| part.split_whitespace()).filter(is_item).collect();
+    let items: Vec<&str> = if words.len() <= count_max {
+        // A correct answer may have several words.
+        parts.into_iter().chain(words).collect()
+    } else {
+        Some(parts).filter(|parts| (2..=count_max).contains(&parts.len()))?
+    };
+    Some(items.into_iter().map(str::to_owned).collect())
+}
+
+fn without_brackets(text: &str) -> &str {
     let text = text.trim();
-    let bare = text.strip_prefix(['[', '(']).and_then(|text| text.strip_suffix([']', ')'])).unwrap_or(text);
-    let marked = bare.split([',', ';', '\n', '、', '，', '→', '>']);
-    let marked = marked.flat_map(|part| part.trim_end_matches('-').split(" and ")).map(str::trim);
-    vec![
-        text.split(',').map(str::trim).collect(),
-        marked.filter(|part| !part.is_empty()).collect(),
-        bare.split_whitespace().collect(),
-    ]
+    text.strip_prefix(['[', '(']).and_then(|text| text.strip_suffix([']', ')'])).unwrap_or(text)
+}
+
+fn at_separators(text: &str) -> Vec<&str> {
+    let parts = text.split([',', ';', '\n', '、', '，', '→', '>']);
+    let parts = parts.flat_map(|part| part.trim_end_matches('-').split(" and ")).map(str::trim);
+    parts.filter(|part| !part.is_empty()).collect()
 }
 
 #[cfg(test)]

@@ -1,0 +1,102 @@
+//! Limits on the answers to a question: a number of tries, or a penalty for each wrong answer.
+
+use serde_json::Value;
+
+use super::{AnswerCheck, reading};
+use crate::files::lab::Task;
+use crate::run::state::Run;
+use crate::run::verbs::CheckResult;
+use crate::syntax::template::plain_text;
+use crate::text::{Text, text};
+
+/// The field of a check's evidence that has the number of earlier wrong answers.
+pub(super) const WRONG_TRIES: &str = "wrongTries";
+
+/// The limits of a question. If several checks use the question, the strictest values apply.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct AnswerLimit {
+    pub tries: Option<u32>,
+    pub penalty: Option<u32>,
+}
+
+impl AnswerLimit {
+    pub fn tries_left(self, wrong: u32) -> Option<u32> {
+        self.tries.map(|tries| tries.saturating_sub(wrong))
+    }
+
+    /// Explains the limits to a student who has given this number of wrong answers.
+    pub fn describe(self, wrong: u32) -> Text {
+        let tries = match self.tries_left(wrong) {
+            Some(0) => {
+                return text!(
+                    "No tries are left. Continue without these points (labkit next, or labkit submit in the last task), or start the lab over with labkit reset."
+                );
+            }
+            Some(count) if wrong == 0 => Some(text!("You have {count} try." | "You have {count} tries.")),
+            Some(count) => Some(text!("You have {count} try left." | "You have {count} tries left.")),
+            None => None,
+        };
+        let penalty = self.penalty.map(|count| {
+            text!("Each wrong answer costs {count} point." | "Each wrong answer costs {count} points.")
+        });
+        Text::joined(tries.iter().chain(&penalty), " ")
+    }
+}
+
+impl Task {
+    /// The limits of a question of this task, if it has any.
+    pub fn answer_limit(&self, question: &str) -> Option<AnswerLimit> {
+        let checks = || self.answer_checks().filter(|answer| answer.id == question);
+        let tries = checks().filter_map(|answer| answer.tries).min();
+        let penalty = checks().filter_map(|answer| answer.penalty).max();
+        tries.or(penalty).map(|_| AnswerLimit { tries, penalty })
+    }
+
+    /// The questions that have limits, in order.
+    pub(crate) fn limited_questions(&self) -> Vec<&str> {
+        let mut questions = Vec::new();
+        for answer in self.answer_checks().filter(|answer| answer.is_limited()) {
+            if !questions.contains(&answer.id.as_str()) {
+                questions.push(answer.id.as_str());
+            }
+        }
+        questions
+    }
+
+    /// Appends the limits of the questions to the task's instructions.
+    pub fn with_answer_limits(&self, instructions: Text) -> Text {
+        let mut paragraphs = vec![instructions];
+        for id in self.limited_questions() {
+            let limit = self.answer_limit(id).map(|limit| limit.describe(0)).unwrap_or_default();
+            paragraphs.push(text!("Question `{id}`: {limit}"));
+        }
+        Text::joined(&paragraphs, "\n\n")
+    }
+
+    pub(crate) fn answer_checks(&self) -> impl Iterator<Item = &AnswerCheck> {
+        self.checks.iter().filter_map(|check| check.answer.as_ref())
+    }
+}
+
+impl AnswerCheck {
+    pub(crate) fn is_limited(&self) -> bool {
+        self.tries.is_some() || self.penalty.is_some()
+    }
+
+    /// The points that are left of `points` after the penalty for earlier wrong answers.
+    pub(crate) fn points_after_penalty(&self, points: u32, result: &CheckResult) -> u32 {
+        let wrong = result.evidence[WRONG_TRIES].as_u64().unwrap_or(0);
+        let penalty = u32::try_from(wrong).unwrap_or(u32::MAX).saturating_mul(self.penalty.unwrap_or(0));
+        points.saturating_sub(penalty).max(points.min(1))
+    }
+}
+
+/// An answer as the log of tries has it.
+pub(crate) fn answer_key(answer: &Value) -> String {
+    reading::normalized(&plain_text(answer))
+}
+
+/// The number of wrong answers to a question, apart from the current one.
+pub(crate) fn earlier_wrong_answers(run: &Run, question: &str) -> u32 {
+    run.try_log(question).count(run.answered(question).as_ref().map(answer_key).as_deref())
+}
