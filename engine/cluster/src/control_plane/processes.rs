@@ -187,8 +187,8 @@ async fn start(
     }
     flag_files::read(&mut settings.flags, &files)?;
     check(&target, &settings.flags)?;
-    if let Some((name, value)) = missing.first_key_value() {
-        return Err(format!("labkit cannot run without --{name}={value}"));
+    if let Some(name) = missing.keys().next() {
+        return Err(format!("labkit cannot run without --{name}"));
     }
     let cluster = Cluster { inner: inner.clone() };
     if let Target::Etcd(member) = &target {
@@ -223,7 +223,8 @@ fn parse(command: &[String], fixed: &Flags) -> Result<(Settings, Flags), String>
         let (name, value) = flag.split_once('=').unwrap_or((flag, "true"));
         if let Some(known) = fixed.get(name) {
             if known != value {
-                return Err(format!("labkit cannot change --{name}: want {known:?}"));
+                // The log must not name the right value: finding it may be the student's task.
+                return Err(format!("labkit cannot run with --{name}={value}"));
             }
             missing.remove(name);
         } else if name == "v" {
@@ -274,10 +275,7 @@ mod tests {
             "kube-apiserver --secure-port=6443 --v=4 --leader-elect",
             Ok(("leader-elect=true", 4, 0)),
         );
-        check_command(
-            "kube-apiserver --secure-port=1",
-            Err("labkit cannot change --secure-port: want \"6443\""),
-        );
+        check_command("kube-apiserver --secure-port=1", Err("labkit cannot run with --secure-port=1"));
         check_command("kube-apiserver --v=2", Ok(("", 2, 1)));
         check_command("kube-apiserver serve", Err("unknown command \"serve\""));
     }
