@@ -49,6 +49,7 @@ pub use results::work::summarize_work;
 pub use results::{copies, picture, report};
 pub use run::export::Omission;
 pub use run::grade::{self, GradeOptions, grade, grade_with_excerpt, grade_with_history};
+pub use run::hidden_setup::notice as hidden_setup_notice;
 pub use run::session::Session;
 pub use run::session::snapshot::Snapshot;
 pub use run::{checks, faults, session, steps};

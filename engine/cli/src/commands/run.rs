@@ -5,9 +5,8 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
 use labkit_grader::Assignment;
-use labkit_lab::{
-    GradeOptions, Report, StoreHistory, Submission, grade, grade_with_history, starting_seed, text,
-};
+use labkit_lab::grade::RunHistory;
+use labkit_lab::{GradeOptions, Report, Submission, grade, grade_with_history, starting_seed, text};
 use labkit_live::{BestScore, Exit, Failure, Outcome, Screen, Style};
 
 use crate::arguments::Global;
@@ -85,7 +84,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RunArguments) -> Outcom
             progress::record(screen, &found.course, &report.lab, best);
         }
     }
-    reports.last().into_iter().for_each(|report| last_run::store(report, history.as_ref()));
+    if let Some(history) = history {
+        last_run::store(&history.report, history.store.as_ref());
+    }
     show(screen, arguments, &reports)?;
     Ok(exit(&reports))
 }
@@ -146,7 +147,7 @@ impl GradedSubmission {
         found: &SelectedLab,
         arguments: &RunArguments,
         with_history: bool,
-    ) -> (Report, Option<StoreHistory>) {
+    ) -> (Report, Option<RunHistory>) {
         let (lab, student) = (&found.folder, arguments.student.as_deref());
         let played = self.submission.played.as_ref().filter(|_| student.is_none());
         let seed = arguments.seed.or(played.map(|played| played.seed(lab.name())));
@@ -160,7 +161,8 @@ impl GradedSubmission {
         };
         let replay = |options: &GradeOptions| {
             if with_history {
-                grade_with_history(lab, &self.submission, options)
+                let (report, history) = grade_with_history(lab, &self.submission, options);
+                (report, Some(history))
             } else {
                 (grade(lab, &self.submission, options), None)
             }

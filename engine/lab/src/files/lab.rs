@@ -224,6 +224,13 @@ impl Lab {
 }
 
 impl Hint {
+    /// A hint for a check that has failed.
+    pub(crate) fn for_check(check: &str, text: &Text) -> Hint {
+        let languages = text.languages().chain([Language::En]);
+        let texts = languages.map(|language| (language, text.in_language(language))).collect();
+        Hint { after_failed: Some(check.to_owned()), until_passed: None, texts }
+    }
+
     pub fn text(&self) -> Text {
         Text::from_languages(self.texts.clone()).unwrap_or_default()
     }

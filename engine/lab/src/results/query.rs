@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 use labkit_api::{GroupVersionKind, Resource, Scope};
 use labkit_cluster::TimelineEntry;
 use labkit_cluster::timeline::timeline_of;
+use labkit_sim::{Record, RecordId};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::results::report::{FaultReport, relevant_messages};
 use crate::run::clients::GRADER;
-use crate::run::state::Run;
 use crate::syntax::document::suggestion;
 use crate::text::{Text, text};
 
@@ -134,13 +134,19 @@ fn custom(name: &str, group: &str) -> Option<Resource> {
 impl Query {
     /// Returns the matching messages of a running lab, oldest first. Load generator writes and heartbeats are included
     /// only if the query names their object.
-    pub(crate) fn select_from_run(&self, run: &Run, faults: &[FaultReport]) -> Vec<TimelineEntry> {
-        let records = run.cluster.world().trace().records();
+    pub(crate) fn select(
+        &self,
+        records: &[Record],
+        loads: &BTreeSet<String>,
+        faults: &[FaultReport],
+        hidden: &BTreeSet<RecordId>,
+    ) -> Vec<TimelineEntry> {
         let mut entries = if self.object.is_some() {
-            without_grader(timeline_of(&records))
+            without_grader(timeline_of(records))
         } else {
-            relevant_messages(&records, &run.load_ids(), faults)
+            relevant_messages(records, loads, faults)
         };
+        entries.retain(|entry| !hidden.contains(&entry.id));
         entries = self.filter(entries);
         entries.drain(..entries.len().saturating_sub(MESSAGES_MAX));
         entries

@@ -20,6 +20,7 @@ use crate::results::report::{CheckReport, ComponentRow, Report, Tables, TaskRepo
 use crate::results::store_history::{self, READ_TIMEOUT, StoreHistory};
 use crate::run::checks::Check;
 use crate::run::faults::schedule::schedule_faults;
+use crate::run::hidden_setup::{SetupFilter, SetupPolicy, hide_in_report};
 use crate::run::play::{begin_checks, run_setup, run_step, run_task_setup};
 use crate::run::state::Run;
 use crate::run::steps::Step;
@@ -69,14 +70,32 @@ pub fn grade(lab: &LabFolder, submission: &Submission, options: &GradeOptions) -
     grade_until(lab, submission, options, STEPS_MAX)
 }
 
-/// Grades a submission and also returns the etcd history at the end, for `labkit timeline --at`.
+/// A graded run as `labkit timeline` shows it.
+#[derive(Debug)]
+pub struct RunHistory {
+    /// Without the setups of the tasks that have not passed, unless the answers are revealed.
+    pub report: Report,
+    /// `None` if etcd could not be read at the end.
+    pub store: Option<StoreHistory>,
+}
+
+/// Grades a submission and also returns its history.
 pub fn grade_with_history(
     lab: &LabFolder,
     submission: &Submission,
     options: &GradeOptions,
-) -> (Report, Option<StoreHistory>) {
-    let (report, recording) = grade_and_record(lab, submission, options);
-    (report, recording.store)
+) -> (Report, RunHistory) {
+    let (report, Recording { trace, store, task_setups, booted, .. }) =
+        grade_and_record(lab, submission, options);
+    let has_passed = |task: usize| {
+        options.reveal_answers || report.tasks[task].checks.iter().all(|check| check.verdict.is_good())
+    };
+    let hidden = SetupPolicy::of(lab).hidden(task_setups.len(), has_passed);
+    let mut shown = report.clone();
+    hide_in_report(&mut shown, &lab.lab, &hidden, (0..report.tasks.len()).all(has_passed));
+    let records = SetupFilter::default().read(&trace, &hidden, &task_setups, booted);
+    shown.timeline.retain(|entry| !records.contains(&entry.id));
+    (report, RunHistory { report: shown, store })
 }
 
 /// The messages and writes of a graded run.
@@ -91,6 +110,8 @@ pub struct Recording {
     requests: Vec<RequestReport>,
     loads: BTreeSet<String>,
     task_setups: Vec<(RecordId, RecordId)>,
+    /// The last record of the boot.
+    booted: RecordId,
     /// The last record before the grader healed the remaining faults.
     end: RecordId,
 }
@@ -112,6 +133,7 @@ pub fn grade_with_excerpt(
         faults: &report.faults,
         loads: &loads,
         start: task_setups.first().map_or(end, |(_, after)| *after),
+        hidden: &BTreeSet::new(),
     };
     let mut excerpt = Extractor::read_run(sources, &report, &task_setups);
     excerpt.hidden_task = lab.lab.tasks.iter().position(|task| task.id == YOUR_TURN && options.trusted);
@@ -249,7 +271,7 @@ async fn play(
     report.bugs.extend(run.heal_all().await);
     if let Some(kept) = recording {
         let (trace, loads, task_setups) = (world.trace().records(), run.load_ids(), run.task_setups());
-        let requests = run.cluster.request_reports().all();
+        let (requests, booted) = (run.cluster.request_reports().all(), run.booted());
         let is_for_picture = kept.lock().expect("the lock is not poisoned").is_for_picture;
         // The history is read after all faults are healed: etcd cannot answer without a majority.
         let store = if is_for_picture {
@@ -258,7 +280,7 @@ async fn play(
             store_history::history(&run).await
         };
         *kept.lock().expect("the lock is not poisoned") =
-            Recording { trace, store, is_for_picture, states, requests, loads, task_setups, end };
+            Recording { trace, store, is_for_picture, states, requests, loads, task_setups, booted, end };
     }
     report
 }

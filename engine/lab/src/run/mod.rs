@@ -1,13 +1,15 @@
 //! A run of a lab. `verbs` defines the interfaces that `steps`, `faults` and `checks` implement, and `state` is what
 //! they act on. `play` drives them over time, and `verdicts` turns the results into points. `grade` replays a
-//! submission in virtual time. `session` is a live lab, which `export` records as a submission. `trial`
-//! runs steps and checks in a second cluster.
+//! submission in virtual time. `session` is a live lab, which `export` records as a submission. `hidden_setup`
+//! keeps the puzzles of open tasks out of what a student sees of either. `trial` runs steps and checks in a second
+//! cluster.
 
 pub mod checks;
 pub(crate) mod clients;
 pub(crate) mod export;
 pub mod faults;
 pub mod grade;
+pub(crate) mod hidden_setup;
 pub(crate) mod play;
 pub mod session;
 pub(crate) mod state;

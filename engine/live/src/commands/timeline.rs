@@ -66,7 +66,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, filter: &TimelineArguments) 
     if json {
         screen.print_json(&json!({
             "lab": report.lab, "submission": report.submission, "faults": report.faults, "steps": report.steps,
-            "timeline": report.timeline,
+            "timeline": report.timeline, "warnings": report.warnings,
         }));
     } else {
         print_text(screen, &report, filter, left_out);
@@ -107,7 +107,10 @@ enum Line<'a> {
 }
 
 fn print_text(screen: &Screen, report: &Report, filter: &TimelineArguments, left_out: usize) {
+    let print_warnings =
+        || report.warnings.iter().for_each(|warning| screen.print_prose(screen.paint(Style::Dim, warning)));
     if report.timeline.is_empty() {
+        print_warnings();
         let text = text!(
             "No messages match. Run labkit timeline without a filter to see all messages, or labkit status to list the component names."
         );
@@ -126,6 +129,7 @@ fn print_text(screen: &Screen, report: &Report, filter: &TimelineArguments, left
         print_line(screen, *at_ms, line, columns);
     }
     screen.print("");
+    print_warnings();
     let next =
         text!("Filter with --object pod/web or --component scheduler, or view a revision with --at REV.");
     screen.print_prose(screen.paint(Style::Dim, &next));

@@ -5,7 +5,7 @@ use std::time::Duration;
 use labkit_cluster::RaftView;
 use labkit_lab::duration::SkippedTime;
 use labkit_lab::steps::Raft;
-use labkit_lab::text;
+use labkit_lab::{hidden_setup_notice, text};
 use serde_json::Value;
 
 use super::{
@@ -65,7 +65,13 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
             it.reply(live.with_host_timeout(inspection::packet(cluster, it)).await??)
         }
         Request::ExplainApiCall(it) => it.reply(inspection::request(cluster, &it.audit_id)?),
-        Request::RecordedRequests(it) => it.reply(inspection::requests(cluster)?),
+        Request::RecordedRequests(it) => {
+            let mut requests = inspection::requests(cluster)?;
+            if session.hide_setup_requests(&mut requests) {
+                events(Reply::Warning(hidden_setup_notice().in_language(live.options.language)));
+            }
+            it.reply(requests)
+        }
         Request::ControlPlaneNodes(it) => it.reply(cluster.spec().control_plane_nodes()),
         Request::Timeline(it) => it.reply(session.timeline_report(&it.query)),
         Request::Past(it) => it.reply(live.with_host_timeout(inspection::past(session, it)).await??),

@@ -4,6 +4,7 @@ mod browser;
 mod exam;
 mod explain;
 mod faults;
+mod hidden_setup;
 mod no_io;
 mod page;
 mod picture;

@@ -5,6 +5,7 @@ mod drills;
 mod handout;
 mod images;
 mod inline;
+mod instructions;
 mod names;
 mod pages;
 mod policy;
@@ -158,11 +159,12 @@ impl LabFolder {
         choose(&self.readme, language).map(|(_, page)| page)
     }
 
-    /// Draws the variants from a seed. Returns the lab with the values filled in, and the values.
+    /// Draws the variants from a seed. Returns the lab as it is played, with the values filled in, and the values.
     pub fn draw_variants(&self, seed: Seed) -> (Lab, BTreeMap<String, Value>) {
         let values = variants::draw(&self.lab.variants, self.name(), seed);
+        let readme = variants::fill_in(self.readme_in(Language::En).map_or("", String::as_str), &values);
         if values.is_empty() {
-            return (self.lab.clone(), values);
+            return (instructions::with_folded_advice(self.lab.clone(), &readme), values);
         }
         let lab = with_variants(&self.document, &values);
         let mut lab: Lab = serde_json::from_value(lab).expect("the loader has validated every variant");
@@ -177,7 +179,7 @@ impl LabFolder {
                 check.secrets = Secrets::of(own, &titles, &values);
             }
         }
-        (lab, values)
+        (instructions::with_folded_advice(lab, &readme), values)
     }
 
     /// The lab, its README and its solution with the variants of one seed, whichever seed they are graded with.

@@ -68,6 +68,8 @@ pub(crate) struct Sources<'a> {
     pub loads: &'a BTreeSet<String>,
     /// The last record of the boot and the setup.
     pub start: RecordId,
+    /// Messages that are not shown. The changes of the scene that they cause are.
+    pub hidden: &'a BTreeSet<RecordId>,
 }
 
 /// Reads a run, at once or piece by piece.
@@ -126,6 +128,7 @@ impl Extractor {
             }
             if record.id > sources.start
                 && (self.is_shown(record, sources.loads) || required.contains(&record.id))
+                && !sources.hidden.contains(&record.id)
             {
                 messages.push(record);
             }

@@ -10,6 +10,7 @@ pub(crate) mod snapshot;
 mod thinning;
 mod trial;
 mod tries;
+mod views;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -23,23 +24,23 @@ use labkit_cluster::shell::Editor;
 use labkit_cluster::{Cluster, RaftView};
 use labkit_sim::{RecordId, Seed};
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::files::exam::ExamAttempt;
 use crate::files::lab::{Lab, Task};
 use crate::files::load::LabFolder;
 use crate::files::mode::Mode;
 use crate::files::submission::{Played, Submission};
-use crate::results::query::{ObjectOrKey, Query};
-use crate::results::report::{CheckReport, FaultReport, Report};
+use crate::results::query::ObjectOrKey;
+use crate::results::report::CheckReport;
 use crate::results::store_history::{self, StoreAtRevision, StoreHistory};
 use crate::run::export::{self, Omission, Recorder};
 use crate::run::faults::FaultSpec;
-use crate::run::grade::{complete_report, empty};
+use crate::run::hidden_setup::SetupPolicy;
 use crate::run::play::{Watch, run_setup};
 use crate::run::state::Run;
 use crate::run::steps::{Heal, Raft, Start, Step, Stop};
-use crate::syntax::duration::{SkippedTime, millis};
+use crate::syntax::duration::SkippedTime;
 use crate::text::Text;
 use effort::Effort;
 use picture::LivePicture;
@@ -60,6 +61,7 @@ struct Inner {
     version: String,
     variants: BTreeMap<String, Value>,
     recorder: Recorder,
+    setup_policy: SetupPolicy,
     state: Mutex<State>,
     /// Held while the checks are evaluated. Two evaluations at the same time could both end the task and skip the next
     /// one.
@@ -161,6 +163,7 @@ impl Session {
                     version,
                     variants,
                     recorder,
+                    setup_policy: SetupPolicy::of(&lab),
                     state,
                     judging: Default::default(),
                     setting_up: Default::default(),
@@ -407,29 +410,6 @@ impl Session {
     /// Actions that the export leaves out, with the number of each: omissions, and verbs that the lab does not allow.
     pub fn left_out(&self) -> BTreeMap<String, usize> {
         self.inner.recorder.left_out(&self.lab().submission.allow)
-    }
-
-    /// All faults injected so far, by the lab or by the student. A lab may hide its own.
-    pub fn faults(&self) -> Vec<FaultReport> {
-        let mut faults = self.inner.run.fault_reports();
-        if self.lab().hides_faults {
-            faults.retain(|fault| self.lab().faults().all(|hidden| hidden.id != fault.id));
-        }
-        faults
-    }
-
-    /// A report of the run so far: steps, faults and the messages that match `query`. It evaluates no checks.
-    pub fn timeline_report(&self, query: &Query) -> Report {
-        let mut report = empty(self.lab(), self.inner.seed, "live");
-        complete_report(&self.inner.run, &mut report, json!(self.inner.variants));
-        if self.lab().hides_faults {
-            let began = self.inner.recorder.recording().tasks.first().map_or(0, |task| millis(task.began));
-            report.steps.retain(|step| step.at_ms >= began);
-            report.faults = self.faults();
-            report.tables.components.clear();
-        }
-        report.timeline = query.select_from_run(&self.inner.run, &report.faults);
-        report
     }
 
     /// Reads an object, a key or the whole store at a revision. Revision 0 is the latest.

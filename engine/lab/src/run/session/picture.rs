@@ -15,6 +15,7 @@ use serde_json::Value;
 use super::Session;
 use crate::results::picture::{Extractor, Frame, Part, Selection, Sources, apply, is_pictured_key};
 use crate::results::store_history;
+use crate::run::hidden_setup::SetupFilter;
 use crate::text::Text;
 
 /// Number of frames that a reader can go back.
@@ -32,6 +33,7 @@ const DASHBOARD_NAMESPACE: &str = "kubernetes-dashboard";
 #[derive(Debug)]
 pub(super) struct LivePicture {
     extractor: Extractor,
+    setups: SetupFilter,
     /// The last record, the number of state changes, and the last revision that the extractor has read.
     read: (RecordId, usize, i64),
     /// The cluster before the oldest frame.
@@ -54,8 +56,8 @@ pub struct NewFrames {
 
 impl LivePicture {
     pub fn new(hides_states: bool) -> LivePicture {
-        let (read, scene, frames) = Default::default();
-        LivePicture { extractor: Extractor::live(hides_states), read, scene, frames, count: 0 }
+        let (setups, read, scene, frames) = Default::default();
+        LivePicture { extractor: Extractor::live(hides_states), setups, read, scene, frames, count: 0 }
     }
 
     fn since(&self, position: Option<usize>) -> NewFrames {
@@ -90,8 +92,16 @@ impl Session {
                 store.as_ref().map_or(revision, |history| history.present),
             );
             let (store, start) = (store.as_ref(), run.picture_start());
-            let sources =
-                Sources { trace: &trace, states: &states, store, faults: &faults, loads: &loads, start };
+            let hidden = &self.hidden_records(&mut live.setups, &trace);
+            let sources = Sources {
+                trace: &trace,
+                states: &states,
+                store,
+                faults: &faults,
+                loads: &loads,
+                start,
+                hidden,
+            };
             let excerpt = live.extractor.read(sources, &BTreeSet::new());
             let picture = excerpt.picture(&Selection::default(), NEW_MESSAGES_MAX).unwrap_or_default();
             live.scene.extend(picture.scene);

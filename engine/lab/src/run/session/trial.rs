@@ -28,7 +28,7 @@ impl Session {
                     report.tasks = vec![TaskReport { id, title, checks: checks.unwrap_or_default() }];
                     if let Some(run) = run {
                         complete_report(&run, &mut report, Value::Null);
-                        report.timeline = query.select_from_run(&run, &report.faults);
+                        report.timeline = query.select(&run.cluster.world().trace().records(), &run.load_ids(), &report.faults, &Default::default());
                     }
                     report
                 }

@@ -18,10 +18,11 @@ mod try_log;
 mod variables;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
+use jiff::Timestamp;
 use labkit_cluster::Cluster;
 use labkit_cluster::client::Client;
 use labkit_sim::{Component, RecordId};
@@ -75,6 +76,8 @@ struct State {
     booted: RecordId,
     /// The records of each task's setup.
     setups: Vec<Range<RecordId>>,
+    /// The dates of each setup that has ended. The first one includes all that came before it.
+    setup_dates: Vec<RangeInclusive<Timestamp>>,
     /// Components that a step has stopped, and that no step has started again.
     stopped: BTreeSet<String>,
     faults: BTreeMap<String, FaultState>,
@@ -140,7 +143,11 @@ impl Run {
     /// Runs the setup of a task, and notes which records belong to it.
     pub async fn as_setup<T>(&self, setup: impl Future<Output = T>) -> T {
         self.locked().setups.push(self.last_message() + 1..RecordId::MAX);
+        let is_first = self.locked().setup_dates.is_empty();
+        let began = if is_first { Timestamp::MIN } else { self.cluster.world().clock().now() };
         let result = setup.await;
+        let ended = self.cluster.world().clock().now();
+        self.locked().setup_dates.push(began..=ended);
         self.locked().setups.last_mut().expect("it was just added").end = self.last_message() + 1;
         result
     }
@@ -148,6 +155,16 @@ impl Run {
     /// Whether a record was written during the setup of a task.
     pub fn is_of_setup(&self, record: RecordId) -> bool {
         self.locked().setups.iter().any(|setup| setup.contains(&record))
+    }
+
+    /// Whether the setup of a task was running at a date.
+    pub fn was_setting_up(&self, task: usize, date: Timestamp) -> bool {
+        self.locked().setup_dates.get(task).is_some_and(|dates| dates.contains(&date))
+    }
+
+    /// The last record of the boot.
+    pub fn booted(&self) -> RecordId {
+        self.locked().booted
     }
 
     /// For each task, the last record before its setup and the last one of its setup.
