@@ -28,7 +28,12 @@ impl Session {
                     report.tasks = vec![TaskReport { id, title, checks: checks.unwrap_or_default() }];
                     if let Some(run) = run {
                         complete_report(&run, &mut report, Value::Null);
-                        report.timeline = query.select(&run.cluster.world().trace().records(), &run.load_ids(), &report.faults, &Default::default());
+                        report.timeline = query.select(
+                            &run.cluster.world().trace().since(run.picture_start()),
+                            &run.load_ids(),
+                            &report.faults,
+                            &Default::default(),
+                        );
                     }
                     report
                 }
