@@ -32,7 +32,8 @@ export function checkList(task, questions, insert) {
     const asked = check.question ?? check.unanswered;
     const question = questions.find(({ id, isRight, isOver }) => id === asked && !isRight && !isOver);
     const isWrongAnswer = isMissing(check) && question && !check.error;
-    const details = isMissing(check) && !isWrongAnswer && explanation(check);
+    const isWaiting = verdict === "skipped" && !question;
+    const details = (isMissing(check) || isWaiting) && !isWrongAnswer && explanation(check);
     return element(
       "li",
       { "data-verdict": verdict },
@@ -48,7 +49,7 @@ export function checkList(task, questions, insert) {
           ? foldButton(`${task.id}/${check.id}`, details, verdict === "failed")
           : "",
       verdict === "soFar" ? element("span", { class: "muted" }, VERDICTS.soFar) : "",
-      element("span", { class: "points" }, `${check.points}/${check.pointsMax}`),
+      element("span", { class: "points" }, score(check)),
       isWrongAnswer ? wrongAnswer(check, question) : "",
       question?.limit ? element("p", { class: "advice" }, ...prose(localized(question.limit))) : "",
       check === first && check.hint ? element("p", { class: "advice" }, ...prose(localized(check.hint))) : "",
@@ -56,6 +57,11 @@ export function checkList(task, questions, insert) {
     );
   });
   return element("ul", {}, ...rows);
+}
+
+/** @param {CheckView} check */
+function score({ points, pointsMax }) {
+  return pointsMax === 0 ? t("rule", { context: "check without points" }) : `${points}/${pointsMax}`;
 }
 
 /** @param {string} key @param {HTMLElement} details @param {boolean} byDefault */
@@ -96,7 +102,7 @@ function explanation(check) {
   const { expected = "", actual, error } = localizedValues(check);
   const rows = [
     [t("Expected"), check.shows?.expected ? expected : ""],
-    [t("Found"), check.shows?.actual === false ? "" : actual],
+    [check.verdict === "skipped" ? t("Reason") : t("Found"), check.shows?.actual === false ? "" : actual],
     [t("Error"), error ?? check.error ?? ""],
   ];
   const shown = rows.filter(([, text]) => text);

@@ -123,7 +123,7 @@ let error = step.localized_error.as_ref().map(|error| self.localize(error)).or(s
         json!({
             "verdict": check.verdict,
             "title": self.localize(&check.title),
-            "points": format!("{}/{}", check.points, check.points_max),
+            "points": check.score(self.language),
             "why": why.filter(|why| budget.take(&[why])),
         })
     }

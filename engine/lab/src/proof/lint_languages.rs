@@ -81,6 +81,7 @@ fn texts(lab: &Lab) -> Vec<Text> {
         texts.extend(task.title.iter().chain(&task.explanation).cloned());
         texts.extend(task.hints.iter().map(|hint| hint.text()));
         texts.extend(task.checks.iter().flat_map(|check| check.hint.iter().chain([&check.title])).cloned());
+        texts.extend(task.checks.iter().flat_map(|check| &check.says).map(|sentence| sentence.text()));
     }
     texts
 }

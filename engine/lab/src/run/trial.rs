@@ -102,7 +102,7 @@ fn key_of(trial: &TrialCheck) -> String {
 }
 
 fn start(run: &Run) -> Result<Arc<TrialStart>, Text> {
-    let no_quorum = || text!("etcd has no leader, so labkit cannot copy your cluster for the trial.");
+    let no_quorum = || text!("etcd has no leader, so labkit cannot copy your cluster for the trial");
     Ok(Arc::new(TrialStart { image: run.cluster.image().ok_or_else(no_quorum)?, answers: run.answers() }))
 }
 
@@ -121,7 +121,7 @@ async fn play(world: &World, start: &TrialStart, trial: &TrialCheck) -> Outcome 
     let limit = Duration::from_secs(MINUTES_MAX * 60);
     let checks = tokio::time::timeout(limit, steps_and_checks(&run, trial)).await;
     let too_long =
-        |_| Err(text!("The trial had not ended after {MINUTES_MAX} minutes, so labkit stopped it."));
+        |_| Err(text!("the trial had not ended after {MINUTES_MAX} minutes, so labkit stopped it"));
     Outcome { run: Some(run), checks: checks.unwrap_or_else(too_long) }
 }
 
@@ -134,7 +134,7 @@ async fn boot(world: &World, start: &TrialStart, trial: &TrialCheck) -> Result<C
         let copied =
             cluster.machine(node).map(|machine| machine.copy_from(&start.image.machines[node], path));
         if copied != Some(Ok(())) {
-            return Err(text!("The node {node} has no file {path}."));
+            return Err(text!("the node {node} has no file {path}"));
         }
     }
     Ok(cluster)
@@ -146,7 +146,7 @@ async fn steps_and_checks(run: &Arc<Run>, trial: &TrialCheck) -> Result<Vec<Chec
     let watches = begin_checks(run, &task, Duration::MAX);
     for step in &trial.steps {
         if let (Err(error), false) = (run_step(run, step, true, None).await, trial.may_fail) {
-            return Err(text!("That did not work: {error}"));
+            return Err(text!("that did not work: {error}"));
         }
     }
     Ok(verdicts(&task, judge_at_end(run, &task, &watches).await))
@@ -155,17 +155,18 @@ async fn steps_and_checks(run: &Arc<Run>, trial: &TrialCheck) -> Result<Vec<Chec
 /// Says what was done and what followed.
 fn result_of(trial: &TrialCheck, outcome: Outcome) -> CheckResult {
     let bug = outcome.run.and_then(|run| run.cluster.world().bugs().pop());
-    let place = match trial.on {
-        Some(Ground::Fresh) => text!("In a new cluster:"),
-        Some(Ground::Copy) | None => text!("In a copy of your cluster:"),
+    let done = |followed: Text| match (trial.on, &trial.does) {
+        (Some(Ground::Fresh), does) => text!("a trial in a new cluster: {does} Result: {followed}"),
+        (Some(Ground::Copy) | None, does) => {
+            text!("a trial in a copy of your cluster: {does} Result: {followed}")
+        }
     };
-    let done = |followed: Text| Text::joined(&[place.clone(), trial.does.clone(), followed], " ");
     let secrets = &trial.checks[0].secrets;
     let result = match outcome
         .checks
         .map(|checks| checks.into_iter().find(|check| check.verdict == Verdict::Failed))
     {
-        Ok(None) => CheckResult::one(true, Text::default(), done(text!("Everything went as expected."))),
+        Ok(None) => CheckResult::one(true, Text::default(), done(text!("everything went as expected"))),
         Ok(Some(failed)) => CheckResult::one(false, failed.title.clone(), done(failed.actual_text())),
         Err(why) => CheckResult::one(false, Text::default(), done(why.map(|why| secrets.found(why)))),
     };

@@ -8,12 +8,13 @@ use serde_json::Value;
 
 use crate::files::lab::Task;
 use crate::results::report::{CheckReport, Verdict};
+use crate::run::checks::words::{Words, violated};
 use crate::run::checks::{Check, Timing};
-use crate::run::play::{Judgement, Watch, evaluate_once, judge};
+use crate::run::play::{Judgement, Watch, evaluate_once, judge, judgement};
 use crate::run::state::Run;
 use crate::run::verbs::CheckResult;
 use crate::syntax::duration::millis;
-use crate::text::text;
+use crate::text::{Text, text};
 
 /// Evaluates a check at this moment, unless its watch has a final verdict.
 pub(crate) async fn judge_once(
@@ -50,6 +51,17 @@ pub(crate) async fn judge_at_end(
     judge_rest(run, task, watches, join_all(timed).await.into_iter().collect()).await
 }
 
+/// Adds the author's sentences to the failed checks. They come last, so that their requests delay no check. A violation
+/// already has the sentence of its own moment.
+async fn with_sentences(run: &Run, task: &Task, mut all: Vec<Judgement>) -> Vec<Judgement> {
+    for (check, judged) in task.checks.iter().zip(&mut all) {
+        if !judged.passed && judged.violated_after.is_none() {
+            judged.sentence = check.sentence(run, &judged.result).await;
+        }
+    }
+    all
+}
+
 /// Evaluates the checks that are not in `known`. A trial does not run if it will be skipped.
 async fn judge_rest(
     run: &Arc<Run>,
@@ -62,15 +74,13 @@ async fn judge_rest(
         let is_skipped = !check.after.iter().all(|id| good.contains(id));
         let judged = match known.remove(&check.id) {
             Some(judged) => judged,
-            None if is_skipped && check.trial.is_some() => {
-                Judgement { result: CheckResult::one(false, "", ""), passed: false, at: run.now() }
-            }
+            None if is_skipped && check.trial.is_some() => judgement(run, CheckResult::one(false, "", "")),
             None => judge_once(run, check, watches).await,
         };
         good.extend((judged.passed && !is_skipped).then_some(&check.id));
         all.push(judged);
     }
-    all
+    with_sentences(run, task, all).await
 }
 
 /// Turns results into verdicts and points. A check is skipped if a check listed in its `after` has not passed.
@@ -82,10 +92,11 @@ pub(crate) fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> 
         let report = if skipped_for.is_empty() {
             report_of(task, check, judged)
         } else {
-            let names: Vec<&str> = skipped_for.iter().map(|id| id.as_str()).collect();
-            let names = names.join(", ");
+            let awaited = task.checks.iter().filter(|other| skipped_for.contains(&&other.id));
+            let titles = Vec::from_iter(awaited.map(|other| other.title.map(|title| format!("“{title}”"))));
+            let titles = Text::joined(&titles, ", ");
             let expected = check.secrets.hide(judged.result.clone()).expected;
-            let actual = text!("skipped because {names} did not pass");
+            let actual = text!("this check waits for {titles}");
             CheckReport {
                 verdict: Verdict::Skipped,
                 points: 0,
@@ -102,13 +113,22 @@ pub(crate) fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> 
 }
 
 fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
-    let Judgement { result, passed, at } = judged;
+    let Judgement { result, passed, at, task_began, violated_after, sentence } = judged;
     let earned = check
         .answer
         .as_ref()
         .map_or(check.points, |answer| answer.points_after_penalty(check.points, &result));
-    let explanation = if passed { None } else { check.verb().1.explain(&result, &check.secrets) };
-    let result = check.secrets.hide(CheckResult { actual: explanation.unwrap_or(result.actual), ..result });
+    let words = Words { secrets: &check.secrets, task_began };
+    let explanation = if passed { None } else { check.verb().1.explain(&result, words) };
+    let error = result.error.filter(|_| explanation.is_none() || check.is_revealed);
+    // What an `answer` check has found is the answer itself, so the sentence about it is advice.
+    let (sentence, advice) = if check.answer.is_some() { (None, sentence) } else { (sentence, None) };
+    let found = sentence.or(explanation).unwrap_or(result.actual);
+    let actual = match violated_after.filter(|_| !passed) {
+        Some(after) => violated(after, &found),
+        None => found,
+    };
+    let result = check.secrets.hide(CheckResult { actual, error, ..result });
     let points = match (passed, check.partial) {
         (true, _) => earned,
         (false, true) if result.total > 0 => check.points * result.held / result.total,
@@ -120,6 +140,8 @@ fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
         let hint = task.hints.iter().find(|hint| hint.after_failed.as_deref() == Some(&check.id));
         hint.map(crate::files::lab::Hint::text)
     });
+    let advice = advice.map(|advice| check.secrets.in_words(advice));
+    let hint = advice.into_iter().chain(hint).reduce(|advice, hint| Text::joined([&advice, &hint], " "));
     let report = CheckReport {
         points,
         verdict: if passed { Verdict::Passed } else { Verdict::Failed },

@@ -61,27 +61,6 @@ impl ObjectRef {
         self.kind == EVENT
     }
 
-    /// Description for messages, such as `Pod default/web`.
-    pub(crate) fn description(&self) -> String {
-        let namespace = self.namespace.as_deref().unwrap_or_default();
-        match (&self.name, namespace) {
-            (Some(name), "") => format!("{} {name}", self.kind),
-            (Some(name), namespace) => format!("{} {namespace}/{name}", self.kind),
-            (None, _) => {
-                let selectors = [("-l", &self.label_selector), ("--field-selector", &self.field_selector)];
-                let selectors = selectors
-                    .iter()
-                    .filter_map(|(flag, text)| text.as_ref().map(|text| format!(" {flag} {text}")));
-                let plural = match self.kind.strip_suffix("icy") {
-                    Some(stem) => format!("{stem}icies"),
-                    None if self.kind.ends_with("ss") => format!("{}es", self.kind),
-                    None => format!("{}s", self.kind.trim_end_matches('s')),
-                };
-                format!("{plural}{}", selectors.collect::<String>())
-            }
-        }
-    }
-
     /// Requests the object, or without a name the objects that match the selectors.
     pub(crate) async fn request(&self, client: &Client) -> Result<Response, Text> {
         let resource = discover(client, &self.kind, self.api_version.as_deref()).await?;

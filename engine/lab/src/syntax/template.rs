@@ -134,13 +134,26 @@ pub(crate) fn substitute(value: &mut Value, known: &BTreeMap<String, Value>, pas
                     Piece::Escape => if pass == Pass::First { ESCAPE } else { "${" }.to_owned(),
                     Piece::Expression(name) => match known.get(name) {
                         Some(known) => plain_text(known),
+                        // An expression can contain variants: `${size(pods) - ${wanted}}`.
+                        None if pass == Pass::First => {
+                            let filled = known.iter().fold(name.clone(), |source, (variant, value)| {
+                                source.replace(&format!("${{{variant}}}"), &plain_text(value))
+                            });
+                            format!("${{{filled}}}")
+                        }
                         None => format!("${{{name}}}"),
                     },
                 })
                 .collect();
         }
         Value::Array(items) => items.iter_mut().for_each(|item| substitute(item, known, pass)),
-        Value::Object(fields) => fields.values_mut().for_each(|field| substitute(field, known, pass)),
+        Value::Object(fields) => {
+            for (name, field) in fields {
+                // The expressions in the sentences of a check are evaluated when it fails.
+                let has_second_pass = pass == Pass::Only && name == "says" && field.is_array();
+                substitute(field, known, if has_second_pass { Pass::First } else { pass });
+            }
+        }
         _ => {}
     }
 }
@@ -184,6 +197,13 @@ mod tests {
             json!({"at": "${killAt}", "replicas": "${n}", "text": "x-${n}-${faults.crash.target}"});
         substitute(&mut value, &known, Pass::First);
         assert_eq!(value, json!({"at": "3s", "replicas": 3, "text": "x-3-${faults.crash.target}"}));
+    }
+
+    #[test]
+    fn the_sentences_of_a_check_keep_their_expressions_and_escapes() {
+        let mut check = json!({"title": "$${X}", "says": ["$${X} ${n} ${size(pods) - ${n}}"]});
+        substitute(&mut check, &BTreeMap::from([("n".to_owned(), json!(3))]), Pass::Only);
+        assert_eq!(check, json!({"title": "${X}", "says": ["$${X} 3 ${size(pods) - 3}"]}));
     }
 
     #[test]

@@ -65,7 +65,7 @@ fn logs_are_read_from_running_and_ended_containers() {
         &[
             ("logs: {of: {pod: job}, output: {equals: done}}", true, "done"),
             ("eventually: 20s, logs: {of: {pod: client}, output: {matches: '^late$'}}", true, "late"),
-            ("logs: {of: {pod: client}, output: {excludes: start}}", false, r#"log: "started""#),
+            ("logs: {of: {pod: client}, output: {excludes: start}}", false, r#"contains "started""#),
             ("logs: {of: {labelSelector: app=echo}, output: {contains: port 8080}}", true, "Started"),
             (
                 "logs: {of: {pod: client}, previous: true, output: {excludes: x}}",
@@ -73,7 +73,7 @@ fn logs_are_read_from_running_and_ended_containers() {
                 "previous terminated container",
             ),
             ("logs: {of: {pod: client, container: other}, output: {excludes: x}}", false, "is not available"),
-            ("logs: {of: {pod: nobody}, output: {excludes: x}}", false, "Pod nobody: not running"),
+            ("logs: {of: {pod: nobody}, output: {excludes: x}}", false, "Pod nobody is not running"),
         ],
     );
 }
@@ -94,7 +94,7 @@ fn reach_tries_every_endpoint_and_tells_a_blocked_connection_from_other_failures
                 (
                     "reach: {from: {pod: client}, to: 'http://echo/hostname', body: {equals: echo-1}}",
                     false,
-                    r#"1 of 2 endpoints: 200 OK; body: "echo-2""#,
+                    r#"with 1 of 2 endpoints, Pod client gets the status 200 OK from http://echo/hostname; the response is "echo-2""#,
                 ),
                 (
                     "reach: {from: {pod: client}, to: 'http://echo/hostname', body: {equals: echo-2}}",
@@ -103,22 +103,22 @@ fn reach_tries_every_endpoint_and_tells_a_blocked_connection_from_other_failures
                 ),
                 ("reach: {from: {pod: client}, to: 'http://echo/echo?code=503'}", false, "503"),
                 ("reach: {from: {pod: client}, to: 'http://echo/echo?code=503', code: 503}", true, "503"),
-                ("reach: {from: {labelSelector: app=echo}, to: 'localhost:8080'}", true, "the port is open"),
+                ("reach: {from: {labelSelector: app=echo}, to: 'localhost:8080'}", true, "can reach"),
                 (
                     "reach: {from: {pod: client}, to: 'mixed:80'}",
                     false,
-                    "1 of 2 endpoints: the connection is refused",
+                    "1 of 2 endpoints, Pod client cannot reach mixed:80: the connection is refused",
                 ),
                 ("reach: {from: {pod: client}, to: 'db:80', blocked: true}", true, "blocked"),
                 ("reach: {from: {pod: client}, to: 'http://db'}", false, "blocked"),
-                ("reach: {from: {pod: client}, to: 'echo:80', blocked: true}", false, "the port is open"),
+                ("reach: {from: {pod: client}, to: 'echo:80', blocked: true}", false, "can reach"),
                 (
                     "reach: {from: {pod: client}, to: 'nothing:80', blocked: true}",
                     false,
                     "cannot be resolved",
                 ),
                 ("reach: {from: {pod: job}, to: 'db:80', blocked: true}", false, "not running"),
-                ("reach: {from: {node: worker1}, to: '10.96.0.1:443'}", true, "the port is open"),
+                ("reach: {from: {node: worker1}, to: '10.96.0.1:443'}", true, "can reach"),
                 (
                     "reach: {from: {pod: client}, to: 'https://kubernetes/healthz'}",
                     false,
@@ -146,7 +146,7 @@ fn exec_sees_files_variables_processes_and_the_network() {
                 true,
                 "Read-only file system",
             ),
-            ("exec: {in: {pod: client}, command: cat /nothing}", false, "exit code 1; error: "),
+            ("exec: {in: {pod: client}, command: cat /nothing}", false, "exit code 1; it reports the error "),
             (
                 "exec: {in: {pod: client}, command: 'ps | grep -c echo.started', output: {matches: '[1-9]'}}",
                 true,
@@ -160,14 +160,14 @@ fn exec_sees_files_variables_processes_and_the_network() {
             (
                 "exec: {in: {labelSelector: app=echo}, command: hostname, output: {equals: echo-1}}",
                 false,
-                "echo-2: exit code 0",
+                "test in Pod echo-2 is \"echo-2\"",
             ),
             ("exec: {in: {pod: client}, command: 'while true; do :; done'}", false, "is in a loop"),
             ("exec: {in: {pod: client}, command: tail -f /settings/mode}", false, "keeps waiting"),
             (
                 "exec: {in: {node: worker1}, command: systemctl is-active kubelet}",
                 false,
-                r#"exit code 3; output: "inactive""#,
+                r#"exit code 3; its output is "inactive""#,
             ),
             (
                 "exec: {in: {node: worker2}, command: systemctl status kubelet && cat /etc/hostname}",

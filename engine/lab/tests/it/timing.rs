@@ -93,7 +93,26 @@ fn dependent_checks_are_skipped_and_partial_credit_is_given() {
     assert_eq!(points, [(Verdict::Failed, 6), skipped, skipped, (Verdict::Passed, 5)]);
     assert_eq!(report.failed(), ["one/a"]);
     let (_, first) = report.checks().next().unwrap();
-    assert_eq!((first.expected.as_str(), first.actual.as_str()), ("at least 1 key y", "a key is missing"));
+    assert_eq!(
+        (first.expected.as_str(), first.actual.as_str()),
+        ("etcd has the key y", "a key that the task asks for is not in etcd")
+    );
+    assert_eq!(report.tasks[0].checks[1].actual, "this check waits for “A”");
+}
+
+#[test]
+fn a_violated_check_says_when_it_failed_and_what_was_there_then() {
+    let checks = "
+      - id: kept
+        title: Kept
+        points: 0
+        throughout: task
+        etcd: {keys: [{key: x, count: 0}]}
+        says: [{when: 'elapsed < 75.0', en: The key is there.}, It is gone.]";
+    let report = task("", checks, "\n  - {at: 70s, etcdctl: put x 1}\n  - {at: 80s, etcdctl: del x}");
+    let actual = &report.tasks[0].checks[0].actual;
+    assert_eq!(actual, "this failed 1m10s into the task. At that moment: The key is there.");
+    assert!(report.to_markdown(labkit_lab::Language::En).contains("| Kept | ✗ failed | rule |"));
 }
 
 #[test]

@@ -38,13 +38,13 @@ fn a_check_shows_the_value_that_it_found_but_not_the_variant() {
     let work = submission(json!([create("ConfigMap", "m", json!({"code": "7"}))]));
     let mut checks =
         grade(&lab, &work, &GradeOptions { seed: 1, ..GradeOptions::default() }).tasks.remove(0).checks;
-    assert_eq!(checks.pop().unwrap().expected, format!("ConfigMap {color}"));
+    assert_eq!(checks.pop().unwrap().expected, format!("ConfigMap {color} exists"));
     let found: Vec<&str> = checks.iter().take(4).map(|check| check.actual.as_str()).collect();
     let expected = [
-        r#"ConfigMap m: data.code is "7""#,
-        "ConfigMap m: data.*** is not set",
-        r#"data.code: "7""#,
-        "ConfigMap m-*** does not exist",
+        r#"the value of code in ConfigMap m is "7""#,
+        "the value of <your value> in ConfigMap m is not set",
+        r#"the value of code in ConfigMap m is "7""#,
+        "your ConfigMap does not exist",
     ];
     assert_eq!(found, expected);
     let all = json!(checks).to_string();
@@ -57,18 +57,33 @@ fn a_check_shows_the_value_that_it_found_but_not_the_variant() {
 #[test]
 fn every_kind_of_check_masks_the_values_that_it_reads_but_not_its_own_words() {
     let checks = [
-        ("etcd: {keys: [{key: '${v}'}]}", "a key is missing"),
-        ("etcd: {keys: [{key: '/v/${v}', value: x}]}", "key /v/*** = ***"),
-        ("count: {of: {kind: Pod, labelSelector: 'app=${v}'}, is: 1}", "Pods -l app=***: 0"),
-        ("condition: {of: {kind: ConfigMap, name: '${v}'}, type: Ready}", "*** has no condition Ready"),
-        ("resource: {of: {kind: ConfigMap, name: '${v}'}, object: {data: {a: x}}}", r#"data.***: "***""#),
-        ("logs: {of: {pod: '${v}'}, output: {contains: x}}", "Pod ***: not running"),
-        ("exec: {in: {node: worker1}, command: 'echo ${v}', exitCode: 1}", r#"exit code 0; output: "***""#),
-        ("trace: {order: [{from: '${v}'}]}", "no message from ***"),
-        ("can: {as: '${v}', verb: get, resource: pods}", "*** may not get pods"),
+        ("etcd: {keys: [{key: '${v}'}]}", "a key that the task asks for is not in etcd"),
+        (
+            "etcd: {keys: [{key: '/v/${v}', value: x}]}",
+            "the value of the key /v/<your value> is another value",
+        ),
+        (
+            "count: {of: {kind: Pod, labelSelector: 'app=${v}'}, is: 1}",
+            "there are no Pods whose label app is <your value>",
+        ),
+        (
+            "condition: {of: {kind: ConfigMap, name: '${v}'}, type: Ready}",
+            "your ConfigMap has no condition Ready",
+        ),
+        (
+            "resource: {of: {kind: ConfigMap, name: '${v}'}, object: {data: {a: x}}}",
+            "the value of <your value> in your ConfigMap is another value",
+        ),
+        ("logs: {of: {pod: '${v}'}, output: {contains: x}}", "your Pod is not running"),
+        (
+            "exec: {in: {node: worker1}, command: 'echo ${v}', exitCode: 1}",
+            "labkit's test in Node worker1 ends with the exit code 0; its output is another value",
+        ),
+        ("trace: {order: [{from: '${v}'}]}", "there is no message from <your value>"),
+        ("can: {as: '${v}', verb: get, resource: pods}", "<your value> may not get pods"),
         (
             r#"cel: {cel: "all.all(m, m.metadata.name != '${v}' || !has(m.data))", objects: {all: {kind: ConfigMap}}}"#,
-            r#"ConfigMap (name not shown): data has ***: "***""#,
+            r#"the field data of your ConfigMap contains <your value>: "<your value>""#,
         ),
     ];
     let cluster =

@@ -99,8 +99,8 @@ fn a_failed_check_reports_all_differences_and_the_last_error() {
       - {id: down, title: {en: D, ko: 다}, points: 1, count: {of: {kind: Node}, is: 2}}";
     let report = grade_solution(CLUSTER, " []", tasks, "\n  - {task: two, stop: apiServer/0}");
     let checks: Vec<_> = report.checks().map(|(_, check)| check).collect();
-    assert_eq!(checks[0].expected, r#"Node worker1: metadata.labels.a: "b"; spec.unschedulable: true"#);
-    assert_eq!(checks[0].actual, "metadata.labels.a: absent; spec.unschedulable: absent");
+    assert_eq!(checks[0].expected, r#"the label a of Node worker1 is "b"; Node worker1 is cordoned"#);
+    assert_eq!(checks[0].actual, "the label a of Node worker1 is not set; Node worker1 is not cordoned");
     assert_eq!(checks[0].points, 1, "one of three holds");
     assert_eq!(checks[1].actual, "Pod nobody does not exist");
     assert!(checks[2].error.as_ref().unwrap().contains("refused"), "{:?}", checks[2]);
@@ -127,18 +127,22 @@ fn a_condition_from_before_the_last_change_does_not_count() {
     );
     let report = grade_solution(CLUSTER, " []", tasks, &steps);
     assert_eq!(report.failed(), ["one/outdated", "one/reason", "one/untyped", "one/nobody"]);
-    let found: Vec<(String, String)> =
-        report.checks().skip(2).map(|(_, check)| (check.expected.clone(), check.actual.clone())).collect();
     let expected = [
         (
-            "Deployment web: Available: True",
-            "web: Available: True (MinimumReplicasAvailable), observed before the last spec change",
+            "Deployment web is available",
+            "the controller has not processed the last change to Deployment web; ",
         ),
-        ("Node worker1: Ready: True (Other)", "worker1: Ready: True (KubeletReady)"),
-        ("Node worker1: Complete: True", "worker1 has no condition Complete"),
-        ("Pods -l app=other: Ready: True", "no Pods -l app=other"),
+        (
+            "Node worker1 is ready, with the reason Other",
+            "Node worker1 is ready, with the reason KubeletReady (since ",
+        ),
+        ("the condition Complete of Node worker1 is True", "Node worker1 has no condition Complete"),
+        ("each Pod whose label app is other is ready", "there are no Pods whose label app is other"),
     ];
-    assert_eq!(found, expected.map(|(expected, actual)| (expected.to_owned(), actual.to_owned())));
+    for (check, (expected, actual)) in report.tasks[0].checks[2..].iter().zip(expected) {
+        assert_eq!(check.expected, expected);
+        assert!(check.actual.starts_with(actual), "{}", check.actual);
+    }
 }
 
 #[test]
@@ -421,9 +425,38 @@ fn only_an_author_sees_the_expression_of_a_failed_check() {
     for reveal_answers in [false, true] {
         let report = grade(&lab, &lab.start, &GradeOptions { reveal_answers, ..GradeOptions::default() });
         for shown in [report.to_text(Language::En, 80), report.to_markdown(Language::Ko)] {
-            assert!(shown.contains("A late term") && shown.contains("etcd: term"), "{shown}");
+            assert!(
+                shown.contains("A late term")
+                    && (shown.contains("the term of etcd") || shown.contains("etcd의 TERM")),
+                "{shown}"
+            );
             assert_eq!(shown.contains("== 77"), reveal_answers, "{shown}");
         }
         assert_eq!(report.tasks[0].checks[0].expected, "etcd.term == 77");
     }
+}
+
+#[test]
+fn the_first_sentence_of_the_author_that_applies_is_shown() {
+    let tasks = r#"
+  - id: one
+    checks:
+      - id: first
+        title: F
+        points: 1
+        cel: {cel: "web != null", objects: {web: {kind: Pod, name: web}}}
+        says:
+          - {when: "web != null", en: It exists.}
+          - "It is on ${web.spec.nodeName}."
+          - objects: {nodes: {kind: Node}}
+            en: "It is on none of ${nodes.map(node, node.metadata.name)}; see $${HOME}."
+            ko: "노드 ${size(nodes)}이(가) 비어 있습니다."
+      - {id: output, title: O, points: 1, exec: {in: {node: worker1}, command: echo 3, exitCode: 1}, says: ["${output} run."]}
+      - {id: none, title: N, points: 1, cel: {cel: "node.spec.foo == 1", objects: {node: {kind: Node, name: worker1}}}, says: [{when: "false", en: Never.}]}"#;
+    let checks = grade_solution(CLUSTER, " []", tasks, " []").tasks.remove(0).checks;
+    assert_eq!(checks[0].actual, "It is on none of worker1, worker2; see ${HOME}.");
+    assert_eq!(checks[0].actual_in(labkit_lab::Language::Ko), "노드 2가 비어 있습니다.");
+    assert_eq!(checks[1].actual, "3 run.");
+    assert_eq!(checks[2].actual, "the field foo of Node worker1 is not set");
+    assert_eq!(checks[2].error, None, "a student reads no error of CEL");
 }

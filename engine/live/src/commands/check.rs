@@ -88,8 +88,13 @@ pub fn tasks(screen: &Screen, checked: &CheckResults, detail: Detail) -> Vec<Str
         }
         let head = format!("{} {title}", screen.paint(Style::Bold, &number));
         page.extend(screen.wrap("", head));
+        let mut awaited = "";
         for check in &task.checks {
-            let explains = matches!(detail, Detail::All | Detail::CurrentTask) || !has_explained;
+            let mut explains = matches!(detail, Detail::All | Detail::CurrentTask) || !has_explained;
+            // Several checks often wait for the same one.
+            if check.verdict == Verdict::Skipped {
+                explains &= std::mem::replace(&mut awaited, check.actual.as_str()) != check.actual;
+            }
             let lines = check_lines(screen, check, explains, is_done);
             has_explained |= lines.len() > 1 && is_open(check);
             page.extend(lines);
@@ -183,15 +188,17 @@ fn check_lines(screen: &Screen, check: &CheckView, explains: bool, is_task_over:
         label => label,
     };
     let title = check.title.for_language(language);
-    // A check without points is a condition for other checks.
-    let points = if check.points_max == 0 {
-        String::new()
-    } else {
-        format!("{}/{}  ", check.points, check.points_max)
+    let points = match check.points_max {
+        0 => screen.localize(text!("rule", context = "check without points")),
+        max => format!("{}/{max}", check.points),
     };
-    let result = format!("{points}{}", screen.localize(word)).replace(' ', NO_BREAK);
+    let result = format!("{points}  {}", screen.localize(word)).replace(' ', NO_BREAK);
     let mut lines =
         hanging(screen, &format!("  {} ", screen.paint(style, mark)), "    ", format!("{title}  {result}"));
+    if check.verdict == Verdict::Skipped && explains {
+        let reason = screen.wrap("    ", check.expected_and_actual(language).1);
+        lines.extend(reason.into_iter().map(|line| screen.paint(Style::Dim, line)));
+    }
     if !is_open(check) || check.unanswered.is_some() || !explains {
         return lines;
     }

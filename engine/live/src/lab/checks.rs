@@ -10,7 +10,9 @@ use super::{LiveLab, exam, tasks};
 use crate::failure::Failure;
 use crate::host::BestScore;
 use crate::layout::millis;
-use crate::protocol::replies::{CheckResults, CheckUpdate, CheckView, HintView, Hints, Question, TaskView};
+use crate::protocol::replies::{
+    CheckResults, CheckUpdate, CheckView, HintView, Hints, Question, ShownValues, TaskView,
+};
 
 /// Maximum time between two checks of a client that waits for changes.
 const CHECK_INTERVAL_MAX: Duration = Duration::from_secs(1);
@@ -118,13 +120,19 @@ fn task_view(live: &LiveLab, task: &Task, checks: &[CheckReport], begun: bool) -
     let judged = || task.checks.iter().zip(checks);
     let has_open_question =
         judged().any(|(check, report)| check.answer.is_some() && !report.verdict.is_good());
+    // Advice is about a mistake, and there is none before the first attempt.
+    let gives_advice = task.id != live.session.task().id || live.session.was_attempted();
+    let view = |(check, report): (&Check, &CheckReport)| {
+        let view = check_view(check, report, has_open_question);
+        CheckView { hint: view.hint.filter(|_| gives_advice), ..view }
+    };
     TaskView {
         id: task.id.clone(),
         title: task.title.clone(),
         text: tasks::from_page(live, false, Some(&task.id)),
         begun,
         explanation: task.explanation.clone().filter(|_| checks.iter().all(|check| check.verdict.is_good())),
-        checks: judged().map(|(check, report)| check_view(check, report, has_open_question)).collect(),
+        checks: judged().map(view).collect(),
     }
 }
 
@@ -132,8 +140,15 @@ fn check_view(check: &Check, report: &CheckReport, has_open_question: bool) -> C
     // The value that a check has found may be the answer, such as the length of an outage.
     let hides_value = has_open_question
         && check.answer.is_none()
-        && !matches!(report.verdict, Verdict::Failed | Verdict::NotYet);
-    let view = CheckView {
+        && !matches!(report.verdict, Verdict::Failed | Verdict::NotYet | Verdict::Skipped);
+    // So may the messages that a check looks for. A hint or the author's sentence takes their place.
+    let hides_messages =
+        has_open_question && check.expects_messages() && (report.hint.is_some() || !check.says.is_empty());
+    let shows = ShownValues {
+        expected: !check.expects_code() && !hides_messages && report.verdict != Verdict::Skipped,
+        actual: !hides_messages || !check.says.is_empty() || report.verdict == Verdict::Skipped,
+    };
+    CheckView {
         id: report.id.clone(),
         title: report.title.clone(),
         points: report.points,
@@ -153,9 +168,8 @@ fn check_view(check: &Check, report: &CheckReport, has_open_question: bool) -> C
         error: report.error.clone(),
         hint: report.hint.clone(),
         question: check.answer.as_ref().map(|answer| answer.id.clone()),
-        shows: None,
-    };
-    CheckView { shows: Some(view.shown_values()), ..view }
+        shows: Some(shows),
+    }
 }
 
 /// Returns the questions up to the current task, with their answers.

@@ -233,8 +233,8 @@ pub struct ShownValues {
 }
 
 impl CheckView {
-    /// Returns the values to show if the check fails. The title restates an expression or a command. Messages are hard
-    /// to read too, but only a hint can replace them.
+    /// Returns the values to show if the check fails. For a lab of an earlier version, the title restates an expression
+    /// or a command, and a hint replaces messages.
     pub(crate) fn shown_values(&self) -> ShownValues {
         self.shows.unwrap_or_else(|| {
             let is_code = self.expects_expression || (self.expects_messages && self.hint.is_some());

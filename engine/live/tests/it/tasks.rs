@@ -106,6 +106,13 @@ fn a_hint_that_check_has_shown_is_not_repeated() {
     play(LAB, None, async |student| {
         let (screen, lab) = (&student.screen, &student.lab);
         student.send(requests::Next {}).await;
+        let checked = student.send(requests::Check {}).await;
+        assert_eq!(
+            checked["tasks"][1]["checks"][1]["hint"],
+            Value::Null,
+            "no advice before the first attempt"
+        );
+        student.events(requests::Clock { forward_ms: 1500 }).await;
         student.check(check::run(screen, lab), Failed, &["look at For the failed check"]).await;
         student.check(hint::run(screen, lab), Passed, &["Hint 1, task 2 First", "1 more hint"]).await;
     });

@@ -240,7 +240,7 @@ impl LabFolder {
         for task in items(&mut played, "tasks") {
             for check in items(task, "checks") {
                 remove(check.get_mut("answer"), &["equals", "oneOf"]);
-                remove(Some(check), &["title", "points"]);
+                remove(Some(check), &["title", "points", "says"]);
             }
             remove(Some(task), &["title", "hints", "explanation"]);
         }

@@ -193,6 +193,12 @@ impl Validator<'_> {
     fn templates(&mut self, value: &Value) {
         let mut found = Vec::new();
         crate::syntax::template::expressions(value, "", &mut found);
+        // A check validates the expressions in its sentences.
+        found.retain(|(pointer, _)| match Vec::from_iter(pointer.split('/'))[..] {
+            [.., "checks", _, "says", _] => false,
+            [.., "checks", _, "says", _, field] => field == "when",
+            _ => true,
+        });
         for (pointer, expression) in found {
             let in_setup = matches!(
                 Vec::from_iter(pointer.split('/'))[..],
@@ -364,6 +370,7 @@ impl Validator<'_> {
         }
         let (name, verb) = check.verb();
         verb.validate(&format!("{at}/{name}"), self);
+        check.validate_says(at, self);
         if check.live && check.answer.is_none() {
             let message = text!("`live` can only be used with an `answer` check");
             self.report(&format!("{at}/live"), message);

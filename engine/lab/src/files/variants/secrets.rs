@@ -2,7 +2,8 @@
 //! states them.
 //!
 //! A check masks each value where it reads it, before it builds a sentence. labkit's own words are never masked: in
-//! `*** key is missing`, a reader would recognize the variant `a`.
+//! `*** key is missing`, a reader would recognize the variant `a`. [`Secrets::in_words`] replaces the mask before a
+//! student reads it.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +12,7 @@ use serde_json::Value;
 use super::replace_word;
 use crate::run::verbs::CheckResult;
 use crate::syntax::template::{Piece, expressions, pieces, plain_text};
-use crate::text::text;
+use crate::text::{Text, text};
 
 pub(crate) const MASK: &str = "***";
 
@@ -28,8 +29,9 @@ impl Secrets {
         let (mut public, mut used) = (Vec::new(), Vec::new());
         titles.iter().for_each(|title| expressions(title, "", &mut public));
         expressions(check, "", &mut used);
-        // An answer's check hides the correct answer itself. A hint is meant to be read.
+        // An answer's check hides the correct answer itself. Hints and sentences are meant to be read.
         used.retain(|(pointer, _)| !["/answer", "/hint"].iter().any(|field| pointer.starts_with(field)));
+        used.retain(|(pointer, _)| !pointer.contains("/says/"));
         let secret = |name: &str| values.get(name).filter(|_| public.iter().all(|(_, shown)| shown != name));
         let texts = used.iter().filter_map(|(pointer, _)| check.pointer(pointer)?.as_str());
         Secrets { words: texts.flat_map(|text| words(&pieces(text).unwrap_or_default(), secret)).collect() }
@@ -63,6 +65,17 @@ impl Secrets {
         }
     }
 
+    /// Replaces the masks in a text with words: `web-<your value>`.
+    pub(crate) fn in_words(&self, masked: Text) -> Text {
+        if self.words.is_empty() || !masked.en.contains(MASK) {
+            return masked;
+        }
+        let words = text!("<your value>");
+        Text::from_fn(masked.languages().chain(words.languages()), |language| {
+            masked.for_language(language).replace(MASK, words.for_language(language))
+        })
+    }
+
     /// Removes the expected value and the evidence of a result, and masks the error that the cluster returned.
     pub(crate) fn hide(&self, result: CheckResult) -> CheckResult {
         if self.words.is_empty() {
@@ -70,7 +83,8 @@ impl Secrets {
         }
         CheckResult {
             expected: text!("not shown, because it differs for each student"),
-            error: result.error.as_ref().map(|error| error.map(|error| self.found(error))),
+            actual: self.in_words(result.actual),
+            error: result.error.map(|error| self.in_words(error.map(|error| self.found(error)))),
             evidence: Default::default(),
             ..result
         }

@@ -67,7 +67,7 @@ fn case(whose: &str, task: &str, check: &CheckReport) -> String {
     let head = format!("  <testcase classname=\"{}\" name=\"{name}\"", escaped(&format!("{whose}.{task}")));
     match check.verdict {
         Verdict::Passed | Verdict::SoFar => format!("{head}/>\n"),
-        Verdict::Skipped => format!("{head}><skipped/></testcase>\n"),
+        Verdict::Skipped => format!("{head}><skipped message=\"{}\"/></testcase>\n", escaped(&check.actual)),
         Verdict::Failed | Verdict::NotYet => {
             let message = if check.expected.is_empty() || check.expects_code {
                 check.actual.clone()

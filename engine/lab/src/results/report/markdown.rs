@@ -26,13 +26,13 @@ impl Report {
         for (_, check) in self.checks() {
             let title = escaped(check.title.for_language(language));
             let (mark, verdict) = (check.verdict.mark(), check.verdict.word(language));
-            let _ = writeln!(out, "| {title} | {mark} {verdict} | {}/{} |", check.points, check.points_max);
+            let _ = writeln!(out, "| {title} | {mark} {verdict} | {} |", check.score(language));
         }
         for (task, check) in self.checks().filter(|(_, check)| !check.verdict.is_good()) {
             let _ =
                 writeln!(out, "\n**{task}/{}**: {}\n", check.id, escaped(check.title.for_language(language)));
             for (label, value) in check.details(language) {
-                let _ = writeln!(out, "- {label}: {}", code(value));
+                let _ = writeln!(out, "- {label}: {}", escaped(value));
             }
             if let Some(hint) = &check.hint {
                 let _ = writeln!(out, "- {}: {}", word(text!("hint")), escaped(hint.for_language(language)));

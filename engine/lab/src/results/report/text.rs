@@ -82,10 +82,10 @@ pub(super) fn target_and_healing(fault: &FaultReport, language: Language) -> (St
 /// Formats the first line of a check. A long title continues on further lines.
 fn head(check: &CheckReport, language: Language, column: usize) -> Vec<String> {
     let mut lines = wrapped(check.title.for_language(language), column);
-    let blanks = " ".repeat(column.saturating_sub(lines[0].width()));
-    let points = format!("{}/{}", check.points, check.points_max);
+    let points = check.score(language);
+    let blanks = " ".repeat(column.saturating_sub(lines[0].width()) + 5_usize.saturating_sub(points.width()));
     let (mark, word) = (check.verdict.mark(), check.verdict.word(language));
-    lines[0] = format!("{mark} {}{blanks}  {points:>5}  {word}", lines[0]);
+    lines[0] = format!("{mark} {}{blanks}  {points}  {word}", lines[0]);
     lines
 }
 

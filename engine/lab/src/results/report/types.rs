@@ -111,11 +111,25 @@ impl CheckReport {
         self.translations.error_in(language, self.error.as_deref())
     }
 
-    /// Returns the labels and the values that explain a failure.
+    /// For example `2/5`. A check without points is a rule.
+    pub fn score(&self, language: Language) -> String {
+        match self.points_max {
+            0 => text!("rule", context = "check without points").in_language(language),
+            max => format!("{}/{max}", self.points),
+        }
+    }
+
+    /// Returns the labels and the values that explain a failure, or the reason why the check was skipped.
     pub(super) fn details(&self, language: Language) -> impl Iterator<Item = (String, &str)> {
+        let is_skipped = self.verdict == Verdict::Skipped;
+        let expected =
+            Some(self.expected_in(language)).filter(|expected| !expected.is_empty() && !is_skipped);
         let rows = [
-            (text!("expected"), Some(self.expected_in(language)).filter(|expected| !expected.is_empty())),
-            (text!("actual"), Some(self.actual_in(language))),
+            (text!("expected"), expected),
+            (
+                if is_skipped { text!("reason", context = "of a skipped check") } else { text!("actual") },
+                Some(self.actual_in(language)),
+            ),
             (text!("error"), self.error_in(language)),
         ];
         rows.into_iter().filter_map(move |(label, value)| Some((label.in_language(language), value?)))

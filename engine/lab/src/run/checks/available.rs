@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::selection::labels;
+use super::words::{Words, sentences};
 use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::state::store::current;
@@ -50,25 +51,22 @@ impl CheckVerb for AvailableCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let (object, count) = (secrets.written(&self.of.description()), self.at_least.unwrap_or(1));
-            let expected = text!(
-                "{object} has at least {count} ready pod." | "{object} has at least {count} ready pods."
-            );
+            let (words, count) = (Words::new(run, secrets), self.at_least.unwrap_or(1));
+            let owner = words.selection(&self.of, false);
+            let expected =
+                text!("{owner} has at least {count} ready pod" | "{owner} has at least {count} ready pods");
             let pods = match self.pods(run) {
                 Ok(Some(pods)) => pods,
-                Ok(None) => return CheckResult::one(false, expected, text!("{object} does not exist.")),
+                Ok(None) => return CheckResult::one(false, expected, words.fact(&owner, "", None)),
                 Err(error) => return CheckResult::failed(expected, error),
             };
             let ready = pods.iter().filter(|pod| is_ready(pod)).count();
-            let mut actual = vec![match ready {
-                0 => text!("{object} has no ready pod."),
-                count => text!("{object} has {count} ready pod." | "{object} has {count} ready pods."),
-            }];
-            if let Some(pod) = pods.iter().find(|pod| !is_ready(pod)) {
-                let pod = secrets.found(pod["metadata"]["name"].as_str().unwrap_or_default());
-                actual.insert(0, text!("Pod {pod} is not ready."));
-            }
-            CheckResult::one(ready >= count, expected, Text::joined(&actual, " "))
+            let total = match ready {
+                0 => text!("{owner} has no ready pod"),
+                count => text!("{owner} has {count} ready pod" | "{owner} has {count} ready pods"),
+            };
+            let trouble = pods.iter().find_map(|pod| words.trouble(pod));
+            CheckResult::one(ready >= count, expected, sentences(trouble.into_iter().chain([total])))
         })
     }
 

@@ -205,7 +205,7 @@ impl CanCheck {
         }
     }
 
-    /// For example `bob may delete pods in shop`.
+    /// For example `bob may delete pods in the namespace shop`.
     fn statement(&self, verb: &str, name: Option<&str>, may: bool, secrets: &Secrets) -> Text {
         let mut what = self.resource.clone();
         what.extend(self.subresource.iter().map(|subresource| format!("/{subresource}")));
@@ -217,10 +217,20 @@ impl CanCheck {
         } else {
             Text::plain(what)
         };
-        let may = if may { text!("may") } else { text!("may not") };
-        let place = self.namespace.as_ref().map(|name| secrets.written(name));
-        let place = place.map(|name| text!(" in {name}")).unwrap_or_default();
-        text!("{user} {may} {verb} {what}{place}")
+        let objects = match &self.namespace {
+            Some(name) => text!(
+                "{objects} in the namespace {namespace}",
+                objects = what,
+                namespace = secrets.written(name)
+            ),
+            None => what,
+        };
+        match (may, verb.as_str()) {
+            (true, "*") => text!("{user} may do everything with {objects}"),
+            (false, "*") => text!("{user} may not do everything with {objects}"),
+            (true, _) => text!("{user} may {verb} {objects}"),
+            (false, _) => text!("{user} may not {verb} {objects}"),
+        }
     }
 }
 

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use labkit_api::duration::format_duration;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -11,7 +12,8 @@ use serde_json::Value;
 use super::compare::compare;
 use super::count::within;
 use super::during::During;
-use super::selection::{Selection, covers, differences, reference_to};
+use super::selection::{Selection, covers, differences};
+use super::words::{Words, sentences};
 use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::state::store::{Through, Write};
@@ -88,7 +90,8 @@ struct Seen {
 
 #[derive(Debug, Clone)]
 struct Sighting {
-    name: String,
+    key: String,
+    object: Arc<Value>,
     how: How,
     through: Through,
     at: Duration,
@@ -110,7 +113,7 @@ impl CheckVerb for ChangedCheck {
             let is_any = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();
             let holds = within(seen.count, self.is, self.at_least.or(is_any.then_some(1)), self.at_most);
             // The title says what was wanted.
-            CheckResult::one(holds, Text::default(), self.describe(run, &seen, secrets))
+            CheckResult::one(holds, Text::default(), self.describe(run, &seen, Words::new(run, secrets)))
         })
     }
 
@@ -148,9 +151,9 @@ impl ChangedCheck {
         if self.how.is_some_and(|own| own != how) || !self.matches(&before, &after) {
             return;
         }
-        let known = if after.is_null() { &before } else { &after };
-        let name = if self.of.is_some() { reference_to(known).description() } else { key.into_owned() };
-        let sighting = Some(Sighting { name, how, through: write.through, at: write.at });
+        let object = if after.is_null() { before } else { after };
+        let sighting =
+            Some(Sighting { key: key.into_owned(), object, how, through: write.through, at: write.at });
         if self.through.is_none_or(|own| own == write.through)
             && self.during.as_ref().is_none_or(|during| during.held_at(run, write.record))
         {
@@ -174,49 +177,62 @@ impl ChangedCheck {
             })
     }
 
-    fn describe(&self, run: &Run, seen: &Seen, secrets: &Secrets) -> Text {
-        let sentence = |sighting: &Sighting| sighting.sentence(run.task_start().at, secrets);
+    fn describe(&self, run: &Run, seen: &Seen, words: Words<'_>) -> Text {
+        let sentence = |sighting: &Sighting| self.sentence(sighting, run.task_start().at, words);
         match (&seen.last, &seen.near, &self.during) {
             (Some(last), ..) if seen.count == 1 => sentence(last),
             (Some(last), ..) => {
-                text!("This has happened {count} times. {last}", count = seen.count, last = sentence(last))
+                text!(
+                    "this has happened {count} times; last, {last}",
+                    count = seen.count,
+                    last = sentence(last)
+                )
             }
             (None, Some(near), Some(during)) if self.through.is_none_or(|own| own == near.through) => {
-                Text::joined(&[sentence(near), during.absent_then()], " ")
+                sentences([during.missed(), sentence(near)])
             }
             (None, Some(near), _) => sentence(near),
-            (None, None, _) => {
-                let of = self.of.as_ref().map(|of| of.reference().description());
-                let name =
-                    secrets.written(&of.or(self.key.clone()).or(self.prefix.clone()).unwrap_or_default());
-                match self.how {
-                    _ if self.field.is_some() || self.from.is_some() || self.to.is_some() => {
-                        text!("Since the task began, there has been no such change of {name}.")
-                    }
-                    Some(How::Created) => text!("Since the task began, nobody has created {name}."),
-                    Some(How::Deleted) => text!("Since the task began, nobody has deleted {name}."),
-                    Some(How::Updated) | None => text!("Since the task began, nobody has changed {name}."),
-                }
-            }
+            (None, None, _) => self.absence(words),
         }
     }
-}
 
-impl Sighting {
-    fn sentence(&self, task_start: Duration, secrets: &Secrets) -> Text {
-        let name = secrets.found(&self.name);
-        let time = labkit_api::duration::format_duration(Duration::from_secs(
-            self.at.saturating_sub(task_start).as_secs(),
-        ));
-        let way = match self.through {
+    fn absence(&self, words: Words<'_>) -> Text {
+        let name = match (&self.of, &self.key, &self.prefix) {
+            (Some(of), ..) => words.selection(&of.reference(), true),
+            (_, Some(key), _) => text!("the key {key}", key = words.written(key)),
+            (.., prefix) => {
+                text!("a key below {prefix}", prefix = words.written(prefix.as_deref().unwrap_or_default()))
+            }
+        };
+        let is_special = self.from.is_some() || self.to.is_some();
+        match (self.how, &self.field) {
+            (Some(How::Created), _) if is_special => text!("nobody has created {name} as the task describes"),
+            (Some(How::Created), _) => text!("nobody has created {name} since the task began"),
+            (Some(How::Deleted), _) if is_special => text!("nobody has deleted {name} as the task describes"),
+            (Some(How::Deleted), _) => text!("nobody has deleted {name} since the task began"),
+            _ if is_special => text!("nobody has changed {name} as the task describes"),
+            (_, Some(field)) => {
+                text!("nobody has changed {name} since the task began", name = words.field(&name, field))
+            }
+            (_, None) => text!("nobody has changed {name} since the task began"),
+        }
+    }
+
+    fn sentence(&self, sighting: &Sighting, task_start: Duration, words: Words<'_>) -> Text {
+        let name = match self.of {
+            Some(_) => words.object(&sighting.object),
+            None => text!("the key {key}", key = words.found(&sighting.key)),
+        };
+        let time = format_duration(Duration::from_secs(sighting.at.saturating_sub(task_start).as_secs()));
+        let way = match sighting.through {
             Through::Api => text!("through the API server"),
             Through::Etcd => text!("directly in etcd"),
             Through::Component => text!("by Kubernetes itself"),
         };
-        match self.how {
-            How::Created => text!("{name} was created {way}, {time} into the task."),
-            How::Updated => text!("{name} was changed {way}, {time} into the task."),
-            How::Deleted => text!("{name} was deleted {way}, {time} into the task."),
+        match sighting.how {
+            How::Created => text!("{name} was created {way}, {time} into the task"),
+            How::Updated => text!("{name} was changed {way}, {time} into the task"),
+            How::Deleted => text!("{name} was deleted {way}, {time} into the task"),
         }
     }
 }

@@ -6,15 +6,28 @@ use labkit_api::Quantity;
 use serde_json::Value;
 
 use crate::syntax::template::plain_text;
-use crate::text::{Text, text};
 
 /// A field that differs.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Difference {
     /// For example `spec.containers[name=web].image`.
     pub path: String,
-    pub expected: String,
-    pub actual: Text,
+    pub expected: Value,
+    /// The value at the path, or the whole list if it lacks the item that the path ends with.
+    pub actual: Option<Value>,
+}
+
+impl Difference {
+    /// The actual value for the evidence.
+    pub fn actual_text(&self) -> String {
+        self.actual.as_ref().map_or_else(|| "absent".to_owned(), Value::to_string)
+    }
+
+    /// The path of the list, if the difference is a missing item.
+    pub fn list_path(&self) -> Option<&str> {
+        let is_list = self.actual.as_ref().is_some_and(Value::is_array) && !self.expected.is_array();
+        Some(self.path.strip_suffix(']').filter(|_| is_list)?.rsplit_once('[')?.0)
+    }
 }
 
 /// Returns all differences, and the number of values that were compared.
@@ -22,38 +35,6 @@ pub(crate) fn compare(expected: &Value, actual: &Value) -> (Vec<Difference>, u32
     let mut found = Comparison { differences: Vec::new(), leaves: 0 };
     found.value(String::new(), expected, Some(actual));
     (found.differences, found.leaves)
-}
-
-/// Formats a partial object: `spec.replicas: 2; spec.containers[name=web].image: "nginx"`.
-pub(crate) fn summary(expected: &Value) -> String {
-    leaves(expected).join("; ")
-}
-
-/// Formats each value of an object with its path.
-pub(super) fn leaves(value: &Value) -> Vec<String> {
-    let mut leaves = Vec::new();
-    collect_leaves("", value, &mut leaves);
-    leaves
-}
-
-fn collect_leaves(path: &str, value: &Value, leaves: &mut Vec<String>) {
-    match value {
-        Value::Object(fields) if !fields.is_empty() => {
-            for (name, value) in fields {
-                let path = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
-                collect_leaves(&path, value, leaves);
-            }
-        }
-        Value::Array(items) if !items.is_empty() && items.iter().all(Value::is_object) => {
-            for (index, item) in items.iter().enumerate() {
-                let key =
-                    MERGE_KEYS.iter().find_map(|key| Some(format!("{key}={}", item.get(key)?.as_str()?)));
-                let key = key.unwrap_or_else(|| index.to_string());
-                collect_leaves(&format!("{path}[{key}]"), item, leaves);
-            }
-        }
-        leaf => leaves.push(format!("{path}: {leaf}")),
-    }
 }
 
 /// Merge keys of Kubernetes lists.
@@ -112,7 +93,7 @@ impl Comparison {
             (_, None) if expected.is_null() => self.leaves += 1,
             (_, None) => self.absent(path, expected),
             (_, Some(actual)) if scalars_equal(expected, actual) => self.leaves += 1,
-            (_, Some(actual)) => self.differs(path, expected, actual.to_string()),
+            (_, Some(actual)) => self.differs(path, expected, Some(actual.clone())),
         }
     }
 
@@ -136,13 +117,7 @@ impl Comparison {
                 let path = format!("{path}[{key}={name}]");
                 match found {
                     Some(found) => self.value(path, item, Some(found)),
-                    None if actual.is_empty() => self.absent(path, item),
-                    None => {
-                        let others: Vec<String> =
-                            actual.iter().map(|other| plain_text(&other[key])).collect();
-                        let others = others.join(", ");
-                        self.differs(path, item, text!("absent ({key}: {others})"));
-                    }
+                    None => self.differs(path, item, Some(actual.to_vec().into())),
                 }
             }
         } else if expected.iter().all(|item| !item.is_object() && !item.is_array()) {
@@ -151,7 +126,7 @@ impl Comparison {
                 if actual.iter().any(|actual| scalars_equal(item, actual)) {
                     self.leaves += 1;
                 } else {
-                    self.differs(format!("{path}[{index}]"), item, Value::from(actual.to_vec()).to_string());
+                    self.differs(format!("{path}[{index}]"), item, Some(actual.to_vec().into()));
                 }
             }
         } else {
@@ -164,21 +139,17 @@ impl Comparison {
             }
         }
         if expected.is_empty() && !actual.is_empty() {
-            self.differs(
-                path.to_owned(),
-                &Value::Array(Vec::new()),
-                text!("{count} items", count = actual.len()),
-            );
+            self.differs(path.to_owned(), &Value::Array(Vec::new()), Some(actual.to_vec().into()));
         }
     }
 
     fn absent(&mut self, path: String, expected: &Value) {
-        self.differs(path, expected, text!("absent"));
+        self.differs(path, expected, None);
     }
 
-    fn differs(&mut self, path: String, expected: &Value, actual: impl Into<Text>) {
+    fn differs(&mut self, path: String, expected: &Value, actual: Option<Value>) {
         self.leaves += 1;
-        self.differences.push(Difference { path, expected: expected.to_string(), actual: actual.into() });
+        self.differences.push(Difference { path, expected: expected.clone(), actual });
     }
 }
 
@@ -226,21 +197,8 @@ mod tests {
     fn check(expected: Value, actual: Value, differences: &[&str]) {
         let (found, _) = compare(&expected, &actual);
         let found: Vec<String> =
-            found.iter().map(|d| format!("{}: {} != {}", d.path, d.expected, d.actual.en)).collect();
+            found.iter().map(|d| format!("{}: {} != {}", d.path, d.expected, d.actual_text())).collect();
         assert_eq!(found, differences);
-    }
-
-    #[test]
-    fn a_partial_object_is_formatted_field_by_field() {
-        let object = json!({
-            "spec": {"replicas": 2, "containers": [{"name": "web", "image": "nginx"}, {"image": "x"}], "args": ["a"]},
-            "status": {},
-        });
-        assert_eq!(
-            summary(&object),
-            "spec.replicas: 2; spec.containers[name=web].name: \"web\"; spec.containers[name=web].image: \"nginx\"; \
-             spec.containers[1].image: \"x\"; spec.args: [\"a\"]; status: {}"
-        );
     }
 
     #[test]
@@ -272,7 +230,7 @@ mod tests {
         let expected = json!({"containers": [{"name": "web", "image": "httpd"}, {"name": "db"}]});
         let differences = [
             r#"containers[name=web].image: "httpd" != "nginx""#,
-            r#"containers[name=db]: {"name":"db"} != absent (name: log, web)"#,
+            r#"containers[name=db]: {"name":"db"} != [{"name":"log","image":"busybox"},{"name":"web","image":"nginx"}]"#,
         ];
         check(expected, actual, &differences);
         let conditions = json!({"conditions": [{"type": "Ready", "status": "True"}, {"type": "Initialized", "status": "True"}]});
@@ -294,7 +252,7 @@ mod tests {
     fn plain_lists_are_sets_and_other_lists_are_in_order() {
         check(json!(["b"]), json!(["a", "b"]), &[]);
         check(json!(["c"]), json!(["a"]), &[r#"[0]: "c" != ["a"]"#]);
-        check(json!([]), json!(["a"]), &[": [] != 1 items"]);
+        check(json!([]), json!(["a"]), &[r#": [] != ["a"]"#]);
         check(json!([{"x": 1}, {"x": 2}]), json!([{"x": 2}, {"x": 1}]), &["[0].x: 1 != 2", "[1].x: 2 != 1"]);
     }
 }

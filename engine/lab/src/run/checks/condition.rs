@@ -5,8 +5,9 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 
+use super::words::{Words, broken_first, sentences};
 use crate::files::variants::Secrets;
 use crate::run::state::{Run, objects_of};
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
@@ -66,17 +67,18 @@ impl CheckVerb for ConditionCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let found = run.read(&self.of).await;
-            let description = secrets.written(&self.of.description());
-            match found.as_deref().map(objects_of) {
-                Err(error) => CheckResult::failed(self.expected(&description), error.clone()),
-                Ok([]) => {
-                    let actual = text!("no {description}");
-                    CheckResult::one(false, self.expected(&description), actual)
-                }
-                Ok(objects) => {
-                    CheckResult::all(objects.iter().map(|object| self.judge(object, secrets)).collect())
-                }
+            let words = Words::new(run, secrets);
+            let mut owner = words.selection(&self.of, false);
+            if self.of.name.is_none() {
+                owner = text!("each {owner}");
+            }
+            let wanted =
+                json!({"type": self.condition_type, "status": self.status.name(), "reason": self.reason});
+            let expected = words.condition(&owner, &wanted);
+            match run.read(&self.of).await.as_deref().map(objects_of) {
+                Err(error) => CheckResult::failed(expected, error.clone()),
+                Ok([]) => CheckResult::one(false, expected, words.census(&self.of, &[])),
+                Ok(objects) => self.judge(objects, expected, words),
             }
         })
     }
@@ -87,29 +89,43 @@ impl CheckVerb for ConditionCheck {
 }
 
 impl ConditionCheck {
-    /// For example `Deployment web: Progressing: False (ProgressDeadlineExceeded)`.
-    fn expected(&self, object: &str) -> Text {
-        let reason = self.reason.as_ref().map(|reason| format!(" ({reason})")).unwrap_or_default();
-        Text::plain(format!("{object}: {}: {}{reason}", self.condition_type, self.status.name()))
+    /// There must be at least one object.
+    fn judge(&self, objects: &[Value], expected: Text, words: Words<'_>) -> CheckResult {
+        let broken = objects.iter().filter(|object| !self.holds(object));
+        let broken = Vec::from_iter(broken.map(|object| self.found(object, words)));
+        let healthy = objects.len() - broken.len();
+        let actual =
+            if broken.is_empty() { self.found(&objects[0], words) } else { broken_first(broken, healthy) };
+        let [held, total] = [healthy, objects.len()].map(|count| u32::try_from(count).unwrap_or(u32::MAX));
+        CheckResult { held, total, ..CheckResult::one(false, expected, actual) }
     }
 
-    fn judge(&self, object: &Value, secrets: &Secrets) -> CheckResult {
-        let name = secrets.found(object["metadata"]["name"].as_str().unwrap_or_default());
-        let expected = self.expected(&format!("{} {name}", self.of.kind));
-        let conditions = object["status"]["conditions"].as_array();
-        let condition = conditions.into_iter().flatten().find(|one| one["type"] == self.condition_type);
-        let Some(condition) = condition else {
-            let of = secrets.written(&self.condition_type);
-            return CheckResult::one(false, expected, text!("{name} has no condition {of}"));
-        };
-        let shown = super::cel::condition(&secrets.found_in(condition)).unwrap_or_default();
-        if is_outdated(object, condition) {
-            let actual = text!("{name}: {shown}, observed before the last spec change");
-            return CheckResult::one(false, expected, actual);
+    fn condition_of<'a>(&self, object: &'a Value) -> Option<&'a Value> {
+        object["status"]["conditions"].as_array()?.iter().find(|one| one["type"] == self.condition_type)
+    }
+
+    fn holds(&self, object: &Value) -> bool {
+        self.condition_of(object).is_some_and(|condition| {
+            !is_outdated(object, condition)
+                && condition["status"] == self.status.name()
+                && self.reason.as_ref().is_none_or(|reason| condition["reason"] == *reason)
+        })
+    }
+
+    fn found(&self, object: &Value, words: Words<'_>) -> Text {
+        let owner = words.object(object);
+        let trouble = words.trouble(object).filter(|_| self.condition_type == "Ready");
+        match (self.condition_of(object), trouble) {
+            (Some(condition), _) if is_outdated(object, condition) => sentences([
+                text!("the controller has not processed the last change to {owner}"),
+                text!("before that change, {state}", state = words.condition(&owner, condition)),
+            ]),
+            (_, Some(trouble)) => trouble,
+            (Some(condition), None) => words.condition(&owner, condition),
+            (None, None) => {
+                text!("{owner} has no condition {name}", name = words.written(&self.condition_type))
+            }
         }
-        let holds = condition["status"] == self.status.name()
-            && self.reason.as_ref().is_none_or(|reason| condition["reason"] == *reason);
-        CheckResult::one(holds, expected, format!("{name}: {shown}"))
     }
 }
 

@@ -7,6 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
+use super::words::Words;
 use crate::files::variants::Secrets;
 use crate::run::state::{Run, objects_of};
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
@@ -39,10 +40,12 @@ impl CheckVerb for Count {
         vec![&self.of]
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, _: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let expected =
-                expected(self.is, self.at_least, self.at_most, &Text::plain(self.of.description()));
+            let words = Words::new(run, secrets);
+            let expected = there_are(self.is, self.at_least, self.at_most, |is_plural| {
+                words.selection(&self.of, is_plural)
+            });
             match run.read(&self.of).await {
                 Err(error) => CheckResult::failed(expected, error),
                 Ok(objects) => {
@@ -51,16 +54,11 @@ impl CheckVerb for Count {
                     let names =
                         objects.iter().map(|object| object["metadata"]["name"].clone()).collect::<Vec<_>>();
                     let holds = within(count, self.is, self.at_least, self.at_most);
-                    CheckResult::one(holds, expected, count.to_string())
+                    CheckResult::one(holds, expected, words.census(&self.of, objects))
                         .with_evidence(json!({"names": names}))
                 }
             }
         })
-    }
-
-    fn explain(&self, result: &CheckResult, secrets: &Secrets) -> Option<Text> {
-        let count = result.evidence["names"].as_array()?.len();
-        Some(Text::plain(format!("{}: {count}", secrets.written(&self.of.description()))))
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
@@ -84,6 +82,20 @@ pub(super) fn within(count: u64, is: Option<u64>, at_least: Option<u64>, at_most
     is.is_none_or(|is| count == is)
         && at_least.is_none_or(|least| count >= least)
         && at_most.is_none_or(|most| count <= most)
+}
+
+/// For example `there are at least 2 Pods`. `what` names the things, in the plural if its argument is true.
+pub(super) fn there_are(
+    is: Option<u64>,
+    at_least: Option<u64>,
+    at_most: Option<u64>,
+    what: impl Fn(bool) -> Text,
+) -> Text {
+    match is.or(at_most).or(at_least) {
+        Some(0) if is.or(at_most).is_some() => text!("there are no {things}", things = what(true)),
+        Some(1) => text!("there is {things}", things = expected(is, at_least, at_most, &what(false))),
+        _ => text!("there are {things}", things = expected(is, at_least, at_most, &what(true))),
+    }
 }
 
 pub(super) fn expected(is: Option<u64>, at_least: Option<u64>, at_most: Option<u64>, what: &Text) -> Text {

@@ -70,20 +70,22 @@ impl During {
         })
     }
 
-    /// Says that this was not the situation at a moment that the previous sentence names.
-    pub(crate) fn absent_then(&self) -> Text {
-        match &self.down {
-            Some(component) => text!("{component} was running at that time."),
-            None => text!("The fault was not active at that time."),
+    /// Limits a sentence to this situation.
+    pub(crate) fn limit(&self, sentence: Text) -> Text {
+        match (&self.down, &self.on) {
+            (Some(component), _) => {
+                text!("{sentence} while {component} was down", component = in_words(component))
+            }
+            (None, Some(component)) => {
+                text!("{sentence} during the fault of {component}", component = in_words(component))
+            }
+            (None, None) => text!("{sentence} during the fault"),
         }
     }
 
-    /// Says that a check has never held in this situation.
+    /// Says that something has not happened in this situation.
     pub(crate) fn missed(&self) -> Text {
-        match &self.down {
-            Some(component) => text!("This has not happened while {component} was down."),
-            None => text!("This has not happened while the fault was active."),
-        }
+        self.limit(text!("this has not happened"))
     }
 
     pub(crate) fn validate(&self, at: &str, validator: &mut Validator<'_>) {
@@ -99,6 +101,20 @@ impl During {
             known.extend(FaultSpec::VERBS.iter().map(|verb| (*verb).to_owned()));
             validator.one_of(&format!("{at}/fault"), &text!("fault"), fault, &known);
         }
+    }
+}
+
+fn in_words(component: &str) -> Text {
+    match component.split_once('/').unwrap_or((component, "")) {
+        ("apiServer", _) => text!("the API server"),
+        ("controllerManager", _) => text!("the controller manager"),
+        ("scheduler", _) => text!("the scheduler"),
+        ("kubelet", "") => text!("a kubelet"),
+        ("kubelet", node) => text!("the kubelet of {node}"),
+        ("node", "") => text!("a node"),
+        ("etcd", "") => text!("an etcd member"),
+        ("node" | "etcd", name) => Text::plain(name),
+        _ => Text::plain(component),
     }
 }
 

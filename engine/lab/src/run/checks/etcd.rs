@@ -9,7 +9,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::count::{expected, within};
+use super::count::{there_are, within};
+use super::words::{Words, sentences};
 use crate::files::variants::Secrets;
 use crate::run::clients::GRADER;
 use crate::run::state::Run;
@@ -68,6 +69,7 @@ impl CheckVerb for EtcdCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
+            let words = Words::new(run, secrets);
             let began = run.task_start();
             let members = run.cluster.etcd().members();
             let leader = run.cluster.etcd().leader();
@@ -78,15 +80,15 @@ impl CheckVerb for EtcdCheck {
             if let Some(expected) = self.members {
                 let running =
                     members.iter().filter(|member| member.state == ComponentState::Running).count() as u64;
-                let description = text!("{expected} members running");
-                conditions.push(CheckResult::one(
-                    running == expected,
-                    description,
-                    text!("{running} running"),
-                ));
+                let down = members.iter().filter(|member| member.state != ComponentState::Running);
+                let down = down.map(|member| {
+                    text!("{owner} is not running", owner = text!("etcd member {name}", name = member.name))
+                });
+                let actual = sentences(down.chain([members_text(running)]));
+                conditions.push(CheckResult::one(running == expected, members_text(expected), actual));
             }
             if let Some(expected) = self.leader {
-                let description = if expected { text!("a leader") } else { leader_text(None) };
+                let description = if expected { text!("etcd has a leader") } else { leader_text(None) };
                 conditions.push(CheckResult::one(
                     leader.is_some() == expected,
                     description,
@@ -96,24 +98,26 @@ impl CheckVerb for EtcdCheck {
             if let Some(expected) = self.leader_changed {
                 let changed = leader.is_some() && leader != began.leader;
                 let description = if expected {
-                    text!("a different leader than before")
+                    text!("etcd has another leader than when the task began")
                 } else {
-                    text!("the same leader as before")
+                    text!("etcd has the same leader as when the task began")
                 };
-                let before = began.leader.as_deref().unwrap_or("-");
-                let now = leader_text(leader.as_deref());
-                let actual = text!("{now}, previously {before}");
+                let before = match &began.leader {
+                    Some(leader) => text!("when the task began, the leader was {leader}"),
+                    None => text!("when the task began, there was no leader"),
+                };
+                let actual = sentences([leader_text(leader.as_deref()), before]);
                 conditions.push(CheckResult::one(changed == expected, description, actual));
             }
             if let Some(expected) = self.term_grew {
                 let grew = term > began.term;
                 let before = began.term;
                 let description =
-                    if expected { text!("a term above {before}") } else { text!("term {before}") };
-                conditions.push(CheckResult::one(grew == expected, description, text!("term {term}")));
+                    if expected { text!("the term of etcd is above {before}") } else { term_text(before) };
+                conditions.push(CheckResult::one(grew == expected, description, term_text(term)));
             }
             for keys in &self.keys {
-                conditions.push(keys.evaluate(run, secrets).await);
+                conditions.push(keys.evaluate(run, words).await);
             }
             let evidence = json!({
                 "leader": leader, "term": term, "leaderBefore": began.leader, "termBefore": began.term,
@@ -126,26 +130,38 @@ impl CheckVerb for EtcdCheck {
     }
 }
 
+fn members_text(count: u64) -> Text {
+    text!("{count} etcd member is running" | "{count} etcd members are running")
+}
+
+fn term_text(term: u64) -> Text {
+    text!("the term of etcd is {term}")
+}
+
 fn leader_text(leader: Option<&str>) -> Text {
     match leader {
-        Some(leader) => text!("leader {leader}"),
-        None => text!("no leader"),
+        Some(leader) => text!("the leader of etcd is {leader}"),
+        None => text!("etcd has no leader"),
     }
 }
 
 impl KeysCheck {
-    async fn evaluate(&self, run: &Arc<Run>, secrets: &Secrets) -> CheckResult {
+    async fn evaluate(&self, run: &Arc<Run>, words: Words<'_>) -> CheckResult {
         let name = self.key.clone().or_else(|| self.prefix.clone()).unwrap_or_default();
-        let (key, prefix) = (secrets.written(&name), secrets.written(&name));
-        let (request, what) = match self.key {
-            Some(_) => (RangeRequest::key(name), text!("key {key}")),
-            None => (RangeRequest::prefix(name), text!("keys under {prefix}")),
+        let key = words.written(&name);
+        let (request, subject) = match self.key {
+            Some(_) => (RangeRequest::key(name), text!("the value of the key {key}")),
+            None => (RangeRequest::prefix(name), text!("the value of the first key under {key}")),
         };
         let at_least = self.at_least.or(self.count.is_none().then_some(1));
-        let mut description = expected(self.count, at_least, None, &what);
-        if let Some(value) = &self.value {
-            description = text!("{what} = {value}");
-        }
+        let description = match &self.value {
+            Some(value) => words.statement(&subject, Some(&json!(value))),
+            None if self.key.is_some() && self.count == Some(0) => text!("etcd has no key {key}"),
+            None if self.key.is_some() => text!("etcd has the key {key}"),
+            None => there_are(self.count, at_least, None, |is_plural| {
+                if is_plural { text!("keys under {key}") } else { text!("key under {key}") }
+            }),
+        };
         match run.cluster.etcd_client(GRADER).range(request).await {
             Err(error) => CheckResult::failed(description, error.to_string()),
             Ok(found) => {
@@ -153,14 +169,18 @@ impl KeysCheck {
                 let first = found.kvs.first().map(|kv| String::from_utf8_lossy(&kv.value).into_owned());
                 let holds = within(count, self.count, at_least, None)
                     && (self.value.is_none() || self.value == first);
-                let actual = match (&self.value, first.map(|value| secrets.found(&value))) {
-                    (Some(_), Some(value)) => text!("{what} = {value}"),
-                    _ if holds => text!("{count} found"),
+                let actual = match first.filter(|_| self.value.is_some()) {
+                    Some(value) => words.statement(&subject, Some(&json!(value))),
+                    None if holds => description.clone(),
                     // No key is named: finding it may be the task, and the report then omits the expected value.
-                    _ if self.key.is_some() && count == 0 => text!("a key is missing"),
-                    _ if self.key.is_some() => text!("a key should not exist"),
-                    _ if self.count.is_some_and(|wanted| count > wanted) => text!("too many keys: {count}"),
-                    _ => text!("too few keys: {count}"),
+                    None if self.key.is_some() && count == 0 => {
+                        text!("a key that the task asks for is not in etcd")
+                    }
+                    None if self.key.is_some() => text!("etcd has a key that must not exist"),
+                    None => text!(
+                        "etcd has {count} key with the prefix of the task"
+                            | "etcd has {count} keys with the prefix of the task"
+                    ),
                 };
                 CheckResult::one(holds, description, actual)
             }

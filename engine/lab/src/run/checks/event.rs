@@ -7,6 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use super::words::{Words, sentences};
 use crate::files::variants::Secrets;
 use crate::run::state::{Run, objects_of};
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
@@ -41,29 +42,27 @@ impl CheckVerb for EventCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let expected = self.description();
+            let words = Words::new(run, secrets);
+            let event = self.description(words);
+            let expected = text!("the cluster has recorded an {event}");
             match run.read(&ObjectRef::all_events()).await {
                 Err(error) => CheckResult::failed(expected, error),
                 Ok(events) => {
                     let events = objects_of(&events);
                     let matching: Vec<&Value> = events.iter().filter(|event| self.matches(event)).collect();
-                    let same_reason: Vec<String> = events
-                        .iter()
-                        .filter(|e| e["reason"] == self.reason)
-                        .filter_map(|e| Some(secrets.found(e["message"].as_str()?)))
-                        .take(3)
-                        .collect();
-                    let actual = match (matching.first(), same_reason.as_slice()) {
-                        (Some(event), _) => {
-                            Text::plain(secrets.found(event["message"].as_str().unwrap_or_default()))
+                    let says = |event: &Value| {
+                        let message = words.quoted(event["message"].as_str().unwrap_or_default());
+                        text!("{event} says {message}", event = words.object(event))
+                    };
+                    let actual = match matching.first() {
+                        Some(first) => says(first),
+                        None => {
+                            let similar =
+                                events.iter().rfind(|other| other["reason"] == self.reason).map(says);
+                            sentences(
+                                [text!("the cluster has recorded no {event}")].into_iter().chain(similar),
+                            )
                         }
-                        (None, []) => {
-                            text!("none of the {total} events has this reason", total = events.len())
-                        }
-                        (None, messages) => text!(
-                            "events with this reason do not match: {messages}",
-                            messages = messages.join(" / ")
-                        ),
                     };
                     let evidence = json!({"events": matching.iter().take(3).map(|event| event["message"].clone()).collect::<Vec<_>>()});
                     CheckResult::one(!matching.is_empty(), expected, actual).with_evidence(evidence)
@@ -99,14 +98,18 @@ impl EventCheck {
             && self.source.as_ref().is_none_or(component)
     }
 
-    fn description(&self) -> Text {
-        let mut text = text!("an event {reason}", reason = self.reason);
+    fn description(&self, words: Words<'_>) -> Text {
+        let mut event = text!("Event {reason}", reason = words.written(&self.reason));
         if let Some(regarding) = &self.regarding {
-            text = text!("{text} about {object}", object = regarding.description());
+            let about = words.selection(regarding, regarding.name.is_none());
+            event = text!("{event} about {about}");
         }
-        if let Some(contains) = &self.message_contains {
-            text = text!("{text} with a message containing \"{contains}\"");
+        if let Some(source) = &self.source {
+            event = text!("{message} from {from}", message = event, from = words.written(source));
         }
-        text
+        if let Some(part) = &self.message_contains {
+            event = text!("{message} that mentions \"{part}\"", message = event, part = words.written(part));
+        }
+        event
     }
 }

@@ -6,9 +6,12 @@ use futures::future::BoxFuture;
 use labkit_cluster::{CommandOutput, PreviewHost};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 
 use super::pod_or_node::PodOrNode;
-use super::text_match::{TextMatch, excerpt};
+use super::says::OUTPUT;
+use super::text_match::TextMatch;
+use super::words::{Words, sentences};
 use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
@@ -45,10 +48,9 @@ impl CheckVerb for ExecCheck {
         let preview = move |host: &PreviewHost| {
             run.cluster.preview_command(host, ["sh", "-c", self.command.as_str()].map(str::to_owned).to_vec())
         };
-        Box::pin(
-            self.place
-                .judge_each(run, secrets, self.expected(), preview, |output| self.judge(&output, secrets)),
-        )
+        let words = Words::new(run, secrets);
+        let judge = move |output: CommandOutput, place: &Text| self.judge(&output, place, words);
+        Box::pin(self.place.judge_each(run, words, self.expected(words), preview, judge))
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
@@ -60,29 +62,33 @@ impl CheckVerb for ExecCheck {
 }
 
 impl ExecCheck {
-    fn expected(&self) -> Text {
-        let (place, command, code) = (self.place.description(), self.command.trim(), self.exit_code);
+    fn expected(&self, words: Words<'_>) -> Text {
+        let (place, command, code) = (self.place.description(words), self.command.trim(), self.exit_code);
         let ends = text!("{place}: `{command}` exits with code {code}");
-        match self.output.as_ref().map(TextMatch::description) {
-            Some(output) => text!("{ends}, and its output {output}"),
-            None => ends,
-        }
+        let output = self.output.as_ref().map(|output| output.expected(&text!("its output")));
+        sentences([ends].into_iter().chain(output))
     }
 
     fn judge(
         &self,
         CommandOutput { code, stdout, stderr }: &CommandOutput,
-        secrets: &Secrets,
-    ) -> (bool, Text) {
-        let holds = *code == i32::from(self.exit_code)
-            && self.output.as_ref().is_none_or(|output| output.holds(stdout));
-        let output = self.output.as_ref().map_or(stdout.as_str(), |output| output.relevant(stdout));
-        let (output, error) = (excerpt(&secrets.found(output)), excerpt(&secrets.found(stderr)));
-        let parts = [
-            Some(text!("exit code {code}")),
-            (self.output.is_some() || !stdout.is_empty()).then(|| text!("output: {output}")),
-            (!stderr.is_empty()).then(|| text!("error: {error}")),
-        ];
-        (holds, Text::joined(parts.iter().flatten(), "; "))
+        place: &Text,
+        words: Words<'_>,
+    ) -> CheckResult {
+        let (conditions, is_code_right) =
+            (self.output.clone().unwrap_or_default(), *code == i32::from(self.exit_code));
+        let actual = if is_code_right && self.output.is_some() && stderr.is_empty() {
+            conditions.found(&text!("the output of labkit's test in {place}"), stdout, words)
+        } else {
+            let error = stderr.trim().lines().last().map(|line| words.quoted(line));
+            let parts = [
+                Some(text!("labkit's test in {place} ends with the exit code {code}")),
+                (!stdout.is_empty()).then(|| conditions.found(&text!("its output"), stdout, words)),
+                error.map(|error| text!("it reports the error {error}")),
+            ];
+            sentences(parts.into_iter().flatten())
+        };
+        CheckResult::one(is_code_right && conditions.holds(stdout), Text::default(), actual)
+            .with_evidence(json!({OUTPUT: stdout.trim()}))
     }
 }

@@ -42,7 +42,10 @@ impl CheckVerb for LoadCheck {
         Box::pin(async move {
             let Some(load) = run.load(&self.id) else {
                 let id = &self.id;
-                return CheckResult::failed(format!("load/{id}"), text!("the load {id} was never started"));
+                return CheckResult::failed(
+                    text!("the load {id} has run"),
+                    text!("the load {id} was never started"),
+                );
             };
             let counts = load.counts(run.cluster.world().clock().elapsed());
             let mut conditions = Vec::new();
@@ -51,17 +54,29 @@ impl CheckVerb for LoadCheck {
             });
             if let Some(least) = self.acknowledged_at_least {
                 let holds = counts.acknowledged >= least;
-                let description = text!("at least {least} acknowledged writes");
-                conditions.push(CheckResult::one(holds, description, counts.acknowledged.to_string()));
+                let description = text!("etcd has acknowledged at least {least} writes");
+                let actual = text!(
+                    "etcd has acknowledged {count} write" | "etcd has acknowledged {count} writes",
+                    count = counts.acknowledged
+                );
+                conditions.push(CheckResult::one(holds, description, actual));
             }
             if let Some(most) = self.acknowledged_lost {
-                let description = text!("at most {most} acknowledged writes lost");
+                let description = match most {
+                    0 => text!("every write that etcd has acknowledged is still there"),
+                    _ => text!("at most {most} of the writes that etcd has acknowledged are lost"),
+                };
                 conditions.push(match load.lost(&run.cluster.etcd_client(GRADER)).await {
                     Err(error) => CheckResult::failed(description, error),
                     Ok(lost) => {
                         evidence["lost"] = json!(lost.iter().take(20).collect::<Vec<_>>());
                         let (lost_count, all) = (lost.len(), counts.acknowledged);
-                        let actual = text!("{lost_count} of {all} lost");
+                        let actual = match all {
+                            0 => text!("etcd has not acknowledged any write"),
+                            _ => {
+                                text!("{lost_count} of the {all} writes that etcd has acknowledged are lost")
+                            }
+                        };
                         // A load without acknowledged writes proves nothing.
                         CheckResult::one(
                             lost.len() as u64 <= most && counts.acknowledged > 0,
@@ -74,8 +89,8 @@ impl CheckVerb for LoadCheck {
             if let Some(most) = self.outage_at_most {
                 let outage = std::time::Duration::from_millis(counts.outage_ms);
                 let lasted = format_duration(outage);
-                let actual = text!("{lasted} without an acknowledged write");
-                let description = text!("an acknowledged write at least every {most}");
+                let actual = text!("the longest pause between acknowledged writes is {lasted}");
+                let description = text!("no pause between acknowledged writes is longer than {most}");
                 conditions.push(CheckResult::one(outage <= most.0, description, actual));
             }
             CheckResult::all(conditions).with_evidence(evidence)

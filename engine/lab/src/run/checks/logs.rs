@@ -8,7 +8,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::pod_or_node::PodOrNode;
-use super::text_match::{TextMatch, excerpt};
+use super::text_match::TextMatch;
+use super::words::{Words, sentences};
 use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
@@ -34,8 +35,14 @@ impl CheckVerb for LogsCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let (place, conditions) = (self.of.description(), self.output.description());
-            let expected = text!("{place}: the log {conditions}");
+            let words = Words::new(run, secrets);
+            let place = self.of.description(words);
+            let subject = if self.previous {
+                text!("the previous log of {place}")
+            } else {
+                text!("the log of {place}")
+            };
+            let expected = self.output.expected(&subject);
             let read = |container: &PodContainer| {
                 Some(run.cluster.machine(&container.node)?.log_text(container, self.previous))
             };
@@ -43,14 +50,16 @@ impl CheckVerb for LogsCheck {
             if !logs.iter().any(Result::is_ok) {
                 let error = logs.iter().find_map(|log| log.as_ref().err());
                 let actual = error.map_or_else(
-                    || self.of.not_running(secrets),
-                    |error| secrets.found(&error.to_string()).into(),
+                    || self.of.not_running(words),
+                    |error| text!("{subject} cannot be read: {why}", why = words.found(&error.to_string())),
                 );
                 return CheckResult::one(false, expected, actual);
             }
             let log: String = logs.into_iter().flatten().collect();
-            let shown = excerpt(&secrets.found(self.output.relevant(&log)));
-            CheckResult::one(self.output.holds(&log), expected, text!("log: {shown}"))
+            let last = log.trim().rsplit_once('\n').map(|(_, line)| words.quoted(line));
+            let last = last.map(|line| text!("its last line is {line}"));
+            let actual = sentences([self.output.found(&subject, &log, words)].into_iter().chain(last));
+            CheckResult::one(self.output.holds(&log), expected, actual)
         })
     }
 

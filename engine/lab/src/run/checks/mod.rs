@@ -1,4 +1,5 @@
 //! Checks evaluate the result of a run. Each verb has its own file and one line in the list.
+//! `words` has the vocabulary of their results, and `says` the sentences of a lab's author.
 
 mod answer;
 mod available;
@@ -19,11 +20,13 @@ mod reach;
 pub(crate) mod request_info;
 mod requests;
 mod resource;
+mod says;
 mod selection;
 mod text_match;
 mod trace;
 mod trial;
 mod unchanged;
+pub(crate) mod words;
 mod wrote;
 
 use std::time::Duration;
@@ -93,6 +96,10 @@ verbs! {
         /// as self-reported.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         pub live: bool,
+        /// Sentences about what the check has found if it fails. The first one that applies replaces labkit's own. A
+        /// sentence does not apply if one of its expressions fails.
+        #[serde(default, deserialize_with = "says::deserialize", skip_serializing_if = "Vec::is_empty")]
+        pub says: Vec<says::Sentence>,
         /// Advice for a student whose check has failed.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub hint: Option<Text>,

@@ -7,9 +7,10 @@ use labkit_cluster::{PreviewError, PreviewHost};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::files::variants::Secrets;
+use super::words::Words;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, Validator, exclusive_fields};
+use crate::syntax::objects::ObjectRef;
 use crate::text::{Text, text};
 
 /// `{pod: web}`, `{labelSelector: app=web, container: proxy}` or `{node: worker1}`
@@ -35,21 +36,24 @@ pub struct PodOrNode {
 }
 
 impl PodOrNode {
-    /// For example `Pod shop/web, container proxy`.
-    pub(super) fn description(&self) -> Text {
-        let namespace = self.namespace.as_deref();
-        let place = match (&self.node, &self.pod, self.label_selector.as_deref().unwrap_or_default()) {
-            (Some(node), ..) => format!("Node {node}"),
-            (_, Some(pod), _) => {
-                format!("Pod {}{pod}", namespace.map(|name| format!("{name}/")).unwrap_or_default())
-            }
-            (.., labels) => {
-                format!("Pods -l {labels}{}", namespace.map(|name| format!(" -n {name}")).unwrap_or_default())
-            }
-        };
+    /// For example `container proxy in Pod web`.
+    pub(super) fn description(&self, words: Words<'_>) -> Text {
+        let objects = words.selection(&self.objects(), false);
+        let is_one = self.pod.is_some() || self.node.is_some();
+        let owner = if is_one { objects } else { text!("each {owner}", owner = objects) };
         match &self.container {
-            Some(name) => text!("{place}, container {name}"),
-            None => Text::plain(place),
+            Some(name) => words.field(&owner, &format!("containers[name={name}]")),
+            None => owner,
+        }
+    }
+
+    fn objects(&self) -> ObjectRef {
+        ObjectRef {
+            kind: if self.node.is_some() { "Node" } else { "Pod" }.to_owned(),
+            name: self.node.clone().or_else(|| self.pod.clone()),
+            namespace: self.namespace.clone(),
+            label_selector: self.label_selector.clone(),
+            ..ObjectRef::default()
         }
     }
 
@@ -63,50 +67,52 @@ impl PodOrNode {
         found
     }
 
-    /// Runs a preview on the node or in each running container, of which there must be at least one. `judge` returns
-    /// whether a result is right, and describes it.
+    /// Runs a preview on the node or in each running container, of which there must be at least one. `judge` gets the
+    /// name of the place, and its result is returned with `expected`.
     pub(super) async fn judge_each<T, F: Future<Output = Result<T, PreviewError>>>(
         &self,
         run: &Run,
-        secrets: &Secrets,
+        words: Words<'_>,
         expected: Text,
         preview: impl Fn(&PreviewHost) -> F,
-        judge: impl Fn(T) -> (bool, Text),
+        judge: impl Fn(T, &Text) -> CheckResult,
     ) -> CheckResult {
         let hosts = match &self.node {
             Some(node) => vec![PreviewHost::Node(node.clone())],
             None => self.containers(run).into_iter().map(PreviewHost::Container).collect(),
         };
-        let mut last = (false, self.not_running(secrets));
+        let failure = |actual: Text| CheckResult::one(false, Text::default(), actual);
+        let mut last = failure(self.not_running(words));
         for host in hosts {
-            let (holds, actual) = match preview(&host).await {
-                Ok(result) => judge(result),
-                Err(PreviewError::NotRunning) => continue,
-                Err(PreviewError::CannotStart(why)) => (false, Text::plain(secrets.found(&why))),
-                Err(PreviewError::DoesNotEnd) => {
-                    (false, text!("no result: it keeps waiting or is in a loop"))
-                }
-            };
-            last = match host {
+            let place = match &host {
                 PreviewHost::Container(PodContainer { pod, .. }) if self.pod.is_none() => {
-                    let pod = secrets.found(&pod.name);
-                    (holds, text!("{pod}: {actual}"))
+                    PodOrNode { pod: Some(pod.name.clone()), label_selector: None, ..self.clone() }
+                        .description(words)
                 }
-                _ => (holds, actual),
+                _ => self.description(words),
             };
-            if !holds {
+            last = match preview(&host).await {
+                Ok(result) => judge(result, &place),
+                Err(PreviewError::NotRunning) => continue,
+                Err(PreviewError::CannotStart(why)) => {
+                    failure(text!("labkit cannot run its test in {place}: {why}", why = words.found(&why)))
+                }
+                Err(PreviewError::DoesNotEnd) => {
+                    failure(text!("labkit's test in {place} does not end: it keeps waiting or is in a loop"))
+                }
+            };
+            if !last.holds() {
                 break;
             }
         }
-        CheckResult::one(last.0, expected, last.1)
+        CheckResult { expected, ..last }
     }
 
-    pub(super) fn not_running(&self, secrets: &Secrets) -> Text {
-        let fields = [&self.pod, &self.label_selector, &self.node, &self.namespace, &self.container];
-        let [pod, label_selector, node, namespace, container] =
-            fields.map(|field| field.as_deref().map(|text| secrets.written(text)));
-        let place = PodOrNode { pod, label_selector, node, namespace, container }.description();
-        text!("{place}: not running")
+    pub(super) fn not_running(&self, words: Words<'_>) -> Text {
+        if self.pod.is_some() || self.node.is_some() {
+            return text!("{owner} is not running", owner = self.description(words));
+        }
+        text!("no {pod} is running", pod = words.selection(&self.objects(), false))
     }
 
     pub(super) fn validate(&self, at: &str, validator: &mut Validator<'_>) {

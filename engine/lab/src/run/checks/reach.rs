@@ -10,7 +10,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::pod_or_node::PodOrNode;
-use super::text_match::{TextMatch, excerpt};
+use super::text_match::TextMatch;
+use super::words::{Words, sentences};
 use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator, exclusive_fields};
@@ -45,16 +46,17 @@ impl CheckVerb for ReachCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
+            let words = Words::new(run, secrets);
             let Some((server, message)) = parse_target(&self.to) else {
-                return CheckResult::failed(self.expected(), invalid_target(&self.to));
+                return CheckResult::failed(self.expected(words), invalid_target(&self.to));
             };
             let preview =
                 |host: &PreviewHost| run.cluster.preview_message(host, server.clone(), message.clone());
-            self.from
-                .judge_each(run, secrets, self.expected(), preview, |results: Vec<_>| {
-                    self.judge_endpoints(&results, secrets)
-                })
-                .await
+            let judge = |results: Vec<Result<Reply, Unreachable>>, from: &Text| {
+                let (holds, actual) = self.judge_endpoints(&results, from, words);
+                CheckResult::one(holds, Text::default(), actual)
+            };
+            self.from.judge_each(run, words, self.expected(words), preview, judge).await
         })
     }
 
@@ -84,42 +86,50 @@ impl CheckVerb for ReachCheck {
 }
 
 impl ReachCheck {
-    fn expected(&self) -> Text {
-        let (from, to) = (self.from.description(), &self.to);
-        if self.blocked {
-            return text!("{from}: connections to {to} are blocked");
-        }
-        let parts = [
-            Some(text!("{from}: {to} is reachable")),
-            self.code.map(|code| text!("the status is {code}")),
-            self.body.as_ref().map(TextMatch::description).map(|body| text!("the body {body}")),
-        ];
-        Text::joined(parts.iter().flatten(), "; ")
+    fn expected(&self, words: Words<'_>) -> Text {
+        let (from, to) = (self.from.description(words), &self.to);
+        let first = match self.code {
+            _ if self.blocked => text!("connections from {from} to {to} are blocked"),
+            Some(status) => text!("{from} gets the status {status} from {to}"),
+            None => text!("{from} can reach {to}"),
+        };
+        sentences(
+            [first].into_iter().chain(self.body.as_ref().map(|body| body.expected(&text!("the response")))),
+        )
     }
 
-    fn judge_endpoints(&self, results: &[Result<Reply, Unreachable>], secrets: &Secrets) -> (bool, Text) {
+    fn judge_endpoints(
+        &self,
+        results: &[Result<Reply, Unreachable>],
+        from: &Text,
+        words: Words<'_>,
+    ) -> (bool, Text) {
         let (mut right, mut wrong): (Vec<_>, Vec<_>) =
-            results.iter().map(|result| self.judge(result, secrets)).partition(|(holds, _)| *holds);
+            results.iter().map(|result| self.judge(result, from, words)).partition(|(holds, _)| *holds);
         let (failed, all) = (wrong.len(), results.len());
         match wrong.pop() {
-            Some((_, actual)) if failed < all => (false, text!("{failed} of {all} endpoints: {actual}")),
+            Some((_, actual)) if failed < all => (false, text!("with {failed} of {all} endpoints, {actual}")),
             one => one.or_else(|| right.pop()).unwrap_or_default(),
         }
     }
 
-    fn judge(&self, result: &Result<Reply, Unreachable>, secrets: &Secrets) -> (bool, Text) {
+    fn judge(&self, result: &Result<Reply, Unreachable>, from: &Text, words: Words<'_>) -> (bool, Text) {
+        let to = words.written(&self.to);
         match result {
             Ok(Reply::Http(response)) => {
                 let (status, body) = (response.status(), String::from_utf8_lossy(response.body()));
+                let conditions = self.body.clone().unwrap_or_default();
                 let holds = !self.blocked
                     && self.code.map_or(status.as_u16() < 400, |code| code == status.as_u16())
-                    && self.body.as_ref().is_none_or(|conditions| conditions.holds(&body));
-                let body = self.body.as_ref().map_or(&*body, |conditions| conditions.relevant(&body));
-                let body = excerpt(&secrets.found(body));
-                (holds, text!("{status}; body: {body}"))
+                    && conditions.holds(&body);
+                let got = text!("{from} gets the status {status} from {to}");
+                (holds, sentences([got, conditions.found(&text!("the response"), &body, words)]))
             }
-            Ok(_) => (!self.blocked, text!("the port is open")),
-            Err(why) => (self.blocked && *why == Unreachable::Blocked, failure(*why)),
+            Ok(_) => (!self.blocked, text!("{from} can reach {to}")),
+            Err(why) => {
+                let holds = self.blocked && *why == Unreachable::Blocked;
+                (holds, text!("{from} cannot reach {to}: {why}", why = failure(*why)))
+            }
         }
     }
 }

@@ -11,9 +11,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::count::{expected, within};
+use super::count::{there_are, within};
 use super::during::During;
 use super::request_info::{METHODS, RequestInfo, VERBS, is_dry_run};
+use super::words::Words;
 use crate::files::variants::Secrets;
 use crate::run::clients::{GRADER, is_external_user};
 use crate::run::state::Run;
@@ -97,16 +98,18 @@ impl CheckVerb for RequestsCheck {
         self.selects(request) && self.accepts(request, code)
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, _: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let add = |exchanges: &mut Exchanges, record: &Record| self.add(run, exchanges, record);
             let (count, shown) = run.trace_folds().fold(self, add, |exchanges| self.count(exchanges));
             let is_any = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();
             let at_least = if is_any { Some(1) } else { self.at_least };
-            let description = expected(self.is, at_least, self.at_most, &self.description());
+            let what = |is_plural: bool| self.description(Words::new(run, secrets), is_plural);
+            let description = there_are(self.is, at_least, self.at_most, what);
             let holds = within(count, self.is, at_least, self.at_most);
             let evidence = json!({"requests": shown});
-            CheckResult::one(holds, description, count.to_string()).with_evidence(evidence)
+            CheckResult::one(holds, description, there_are(Some(count), None, None, what))
+                .with_evidence(evidence)
         })
     }
 
@@ -183,21 +186,39 @@ impl RequestsCheck {
         (count as u64, shown.collect())
     }
 
-    /// For example `requests (by=bob, verb=delete)`.
-    fn description(&self) -> Text {
-        let code = self.code.map(|code| code.to_string());
-        let fields = [
-            ("by", &self.by),
-            ("verb", &self.verb),
-            ("resource", &self.resource),
-            ("namespace", &self.namespace),
-            ("name", &self.name),
-            ("code", &code),
-        ];
-        let fields: Vec<String> =
-            fields.iter().filter_map(|(name, value)| Some(format!("{name}={}", value.as_ref()?))).collect();
-        let fields = if fields.is_empty() { String::new() } else { format!(" ({})", fields.join(", ")) };
-        text!("requests{fields}")
+    /// For example `delete requests for pods from bob since the task began`.
+    fn description(&self, words: Words<'_>, is_plural: bool) -> Text {
+        let written = |field: &Option<String>| field.as_deref().map(|text| words.written(text));
+        let mut message = match (written(&self.verb), is_plural) {
+            (Some(verb), true) => text!("{verb} requests"),
+            (Some(verb), false) => text!("{verb} request"),
+            (None, true) => text!("API requests"),
+            (None, false) => text!("API request"),
+        };
+        let mut target = match (written(&self.resource), written(&self.name)) {
+            (Some(resource), Some(name)) => Some(text!("{resource} named {name}")),
+            (resource, name) => resource.or(name),
+        };
+        if let Some(namespace) = written(&self.namespace) {
+            let objects = target.unwrap_or_else(|| text!("objects", context = "target of a request"));
+            target = Some(text!("{objects} in the namespace {namespace}"));
+        }
+        if let Some(target) = target {
+            message = text!("{message} for {target}");
+        }
+        if let Some(from) = written(&self.by) {
+            message = text!("{message} from {from}");
+        }
+        if let Some(client) = written(&self.client) {
+            message = text!("{message} sent with {client}");
+        }
+        if let Some(code) = self.code.and_then(|code| http::StatusCode::from_u16(code).ok()) {
+            message = text!("{message} with the response {code}");
+        }
+        match &self.during {
+            Some(during) => during.limit(message),
+            None => text!("{things} since the task began", things = message),
+        }
     }
 }
 

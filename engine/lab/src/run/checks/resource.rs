@@ -7,7 +7,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::compare::{Difference, compare, summary};
+use super::compare::{Difference, compare};
+use super::words::{Words, first_facts};
 use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator, exclusive_fields};
@@ -40,17 +41,23 @@ impl CheckVerb for ResourceCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let description = secrets.written(&self.of.description());
-            let expected = match (&self.object, self.absent) {
-                (_, true) => text!("no {description}"),
-                (None, _) => Text::plain(description.clone()),
-                (Some(object), _) => with(&description, &summary(object)),
+            let words = Words::new(run, secrets);
+            let owner = words.selection(&self.of, false);
+            let exists =
+                |does: bool| if does { text!("{owner} exists") } else { text!("{owner} does not exist") };
+            let expected = match &self.object {
+                Some(object) => first_facts(words.facts(&owner, "", object)),
+                None => exists(!self.absent),
             };
-            match run.read(&self.of).await.as_deref() {
-                Err(error) => CheckResult::failed(expected, error.clone()),
-                Ok(Value::Null) => CheckResult::one(self.absent, expected, absent_text(&description)),
-                Ok(_) if self.absent => CheckResult::one(false, expected, present_text(&description)),
-                Ok(actual) => compare_object(&description, self.object.as_ref(), actual, secrets),
+            match (run.read(&self.of).await.as_deref(), &self.object) {
+                (Err(error), _) => CheckResult::failed(expected, error.clone()),
+                (Ok(Value::Null), _) => CheckResult::one(self.absent, expected, exists(false)),
+                (Ok(actual), None) => {
+                    let found =
+                        words.trouble(actual).filter(|_| actual["metadata"]["deletionTimestamp"].is_string());
+                    CheckResult::one(!self.absent, expected, found.unwrap_or_else(|| exists(true)))
+                }
+                (Ok(actual), Some(object)) => compare_object(words, &owner, (object, expected), actual),
             }
         })
     }
@@ -68,42 +75,33 @@ impl CheckVerb for ResourceCheck {
     }
 }
 
-fn with(description: &str, what: &str) -> Text {
-    Text::plain(format!("{description}: {what}"))
-}
-
-fn absent_text(description: &str) -> Text {
-    text!("{description} does not exist")
-}
-
-fn present_text(description: &str) -> Text {
-    text!("{description} exists")
-}
-
+/// `whole` states all expected fields. If some differ, the result states only those.
 fn compare_object(
-    description: &str,
-    expected: Option<&Value>,
+    words: Words<'_>,
+    owner: &Text,
+    (object, whole): (&Value, Text),
     actual: &Value,
-    secrets: &Secrets,
 ) -> CheckResult {
-    let Some(expected) = expected else {
-        return CheckResult::one(true, description, present_text(description));
+    let (differences, leaves) = compare(object, actual);
+    let wanted = |difference: &Difference| match difference.list_path() {
+        Some(list) => vec![words.fact(owner, list, Some(&json!([difference.expected])))],
+        None => words.facts(owner, &difference.path, &difference.expected),
     };
-    let (differences, leaves) = compare(expected, actual);
-    let side = |value: fn(&Difference) -> Text| {
-        let shown = |difference: &Difference| {
-            let path = secrets.written(&difference.path);
-            value(difference).map(|value| format!("{path}: {}", secrets.found(value)))
-        };
-        Text::joined(&differences.iter().map(shown).collect::<Vec<_>>(), "; ")
+    let found = |difference: &Difference| {
+        let path = difference.list_path().unwrap_or(&difference.path);
+        let trouble = if path == "status.phase" { words.trouble(actual) } else { None };
+        trouble.unwrap_or_else(|| words.fact(owner, path, difference.actual.as_ref()))
     };
     let evidence = json!({"differences": differences.iter().map(|difference| {
-        json!({"path": difference.path, "expected": difference.expected, "actual": difference.actual.en})
+        json!({"path": difference.path, "expected": difference.expected.to_string(), "actual": difference.actual_text()})
     }).collect::<Vec<_>>()});
     let (expected, actual) = if differences.is_empty() {
-        (with(description, &summary(expected)), text!("as expected"))
+        (whole, text!("{owner} is as expected"))
     } else {
-        (with(description, &side(|d| d.expected.as_str().into()).en), side(|d| d.actual.clone()))
+        (
+            first_facts(differences.iter().flat_map(wanted).collect()),
+            first_facts(differences.iter().map(found).collect()),
+        )
     };
     let total = leaves.max(1);
     let held = total - u32::try_from(differences.len()).unwrap_or(total).min(total);

@@ -65,17 +65,6 @@ pub(super) fn labels(object: &Value) -> BTreeMap<String, String> {
     BTreeMap::deserialize(&object["metadata"]["labels"]).unwrap_or_default()
 }
 
-/// Refers to a stored object by its kind, namespace and name.
-pub(super) fn reference_to(object: &Value) -> ObjectRef {
-    let text = |value: &Value| value.as_str().map(str::to_owned);
-    ObjectRef {
-        kind: text(&object["kind"]).unwrap_or_default(),
-        name: text(&object["metadata"]["name"]),
-        namespace: text(&object["metadata"]["namespace"]).filter(|namespace| namespace != "default"),
-        ..ObjectRef::default()
-    }
-}
-
 /// Whether `path` is this field or lies below it.
 pub(super) fn covers(field: &str, path: &str) -> bool {
     path.strip_prefix(field).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))

@@ -5,12 +5,10 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::words::{Words, sentences};
 use crate::run::verbs::Validator;
 use crate::syntax::template::plain_text;
 use crate::text::{Text, text};
-
-/// Maximum length of a text in a report, in characters.
-const SHOWN_MAX: usize = 200;
 
 /// `{contains: started, excludes: error}`: all conditions must hold.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -51,22 +49,40 @@ impl TextMatch {
                 .is_none_or(|pattern| compile(pattern).is_ok_and(|regex| regex.is_match(found)))
     }
 
-    /// For example `contains "started", does not contain "error"`.
-    pub(super) fn description(&self) -> Text {
+    /// For example `the log contains "started"`.
+    pub(super) fn expected(&self, subject: &Text) -> Text {
         let quote = |value: &Option<Value>| value.as_ref().map(|value| Value::from(plain_text(value)));
         let conditions = [
-            quote(&self.equals).map(|whole| text!("is {whole}")),
-            quote(&self.contains).map(|part| text!("contains {part}")),
-            quote(&self.excludes).map(|part| text!("does not contain {part}")),
-            self.matches.as_ref().map(|pattern| text!("matches {pattern}")),
+            quote(&self.equals).map(|shown| text!("{subject} is {shown}")),
+            quote(&self.contains).map(|shown| text!("{subject} contains {shown}")),
+            quote(&self.excludes).map(|shown| text!("{subject} does not contain {shown}")),
+            self.matches.as_ref().map(|pattern| text!("{subject} matches the regular expression {pattern}")),
         ];
-        Text::joined(conditions.iter().flatten(), ", ")
+        sentences(conditions.into_iter().flatten())
     }
 
-    /// The part of a text that a report shows: a line that is not allowed, or else the whole text.
-    pub(super) fn relevant<'a>(&self, found: &'a str) -> &'a str {
+    /// States what a text is like: a line that is not allowed, or its only line. A table or a longer text is not quoted.
+    pub(super) fn found(&self, subject: &Text, found: &str, words: Words<'_>) -> Text {
+        let lines = Vec::from_iter(found.trim().lines());
         let excluded = self.excludes.as_ref().map(plain_text);
-        excluded.and_then(|part| found.lines().find(|line| line.contains(&part))).unwrap_or(found)
+        if let Some(line) = excluded.and_then(|part| lines.iter().find(|line| line.contains(&part))) {
+            let line = Vec::from_iter(line.split_whitespace()).join(" ");
+            return text!("{subject} contains {shown}", shown = words.quoted(&line));
+        }
+        match lines[..] {
+            [] => text!("{subject} is empty"),
+            [line] if !line.contains("   ") && !line.contains('\t') => {
+                text!("{subject} is {shown}", shown = words.quoted(line))
+            }
+            _ if self.holds(found) => {
+                text!("{subject} has {count} line" | "{subject} has {count} lines", count = lines.len())
+            }
+            _ => text!(
+                "{subject} has {count} line, but not the expected text"
+                    | "{subject} has {count} lines, but not the expected text",
+                count = lines.len()
+            ),
+        }
     }
 
     pub(super) fn validate(&self, at: &str, validator: &mut Validator<'_>) {
@@ -84,23 +100,10 @@ fn compile(pattern: &str) -> Result<Regex, regex::Error> {
     RegexBuilder::new(pattern).multi_line(true).crlf(true).build()
 }
 
-/// Quotes a text on one line, with its control characters escaped. Of a long text, only both ends are kept.
-pub(super) fn excerpt(text: &str) -> Text {
-    let text = text.trim();
-    if text.is_empty() {
-        return text!("empty");
-    }
-    let head = text.char_indices().nth(SHOWN_MAX / 2).map(|(end, _)| end);
-    let tail = text.char_indices().nth_back(SHOWN_MAX / 2).map(|(start, _)| start);
-    Text::plain(match head.zip(tail).filter(|(head, tail)| head < tail) {
-        Some((head, tail)) => format!("{:?} … {:?}", &text[..head], &text[tail..]),
-        None => format!("{text:?}"),
-    })
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::files::variants::Secrets;
 
     #[track_caller]
     fn check(conditions: &str, found: &str, expected: bool) {
@@ -120,13 +123,13 @@ mod tests {
     }
 
     #[test]
-    fn an_excerpt_is_one_short_line_without_control_characters() {
-        assert_eq!(excerpt("a\n\u{1b}[2J가\n").en, r#""a\n\u{1b}[2J가""#);
-        assert_eq!(excerpt(" \n").en, "empty");
-        let long = excerpt(&format!("first{}last", "가".repeat(5000))).en;
-        assert!(
-            long.starts_with("\"first") && long.ends_with("last\"") && long.chars().count() < 220,
-            "{long}"
-        );
+    fn a_table_is_not_quoted() {
+        let conditions: TextMatch = serde_yaml::from_str("{contains: web, excludes: db}").unwrap();
+        let secrets = Secrets::default();
+        let found = |text: &str| conditions.found(&"it".into(), text, Words::for_tests(&secrets)).en;
+        assert_eq!(found("NAME    STATE\n"), "it has 1 line, but not the expected text");
+        assert_eq!(found("NAME    STATE\ndb      Running\n"), r#"it contains "db Running""#);
+        assert_eq!(found("none\n"), r#"it is "none""#);
+        assert_eq!(found(" \n"), "it is empty");
     }
 }

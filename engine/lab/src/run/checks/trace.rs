@@ -16,10 +16,12 @@ use labkit_sim::{Record, RecordId};
 
 use super::compare::compare;
 use super::request_info::is_dry_run;
+use super::words::Words;
 use crate::files::variants::Secrets;
 use crate::run::clients::GRADER;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input};
+use crate::syntax::template::plain_text;
 use crate::text::{Text, text};
 
 /// `trace: {order: [{from: scheduler/0, kind: POST, text: /binding}, {to: kubelet/worker1, kind: MODIFIED}]}`
@@ -125,13 +127,22 @@ impl CheckVerb for TraceCheck {
             let line = |entry: &TimelineEntry| {
                 secrets.found(&format!("{} → {}: {}", entry.from, entry.to, entry.text))
             };
-            let missing = self.order.get(matched.len()).map(|pattern| pattern.description(secrets));
-            let order: Vec<Text> = self.order.iter().map(|pattern| pattern.description(secrets)).collect();
-            let expected = Text::joined(&order, " → ");
-            let actual = match (missing, matched.last()) {
-                (None, _) => text!("in that order"),
-                (Some(missing), None) => text!("no {missing}"),
-                (Some(missing), Some(last)) => text!("no {missing} after {last}", last = line(last)),
+            let words = Words::new(run, secrets);
+            let expected = match &self.order[..] {
+                [only] => text!("there is a {message}", message = only.description(words)),
+                [first, last] => text!(
+                    "there is a {first}, and then a {last}",
+                    first = first.description(words),
+                    last = last.description(words)
+                ),
+                _ => text!("{total} messages are sent in the order of the task"),
+            };
+            let actual = match self.order.get(matched.len()).map(|pattern| pattern.description(words)) {
+                None => expected.clone(),
+                Some(missing) if held == 0 => text!("there is no {missing}"),
+                Some(missing) => {
+                    text!("the sequence stops after message {held} of {total}: no {missing} follows")
+                }
             };
             let evidence = json!({"met": matched.iter().map(|entry| json!({"id": entry.id, "atMs": entry.at_ms, "line": line(entry)})).collect::<Vec<_>>()});
             CheckResult { held, total, expected, actual, error: None, evidence: evidence.into() }
@@ -162,20 +173,27 @@ impl MessagePattern {
         self.to.as_deref() == Some(client) && self.kind.as_deref().is_none_or(is_event)
     }
 
-    fn description(&self, secrets: &Secrets) -> Text {
-        let masked = |value: &Option<String>| value.as_ref().map(|value| secrets.written(value));
-        let mut message = masked(&self.kind).map_or_else(|| text!("message"), Text::plain);
-        if let Some(from) = masked(&self.from) {
+    /// For example `POST request from scheduler/0 that mentions "/binding"`.
+    fn description(&self, words: Words<'_>) -> Text {
+        let written = |value: &Option<String>| value.as_deref().map(|value| words.written(value));
+        let mut message = match self.kind.as_deref() {
+            None => text!("message"),
+            Some(verb @ ("GET" | "POST" | "PUT" | "PATCH" | "DELETE")) => text!("{verb} request"),
+            Some(kind @ ("ADDED" | "MODIFIED" | "DELETED")) => text!("watch event {kind}"),
+            Some(kind) => text!("message of the type {kind}", kind = words.written(kind)),
+        };
+        if let Some(from) = written(&self.from) {
             message = text!("{message} from {from}");
         }
-        if let Some(to) = masked(&self.to) {
+        if let Some(to) = written(&self.to) {
             message = text!("{message} to {to}");
         }
-        if let Some(part) = masked(&self.text) {
-            message = text!("{message} with {part}");
+        if let Some(part) = written(&self.text) {
+            message = text!("{message} that mentions \"{part}\"");
         }
-        if let Some(fields) = &self.fields {
-            message = message.map(|message| format!("{message} {}", secrets.written(&fields.to_string())));
+        for (field, value) in self.fields.iter().filter_map(Value::as_object).flatten() {
+            let clauses = text!("whose {field} is {value}", value = words.written(&plain_text(value)));
+            message = text!("{objects} {clauses}", objects = message);
         }
         message
     }

@@ -9,7 +9,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::selection::{Selection, covers, differences, reference_to};
+use super::selection::{Selection, covers, differences};
+use super::words::{Words, first_facts};
 use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::state::store::{REGISTRY, Through, by_key, current};
@@ -51,9 +52,6 @@ const IGNORED: [&str; 3] = [
 /// The prefix of the taints that follow from a node's state.
 const STATE_TAINTS: &str = "node.kubernetes.io/";
 
-/// Maximum number of changes that a result describes.
-const SHOWN_MAX: usize = 3;
-
 impl CheckVerb for UnchangedCheck {
     fn input(&self) -> Input {
         Input::Store
@@ -61,20 +59,11 @@ impl CheckVerb for UnchangedCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let expected = text!("The objects are as they were at the start of the task.");
-            match self.changes(run, secrets) {
-                Err(error) => CheckResult::failed(expected, error),
-                Ok(changes) if changes.is_empty() => {
-                    CheckResult::one(true, expected, text!("Nothing has changed."))
-                }
-                Ok(mut changes) => {
-                    let count = changes.len().saturating_sub(SHOWN_MAX);
-                    changes.truncate(SHOWN_MAX);
-                    changes.extend((count > 0).then(|| {
-                        text!("{count} more object has changed." | "{count} more objects have changed.")
-                    }));
-                    CheckResult::one(false, expected, Text::joined(&changes, " "))
-                }
+            // The title says what must stay.
+            match self.changes(run, Words::new(run, secrets)) {
+                Err(error) => CheckResult::failed("", error),
+                Ok(changes) if changes.is_empty() => CheckResult::one(true, "", text!("nothing has changed")),
+                Ok(changes) => CheckResult::one(false, "", first_facts(changes)),
             }
         })
     }
@@ -91,7 +80,7 @@ impl CheckVerb for UnchangedCheck {
 
 impl UnchangedCheck {
     /// Describes each forbidden change in a sentence.
-    fn changes(&self, run: &Run, secrets: &Secrets) -> Result<Vec<Text>, Text> {
+    fn changes(&self, run: &Run, words: Words<'_>) -> Result<Vec<Text>, Text> {
         let (before, after) = (run.store.at_start()?, by_key(current(&run.cluster, REGISTRY)?));
         let writes = run.store.writes();
         let counted =
@@ -100,12 +89,12 @@ impl UnchangedCheck {
         let change = |key| {
             let [before, after] =
                 [before.get(key), after.get(key)].map(|kv| kv.map(|kv| run.store.decode(kv)));
-            self.change(before.as_deref(), after.as_deref(), secrets)
+            self.change(before.as_deref(), after.as_deref(), words)
         };
         Ok(keys.into_iter().filter_map(change).collect())
     }
 
-    fn change(&self, before: Option<&Value>, after: Option<&Value>, secrets: &Secrets) -> Option<Text> {
+    fn change(&self, before: Option<&Value>, after: Option<&Value>, words: Words<'_>) -> Option<Text> {
         // An encrypted object cannot be compared.
         let is_readable = [before, after].into_iter().flatten().all(|object| object["kind"].is_string());
         let known = before.or(after).filter(|_| is_readable)?;
@@ -123,24 +112,24 @@ impl UnchangedCheck {
                     .iter()
                     .any(|of| of.matches(known) && of.fields.iter().any(|field| is_protected(field)))
         };
-        let object = secrets.found(&reference_to(known).description());
+        let object = words.object(known);
         let (before, after) = match (before, after) {
-            (None, _) => return (self.nothing_added && must_exist()).then(|| text!("{object} is new.")),
+            (None, _) => return (self.nothing_added && must_exist()).then(|| text!("{object} is new")),
             (Some(before), None) => {
                 let was_leaving = !before["metadata"]["deletionTimestamp"].is_null();
-                return (!was_leaving && must_exist()).then(|| text!("{object} was deleted."));
+                return (!was_leaving && must_exist()).then(|| text!("{object} was deleted"));
             }
             (Some(before), Some(after)) => (without_state_taints(before), without_state_taints(after)),
         };
         let mut paths = differences(&before, &after);
         paths.retain(|path| is_compared(path) && is_protected(path));
         if paths.contains(UID) {
-            Some(text!("{object} was deleted and created again."))
+            Some(text!("{object} was deleted and created again"))
         } else if paths.contains(DELETION) {
-            Some(text!("{object} is being deleted."))
+            Some(words.fact(&object, DELETION, after.pointer("/metadata/deletionTimestamp")))
         } else {
-            let field = secrets.found(paths.first()?);
-            Some(text!("In {object}, {field} has changed."))
+            let field = words.field(&object, paths.first()?);
+            Some(text!("{field} has changed"))
         }
     }
 }

@@ -10,8 +10,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::count::{expected, missing_number, within};
+use super::count::{missing_number, there_are, within};
 use super::request_info::RequestInfo;
+use super::words::Words;
 use crate::files::variants::Secrets;
 use crate::results::report::FaultReport;
 use crate::run::state::Run;
@@ -70,9 +71,10 @@ impl CheckVerb for WroteCheck {
         Input::ComponentMessages
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, _: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let description = expected(self.is, self.at_least, self.at_most, &self.description());
+            let what = |is_plural: bool| self.description(run, Words::new(run, secrets), is_plural);
+            let description = there_are(self.is, self.at_least, self.at_most, what);
             // The writer and the period may depend on a fault that has not been injected yet, so all writes are kept.
             let add = |writes: &mut Vec<Write>, record: &Record| writes.extend(accepted_write(record));
             let writes = match run.trace_folds().fold(self, add, |writes| self.select(run, writes)) {
@@ -82,7 +84,8 @@ impl CheckVerb for WroteCheck {
             let count = writes.len() as u64;
             let holds = within(count, self.is, self.at_least, self.at_most);
             let evidence = json!({"writes": writes.iter().take(SHOWN_MAX).collect::<Vec<_>>()});
-            CheckResult::one(holds, description, count.to_string()).with_evidence(evidence)
+            CheckResult::one(holds, description, there_are(Some(count), None, None, what))
+                .with_evidence(evidence)
         })
     }
 
@@ -104,14 +107,18 @@ impl CheckVerb for WroteCheck {
 }
 
 impl WroteCheck {
-    /// For example `writes by scheduler/0 since the task began`.
-    fn description(&self) -> Text {
-        let by = &self.by;
-        let since = match self.since.as_str() {
-            TASK => text!("the start of the task"),
-            moment => Text::plain(moment),
+    /// For example `API writes by scheduler/0 since the task began`.
+    fn description(&self, run: &Run, words: Words<'_>, is_plural: bool) -> Text {
+        let by = match self.writer(run) {
+            Ok(writer) => words.written(&writer),
+            Err(_) => text!("the target of the fault"),
         };
-        text!("writes by {by} since {since}")
+        let writes = if is_plural { text!("API writes by {by}") } else { text!("API write by {by}") };
+        match self.since.strip_prefix("faults.").map(|fault| fault.split_once('.').ok_or(fault)) {
+            None => text!("{things} since the task began", things = writes),
+            Some(Ok((id, _))) => text!("{writes} since the fault {id} was healed"),
+            Some(Err(id)) => text!("{writes} since the fault {id} was injected"),
+        }
     }
 
     /// Returns the requests of the writes that the check counts.

@@ -140,6 +140,13 @@ impl Recorder {
         self.changed();
     }
 
+    /// Whether a step was recorded in the current task.
+    pub fn has_step_in_task(&self) -> bool {
+        let recording = self.locked();
+        let last = recording.tasks.last().zip(recording.order.last());
+        last.is_some_and(|(task, step)| *step >= (task.began, task.after))
+    }
+
     /// Counts an action that cannot be expressed as a step.
     fn record_unsupported(&self, action: &str) {
         self.omit(action, false);

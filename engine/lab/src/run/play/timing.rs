@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use jiff::Timestamp;
 use tokio::task::AbortHandle;
 use tokio::time::Instant;
 
@@ -12,7 +13,7 @@ use crate::files::lab::Task;
 use crate::run::checks::{Check, Timing};
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, Input};
-use crate::text::text;
+use crate::text::{Text, text};
 
 /// How often [`follow_trace`] looks at the trace, and the number of new records after which it evaluates the checks. The
 /// trace keeps 200,000.
@@ -28,6 +29,11 @@ pub(crate) struct Judgement {
     pub result: CheckResult,
     pub passed: bool,
     pub at: Duration,
+    pub task_began: Timestamp,
+    /// The time since the start of the task, if a check that must hold for some time was violated.
+    pub violated_after: Option<Duration>,
+    /// The author's sentence about a failure.
+    pub sentence: Option<Text>,
 }
 
 /// Evaluates a check in the background until its verdict is final. Used for `throughout` and `sometime`, and for `always`
@@ -46,8 +52,10 @@ pub(crate) async fn judge(run: &Arc<Run>, check: &Check) -> Judgement {
     match check.timing() {
         Timing::AtTheEnd | Timing::Throughout | Timing::Sometime => evaluate_once(run, check).await,
         Timing::Eventually(span) => evaluate_until(run, check, span.0, true).await,
-        Timing::Always(span) => evaluate_until(run, check, span.0, false).await,
-        Timing::Never(span) => negated(evaluate_until(run, check, span.0, true).await),
+        Timing::Always(span) => lasting(run, check, evaluate_until(run, check, span.0, false).await).await,
+        Timing::Never(span) => {
+            lasting(run, check, negated(evaluate_until(run, check, span.0, true).await)).await
+        }
     }
 }
 
@@ -86,11 +94,16 @@ pub(crate) fn watch(run: &Arc<Run>, check: &Check) -> Watch {
     let verdict = Arc::new(Mutex::new(None));
     let component = run.component().clone();
     let (run, check, slot) = (run.clone(), check.clone(), verdict.clone());
+    let is_negated = matches!(check.timing(), Timing::Never(_));
+    let ends_when_it_holds = is_negated || check.timing() == Timing::Sometime;
     let task = component.spawn(async move {
-        let ends_when_it_holds = matches!(check.timing(), Timing::Never(_) | Timing::Sometime);
         let judged = evaluate_until(&run, &check, Duration::MAX, ends_when_it_holds).await;
-        let passed = judged.passed != matches!(check.timing(), Timing::Never(_));
-        *slot.lock().expect("the lock is not poisoned") = Some(Judgement { passed, ..judged });
+        let passed = judged.passed != is_negated;
+        let judged = Judgement { passed, violated_after: Some(time_in_task(&run, &judged)), ..judged };
+        // The violation counts at once. Its sentence may have to wait for the API server.
+        *slot.lock().expect("the lock is not poisoned") = Some(judged.clone());
+        let judged = lasting(&run, &check, judged).await;
+        *slot.lock().expect("the lock is not poisoned") = Some(judged);
     });
     Watch { verdict, _task: Arc::new(AbortOnDrop(task.abort_handle())) }
 }
@@ -135,8 +148,23 @@ async fn evaluate_until(run: &Arc<Run>, check: &Check, at_most: Duration, holds:
     }
 }
 
-fn judgement(run: &Run, result: CheckResult) -> Judgement {
-    Judgement { passed: result.holds(), at: run.now(), result }
+pub(crate) fn judgement(run: &Run, result: CheckResult) -> Judgement {
+    let (passed, at, task_began) = (result.holds(), run.now(), run.task_start_date());
+    Judgement { result, passed, at, task_began, violated_after: None, sentence: None }
+}
+
+/// Adds the time and the author's sentence to the violation of a check that had to hold for some time.
+async fn lasting(run: &Run, check: &Check, judged: Judgement) -> Judgement {
+    if judged.passed {
+        return judged;
+    }
+    let violated_after = Some(time_in_task(run, &judged));
+    let sentence = check.sentence(run, &judged.result).await;
+    Judgement { violated_after, sentence, ..judged }
+}
+
+fn time_in_task(run: &Run, judged: &Judgement) -> Duration {
+    judged.at.saturating_sub(run.task_start().at)
 }
 
 impl Watch {
@@ -155,7 +183,7 @@ impl Drop for AbortOnDrop {
 /// Inverts the verdict and the expected value of a `never` check, which must not hold.
 fn negated(judged: Judgement) -> Judgement {
     let expected = &judged.result.expected;
-    let expected = text!("never: {expected}");
+    let expected = text!("this is never true: {expected}");
     let result = CheckResult { expected, ..judged.result };
-    Judgement { result, passed: !judged.passed, at: judged.at }
+    Judgement { result, passed: !judged.passed, ..judged }
 }

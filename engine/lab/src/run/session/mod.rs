@@ -222,6 +222,13 @@ impl Session {
         !(state.failed.is_empty() && state.passed.is_empty())
     }
 
+    /// Whether the student has done something in the current task, or has answered one of its questions.
+    pub fn was_attempted(&self) -> bool {
+        let mut questions = self.task().checks.iter().filter_map(|check| check.answer.as_ref());
+        self.inner.recorder.has_step_in_task()
+            || questions.any(|question| self.inner.run.answered(&question.id).is_some())
+    }
+
     /// Records that a report has shown this hint of the current task below its check, so that it is not given again.
     pub fn mark_hint_shown(&self, hint: &Text) {
         let index = self.task().hints.iter().position(|own| own.text() == *hint);

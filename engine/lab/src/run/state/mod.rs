@@ -220,6 +220,11 @@ impl Run {
         self.locked().began.clone()
     }
 
+    /// The date on the cluster's clock at which the task began.
+    pub fn task_start_date(&self) -> jiff::Timestamp {
+        self.cluster.world().clock().date_at(self.task_start().at)
+    }
+
     /// API client for steps. It appears as `kubectl` in the trace.
     pub fn kubectl(&self) -> Result<Client, Text> {
         self.cluster.kubectl(KUBECTL).ok_or_else(no_api_server)

@@ -9,6 +9,7 @@ use serde_json::Value;
 use super::validator::Validator;
 use crate::files::variants::Secrets;
 use crate::run::checks::MessagePattern;
+use crate::run::checks::words::{Words, sentences};
 use crate::run::state::Run;
 use crate::syntax::objects::ObjectRef;
 use crate::text::{Text, text};
@@ -48,7 +49,7 @@ impl CheckResult {
     pub fn failed(expected: impl Into<Text>, error: impl Into<Text>) -> CheckResult {
         CheckResult {
             error: Some(error.into()),
-            ..CheckResult::one(false, expected, text!("could not be evaluated"))
+            ..CheckResult::one(false, expected, text!("labkit could not check this"))
         }
     }
 
@@ -59,8 +60,8 @@ impl CheckResult {
         CheckResult {
             held: conditions.iter().map(|condition| condition.held).sum(),
             total: conditions.iter().map(|condition| condition.total).sum(),
-            expected: Text::joined(shown.iter().map(|condition| &condition.expected), "; "),
-            actual: Text::joined(shown.iter().map(|condition| &condition.actual), "; "),
+            expected: sentences(shown.iter().map(|condition| condition.expected.clone())),
+            actual: sentences(shown.iter().map(|condition| condition.actual.clone())),
             error: conditions.iter().find_map(|condition| condition.error.clone()),
             evidence: Arc::default(),
         }
@@ -92,12 +93,13 @@ pub(crate) enum Input {
 pub(crate) trait CheckVerb: Send + Sync {
     fn input(&self) -> Input;
 
-    /// Every name and value in `actual` must pass through `secrets`. The caller hides the rest of the result.
+    /// `expected` and `actual` are sentences. Every name and value in `actual` must pass through `secrets`, which
+    /// [`Words`] does. The caller hides the rest of the result.
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult>;
 
     /// Returns a more detailed `actual` for a result that fails the check. It is computed only for a report, whereas
-    /// `evaluate` runs after every change in the cluster.
-    fn explain(&self, _result: &CheckResult, _secrets: &Secrets) -> Option<Text> {
+    /// `evaluate` runs after every change in the cluster. For a student, it also replaces the result's error.
+    fn explain(&self, _result: &CheckResult, _words: Words<'_>) -> Option<Text> {
         None
     }
 

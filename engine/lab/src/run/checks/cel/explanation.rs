@@ -4,50 +4,46 @@
 use serde_json::Value;
 
 use super::findings::{Finding, Scope};
-use super::values::{condition, event, is_write, statement};
-use crate::files::variants::{MASK, Secrets};
+use crate::run::checks::words::{FACTS_MAX, Words, first_facts, is_condition, is_event};
 use crate::run::state::Variables;
 use crate::syntax::cel::Condition;
 use crate::syntax::template::plain_text;
 use crate::text::{Text, text};
-
-/// Maximum number of values in an explanation.
-const FINDINGS_MAX: usize = 4;
 
 /// Returns the values because of which a condition is not `wanted`, or `None` if it reads none.
 pub(super) fn explain(
     condition: &Condition,
     variables: &Variables,
     wanted: bool,
-    secrets: &Secrets,
+    words: Words<'_>,
 ) -> Option<Text> {
     let evaluation = condition.cel.expression().trace(variables)?;
-    let reader = Reader { condition, variables, secrets };
+    let reader = Reader { condition, variables, words };
     let is_name = |path: &[Value]| reader.is_name(path);
     let findings = Scope::new(&is_name).why(&evaluation, wanted);
     let mut stated: Vec<Text> = Vec::new();
     for finding in findings {
         let statement = match finding {
             Finding::Read(path) => reader.state(path).filter(|statement| !stated.contains(statement)),
-            Finding::Kept(0) => Some(text!("none of them meets the condition")),
-            Finding::Kept(1) => Some(text!("one of them meets the condition")),
-            Finding::Kept(count) => Some(text!("{count} of them meet the condition")),
+            Finding::Kept(0) => Some(text!("none of them is as the task requires")),
+            Finding::Kept(count) => Some(text!(
+                "{count} of them is as the task requires" | "{count} of them are as the task requires"
+            )),
         };
         // A count needs the list that it refers to.
         stated.extend(statement.filter(|_| matches!(finding, Finding::Read(_)) || !stated.is_empty()));
-        if stated.len() > FINDINGS_MAX {
-            stated[FINDINGS_MAX] = Text::plain("…");
+        if stated.len() > FACTS_MAX {
             break;
         }
     }
-    (!stated.is_empty()).then(|| Text::joined(&stated, "; "))
+    (!stated.is_empty()).then(|| first_facts(stated))
 }
 
-/// Reads the values at paths. Each name, key and value is masked as it is read.
+/// Reads the values at paths.
 struct Reader<'a> {
     condition: &'a Condition,
     variables: &'a Variables,
-    secrets: &'a Secrets,
+    words: Words<'a>,
 }
 
 impl Reader<'_> {
@@ -65,79 +61,99 @@ impl Reader<'_> {
         let Some(item) = self.value(&path[..=index]) else { return false };
         match Vec::from_iter(path[index + 1..].iter().filter_map(Value::as_str))[..] {
             ["name"] | ["metadata", "name"] => true,
-            ["type"] => condition(item).is_some(),
-            ["reason" | "message" | "involvedObject", ..] => event(item).is_some(),
+            ["type"] => is_condition(item),
+            ["reason" | "message" | "involvedObject", ..] => is_event(item),
             _ => false,
         }
     }
 
-    /// States the value at a path: `Pod web: spec.containers[name=web].image is "nginx"`.
+    /// States the value at a path: `the image of container web in Pod shop is "nginx"`.
     fn state(&self, path: &[Value]) -> Option<Text> {
-        let variable = path.first()?.as_str()?;
-        let (root, object) = (self.variables.get(variable)?, self.condition.objects.get(variable));
-        let is_etcd = variable == "etcd" && object.is_none();
-        let mut owner = match object {
-            Some(object) => Some(named(self.secrets.written(&object.description()))),
-            None => is_etcd.then(|| Text::plain("etcd")),
-        };
-        match (&owner, root) {
-            (Some(object), Value::Null) => return Some(text!("{object} does not exist")),
-            (Some(objects), Value::Array(items)) if items.is_empty() => return Some(text!("no {objects}")),
-            _ if is_etcd
-                && path.get(1).is_some_and(|key| key == "leader")
-                && root["leader"]["name"] == "" =>
-            {
-                return Some(text!("etcd has no leader"));
-            }
-            _ => {}
+        let (words, variable) = (self.words, path.first()?.as_str()?);
+        let root = self.variables.get(variable)?;
+        if let Some(of) = self.condition.objects.get(variable) {
+            return Some(match root {
+                Value::Null => words.census(of, &[]),
+                Value::Array(items) if items.is_empty() || path.len() == 1 => words.census(of, items),
+                _ => self.state_field(words.selection(of, false), path, 1),
+            });
         }
-        let mut field = if owner.is_some() { String::new() } else { variable.to_owned() };
-        for (end, key) in path.iter().enumerate().skip(1) {
+        // The key is not named: finding it may be the task.
+        let (count, is_history) =
+            (root.as_array().map_or(0, Vec::len), self.condition.history.contains_key(variable));
+        if is_history || variable == "requests" {
+            let Some(number) = path.get(1).and_then(Value::as_u64).map(|index| index + 1) else {
+                return Some(if is_history {
+                    text!("the key in etcd has {count} write" | "the key in etcd has {count} writes")
+                } else {
+                    text!("the audit log has {count} request" | "the audit log has {count} requests")
+                });
+            };
+            let owner = if is_history {
+                text!("write {number} to the key in etcd")
+            } else {
+                text!("request {number} in the audit log")
+            };
+            return Some(self.state_field(owner, path, 2));
+        }
+        let id = path.get(1).and_then(Value::as_str);
+        let is_set = id.is_some_and(|id| !root[id].is_null());
+        Some(match (variable, id) {
+            ("etcd", Some("leader")) if root["leader"]["name"] == "" => text!("etcd has no leader"),
+            ("etcd", Some("leader")) => {
+                text!(
+                    "the leader of etcd is {leader}",
+                    leader = words.found(&plain_text(&root["leader"]["name"]))
+                )
+            }
+            ("etcd", _) => self.state_field("etcd".into(), path, 1),
+            ("answers", Some(id)) if is_set => words.statement(&text!("your answer to `{id}`"), root.get(id)),
+            ("answers", Some(id)) => text!("the question `{id}` has no answer"),
+            ("faults", Some(id)) if is_set => self.state_field(text!("the fault {id}"), path, 2),
+            ("faults", Some(id)) => text!("the fault {id} has not been injected"),
+            ("load", Some(id)) if is_set => self.state_field(text!("the load {id}"), path, 2),
+            ("load", Some(id)) => text!("the load {id} was never started"),
+            ("elapsed", _) => {
+                words.statement(&text!("the number of seconds since the task began"), Some(root))
+            }
+            _ => return None,
+        })
+    }
+
+    /// States the value at a path whose first `start` keys lead to `owner`. An object or a member on the way becomes the
+    /// owner, because a reader knows it without its list.
+    fn state_field(&self, mut owner: Text, path: &[Value], start: usize) -> Text {
+        let (words, mut field) = (self.words, String::new());
+        let mut object = self.value(&path[..start]).unwrap_or(&Value::Null);
+        for (end, key) in path.iter().enumerate().skip(start) {
             let Some(index) = key.as_u64() else {
                 field.extend((!field.is_empty()).then_some('.'));
-                field += &self.secrets.written(&plain_text(key));
+                field += &plain_text(key);
                 continue;
             };
-            let item = self.secrets.found_in(self.value(&path[..=end]).unwrap_or(&Value::Null));
-            let next = path.get(end + 1).and_then(Value::as_str);
-            let name = item["name"].as_str();
-            if let Some(own) = owner_of(&item, index, &field, is_etcd) {
-                (owner, field) = (Some(own), String::new());
-            } else if let (Some(state), Some("type" | "status" | "reason")) = (condition(&item), next) {
-                let owner = owner.unwrap_or_else(|| Text::plain(field));
-                return Some(text!("{owner} has the condition {state}"));
+            let item = self.value(&path[..=end]).unwrap_or(&Value::Null);
+            let (next, name) = (path.get(end + 1).and_then(Value::as_str), item["name"].as_str());
+            if item["kind"].is_string() && item["metadata"]["name"].is_string() {
+                (owner, object, field) = (words.object(item), item, String::new());
+            } else if let Some(name) = name.filter(|_| path[0] == "etcd" && field == "members") {
+                (owner, field) = (text!("etcd member {name}", name = words.found(name)), String::new());
+            } else if is_condition(item) && matches!(next, Some("type" | "status" | "reason")) {
+                let trouble = words.trouble(object).filter(|_| item["type"] == "Ready");
+                return trouble.unwrap_or_else(|| words.condition(&owner, item));
             } else if let Some(name) = name.filter(|_| next != Some("name")) {
                 field += &format!("[name={name}]");
             } else {
                 field += &format!("[{index}]");
             }
         }
-        let parts = [owner, (!field.is_empty()).then(|| Text::plain(field))];
-        let value = self.value(path).map(|value| self.secrets.found_in(value));
-        Some(statement(&Text::joined(parts.iter().flatten(), ": "), value.as_ref()))
-    }
-}
-
-/// Returns the name of an item that a reader knows without its list, such as `Pod web`.
-fn owner_of(item: &Value, index: u64, list: &str, is_etcd: bool) -> Option<Text> {
-    if let Some(event) = event(item) {
-        return Some(Text::plain(format!("Event {event}")));
-    }
-    if is_write(item) {
-        let number = index + 1;
-        return Some(text!("write {number} to {list}"));
-    }
-    if let Some(name) = item["name"].as_str().filter(|_| is_etcd) {
-        return Some(text!("etcd member {name}"));
-    }
-    Some(named(format!("{} {}", item["kind"].as_str()?, item["metadata"]["name"].as_str()?)))
-}
-
-/// Turns `Pod ***` into words.
-fn named(object: String) -> Text {
-    match object.split_once(' ') {
-        Some((kind, MASK)) => text!("{kind} (name not shown)"),
-        _ => Text::plain(object),
+        // For these fields, the health of the object says more than their value.
+        let is_health = match field.as_str() {
+            "status.phase" => object["status"]["phase"] != "Running",
+            "metadata.deletionTimestamp" => object["metadata"]["deletionTimestamp"].is_string(),
+            _ => false,
+        };
+        let trouble = words.trouble(object).filter(|_| is_health);
+        trouble.unwrap_or_else(|| words.fact(&owner, &field, self.value(path)))
     }
 }
 
@@ -146,6 +162,10 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::files::variants::Secrets;
+
+    const PODS: &str = "Pod a is not ready, with the reason ContainersNotReady; \
+        Pod b is not ready, with the status Pending; in all, there are 2 Pods";
 
     #[track_caller]
     fn check(source: &str, expected: &str) {
@@ -175,14 +195,15 @@ mod tests {
             "color": [{"revision": 7, "version": 1, "value": "blue"}],
             "events": [event("Started", "a"), event("Pulling", "b")],
         });
-        let condition = json!({"cel": source, "objects": {
+        let condition = json!({"cel": source, "history": {"color": "color"}, "objects": {
             "web": {"kind": "Pod", "name": "a"}, "gone": {"kind": "Pod", "name": "c"},
             "pods": {"kind": "Pod"}, "none": {"kind": "Pod", "labelSelector": "app=db"}, "events": {"kind": "Event"},
         }});
         let (condition, variables) =
             (serde_json::from_value(condition).unwrap(), serde_json::from_value(variables).unwrap());
+        let secrets = Secrets::default();
         assert_eq!(
-            explain(&condition, &variables, true, &Secrets::default()).unwrap_or_default().en,
+            explain(&condition, &variables, true, Words::for_tests(&secrets)).unwrap_or_default().en,
             expected
         );
     }
@@ -191,17 +212,17 @@ mod tests {
     fn only_the_values_of_the_failing_condition_are_stated() {
         check(
             "web != null && web.spec.containers[1].image == 'web.x' && etcd.term > 5",
-            r#"Pod a: spec.containers[name=web].image is "nginx:1.19""#,
+            r#"the image of container web in Pod a is "nginx:1.19""#,
         );
-        check("etcd.term > 5 || has(web.spec.nodeName)", "etcd: term is 2; Pod a: spec.nodeName is not set");
-        check("!(etcd.term == 2 || etcd.term == 3)", "etcd: term is 2");
         check(
-            "web.metadata.?labels['tier'].orValue('') == 'back'",
-            r#"Pod a: metadata.labels.tier is "front""#,
+            "etcd.term > 5 || has(web.spec.nodeName)",
+            "the term of etcd is 2; Pod a is not assigned to a node",
         );
+        check("!(etcd.term == 2 || etcd.term == 3)", "the term of etcd is 2");
+        check("web.metadata.?labels['tier'].orValue('') == 'back'", r#"the label tier of Pod a is "front""#);
         check(
             "size(web.metadata.labels) == 1",
-            r#"Pod a: metadata.labels has app.kubernetes.io/name: "web", tier: "front""#,
+            r#"the list of labels of Pod a contains app.kubernetes.io/name: "web", tier: "front""#,
         );
         check("1 == 2", "");
     }
@@ -210,36 +231,42 @@ mod tests {
     fn missing_objects_are_named() {
         check("gone.spec.replicas == 3", "Pod c does not exist");
         check("web == null", "Pod a exists");
-        check("none.exists(p, p.status.phase == 'Running')", "no Pods -l app=db");
+        check("none.exists(p, p.status.phase == 'Running')", "there are no Pods whose label app is db");
     }
 
     #[test]
     fn events_are_named_by_their_reason_and_object() {
-        check("events.exists(e, e.reason == 'Started' && e.count > 7)", "Event Started (Pod a): count is 1");
-        check("events.exists(e, e.involvedObject.name == 'c')", "Events: Started (Pod a), Pulling (Pod b)");
+        check(
+            "events.exists(e, e.reason == 'Started' && e.count > 7)",
+            "the field count of the Event Started about Pod a is 1",
+        );
+        check(
+            "events.exists(e, e.involvedObject.name == 'c')",
+            "there are 2 Events: Started (Pod a), Pulling (Pod b)",
+        );
     }
 
     #[test]
     fn loops_are_explained_by_their_items() {
-        check("[web.status].all(s, s.phase == 'Failed')", r#"Pod a: status.phase is "Running""#);
-        check("pods.all(p, p.status.phase == 'Running')", r#"Pod b: status.phase is "Pending""#);
-        check("!pods.exists(p, p.status.phase == 'Running')", r#"Pod a: status.phase is "Running""#);
+        check("[web.status].all(s, s.phase == 'Failed')", "Pod a is in the phase Running");
+        check("pods.all(p, p.status.phase == 'Running')", "Pod b is not ready, with the status Pending");
+        check("!pods.exists(p, p.status.phase == 'Running')", "Pod a is in the phase Running");
         check(
             "pods.exists(p, p.status.phase == 'Running' && p.spec.containers.exists(c, c.name == 'web' && c.image == 'x'))",
-            r#"Pod a: spec.containers[name=web].image is "nginx:1.19""#,
+            r#"the image of container web in Pod a is "nginx:1.19""#,
         );
         check(
             "web.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')",
-            "Pod a has the condition Ready: False (ContainersNotReady)",
+            "Pod a is not ready, with the reason ContainersNotReady",
         );
         check(
             "pods.filter(p, p.status.phase == 'Running').size() == 2",
-            "Pods: a (Running), b (Pending); one of them meets the condition",
+            &format!("{PODS}; 1 of them is as the task requires"),
         );
-        check("pods.exists(p, p.metadata.name == 'c')", "Pods: a (Running), b (Pending)");
+        check("pods.exists(p, p.metadata.name == 'c')", PODS);
         check(
             "pods.map(p, p.status.phase) == []",
-            r#"Pod a: status.phase is "Running"; Pod b: status.phase is "Pending""#,
+            "Pod a is in the phase Running; Pod b is not ready, with the status Pending",
         );
     }
 
@@ -249,23 +276,26 @@ mod tests {
             "[web.spec.antiAffinity.filter(r, r.topologyKey == 'hostname'),
               web.spec.?topologySpreadConstraints.orValue([]).filter(r, r.topologyKey == 'zone' && r.maxSkew == 1)
              ].all(rules, rules.exists(r, has(r.labelSelector)))",
-            "Pod a: spec.topologySpreadConstraints[0].maxSkew is 2",
+            "the field maxSkew of entry 1 under topologySpreadConstraints in Pod a is 2",
         );
         check(
             "(1 == 2 ? none : pods).all(p, p.status.phase == 'Running')",
-            r#"Pod b: status.phase is "Pending""#,
+            "Pod b is not ready, with the status Pending",
         );
         check(
             "1 == 2 ? gone != null : pods.filter(p, true)[1].status.phase == ''",
-            r#"Pod b: status.phase is "Pending""#,
+            "Pod b is not ready, with the status Pending",
         );
     }
 
     #[test]
     fn the_state_of_etcd_is_put_into_words() {
         check("etcd.leader.name != ''", "etcd has no leader");
-        check("etcd.members.all(m, m.running)", "etcd member etcd1: running is false");
-        check("color.exists(write, write.value == 'red')", r#"write 1 to color: value is "blue""#);
-        check("color.size() == 2", "writes to the key: 1");
+        check("etcd.members.all(m, m.running)", "etcd member etcd1 is not running");
+        check(
+            "color.exists(write, write.value == 'red')",
+            r#"the value of write 1 to the key in etcd is "blue""#,
+        );
+        check("color.size() == 2", "the key in etcd has 1 write");
     }
 }

@@ -1,11 +1,9 @@
 //! `cel`: evaluates a CEL expression, which must be true.
 //!
 //! - `findings`: finds the values that made an expression fail. `explanation`: puts them into words.
-//! - `values`: formats values for a report.
 
 mod explanation;
 mod findings;
-mod values;
 
 use std::sync::Arc;
 
@@ -14,14 +12,13 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-pub(super) use self::values::condition;
-use self::values::name_values;
+use super::words::Words;
 use crate::files::variants::Secrets;
 use crate::run::state::{Run, Variables};
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::syntax::cel::{Condition, not_a_boolean};
 use crate::syntax::objects::ObjectRef;
-use crate::text::Text;
+use crate::text::{Text, text};
 
 /// `cel: "size(etcd.members) == 3"`
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -48,14 +45,14 @@ impl CheckVerb for CelCheck {
                 Ok(variables) => variables,
                 Err(error) => return CheckResult::failed(expected, error),
             };
-            run.cel_results
-                .get_or_judge((expected, secrets), variables, |variables| self.judge(variables, secrets))
+            run.cel_results.get_or_judge((expected, secrets), variables, |variables| self.judge(variables))
         })
     }
 
-    fn explain(&self, result: &CheckResult, secrets: &Secrets) -> Option<Text> {
+    fn explain(&self, result: &CheckResult, words: Words<'_>) -> Option<Text> {
         let variables = result.evidence.as_object()?.clone().into_iter().collect();
-        explanation::explain(&self.0, &variables, !result.holds(), secrets)
+        let explanation = explanation::explain(&self.0, &variables, !result.holds(), words);
+        Some(explanation.unwrap_or_else(|| result.actual.clone()))
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
@@ -64,14 +61,15 @@ impl CheckVerb for CelCheck {
 }
 
 impl CelCheck {
-    fn judge(&self, variables: Variables, secrets: &Secrets) -> CheckResult {
+    fn judge(&self, variables: Variables) -> CheckResult {
         let expected = self.0.cel.source();
         let (holds, error) = match self.0.cel.eval(&variables) {
             Ok(Value::Bool(holds)) => (holds, None),
             Ok(other) => return CheckResult::failed(expected, not_a_boolean(&other)),
             Err(error) => (false, Some(Text::plain(error.to_string()))),
         };
-        CheckResult { error, ..CheckResult::one(holds, expected, secrets.found(&name_values(&variables))) }
+        let actual = if holds { text!("the condition is met") } else { text!("the condition is not met") };
+        CheckResult { error, ..CheckResult::one(holds, expected, actual) }
             .with_evidence(variables.into_iter().collect())
     }
 }
