@@ -81,7 +81,7 @@ pub(crate) async fn carry_out<T: Send + 'static>(
     finish: impl FnOnce(TrialCheck, Outcome) -> futures::future::BoxFuture<'static, T> + Send + 'static,
 ) -> Option<T> {
     let (world, mut trial) = (run.cluster.world(), trial.clone());
-    trial.checks.iter_mut().for_each(|check| check.secrets = secrets.clone());
+    trial.checks.iter_mut().for_each(|check| (check.secrets, check.is_in_trial) = (secrets.clone(), true));
     let body = |world| {
         async move {
             let outcome = play(&world, &start, &trial).await;

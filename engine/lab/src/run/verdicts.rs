@@ -125,7 +125,7 @@ fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
     let (sentence, advice) = if check.answer.is_some() { (None, sentence) } else { (sentence, None) };
     let found = sentence.or(explanation).unwrap_or(result.actual);
     let actual = match violated_after.filter(|_| !passed) {
-        Some(after) => violated(after, &found),
+        Some(after) => violated(after, check.is_in_trial, &found),
         None => found,
     };
     let result = check.secrets.hide(CheckResult { actual, error, ..result });

@@ -5,6 +5,7 @@ mod bad_input;
 mod containers;
 mod copies;
 mod course;
+mod deeds;
 mod digests;
 mod identities;
 mod kubectl;
@@ -20,6 +21,7 @@ mod store;
 mod task_setup;
 mod templates;
 mod timing;
+mod trials;
 mod variants;
 mod verbs;
 

@@ -173,7 +173,7 @@ impl ChangedCheck {
             && has(&self.to, after)
             && (fields.peek().is_none() || {
                 let paths = differences(before, after);
-                fields.any(|field| paths.iter().any(|path| covers(field, path) || covers(path, field)))
+                fields.any(|field| paths.keys().any(|path| covers(field, path) || covers(path, field)))
             })
     }
 

@@ -109,6 +109,8 @@ verbs! {
         /// Whether the report is for the lab's author, who also sees expressions and commands.
         #[serde(skip)]
         pub is_revealed: bool,
+        #[serde(skip)]
+        pub is_in_trial: bool,
     }
     verbs {
         /// Checks the fields of an object, or that it does not exist.

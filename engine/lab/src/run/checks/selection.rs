@@ -70,31 +70,38 @@ pub(super) fn covers(field: &str, path: &str) -> bool {
     path.strip_prefix(field).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }
 
-/// Returns the paths of the values that differ, without list indexes.
-pub(super) fn differences(before: &Value, after: &Value) -> BTreeSet<String> {
-    let mut found = BTreeSet::new();
-    collect_differences("", before, after, &mut found);
+/// Returns the paths of the values that differ. A path such as `containers.image` maps to one that names the item:
+/// `containers[name=web].image`.
+pub(super) fn differences(before: &Value, after: &Value) -> BTreeMap<String, String> {
+    let mut found = BTreeMap::new();
+    collect_differences(("", ""), before, after, &mut found);
     found
 }
 
-fn collect_differences(path: &str, before: &Value, after: &Value, found: &mut BTreeSet<String>) {
+fn collect_differences(
+    (path, exact): (&str, &str),
+    before: &Value,
+    after: &Value,
+    found: &mut BTreeMap<String, String>,
+) {
     let is_map = |value: &Value| value.is_object() || value.is_null();
     match (before, after) {
         _ if before == after => {}
         _ if is_map(before) && is_map(after) => {
             let names = [before, after].into_iter().filter_map(Value::as_object).flat_map(Map::keys);
             for name in names.collect::<BTreeSet<_>>() {
-                let path = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
-                collect_differences(&path, &before[name], &after[name], found);
+                let below =
+                    |path: &str| if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
+                collect_differences((&below(path), &below(exact)), &before[name], &after[name], found);
             }
         }
         (Value::Array(before), Value::Array(after)) if before.len() == after.len() => {
-            before
-                .iter()
-                .zip(after)
-                .for_each(|(before, after)| collect_differences(path, before, after, found));
+            for (index, (before, after)) in before.iter().zip(after).enumerate() {
+                let item = before["name"].as_str().map_or(index.to_string(), |name| format!("name={name}"));
+                collect_differences((path, &format!("{exact}[{item}]")), before, after, found);
+            }
         }
-        _ => drop(found.insert(path.to_owned())),
+        _ => drop(found.insert(path.to_owned(), exact.to_owned())),
     }
 }
 
@@ -106,7 +113,7 @@ mod tests {
 
     #[track_caller]
     fn check(before: Value, after: Value, expected: &str) {
-        assert_eq!(Vec::from_iter(differences(&before, &after)).join(" "), expected);
+        assert_eq!(Vec::from_iter(differences(&before, &after).into_keys()).join(" "), expected);
     }
 
     #[test]

@@ -122,13 +122,13 @@ impl UnchangedCheck {
             (Some(before), Some(after)) => (without_state_taints(before), without_state_taints(after)),
         };
         let mut paths = differences(&before, &after);
-        paths.retain(|path| is_compared(path) && is_protected(path));
-        if paths.contains(UID) {
+        paths.retain(|path, _| is_compared(path) && is_protected(path));
+        if paths.contains_key(UID) {
             Some(text!("{object} was deleted and created again"))
-        } else if paths.contains(DELETION) {
+        } else if paths.contains_key(DELETION) {
             Some(words.fact(&object, DELETION, after.pointer("/metadata/deletionTimestamp")))
         } else {
-            let field = words.field(&object, paths.first()?);
+            let field = words.field(&object, paths.values().next()?);
             Some(text!("{field} has changed"))
         }
     }

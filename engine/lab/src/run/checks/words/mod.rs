@@ -68,8 +68,13 @@ fn since(sentence: Text, seconds_into_task: Option<i64>) -> Text {
 }
 
 /// Says when a check that had to hold for some time was violated.
-pub(crate) fn violated(after: Duration, found: &Text) -> Text {
-    text!("this failed {time} into the task. At that moment: {found}", time = duration(after.as_secs()))
+pub(crate) fn violated(after: Duration, is_in_trial: bool, found: &Text) -> Text {
+    let time = duration(after.as_secs());
+    if is_in_trial {
+        text!("{time} into the trial, {found}")
+    } else {
+        text!("this failed {time} into the task. At that moment: {found}")
+    }
 }
 
 fn duration(seconds: u64) -> String {

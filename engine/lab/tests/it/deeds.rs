@@ -1,0 +1,150 @@
+//! The checks for deeds and rules: `changed`, `unchanged`, `available`, `sometime` and `while`.
+
+use crate::{grade_solution, task};
+
+const STORE: &str = "{etcd: {members: 3}, apiServer: {}, scheduler: {}}";
+const MAPS: &str = "
+  - kubectl: create configmap prices --from-literal=coffee=1
+  - kubectl: create configmap menu --from-literal=a=1";
+
+const NODES: &str =
+    "{etcd: {members: 1}, apiServer: {}, controllerManager: {}, scheduler: {}, nodes: {count: 2}}";
+const WEB: &str = "
+  - kubectl: create deployment web --image=nginx --replicas=2
+  - wait: 10s";
+
+/// Grades the steps. Each check must pass, or else fail with this sentence.
+#[track_caller]
+fn check(cluster: &str, setup: &str, steps: &[&str], checks: &[(&str, Option<&str>)]) {
+    let steps: String = steps.iter().map(|step| format!("\n  - {step}")).collect();
+    let report = grade_solution(
+        cluster,
+        setup,
+        &task(&Vec::from_iter(checks.iter().map(|(check, _)| *check))),
+        &steps,
+    );
+    assert!(report.steps.iter().all(|step| step.error.is_none()), "{:?}", report.steps);
+    for ((_, found), (check, expected)) in report.checks().zip(checks) {
+        assert_eq!((found.points == 0).then_some(found.actual.as_str()), *expected, "{check}");
+    }
+}
+
+#[test]
+fn only_a_stored_write_is_a_change() {
+    let steps = [
+        "kubectl: get configmap prices",
+        r#"kubectl: patch configmap prices --dry-run=server -p '{"data":{"coffee":"2"}}'"#,
+        "kubectl: label configmap prices seen=yes",
+        r#"kubectl: patch configmap menu -p '{"data":{"a":"2"}}'"#,
+        "kubectl: delete configmap menu",
+    ];
+    let unchanged = "nobody has changed the key coffee in ConfigMap prices since the task began";
+    check(
+        STORE,
+        MAPS,
+        &steps,
+        &[
+            ("changed: {of: {kind: ConfigMap, name: prices}, field: data.coffee}", Some(unchanged)),
+            ("changed: {of: {kind: ConfigMap, name: prices}, through: api, is: 1}", None),
+            ("changed: {of: {kind: ConfigMap}, from: {data: {a: '1'}}, to: {data: {a: '2'}}}", None),
+            ("changed: {of: {kind: ConfigMap, name: menu}, how: deleted}", None),
+            ("changed: {of: {kind: ConfigMap, name: menu}, how: created, is: 0}", None),
+        ],
+    );
+}
+
+#[test]
+fn a_change_has_a_way_and_a_situation() {
+    let steps = [
+        "etcdctl: del /registry/configmaps/default/menu",
+        "fault: {id: nap, pause: scheduler/0}",
+        "etcdctl: put early 1",
+        "kubectl: create configmap brief",
+        "wait: 1s",
+        "kubectl: delete configmap brief",
+        "heal: nap",
+        "etcdctl: put late 1",
+        "kubectl: create configmap lasting",
+    ];
+    let late = "this has not happened while the scheduler was down; the key late was created directly in etcd, 1s into the task";
+    check(
+        STORE,
+        MAPS,
+        &steps,
+        &[
+            ("changed: {of: {kind: ConfigMap, name: menu}, through: etcd}", None),
+            (
+                "changed: {of: {kind: ConfigMap, name: menu}, through: api}",
+                Some("ConfigMap menu was deleted directly in etcd, 0s into the task"),
+            ),
+            ("changed: {key: early, to: {value: '1'}, while: {fault: pause, on: scheduler}}", None),
+            ("changed: {key: late, while: {down: scheduler}}", Some(late)),
+            ("requests: {verb: create, client: KUBECTL, while: {down: scheduler}, is: 1}", None),
+            ("sometime: task, resource: {of: {kind: ConfigMap, name: brief}}", None),
+            (
+                "sometime: task, while: {down: scheduler}, resource: {of: {kind: ConfigMap, name: lasting}}",
+                Some("this has not happened while the scheduler was down"),
+            ),
+            (
+                "throughout: task, while: {down: scheduler}, resource: {of: {kind: ConfigMap, name: lasting}, absent: true}",
+                None,
+            ),
+        ],
+    );
+}
+
+#[test]
+fn unchanged_allows_exceptions_and_what_was_taken_back() {
+    let steps = [
+        "kubectl: label configmap prices oops=1",
+        "kubectl: label configmap prices oops-",
+        "kubectl: annotate configmap prices note=hello",
+        "kubectl: delete configmap menu",
+        "kubectl: create configmap menu --from-literal=a=1",
+        "kubectl: create configmap notes",
+    ];
+    check(
+        STORE,
+        MAPS,
+        &steps,
+        &[
+            ("unchanged: {}", Some("ConfigMap menu was deleted and created again")),
+            ("unchanged: {except: [{kind: ConfigMap, name: menu, fields: [metadata.uid]}]}", None),
+            ("unchanged: {of: [{kind: ConfigMap, fields: [data]}]}", None),
+            (
+                "unchanged: {except: [{kind: ConfigMap, name: menu}], nothingAdded: true}",
+                Some("ConfigMap notes is new"),
+            ),
+        ],
+    );
+}
+
+#[test]
+fn a_restart_is_neither_a_change_nor_an_outage() {
+    let checks = |rule, outage| {
+        [
+            ("unchanged: {}", rule),
+            ("throughout: task, available: {of: {kind: Deployment, name: web}}", outage),
+        ]
+    };
+    check(NODES, WEB, &["kubectl: rollout restart deployment web", "wait: 30s"], &checks(None, None));
+    let steps = [
+        "wait: 5s",
+        "kubectl: set image deployment/web nginx=httpd",
+        "kubectl: delete pods --all --wait=false",
+    ];
+    let rule = "the image of container nginx in Deployment web has changed";
+    let report = grade_solution(
+        NODES,
+        WEB,
+        &task(&checks(None, None).map(|(check, _)| check)),
+        &steps.map(|step| format!("\n  - {step}")).concat(),
+    );
+    let actual: Vec<&str> = report.checks().map(|(_, check)| check.actual.as_str()).collect();
+    assert_eq!(actual[0], rule);
+    assert!(
+        actual[1].starts_with("this failed 5s into the task")
+            && actual[1].ends_with("Deployment web has no ready pod"),
+        "{actual:?}"
+    );
+}
