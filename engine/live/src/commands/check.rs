@@ -114,7 +114,7 @@ fn wrapped(screen: &Screen, style: Style, text: impl Localize) -> Vec<String> {
 }
 
 /// Wraps a text with an indent. In the first line, `head` takes the place of the indent.
-fn hanging(screen: &Screen, head: &str, indent: &str, text: impl Localize) -> Vec<String> {
+pub(super) fn hanging(screen: &Screen, head: &str, indent: &str, text: impl Localize) -> Vec<String> {
     let text = screen.wrap(indent, text).join("\n");
     format!("{head}{}", text.trim_start()).lines().map(str::to_owned).collect()
 }
@@ -181,7 +181,12 @@ fn is_open(check: &CheckView) -> bool {
 }
 
 /// Returns the line of a check and, if `explains` is set, what is missing. The hint is omitted once the task is over.
-fn check_lines(screen: &Screen, check: &CheckView, explains: bool, is_task_over: bool) -> Vec<String> {
+pub(super) fn check_lines(
+    screen: &Screen,
+    check: &CheckView,
+    explains: bool,
+    is_task_over: bool,
+) -> Vec<String> {
     let language = screen.language;
     let (mark, style, word) = match status_label(check) {
         (_, Style::Yellow, _) if is_task_over => ("-", Style::Dim, text!("not done")),
@@ -202,6 +207,18 @@ fn check_lines(screen: &Screen, check: &CheckView, explains: bool, is_task_over:
     if !is_open(check) || check.unanswered.is_some() || !explains {
         return lines;
     }
+    lines.extend(detail_rows(screen, check, !is_task_over));
+    if check.is_trial && !is_task_over {
+        let command = screen.paint(Style::Cyan, format!("labkit trial {}", check.id));
+        let text = text!("To see what happened, run {command}");
+        lines.extend(screen.wrap("    ", text));
+    }
+    lines
+}
+
+/// Returns what a check has expected and found.
+pub(super) fn detail_rows(screen: &Screen, check: &CheckView, shows_hint: bool) -> Vec<String> {
+    let (language, mut lines) = (screen.language, Vec::new());
     let [expected, actual, error, look] = row_labels();
     let hint = check.hint.as_ref().map(|hint| hint.for_language(language).to_owned());
     let (wanted, found) = check.expected_and_actual(language);
@@ -210,7 +227,7 @@ fn check_lines(screen: &Screen, check: &CheckView, explains: bool, is_task_over:
         (expected, shows.expected.then(|| wanted.to_owned())),
         (actual, shows.actual.then(|| found.to_owned())),
         (error, check.translations.error_in(language, check.error.as_deref()).map(str::to_owned)),
-        (look, hint.filter(|_| !is_task_over)),
+        (look, hint.filter(|_| shows_hint)),
     ];
     for (label, text) in rows {
         if let Some(text) = text.filter(|text| !text.is_empty()) {

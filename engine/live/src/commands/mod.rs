@@ -20,6 +20,7 @@ pub mod student;
 pub mod submit;
 pub mod task;
 pub mod timeline;
+pub mod trial;
 
 use clap::Subcommand;
 use labkit_lab::steps::Raft;
@@ -118,6 +119,17 @@ pub enum LabCommand {
         "labkit raft release",
     ]))]
     Raft(raft::RaftArguments),
+    /// Show what happened in a trial.
+    ///
+    /// A trial is a check that tries something in a second cluster, such as deleting a pod. This command shows its
+    /// steps, its results and its timeline. If no name is given and no trial of the current task has failed, it lists
+    /// the trials.
+    #[command(after_help = examples(&[
+        "labkit trial",
+        "labkit trial --list",
+        "labkit trial drain --component worker1",
+    ]))]
+    Trial(trial::TrialArguments),
     /// Explain a decision made in the running lab.
     ///
     /// `labkit explain schedule POD` shows how the scheduler chose a node. `labkit explain packet FROM TO:PORT` follows
@@ -235,6 +247,7 @@ pub async fn run(screen: &Screen, command: LabCommand, host: &dyn CommandHost) -
             });
             raft::run(screen, &*host.cluster(&arguments.selector), verb).await
         }
+        LabCommand::Trial(arguments) => trial::run(screen, &*host.lab(&arguments.selector), &arguments).await,
         LabCommand::Explain(arguments) => {
             explain::run(screen, &*host.cluster(&arguments.selector), arguments.verb).await
         }

@@ -69,7 +69,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, filter: &TimelineArguments) 
             "timeline": report.timeline, "warnings": report.warnings,
         }));
     } else {
-        print_text(screen, &report, filter, left_out);
+        print_text(screen, &report, &filter.messages(screen)?, left_out);
     }
     Ok(Exit::Passed)
 }
@@ -80,13 +80,43 @@ pub async fn report(
     lab: &dyn Client,
     filter: &TimelineArguments,
 ) -> Result<(Report, usize), Failure> {
-    let object = filter.object.as_deref().map(parse_object).transpose()?;
-    let query = Query { object, component: filter.component.clone() };
-    let mut report = lab.ask(requests::Timeline { query }).await?;
-    let limit = filter.limit.unwrap_or(if screen.is_terminal { MESSAGES_ON_TERMINAL } else { usize::MAX });
-    let left_out = report.timeline.len().saturating_sub(limit);
-    report.timeline.drain(..left_out);
+    let filter = filter.messages(screen)?;
+    let mut report = lab.ask(requests::Timeline { query: filter.query.clone() }).await?;
+    let left_out = filter.cut(&mut report.timeline);
     Ok((report, left_out))
+}
+
+impl TimelineArguments {
+    fn messages(&self, screen: &Screen) -> Result<MessageFilter, Failure> {
+        MessageFilter::parse(screen, self.object.as_deref(), self.component.as_deref(), self.limit)
+    }
+}
+
+/// The options --object, --component and --limit.
+pub(super) struct MessageFilter {
+    pub query: Query,
+    limit: usize,
+}
+
+impl MessageFilter {
+    pub fn parse(
+        screen: &Screen,
+        object: Option<&str>,
+        component: Option<&str>,
+        limit: Option<usize>,
+    ) -> Result<MessageFilter, Failure> {
+        let query =
+            Query { object: object.map(parse_object).transpose()?, component: component.map(str::to_owned) };
+        let limit = limit.unwrap_or(if screen.is_terminal { MESSAGES_ON_TERMINAL } else { usize::MAX });
+        Ok(MessageFilter { query, limit })
+    }
+
+    /// Removes the earlier messages that exceed the limit, and returns their number.
+    pub fn cut(&self, timeline: &mut Vec<TimelineEntry>) -> usize {
+        let left_out = timeline.len().saturating_sub(self.limit);
+        timeline.drain(..left_out);
+        left_out
+    }
 }
 
 fn parse_object(text: &str) -> Result<ObjectOrKey, Failure> {
@@ -106,7 +136,7 @@ enum Line<'a> {
     Gap(usize),
 }
 
-fn print_text(screen: &Screen, report: &Report, filter: &TimelineArguments, left_out: usize) {
+fn print_text(screen: &Screen, report: &Report, filter: &MessageFilter, left_out: usize) {
     let print_warnings =
         || report.warnings.iter().for_each(|warning| screen.print_prose(screen.paint(Style::Dim, warning)));
     if report.timeline.is_empty() {
@@ -119,6 +149,16 @@ fn print_text(screen: &Screen, report: &Report, filter: &TimelineArguments, left
     }
     let (lab, submission) = (&report.lab, &report.submission);
     screen.print_prose(screen.paint(Style::Bold, format!("{lab} ({submission})")));
+    print_messages(screen, report, filter, left_out);
+    screen.print("");
+    print_warnings();
+    let next =
+        text!("Filter with --object pod/web or --component scheduler, or view a revision with --at REV.");
+    screen.print_prose(screen.paint(Style::Dim, &next));
+}
+
+/// Prints the messages, faults and steps of a report. `left_out` is the number of earlier messages.
+pub(super) fn print_messages(screen: &Screen, report: &Report, filter: &MessageFilter, left_out: usize) {
     if left_out > 0 {
         let text = text!("… {left_out} earlier messages (use --limit N to show more)");
         screen.print_prose(screen.paint(Style::Dim, &text));
@@ -128,20 +168,11 @@ fn print_text(screen: &Screen, report: &Report, filter: &TimelineArguments, left
     for (at_ms, line) in &lines(report, filter, left_out > 0) {
         print_line(screen, *at_ms, line, columns);
     }
-    screen.print("");
-    print_warnings();
-    let next =
-        text!("Filter with --object pod/web or --component scheduler, or view a revision with --at REV.");
-    screen.print_prose(screen.paint(Style::Dim, &next));
 }
 
 /// Returns messages, faults and steps in order of time. If earlier messages are cut off, earlier faults and steps are
 /// omitted, too.
-fn lines<'a>(
-    report: &'a Report,
-    filter: &TimelineArguments,
-    from_first_message: bool,
-) -> Vec<(u64, Line<'a>)> {
+fn lines<'a>(report: &'a Report, filter: &MessageFilter, from_first_message: bool) -> Vec<(u64, Line<'a>)> {
     // The order of events at the same time: the id of the message, or of the last message before the event.
     let mut lines: Vec<((u64, u64, u8), Line<'a>)> = Vec::new();
     lines.extend(report.timeline.iter().map(|entry| ((entry.at_ms, entry.id, 0), Line::Message(entry))));
@@ -151,7 +182,7 @@ fn lines<'a>(
         let healed = fault.healed_ms.map(|healed| (healed, fault.healed_after, 2));
         lines.extend(healed.map(|healed| (healed, Line::FaultHealed(fault))));
     }
-    if filter.object.is_none() && filter.component.is_none() {
+    if filter.query == Query::default() {
         lines.extend(report.steps.iter().map(|step| ((step.at_ms, step.after, 1), Line::Step(step))));
         // The gaps count all messages, not only those that match the filter.
         let gaps = report.left_out.iter();

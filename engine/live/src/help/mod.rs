@@ -37,6 +37,7 @@ const GROUPS: &[(Heading, &[&str])] = &[
             "resume",
             "raft",
             "timeline",
+            "trial",
             "explain",
             "node",
             "kubectl",

@@ -136,7 +136,7 @@ fn task_view(live: &LiveLab, task: &Task, checks: &[CheckReport], begun: bool) -
     }
 }
 
-fn check_view(check: &Check, report: &CheckReport, has_open_question: bool) -> CheckView {
+pub(super) fn check_view(check: &Check, report: &CheckReport, has_open_question: bool) -> CheckView {
     // The value that a check has found may be the answer, such as the length of an outage.
     let hides_value = has_open_question
         && check.answer.is_none()
@@ -169,6 +169,7 @@ fn check_view(check: &Check, report: &CheckReport, has_open_question: bool) -> C
         hint: report.hint.clone(),
         question: check.answer.as_ref().map(|answer| answer.id.clone()),
         shows: Some(shows),
+        is_trial: check.trial.is_some(),
     }
 }
 

@@ -30,6 +30,10 @@ pub(super) fn permit(live: &LiveLab, request: &Request) -> Result<(), Failure> {
             Err(Failure::usage(text!("an exam has no hints"))
                 .next(text!("labkit task shows the current task")))
         }
+        Request::Trial(_) if !live.session.mode().shows_results() => {
+            Err(Failure::usage(text!("an exam shows no trials"))
+                .next(text!("labkit task shows the current task")))
+        }
         _ if request.has(Property::NeedsExamTime) && is_over() => {
             Err(Failure::failed(text!("the time for this exam is up"))
                 .next(text!("to submit the work that you did in time, run labkit submit")))

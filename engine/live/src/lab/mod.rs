@@ -15,6 +15,7 @@ mod student;
 mod submit;
 mod targets;
 mod tasks;
+mod trials;
 mod verbs;
 mod without_tasks;
 

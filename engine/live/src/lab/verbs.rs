@@ -10,6 +10,7 @@ use serde_json::Value;
 
 use super::{
     Events, LiveLab, checks, dashboard, exam, faults, files, inspection, replay, student, submit, tasks,
+    trials,
 };
 use crate::commands::clock::not_paused;
 use crate::failure::Failure;
@@ -36,6 +37,7 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
         }
         Request::CheckOnChange(it) => it.reply(checks::check_on_change(live, it.after).await?),
         Request::Task(it) => it.reply(tasks::text(live, it.task.as_deref(), it.commands).await?),
+        Request::Trial(it) => it.reply(trials::open(live, it).await?),
         Request::Hint(it) => it.reply(checks::hint(live).await),
         Request::Next(it) => it.reply(replay::with_lost_points(live, checks::next(live).await?).await?),
         Request::Answer(it) => it.reply(checks::answer(live, &it.id, it.value.clone()).await?),

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use labkit_cluster::TimelineEntry;
 use labkit_lab::report::Translations;
-use labkit_lab::{Language, Text, Verdict};
+use labkit_lab::{FaultReport, Language, StepReport, Text, TimelineGap, Verdict};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -223,6 +224,9 @@ pub struct CheckView {
     /// The values that explain a failure. A lab of an earlier version does not send this.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub shows: Option<ShownValues>,
+    /// Whether `labkit trial` can open the run of this check.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_trial: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -233,6 +237,10 @@ pub struct ShownValues {
 }
 
 impl CheckView {
+    pub(crate) fn is_failed_trial(&self) -> bool {
+        self.is_trial && matches!(self.verdict, Verdict::Failed | Verdict::NotYet)
+    }
+
     /// Returns the values to show if the check fails. For a lab of an earlier version, the title restates an expression
     /// or a command, and a hint replaces messages.
     pub(crate) fn shown_values(&self) -> ShownValues {
@@ -272,6 +280,41 @@ pub struct Question {
     /// Explains the tries that are left, and the cost of a wrong answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub limit: Option<Text>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Trials {
+    /// The trials of the tasks that have begun.
+    pub trials: Vec<CheckView>,
+    pub opened: Option<TrialView>,
+}
+
+/// The last run of a trial. Its times count from the first step.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct TrialView {
+    pub id: String,
+    pub title: Text,
+    pub does: Text,
+    /// Whether the trial ran in a new cluster instead of a copy.
+    pub is_fresh: bool,
+    pub steps: Vec<StepReport>,
+    pub checks: Vec<CheckView>,
+    /// The reason why `checks` is empty.
+    pub problem: Option<Text>,
+    #[cfg_attr(test, schemars(with = "Vec<Value>"))]
+    pub faults: Vec<FaultReport>,
+    #[cfg_attr(test, schemars(with = "Vec<Value>"))]
+    pub timeline: Vec<TimelineEntry>,
+    #[cfg_attr(test, schemars(with = "Vec<Value>"))]
+    pub left_out: Vec<TimelineGap>,
+    pub bugs: Vec<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(with = "Option<labkit_lab::picture::Picture>"))]
+    pub picture: Option<Value>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

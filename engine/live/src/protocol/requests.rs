@@ -85,6 +85,19 @@ requests! {
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         commands: bool,
     } -> replies::TaskText, NeedsTasks;
+    /// Lists the trials, and opens the one with this id, or else the first failed one of the current task.
+    "trial": Trial {
+        id: Option<String>,
+        /// Open no trial without an id.
+        #[serde(default)]
+        list: bool,
+        /// Without a query, the timeline is a summary.
+        #[cfg_attr(test, schemars(with = "Option<Value>"))]
+        query: Option<Query>,
+        /// Include the picture.
+        #[serde(default)]
+        picture: bool,
+    } -> replies::Trials, NeedsTasks;
     "hint": Hint {} -> replies::Hints, NeedsTasks;
     /// Ends the current task as it is and begins the next one.
     "next": Next {} -> CheckResults, NeedsTasks, NeedsExamTime, ShowsWarnings, ReportsOmissions;

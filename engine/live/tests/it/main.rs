@@ -14,4 +14,5 @@ mod replay;
 mod reset;
 mod student;
 mod tasks;
+mod trial;
 mod tries;

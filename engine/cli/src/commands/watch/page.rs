@@ -230,6 +230,7 @@ pub(super) mod tests {
             expects_messages: false,
             question: None,
             shows: None,
+            is_trial: false,
             actual: "nothing".to_owned(),
             translations: Default::default(),
             error: None,

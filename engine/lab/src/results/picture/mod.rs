@@ -34,7 +34,7 @@ pub use summary::{MessageGroup, Summary};
 pub use writes::{Writer, Writes};
 
 /// A run, or a part of it. `book/theme/picture/frames.js` reads its JSON.
-#[derive(Debug, Clone, Default, PartialEq, Serialize)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, JsonSchema)]
 pub struct Picture {
     /// The cluster before the first frame.
     pub scene: BTreeMap<String, Part>,

@@ -45,6 +45,7 @@ use crate::text::Text;
 use effort::Effort;
 use picture::LivePicture;
 pub use picture::NewFrames;
+pub use trial::OpenedTrial;
 
 /// A live lab. Clones share the same session.
 #[derive(Debug, Clone)]

@@ -1,62 +1,132 @@
-//! Opens the run of a trial for the student.
+//! Opens the run of a trial for the student. Nothing of a run is kept but its start, so this repeats it.
+
+use std::collections::BTreeSet;
 
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use serde_json::Value;
+use labkit_cluster::TimelineEntry;
 
 use super::Session;
+use crate::files::variants::Secrets;
+use crate::results::picture::{Extractor, MessageGroup, Picture, Selection, Sources, is_pictured_key};
 use crate::results::query::Query;
-use crate::results::report::{Report, TaskReport};
-use crate::run::checks::Check;
-use crate::run::grade::{complete_report, empty};
+use crate::results::report::{Report, TaskReport, timeline_excerpt};
+use crate::results::store_history::{self, READ_TIMEOUT};
+use crate::run::checks::{Check, TrialCheck};
+use crate::run::state::Run;
 use crate::run::trial::{Outcome, carry_out, last_start, stopped_unexpectedly};
-use crate::syntax::document::list_of;
-use crate::text::{Text, text};
+use crate::text::Text;
+
+/// Maximum number of lines in the summary of a timeline.
+const SUMMARY_LINES_MAX: usize = 50;
+
+/// Maximum number of frames for messages.
+const FRAMES_MAX: usize = 150;
+
+/// The run of a trial. Its times count from the first step.
+#[derive(Debug, Default)]
+pub struct OpenedTrial {
+    /// The steps, faults, messages and bugs, and one task with the trial's checks.
+    pub report: Report,
+    /// The reason why the checks have no verdicts.
+    pub problem: Option<Text>,
+    pub picture: Picture,
+}
 
 impl Session {
-    /// Repeats the last run of a trial, and returns a report of it with the messages that match `query`. `id` is that of
-    /// its check.
-    pub fn trial<'a>(&'a self, id: &'a str, query: Query) -> BoxFuture<'a, Result<Report, Text>> {
+    /// Repeats the last run of `trial`, which belongs to `check`. The report has the messages that match `query`, or a
+    /// summary if there is none.
+    pub fn trial<'a>(
+        &'a self,
+        check: &'a Check,
+        trial: &'a TrialCheck,
+        query: Option<Query>,
+    ) -> BoxFuture<'a, Result<OpenedTrial, Text>> {
         Box::pin(async move {
-            let run = &self.inner.run;
-            let (check, trial) = self.find_trial(id)?;
-            let mut report = empty(self.lab(), self.inner.seed, "trial");
-            let (id, title) = (check.id.clone(), Some(check.title.clone()));
-            let finish = move |_, Outcome { run, checks }| {
-                async move {
-                    report.warnings.extend(checks.as_ref().err().cloned());
-                    report.tasks = vec![TaskReport { id, title, checks: checks.unwrap_or_default() }];
-                    if let Some(run) = run {
-                        complete_report(&run, &mut report, Value::Null);
-                        report.timeline = query.select(
-                            &run.cluster.world().trace().since(run.picture_start()),
-                            &run.load_ids(),
-                            &report.faults,
-                            &Default::default(),
-                        );
-                    }
-                    report
-                }
-                .boxed()
-            };
-            let report = carry_out(run, last_start(run, trial)?, trial, &check.secrets, finish).await;
-            report.ok_or_else(stopped_unexpectedly)
+            let (run, hides_states) = (&self.inner.run, self.lab().hides_faults);
+            let finish = move |_: TrialCheck, outcome: Outcome| open(outcome, query, hides_states).boxed();
+            let start = last_start(run, trial)?;
+            let opened = carry_out(run, start, trial, &check.secrets, finish).await;
+            let mut opened = opened.ok_or_else(stopped_unexpectedly)?;
+            opened.count_from_first_step();
+            opened.mask(&check.secrets);
+            Ok(opened)
         })
     }
+}
 
-    /// Finds a trial of the tasks that have begun, the latest task first.
-    fn find_trial(&self, id: &str) -> Result<(&Check, &crate::run::checks::TrialCheck), Text> {
-        let begun = &self.lab().tasks[..=self.locked().task];
-        let trials = || {
-            begun
-                .iter()
-                .rev()
-                .flat_map(|task| &task.checks)
-                .filter_map(|check| Some((check, check.trial.as_ref()?)))
-        };
-        trials().find(|(check, _)| check.id == id).ok_or_else(|| {
-            let ids = list_of(trials().map(|(check, _)| check.id.as_str()));
-            text!("there is no trial `{id}`; available: {ids}")
-        })
+async fn open(outcome: Outcome, query: Option<Query>, hides_states: bool) -> OpenedTrial {
+    let mut opened = OpenedTrial::default();
+    match outcome.checks {
+        Ok(checks) => opened.report.tasks.push(TaskReport { id: String::new(), title: None, checks }),
+        Err(why) => opened.problem = Some(why),
+    }
+    if let Some(run) = outcome.run {
+        opened.picture = read_run(&run, &mut opened.report, query, hides_states).await;
+    }
+    opened
+}
+
+/// Completes the report with what has happened since the boot, and returns the picture of it.
+async fn read_run(run: &Run, report: &mut Report, query: Option<Query>, hides_states: bool) -> Picture {
+    let (world, start, loads, hidden) = (run.cluster.world(), run.booted(), run.load_ids(), BTreeSet::new());
+    (report.steps, report.faults, report.bugs) = (run.steps(), run.fault_reports(), world.bugs());
+    let (trace, states) = (world.trace().records(), run.cluster.state_changes(0));
+    let store = store_history::history_since(run, 0, is_pictured_key, READ_TIMEOUT).await;
+    let sources = Sources {
+        trace: &trace,
+        states: &states,
+        store: store.as_ref(),
+        faults: &report.faults,
+        loads: &loads,
+        start,
+        hidden: &hidden,
+    };
+    let excerpt = Extractor::live(hides_states).read(sources, &BTreeSet::new());
+    let records = &trace[trace.partition_point(|record| record.id <= start)..];
+    let (timeline, gaps) = match query {
+        None => (excerpt.summary(SUMMARY_LINES_MAX).groups.iter().map(line_of).collect(), Vec::new()),
+        Some(query) if query == Query::default() => timeline_excerpt(records, &loads, report),
+        Some(query) => (query.select(records, &loads, &report.faults, &hidden), Vec::new()),
+    };
+    (report.timeline, report.left_out) = (timeline, gaps);
+    excerpt.picture(&Selection::default(), FRAMES_MAX).unwrap_or_default()
+}
+
+fn line_of(group: &MessageGroup<'_>) -> TimelineEntry {
+    let text = match group.ids.len() {
+        1 => group.text.clone(),
+        count => format!("{} ×{count}", group.text),
+    };
+    TimelineEntry { text, ..group.first.clone() }
+}
+
+impl OpenedTrial {
+    /// The sentences of the checks count from the first step, too.
+    fn count_from_first_step(&mut self) {
+        let Report { steps, faults, timeline, left_out, .. } = &mut self.report;
+        let first = steps.first().map(|step| step.at_ms).or(timeline.first().map(|entry| entry.at_ms));
+        let shift = |at_ms: &mut u64| *at_ms = at_ms.saturating_sub(first.unwrap_or_default());
+        steps.iter_mut().map(|step| &mut step.at_ms).for_each(shift);
+        timeline.iter_mut().map(|entry| &mut entry.at_ms).for_each(shift);
+        left_out.iter_mut().flat_map(|gap| [&mut gap.from_ms, &mut gap.to_ms]).for_each(shift);
+        self.picture.frames.iter_mut().map(|frame| &mut frame.at_ms).for_each(shift);
+        for fault in faults {
+            shift(&mut fault.at_ms);
+            fault.healed_ms.iter_mut().for_each(shift);
+        }
+    }
+
+    /// Masks the secret variants in the steps and their errors. The messages stay as the cluster has sent them.
+    fn mask(&mut self, secrets: &Secrets) {
+        let found = |text: &Text| secrets.in_words(text.map(|text| secrets.found(text)));
+        let found_plain = |text: &str| found(&Text::plain(text)).en;
+        self.problem = self.problem.as_ref().map(found);
+        for step in &mut self.report.steps {
+            step.command = secrets.in_words(Text::plain(secrets.written(&step.command))).en;
+            step.output = found_plain(&step.output);
+            step.error = step.error.as_deref().map(found_plain);
+            step.localized_error = step.localized_error.as_ref().map(found);
+        }
     }
 }

@@ -1,0 +1,131 @@
+//! `labkit trial`: shows the run of a trial, or lists the trials.
+
+use clap::Args;
+use labkit_lab::{Query, Report, text};
+
+use super::check::{check_lines, detail_rows, hanging, status_label};
+use super::timeline::{MessageFilter, print_messages};
+use crate::arguments::LabSelector;
+use crate::failure::{Exit, Outcome};
+use crate::protocol::replies::{CheckView, TrialView};
+use crate::protocol::{Client, requests};
+use crate::screen::{Screen, Style};
+
+#[derive(Debug, Args)]
+pub struct TrialArguments {
+    /// The name of the trial [default: the first failed trial of the current task].
+    #[arg(value_name = "NAME")]
+    pub trial: Option<String>,
+    /// List the trials of the tasks that you have begun.
+    #[arg(long, conflicts_with_all = ["trial", "object", "component", "limit"])]
+    pub list: bool,
+    /// Show only messages about this object, such as pod/web. Use key/NAME for an etcd key.
+    #[arg(long, value_name = "KIND/NAME")]
+    pub object: Option<String>,
+    /// Show only messages to or from this component, such as scheduler, etcd1 or worker1.
+    #[arg(long, value_name = "NAME")]
+    pub component: Option<String>,
+    /// Show the last N messages instead of a summary.
+    #[arg(long, value_name = "N")]
+    pub limit: Option<usize>,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
+
+pub async fn run(screen: &Screen, lab: &dyn Client, arguments: &TrialArguments) -> Outcome {
+    let TrialArguments { object, component, limit, .. } = arguments;
+    let filter = MessageFilter::parse(screen, object.as_deref(), component.as_deref(), *limit)?;
+    let is_summary = !screen.json && limit.is_none() && filter.query == Query::default();
+    let query = (!is_summary).then(|| filter.query.clone());
+    let request =
+        requests::Trial { id: arguments.trial.clone(), list: arguments.list, query, picture: false };
+    let mut reply = lab.ask(request).await?;
+    let left_out = reply.opened.as_mut().map_or(0, |opened| filter.cut(&mut opened.timeline));
+    let has_bugs = reply.opened.as_ref().is_some_and(|opened| !opened.bugs.is_empty());
+    if screen.json {
+        screen.print_json(&reply);
+    } else if let Some(opened) = reply.opened {
+        print_result(screen, &opened);
+        print_timeline(screen, opened, &filter, left_out, is_summary);
+    } else {
+        print_list(screen, &reply.trials);
+    }
+    Ok(if has_bugs { Exit::Bug } else { Exit::Passed })
+}
+
+fn print_list(screen: &Screen, trials: &[CheckView]) {
+    if trials.is_empty() {
+        screen.print_prose(text!("The tasks that you have begun have no trials."));
+    }
+    for trial in trials {
+        screen.print_lines(check_lines(screen, trial, false, false));
+        screen.print(format!("    {}", screen.paint(Style::Cyan, format!("labkit trial {}", trial.id))));
+    }
+}
+
+/// Prints what was done and what followed.
+fn print_result(screen: &Screen, trial: &TrialView) {
+    screen.print_prose(screen.paint(Style::Bold, &trial.title));
+    let place = if trial.is_fresh {
+        text!("This trial ran in a new cluster. Your own cluster has not changed.")
+    } else {
+        text!("This trial ran in a copy of your cluster. Your own cluster has not changed.")
+    };
+    screen.print_prose(screen.paint(Style::Dim, &place));
+    screen.print("");
+    screen.print_prose(&trial.does);
+    for step in &trial.steps {
+        screen.print(format!("  {}", screen.paint(Style::Cyan, format!("$ {}", step.command.trim_end()))));
+        if let Some(error) = step.error_text() {
+            screen.print_indented("    ", error);
+        }
+    }
+    screen.print("");
+    for check in &trial.checks {
+        let (mark, style, _) = status_label(check);
+        screen.print_lines(hanging(
+            screen,
+            &format!("  {} ", screen.paint(style, mark)),
+            "    ",
+            &check.title,
+        ));
+        if !check.verdict.is_good() {
+            screen.print_lines(detail_rows(screen, check, true));
+        }
+    }
+    let bugs = trial.bugs.iter().map(|bug| text!("bug in labkit: {bug}"));
+    for problem in trial.problem.iter().cloned().chain(bugs) {
+        screen.print_lines(hanging(
+            screen,
+            &format!("  {} ", screen.paint(Style::Red, "✗")),
+            "    ",
+            problem,
+        ));
+    }
+}
+
+fn print_timeline(
+    screen: &Screen,
+    trial: TrialView,
+    filter: &MessageFilter,
+    left_out: usize,
+    is_summary: bool,
+) {
+    if is_summary && trial.timeline.is_empty() {
+        return;
+    }
+    screen.print("");
+    if trial.timeline.is_empty() && left_out == 0 {
+        screen.print_prose(text!("No messages of this trial match."));
+        return;
+    }
+    let TrialView { steps, faults, timeline, left_out: gaps, .. } = trial;
+    let report = Report { steps, faults, timeline, left_out: gaps, ..Report::default() };
+    print_messages(screen, &report, filter, left_out);
+    if is_summary {
+        let next =
+            text!("This is a summary. For more, add --object pod/web, --component scheduler or --limit 200.");
+        screen.print("");
+        screen.print_prose(screen.paint(Style::Dim, &next));
+    }
+}

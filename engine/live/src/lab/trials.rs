@@ -1,0 +1,84 @@
+//! Lists the trials of the tasks that have begun, and opens the run of one.
+
+use labkit_lab::checks::{Check, Ground, TrialCheck};
+use labkit_lab::session::OpenedTrial;
+use labkit_lab::{CheckReport, Text, Verdict, text};
+use serde_json::json;
+
+use super::{LiveLab, checks};
+use crate::failure::Failure;
+use crate::protocol::replies::{CheckView, TaskView, TrialView, Trials};
+use crate::protocol::requests;
+
+/// A trial of a task that has begun.
+struct Found<'a> {
+    task: &'a TaskView,
+    view: &'a CheckView,
+    check: &'a Check,
+    trial: &'a TrialCheck,
+}
+
+pub(super) async fn open(live: &LiveLab, request: &requests::Trial) -> Result<Trials, Failure> {
+    let lab = live.session.lab();
+    if lab.tasks.iter().flat_map(|task| &task.checks).all(|check| check.trial.is_none()) {
+        return Err(
+            Failure::usage(text!("this lab has no trials")).next(text!("labkit check shows your progress"))
+        );
+    }
+    let checked = live.with_host_timeout(checks::check(live, false)).await?;
+    let mut all: Vec<Found<'_>> = Vec::new();
+    for (written, task) in lab.tasks.iter().zip(&checked.tasks).filter(|(_, task)| task.begun) {
+        for (check, view) in written.checks.iter().zip(&task.checks) {
+            all.extend(check.trial.as_ref().map(|trial| Found { task, view, check, trial }));
+        }
+    }
+    let current = checked.current_task.map(|index| &checked.tasks[index].id);
+    let selected = match &request.id {
+        // Two tasks may use the same id.
+        Some(id) => Some(all.iter().rfind(|found| found.view.id == *id).ok_or_else(|| {
+            Failure::usage(text!("the tasks that you have begun have no trial `{id}`"))
+                .next(text!("labkit trial --list lists the trials"))
+        })?),
+        None if request.list => None,
+        None => all.iter().find(|found| Some(&found.task.id) == current && found.view.is_failed_trial()),
+    };
+    let opened = match selected {
+        Some(found) => Some(repeat(live, found, request).await?),
+        None => None,
+    };
+    Ok(Trials { trials: all.iter().map(|found| found.view.clone()).collect(), opened })
+}
+
+async fn repeat(live: &LiveLab, found: &Found<'_>, request: &requests::Trial) -> Result<TrialView, Failure> {
+    let Found { task, view, check, trial } = *found;
+    if view.verdict == Verdict::Skipped {
+        let awaited = task.checks.iter().filter(|it| check.after.contains(&it.id) && !it.verdict.is_good());
+        let titles = Vec::from_iter(awaited.map(|it| it.title.map(|title| format!("“{title}”"))));
+        let (id, titles) = (&view.id, Text::joined(&titles, ", "));
+        let failure = Failure::failed(text!("the trial `{id}` has not run, because it waits for {titles}"));
+        return Err(failure.next(text!("labkit check shows your progress")));
+    }
+    // The trial has its own clock, so it also runs while the lab is paused.
+    let OpenedTrial { report, problem, picture } =
+        live.session.trial(check, trial, request.query.clone()).await.map_err(Failure::failed)?;
+    let has_open_question = task.checks.iter().any(|it| it.question.is_some() && !it.verdict.is_good());
+    let final_view = |(check, report): (&Check, &CheckReport)| CheckView {
+        can_still_pass: false,
+        ..checks::check_view(check, report, has_open_question)
+    };
+    let checks = trial.checks.iter().zip(report.checks().map(|(_, check)| check)).map(final_view).collect();
+    Ok(TrialView {
+        id: view.id.clone(),
+        title: view.title.clone(),
+        does: trial.does.clone(),
+        is_fresh: trial.on == Some(Ground::Fresh),
+        checks,
+        problem,
+        steps: report.steps,
+        faults: report.faults,
+        timeline: report.timeline,
+        left_out: report.left_out,
+        bugs: report.bugs,
+        picture: request.picture.then(|| json!(picture)),
+    })
+}
