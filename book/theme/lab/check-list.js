@@ -23,8 +23,12 @@ const isUnfolded = new Map();
 /** @param {CheckView} check */
 const isMissing = (check) => ["failed", "notYet"].includes(check.verdict) && !check.unanswered;
 
-/** @param {TaskView} task @param {Question[]} questions @param {(command: string) => void} insert */
-export function checkList(task, questions, insert) {
+/**
+ * @param {Pick<TaskView, "id" | "checks">} task
+ * @param {Question[]} questions
+ * @param {{ insert: (command: string) => void, openTrial: (check: CheckView) => void }} [actions]
+ */
+export function checkList(task, questions, actions) {
   const first = task.checks.find(isMissing);
   const rows = task.checks.map((check) => {
     const verdict = verdictOf(check);
@@ -43,8 +47,9 @@ export function checkList(task, questions, insert) {
         sign,
       ),
       element("span", { class: "title" }, ...prose(localized(check.title))),
-      question && question.triesLeft !== 0
-        ? answerButton(question.id, insert)
+      actions && check.isTrial && isMissing(check) ? trialButton(check, actions.openTrial) : "",
+      actions && question && question.triesLeft !== 0
+        ? answerButton(question.id, actions.insert)
         : details
           ? foldButton(`${task.id}/${check.id}`, details, verdict === "failed")
           : "",
@@ -85,6 +90,14 @@ export function answerButton(question, insert) {
   const command = `labkit answer ${question} `;
   const made = button(t("Answer"), () => insert(command), "small quiet answer");
   made.title = made.value = command;
+  return made;
+}
+
+/** @param {CheckView} check @param {(check: CheckView) => void} open */
+function trialButton(check, open) {
+  const made = button(t("Open the trial"), () => open(check), "small quiet answer");
+  made.value = `labkit trial ${check.id}`;
+  made.ariaHasPopup = "dialog";
   return made;
 }
 

@@ -7,9 +7,10 @@ import { answerButton, checkList, verdictOf } from "./check-list.js";
 import { button, icon, prose } from "./controls.js";
 import { followChecks } from "./news.js";
 import { submit } from "./submit.js";
+import { showTrial } from "./trial.js";
 
 /** @import { Notices } from "./notices.js" */
-/** @import { CheckResults, Hints, TaskView } from "./protocol" */
+/** @import { CheckResults, CheckView, Hints, TaskView } from "./protocol" */
 /** @import { Session } from "./session.js" */
 
 export class Checks {
@@ -95,10 +96,22 @@ export class Checks {
     this.#meter.replaceChildren(...tasks.map(meterOf));
     const focused = this.#list.querySelector("button:focus")?.getAttribute("value");
     this.#list.replaceChildren(...this.#describe(results, task));
-    [...this.#list.querySelectorAll("button")].find(({ value }) => value === focused)?.focus({ preventScroll: true });
+    this.#findButton(focused)?.focus({ preventScroll: true });
     this.element.hidden = false;
     markText(tasks);
     if (!exam && this.#session.lab) recordProgress(this.#session.lab, points, pointsMax);
+  }
+
+  /** @param {string | null | undefined} wanted */
+  #findButton(wanted) {
+    return [...this.#list.querySelectorAll("button")].find(({ value }) => value === wanted);
+  }
+
+  /** @param {CheckView} check */
+  async #openTrial(check) {
+    await showTrial(this.#session, check);
+    // The list has been drawn again in the meantime, so the browser cannot return the focus.
+    (this.#findButton(`labkit trial ${check.id}`) ?? this.#body).focus();
   }
 
   /** @param {TaskView[]} tasks @param {TaskView | undefined} task */
@@ -126,7 +139,7 @@ export class Checks {
       return [
         ...lines,
         ...previousTask(tasks, tasks.indexOf(task)),
-        checkList(task, questions, this.#insert),
+        checkList(task, questions, { insert: this.#insert, openTrial: (check) => this.#openTrial(check) }),
         explanationOf(task),
       ];
     const rows = questions
