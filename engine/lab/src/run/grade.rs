@@ -292,7 +292,7 @@ async fn replay(run: &Arc<Run>, lab: &Lab, submission: &Submission, report: &mut
     };
     let mut observed = submission.observed.clone();
     observed.retain(|id, _| live(id));
-    run.observe(observed, submission.played.is_some());
+    run.observe(observed, submission.played.as_ref().map(|played| played.lab_version.clone()));
     for (question, tries) in submission.played.iter().flat_map(|played| &played.tries) {
         run.change_try_log(question, |log| log.recorded = tries.counted);
     }
@@ -323,6 +323,7 @@ async fn replay(run: &Arc<Run>, lab: &Lab, submission: &Submission, report: &mut
             if run.trusted { report.bugs.push(failure.en) } else { report.warnings.push(failure) }
         }
         report.tasks[index] = play_task(run, task, own, &submission.answers, end).await;
+        run.note_verdicts(index, &task.id, &report.tasks[index].checks);
         if let Some(PlayedTask { lasted, pause: Some(pause), .. }) =
             submission.played.as_ref().and_then(|played| played.tasks.get(index))
         {

@@ -51,7 +51,10 @@ pub(crate) async fn evaluate(run: &Arc<Run>, trial: &TrialCheck, secrets: &Secre
         let (fingerprint, at) = (fingerprint(), run.now());
         let start = match start(run) {
             Ok(start) => start,
-            Err(why) => return CheckResult::one(false, Text::default(), why),
+            Err(why) => {
+                run.trials.forget(&key);
+                return CheckResult::one(false, Text::default(), why);
+            }
         };
         let finish = |trial: TrialCheck, outcome| async move { result_of(&trial, outcome) }.boxed();
         let result = carry_out(run, start.clone(), trial, secrets, finish).await;
@@ -146,7 +149,10 @@ async fn steps_and_checks(run: &Arc<Run>, trial: &TrialCheck) -> Result<Vec<Chec
     let watches = begin_checks(run, &task, Duration::MAX);
     for step in &trial.steps {
         if let (Err(error), false) = (run_step(run, step, true, None).await, trial.may_fail) {
-            return Err(text!("that did not work: {error}"));
+            return Err(text!(
+                "`{step}` did not work: {error}",
+                step = step.command().lines().next().unwrap_or_default().to_owned()
+            ));
         }
     }
     Ok(verdicts(&task, judge_at_end(run, &task, &watches).await))

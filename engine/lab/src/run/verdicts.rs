@@ -22,10 +22,28 @@ pub(crate) async fn judge_once(
     check: &Check,
     watches: &BTreeMap<String, Watch>,
 ) -> Judgement {
-    match watches.get(&check.id).and_then(Watch::final_verdict) {
+    match foregone(run, check).or_else(|| watches.get(&check.id)?.final_verdict()) {
         Some(judged) => judged,
         None => evaluate_once(run, check).await,
     }
+}
+
+/// Returns the verdict of a check that is waived, or that needs a failed check of an earlier task.
+fn foregone(run: &Run, check: &Check) -> Option<Judgement> {
+    let result = if run.played_version().is_some_and(|version| check.waived_for.contains(&version)) {
+        CheckResult::one(
+            true,
+            "",
+            text!("waived: the work was done with a version of the lab that did not record this"),
+        )
+    } else {
+        let (task, title) = check.after.iter().find_map(|name| run.failed_earlier(name))?;
+        let actual = text!(
+            "this needs “{title}” from task {task}, which has not passed; to go back, run labkit reset --task {task}"
+        );
+        CheckResult::one(false, "", actual)
+    };
+    Some(Judgement { sentence: Some(result.actual.clone()), ..judgement(run, result) })
 }
 
 /// Evaluates all checks of a task at this moment.
@@ -55,7 +73,7 @@ pub(crate) async fn judge_at_end(
 /// already has the sentence of its own moment.
 async fn with_sentences(run: &Run, task: &Task, mut all: Vec<Judgement>) -> Vec<Judgement> {
     for (check, judged) in task.checks.iter().zip(&mut all) {
-        if !judged.passed && judged.violated_after.is_none() {
+        if !judged.passed && judged.violated_after.is_none() && judged.sentence.is_none() {
             judged.sentence = check.sentence(run, &judged.result).await;
         }
     }
@@ -71,8 +89,8 @@ async fn judge_rest(
 ) -> Vec<Judgement> {
     let (mut all, mut good) = (Vec::new(), BTreeSet::new());
     for check in &task.checks {
-        let is_skipped = !check.after.iter().all(|id| good.contains(id));
-        let judged = match known.remove(&check.id) {
+        let is_skipped = !check.after_in_task().all(|id| good.contains(id));
+        let judged = match foregone(run, check).or_else(|| known.remove(&check.id)) {
             Some(judged) => judged,
             None if is_skipped && check.trial.is_some() => judgement(run, CheckResult::one(false, "", "")),
             None => judge_once(run, check, watches).await,
@@ -88,7 +106,7 @@ pub(crate) fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> 
     let mut reports: Vec<CheckReport> = Vec::new();
     for (check, judged) in task.checks.iter().zip(judged) {
         let good = |id: &String| reports.iter().any(|report| report.id == *id && report.verdict.is_good());
-        let skipped_for: Vec<&String> = check.after.iter().filter(|id| !good(id)).collect();
+        let skipped_for: Vec<&String> = check.after_in_task().filter(|id| !good(id)).collect();
         let report = if skipped_for.is_empty() {
             report_of(task, check, judged)
         } else {
@@ -100,7 +118,7 @@ pub(crate) fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> 
             CheckReport {
                 verdict: Verdict::Skipped,
                 points: 0,
-                expects_code: check.expects_code() && !check.is_revealed,
+                expects_code: !check.is_revealed && (check.expects_code() || !check.says.is_empty()),
                 hint: None,
                 evidence: Value::Null,
                 ..report_of(task, check, judged)
@@ -122,7 +140,10 @@ fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
     let explanation = if passed { None } else { check.verb().1.explain(&result, words) };
     let error = result.error.filter(|_| explanation.is_none() || check.is_revealed);
     // What an `answer` check has found is the answer itself, so the sentence about it is advice.
+    let sentence = sentence.filter(|sentence| check.answer.is_none() || *sentence != result.actual);
     let (sentence, advice) = if check.answer.is_some() { (None, sentence) } else { (sentence, None) };
+    // The title states the goal in the author's words, as the sentence states the result.
+    let hides_expected = check.expects_code() || !check.says.is_empty() && check.answer.is_none();
     let found = sentence.or(explanation).unwrap_or(result.actual);
     let actual = match violated_after.filter(|_| !passed) {
         Some(after) => violated(after, check.is_in_trial, &found),
@@ -145,7 +166,7 @@ fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
     let report = CheckReport {
         points,
         verdict: if passed { Verdict::Passed } else { Verdict::Failed },
-        expects_code: !passed && check.expects_code() && !check.is_revealed,
+        expects_code: !passed && hides_expected && !check.is_revealed,
         hint: hint.filter(|_| !passed),
         at_ms: millis(at),
         evidence: Arc::unwrap_or_clone(result.evidence),

@@ -68,7 +68,7 @@ pub fn kubectl(session: &Session) -> Client {
     session.cluster().client("kubectl").unwrap()
 }
 
-async fn send(session: &Session, method: Method, path: &str, body: Value) {
+pub async fn send(session: &Session, method: Method, path: &str, body: Value) {
     let (code, _) = kubectl(session).raw(method, path, Some(body).filter(Value::is_object)).await.unwrap();
     assert!(code < 300, "{path}: {code}");
 }

@@ -73,7 +73,7 @@ fn a_trial_that_cannot_end_or_begin_gives_its_reason() {
         reason("{wait: 1h}", " []")
             .ends_with("the trial had not ended after 10 minutes, so labkit stopped it")
     );
-    assert!(reason("{start: etcd1}", " []").contains("that did not work: "));
+    assert!(reason("{start: etcd1}", " []").contains("` did not work: "));
     let no_quorum = reason("{etcdctl: put a 1}", " [{stop: etcd1}, {stop: etcd2}, {wait: 10s}]");
     assert_eq!(no_quorum, "etcd has no leader, so labkit cannot copy your cluster for the trial");
 }
@@ -88,9 +88,8 @@ fn a_live_lab_runs_a_trial_again_after_a_change_and_agrees_with_its_replay() {
                 "selector": {"matchLabels": {"app": "web"}},
                 "template": {"metadata": {"labels": {"app": "web"}}, "spec": {"containers": [{"name": "web", "image": "nginx"}]}},
             }});
-            let client = session.cluster().client("kubectl").unwrap();
-            crate::replay::write(
-                &client,
+            crate::replay::send(
+                session,
                 http::Method::POST,
                 "/apis/apps/v1/namespaces/default/replicasets",
                 web,

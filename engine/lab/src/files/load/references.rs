@@ -307,7 +307,12 @@ impl Validator<'_> {
         for (index, check) in task.checks.iter().enumerate() {
             let at = format!("{at}/checks/{index}");
             for (number, id) in check.after.iter().enumerate() {
-                if !checks[..index].contains(&id.as_str()) {
+                if id.contains('/') {
+                    let earlier = lab.tasks.iter().take_while(|other| other.id != task.id);
+                    let names = earlier
+                        .flat_map(|task| task.checks.iter().map(|check| format!("{}/{}", task.id, check.id)));
+                    self.one_of(&format!("{at}/after/{number}"), &text!("check"), id, &Vec::from_iter(names));
+                } else if !checks[..index].contains(&id.as_str()) {
                     let pointer = format!("{at}/after/{number}");
                     if checks.contains(&id.as_str()) {
                         self.report(

@@ -19,7 +19,7 @@ use crate::syntax::objects::ObjectRef;
 use crate::text::{Text, text};
 
 /// `available: {of: {kind: Deployment, name: blog}}`. With `throughout: task`, it means that the blog never goes down.
-/// Pods that are being deleted are not counted. It reads etcd, so it works without an API server.
+/// Pods that are being deleted are not counted, nor are pods without an owner, except for a Service. It reads etcd, so it works without an API server.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct AvailableCheck {
@@ -100,7 +100,9 @@ impl AvailableCheck {
         };
         let pods = current(&run.cluster, &format!("/registry/pods/{namespace}/"))?;
         let counts = |pod: &Arc<Value>| {
-            pod["metadata"]["deletionTimestamp"].is_null() && selector.matches(&labels(pod))
+            pod["metadata"]["deletionTimestamp"].is_null()
+                && selector.matches(&labels(pod))
+                && (self.of.kind == "Service" || pod["metadata"]["ownerReferences"].is_array())
         };
         Ok(Some(pods.iter().map(|kv| run.store.decode(kv)).filter(counts).collect()))
     }

@@ -12,6 +12,7 @@ use serde_json::Value;
 use super::compare::compare;
 use super::count::within;
 use super::during::During;
+use super::request_info::is_client;
 use super::selection::{Selection, covers, differences};
 use super::words::{Words, sentences};
 use crate::files::variants::Secrets;
@@ -52,6 +53,9 @@ pub struct ChangedCheck {
     /// The way in which the write reaches etcd.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub through: Option<Through>,
+    /// The beginning of the User-Agent of the request to the API server, in any letter case, such as curl.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub client: Option<String>,
     /// Counts only the writes in this situation.
     #[serde(default, rename = "while", skip_serializing_if = "Option::is_none")]
     pub during: Option<During>,
@@ -94,6 +98,7 @@ struct Sighting {
     object: Arc<Value>,
     how: How,
     through: Through,
+    client: Option<Arc<str>>,
     at: Duration,
 }
 
@@ -124,6 +129,14 @@ impl CheckVerb for ChangedCheck {
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         if let Some(of) = &self.of {
             of.validate(&format!("{at}/of"), validator);
+            if matches!(of.kind.as_str(), "Lease" | "Event")
+                && self.through.is_none_or(|way| way == Through::Component)
+            {
+                validator.report(
+                    at,
+                    text!("only a student's changes of Leases and Events are counted; add `through: api`"),
+                );
+            }
         }
         if let Some(during) = &self.during {
             during.validate(&format!("{at}/while"), validator);
@@ -152,10 +165,20 @@ impl ChangedCheck {
             return;
         }
         let object = if after.is_null() { before } else { after };
-        let sighting =
-            Some(Sighting { key: key.into_owned(), object, how, through: write.through, at: write.at });
+        let sighting = Some(Sighting {
+            key: key.into_owned(),
+            object,
+            how,
+            through: write.through,
+            client: write.client.clone(),
+            at: write.at,
+        });
         if self.through.is_none_or(|own| own == write.through)
-            && self.during.as_ref().is_none_or(|during| during.held_at(run, write.record))
+            && self
+                .client
+                .as_ref()
+                .is_none_or(|own| write.client.as_ref().is_some_and(|used| is_client(used, own)))
+            && self.during.as_ref().is_none_or(|during| during.held_at(run, write.record + 1))
         {
             (seen.count, seen.last) = (seen.count + 1, sighting);
         } else if write.through != Through::Component || seen.near.is_none() {
@@ -225,7 +248,10 @@ impl ChangedCheck {
         };
         let time = format_duration(Duration::from_secs(sighting.at.saturating_sub(task_start).as_secs()));
         let way = match sighting.through {
-            Through::Api => text!("through the API server"),
+            Through::Api => match sighting.client.as_ref().filter(|_| self.client.is_some()) {
+                Some(client) => text!("with {client}", client = words.found(client)),
+                None => text!("through the API server"),
+            },
             Through::Etcd => text!("directly in etcd"),
             Through::Component => text!("by Kubernetes itself"),
         };

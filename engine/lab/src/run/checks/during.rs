@@ -20,13 +20,20 @@ pub struct During {
     /// without a slash, such as scheduler or etcd, stands for any one of its replicas.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub down: Option<String>,
-    /// An active fault, by its id or by its kind, such as pause. It does not matter who has injected it.
+    /// The number of replicas that must be down together. The default is 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1))]
+    pub at_least: Option<usize>,
+    /// An active fault, by its id or by its kind, such as pause. It does not matter who has injected it. hold means that
+    /// Raft messages are held.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fault: Option<String>,
     /// A component that the fault must affect.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub on: Option<String>,
 }
+
+const HOLD: &str = "hold";
 
 /// The first parts of the names of components.
 const COMPONENTS: [&str; 13] = [
@@ -55,9 +62,13 @@ impl During {
         if let Some(name) = &self.down {
             let changes = run.cluster.state_changes(0).into_iter().take_while(|change| change.after < record);
             let states: BTreeMap<_, _> = changes.map(|change| (change.component, change.state)).collect();
-            return states
+            let down = states
                 .iter()
-                .any(|(component, state)| *state != ComponentState::Running && names(name, component));
+                .filter(|(component, state)| **state != ComponentState::Running && names(name, component));
+            return down.count() >= self.at_least.unwrap_or(1);
+        }
+        if self.fault.as_deref() == Some(HOLD) {
+            return run.was_holding(record);
         }
         run.fault_reports().iter().any(|fault| {
             let mut targets =
@@ -73,6 +84,16 @@ impl During {
     /// Limits a sentence to this situation.
     pub(crate) fn limit(&self, sentence: Text) -> Text {
         match (&self.down, &self.on) {
+            (Some(component), _) if self.at_least > Some(1) => {
+                let count = self.at_least.unwrap_or_default();
+                text!(
+                    "{sentence} while {count} replicas of {component} were down",
+                    component = in_words(component)
+                )
+            }
+            (None, _) if self.fault.as_deref() == Some(HOLD) => {
+                text!("{sentence} while the Raft messages were held")
+            }
             (Some(component), _) => {
                 text!("{sentence} while {component} was down", component = in_words(component))
             }
@@ -98,7 +119,7 @@ impl During {
         }
         if let Some(fault) = &self.fault {
             let mut known = validator.names.faults.clone();
-            known.extend(FaultSpec::VERBS.iter().map(|verb| (*verb).to_owned()));
+            known.extend(FaultSpec::VERBS.iter().chain(&[HOLD]).map(|verb| (*verb).to_owned()));
             validator.one_of(&format!("{at}/fault"), &text!("fault"), fault, &known);
         }
     }

@@ -67,9 +67,14 @@ verbs! {
         #[serde(default)]
         #[schemars(range(min = 0, max = 1000))]
         pub points: u32,
-        /// Checks of the same task that must pass first. If one of them fails, this check is skipped.
+        /// Checks that must pass first. If one of them fails, this check is skipped. A check of an earlier task is
+        /// written as TASK/CHECK.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub after: Vec<String>,
+        /// The check passes for submissions with one of these values in played.labVersion. Use this for a new rule about
+        /// reads, which earlier versions of the lab did not record.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub waived_for: Vec<String>,
         /// Awards points for each condition that holds, even if others fail.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         pub partial: bool,
@@ -170,6 +175,11 @@ impl Check {
     /// stays failed.
     pub fn can_still_pass(&self) -> bool {
         self.answer.is_none() && self.timing() != Timing::Throughout && !self.verb().1.is_final_once_failed()
+    }
+
+    /// The ids in `after` that belong to the check's own task.
+    pub(crate) fn after_in_task(&self) -> impl Iterator<Item = &String> {
+        self.after.iter().filter(|name| !name.contains('/'))
     }
 
     /// How often to evaluate a check whose result can change without a message in the cluster, as a log or a file can.

@@ -69,6 +69,11 @@ impl<'a> RequestInfo<'a> {
     }
 }
 
+/// Whether a User-Agent begins with the name of a client, in any letter case.
+pub(super) fn is_client(user_agent: &str, client: &str) -> bool {
+    user_agent.get(..client.len()).is_some_and(|start| start.eq_ignore_ascii_case(client))
+}
+
 /// Whether a request only asks the server to validate a change. Deletions and evictions may say so in their body.
 pub(crate) fn is_dry_run(request: &HttpRequest) -> bool {
     let (path, query) = request.target.split_once('?').unwrap_or((&*request.target, ""));

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use super::count::{there_are, within};
 use super::during::During;
-use super::request_info::{METHODS, RequestInfo, VERBS, is_dry_run};
+use super::request_info::{METHODS, RequestInfo, VERBS, is_client, is_dry_run};
 use super::words::Words;
 use crate::files::variants::Secrets;
 use crate::run::clients::{GRADER, is_external_user};
@@ -137,10 +137,7 @@ impl RequestsCheck {
             && self.resource.as_ref().is_none_or(|resource| request.matches(RbacTarget::of(resource)))
             && self.namespace.as_ref().is_none_or(|namespace| namespace == request.namespace)
             && self.name.as_ref().is_none_or(|name| name == request.name)
-            && self
-                .client
-                .as_ref()
-                .is_none_or(|client| sent.user_agent.to_lowercase().starts_with(&client.to_lowercase()))
+            && self.client.as_ref().is_none_or(|client| is_client(&sent.user_agent, client))
             && !is_dry_run(sent)
     }
 

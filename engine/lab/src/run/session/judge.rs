@@ -173,6 +173,7 @@ impl Session {
     /// Stores the results of a task and begins the next one, if there is one.
     pub(super) async fn finish_task(&self, index: usize, checks: Vec<CheckReport>, at: Duration, done: bool) {
         self.count_tries(&self.lab().tasks[index], &checks);
+        self.inner.run.note_verdicts(index, &self.lab().tasks[index].id, &checks);
         let answered = self.answered(&self.lab().tasks[index]).await;
         {
             let mut state = self.locked();

@@ -170,6 +170,13 @@ impl Session {
         for (question, tries) in &snapshot.tries {
             self.inner.run.change_try_log(question, |log| log.merge(tries.clone()));
         }
+        for (index, task) in self.lab().tasks.iter().enumerate() {
+            self.inner.run.note_verdicts(
+                index,
+                &task.id,
+                snapshot.done.get(&index).map_or(&[], Vec::as_slice),
+            );
+        }
         let mut state = self.locked();
         state.done = snapshot.done.clone();
         state.failed = snapshot.failed.clone();

@@ -1,6 +1,7 @@
 //! Injects and heals faults, and stops and starts components.
 
 use labkit_cluster::Fault;
+use labkit_sim::RecordId;
 
 use super::Run;
 use super::fault_state::FaultState;
@@ -108,6 +109,24 @@ impl Run {
         Ok(target)
     }
 
+    /// Notes whether Raft messages are held from now on.
+    pub(crate) fn note_holding(&self) {
+        let (next, holds) = (self.last_message() + 1, &mut self.locked().holds);
+        match (holds.last_mut().filter(|hold| hold.end == RecordId::MAX), self.cluster.holds_messages()) {
+            (None, true) => holds.push(next..RecordId::MAX),
+            (Some(hold), false) => hold.end = next,
+            _ => {}
+        }
+    }
+
+    /// Whether Raft messages were held when a message was recorded.
+    pub(crate) fn was_holding(&self, record: RecordId) -> bool {
+        self.locked()
+            .holds
+            .iter()
+            .any(|hold| hold.start <= record && (record < hold.end || hold.end == RecordId::MAX))
+    }
+
     /// Stops a component. Returns its full name.
     pub(crate) async fn stop(&self, target: &str) -> Result<String, Text> {
         let stopped = self.cluster.stop(target).await.map_err(|error| error.text())?;
@@ -144,6 +163,7 @@ impl Run {
         {
             errors.push(error.to_string());
         }
+        self.note_holding();
         for id in ids {
             if let Err(error) = self.heal(&id).await {
                 errors.push(format!("heal {id}: {}", error.en));

@@ -28,7 +28,7 @@ use labkit_cluster::client::Client;
 use labkit_sim::{Component, RecordId};
 use serde_json::{Value, json};
 
-use crate::results::report::{FaultReport, StepReport};
+use crate::results::report::{CheckReport, FaultReport, StepReport};
 use crate::run::clients::{ETCDCTL, GRADER, KUBECTL};
 use crate::run::verbs::StepResult;
 use crate::syntax::objects::ObjectRef;
@@ -86,7 +86,12 @@ struct State {
     /// By question.
     try_logs: BTreeMap<String, TryLog>,
     observed: BTreeMap<String, Value>,
-    is_replay: bool,
+    /// In the replay of a live lab: the version of that lab.
+    played_version: Option<String>,
+    /// The checks of finished tasks that have not passed, by `task/check`, with the task's number and their title.
+    failed: BTreeMap<String, (usize, Text)>,
+    /// The records during which Raft messages were held.
+    holds: Vec<Range<RecordId>>,
     steps: Vec<StepReport>,
     terminals: Terminals,
     /// The sessions that `input` steps refer to, by number.
@@ -281,15 +286,31 @@ impl Run {
     }
 
     /// Sets the values that the live run reported.
-    pub fn observe(&self, observed: BTreeMap<String, Value>, is_replay: bool) {
+    pub fn observe(&self, observed: BTreeMap<String, Value>, played_version: Option<String>) {
         let mut state = self.locked();
         state.observed = observed;
-        state.is_replay = is_replay;
+        state.played_version = played_version;
     }
 
     /// Whether this run replays a live lab with its random seed and times.
     pub fn is_replay(&self) -> bool {
-        self.locked().is_replay
+        self.locked().played_version.is_some()
+    }
+
+    pub fn played_version(&self) -> Option<String> {
+        self.locked().played_version.clone()
+    }
+
+    /// Notes the verdicts of a finished task, on which later checks may depend.
+    pub fn note_verdicts(&self, index: usize, task: &str, checks: &[CheckReport]) {
+        let failed = checks.iter().filter(|check| !check.verdict.is_good());
+        let failed = failed.map(|check| (format!("{task}/{}", check.id), (index + 1, check.title.clone())));
+        self.locked().failed.extend(failed);
+    }
+
+    /// Returns the task's number and the title, if `task/check` has not passed.
+    pub fn failed_earlier(&self, name: &str) -> Option<(usize, Text)> {
+        self.locked().failed.get(name).cloned()
     }
 
     pub fn observed(&self, id: &str) -> Option<Value> {

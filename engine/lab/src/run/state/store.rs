@@ -40,9 +40,11 @@ pub enum Through {
 #[derive(Debug)]
 pub(crate) struct Write {
     pub at: Duration,
-    /// The request that caused it, or else the last record before it.
+    /// The last record before its commit.
     pub record: RecordId,
     pub through: Through,
+    /// The User-Agent of the request to the API server, if there was one.
+    pub client: Option<Arc<str>>,
     pub before: Option<KeyValue>,
     pub after: Option<KeyValue>,
 }
@@ -67,8 +69,9 @@ impl Store {
         let (world, writes) = (cluster.world(), self.writes.clone());
         let (trace, clock) = (world.trace().clone(), world.clock().clone());
         cluster.etcd().observe_writes(move |KeyWrite { before, after, cause }| {
-            let (through, record) = origin(&trace, cause).unwrap_or((Through::Component, trace.last_id()));
-            let write = Write { at: clock.elapsed(), record, through, before, after };
+            let (through, client) = origin(&trace, cause).unwrap_or((Through::Component, None));
+            let write =
+                Write { at: clock.elapsed(), record: trace.last_id(), through, client, before, after };
             if through != Through::Component || !is_routine_key(write.key()) {
                 locked(&writes).push(write);
             }
@@ -115,16 +118,19 @@ pub(crate) fn by_key(keys: Vec<KeyValue>) -> BTreeMap<Bytes, KeyValue> {
 }
 
 /// Follows the causes of a write back to a client's request.
-fn origin(trace: &Trace, cause: Option<RecordId>) -> Option<(Through, RecordId)> {
+fn origin(trace: &Trace, cause: Option<RecordId>) -> Option<(Through, Option<Arc<str>>)> {
     let first = trace.recent(cause?);
     let mut causes = std::iter::successors(first, |record| trace.recent(record.cause?)).take(CAUSES_MAX);
     causes.find_map(|record| {
         if let Some(request) = record.payload_as::<HttpRequest>() {
             let is_student = is_external_user(request.user_name());
-            return Some((if is_student { Through::Api } else { Through::Component }, record.id));
+            return Some((
+                if is_student { Through::Api } else { Through::Component },
+                Some(request.user_agent.clone()),
+            ));
         }
         let is_write = matches!(record.payload.kind(), "Put" | "DeleteRange" | "Txn" | "LeaseRevoke");
-        (is_write && !record.from.starts_with("apiServer/")).then_some((Through::Etcd, record.id))
+        (is_write && !record.from.starts_with("apiServer/")).then_some((Through::Etcd, None))
     })
 }
 

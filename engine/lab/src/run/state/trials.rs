@@ -47,6 +47,10 @@ impl Trials {
         self.locked().runs.insert(trial, run);
     }
 
+    pub fn forget(&self, trial: &str) {
+        self.locked().runs.remove(trial);
+    }
+
     /// Notes how many actions the student has taken. With `None`, no trial is put off.
     pub fn note_actions(&self, count: Option<u64>, now: Duration) {
         let actions = &mut self.locked().actions;

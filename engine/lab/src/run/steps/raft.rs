@@ -44,6 +44,7 @@ impl Raft {
                 Err(error) => Err(error),
             },
         };
+        run.note_holding();
         done.map_err(|error| match error {
             SlowMotionError::NotHeld => {
                 text!("{reason}; hold them with `raft: hold` or `labkit raft hold`", reason = error.text())
