@@ -12,11 +12,23 @@ export type Requests = {
     /** Include the folded commands. */
     commands?: boolean;
   };
+  /** Lists the trials, and opens the one with this id, or else the first failed one of the current task. */
+  trial: {
+    id?: string | null;
+    /** Open no trial without an id. */
+    list?: boolean;
+    /** Without a query, the timeline is a summary. */
+    query?: unknown;
+    /** Include the picture. */
+    picture?: boolean;
+  };
   hint: {};
   /** Ends the current task as it is and begins the next one. */
   next: {};
   /** Records an answer. Returns whether it has completed its task, or nothing if it cannot be checked now. */
   answer: { id: string; value: unknown };
+  /** Returns the student's ID, after changing it if one is given. */
+  student: { id?: string | null };
   submit: {};
   /** Injects a fault, written as in a lab file: `{"kill": "etcd/leader"}`. */
   fault: { fault: unknown };
@@ -98,9 +110,11 @@ export type Results = {
   check: CheckResults;
   news: CheckUpdate;
   task: unknown;
+  trial: Trials;
   hint: Hints;
   next: CheckResults;
   answer: boolean | null;
+  student: StudentView;
   submit: ExportedSubmission;
   fault: AffectedTargets;
   faults: unknown;
@@ -203,6 +217,8 @@ export type CheckView = {
   question?: string | null;
   /** The values that explain a failure. A lab of an earlier version does not send this. */
   shows?: ShownValues | null;
+  /** Whether `labkit trial` can open the run of this check. */
+  isTrial?: boolean;
 };
 
 /** Result of a check. */
@@ -223,6 +239,10 @@ export type Question = {
   isWrong: boolean;
   /** Whether the question's task has ended, so that its answer is final. */
   isOver: boolean;
+  /** The number of answers that the student can still give, if it is limited. */
+  triesLeft?: number | null;
+  /** Explains the tries that are left, and the cost of a wrong answer. */
+  limit?: Text | null;
 };
 
 /** The time limit of an exam. A reply that includes it has no points and no checks. */
@@ -259,67 +279,52 @@ export type CheckUpdate = {
   checked: CheckResults;
 };
 
-export type Hints = {
-  /** The hints given so far, newest last. */
-  given: Array<HintView>;
-  /** Number of hints that are left. */
-  left: number;
-  /** All tasks have ended. */
-  isComplete: boolean;
+export type Trials = {
+  /** The trials of the tasks that have begun. */
+  trials: Array<CheckView>;
+  opened: TrialView | null;
 };
 
-export type HintView = {
-  task: string;
-  /** Number of the task, from 1. */
-  taskNumber: number;
-  text: Text;
+/** The last run of a trial. Its times count from the first step. */
+export type TrialView = {
+  id: string;
+  title: Text;
+  does: Text;
+  /** Whether the trial ran in a new cluster instead of a copy. */
+  isFresh: boolean;
+  steps: Array<StepReport>;
+  checks: Array<CheckView>;
+  /** The reason why `checks` is empty. */
+  problem: Text | null;
+  faults: Array<unknown>;
+  timeline: Array<unknown>;
+  leftOut: Array<unknown>;
+  bugs: Array<string>;
+  picture?: Picture | null;
 };
 
-export type ExportedSubmission = {
-  lab: string;
-  /** The student whose variants the lab has. `None` if the lab was started without a name. */
-  student?: string | null;
-  files: Array<[string, string]>;
-  steps: number;
-  answers: number;
-  /** Points that the submission gets when it is graded. The lab grades it before it replies. */
-  points?: number | null;
-  pointsMax: number;
-  /** Checks that get fewer points in grading than in the running lab. */
-  lost?: Array<LostPoints>;
-  /** Points under another student's variants, if they are fewer. Only set for a lab that was started without a student's name. */
-  pointsOfOthers?: number | null;
-  /** Verbs that the lab does not allow, and actions that could not be recorded, with the number of each. */
-  leftOut?: Record<string, number>;
-  exam?: ExamView | null;
-  /** Number of tasks that the student has not started. */
-  tasksLeft: number;
-  /** The questions of an exam that have no answer. */
-  unanswered?: Array<string>;
+/** A step that was run. */
+export type StepReport = {
+  /** Equivalent command line. */
+  command: string;
+  atMs: number;
+  /** Id of the last message before the step. */
+  after: number;
+  output: string;
+  error?: string | null;
+  /** `error` in every language, if it is labkit's own. */
+  localizedError?: Text | null;
 };
 
-export type AffectedTargets = {
-  /** The fault's id, which `labkit fault heal` takes. */
-  id: string | null;
-  targets: Array<string>;
-};
-
-export type Clock = {
-  /** Current date in the lab. */
-  now: string;
-  /** Lab time since the lab began. */
-  elapsedMs: number;
-  /** Whether the lab's time is paused. */
-  paused: boolean;
-};
-
-/** The frames of a live lab since a position. */
-export type NewFrames = {
-  /** Set if the frames do not continue at the requested position. They then replace all earlier ones. */
-  scene?: Record<string, Part> | null;
+/** A run, or a part of it. `book/theme/picture/frames.js` reads its JSON. */
+export type Picture = {
+  /** The cluster before the first frame. */
+  scene: Record<string, Part>;
   frames: Array<Frame>;
-  /** The position for the next request. */
-  position: number;
+  /** Number of messages in the frames. */
+  shown: number;
+  /** Number of messages in this part of the run, without heartbeats. */
+  messages: number;
 };
 
 /** A component, a node, a pod or a fault. Its id is a component's name in the trace, `pod/NAMESPACE/NAME`, `fault/ID`, or `more/node` and `more/pod` for those that do not fit into the picture. */
@@ -357,6 +362,75 @@ export type Frame = {
 
 export type FrameKind = "request" | "reply" | "fault" | "healed" | "failure" | "notice" | "event" | "command" | "change";
 
+export type Hints = {
+  /** The hints given so far, newest last. */
+  given: Array<HintView>;
+  /** Number of hints that are left. */
+  left: number;
+  /** All tasks have ended. */
+  isComplete: boolean;
+};
+
+export type HintView = {
+  task: string;
+  /** Number of the task, from 1. */
+  taskNumber: number;
+  text: Text;
+};
+
+export type StudentView = {
+  id: string | null;
+  /** Advice, if the work does not have the variants of this ID. */
+  advice?: Text | null;
+};
+
+export type ExportedSubmission = {
+  lab: string;
+  /** The student's ID, if one was entered. */
+  student?: string | null;
+  files: Array<[string, string]>;
+  steps: number;
+  answers: number;
+  /** Points that the submission gets when it is graded. The lab grades it before it replies. */
+  points?: number | null;
+  pointsMax: number;
+  /** Checks that get fewer points in grading than in the running lab. */
+  lost?: Array<LostPoints>;
+  /** Advice, if the work does not have the variants of the student's ID. */
+  studentAdvice?: Text | null;
+  /** Verbs that the lab does not allow, and actions that could not be recorded, with the number of each. */
+  leftOut?: Record<string, number>;
+  exam?: ExamView | null;
+  /** Number of tasks that the student has not started. */
+  tasksLeft: number;
+  /** The questions of an exam that have no answer. */
+  unanswered?: Array<string>;
+};
+
+export type AffectedTargets = {
+  /** The fault's id, which `labkit fault heal` takes. */
+  id: string | null;
+  targets: Array<string>;
+};
+
+export type Clock = {
+  /** Current date in the lab. */
+  now: string;
+  /** Lab time since the lab began. */
+  elapsedMs: number;
+  /** Whether the lab's time is paused. */
+  paused: boolean;
+};
+
+/** The frames of a live lab since a position. */
+export type NewFrames = {
+  /** Set if the frames do not continue at the requested position. They then replace all earlier ones. */
+  scene?: Record<string, Part> | null;
+  frames: Array<Frame>;
+  /** The position for the next request. */
+  position: number;
+};
+
 export type Objects = { columns: Array<string>; rows: Array<ObjectRow>; isComplete: boolean } | { yaml: string };
 
 export type ObjectRow = { namespace: string | null; name: string; cells: Array<unknown> };
@@ -377,7 +451,7 @@ export type ToPage = {
   error?: ErrorReply | null;
   /** Whether the lab could start without the work in `start`. */
   workRejected: boolean;
-} | { type: "reply"; id: number; reply: Reply } | { type: "output"; terminal: number; text: string } | { type: "exited"; terminal: number; code: number } | { type: "edit"; id: number; terminal: number; file: string; text: string } | { type: "editCancelled"; id: number } | { type: "saved"; work: string; points?: number | null; pointsMax: number } | { type: "download"; name: string; text: string } | { type: "warning"; message: string };
+} | { type: "reply"; id: number; reply: Reply } | { type: "output"; terminal: number; text: string } | { type: "exited"; terminal: number; code: number } | { type: "edit"; id: number; terminal: number; file: string; text: string } | { type: "editCancelled"; id: number } | { type: "saved"; work: string; points?: number | null; pointsMax: number } | { type: "student"; id: string } | { type: "download"; name: string; text: string } | { type: "warning"; message: string };
 
 /** A [`Failure`] in the language of the person who started the lab. */
 export type ErrorReply = { exit: Exit; message: string; next: string | null };
