@@ -56,16 +56,13 @@ pub struct Lab {
     pub exam: Option<Exam>,
 }
 
-/// Makes the schema require checks in every task, except in an exam handout.
+/// Makes the schema require checks with points in every task, except in an exam handout. The checks of a trial need no
+/// points.
 fn require_checks_or_exam(schema: &mut Schema) {
     let fields = schema.ensure_object();
     fields.insert("if".to_owned(), json!({"required": ["exam"]}));
-    fields.insert("else".to_owned(), json!({"properties": {"tasks": {"items": {"required": ["checks"]}}}}));
-}
-
-/// Makes the schema require points in the checks of a task. Those of a trial have none.
-fn require_points(checks: &mut Schema) {
-    checks.ensure_object()["items"]["required"] = json!(["points"]);
+    let task = json!({"required": ["checks"], "properties": {"checks": {"items": {"required": ["points"]}}}});
+    fields.insert("else".to_owned(), json!({"properties": {"tasks": {"items": task}}}));
 }
 
 /// The version of the file format.
@@ -138,7 +135,7 @@ pub struct Task {
     pub hints: Vec<Hint>,
     /// The checks that decide whether the task is done. Only an exam handout has none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schemars(length(min = 1), transform = require_points)]
+    #[schemars(length(min = 1))]
     pub checks: Vec<Check>,
     /// A text that the student sees once all checks of the task have passed.
     #[serde(default, skip_serializing_if = "Option::is_none")]

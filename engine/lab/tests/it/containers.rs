@@ -242,8 +242,8 @@ fn the_control_plane_is_reachable_and_its_audit_log_stays_empty() {
         " [{wait: 5s}, {node: {name: master, command: [cp /var/log/audit.log /root/before]}}]",
         " []",
         &[
-            ("reach: {from: {node: master}, to: '127.0.0.1:10259'}", true, "open"),
-            ("reach: {from: {node: master}, to: '127.0.0.1:2379'}", true, "open"),
+            ("reach: {from: {node: master}, to: '127.0.0.1:10259'}", true, "can reach"),
+            ("reach: {from: {node: master}, to: '127.0.0.1:2379'}", true, "can reach"),
             ("reach: {from: {node: master}, to: 'https://127.0.0.1:6443/api'}", false, "501"),
             ("reach: {from: {node: master}, to: 'https://127.0.0.1:10250/pods'}", false, "501"),
             (

@@ -38,7 +38,7 @@ fn only_a_stored_write_is_a_change() {
         r#"kubectl: patch configmap menu -p '{"data":{"a":"2"}}'"#,
         "kubectl: delete configmap menu",
     ];
-    let unchanged = "nobody has changed the key coffee in ConfigMap prices since the task began";
+    let unchanged = "nobody has changed the value of coffee in ConfigMap prices since the task began";
     check(
         STORE,
         MAPS,
@@ -132,6 +132,7 @@ fn a_restart_is_neither_a_change_nor_an_outage() {
         "wait: 5s",
         "kubectl: set image deployment/web nginx=httpd",
         "kubectl: delete pods --all --wait=false",
+        "wait: 1s",
     ];
     let rule = "the image of container nginx in Deployment web has changed";
     let report = grade_solution(

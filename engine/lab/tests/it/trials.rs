@@ -9,7 +9,7 @@ use crate::{grade_solution, graded, in_session, lab_from_yaml, task};
 const NODES: &str =
     "{etcd: {members: 1}, apiServer: {}, controllerManager: {}, scheduler: {}, nodes: {count: 2}}";
 
-const COMES_BACK: &str = "trial: {does: We deleted the pods., steps: [{delete: {kind: Pod, labelSelector: app=web}}], \
+const COMES_BACK: &str = "trial: {does: We deleted the pods., steps: [{delete: {kind: Pod, labelSelector: app=web}}, {wait: 5s}], \
     checks: [{id: back, title: A pod is back, eventually: 30s, count: {of: {kind: Pod, labelSelector: app=web}, atLeast: 1}}]}";
 
 fn actual(report: &Report) -> Vec<(u32, &str)> {
@@ -34,10 +34,9 @@ fn a_trial_tells_a_deployment_from_a_pod_and_leaves_no_trace() {
 fn a_copy_has_the_flags_files_and_pods_of_the_original() {
     let cluster = "{etcd: {members: 1}, apiServer: {}, controllerManager: {}, scheduler: {}, controlPlane: {}, nodes: {count: 1}, network: {}}";
     let steps = "
-  - node: {name: master, command: ['sed -i s/NodeRestriction/NodeRestriction,AlwaysPullImages/ /etc/kubernetes/manifests/kube-apiserver.yaml; echo hi > /opt/note']}
+  - node: {name: master, command: ['sed -i \"s/- kube-apiserver$/&\\n    - --enable-admission-plugins=AlwaysPullImages/\" /etc/kubernetes/manifests/kube-apiserver.yaml; echo hi > /opt/note']}
   - wait: 40s
   - kubectl: run once --image=nginx --restart=Never
-  - stop: kubeProxy/worker1
   - wait: 10s";
     let trial = |rest: &str, check: &str| {
         format!("trial: {{does: D., {rest} checks: [{{id: c, title: C, {check}}}]}}")

@@ -25,7 +25,7 @@ use crate::text::{Text, text};
 /// requests and requests that change nothing store no write, so they are not counted.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
-#[schemars(extend("x-one-of-fields" = {"what": "changed", "fields": ["of", "key", "prefix"]}))]
+#[schemars(extend("x-one-of-fields" = {"what": "check", "fields": ["of", "key", "prefix"]}))]
 pub struct ChangedCheck {
     /// The objects. A write counts if the object matches before or after it.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -14,7 +14,7 @@ use crate::text::{Text, text};
 /// `while: {down: scheduler}` or `while: {fault: pause, on: controllerManager}`
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
-#[schemars(extend("x-one-of-fields" = {"what": "while", "fields": ["down", "fault"]}))]
+#[schemars(extend("x-one-of-fields" = {"what": "situation", "fields": ["down", "fault"]}))]
 pub struct During {
     /// A component that is stopped, killed, paused or without power, such as scheduler/0 or kubelet/worker1. A name
     /// without a slash, such as scheduler or etcd, stands for any one of its replicas.
