@@ -37,29 +37,44 @@ tasks:
         en: "`etcdctl get --prefix /config/` shows the current settings. With `--rev=7`, it shows the original ones."
         ko: "etcdctl get --prefix /config/는 지금 설정을 보여 줍니다. --rev=7을 붙이면 처음 설정을 보여 줍니다."
       - afterFailed: left
-        en: "Two shop-admin settings must exist. Run `etcdctl put /config/shop-admin/theme light` and `etcdctl put /config/shop-admin/users 12`."
-        ko: "shop-admin의 설정 두 개가 있어야 합니다: etcdctl put /config/shop-admin/theme light 그리고 etcdctl put /config/shop-admin/users 12"
+        en: "Read the missing settings with `--rev=7`, and store each one again with `etcdctl put`."
+        ko: "없어진 설정을 `--rev=7`로 읽고, `etcdctl put`으로 하나씩 다시 저장하세요."
       - afterFailed: deleted
-        en: "The question is about the prefix without a trailing slash. Count the keys that originally matched it: etcdctl get --prefix /config/shop --keys-only --rev=7"
-        ko: "끝에 슬래시가 없는 접두사에 관한 질문입니다. 처음 상태에서 키를 세어 보세요: etcdctl get --prefix /config/shop --keys-only --rev=7"
+        en: "The question is about the prefix without a trailing slash. Which of the original keys begin with these characters?"
+        ko: "끝에 슬래시가 없는 접두사에 관한 질문입니다. 처음에 있던 키 가운데 이 글자로 시작하는 것은 무엇인가요?"
     checks:
       - id: key1
         title: {en: key1 has the value value1, ko: key1의 값이 value1이다}
         points: 1
         etcd: {keys: [{key: key1, value: value1}]}
+        says:
+          - en: "The key key1 does not exist, or has another value."
+            ko: "키 key1이 없거나 값이 다릅니다."
+      - id: closed
+        title: {en: The shop's settings are gone, ko: 쇼핑몰의 설정이 지워졌다}
+        points: 0
+        etcd: {keys: [{prefix: /config/shop/, count: 0}]}
+        says:
+          - en: "There are still keys under /config/shop/."
+            ko: "/config/shop/ 아래에 아직 키가 있습니다."
       - id: left
         title: {en: Only the blog and shop-admin settings are left, ko: blog와 shop-admin의 설정만 남아 있다}
         points: 6
+        after: [closed]
         etcd:
           keys:
             - {prefix: /config/, count: 3}
             - {key: /config/blog/theme, value: dark}
             - {key: /config/shop-admin/theme, value: light}
             - {key: /config/shop-admin/users, value: "12"}
+        says:
+          - en: "A setting of the blog or of shop-admin is missing or has another value, or there is an extra key under /config/."
+            ko: "blog나 shop-admin의 설정이 없거나 값이 다르거나, /config/ 아래에 필요 없는 키가 있습니다."
       - id: deleted
         title: {en: You know how many keys match the prefix /config/shop, ko: 접두사 /config/shop에 해당하는 키가 몇 개인지 안다}
         points: 3
-        answer: {id: deleted, equals: "5"}
+        after: [closed]
+        answer: {id: deleted, equals: "5", tries: 2}
   - id: your-turn
     title: {en: "Your turn: repair a deletion", ko: "직접 해 보기: 잘못된 삭제 바로잡기"}
     setup:
@@ -99,11 +114,17 @@ tasks:
             - {key: "/customers/${customer}3/points"}
             - {key: "/customers/${customer}7", value: silver}
             - {key: "/customers/${customer}7/points", value: "${points}0"}
+        says:
+          - en: "A key of another customer is missing, or has the wrong value."
+            ko: "다른 고객의 키가 없거나 값이 잘못되었습니다."
       - id: erased
         title: {en: The customer in the ticket has no keys left, ko: 티켓에 적힌 고객의 키가 남아 있지 않다}
         points: 2
         after: [others]
         etcd: {keys: [{key: "/customers/${customer}", count: 0}, {prefix: "/customers/${customer}/", count: 0}]}
+        says:
+          - en: "The customer's main key, or a key below it, still exists."
+            ko: "그 고객의 기본 키나 그 아래의 키가 아직 남아 있습니다."
       - id: latest
         title: {en: No later change was undone, ko: 그 뒤의 변경을 되돌리지 않았다}
         points: 2
@@ -112,3 +133,6 @@ tasks:
           en: One key was written again after the mistake, and you replaced that value. It is still in the history.
           ko: 실수 이후에 다시 쓰인 키가 하나 있는데, 그 값을 덮어썼습니다. 그 값은 아직 이력에 있습니다.
         etcd: {keys: [{key: "/customers/${customer}3/points", value: "${newPoints}0"}]}
+        says:
+          - en: "A key of another customer does not have its latest value."
+            ko: "다른 고객의 키 하나가 최신 값이 아닙니다."

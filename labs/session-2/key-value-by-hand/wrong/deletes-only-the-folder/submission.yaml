@@ -7,4 +7,4 @@ steps:
   - etcdctl: put key1 value1
   - etcdctl: del /config/shop
 answers: {deleted: 5}
-expect: {fails: [close-the-shop/left, your-turn/others]}
+expect: {fails: [close-the-shop/closed, your-turn/others]}
