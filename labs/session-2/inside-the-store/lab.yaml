@@ -49,36 +49,74 @@ tasks:
         en: "In the value, look for \"data\". Its contents are base64-encoded: echo TEXT | base64 -d"
         ko: "값에서 \"data\"를 찾으세요. 거기 있는 글자는 base64입니다: echo 글자 | base64 -d"
     checks:
+      - id: listed
+        title: {en: You looked at the keys with etcdctl, ko: etcdctl로 키를 살펴보았다}
+        points: 0
+        trace: {order: [{from: etcdctl, kind: Range}]}
+        says:
+          - en: "etcdctl has not read any key yet."
+            ko: "아직 etcdctl로 읽은 키가 없습니다."
       - id: node-key
         title: {en: You found the key of the worker1 node, ko: 노드 worker1의 키를 찾았다}
         points: 2
-        answer: {id: node-key, oneOf: "['/registry/minions/worker1', 'registry/minions/worker1', 'minions/worker1']"}
+        after: [listed]
+        answer: {id: node-key, oneOf: "['/registry/minions/worker1', 'registry/minions/worker1', 'minions/worker1']", tries: 3}
+      - id: fetched
+        title: {en: You read the Secret's key with etcdctl, ko: etcdctl로 Secret의 키를 읽었다}
+        points: 0
+        trace: {order: [{from: etcdctl, kind: Range, text: /registry/secrets}]}
+        says:
+          - en: "etcdctl has not asked for the key /registry/secrets/default/db yet."
+            ko: "아직 etcdctl로 키 /registry/secrets/default/db를 요청하지 않았습니다."
       - id: password
-        title: {en: You read the password in etcd, ko: etcd에서 비밀번호를 읽었다}
+        title: {en: You worked out the password, ko: 비밀번호를 알아냈다}
         points: 3
+        after: [fetched]
         answer: {id: password, equals: "'blue-whale-42'"}
   - id: write
     title: {en: Write a RoleBinding without permission, ko: API 서버가 거부한 권한을 etcd에 직접 쓰기}
     hints:
-      - afterFailed: jane-reads
+      - afterFailed: stored
         en: "Mary's permission is the value of one key: etcdctl get /registry/rolebindings/default/mary"
         ko: "Mary의 권한은 키 하나의 값입니다: etcdctl get /registry/rolebindings/default/mary"
-      - afterFailed: jane-reads
-        en: "Replace every mary in that value with jane, including the user name, and store the result under the key /registry/rolebindings/default/jane. The instructions show the full command."
-        ko: "그 값에서 mary를 jane으로 바꾸어 /registry/rolebindings/default/jane 키에 저장하세요. 본문에 전체 명령이 있습니다."
+      - afterFailed: stored
+        en: "Replace every mary in that value with jane, including the user name, and store the result under the key /registry/rolebindings/default/jane."
+        ko: "그 값에서 mary를 jane으로 바꾸어 /registry/rolebindings/default/jane 키에 저장하세요."
       - afterFailed: no-request
-        en: "An administrator created a RoleBinding through the API server. If you left out `--as jane`, that administrator was you. Run `labkit reset` to start over."
-        ko: "관리자가 API 서버를 통해 RoleBinding을 만들었습니다. --as jane을 빠뜨렸다면 여러분이 만든 것입니다. labkit reset으로 새로 시작하세요."
+        en: "Without `--as jane`, kubectl acts as the administrator. Undo that change, or run `labkit reset --task`."
+        ko: "`--as jane`이 없으면 kubectl은 관리자로 동작합니다. 그 변경을 되돌리거나 `labkit reset --task`를 실행하세요."
     checks:
+      - id: stored
+        title: {en: You wrote the RoleBinding jane directly to etcd, ko: RoleBinding jane을 etcd에 직접 썼다}
+        points: 0
+        changed:
+          of: {kind: RoleBinding, name: jane, namespace: default}
+          to: {roleRef: {kind: Role, name: secret-reader}, subjects: [{name: jane}]}
+          through: etcd
+        says:
+          - when: "jane == null"
+            objects: {jane: {kind: RoleBinding, name: jane}}
+            en: "There is no RoleBinding jane in the namespace default."
+            ko: "default 네임스페이스에 RoleBinding jane이 없습니다."
+          - when: "jane.roleRef.name != 'secret-reader' || !has(jane.subjects) || !jane.subjects.exists(s, s.name == 'jane')"
+            objects: {jane: {kind: RoleBinding, name: jane}}
+            en: "The RoleBinding jane does not give the Role secret-reader to the user jane."
+            ko: "RoleBinding jane이 사용자 jane에게 Role secret-reader를 부여하지 않습니다."
+          - en: "The RoleBinding jane exists, but etcdctl did not write it during this task."
+            ko: "RoleBinding jane은 있지만, 이 과제에서 etcdctl로 쓴 것이 아닙니다."
       - id: jane-reads
         title: {en: Jane has the same permission as Mary, ko: Jane에게 Mary와 같은 권한이 있다}
         points: 4
+        after: [stored]
         can: {as: jane, verb: get, resource: secrets, name: db}
       - id: no-request
-        title: {en: No RoleBinding was created through the API server, ko: API 서버를 통해 만든 RoleBinding은 없다}
+        title: {en: All other roles and bindings are as they were, ko: 다른 Role과 바인딩은 모두 그대로다}
         points: 1
         after: [jane-reads]
-        requests: {verb: create, resource: rolebindings.rbac.authorization.k8s.io, code: 201, is: 0}
+        unchanged:
+          of: [{kind: Role}, {kind: RoleBinding}, {kind: ClusterRole}, {kind: ClusterRoleBinding}]
+          except: [{kind: RoleBinding, name: jane, namespace: default}]
+          nothingAdded: true
   - id: your-turn
     title: {en: "Your turn: find the back door", ko: "직접 해 보기: 백도어 찾기"}
     setup:
@@ -129,19 +167,50 @@ tasks:
         points: 2
         answer:
           id: forged-key
-          equals: >-
-            {'rule': '/registry/roles/billing/support-${suffix}', 'subject': '/registry/rolebindings/billing/payments-${suffix}',
-            'binding': '/registry/clusterrolebindings/system:metrics-${suffix}'}['${backdoor}']
+          oneOf: >-
+            ['/registry/', 'registry/', ''].map(prefix, prefix + {'rule': 'roles/billing/support-${suffix}',
+            'subject': 'rolebindings/billing/payments-${suffix}', 'binding': 'clusterrolebindings/system:metrics-${suffix}'}['${backdoor}'])
+          tries: 3
+      - id: intact
+        title: {en: "The Secret and the cluster's own roles and bindings are intact", ko: Secret과 클러스터의 기본 Role과 바인딩은 그대로다}
+        points: 0
+        hint:
+          en: Undo only what the intruder wrote. To start this task again, run `labkit reset --task`.
+          ko: 침입자가 쓴 것만 되돌리세요. 이 과제를 다시 하려면 `labkit reset --task`를 실행하세요.
+        unchanged:
+          of:
+            - {kind: Secret, name: bank, namespace: billing}
+            - {kind: ClusterRole}
+            - {kind: ClusterRoleBinding, labelSelector: kubernetes.io/bootstrapping}
+          except: [{kind: Secret, name: bank, namespace: billing, fields: [data]}]
       - id: closed
         title: {en: The user support cannot read the Secret, ko: 사용자 support는 Secret을 읽을 수 없다}
         points: 1
-        after: [key]
+        after: [key, intact]
         eventually: 1s
-        can: {as: support, verb: get, resource: secrets, namespace: billing, name: bank, is: false}
+        can: {as: support, verb: "get,list,watch", resource: secrets, namespace: billing, name: bank, is: false}
+      - id: no-more
+        title: {en: Neither user has any further permissions, ko: 두 사용자에게 그 밖의 권한은 없다}
+        points: 0
+        after: [closed]
+        cel:
+          cel: >-
+            (bindings + clusterBindings).filter(b, has(b.subjects)).all(b, b.subjects.filter(s, s.name in ['support', 'payments']).all(s,
+            (b.roleRef.kind == 'Role' ? roles : clusterRoles).filter(r, r.metadata.name == b.roleRef.name && has(r.rules)).all(r,
+            r.rules.all(rule, has(rule.resources) && rule.resources == [s.name == 'support' ? 'configmaps' : 'secrets']
+            && rule.verbs.all(verb, verb in ['get', 'list', 'watch'])))))
+          objects:
+            bindings: {kind: RoleBinding, namespace: billing}
+            clusterBindings: {kind: ClusterRoleBinding}
+            roles: {kind: Role, namespace: billing}
+            clusterRoles: {kind: ClusterRole}
+        says:
+          - en: "In billing, support may do more than read ConfigMaps, or payments may do more than read Secrets."
+            ko: "billing에서 support에게 ConfigMap 읽기 외의 권한이 있거나, payments에게 Secret 읽기 외의 권한이 있습니다."
       - id: payments
         title: {en: The user payments can still read it, ko: 사용자 payments는 여전히 읽을 수 있다}
         points: 2
-        after: [closed]
+        after: [no-more]
         hint: &too-much
           en: You also removed a permission that is needed. Grant it again, or run `labkit reset --task`.
           ko: 필요한 권한까지 없앴습니다. 그 권한을 다시 부여하거나 `labkit reset --task`를 실행하세요.

@@ -4,6 +4,7 @@ kind: Submission
 lab: inside-the-store
 # Believes that only the API server can grant a permission, and it refuses.
 steps:
+  - {task: read, etcdctl: get /registry/secrets/default/db}
   - task: write
     as: jane
     create:
@@ -14,4 +15,4 @@ steps:
         roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: secret-reader}
         subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: jane}]
 answers: {node-key: /registry/minions/worker1, password: blue-whale-42}
-expect: {fails: [write/jane-reads, your-turn/key]}
+expect: {fails: [write/stored, your-turn/key]}

@@ -4,6 +4,7 @@ kind: Submission
 lab: inside-the-store
 # Grants Jane the permission as an administrator, without using etcd.
 steps:
+  - {task: read, etcdctl: get /registry/secrets/default/db}
   - task: write
     create:
       manifest:
@@ -13,4 +14,4 @@ steps:
         roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: secret-reader}
         subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: jane}]
 answers: {node-key: /registry/minions/worker1, password: blue-whale-42}
-expect: {fails: [write/no-request, your-turn/key]}
+expect: {fails: [write/stored, your-turn/key]}

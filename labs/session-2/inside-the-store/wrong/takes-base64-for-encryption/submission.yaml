@@ -4,6 +4,7 @@ kind: Submission
 lab: inside-the-store
 # Mistakes base64 for encryption, and guesses the node's key from the name of its kind.
 steps:
+  - {task: read, etcdctl: get /registry/secrets/default/db}
   - task: write
     etcdctl: >-
       put /registry/rolebindings/default/jane
