@@ -16,7 +16,7 @@ cluster:
 variants:
   trouble: {choice: [frozen, cut-off]}
 submission:
-  allow: [etcdctl, wait, fastForward, fault, heal]
+  allow: [etcdctl, wait, fastForward, fault, heal, stop, start]
   continues: ["3333265684686311683"]
   # In earlier versions of this lab, the leader died automatically a few seconds after the start.
   earlier: [{wait: 4s}, {fault: {id: crash, kill: etcd/leader}}, {wait: 5s}]
@@ -27,15 +27,15 @@ tasks:
   - id: survive
     title: {en: Survive the loss of the leader, ko: 리더 없이 살아남기}
     hints:
-      - afterFailed: term-grew
-        en: "The leader keeps running until you kill it: labkit fault kill etcd/leader"
-        ko: "리더는 스스로 죽지 않습니다: labkit fault kill etcd/leader"
+      - afterFailed: crashed
+        en: "The leader keeps running until you kill it. `labkit fault` lists the members."
+        ko: "리더는 스스로 죽지 않습니다. 멤버 목록은 `labkit fault`로 볼 수 있습니다."
       - afterFailed: outage
-        en: "While two of the three members are down, there is no majority, and no number is accepted. An outage cannot be undone, so run `labkit reset` to start over. Kill only the leader."
-        ko: "멤버 셋 중 둘이 죽어 있는 동안에는 과반이 없어 번호가 하나도 확인되지 않습니다. 지난 일은 되돌릴 수 없으니 labkit reset으로 새로 시작하고 리더 하나만 죽이세요."
+        en: "While two of the three members are down, there is no majority, and no number is accepted. An outage cannot be undone, so run `labkit reset --task`. Kill only the leader."
+        ko: "멤버 셋 중 둘이 죽어 있는 동안에는 과반이 없어 번호가 하나도 확인되지 않습니다. 지난 일은 되돌릴 수 없으니 `labkit reset --task`를 실행하고 리더 하나만 죽이세요."
       - afterFailed: outage-measured
-        en: "etcd records the revision of each write, but not its time. Add a timestamp to each line of the watch, as the instructions show, and look for the largest gap. If the watch was not running during the pause, run `labkit reset` to start over."
-        ko: "번호에는 기록된 리비전만 남고 시각은 남지 않습니다. 본문에 나온 대로 watch의 각 줄 앞에 시각을 붙이고, 간격이 가장 큰 곳을 찾아보세요. 쓰기가 멈춘 동안 watch를 실행하고 있지 않았다면 labkit reset으로 새로 시작하세요."
+        en: "etcd records the revision of each write, but not its time. Add a timestamp to each line of the watch, as the instructions show, and look for the largest gap. If the watch was not running during the pause, run `labkit reset --task`."
+        ko: "번호에는 기록된 리비전만 남고 시각은 남지 않습니다. 본문에 나온 대로 watch의 각 줄 앞에 시각을 붙이고, 간격이 가장 큰 곳을 찾아보세요. 쓰기가 멈춘 동안 watch를 실행하고 있지 않았다면 `labkit reset --task`를 실행하세요."
       - afterFailed: new-leader
         en: "In the output of `etcdctl endpoint status --cluster -w table`, one row shows true under IS LEADER. `etcdctl member list -w table` shows the name for that ID."
         ko: "etcdctl endpoint status --cluster -w table의 IS LEADER 열을 보세요. 그 ID의 이름은 etcdctl member list -w table에 있습니다."
@@ -44,9 +44,21 @@ tasks:
         ko: "TERM은 같은 표의 RAFT TERM 열에 있습니다. 선거 전이 아니라 선거 후의 값을 읽으세요."
     checks:
       # The checks below are meaningless while the first leader is still running.
+      - id: crashed
+        title: {en: You killed the leader, ko: 리더를 죽였다}
+        points: 0
+        sometime: task
+        cel: "etcd.members.exists(m, m.role == 'down') && !etcd.members.exists(m, m.role in ['leader', 'candidate'])"
+        says:
+          - when: "etcd.leader.name != ''"
+            en: "${etcd.leader.name} is the leader, and no leader has been killed so far."
+            ko: "지금 리더는 ${etcd.leader.name}이고, 아직 죽은 리더가 없습니다."
+          - en: "No leader has been killed so far."
+            ko: "아직 죽은 리더가 없습니다."
       - id: term-grew
         title: {en: A new term has begun, ko: 새 TERM이 시작되었다}
         points: 1
+        after: [crashed]
         eventually: 10s
         etcd: {leader: true, termGrew: true}
       - id: no-write-lost
@@ -61,24 +73,24 @@ tasks:
         # The vote may be split once, which adds another one to two seconds.
         load: {id: writer, outageAtMost: 5s}
       - id: outage-measured
-        title: {en: You measured the pause (±0.5 s), ko: 멈춘 시간을 직접 쟀다(±0.5초)}
+        title: {en: You measured the pause (±1 s), ko: 멈춘 시간을 직접 쟀다(±1초)}
         points: 2
         after: [term-grew]
         live: true
         # The watch may show a write whose response was lost. Then the writer waits up to half a second longer than the watch shows.
-        answer: {id: outage, equals: "load.writer.outage", tolerance: 1}
+        answer: {id: outage, equals: "load.writer.outage", tolerance: 1, tries: 2}
       - id: new-leader
         title: {en: You named the new leader, ko: 새 리더의 이름을 맞혔다}
         points: 2
         after: [term-grew]
         live: true
-        answer: {id: leader, oneOf: "[etcd.leader.name, etcd.leader.id]"}
+        answer: {id: leader, oneOf: "[etcd.leader.name, etcd.leader.id]", penalty: 1}
       - id: new-term
         title: {en: You read its term, ko: 새 리더의 TERM을 읽었다}
         points: 2
         after: [term-grew]
         live: true
-        answer: {id: term, equals: "etcd.term"}
+        answer: {id: term, equals: "etcd.term", tries: 2}
   - id: your-turn
     title: {en: "Your turn: take the leader down without a pause", ko: "직접 해 보기: 쓰기를 멈추지 않고 리더 내리기"}
     setup:
@@ -108,13 +120,28 @@ tasks:
         cel: >-
           etcd.members.exists(m, m.name == etcd.leaderAtTaskStart && m.role == 'down') && etcd.leader.name != ''
           && etcd.members.filter(m, m.running && m.term == etcd.term).size() == 2
+        says:
+          - when: "etcd.members.exists(m, m.name == etcd.leaderAtTaskStart && m.role != 'down')"
+            en: "${etcd.leaderAtTaskStart}, the member that needs new memory, is not down."
+            ko: "메모리를 교체할 멤버 ${etcd.leaderAtTaskStart}의 프로세스가 아직 살아 있습니다."
+          - when: "etcd.leader.name == ''"
+            en: "The remaining members have no leader."
+            ko: "남은 멤버들에게 리더가 없습니다."
+          - en: "The old leader and two working members must all stay in the cluster, but one of them is missing or does not respond."
+            ko: "예전 리더와 동작하는 두 멤버가 모두 클러스터에 있어야 하는데, 하나가 없거나 응답하지 않습니다."
       - id: no-pause
-        title: {en: The cluster never had to wait for a leader, ko: 리더를 기다리느라 멈춘 적이 없다}
+        title: {en: The cluster never lost its quorum or had to wait for a leader, ko: 쿼럼을 잃거나 리더를 기다린 적이 없다}
         points: 6
         after: [down]
         throughout: task
         hint:
           en: "The cluster has recovered, but it could not accept writes for a while. Try again: labkit reset --task"
           ko: "클러스터는 복구되었지만 한동안 쓰기를 받을 수 없었습니다. 다시 해 보세요: labkit reset --task"
-        # During a handover, there is a candidate instead of a leader for a few milliseconds.
-        cel: "etcd.members.exists(m, m.running && m.role in ['leader', 'candidate'])"
+        # During a handover, there is a candidate instead of a leader for a few milliseconds. A leader without a quorum keeps
+        # its role for a second or two, so the members are counted as well, without the one that the partition names first.
+        cel: >-
+          etcd.members.exists(m, m.running && m.role in ['leader', 'candidate'])
+          && size(etcd.members.filter(m, m.running && (faults.trouble.healedAt != null || !faults.trouble.target.startsWith(m.name)))) > 1
+        says:
+          - en: "There was no leader that a majority of the members could reach."
+            ko: "과반수의 멤버와 연결된 리더가 없었습니다."
