@@ -35,40 +35,63 @@ tasks:
     title: {en: Restore the prices, ko: 가격표 되살리기}
     hints:
       - afterFailed: restored
-        en: "Create the ConfigMap from the last revision with correct prices. If you get AlreadyExists, first run `kubectl delete configmap prices`. If etcd says that the revision has been compacted, start over: labkit reset"
-        ko: "가격이 올바른 마지막 리비전으로 ConfigMap을 만드세요. AlreadyExists가 나오면 kubectl delete configmap prices로 먼저 지우세요. 그 리비전이 컴팩션되었다고 나오면 처음부터 다시 하세요: labkit reset"
+        en: "Create the ConfigMap from the last revision with correct prices. If you get AlreadyExists, delete the ConfigMap first. If etcd says that the revision has been compacted, run `labkit reset --task`."
+        ko: "가격이 올바른 마지막 리비전으로 ConfigMap을 만드세요. AlreadyExists가 나오면 ConfigMap을 먼저 지우세요. 그 리비전이 컴팩션되었다고 나오면 `labkit reset --task`를 실행하세요."
       - afterFailed: restored
-        en: "The last version contains the mistake: coffee costs 45. You need the version before it. Run `kubectl delete configmap prices`, and recreate the ConfigMap from that revision."
-        ko: "마지막 버전에는 커피가 45원이라는 실수가 들어 있습니다. 그 앞 버전이 필요합니다. kubectl delete configmap prices로 지우고 그 리비전으로 다시 만드세요."
-      - afterFailed: restored
-        en: "etcdctl get --rev=12 --print-value-only /registry/configmaps/default/prices | kubectl create -f -"
-        ko: "etcdctl get --rev=12 --print-value-only /registry/configmaps/default/prices | kubectl create -f -"
+        en: "The watch prints each version with its ModRevision. The last version before the deletion already contains the mistake."
+        ko: "watch는 버전마다 ModRevision을 출력합니다. 삭제 직전의 버전에는 이미 실수가 들어 있습니다."
     checks:
+      - id: looked
+        title: {en: You read an old revision in etcd, ko: etcd에서 예전 리비전을 읽었다}
+        points: 0
+        # Matches the revision of a get, and the startRevision of a watch.
+        trace: {order: [{from: etcdctl, text: evision=}]}
+        says:
+          - en: "etcdctl has not read anything with --rev yet."
+            ko: "아직 etcdctl에 --rev를 붙여 읽은 것이 없습니다."
       - id: restored
         title: {en: The prices ConfigMap has the correct prices again, ko: ConfigMap prices에 올바른 가격이 다시 들어 있다}
         points: 5
-        resource:
-          of: {kind: ConfigMap, name: prices}
-          object: {data: {coffee: "4500", tea: "4000", cake: "6000"}}
+        after: [looked]
+        # A resource check would print the prices.
+        cel:
+          cel: "prices != null && has(prices.data) && prices.data == {'coffee': '4500', 'tea': '4000', 'cake': '6000'}"
+          objects: {prices: {kind: ConfigMap, name: prices}}
+        says:
+          - when: "prices == null"
+            en: "There is no ConfigMap prices in the namespace default."
+            ko: "default 네임스페이스에 ConfigMap prices가 없습니다."
+          - when: "prices.data.coffee == '45'"
+            en: "Coffee costs 45, so this version contains the mistake."
+            ko: "커피 가격이 45입니다. 실수가 들어 있는 버전입니다."
+          - when: "prices != null"
+            en: "The ConfigMap prices differs from the last version before the mistake."
+            ko: "ConfigMap prices가 실수하기 직전의 버전과 다릅니다."
   - id: too-late
     title: {en: 45 minutes later, ko: 45분 뒤}
     hints:
       - afterFailed: compacted
-        en: "Advance the clock: labkit clock +45m"
-        ko: "실습의 시간을 앞으로 돌리세요: labkit clock +45m"
+        en: "Nothing is compacted until enough time has passed. `labkit clock --help` shows how to advance the clock."
+        ko: "시간이 충분히 지나야 컴팩션이 일어납니다. 시간을 앞으로 돌리는 방법은 `labkit clock --help`에 있습니다."
       - afterFailed: who
         en: "Run `labkit timeline | grep Compact`. The sender is to the left of the arrow."
         ko: "labkit timeline | grep Compact: 화살표 앞에 있는 것이 보낸 쪽입니다."
     checks:
       - id: compacted
-        title: {en: The history has been compacted, ko: 이력이 컴팩션되었다}
+        title: {en: The history was compacted automatically, ko: 이력이 자동으로 컴팩션되었다}
         points: 2
-        trace: {order: [{kind: Compact}]}
+        trace: {order: [{from: apiServer/0, kind: Compact}]}
+        says:
+          - en: "No component of the cluster has requested a compaction during this task."
+            ko: "이 과제에서는 아직 클러스터의 어느 컴포넌트도 컴팩션을 요청하지 않았습니다."
       - id: who
         title: {en: You know which component requested the compaction, ko: 누가 컴팩션을 요청했는지 안다}
         points: 3
         after: [compacted]
-        answer: {id: who, oneOf: "['apiServer', 'apiServer/0', 'api server', 'the api server', 'kube-apiserver', 'API 서버']"}
+        answer:
+          id: who
+          oneOf: [apiServer, apiServer/0, api server, api-server, the api server, the apiserver, kube-apiserver, kube-apiserver/0, API 서버, API서버]
+          tries: 2
   - id: your-turn
     title: {en: "Your turn: undo a migration", ko: "직접 해 보기: 마이그레이션 되돌리기"}
     setup:
@@ -107,6 +130,13 @@ tasks:
             maps.filter(m, has(m.data) && [m.metadata.name, m.data] in
             [['menu', {'latte': '${price}00'}], ['hours', {'closes': '${closes}:30'}]]).size() == 2
           objects: {maps: {kind: ConfigMap, namespace: cafe}}
+        says:
+          - when: "size(maps) == 0"
+            en: There are no ConfigMaps in the namespace cafe.
+            ko: cafe 네임스페이스에 ConfigMap이 없습니다.
+          - when: "size(maps) > 0"
+            en: "The data of a ConfigMap in cafe differs from its state just before the migration, or a ConfigMap is missing."
+            ko: "cafe에 마이그레이션 직전과 데이터가 다른 ConfigMap이 있거나, 빠진 ConfigMap이 있습니다."
       - id: nothing-else
         title: {en: The namespace has no other ConfigMaps, ko: 네임스페이스에 그 밖의 ConfigMap은 없다}
         points: 2

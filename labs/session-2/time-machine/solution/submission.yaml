@@ -3,8 +3,8 @@ apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: time-machine
 steps:
-  - task: bring-back
-    create:
+  - {task: bring-back, etcdctl: get --rev=12 /registry/configmaps/default/prices}
+  - create:
       manifest:
         apiVersion: v1
         kind: ConfigMap

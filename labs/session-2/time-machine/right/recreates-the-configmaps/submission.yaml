@@ -2,10 +2,10 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: time-machine
-# Deletes all ConfigMaps, and creates those of the old revision.
+# Finds the prices with a watch. Later deletes all ConfigMaps, and creates those of the old revision.
 steps:
-  - task: bring-back
-    create:
+  - {task: bring-back, etcdRequest: {method: Watch, body: {key: /registry/configmaps/default/prices, revision: 1}}}
+  - create:
       manifest:
         apiVersion: v1
         kind: ConfigMap

@@ -4,8 +4,8 @@ kind: Submission
 lab: time-machine
 # Believes that etcd deletes its history by itself.
 steps:
-  - task: bring-back
-    create:
+  - {task: bring-back, etcdctl: get --rev=12 /registry/configmaps/default/prices}
+  - create:
       manifest:
         apiVersion: v1
         kind: ConfigMap

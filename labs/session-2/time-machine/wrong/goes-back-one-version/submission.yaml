@@ -4,8 +4,8 @@ kind: Submission
 lab: time-machine
 # Undoes only the last change of each key. The migration changed the menu twice.
 steps:
-  - task: bring-back
-    create:
+  - {task: bring-back, etcdctl: get --rev=12 /registry/configmaps/default/prices}
+  - create:
       manifest:
         apiVersion: v1
         kind: ConfigMap
