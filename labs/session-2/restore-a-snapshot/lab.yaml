@@ -20,7 +20,7 @@ variants:
   inService: {choice: [selector, port]}
   newPrice: {integer: [51, 69]}
 submission:
-  allow: [create, apply, replace, patch, delete, scale, kubectl, fault, heal, stop, start, wait, fastForward]
+  allow: [create, apply, replace, patch, delete, scale, kubectl, etcdctl, fault, heal, stop, start, wait, fastForward]
   continues: ["6778367250683442671"]
 setup:
   - create:
@@ -52,17 +52,33 @@ tasks:
   - id: accident
     title: {en: "Back up, change the price, and delete the namespace", ko: "백업, 변경, 그리고 사고"}
     hints:
-      - afterFailed: changed
-        en: "Save the snapshot first. Then change the price, and delete the namespace last. If the namespace is already gone, run `labkit reset` to start over."
-        ko: "먼저 스냅샷을 뜨고, 그다음 가격을 바꾸고, 마지막에 네임스페이스를 지우세요. 이미 지웠다면 labkit reset으로 새로 시작하세요."
+      - afterFailed: saved
+        en: "Save the snapshot first. Then change the price, and delete the namespace last. If you used another order, run `labkit reset --task`."
+        ko: "먼저 스냅샷을 뜨고, 그다음 가격을 바꾸고, 마지막에 네임스페이스를 지우세요. 순서가 달랐다면 `labkit reset --task`를 실행하세요."
       - afterFailed: gone
-        en: "kubectl delete namespace shop"
-        ko: "kubectl delete namespace shop"
+        en: "A namespace disappears only after all its objects have been deleted, which takes a few seconds."
+        ko: "네임스페이스는 그 안의 오브젝트가 모두 지워진 뒤에야 사라지므로 몇 초 걸립니다."
     checks:
+      - id: saved
+        title: {en: "You saved a snapshot, and then changed the ConfigMap", ko: 스냅샷을 뜬 다음 ConfigMap을 바꿨다}
+        points: 0
+        trace: {order: [{kind: Snapshot}, {kind: Txn, fields: {writes: [Put /registry/configmaps/shop/prices]}}]}
+        says:
+          - when: "prices == null"
+            objects: {prices: {kind: ConfigMap, name: prices, namespace: shop}}
+            en: "The ConfigMap prices is gone, and it was not changed after a snapshot."
+            ko: "ConfigMap prices가 사라졌고, 스냅샷을 뜬 뒤에 바뀐 적도 없습니다."
+          - when: "prices.data.coffee == '4500'"
+            objects: {prices: {kind: ConfigMap, name: prices, namespace: shop}}
+            en: "Coffee still costs 4500."
+            ko: "커피 가격이 아직 4500입니다."
+          - en: "The price has changed, but no snapshot was saved before that."
+            ko: "가격은 바뀌었지만, 그 전에 뜬 스냅샷이 없습니다."
       - id: changed
-        title: {en: "The price was changed, and then the namespace was deleted", ko: "가격이 바뀐 다음 네임스페이스가 삭제되었다"}
+        title: {en: The price was changed to 5000, ko: 가격이 5000으로 바뀌었다}
         points: 1
-        trace: {order: [{text: /namespaces/shop/configmaps/prices}, {kind: DELETE, text: /api/v1/namespaces/shop}]}
+        after: [saved]
+        changed: {of: {kind: ConfigMap, name: prices, namespace: shop}, to: {data: {coffee: "5000"}}}
       - id: gone
         title: {en: The shop namespace is gone, ko: 네임스페이스 shop이 사라졌다}
         points: 1
@@ -85,8 +101,8 @@ tasks:
         en: "No controller creates a Service for you. Its key is /registry/services/specs/shop/web."
         ko: "Service를 대신 만들어 주는 컨트롤러는 없습니다. 키는 /registry/services/specs/shop/web입니다."
       - afterFailed: prices
-        en: "No controller creates this ConfigMap for you. Its key is /registry/configmaps/shop/prices."
-        ko: "이 ConfigMap을 대신 만들어 주는 컨트롤러는 없습니다. 키는 /registry/configmaps/shop/prices입니다."
+        en: "No controller creates this ConfigMap for you. Its key in the backup is /registry/configmaps/shop/prices. If you saved the snapshot after the price had changed, run `labkit reset --task 1`."
+        ko: "이 ConfigMap을 대신 만들어 주는 컨트롤러는 없습니다. 백업의 키는 /registry/configmaps/shop/prices입니다. 가격이 바뀐 뒤에 스냅샷을 떴다면 `labkit reset --task 1`을 실행하세요."
       - afterFailed: price
         en: "kubectl -n shop get configmap prices -o yaml"
         ko: "kubectl -n shop get configmap prices -o yaml"
@@ -95,11 +111,25 @@ tasks:
       - id: created
         title: {en: You recreated the web Deployment, ko: Deployment web을 다시 만들었다}
         points: 1
-        requests: {verb: create, resource: deployments.apps, namespace: shop, code: 201}
+        changed: {of: {kind: Deployment, name: web, namespace: shop}, how: created}
+      - id: own-replica-set
+        title: {en: You left the ReplicaSet to its controller, ko: ReplicaSet은 컨트롤러가 만들게 두었다}
+        points: 0
+        after: [created]
+        hint: &derived
+          en: "The controllers derive this object from the Deployment, so it does not have to be restored. Try again: labkit reset --task"
+          ko: "이 오브젝트는 컨트롤러가 Deployment를 보고 만들므로 되살릴 필요가 없습니다. 다시 해 보세요: labkit reset --task"
+        changed: {of: {kind: ReplicaSet, namespace: shop, labelSelector: app=web}, how: created, through: api, is: 0}
+      - id: own-pods
+        title: {en: You left the shop's pods to their controller, ko: 가게의 Pod는 컨트롤러가 만들게 두었다}
+        points: 0
+        after: [created]
+        hint: *derived
+        changed: {of: {kind: Pod, namespace: shop, labelSelector: app=web}, how: created, through: api, is: 0}
       - id: web
         title: {en: "The Deployment matches the original, and both pods are ready", ko: "예전과 같고, Pod 두 개가 모두 준비되었다"}
         points: 4
-        after: [created]
+        after: [own-replica-set, own-pods]
         eventually: 60s
         resource:
           of: {kind: Deployment, name: web, namespace: shop}
@@ -114,21 +144,25 @@ tasks:
           of: {kind: Service, name: web, namespace: shop}
           object: {spec: {selector: {app: web}, ports: [{port: 80}]}}
       - id: prices
-        title: {en: The prices ConfigMap is back, ko: ConfigMap prices가 돌아왔다}
+        title: {en: The prices ConfigMap is back as it is in the backup, ko: ConfigMap prices가 백업에 있는 그대로 돌아왔다}
         points: 2
         after: [created]
+        # A student may repeat the lost change afterwards.
+        sometime: task
         cel:
-          cel: "prices != null && 'coffee' in prices.data"
+          cel: "prices != null && has(prices.data) && prices.data == {'coffee': '4500'}"
           objects: {prices: {kind: ConfigMap, name: prices, namespace: shop}}
+        says:
+          - when: "prices == null"
+            en: "There is no ConfigMap prices in the namespace shop."
+            ko: "shop 네임스페이스에 ConfigMap prices가 없습니다."
+          - en: "The data of the ConfigMap prices differs from the backup."
+            ko: "ConfigMap prices의 데이터가 백업과 다릅니다."
       - id: price
         title: {en: You know which price was restored, ko: 어떤 가격이 돌아왔는지 안다}
         points: 4
         after: [prices]
-        answer:
-          id: price
-          equals:
-            cel: "prices.data.coffee"
-            objects: {prices: {kind: ConfigMap, name: prices, namespace: shop}}
+        answer: {id: price, equals: "4500", tries: 1}
   - id: your-turn
     title: {en: "Your turn: restore only what is damaged", ko: "직접 해 보기: 망가진 것만 복구하기"}
     setup:
@@ -185,6 +219,15 @@ tasks:
           objects:
             deployments: {kind: Deployment, namespace: shop}
             services: {kind: Service, namespace: shop}
+        says:
+          - when: "!deployments.exists(d, d.metadata.name == 'web')"
+            en: "There is no Deployment web in the namespace shop."
+            ko: "shop 네임스페이스에 Deployment web이 없습니다."
+          - when: "!services.exists(s, s.metadata.name == 'web')"
+            en: "There is no Service web in the namespace shop."
+            ko: "shop 네임스페이스에 Service web이 없습니다."
+          - en: "At least one of the script's changes is still in the spec of the shop's objects."
+            ko: "가게 오브젝트의 spec에 스크립트가 바꾼 곳이 하나 이상 남아 있습니다."
       - id: kept
         title: {en: "The intended changes are kept, and all pods are ready", ko: "의도한 변경은 그대로이고, Pod가 모두 준비되었다"}
         points: 5
@@ -200,3 +243,12 @@ tasks:
           objects:
             prices: {kind: ConfigMap, name: prices, namespace: shop}
             web: {kind: Deployment, name: web, namespace: shop}
+        says:
+          - when: "prices == null || !has(prices.data) || prices.data.coffee != '${newPrice}00'"
+            en: "The ConfigMap prices no longer has the price that the team set."
+            ko: "ConfigMap prices에 팀이 정한 가격이 없습니다."
+          - when: "web.spec.replicas != 3"
+            en: "The Deployment web has ${web.spec.replicas} replicas, which is not the number that the team set."
+            ko: "Deployment web의 레플리카가 ${web.spec.replicas}개인데, 팀이 정한 수와 다릅니다."
+          - en: "Not all pods of the Deployment web are ready yet."
+            ko: "Deployment web의 Pod가 아직 모두 준비되지는 않았습니다."

@@ -2,9 +2,10 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: restore-a-snapshot
-# Recreates both objects, with the new number of replicas.
+# Runs a debug pod, and repeats the lost change of the price. Later recreates both objects, with the new number of replicas.
 steps:
-  - {task: accident, patch: {kind: ConfigMap, name: prices, namespace: shop, patch: {data: {coffee: "5000"}}}}
+  - {task: accident, etcdctl: snapshot save backup.db}
+  - patch: {kind: ConfigMap, name: prices, namespace: shop, patch: {data: {coffee: "5000"}}}
   - delete: {kind: Namespace, name: shop}
   - task: recover
     create: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: shop}}}
@@ -31,6 +32,9 @@ steps:
           template:
             metadata: {labels: {app: web}}
             spec: {containers: [{name: web, image: "nginx:1.27"}]}
+  - kubectl: -n shop run debug --image=busybox -- sleep 3600
+  - wait: 1s
+  - patch: {kind: ConfigMap, name: prices, namespace: shop, patch: {data: {coffee: "5000"}}}
   - {task: your-turn, kubectl: "-n shop delete deployment,service web"}
   - kubectl: -n shop create deployment web --image=nginx:1.27 --replicas=3
   - kubectl: -n shop expose deployment web --port=80

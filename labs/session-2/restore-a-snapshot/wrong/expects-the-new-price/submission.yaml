@@ -4,7 +4,8 @@ kind: Submission
 lab: restore-a-snapshot
 # Believes that a backup contains everything, even later changes.
 steps:
-  - {task: accident, patch: {kind: ConfigMap, name: prices, namespace: shop, patch: {data: {coffee: "5000"}}}}
+  - {task: accident, etcdctl: snapshot save backup.db}
+  - patch: {kind: ConfigMap, name: prices, namespace: shop, patch: {data: {coffee: "5000"}}}
   - delete: {kind: Namespace, name: shop}
   - task: recover
     create: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: shop}}}
