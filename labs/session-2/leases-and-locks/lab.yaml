@@ -27,37 +27,53 @@ tasks:
         en: "`etcdctl lease timetolive --keys LEASE` shows for how many seconds the lease was granted. `etcdctl lease list` shows its ID."
         ko: "etcdctl lease timetolive --keys 리스ID를 실행하면 리스가 몇 초짜리인지(granted with TTL) 나옵니다. ID는 etcdctl lease list에 있습니다."
       - afterFailed: event
-        en: "If you have not advanced the clock yet, run `labkit clock +60s`. Then look at the terminal with the watch, where each change starts with its event type. Which event comes before the lock key of `a`?"
-        ko: "1분이 지나게 했나요? labkit clock +60s. 그런 다음 watch를 실행한 터미널을 보세요. 변경마다 이벤트 종류가 먼저 나옵니다. a의 키 앞에 나온 것은 무엇인가요?"
+        en: "Look at the terminal with the watch, where each change starts with its event type. Which event comes before the lock key of `a` the second time?"
+        ko: "watch를 실행한 터미널을 보세요. 변경마다 이벤트 종류가 먼저 나옵니다. a의 키가 두 번째로 나올 때 그 앞에 있는 것은 무엇인가요?"
       - afterFailed: locked
-        en: "First, `a` has to hold the lock and write, in a separate terminal. Then let its lease expire: labkit clock +60s"
-        ko: "먼저 별도의 터미널에서 a가 락을 잡고 쓰고 있어야 합니다. 그런 다음 리스가 만료되게 하세요: labkit clock +60s"
+        en: "First, `a` has to hold the lock and write, in a separate terminal. Leave it running, and advance the clock until its lease expires."
+        ko: "먼저 별도의 터미널에서 a가 락을 잡고 쓰고 있어야 합니다. a를 그대로 두고, 리스가 만료될 때까지 시간을 앞으로 돌리세요."
       - afterFailed: locked
-        en: "Then let `b` take the lock and write: etcdctl lock nightly etcdctl put report b"
-        ko: "그다음 b가 락을 잡고 씁니다: etcdctl lock nightly etcdctl put report b"
+        en: "Then request the same lock as `b`. The command that `etcdctl lock` runs follows the name of the lock."
+        ko: "그다음 b가 되어 같은 락을 요청하세요. `etcdctl lock`이 실행할 명령은 락 이름 뒤에 씁니다."
       - afterFailed: report
         en: "Leave `a` running in its terminal, and wait ten seconds after `b` has written. It resumes on its own."
         ko: "터미널에서 a를 그대로 두고, b가 쓴 뒤 10초 기다리세요. a는 스스로 계속합니다."
       - afterFailed: free
-        en: "`etcdctl get --prefix nightly` shows who holds the lock. A lease expires if it is not renewed: labkit clock +60s"
-        ko: "누가 락을 가지고 있는지는 etcdctl get --prefix nightly로 볼 수 있습니다. 갱신하지 않는 리스는 만료됩니다: labkit clock +60s"
+        en: "`etcdctl get --prefix nightly` shows who holds the lock. A lease expires if it is not renewed."
+        ko: "누가 락을 가지고 있는지는 etcdctl get --prefix nightly로 볼 수 있습니다. 갱신하지 않는 리스는 만료됩니다."
     checks:
+      - id: locked
+        title: {en: Both machines requested the lock nightly, ko: 두 머신이 모두 nightly 락을 요청했다}
+        points: 1
+        changed: {prefix: nightly/, how: created, atLeast: 2}
+        says:
+          - en: "Fewer than two clients have requested the lock nightly."
+            ko: "nightly 락을 요청한 클라이언트가 아직 둘이 되지 않습니다."
       - id: ttl
         title: {en: You know the duration of the lock's lease, ko: 락의 리스가 몇 초짜리인지 안다}
         points: 2
-        answer: {id: ttl, equals: "10"}
-      - id: locked
-        title: {en: "Machine a requested the lock first, and then machine b", ko: "a가 먼저, b가 나중에 락을 요청했다"}
-        points: 1
-        trace: {order: [{kind: LeaseGrant}, {kind: LeaseGrant}]}
+        after: [locked]
+        answer: {id: ttl, equals: "10", tries: 3}
+      - id: expired
+        title: {en: Machine a lost the lock because its lease expired, ko: 리스가 만료되어 a가 락을 잃었다}
+        points: 0
+        after: [locked]
+        hint:
+          en: Do not stop `a`, and do not delete its key. Start it again, and advance the clock while it holds the lock.
+          ko: a를 끝내거나 그 키를 지우지 마세요. a를 다시 시작하고, 락을 잡고 있는 동안 시간을 앞으로 돌리세요.
+        changed: {prefix: nightly/, how: deleted, through: component}
+        says:
+          - en: "No lease of the lock nightly has expired."
+            ko: "nightly 락의 리스가 만료된 적이 없습니다."
       - id: report
         title: {en: "Machine b has written the report, and ten seconds have passed", ko: b가 보고서를 썼고 10초가 지났다}
         points: 4
-        after: [locked]
+        after: [expired]
         eventually: 30s
-        cel:
-          cel: "report.exists(write, write.value == 'b') && report[report.size() - 1].value == 'a'"
-          history: {report: report}
+        changed: {key: report, from: {value: b}, to: {value: a}}
+        says:
+          - en: "Either b has not written the report, or a has not resumed since then."
+            ko: "b가 아직 보고서를 쓰지 않았거나, 그 뒤로 a가 다시 움직이지 않았습니다."
       - id: free
         title: {en: The lock is no longer held, ko: 이제 아무도 락을 가지고 있지 않다}
         points: 1
@@ -67,7 +83,7 @@ tasks:
         title: {en: You saw how machine a lost the lock, ko: a의 락이 어떻게 풀렸는지 보았다}
         points: 2
         after: [report]
-        answer: {id: event, oneOf: "['DELETE', '삭제']"}
+        answer: {id: event, oneOf: "['DELETE', '삭제']", tries: 2}
   - id: your-turn
     title: {en: "Your turn: free a stuck lock", ko: "직접 해 보기: 풀리지 않는 락 풀기"}
     setup:
@@ -93,19 +109,41 @@ tasks:
       en: "etcd does not know that a client is dead. It only notices that a lease has expired, so a key with a very long lease, or with none, blocks everybody behind it. A short lease frees the lock sooner, but a short pause is then enough to lose it."
       ko: "etcd는 클라이언트가 죽었는지 모릅니다. 리스가 만료된 것만 알 수 있으므로, 리스가 아주 길거나 아예 없는 키는 뒤에서 기다리는 모두를 막습니다. 리스가 짧으면 락이 빨리 풀리지만, 잠깐만 멈춰도 락을 잃게 됩니다."
     checks:
+      - id: places
+        title: {en: No key was added to the queue, ko: 대기열에 키를 추가하지 않았다}
+        points: 0
+        hint:
+          en: "A new key does not give a client its old place back. Try again: labkit reset --task"
+          ko: "키를 새로 만들어도 클라이언트의 예전 순서는 돌아오지 않습니다. 다시 해 보세요: labkit reset --task"
+        changed: {prefix: invoices/, how: created, is: 0}
       - id: queue
         title: {en: "The queue has all living clients, and no dead ones", ko: 대기열에 살아 있는 클라이언트만 빠짐없이 남아 있다}
         points: 5
+        after: [places]
         etcd:
           keys:
             - {key: "invoices/${holder}d9b3c51e07a4", count: 0}
             - {key: "invoices/${waiter}c9b3c51e08f2", count: 0}
             - {prefix: invoices/, count: 2}
+        says:
+          - en: "The key of a dead client is still in the queue, or the key of a living client is missing."
+            ko: "죽은 클라이언트의 키가 대기열에 남아 있거나, 살아 있는 클라이언트의 키가 없습니다."
+      - id: report-kept
+        title: {en: The nightly report was not deleted, ko: 야간 보고서를 지우지 않았다}
+        points: 0
+        after: [queue]
+        hint:
+          en: "Delete only keys under invoices/. Try again: labkit reset --task"
+          ko: "invoices/ 아래의 키만 지우세요. 다시 해 보세요: labkit reset --task"
+        changed: {key: report, how: deleted, is: 0}
       - id: unharmed
         title: {en: No other data is lost, ko: 다른 데이터는 사라지지 않았다}
         points: 2
-        after: [queue]
+        after: [report-kept]
         hint:
           en: Revoking a lease deletes all keys that are attached to it. Write the lost key again.
           ko: 리스를 회수하면 그 리스에 붙은 키가 모두 지워집니다. 사라진 키를 다시 쓰세요.
         etcd: {keys: [{key: settings/currency, value: KRW}]}
+        says:
+          - en: "A key outside the queue is gone, or has a different value."
+            ko: "대기열 밖의 키 하나가 사라졌거나 값이 달라졌습니다."

@@ -17,10 +17,6 @@ steps:
   - etcdctl: del invoices/${waiter}c9b3c51e08f2
 answers: {ttl: 10, event: DELETE}
 equivalent:
-  - mutants: [without-step-3]
-    because:
-      en: A submission contains the lease of an etcdctl lock, but not its key.
-      ko: 제출물에는 etcdctl lock의 리스만 들어가고 키는 들어가지 않습니다.
   - mutants: [without-step-4, step-4.etcdctl]
     because:
       en: The writes of machine a before the pause do not matter.
