@@ -30,18 +30,32 @@ tasks:
       - afterFailed: claimed
         en: "A plain put does not count, because it would overwrite a colleague's claim. If you have used one, set the key back to `free` first."
         ko: "그냥 put으로 쓰면 동료가 선점한 것을 덮어쓸 수 있으므로 인정되지 않습니다. 이미 그렇게 썼다면 먼저 값을 `free`로 되돌리세요."
-      - en: "The comparison is `value(\"maintenance\") = \"free\"`. After an empty line comes `put maintenance etcd3`."
-        ko: "비교는 `value(\"maintenance\") = \"free\"`입니다. 빈 줄 다음에 `put maintenance etcd3`을 쓰세요."
+      - en: "Start from the example in the instructions. Which value must the comparison expect, and which one must the put write?"
+        ko: "본문의 예제에서 시작하세요. 비교할 값은 무엇이고, put으로 쓸 값은 무엇이어야 할까요?"
     checks:
       - id: claimed
         title: {en: A transaction with one comparison has succeeded, ko: 비교가 하나 있는 트랜잭션이 성공했다}
         points: 2
-        trace: {order: [{kind: Txn, fields: {key: maintenance, compares: 1}}, {kind: TxnResponse, fields: {succeeded: true}}]}
+        trace: {order: [{kind: Txn, fields: {key: maintenance, compares: 1, writes: [Put maintenance]}}, {kind: TxnResponse, fields: {succeeded: true}}]}
+        says:
+          - en: "No transaction that compares and writes maintenance has ended with SUCCESS yet."
+            ko: "maintenance를 비교하고 쓰는 트랜잭션이 SUCCESS로 끝난 적이 아직 없습니다."
       - id: value
-        title: {en: maintenance has the value etcd3, ko: maintenance의 값이 etcd3이다}
+        title: {en: maintenance changed from free to etcd3, ko: maintenance의 값이 free에서 etcd3으로 바뀌었다}
         points: 2
         after: [claimed]
-        etcd: {keys: [{key: maintenance, value: etcd3}]}
+        hint:
+          en: Set the key back to `free`, and send a transaction that expects this value.
+          ko: 값을 `free`로 되돌린 다음, 이 값을 기대하는 트랜잭션을 보내세요.
+        cel:
+          cel: "size(writes) > 1 && writes[size(writes) - 2].value == 'free' && writes[size(writes) - 1].value == 'etcd3'"
+          history: {writes: maintenance}
+        says:
+          - when: "size(writes) > 1"
+            en: "The last write changed maintenance from ${writes[size(writes) - 2].value} to ${writes[size(writes) - 1].value}."
+            ko: "마지막 쓰기로 maintenance의 값이 이렇게 바뀌었습니다: ${writes[size(writes) - 2].value} → ${writes[size(writes) - 1].value}"
+          - en: "The key maintenance was deleted."
+            ko: "키 maintenance가 지워진 적이 있습니다."
   - id: replace
     title: {en: Replace etcd3, ko: etcd3 교체하기}
     setup:
@@ -57,9 +71,21 @@ tasks:
         ko: "--learner 없이 etcd3을 추가했다면 제거하고 다시 추가하세요."
     checks:
       - id: promoted
-        title: {en: You added a learner and asked for its promotion, ko: 러너를 추가하고 승격을 요청했다}
+        title: {en: "You removed a member, added a learner, and promoted it", ko: "멤버를 제거하고, 러너를 추가하고, 승격했다"}
         points: 2
-        trace: {order: [{kind: MemberRemove}, {kind: MemberAdd}, {kind: MemberPromote}]}
+        trace: {order: [{kind: MemberRemove}, {kind: MemberAdd}, {kind: MemberPromoteResponse, text: members=}]}
+        says:
+          - when: "size(etcd.members) < 3"
+            en: "The cluster has only ${size(etcd.members)} members."
+            ko: "클러스터의 멤버가 ${size(etcd.members)}개뿐입니다."
+          - when: "etcd.members.exists(m, m.role == 'learner')"
+            en: "The new member is still a learner."
+            ko: "새 멤버가 아직 러너입니다."
+          - when: "etcd.members.exists(m, !m.running)"
+            en: "Not running: ${etcd.members.filter(m, !m.running).map(m, m.name).join(', ')}."
+            ko: "실행 중이 아닌 멤버: ${etcd.members.filter(m, !m.running).map(m, m.name).join(', ')}."
+          - en: "No learner has been promoted."
+            ko: "승격된 러너가 없습니다."
       - id: voters
         title: {en: Three voting members have the same data, ko: 투표하는 멤버 셋이 같은 데이터를 가진다}
         points: 6
@@ -68,6 +94,15 @@ tasks:
         cel: >-
           size(etcd.members) == 3 && etcd.leader.name != '' && etcd.members.all(m, m.name in ['etcd1', 'etcd2', 'etcd3']
           && m.running && m.role in ['leader', 'follower'] && m.revision == etcd.revision)
+        says:
+          - when: "size(etcd.members) != 3 || etcd.members.exists(m, !(m.name in ['etcd1', 'etcd2', 'etcd3']))"
+            en: "The members are ${etcd.members.map(m, m.name).join(', ')}."
+            ko: "지금 멤버: ${etcd.members.map(m, m.name).join(', ')}."
+          - when: "etcd.members.exists(m, !m.running)"
+            en: "Not running: ${etcd.members.filter(m, !m.running).map(m, m.name).join(', ')}."
+            ko: "실행 중이 아닌 멤버: ${etcd.members.filter(m, !m.running).map(m, m.name).join(', ')}."
+          - en: "A member does not vote, or has not caught up yet."
+            ko: "투표하지 않거나 아직 따라잡지 못한 멤버가 있습니다."
   - id: your-turn
     title: {en: "Your turn: finish a colleague's repair", ko: "직접 해 보기: 동료의 작업 마무리하기"}
     setup:
@@ -105,15 +140,30 @@ tasks:
         cel: >-
           [size(etcd.members), size(etcd.members.filter(m, m.name in ['etcd1', 'etcd2', 'etcd3']
           && m.running && m.role in ['leader', 'follower'] && m.revision == etcd.revision))] == [3, 3]
+        says:
+          - en: "The member list has ${size(etcd.members)} entries. Members that run, vote and are up to date: ${size(etcd.members.filter(m, m.running && m.role in ['leader', 'follower'] && m.revision == etcd.revision))}."
+            ko: "멤버 목록에 ${size(etcd.members)}개가 있고, 그중 최신 데이터로 실행 중이면서 투표하는 멤버는 ${size(etcd.members.filter(m, m.running && m.role in ['leader', 'follower'] && m.revision == etcd.revision))}개입니다."
       - id: closed
         title: {en: The ticket moved to last-repair in one step, ko: 티켓을 last-repair로 한 번에 옮겼다}
         points: 3
         after: [healthy]
         hint:
-          en: Both keys must get their values in the same revision. Between two separate writes, a reader would see only half of the change.
-          ko: 두 키는 같은 리비전에서 바뀌어야 합니다. 따로 쓰면 그 사이에 읽는 쪽은 절반만 바뀐 상태를 보게 됩니다.
+          en: Both keys must get their values in the same revision. If you have already changed one of them alone, run `labkit reset --task`.
+          ko: 두 키는 같은 리비전에서 바뀌어야 합니다. 이미 하나만 따로 바꿨다면 `labkit reset --task`를 실행하세요.
+        # Since the ticket was opened, each write of `free` and each copy of the ticket must share its revision with a write of the other key.
         cel:
           cel: >-
-            size(maintenance) > 0 && maintenance[size(maintenance) - 1].value == 'free' && lastRepair.exists(write,
-            write.value == 'ticket-${ticket}' && write.revision == maintenance[size(maintenance) - 1].revision)
-          history: {maintenance: maintenance, lastRepair: last-repair}
+            size(status) > 0 && status[size(status) - 1].value == 'free' && size(copy) > 0 && copy[size(copy) - 1].value == 'ticket-${ticket}'
+            && status.all(s, s.value != 'free' || copy.exists(c, c.revision == s.revision)
+            || !status.exists(opened, opened.value == 'ticket-${ticket}' && opened.revision < s.revision))
+            && copy.all(c, c.value != 'ticket-${ticket}' || status.exists(s, s.value == 'free' && s.revision == c.revision))
+          history: {status: maintenance, copy: last-repair}
+        says:
+          - when: "size(status) == 0 || status[size(status) - 1].value != 'free'"
+            en: "The key maintenance is not free."
+            ko: "키 maintenance의 값이 free가 아닙니다."
+          - when: "size(copy) == 0 || copy[size(copy) - 1].value != 'ticket-${ticket}'"
+            en: "The key last-repair does not contain the ticket."
+            ko: "키 last-repair에 티켓이 없습니다."
+          - en: "One key changed without the other, so a reader could see half of the change."
+            ko: "키 하나만 따로 바뀐 적이 있어서, 절반만 바뀐 상태가 보일 수 있었습니다."
