@@ -26,18 +26,18 @@ tasks:
   - id: crash
     title: {en: "Write a value, and lose the leader", ko: "값을 쓰고, 리더를 잃기"}
     hints:
+      - afterFailed: held
+        en: "Five things have to happen, in this order: you hold the messages, etcdctl gets its OK, etcd1 dies, etcd3 starts, and you release the messages. To start again, run `labkit reset --task`."
+        ko: "다섯 가지 일이 이 순서로 일어나야 합니다. 메시지를 붙잡고, etcdctl이 OK를 받고, etcd1이 죽고, etcd3이 시작되고, 메시지를 풉니다. 다시 하려면 `labkit reset --task`를 실행하세요."
       - afterFailed: confirmed
-        en: "Four things have to happen, in this order: etcdctl gets its OK, etcd1 dies, etcd3 starts, and the messages are released. `labkit raft` shows your progress. If etcd1 died before the OK, you have to run `labkit reset`."
-        ko: "네 가지 일이 이 순서로 일어나야 합니다. etcdctl이 OK를 받고, etcd1이 죽고, etcd3이 시작되고, 붙잡아 둔 메시지가 풀려야 합니다. 어디까지 왔는지는 labkit raft로 볼 수 있습니다. OK가 나오기 전에 etcd1이 죽었다면 labkit reset으로 새로 시작해야 합니다."
-      - afterFailed: confirmed
-        en: "If etcd1 died before etcdctl printed OK, start over with `labkit reset`. Deliver messages until `cat answer` shows OK, and only then kill the leader."
-        ko: "etcdctl이 OK를 출력하기 전에 etcd1을 죽였다면 labkit reset으로 새로 시작하세요. cat answer에 OK가 나올 때까지 메시지를 전달한 다음에 리더를 죽입니다."
+        en: "An election takes up to a minute in this lab, and needs two running members. If etcd1 died before etcdctl printed OK, run `labkit reset --task`."
+        ko: "이 실습에서는 선거에 1분까지 걸리고, 멤버 둘이 실행 중이어야 합니다. etcdctl이 OK를 출력하기 전에 etcd1이 죽었다면 `labkit reset --task`를 실행하세요."
       - afterFailed: message
-        en: "The line above each table shows the sender, receiver and type of the message that you delivered. PutResponse does not count, because it goes to etcdctl and not to a member. If the first message was a Propose, you sent the write to a follower, so run `labkit reset` to start over."
-        ko: "표 위의 줄에 전달한 메시지의 보낸 멤버, 받은 멤버, 종류가 나옵니다. PutResponse는 멤버가 아니라 etcdctl에게 가는 응답이므로 답이 아닙니다. 첫 메시지가 Propose였다면 팔로워에게 요청한 것이니 labkit reset으로 새로 시작하세요."
+        en: "The line above each table shows the sender, receiver and type of the message that you delivered. PutResponse does not count, because it goes to etcdctl and not to a member."
+        ko: "표 위의 줄에 전달한 메시지의 보낸 멤버, 받은 멤버, 종류가 나옵니다. PutResponse는 멤버가 아니라 etcdctl에게 가는 응답이므로 답이 아닙니다."
       - afterFailed: message
-        en: "Was the first message a Propose? If so, etcdctl sent the write to a follower, which responds one message later. Run `labkit reset` to start over, and use the address of etcd1, as the instructions show."
-        ko: "Propose라는 메시지가 먼저 나왔나요? 그렇다면 etcdctl이 팔로워에게 요청한 것이고, 팔로워는 메시지 하나만큼 늦게 응답합니다. labkit reset으로 새로 시작해서, 본문에 나온 대로 etcd1의 주소를 쓰세요."
+        en: "Was the first message a Propose? If so, etcdctl sent the write to a follower, which responds one message later. Run `labkit reset --task`, and use the address of etcd1, as the instructions show."
+        ko: "Propose라는 메시지가 먼저 나왔나요? 그렇다면 etcdctl이 팔로워에게 요청한 것이고, 팔로워는 메시지 하나만큼 늦게 응답합니다. `labkit reset --task`를 실행하고, 본문에 나온 대로 etcd1의 주소를 쓰세요."
       - afterFailed: applied
         en: "Look at the table below the message that triggered the OK. In how many rows has APPLIED increased?"
         ko: "OK를 가져온 메시지 아래의 표를 보세요. APPLIED 값이 커진 멤버는 몇인가요?"
@@ -45,11 +45,50 @@ tasks:
         en: "`labkit raft` shows the role of each member."
         ko: "labkit raft에 각 멤버의 역할이 나옵니다."
     checks:
+      - id: held
+        title: {en: You delivered the messages of the write yourself, ko: 쓰기의 메시지를 직접 전달했다}
+        points: 0
+        changed: {key: color, to: {value: blue}, while: {fault: hold}}
+        says:
+          - en: "The write of blue to color has not been committed while the messages were held."
+            ko: "메시지를 붙잡아 둔 동안 color에 blue를 쓰는 요청이 커밋되지 않았습니다."
+      - id: killed
+        title: {en: You killed etcd1 before you released the messages, ko: 메시지를 풀기 전에 etcd1을 죽였다}
+        points: 0
+        after: [held]
+        sometime: task
+        while: {fault: hold}
+        cel: "!etcd.members[0].running"
+        says:
+          - en: "etcd1 has not been down while the messages were held."
+            ko: "메시지를 붙잡아 둔 동안 etcd1이 내려간 적이 없습니다."
+      - id: behind
+        title: {en: "etcd3 came back without the write while etcd1 was down", ko: "etcd1이 내려간 동안 etcd3이 쓰기 없이 돌아왔다"}
+        points: 0
+        after: [killed]
+        sometime: task
+        cel: "!etcd.members[0].running && etcd.members[2].running && etcd.members[2].lastIndex < etcd.members[1].lastIndex"
+        says:
+          - when: "etcd.members[0].running"
+            en: "etcd1 is running."
+            ko: "etcd1이 실행 중입니다."
+          - when: "!etcd.members[2].running"
+            en: "etcd3 is still down."
+            ko: "etcd3이 아직 내려가 있습니다."
+          - en: "etcd3 was started too early, so it received the write from etcd1."
+            ko: "etcd3을 너무 일찍 시작해서 etcd1에게서 쓰기를 받았습니다."
       - id: confirmed
         title: {en: "etcd acknowledged the write, and then another member became the leader", ko: "etcd가 쓰기를 확인해 준 다음 다른 멤버가 리더가 되었다"}
         points: 2
+        after: [behind]
         eventually: 2m
         trace: {order: [{to: etcdctl, kind: PutResponse, text: revision=}, {kind: BecomeLeader}]}
+        says:
+          - when: "etcd.leader.name == ''"
+            en: "The members have not elected a new leader yet."
+            ko: "멤버들이 아직 새 리더를 뽑지 않았습니다."
+          - en: "No election has followed an OK to etcdctl."
+            ko: "etcdctl이 OK를 받은 뒤에 열린 선거가 없습니다."
       - id: value
         title: {en: color is still blue, ko: color는 여전히 blue다}
         points: 4
@@ -60,17 +99,20 @@ tasks:
         title: {en: You found the message that triggered the OK, ko: OK를 가져온 메시지를 찾았다}
         points: 3
         after: [value]
-        answer: {id: message, oneOf: "['AppendEntriesResponse', 'AppendEntries Response', 'Append Entries Response']"}
+        answer:
+          id: message
+          oneOf: [AppendEntriesResponse, AppendEntries Response, Append Entries Response, append-entries-response, append_entries_response]
+          tries: 3
       - id: applied
         title: {en: You counted the members that had applied the write, ko: 그때 쓰기를 적용한 멤버의 수를 맞혔다}
         points: 3
         after: [value]
-        answer: {id: applied, equals: "1"}
+        answer: {id: applied, equals: "1", tries: 2}
       - id: leader
         title: {en: You named the new leader, ko: 새 리더의 이름을 맞혔다}
         points: 3
         after: [value]
-        answer: {id: leader, oneOf: "[etcd.leader.name, etcd.leader.id]"}
+        answer: {id: leader, oneOf: "[etcd.leader.name, etcd.leader.id]", tries: 1}
   - id: your-turn
     title: {en: "Your turn: choose the log that survives", ko: "직접 해 보기: 살아남을 로그 고르기"}
     setup:
@@ -105,17 +147,43 @@ tasks:
         cel: >-
           etcd.leader.name != '' && size(etcd.members) == 3
           && etcd.members.all(m, m.running && m.appliedIndex == etcd.members[0].lastIndex)
+        says:
+          - when: "etcd.members.exists(m, !m.running)"
+            en: "Not running: ${etcd.members.filter(m, !m.running).map(m, m.name).join(', ')}."
+            ko: "실행 중이 아닌 멤버: ${etcd.members.filter(m, !m.running).map(m, m.name).join(', ')}."
+          - when: "size(etcd.members) != 3"
+            en: "The cluster has ${size(etcd.members)} members."
+            ko: "클러스터의 멤버가 ${size(etcd.members)}개입니다."
+          - when: "etcd.leader.name == ''"
+            en: "The members have not elected a leader yet."
+            ko: "멤버들이 아직 리더를 뽑지 않았습니다."
+          - en: "A member has not caught up with the leader yet."
+            ko: "아직 리더를 따라잡지 못한 멤버가 있습니다."
+      - id: original
+        title: {en: No price was deleted or lost and then written again, ko: 지워지거나 사라진 가격을 다시 쓰지 않았다}
+        points: 0
+        after: [running]
+        hint:
+          en: "Clients may have read the wrong price, or none, in the meantime. Try again: labkit reset --task"
+          ko: "그사이에 클라이언트가 잘못된 가격을 읽었거나 가격을 읽지 못했을 수 있습니다. 다시 해 보세요: labkit reset --task"
+        changed: {prefix: menu/, how: created, is: 0}
       - id: discarded
         title: {en: "The script's writes never took effect", ko: 스크립트의 쓰기가 한 번도 적용되지 않았다}
         points: 5
-        after: [running]
+        after: [original]
         hint:
           en: "The price has changed. Writing the old one again does not count, because clients may have read the wrong one. Try again: labkit reset --task"
           ko: "가격이 바뀌었습니다. 클라이언트가 이미 잘못된 가격을 읽었을 수 있으므로 예전 가격을 다시 써도 인정되지 않습니다. 다시 해 보세요: labkit reset --task"
         cel:
           cel: "size(coffee) > 0 && size(tea) > 0 && coffee[0].revision < tea[0].revision && coffee.all(write, write.value == 4500)"
           history: {coffee: menu/coffee, tea: menu/tea}
+        says:
+          - when: "size(coffee) == 0 || size(tea) == 0"
+            en: "An acknowledged price under menu/ is gone."
+            ko: "menu/ 아래의 확인된 가격이 사라졌습니다."
+          - en: "A wrong price was committed to menu/coffee."
+            ko: "menu/coffee에 잘못된 가격이 커밋되었습니다."
       - id: entries
         title: {en: "You counted the script's entries", ko: 스크립트가 쓴 항목의 수를 맞혔다}
         points: 4
-        answer: {id: entries, equals: "${badWrites} + 0"}
+        answer: {id: entries, equals: "${badWrites} + 0", tries: 3}

@@ -16,10 +16,6 @@ steps:
   - start: etcd/${lastLeader}
 answers: {message: AppendEntriesResponse, applied: 1, leader: etcd2, entries: "${badWrites}"}
 equivalent:
-  - mutants: [without-step-1]
-    because:
-      en: The same messages are still sent, only too fast to watch.
-      ko: 그래도 같은 메시지가 오가며, 너무 빨라서 볼 수 없을 뿐입니다.
   - mutants: [step-3.raft.deliver]
     because:
       en: The third message only tells etcd2 to apply an entry that is already in its log.

@@ -2,14 +2,15 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: raft-in-slow-motion
-# Starts the old leader alone to read its log, and stops it again.
+# Releases the messages before etcd3 starts. Later starts the old leader alone to read its log, and stops it again.
 steps:
   - raft: hold
   - etcdctl: put color blue
   - raft: {deliver: 2}
   - fault: {id: crash, kill: etcd/etcd1}
-  - start: etcd/etcd3
   - raft: release
+  - wait: 1m
+  - start: etcd/etcd3
   - {task: your-turn, start: "etcd/${lastLeader}"}
   - wait: 90s
   - stop: etcd/${lastLeader}
