@@ -29,63 +29,116 @@ tasks:
     title: {en: Cut off the leader, ko: 리더를 고립시키기}
     hints:
       - afterFailed: majority
-        en: "Write green to etcd1 and etcd2 with the second put command in `labkit task --commands`. If `labkit fault` shows no partition, first run `labkit fault partition \"etcd3 | etcd1, etcd2\"`, including the quotes, and then `labkit clock +5s`."
-        ko: "`labkit task --commands`의 두 번째 put 명령으로 etcd1과 etcd2에 green을 쓰세요. labkit fault에 네트워크 분할이 보이지 않으면 먼저 labkit fault partition \"etcd3 | etcd1, etcd2\"(따옴표 포함)와 labkit clock +5s를 실행하세요."
+        en: "Only the side with two members accepts a write, so give etcdctl only their addresses. `labkit fault` shows whether the partition is active."
+        ko: "멤버가 둘인 쪽만 쓰기를 받으므로 etcdctl에 그 둘의 주소만 지정하세요. 네트워크가 분할되어 있는지는 `labkit fault`로 볼 수 있습니다."
       - afterFailed: green
-        en: "Write green to etcd1 and etcd2 with the second put command in `labkit task --commands`. If `color` is blue, you started the next task before you finished this one. Write green again, and repeat the next task when this one is done."
-        ko: "`labkit task --commands`의 두 번째 put 명령으로 etcd1과 etcd2에 green을 쓰세요. color가 blue인가요? 이 과제가 끝나기 전에 다음 과제를 시작한 것입니다. green을 다시 쓰고, 이 과제가 끝난 뒤에 다음 과제를 한 번 더 하세요."
+        en: "Write green again. If `color` is red, the partition ended before etcd3 had given up on that write. If it is blue, you started the next task too early, so repeat that task when this one is done."
+        ko: "green을 다시 쓰세요. color가 red라면 etcd3이 그 쓰기를 포기하기 전에 분할이 끝난 것입니다. blue라면 다음 과제를 너무 일찍 시작한 것이니, 이 과제가 끝난 뒤에 그 과제를 한 번 더 하세요."
       - afterFailed: together
-        en: "After the partition is healed, etcd3 needs a moment to catch up. Wait a few seconds, and then run `labkit check` again. If `labkit fault` still shows the partition, heal it: labkit fault heal"
-        ko: "네트워크 분할을 복구한 뒤 etcd3이 따라잡는 데 시간이 조금 걸립니다. 몇 초 뒤에 labkit check를 다시 실행하세요. labkit fault에 분할이 아직 보인다면: labkit fault heal"
+        en: "After the partition is healed, etcd3 needs a moment to catch up. Wait a few seconds, and then run `labkit check` again. If `labkit fault` still shows the partition, heal it."
+        ko: "네트워크 분할을 복구한 뒤 etcd3이 따라잡는 데 시간이 조금 걸립니다. 몇 초 뒤에 labkit check를 다시 실행하세요. labkit fault에 분할이 아직 보이면 복구하세요."
       - afterFailed: stale
         en: "Answer with the color that etcd3 showed with --consistency=s after you wrote green to the other two. If it is still cut off, repeat that read. If not, scroll up to its earlier output."
         ko: "나머지 둘에 green을 쓴 뒤 etcd3에서 --consistency=s로 읽은 색을 답하세요. etcd3이 아직 고립되어 있다면 그 명령으로 다시 읽어 보세요. 이미 복구했다면 터미널을 위로 올려 그때의 출력을 찾으세요."
     checks:
+      - id: cut
+        title: {en: "etcd3 was cut off, and the other two elected a leader", ko: "etcd3이 고립되었고, 나머지 둘이 리더를 뽑았다"}
+        points: 0
+        sometime: task
+        while: {fault: partition}
+        cel: "etcd.leader.name != '' && etcd.members[2].running && etcd.members[2].term < etcd.term"
+        says:
+          - when: "etcd.leader.name == 'etcd3'"
+            en: "etcd3 is still the leader."
+            ko: "아직 etcd3이 리더입니다."
+          - when: "etcd.leader.name == ''"
+            en: "No member is the leader yet."
+            ko: "아직 리더가 없습니다."
+          - en: "${etcd.leader.name} is the leader, but was not elected while etcd3 was cut off."
+            ko: "지금 리더는 ${etcd.leader.name}이지만, etcd3이 고립된 동안 뽑힌 것이 아닙니다."
       - id: majority
-        title: {en: "Two members elected a leader and accepted a write", ko: "두 멤버가 리더를 뽑고 쓰기를 받아들였다"}
+        title: {en: The two members accepted green during the partition, ko: 분할된 동안 두 멤버가 green을 받아들였다}
         points: 2
-        trace: {order: [{kind: BecomeLeader}, {to: etcdctl, kind: PutResponse, text: revision=}]}
+        after: [cut]
+        changed: {key: color, to: {value: green}, while: {fault: partition}}
+      - id: refused
+        title: {en: You sent a write to the isolated member, ko: 고립된 멤버에 쓰기를 보냈다}
+        points: 0
+        after: [cut]
+        waivedFor: &not-recorded ["bb06b05f5f5c1a02", "94c27a46b20cba8a"]
+        sometime: task
+        while: {fault: partition}
+        trace: {order: [{to: etcd3, kind: Put, fields: {key: color}}]}
+        says:
+          - en: "etcd3 has received no write to color while it was cut off."
+            ko: "etcd3은 고립된 동안 color에 대한 쓰기를 받지 않았습니다."
       - id: green
         title: {en: color is green, ko: color가 green이다}
         points: 1
-        after: [majority]
+        after: [majority, refused]
         etcd: {keys: [{key: color, value: green}]}
       - id: together
         title: {en: All three members have the same data again, ko: 세 멤버가 다시 같은 데이터를 가진다}
         points: 1
-        after: [green]
+        after: [majority]
         eventually: 10s
         cel: "etcd.members.all(member, member.running && member.revision == etcd.revision)"
+        says:
+          - when: "etcd.members.exists(m, !m.running)"
+            en: "Not running: ${etcd.members.filter(m, !m.running).map(m, m.name).join(', ')}."
+            ko: "실행 중이 아닌 멤버: ${etcd.members.filter(m, !m.running).map(m, m.name).join(', ')}."
+          - en: "Still without the latest write: ${etcd.members.filter(m, m.revision < etcd.revision).map(m, m.name).join(', ')}."
+            ko: "아직 최신 쓰기가 없는 멤버: ${etcd.members.filter(m, m.revision < etcd.revision).map(m, m.name).join(', ')}."
+      - id: asked
+        title: {en: You read from the isolated member with --consistency=s, ko: 고립된 멤버에서 --consistency=s로 읽었다}
+        points: 0
+        after: [cut]
+        waivedFor: *not-recorded
+        sometime: task
+        while: {fault: partition}
+        trace: {order: [{to: etcd3, kind: Range, fields: {serializable: true}}]}
+        says:
+          - en: "etcd3 has received no read with --consistency=s while it was cut off."
+            ko: "etcd3은 고립된 동안 --consistency=s를 붙인 읽기를 받지 않았습니다."
       - id: stale
-        title: {en: You read the value on the isolated member, ko: 고립된 멤버가 가진 값을 읽었다}
+        title: {en: You know which value the isolated member had, ko: 고립된 멤버가 가진 값을 안다}
         points: 3
-        after: [green]
+        after: [majority, asked]
         # Any value before the last write is accepted, because a student may isolate etcd3 a second time.
         answer:
           id: stale
           oneOf:
             cel: "color.filter(write, write.revision < color[color.size() - 1].revision).map(write, write.value)"
             history: {color: color}
+          tries: 2
   - id: slow
     title: {en: The same error again, ko: 같은 오류를 한 번 더}
     hints:
-      - afterFailed: stored
-        en: "Run `labkit raft hold`, then put blue with `--command-timeout=3s`, and then run `labkit raft release`."
-        ko: "labkit raft hold 다음에 --command-timeout=3s로 blue를 쓰고, labkit raft release를 실행하세요."
+      - afterFailed: held
+        en: "Send the write after you hold the messages, and release them only when etcdctl has given up."
+        ko: "메시지를 붙잡아 둔 뒤에 쓰기를 보내고, etcdctl이 포기한 다음에 메시지를 푸세요."
       - afterFailed: meaning
         en: "You got the same error twice. Was the value stored in both cases?"
         ko: "같은 오류를 두 번 보았습니다. 나중에 그 값이 있었나요? 두 번 다 그랬나요?"
     checks:
+      - id: held
+        title: {en: You wrote blue while the messages were held, ko: 메시지를 붙잡아 둔 동안 blue를 썼다}
+        points: 0
+        changed: {key: color, to: {value: blue}, while: {fault: hold}}
+        says:
+          - en: "No write of blue to color has been held and then released."
+            ko: "color에 blue를 쓰는 요청을 붙잡아 두었다가 푼 적이 없습니다."
       - id: stored
         title: {en: You sent the write over the slow network, ko: 느린 네트워크로 쓰기를 보냈다}
         points: 4
+        after: [held]
         eventually: 10s
         etcd: {keys: [{key: color, value: blue}]}
       - id: meaning
         title: {en: You know what the error says about the value, ko: 오류가 값에 대해 무엇을 말해 주는지 안다}
         points: 4
         after: [stored]
-        answer: {id: meaning, oneOf: "['unknown', '알 수 없음', '알 수 없다', '모름']"}
+        answer: {id: meaning, oneOf: "['unknown', '알 수 없음', '알 수 없다', '모름']", tries: 2}
   - id: your-turn
     title: {en: "Your turn: charge each order once", ko: "직접 해 보기: 주문마다 한 번만 결제하기"}
     setup:
@@ -129,26 +182,21 @@ tasks:
             - {prefix: paid/, count: 6}
             - {key: "paid/${third}4", value: "8500"}
             - {key: "paid/${first}9", value: "12000"}
+        says:
+          - en: "An order is unpaid or has the wrong amount, or a key under paid/ belongs to no order."
+            ko: "결제되지 않았거나 금액이 다른 주문이 있거나, paid/ 아래에 주문에 없는 키가 있습니다."
       - id: once
-        title: {en: No order was charged twice, ko: 두 번 결제된 주문이 없다}
+        title: {en: "Each order was charged once, and nothing else", ko: "주문마다 한 번씩만 결제되었고, 그 밖의 결제는 없다"}
         points: 5
         after: [paid]
         hint:
-          en: "You wrote a payment that was already stored. Deleting the key does not refund it. Try again: labkit reset --task"
-          ko: "이미 저장된 결제를 다시 썼습니다. 키를 지워도 환불되지 않습니다. 다시 해 보세요: labkit reset --task"
-        cel:
-          cel: >-
-            [a, b, c, d, e, f].all(writes, size(writes) == 1)
-            && [a, b, c, d].all(writes, writes[0].revision < incident[0].revision)
-          history:
-            incident: incident
-            a: paid/${first}3
-            b: paid/${second}8
-            c: paid/${second}1
-            d: paid/${third}6
-            e: paid/${third}4
-            f: paid/${first}9
+          en: "Every write charges the card, and deleting the key does not refund it. Try again: labkit reset --task"
+          ko: "쓸 때마다 카드에 청구되고, 키를 지워도 환불되지 않습니다. 다시 해 보세요: labkit reset --task"
+        changed: {prefix: paid/, is: 2}
+        says:
+          - en: "There were more writes under paid/ than unpaid orders."
+            ko: "paid/ 아래에 쓴 횟수가 결제되지 않았던 주문의 수보다 많습니다."
       - id: twice
         title: {en: "You know which orders your colleague would have charged twice", ko: 동료의 방법으로는 어느 주문이 두 번 결제되는지 안다}
         points: 4
-        answer: {id: twice, equals: "['${second}1', '${third}6']", anyOrder: true}
+        answer: {id: twice, equals: "['${second}1', '${third}6']", anyOrder: true, tries: 3}

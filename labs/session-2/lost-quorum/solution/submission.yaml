@@ -5,7 +5,10 @@ lab: lost-quorum
 steps:
   - {task: partition, fault: {id: cut, partition: "etcd3 | etcd1, etcd2"}}
   - wait: 5s
+  - etcdctl: put color red --endpoints=etcd3 --command-timeout=3s
   - etcdctl: put color green
+  - etcdctl: get color --endpoints=etcd3 --consistency=s
+  - wait: 10s
   - heal: cut
   - {task: slow, raft: hold}
   - etcdctl: put color blue
@@ -14,8 +17,3 @@ steps:
   - etcdctl: put paid/${third}4 8500
   - etcdctl: put paid/${first}9 12000
 answers: {stale: white, meaning: unknown, twice: ["${second}1", "${third}6"]}
-equivalent:
-  - mutants: [without-step-5]
-    because:
-      en: Without a slow network, the write is also stored. Only the error is missing.
-      ko: 네트워크가 느리지 않아도 쓰기는 저장됩니다. 오류가 없을 뿐입니다.

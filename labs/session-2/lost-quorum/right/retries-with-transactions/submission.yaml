@@ -2,11 +2,14 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: lost-quorum
-# Retries payments on the condition that their keys do not exist.
+# Writes green before it tries red. Retries payments on the condition that their keys do not exist.
 steps:
   - {task: partition, fault: {id: cut, partition: "etcd3 | etcd1, etcd2"}}
   - wait: 5s
   - etcdctl: put color green
+  - etcdctl: get color --endpoints=etcd3 --consistency=s
+  - etcdctl: put color red --endpoints=etcd3 --command-timeout=3s
+  - wait: 10s
   - heal: cut
   - {task: slow, raft: hold}
   - etcdctl: put color blue

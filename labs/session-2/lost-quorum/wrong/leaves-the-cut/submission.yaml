@@ -6,7 +6,10 @@ lab: lost-quorum
 steps:
   - {task: partition, fault: {id: cut, partition: "etcd3 | etcd1, etcd2"}}
   - wait: 5s
+  - etcdctl: put color red --endpoints=etcd3 --command-timeout=3s
   - etcdctl: put color green
+  - etcdctl: get color --endpoints=etcd3 --consistency=s
+  - wait: 10s
   - {task: slow, raft: hold}
   - etcdctl: put color blue
   - raft: release
