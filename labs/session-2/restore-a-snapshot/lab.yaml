@@ -62,6 +62,7 @@ tasks:
       - id: saved
         title: {en: "You saved a snapshot, and then changed the ConfigMap", ko: 스냅샷을 뜬 다음 ConfigMap을 바꿨다}
         points: 0
+        waivedFor: ["6044f035afaeef76", "420694fc1b40e8cf"]
         trace: {order: [{kind: Snapshot}, {kind: Txn, fields: {writes: [Put /registry/configmaps/shop/prices]}}]}
         says:
           - when: "prices == null"
@@ -101,8 +102,8 @@ tasks:
         en: "No controller creates a Service for you. Its key is /registry/services/specs/shop/web."
         ko: "Service를 대신 만들어 주는 컨트롤러는 없습니다. 키는 /registry/services/specs/shop/web입니다."
       - afterFailed: prices
-        en: "No controller creates this ConfigMap for you. Its key in the backup is /registry/configmaps/shop/prices. If you saved the snapshot after the price had changed, run `labkit reset --task 1`."
-        ko: "이 ConfigMap을 대신 만들어 주는 컨트롤러는 없습니다. 백업의 키는 /registry/configmaps/shop/prices입니다. 가격이 바뀐 뒤에 스냅샷을 떴다면 `labkit reset --task 1`을 실행하세요."
+        en: "No controller creates this ConfigMap for you. Restore it unchanged from the key /registry/configmaps/shop/prices."
+        ko: "이 ConfigMap을 대신 만들어 주는 컨트롤러는 없습니다. 키 /registry/configmaps/shop/prices에서 그대로 되살리세요."
       - afterFailed: price
         en: "kubectl -n shop get configmap prices -o yaml"
         ko: "kubectl -n shop get configmap prices -o yaml"
@@ -111,6 +112,7 @@ tasks:
       - id: created
         title: {en: You recreated the web Deployment, ko: Deployment web을 다시 만들었다}
         points: 1
+        after: [accident/saved]
         changed: {of: {kind: Deployment, name: web, namespace: shop}, how: created}
       - id: own-replica-set
         title: {en: You left the ReplicaSet to its controller, ko: ReplicaSet은 컨트롤러가 만들게 두었다}
@@ -209,6 +211,7 @@ tasks:
       - id: repaired
         title: {en: "Both of the script's changes are undone", ko: 스크립트가 바꾼 두 곳을 모두 되돌렸다}
         points: 4
+        after: [accident/saved]
         # The objects are counted, so that the report does not name the damaged fields.
         cel:
           cel: >-

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: restore-a-snapshot
-# Reads the price instead of changing it, and restores the derived objects too.
+# Reads the price instead of changing it.
 steps:
   - {task: accident, etcdctl: snapshot save backup.db}
   - kubectl: -n shop get configmap prices -o yaml
@@ -11,14 +11,5 @@ steps:
   - kubectl: -n shop create configmap prices --from-literal=coffee=4500
   - kubectl: -n shop create deployment web --image=nginx:1.27 --replicas=2
   - kubectl: -n shop expose deployment web --port=80
-  - create:
-      manifest:
-        apiVersion: apps/v1
-        kind: ReplicaSet
-        metadata: {name: web-5f84b7585b, namespace: shop, labels: {app: web}}
-        spec:
-          selector: {matchLabels: {app: web}}
-          template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: "nginx:1.27"}]}}
-  - kubectl: -n shop run web-5f84b7585b-nhgzf --image=nginx:1.27 --labels=app=web
 answers: {price: "4500"}
-expect: {fails: [accident/saved, recover/own-replica-set, recover/own-pods, your-turn/repaired]}
+expect: {fails: [accident/saved, recover/created, your-turn/repaired]}
