@@ -52,6 +52,7 @@ tasks:
       - id: listed
         title: {en: You looked at the keys with etcdctl, ko: etcdctl로 키를 살펴보았다}
         points: 0
+        waivedFor: &reads-not-recorded ["66b536d6074c2765", "a653e667c2ef8d21"]
         trace: {order: [{from: etcdctl, kind: Range}]}
         says:
           - en: "etcdctl has not read any key yet."
@@ -64,6 +65,7 @@ tasks:
       - id: fetched
         title: {en: You read the Secret's key with etcdctl, ko: etcdctl로 Secret의 키를 읽었다}
         points: 0
+        waivedFor: *reads-not-recorded
         trace: {order: [{from: etcdctl, kind: Range, text: /registry/secrets}]}
         says:
           - en: "etcdctl has not asked for the key /registry/secrets/default/db yet."

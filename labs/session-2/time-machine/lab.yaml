@@ -44,6 +44,7 @@ tasks:
       - id: looked
         title: {en: You read an old revision in etcd, ko: etcd에서 예전 리비전을 읽었다}
         points: 0
+        waivedFor: ["3320c91519bd4e55", "06e1a329b45a9cf4"]
         # Matches the revision of a get, and the startRevision of a watch.
         trace: {order: [{from: etcdctl, text: evision=}]}
         says:
