@@ -66,9 +66,7 @@ tasks:
         points: 0
         after: [cut]
         waivedFor: &not-recorded ["bb06b05f5f5c1a02", "94c27a46b20cba8a"]
-        sometime: task
-        while: {fault: partition}
-        trace: {order: [{to: etcd3, kind: Put, fields: {key: color}}]}
+        trace: {order: [{to: etcd3, kind: Put, fields: {key: color}}], while: {fault: partition}}
         says:
           - en: "etcd3 has received no write to color while it was cut off."
             ko: "etcd3은 고립된 동안 color에 대한 쓰기를 받지 않았습니다."
@@ -94,9 +92,7 @@ tasks:
         points: 0
         after: [cut]
         waivedFor: *not-recorded
-        sometime: task
-        while: {fault: partition}
-        trace: {order: [{to: etcd3, kind: Range, fields: {serializable: true}}]}
+        trace: {order: [{to: etcd3, kind: Range, fields: {serializable: true}}], while: {fault: partition}}
         says:
           - en: "etcd3 has received no read with --consistency=s while it was cut off."
             ko: "etcd3은 고립된 동안 --consistency=s를 붙인 읽기를 받지 않았습니다."

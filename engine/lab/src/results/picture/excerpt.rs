@@ -99,9 +99,11 @@ impl Extractor {
     pub fn read_run(sources: Sources<'_>, report: &Report, task_setups: &[(RecordId, RecordId)]) -> Excerpt {
         let met = report.checks().filter_map(|(_, check)| {
             let ids = check.evidence["met"].as_array()?.iter().filter_map(|message| message["id"].as_u64());
-            Some((check.id.clone(), ids.collect()))
+            Some((check.id.clone(), ids))
         });
-        let matched: BTreeMap<String, Vec<RecordId>> = met.collect();
+        // Checks of different tasks may have the same id.
+        let mut matched: BTreeMap<String, Vec<RecordId>> = BTreeMap::new();
+        met.for_each(|(id, records)| matched.entry(id).or_default().extend(records));
         let mut excerpt = Extractor::default().read(sources, &matched.values().flatten().copied().collect());
         excerpt.events.extend(commands(report));
         excerpt.events.sort_by_key(|(position, frame)| (*position, frame.at_ms));

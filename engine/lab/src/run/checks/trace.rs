@@ -15,12 +15,13 @@ use labkit_cluster::timeline::timeline_of;
 use labkit_sim::{Record, RecordId};
 
 use super::compare::compare;
+use super::during::During;
 use super::request_info::is_dry_run;
 use super::words::Words;
 use crate::files::variants::Secrets;
 use crate::run::clients::GRADER;
 use crate::run::state::Run;
-use crate::run::verbs::{CheckResult, CheckVerb, Input};
+use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::syntax::template::plain_text;
 use crate::text::{Text, text};
 
@@ -31,6 +32,9 @@ pub struct TraceCheck {
     /// The messages, in order. Other messages may come in between. Dry runs and their responses are ignored.
     #[schemars(length(min = 1))]
     pub order: Vec<MessagePattern>,
+    /// Considers only the messages that are sent in this situation.
+    #[serde(default, rename = "while", skip_serializing_if = "Option::is_none")]
+    pub during: Option<During>,
 }
 
 /// Matches a message. Omitted fields match anything.
@@ -114,13 +118,27 @@ impl CheckVerb for TraceCheck {
         Input::AllMessages
     }
 
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        if let Some(during) = &self.during {
+            during.validate(&format!("{at}/while"), validator);
+        }
+    }
+
     fn patterns(&self) -> &[MessagePattern] {
         &self.order
     }
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let add = |messages: &mut Messages, record: &Record| self.add(messages, record);
+            let add = |messages: &mut Messages, record: &Record| {
+                let is_outside = |during: &During| {
+                    self.order.iter().any(|pattern| pattern.matching_entry(record).is_some())
+                        && !during.held_at(run, record.id)
+                };
+                if !self.during.as_ref().is_some_and(is_outside) {
+                    self.add(messages, record);
+                }
+            };
             let matched = run.trace_folds().fold(self, add, |messages| self.matched(messages));
             let total = u32::try_from(self.order.len()).unwrap_or(u32::MAX);
             let held = u32::try_from(matched.len()).unwrap_or(total);
@@ -144,6 +162,10 @@ impl CheckVerb for TraceCheck {
                     text!("the sequence stops after message {held} of {total}: no {missing} follows")
                 }
             };
+            let [expected, actual] = [expected, actual].map(|text| match &self.during {
+                Some(during) => during.limit(text),
+                None => text,
+            });
             let evidence = json!({"met": matched.iter().map(|entry| json!({"id": entry.id, "atMs": entry.at_ms, "line": line(entry)})).collect::<Vec<_>>()});
             CheckResult { held, total, expected, actual, error: None, evidence: evidence.into() }
         })
