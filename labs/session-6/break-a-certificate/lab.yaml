@@ -42,7 +42,7 @@ tasks:
   - id: expire
     title: {en: A year passes, ko: 1년 뒤}
     hints:
-      - afterFailed: year
+      - untilPassed: year
         en: "labkit clock +366d"
         ko: "labkit clock +366d"
       - afterFailed: server
@@ -53,48 +53,92 @@ tasks:
         ko: "labkit node master -- 'crictl logs --tail 3 $(crictl ps -q --name scheduler)'을 실행하면 API 서버가 스케줄러의 인증을 거부한다는 것을 알 수 있습니다. 스케줄러가 API 서버에 제시하는 인증서는 어느 파일에 있을까요?"
     checks:
       - id: year
-        title: {en: The certificates are more than a year old, ko: 인증서가 발급된 지 1년이 넘었다}
+        title: {en: The cluster is more than a year old, ko: 클러스터를 만든 지 1년이 넘었다}
         points: 2
-        cel:
-          cel: "lease != null && timestamp(lease.spec.renewTime) - timestamp(lease.metadata.creationTimestamp) > duration('8760h')"
-          objects: {lease: {kind: Lease, namespace: kube-node-lease, name: worker1}}
+        # The CA is valid for ten years, and renewals do not replace it.
+        exec: &year
+          in: {node: master}
+          command: openssl x509 -in /etc/kubernetes/pki/ca.crt -noout -checkend $((9 * 365 * 86400))
+          output: {equals: Certificate will expire}
+          exitCode: 1
+        says: &young [{en: Less than a year has passed since the cluster was installed., ko: 클러스터를 설치한 뒤 아직 1년이 지나지 않았습니다.}]
       - id: server
         title: {en: You found the certificate that kubectl rejects, ko: kubectl이 거부한 인증서를 찾았다}
         points: 3
-        answer: {id: server, oneOf: "['apiserver', 'apiserver.crt', '/etc/kubernetes/pki/apiserver.crt']"}
+        after: [year]
+        answer: {id: server, oneOf: [apiserver, apiserver.crt, pki/apiserver.crt, /etc/kubernetes/pki/apiserver.crt], tries: 3}
       - id: scheduler
         title: {en: You found the certificate that the API server rejects, ko: API 서버가 거부한 인증서를 찾았다}
         points: 3
-        answer: {id: scheduler, oneOf: "['scheduler.conf', '/etc/kubernetes/scheduler.conf']"}
+        after: [year]
+        answer: {id: scheduler, oneOf: [scheduler.conf, /etc/kubernetes/scheduler.conf], tries: 3}
   - id: renew
     title: {en: Renew them, ko: 인증서 갱신하기}
     hints:
-      - afterFailed: reached
+      - untilPassed: reached
         en: "Renew the certificates with `labkit node master -- kubeadm certs renew all`, and then scale the shop."
         ko: "labkit node master -- kubeadm certs renew all로 인증서를 갱신한 다음 shop의 레플리카를 늘리세요."
       - afterFailed: running
-        en: "If the pod is still starting, run `labkit clock +10s`. If it still does not run, remember that a pod needs the controller manager, the scheduler and the kubelet. Check the log of each of them. Which one still has an old certificate?"
-        ko: "Pod가 이제 막 시작하고 있나요? labkit clock +10s. 그래도 실행되지 않는다면 더 살펴보세요. Pod가 실행되려면 컨트롤러 매니저, 스케줄러, kubelet이 모두 필요합니다. 로그를 하나씩 보세요. 아직 옛 인증서를 쓰는 것은 누구일까요?"
-      - afterFailed: running
+        en: "A new pod needs the controller manager, the scheduler and the kubelet. Read their logs. Does one of them still use an old certificate?"
+        ko: "새 Pod가 실행되려면 컨트롤러 매니저, 스케줄러, kubelet이 모두 필요합니다. 로그를 하나씩 보세요. 아직 옛 인증서를 쓰는 것이 있나요?"
+      - untilPassed: running
         en: "`labkit node master -- 'crictl stop $(crictl ps -q)'` stops all containers on the machine, and the kubelet restarts them. Wait for them with `labkit clock +1m`."
         ko: "labkit node master -- 'crictl stop $(crictl ps -q)'으로 노드의 컨테이너를 모두 멈추면 kubelet이 컨테이너를 다시 시작합니다. labkit clock +1m으로 기다리세요."
     checks:
+      - id: year
+        title: {en: The cluster is more than a year old, ko: 클러스터를 만든 지 1년이 넘었다}
+        points: 0
+        exec: *year
+        says: *young
+      - id: renewed
+        title: {en: The API server and etcd have valid certificates, ko: API 서버와 etcd의 인증서가 유효하다}
+        points: 0
+        after: [year]
+        exec:
+          in: {node: master}
+          command: >-
+            cd /etc/kubernetes/pki; for file in apiserver*.crt etcd/server.crt; do
+            openssl x509 -in $file -noout -checkend 0 >/dev/null 2>&1 || echo $file; done
+          output: {excludes: .crt}
+        says:
+          - en: "These certificates on master have expired: ${output.trim().split('\\n').join(', ')}."
+            ko: "master에서 다음 인증서가 만료된 상태입니다: ${output.trim().split('\\n').join(', ')}"
       - id: reached
         title: {en: You scaled the shop through the API server, ko: API 서버를 통해 shop을 바꿨다}
         points: 3
+        after: [year]
         cel:
           cel: "shop != null && shop.spec.replicas > 1"
           objects: {shop: {kind: Deployment, name: shop}}
+        says:
+          - {when: "shop == null", en: There is no Deployment shop., ko: Deployment shop이 없습니다.}
+          - {when: "shop != null", en: Deployment shop does not ask for a second pod yet., ko: Deployment shop의 레플리카가 아직 두 개보다 적습니다.}
+          - {en: The API server does not return Deployment shop., ko: API 서버에서 Deployment shop을 읽을 수 없습니다.}
       - id: running
-        title: {en: A pod was created and started after the year had passed, ko: 1년이 지난 뒤에 만든 Pod가 실행되고 있다}
+        title: {en: The control plane has started a new pod of the shop, ko: 컨트롤 플레인이 shop의 새 Pod를 실행했다}
         points: 4
-        after: [reached]
+        after: [renewed, reached]
         eventually: 60s
         cel:
+          # A component that the API server rejects cannot renew its Lease.
           cel: >-
-            node != null && pods.exists(p, timestamp(p.metadata.creationTimestamp) - timestamp(node.metadata.creationTimestamp) > duration('8760h')
-            && has(p.status.phase) && p.status.phase == 'Running')
-          objects: {node: {kind: Node, name: worker1}, pods: {kind: Pod, labelSelector: app=shop}}
+            [controllers, scheduler].all(l, timestamp(l.spec.renewTime) - timestamp(node.metadata.creationTimestamp) > duration('8760h'))
+            && pods.exists(p, timestamp(p.metadata.creationTimestamp) - timestamp(node.metadata.creationTimestamp) > duration('8760h')
+            && has(p.metadata.ownerReferences) && has(p.status.phase) && p.status.phase == 'Running')
+          objects:
+            node: {kind: Node, name: worker1}
+            pods: {kind: Pod, labelSelector: app=shop}
+            controllers: {kind: Lease, namespace: kube-system, name: kube-controller-manager}
+            scheduler: {kind: Lease, namespace: kube-system, name: kube-scheduler}
+        says:
+          - when: "timestamp(controllers.spec.renewTime) - timestamp(node.metadata.creationTimestamp) <= duration('8760h')"
+            en: The controller manager has not worked since its certificate expired.
+            ko: 컨트롤러 매니저가 인증서가 만료된 뒤로 일하지 못하고 있습니다.
+          - when: "timestamp(scheduler.spec.renewTime) - timestamp(node.metadata.creationTimestamp) <= duration('8760h')"
+            en: The scheduler has not worked since its certificate expired.
+            ko: 스케줄러가 인증서가 만료된 뒤로 일하지 못하고 있습니다.
+          - en: No pod that Deployment shop created after the year is running yet.
+            ko: 1년이 지난 뒤에 Deployment shop이 만든 Pod 가운데 실행 중인 것이 아직 없습니다.
   - id: your-turn
     title: {en: "Your turn: nothing has expired", ko: "직접 해 보기: 만료된 인증서가 없는데"}
     setup:
@@ -113,7 +157,7 @@ tasks:
               for part in crt key; do mv $ca.$part /tmp/ca.$part; cp pki/front-proxy-ca.$part $ca.$part; done
               kubeadm certs renew ${broken}
               for part in crt key; do mv /tmp/ca.$part $ca.$part; done
-              cp controller-manager.conf scheduler.conf pki/apiserver*.crt /var/backups/certificates/
+              cp *admin.conf controller-manager.conf scheduler.conf pki/*-client.crt pki/apiserver.crt pki/etcd/[hps]*.crt /var/backups/certificates/
               mv /tmp/stopped/* manifests/
       - wait: 25s
       # Resets the kubelet's back-off, which would look like a second fault.
@@ -132,12 +176,23 @@ tasks:
       ko: "스크립트가 ${broken} 인증서를 엉뚱한 CA로 발급했습니다. 인증서는 기간이 유효해야 하고 상대가 발급자를 신뢰해야 하는데, `kubeadm certs check-expiration`은 기간만 확인합니다. 연결마다 클라이언트 인증서가 따로 있으므로, 막힌 단계를 보면 교체할 인증서를 알 수 있습니다."
     checks:
       - id: running
-        title: {en: The Deployment smoke is running, ko: Deployment smoke가 실행되고 있다}
+        title: {en: The Deployment smoke is running nginx, ko: Deployment smoke가 nginx를 실행하고 있다}
         points: 1
         eventually: 30s
-        exec: {in: {labelSelector: app=smoke}, command: ls /usr/share/nginx/html}
+        cel:
+          cel: >-
+            smoke != null && smoke.spec.template.spec.containers.exists(c, c.image.contains('nginx'))
+            && has(smoke.status.readyReplicas) && smoke.status.readyReplicas > 0
+          objects: {smoke: {kind: Deployment, name: smoke}}
+        says:
+          - {when: "smoke == null", en: There is no Deployment smoke., ko: Deployment smoke가 없습니다.}
+          - when: "!smoke.spec.template.spec.containers.exists(c, c.image.contains('nginx'))"
+            en: Deployment smoke does not use the image nginx.
+            ko: Deployment smoke가 nginx 이미지를 쓰지 않습니다.
+          - {when: "smoke != null", en: Deployment smoke has no ready pod., ko: Deployment smoke에 준비된 Pod가 없습니다.}
+          - {en: The API server does not respond., ko: API 서버가 응답하지 않습니다.}
       - id: log
-        title: {en: You read its log with kubectl, ko: kubectl로 로그를 읽었다}
+        title: {en: You read a log with kubectl, ko: kubectl로 로그를 읽었다}
         points: 2
         after: [running]
         hint:
@@ -158,17 +213,25 @@ tasks:
             - {from: controllerManager/0, kind: POST, text: /pods}
             - {from: scheduler/0, kind: POST, text: /binding}
             - {from: kubelet/worker1, kind: PATCH, text: /pods/smoke}
+        says:
+          - en: No pod of smoke was created by the controller manager, placed by the scheduler, and then started by the kubelet.
+            ko: smoke의 Pod 가운데 컨트롤러 매니저가 만들고 스케줄러가 배치한 뒤 kubelet이 시작한 것이 없습니다.
       - id: others
-        title: {en: You replaced only one certificate, ko: 인증서를 하나만 교체했다}
+        title: {en: You replaced only the broken certificate, ko: 문제가 있는 인증서만 교체했다}
         points: 4
         after: [paths]
         hint:
-          en: Renewing everything does not tell you what was broken. Run `labkit reset --task` to try again.
-          ko: 전부 갱신하면 무엇이 고장이었는지 알 수 없습니다. `labkit reset --task`로 다시 해 보세요.
+          en: Renewing other certificates does not tell you what was broken. Run `labkit reset --task` to try again.
+          ko: 다른 인증서까지 갱신하면 무엇이 고장이었는지 알 수 없습니다. `labkit reset --task`로 다시 해 보세요.
         exec:
           in: {node: master}
           command: >-
-            cd /etc/kubernetes; for file in controller-manager.conf scheduler.conf pki/apiserver*.crt; do
-            [ "$(cat $file)" = "$(cat /var/backups/certificates/$(basename $file))" ] || echo $file; done | wc -l
-            | sed 's/^/replaced files: /'
-          output: {equals: "replaced files: 1"}
+            cd /etc/kubernetes; for file in *admin.conf controller-manager.conf scheduler.conf pki/*-client.crt pki/apiserver.crt pki/etcd/[hps]*.crt; do
+            [ "$(cat $file)" = "$(cat /var/backups/certificates/$(basename $file))" ] || basename $file .crt; done
+          output: {equals: "${broken}"}
+        says:
+          - {when: "output.trim() == ''", en: No certificate on master was replaced., ko: master에서 교체된 인증서가 없습니다.}
+          - when: "output.trim().contains('\\n')"
+            en: "You replaced ${output.trim().split('\\n').size()} certificates."
+            ko: "인증서를 ${output.trim().split('\\n').size()}개 교체했습니다."
+          - {en: The certificate that you replaced was not broken., ko: 교체한 인증서에는 문제가 없었습니다.}

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: break-a-certificate
-# Reboots the machine instead of restarting a container.
+# Reboots the machine instead of restarting a container, and writes smoke as YAML with labels of its own.
 steps:
   - {task: expire, fastForward: 366d}
   - {task: renew, node: {name: master, command: [kubeadm certs renew all]}}
@@ -13,7 +13,16 @@ steps:
   - fault: {id: reboot, powerOff: node/master}
   - heal: reboot
   - fastForward: 30s
-  - kubectl: create deployment smoke --image=nginx
+  - apply:
+      manifest:
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata: {name: smoke}
+        spec:
+          selector: {matchLabels: {test: certificates}}
+          template:
+            metadata: {labels: {test: certificates}}
+            spec: {containers: [{name: web, image: "nginx:1.27"}]}
   - kubectl: rollout status deployment smoke --timeout=60s
   - kubectl: logs deployment/smoke
 answers: {server: apiserver, scheduler: scheduler.conf}
