@@ -33,19 +33,19 @@ tasks:
   - id: race
     title: {en: Freeze and unfreeze the leader, ko: 리더를 일시 정지했다가 재개하기}
     hints:
-      - afterFailed: taken-over
+      - untilPassed: taken-over
         en: "Run `labkit fault pause controllerManager/leader`, and then `labkit clock +20s`."
         ko: "labkit fault pause controllerManager/leader 다음에 labkit clock +20s를 실행하세요."
       - afterFailed: waited
-        en: "The web Deployment must be created while there is no active leader, which means within ten seconds of the pause. Delete it, freeze the current leader, and immediately create it again."
-        ko: "Deployment web은 리더가 없는 동안, 곧 리더를 일시 정지한 뒤 10초 안에 만들어야 합니다. Deployment를 지우고, 지금의 리더를 일시 정지한 다음 바로 다시 만드세요."
+        en: "Create web within ten seconds of the pause. To try again, delete web, heal the fault, and advance the clock by 15 seconds. Then freeze the current leader, and create web at once."
+        ko: "web은 리더를 일시 정지한 뒤 10초 안에 만들어야 합니다. 다시 하려면 web을 지우고, 예전 리더를 재개하고, 시계를 15초 보내세요. 그런 다음 지금의 리더를 일시 정지하고 바로 web을 만드세요."
       - afterFailed: seconds
         en: "Subtract the time at which the Deployment was created from the time at which the ReplicaSet was created."
         ko: "ReplicaSet이 만들어진 시각에서 Deployment가 만들어진 시각을 빼세요."
       - afterFailed: surplus
-        en: "The old leader gives up after ten seconds. Unfreeze it and scale on the same command line: `labkit fault heal && kubectl scale deployment web --replicas=4`. If you were too late, freeze the current leader, advance the clock by 20 seconds with `labkit clock`, and scale to a higher number as you unfreeze it."
-        ko: "예전 리더는 10초가 지나면 물러납니다. 재개하는 명령과 같은 줄에서 scale하세요: `labkit fault heal && kubectl scale deployment web --replicas=4`. 늦었다면 지금의 리더를 일시 정지하고 labkit clock으로 20초를 보낸 다음, 재개하면서 더 큰 수로 scale하세요."
-      - afterFailed: surplus
+        en: "The old leader gives up ten seconds after it resumes, so unfreeze it and scale on the same command line. If you were too late, freeze the current leader, advance the clock by 20 seconds, and scale to a higher number as you unfreeze it."
+        ko: "예전 리더는 재개되고 10초가 지나면 물러나므로, 재개하는 명령과 같은 줄에서 레플리카를 늘리세요. 늦었다면 지금의 리더를 일시 정지하고 시계를 20초 보낸 다음, 재개하면서 더 큰 수로 늘리세요."
+      - untilPassed: surplus
         en: "To try again, run `labkit fault pause controllerManager/leader`, then `labkit clock +20s`, and then `labkit fault heal && kubectl scale deployment web --replicas=7`."
         ko: "다시 하려면 차례로 실행하세요: `labkit fault pause controllerManager/leader`, `labkit clock +20s`, `labkit fault heal && kubectl scale deployment web --replicas=7`"
       - afterFailed: settled
@@ -59,20 +59,41 @@ tasks:
         ko: "labkit timeline | grep Conflict에서 Conflict 앞의 숫자입니다."
     checks:
       - id: taken-over
-        title: {en: Another controller manager has taken the Lease, ko: 다른 컨트롤러 매니저가 Lease를 가져갔다}
+        title: {en: Another controller manager took the Lease while the leader was frozen, ko: 리더가 일시 정지된 동안 다른 컨트롤러 매니저가 Lease를 가져갔다}
         points: 2
+        sometime: task
+        while: {fault: pause, on: controllerManager}
         cel:
-          cel: "lease != null && lease.spec.leaseTransitions >= 1"
+          cel: >-
+            lease != null && lease.spec.leaseTransitions >= 1 && lease.spec.holderIdentity.startsWith('master')
+            && timestamp(lease.spec.renewTime) - timestamp(lease.spec.acquireTime) < duration('5s')
           objects: {lease: {kind: Lease, namespace: kube-system, name: kube-controller-manager}}
+        says:
+          - en: The Lease has not changed hands while a controller manager was frozen.
+            ko: 컨트롤러 매니저가 일시 정지된 동안 Lease의 보유자가 바뀐 적이 없습니다.
+      - id: created
+        title: {en: You created web while the leader was frozen, ko: 리더가 일시 정지된 동안 web을 만들었다}
+        points: 0
+        changed: {of: {kind: Deployment, name: web, namespace: default}, how: created, while: {fault: pause, on: controllerManager}}
       - id: waited
         title: {en: A Deployment had to wait for the new leader, ko: Deployment 하나가 새 리더를 기다려야 했다}
         points: 2
-        after: [taken-over]
+        after: [taken-over, created]
         cel:
-          cel: "web != null && sets.size() == 1 && timestamp(sets[0].metadata.creationTimestamp) - timestamp(web.metadata.creationTimestamp) >= duration('4s')"
-          objects:
+          cel: >-
+            web != null && web.spec.template.spec.containers.exists(c, c.image.contains('nginx'))
+            && sets.exists(s, s.metadata.name.startsWith('web-'))
+            && sets.all(s, !s.metadata.name.startsWith('web-') || timestamp(s.metadata.creationTimestamp) - timestamp(web.metadata.creationTimestamp) >= duration('4s'))
+          objects: &web
             web: {kind: Deployment, name: web}
-            sets: {kind: ReplicaSet, labelSelector: app=web}
+            sets: {kind: ReplicaSet}
+        says:
+          - {when: "web == null", en: There is no Deployment web., ko: Deployment web이 없습니다.}
+          - when: "!web.spec.template.spec.containers.exists(c, c.image.contains('nginx'))"
+            en: Deployment web does not use the image nginx.
+            ko: Deployment web이 nginx 이미지를 쓰지 않습니다.
+          - {when: "!sets.exists(s, s.metadata.name.startsWith('web-'))", en: Deployment web has no ReplicaSet yet., ko: Deployment web의 ReplicaSet이 아직 없습니다.}
+          - {en: Deployment web got its ReplicaSet almost at once., ko: Deployment web을 만들자마자 ReplicaSet이 생겼습니다.}
       - id: seconds
         title: {en: You measured how long it waited, ko: 얼마나 기다렸는지 쟀다}
         points: 2
@@ -81,23 +102,44 @@ tasks:
         answer:
           id: seconds
           tolerance: 1
+          tries: 3
           equals:
-            cel: "(timestamp(sets[0].metadata.creationTimestamp) - timestamp(web.metadata.creationTimestamp)).getSeconds()"
-            objects:
-              web: {kind: Deployment, name: web}
-              sets: {kind: ReplicaSet, labelSelector: app=web}
+            cel: >-
+              sets.filter(s, s.metadata.name.startsWith('web-'))
+              .map(s, (timestamp(s.metadata.creationTimestamp) - timestamp(web.metadata.creationTimestamp)).getSeconds()).min()
+            objects: *web
       - id: surplus
         title: {en: Two leaders created more pods than needed, ko: 두 리더가 Pod를 필요한 것보다 많이 만들었다}
         points: 3
-        requests: {by: replicaset-controller, verb: delete, resource: pods, atLeast: 1}
+        after: [taken-over]
+        sometime: task
+        cel:
+          # Pods were deleted as soon as they were created, although nobody scaled down.
+          cel: >-
+            deleted.exists(d, d.involvedObject.name.startsWith('web-')
+            && created.exists(c, (timestamp(d.lastTimestamp) - timestamp(c.lastTimestamp)).getSeconds() in [-1, 0, 1])
+            && !scaled.exists(s, s.message.contains('Scaled down') && timestamp(s.firstTimestamp) - timestamp(d.lastTimestamp) <= duration('1s')
+            && timestamp(d.firstTimestamp) - timestamp(s.lastTimestamp) <= duration('1s')))
+          objects:
+            created: {kind: Event, fieldSelector: reason=SuccessfulCreate}
+            deleted: {kind: Event, fieldSelector: reason=SuccessfulDelete}
+            scaled: {kind: Event, fieldSelector: reason=ScalingReplicaSet}
+        says:
+          - en: So far, web has never received more pods than it asked for.
+            ko: 지금까지 web의 Pod가 요청한 수보다 많이 만들어진 적이 없습니다.
       - id: settled
         title: {en: "The number of pods ends up matching the desired number", ko: 결국 Pod의 수가 맞다}
         points: 2
         after: [surplus]
         eventually: 60s
         cel:
-          cel: "web != null && web.spec.replicas > 1 && has(web.status.readyReplicas) && web.status.readyReplicas == web.spec.replicas && pods.size() == web.spec.replicas"
-          objects: {web: {kind: Deployment, name: web}, pods: {kind: Pod, labelSelector: app=web}}
+          cel: "web != null && has(web.status.readyReplicas) && web.status.readyReplicas == web.spec.replicas && web.status.replicas == web.spec.replicas"
+          objects: {web: {kind: Deployment, name: web}}
+        says:
+          - {when: "web == null", en: There is no Deployment web., ko: Deployment web이 없습니다.}
+          - en: "Deployment web asks for ${web.spec.replicas} pods, and has ${web.status.replicas}. Ready: ${web.status.readyReplicas}."
+            ko: "Deployment web은 Pod ${web.spec.replicas}개를 원하는데 ${web.status.replicas}개가 있고, 그중 ${web.status.readyReplicas}개가 준비되었습니다."
+          - {en: Deployment web has no ready pod., ko: Deployment web에 준비된 Pod가 없습니다.}
       - id: gave-up
         title: {en: The old leader has stopped leading, ko: 예전 리더가 물러났다}
         points: 2
@@ -107,7 +149,7 @@ tasks:
         title: {en: You found the status code that the slower leader received, ko: 둘 중 늦은 쪽이 받은 상태 코드를 찾았다}
         points: 2
         after: [surplus]
-        answer: {id: refused, equals: "409"}
+        answer: {id: refused, equals: "409", tries: 3}
   - id: your-turn
     title: {en: "Your turn: nobody takes over", ko: "직접 해 보기: 아무도 넘겨받지 않는다"}
     setup:
@@ -170,17 +212,24 @@ tasks:
         points: 6
         always: 20s
         cel:
-          # The node's Lease serves as a clock.
+          # The node's Lease, which is renewed every 10 seconds, serves as a clock.
           cel: >-
-            [controllers, scheduler].filter(l, l != null && has(l.spec.holderIdentity) && !l.spec.holderIdentity.startsWith('migration')
-            && timestamp(node.spec.renewTime) - timestamp(l.spec.renewTime) < duration('5s')).size() == 2
+            [controllers, scheduler].all(l, l != null && has(l.spec.holderIdentity) && l.spec.holderIdentity.startsWith('master')
+            && timestamp(node.spec.renewTime) - timestamp(l.spec.renewTime) < duration('5s')
+            && timestamp(l.spec.renewTime) - timestamp(node.spec.renewTime) < duration('14s'))
           objects:
             controllers: {kind: Lease, namespace: kube-system, name: kube-controller-manager}
             scheduler: {kind: Lease, namespace: kube-system, name: kube-scheduler}
             node: {kind: Lease, namespace: kube-node-lease, name: worker1}
+        says:
+          - when: "[controllers, scheduler].all(l, timestamp(l.spec.renewTime) - timestamp(node.spec.renewTime) >= duration('12s'))"
+            en: Node worker1 has stopped reporting. It has to stay in service.
+            ko: 노드 worker1이 상태를 보고하지 않습니다. 이 노드는 계속 동작해야 합니다.
+          - en: A component of the control plane has no leader that keeps renewing its Lease.
+            ko: 컨트롤 플레인에 Lease를 계속 갱신하는 리더가 없는 컴포넌트가 있습니다.
       - id: running
         title: {en: The pods of orders are running, ko: orders의 Pod가 실행되고 있다}
         points: 3
         after: [leaders]
         eventually: 30s
-        condition: {of: {kind: Pod, namespace: orders, labelSelector: app=orders}, type: Ready}
+        available: {of: {kind: Deployment, namespace: orders, name: orders}, atLeast: 1}

@@ -36,7 +36,3 @@ equivalent:
     because:
       en: Two leaders create too many pods regardless of the replica count.
       ko: 몇 개로 바꾸든 두 리더는 Pod를 너무 많이 만듭니다.
-  - mutants: [step-2.create.manifest.spec.template.spec.containers.0.image]
-    because:
-      en: The lab is about who creates the pods, not about what they run.
-      ko: 이 실습의 주제는 Pod가 무엇을 실행하느냐가 아니라 누가 Pod를 만드느냐입니다.

@@ -25,4 +25,4 @@ answers:
     cel: "(timestamp(sets[0].metadata.creationTimestamp) - timestamp(web.metadata.creationTimestamp)).getSeconds()"
     objects: {web: {kind: Deployment, name: web}, sets: {kind: ReplicaSet, labelSelector: app=web}}
   refused: 409
-expect: {fails: [race/surplus, your-turn/leaders]}
+expect: {fails: [race/taken-over, race/created, your-turn/leaders]}
