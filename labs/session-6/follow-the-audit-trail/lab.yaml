@@ -56,7 +56,7 @@ tasks:
   - id: follow
     title: {en: Delete a pod and follow the request, ko: Pod를 지우고 요청을 따라가기}
     hints:
-      - afterFailed: deleted
+      - untilPassed: deleted
         en: "kubectl delete pod web"
         ko: "kubectl delete pod web"
       - afterFailed: request
@@ -84,7 +84,7 @@ tasks:
         answer:
           id: request
           # A student may have created and deleted the pod once more. A dry run writes nothing.
-          oneOf: "requests.filter(r, r.verb == 'delete' && r.writes.size() > 0 && !r.user.startsWith('system:')).map(r, r.auditID)"
+          oneOf: "requests.filter(r, r.requestURI.contains('/pods/web') && r.writes.size() > 0 && !r.user.startsWith('system:')).map(r, r.auditID)"
       - id: revision
         title: {en: You found the revision that it wrote, ko: 그 요청으로 생긴 리비전을 찾았다}
         points: 3
@@ -94,24 +94,25 @@ tasks:
           id: revision
           # A deletion with --force writes two revisions.
           oneOf: >-
-            requests.filter(r, r.verb == 'delete' && r.writes.size() > 0 && !r.user.startsWith('system:')).map(r, r.writes[0].revision)
-            + requests.filter(r, r.verb == 'delete' && r.writes.size() > 0 && !r.user.startsWith('system:')).map(r, r.writes[r.writes.size() - 1].revision)
+            requests.filter(r, r.requestURI.contains('/pods/web') && r.writes.size() > 0 && !r.user.startsWith('system:')).map(r, r.writes[0].revision)
+            + requests.filter(r, r.requestURI.contains('/pods/web') && r.writes.size() > 0 && !r.user.startsWith('system:')).map(r, r.writes[r.writes.size() - 1].revision)
       - id: remover
         title: {en: You know who removed the pod, ko: 누가 Pod를 없앴는지 안다}
         points: 2
         after: [deleted]
         answer:
           id: remover
+          tries: 3
           # With --force, the student's request itself removes the pod.
           oneOf: >-
-            (requests.exists(r, r.verb == 'delete' && r.writes.size() > 1 && !r.user.startsWith('system:')) ? ['kubernetes-admin'] : [])
-            + (requests.exists(r, r.verb == 'delete' && r.writes.size() == 1 && !r.user.startsWith('system:'))
-            ? ['system:node:worker1', 'worker1', 'kubelet'] : [])
+            (requests.exists(r, r.requestURI.contains('/pods/web') && r.writes.size() > 1 && !r.user.startsWith('system:')) ? ['kubernetes-admin'] : [])
+            + (requests.exists(r, r.requestURI.contains('/pods/web') && r.writes.size() == 1 && !r.user.startsWith('system:'))
+            ? ['system:node:worker1', 'node:worker1', 'worker1', 'kubelet', 'kubelet/worker1'] : [])
       - id: operation
         title: {en: You found the line in the kubelet's log, ko: kubelet의 로그에서 해당하는 줄을 찾았다}
         points: 2
         after: [deleted]
-        answer: {id: operation, oneOf: "['DELETE', 'SyncLoop DELETE']"}
+        answer: {id: operation, oneOf: [DELETE, SyncLoop DELETE], tries: 2}
   - id: your-turn
     title: {en: "Your turn: who deleted my pod?", ko: "직접 해 보기: 내 Pod는 누가 지웠을까"}
     setup:
@@ -145,12 +146,17 @@ tasks:
       - id: culprit
         title: {en: You found the job that deleted ledger, ko: ledger를 지운 작업을 찾았다}
         points: 3
-        answer: {id: culprit, equals: "'job-${culprit}'"}
+        # The audit log names only five jobs.
+        answer: {id: culprit, oneOf: "['job-${culprit}', '${culprit}']", tries: 2}
       - id: back
         title: {en: ledger is running with its last batch, ko: ledger가 마지막 BATCH 값으로 실행되고 있다}
         points: 4
         eventually: 30s
-        hint:
-          en: A pod with the same name is not enough. It needs the last value of BATCH.
-          ko: 이름만 같은 Pod로는 부족합니다. BATCH의 마지막 값이 필요합니다.
         exec: {in: {pod: ledger}, command: echo batch-$BATCH, output: {equals: "batch-${batch}"}}
+        says:
+          - {when: "ledger == null", objects: {ledger: {kind: Pod, name: ledger}}, en: There is no pod ledger., ko: Pod ledger가 없습니다.}
+          - {when: "output.trim() == 'batch-'", en: Pod ledger has no variable BATCH., ko: Pod ledger에 환경 변수 BATCH가 없습니다.}
+          - when: "output.startsWith('batch-')"
+            en: BATCH in pod ledger is not the value that the deleted pod last had.
+            ko: Pod ledger의 BATCH가 지워진 Pod의 마지막 값과 다릅니다.
+          - {en: Pod ledger is not running., ko: Pod ledger가 실행 중이 아닙니다.}

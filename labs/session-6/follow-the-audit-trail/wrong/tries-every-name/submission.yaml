@@ -1,0 +1,21 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: follow-the-audit-trail
+# Tries the operations and the jobs one after the other, and reports the deletion of another pod.
+steps:
+  - kubectl: run other --image=nginx
+  - wait: 5s
+  - delete: {kind: Pod, name: other}
+  - delete: {kind: Pod, name: web}
+  - answer: {id: operation, value: ADD}
+  - answer: {id: operation, value: REMOVE}
+  - answer: {id: operation, value: DELETE}
+  - {task: your-turn, answer: {id: culprit, value: "job-${jobA}"}}
+  - answer: {id: culprit, value: "job-${jobB}"}
+  - answer: {id: culprit, value: "job-${culprit}"}
+answers:
+  request: {cel: "requests[0].auditID"}
+  revision: {cel: "requests[0].writes[0].revision"}
+  remover: system:node:worker1
+expect: {fails: [follow/request, follow/revision, follow/operation, your-turn/culprit, your-turn/back]}
