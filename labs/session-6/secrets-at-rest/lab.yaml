@@ -46,18 +46,44 @@ tasks:
     title: {en: Encrypt the Secret, ko: Secret 암호화하기}
     hints:
       - afterFailed: encrypted
-        en: "The API server needs the flag. After it has restarted, look at the value in etcd again."
-        ko: "API 서버에 플래그가 필요합니다. 재시작이 끝나면 etcd의 값을 다시 보세요."
-      - en: "Write the Secret again: `kubectl get secret db -o json | kubectl replace -f -`. If you have already compacted etcd, add --force. If kubectl gets no response, read the API server's log with crictl on master."
-        ko: "Secret을 다시 쓰세요: `kubectl get secret db -o json | kubectl replace -f -`. etcd를 이미 컴팩션했다면 --force를 붙이세요. kubectl이 응답하지 않으면 master에서 crictl로 API 서버의 로그를 읽으세요."
+        en: "After the API server has restarted, look at the value in etcd again. When does the API server encrypt a value?"
+        ko: "API 서버의 재시작이 끝나면 etcd의 값을 다시 보세요. API 서버는 값을 언제 암호화하나요?"
+      - en: "Write the Secret again: `kubectl get secret db -o json | kubectl replace -f -`. If kubectl gets no response, read the API server's log with crictl on master."
+        ko: "Secret을 다시 쓰세요: `kubectl get secret db -o json | kubectl replace -f -`. kubectl이 응답하지 않으면 master에서 crictl로 API 서버의 로그를 읽으세요."
     checks:
+      - id: flag
+        title: {en: The API server's manifest names an encryption configuration, ko: API 서버의 매니페스트에 암호화 설정이 지정되어 있다}
+        points: 0
+        exec: {in: {node: master}, command: grep -q -e --encryption-provider-config /etc/kubernetes/manifests/*}
+        says:
+          - en: The manifest of the API server on master has no flag --encryption-provider-config.
+            ko: master에 있는 API 서버의 매니페스트에 --encryption-provider-config 플래그가 없습니다.
       - id: encrypted
-        title: {en: db is encrypted in etcd, ko: db가 etcd에 암호화되어 있다}
+        title: {en: db and new Secrets are encrypted in etcd, ko: db와 새 Secret이 etcd에 암호화되어 저장된다}
         points: 4
-        eventually: 30s
-        cel:
-          cel: "writes.size() > 0 && type(writes[writes.size() - 1].value) == type('') && writes[writes.size() - 1].value.startsWith('k8s:enc:')"
-          history: {writes: /registry/secrets/default/db}
+        after: [flag]
+        trial:
+          does:
+            en: We created a Secret, and read it and db directly from etcd.
+            ko: Secret을 하나 만들고, 그 Secret과 db를 etcd에서 직접 읽었습니다.
+          steps:
+            - kubectl: create secret generic labkit-trial --from-literal=password=latte7
+            - node:
+                name: master
+                command: [". /root/etcd.env; for name in db labkit-trial; do etcdctl get /registry/secrets/default/$name --print-value-only > /tmp/$name.value; done"]
+          checks:
+            - id: new
+              title: {en: The new Secret is encrypted, ko: 새 Secret이 암호화되어 있다}
+              exec: {in: {node: master}, command: "grep -q '^k8s:enc:' /tmp/labkit-trial.value"}
+              says: [{en: The API server stored the new Secret in plaintext., ko: API 서버가 새 Secret을 평문으로 저장했습니다.}]
+            - id: exists
+              title: {en: The API server can read db, ko: API 서버가 db를 읽을 수 있다}
+              resource: {of: {kind: Secret, name: db}}
+              says: [{en: Secret db is missing or unreadable., ko: Secret db가 없거나 읽을 수 없습니다.}]
+            - id: old
+              title: {en: db is encrypted, ko: db가 암호화되어 있다}
+              exec: {in: {node: master}, command: "grep -q '^k8s:enc:' /tmp/db.value"}
+              says: [{en: etcd still has Secret db in plaintext., ko: etcd에 Secret db가 아직 평문으로 들어 있습니다.}]
       - id: readable
         title: {en: The API server still returns the password, ko: API 서버는 여전히 비밀번호를 돌려준다}
         points: 1
@@ -67,21 +93,39 @@ tasks:
   - id: backup
     title: {en: Take a backup without the password, ko: 비밀번호가 드러나지 않는 백업 만들기}
     hints:
-      - afterFailed: clean
+      - afterFailed: saved
         en: "Save the snapshot on master. If it contains the password, remember what etcd does with a value that you overwrite."
         ko: "스냅샷은 master에 저장하세요. 비밀번호가 들어 있다면, 덮어쓴 값을 etcd가 어떻게 하는지 떠올려 보세요."
       - en: "`etcdctl endpoint status -w json` shows the current revision. Run `etcdctl compaction REVISION` and `etcdctl defrag`, and then save the snapshot again."
         ko: "현재 리비전은 `etcdctl endpoint status -w json`에 나옵니다. `etcdctl compaction REVISION`과 `etcdctl defrag`를 실행한 뒤 스냅샷을 다시 저장하세요."
     checks:
-      - id: clean
-        title: {en: /opt/backup.db contains db only in encrypted form, ko: /opt/backup.db에는 암호화된 db만 있다}
-        points: 4
+      - id: saved
+        title: {en: /opt/backup.db does not show the password, ko: /opt/backup.db에 비밀번호가 드러나지 않는다}
+        points: 0
         exec:
           in: {node: master}
-          command: >-
-            if ! grep -qs secrets/default/db /opt/backup.db; then echo no snapshot with db;
-            elif grep -q ZXNwcmVzc285 /opt/backup.db; then echo the password in plaintext; else echo encrypted; fi
-          output: {equals: encrypted}
+          command: if [ ! -f /opt/backup.db ]; then echo missing; elif grep -q ZXNwcmVzc285 /opt/backup.db; then echo plaintext; else echo clean; fi
+          output: {equals: clean}
+        says:
+          - {when: "output.trim() == 'missing'", en: There is no file /opt/backup.db on master., ko: master에 /opt/backup.db 파일이 없습니다.}
+          - {en: /opt/backup.db contains the password in plaintext., ko: /opt/backup.db에 비밀번호가 평문으로 들어 있습니다.}
+      - id: clean
+        title: {en: /opt/backup.db contains db in encrypted form, ko: /opt/backup.db에 암호화된 db가 들어 있다}
+        points: 4
+        after: [saved]
+        trial:
+          does: {en: We restored etcd from /opt/backup.db., ko: /opt/backup.db로 etcd를 복원했습니다.}
+          steps:
+            - node:
+                name: master
+                command:
+                  - |
+                    set -e
+                    etcdutl snapshot restore /opt/backup.db --data-dir /var/lib/labkit-trial
+                    sed -i '/path: \/etc\//!s#path: /.*#path: /var/lib/labkit-trial#' /etc/kubernetes/manifests/etcd.yaml
+            - wait: 20s
+          checks:
+            - {id: db, title: {en: db has its password, ko: db에 비밀번호가 들어 있다}, eventually: 30s, resource: *db}
   - id: restore
     title: {en: Restore it, ko: 백업 복원하기}
     setup:
@@ -89,18 +133,30 @@ tasks:
       # The student may still save /opt/backup.db again, without db.
       - node: {name: master, command: [cp /opt/backup.db /opt/audit.db]}
       - etcdctl: del /registry/secrets/default/db
+      # Only a snapshot from before this task lacks this key.
+      - etcdctl: put /audit/started yes
     hints:
-      - afterFailed: restored
+      - afterFailed: rolled-back
         en: "Restoring /opt/audit.db only creates a directory. Which directory of the node does etcd's pod mount?"
         ko: "/opt/audit.db를 복원하면 디렉터리가 하나 생길 뿐입니다. etcd의 Pod는 노드의 어느 디렉터리를 마운트하나요?"
       - en: "In /etc/kubernetes/manifests/etcd.yaml, change the hostPath of the volume etcd-data, and leave --data-dir and mountPath as they are. Then run `labkit clock +20s`."
         ko: "/etc/kubernetes/manifests/etcd.yaml에서 볼륨 etcd-data의 hostPath만 바꾸고 --data-dir과 mountPath는 그대로 두세요. 그런 다음 `labkit clock +20s`를 실행하세요."
     checks:
+      - id: rolled-back
+        title: {en: etcd has returned to the time of the backup, ko: etcd가 백업 시점으로 돌아갔다}
+        points: 0
+        eventually: 30s
+        etcd: {keys: [{prefix: /audit/, count: 0}]}
+        says:
+          - en: etcd does not serve the data of /opt/audit.db.
+            ko: etcd가 /opt/audit.db의 데이터를 제공하고 있지 않습니다.
       - id: restored
         title: {en: etcd runs from a restored snapshot, ko: etcd가 복원한 스냅샷으로 실행된다}
         points: 2
+        after: [rolled-back]
         eventually: 30s
         cel: "etcd.revision > 1000000000"   # A restore raises the revision by this much.
+        says: [{en: etcd still uses its original data directory., ko: etcd가 아직 원래의 데이터 디렉터리를 쓰고 있습니다.}]
       - id: back
         title: {en: db is back, ko: db가 돌아왔다}
         points: 2
@@ -163,10 +219,14 @@ tasks:
         title: {en: The API server returns bank with its token, ko: API 서버가 bank의 토큰을 돌려준다}
         points: 5
         eventually: 30s
-        resource: {of: {kind: Secret, name: bank}, object: {data: {token: "bank${token}"}}}
-      - id: current
-        title: {en: All Secrets in /opt/new.db are encrypted with the current key, ko: /opt/new.db의 모든 Secret이 현재 키로 암호화되어 있다}
-        points: 4
+        resource: &bank {of: {kind: Secret, name: bank}, object: {data: {token: "bank${token}"}}}
+        says:
+          - {when: "bank == null", objects: &secret {bank: {kind: Secret, name: bank}}, en: There is no Secret bank., ko: Secret bank가 없습니다.}
+          - {when: "bank != null", objects: *secret, en: Secret bank does not have the token from the backup., ko: Secret bank의 토큰이 백업에 있는 것과 다릅니다.}
+          - {en: The API server cannot read Secret bank., ko: API 서버가 Secret bank를 읽지 못합니다.}
+      - id: saved
+        title: {en: /opt/new.db uses no other key than current, ko: /opt/new.db에는 current 말고 다른 키가 쓰이지 않았다}
+        points: 0
         after: [recovered]
         hint:
           en: A Secret that the API server can read is not necessarily stored under the current key. Old revisions count, too.
@@ -174,7 +234,28 @@ tasks:
         exec:
           in: {node: master}
           command: >-
-            if ! grep -qs secrets/default/bank /opt/new.db; then echo no snapshot with bank;
-            elif ! grep -q :v1:current: /opt/new.db || grep -q -e :v1:key -e '"kind":"Secret"' /opt/new.db;
-            then echo a Secret without the current key; else echo encrypted; fi
-          output: {equals: encrypted}
+            if [ ! -f /opt/new.db ]; then echo missing; elif grep -q '"kind":"Secret"' /opt/new.db; then echo plaintext;
+            elif grep -a -o 'k8s:enc:[a-z]*:v1:[^:]*:' /opt/new.db | grep -q -v :current:; then echo other; else echo clean; fi
+          output: {equals: clean}
+        says:
+          - {when: "output.trim() == 'missing'", en: There is no file /opt/new.db on master., ko: master에 /opt/new.db 파일이 없습니다.}
+          - {when: "output.trim() == 'plaintext'", en: /opt/new.db contains a Secret in plaintext., ko: /opt/new.db에 평문인 Secret이 있습니다.}
+          - {en: /opt/new.db contains a Secret that is encrypted with another key., ko: /opt/new.db에 다른 키로 암호화된 Secret이 있습니다.}
+      - id: current
+        title: {en: /opt/new.db contains bank and db under the current key, ko: /opt/new.db에 현재 키로 암호화된 bank와 db가 있다}
+        points: 4
+        after: [saved]
+        trial:
+          does: {en: We restored etcd from /opt/new.db., ko: /opt/new.db로 etcd를 복원했습니다.}
+          steps:
+            - node:
+                name: master
+                command:
+                  - |
+                    set -e
+                    etcdutl snapshot restore /opt/new.db --data-dir /var/lib/labkit-trial
+                    sed -i '/path: \/etc\//!s#path: /.*#path: /var/lib/labkit-trial#' /etc/kubernetes/manifests/etcd.yaml
+            - wait: 20s
+          checks:
+            - {id: bank, title: {en: bank has its token, ko: bank에 토큰이 들어 있다}, eventually: 30s, resource: *bank}
+            - {id: db, title: {en: db has its password, ko: db에 비밀번호가 들어 있다}, eventually: 30s, resource: *db}

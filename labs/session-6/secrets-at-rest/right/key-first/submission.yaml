@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: secrets-at-rest
-# Adds the old provider before the restore, and recreates the Secrets instead of updating them.
+# Compacts etcd early, adds the old provider before the restore, and recreates the Secrets instead of updating them.
 steps:
   - task: encrypt
     node:
@@ -17,15 +17,15 @@ steps:
         - |
           export KUBECONFIG=/etc/kubernetes/admin.conf
           kubectl get secrets -A -o json | kubectl replace -f -
-  - task: backup
-    node:
+  - node:
       name: master
       command:
         - |
           . /root/etcd.env
           etcdctl compaction $(etcdctl endpoint status -w json | grep -o '"revision":[0-9]*' | cut -d: -f2)
           etcdctl defrag
-  - node:
+  - task: backup
+    node:
       name: master
       command:
         - |

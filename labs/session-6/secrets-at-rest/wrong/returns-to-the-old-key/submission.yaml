@@ -90,4 +90,4 @@ steps:
           . /root/etcd.env
           etcdctl snapshot save /opt/new.db
 answers: {}
-expect: {fails: [your-turn/current]}
+expect: {fails: [your-turn/saved]}

@@ -33,4 +33,4 @@ steps:
           etcdutl snapshot restore /opt/old.db --data-dir /var/lib/etcd-old
           sed -i 's#path: /var/lib/etcd.*#path: /var/lib/etcd-old#' /etc/kubernetes/manifests/etcd.yaml
 answers: {}
-expect: {fails: [encrypt/encrypted, backup/clean, your-turn/recovered]}
+expect: {fails: [encrypt/encrypted, backup/saved, your-turn/recovered]}
