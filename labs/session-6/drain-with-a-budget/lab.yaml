@@ -49,15 +49,15 @@ tasks:
       - afterFailed: empty
         en: "According to `kubectl get poddisruptionbudgets`, how many disruptions does the budget allow? How many pods would have to be ready for it to allow one?"
         ko: "kubectl get poddisruptionbudgets를 보세요. 지금 허용되는 중단은 몇 개인가요? 하나를 허용하려면 Pod가 몇 개 준비되어 있어야 하나요?"
-      - afterFailed: empty
+      - untilPassed: empty
         en: "Give the Deployment a third replica and drain again: run `kubectl scale deployment shop --replicas=3`, and then `kubectl drain worker1`."
         ko: "Deployment의 레플리카를 세 개로 늘리고 다시 드레인하세요: kubectl scale deployment shop --replicas=3 다음에 kubectl drain worker1"
       - afterFailed: budget
-        en: "The budget belongs to the team that runs the shop. Do not change it. Run `labkit reset` to start over."
-        ko: "이 PDB는 쇼핑몰 팀의 것입니다. 그대로 두어야 합니다. labkit reset으로 새로 시작하세요."
+        en: "The budget belongs to the team that runs the shop. Do not change it. Run `labkit reset --task` to try again."
+        ko: "이 PDB는 쇼핑몰 팀의 것입니다. 그대로 두어야 합니다. `labkit reset --task`로 다시 해 보세요."
       - afterFailed: available
-        en: "For a moment, fewer than two pods were ready. This cannot be undone, so run `labkit reset` to start over. Add a pod before you remove one."
-        ko: "준비된 Pod가 잠시 두 개보다 적었습니다. 이미 일어난 일은 되돌릴 수 없으니 labkit reset으로 새로 시작하세요. Pod를 없애기 전에 먼저 하나를 늘리세요."
+        en: "For a moment, fewer than two pods were ready. This cannot be undone, so run `labkit reset --task` to try again. Add a pod before you remove one."
+        ko: "준비된 Pod가 잠시 두 개보다 적었습니다. 이미 일어난 일은 되돌릴 수 없으니 `labkit reset --task`로 다시 해 보세요. Pod를 없애기 전에 먼저 하나를 늘리세요."
     checks:
       - id: empty
         title: {en: "worker1 is cordoned, and no pod is left on it", ko: "worker1이 cordon되었고 남은 Pod가 없다"}
@@ -67,53 +67,79 @@ tasks:
           cel: "has(node.spec.unschedulable) && node.spec.unschedulable && pods.size() == 0"
           objects:
             node: {kind: Node, name: worker1}
-            pods: {kind: Pod, fieldSelector: spec.nodeName=worker1}
+            pods: {kind: Pod, allNamespaces: true, fieldSelector: spec.nodeName=worker1}
+        says:
+          - when: "node == null"
+            en: Node worker1 was deleted.
+            ko: 노드 worker1이 삭제되었습니다.
+          - when: "pods.size() > 0"
+            en: "Node worker1 still has these pods: ${pods.map(p, p.metadata.name).join(', ')}."
+            ko: "노드 worker1에 남아 있는 Pod: ${pods.map(p, p.metadata.name).join(', ')}"
+          - en: Node worker1 is not cordoned, so new pods can be scheduled to it.
+            ko: 노드 worker1이 cordon되지 않아 새 Pod가 들어올 수 있습니다.
       - id: budget
-        title: {en: The budget is unchanged, ko: PDB가 그대로 있다}
+        title: {en: The budget was never changed, ko: PDB를 한 번도 바꾸지 않았다}
         points: 1
         after: [empty]
-        resource: {of: {kind: PodDisruptionBudget, name: shop}, object: {spec: {minAvailable: 2}}}
+        throughout: task
+        unchanged:
+          of: [{kind: PodDisruptionBudget, namespace: default, name: shop}]
+          except: [{kind: PodDisruptionBudget, fields: [metadata.labels]}]
       - id: available
         title: {en: At least two shop pods were ready at all times, ko: 쇼핑몰의 Pod가 늘 두 개 이상 준비되어 있었다}
         points: 5
         after: [empty]
         throughout: task
-        cel: &available
-          cel: "pods.filter(p, !has(p.metadata.deletionTimestamp) && has(p.status.conditions) && p.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')).size() >= 2"
-          objects: {pods: {kind: Pod, labelSelector: app=shop}}
+        available: &available {of: {kind: Deployment, name: shop}, atLeast: 2}
   - id: return
     title: {en: Put worker1 back into service, ko: worker1을 다시 서비스에 넣기}
     hints:
       - afterFailed: spread
-        en: "If worker1 is still cordoned, run `kubectl uncordon worker1`. Pods that are running on worker2 stay there. Only new pods can be scheduled to worker1."
-        ko: "worker1의 cordon을 풀었나요? kubectl uncordon worker1. worker2에서 실행 중인 Pod는 그대로 남습니다. worker1에는 새 Pod만 들어갈 수 있습니다."
+        en: "Running pods stay where they are. Only new pods can be scheduled to worker1, and only if it is not cordoned."
+        ko: "실행 중인 Pod는 그 자리에 남습니다. worker1에는 cordon이 풀린 뒤에 만든 새 Pod만 들어갈 수 있습니다."
       - afterFailed: spread
         en: "Scale the Deployment up by one. When the new pod is ready on worker1, scale the Deployment down to 2."
         ko: "Deployment의 레플리카를 하나 늘리세요. worker1에 새 Pod가 준비되면 2개로 줄이세요."
       - afterFailed: available
-        en: "For a moment, fewer than two pods were ready. This cannot be undone, so run `labkit reset` to start over."
-        ko: "준비된 Pod가 잠시 두 개보다 적었습니다. 이미 일어난 일은 되돌릴 수 없으니 labkit reset으로 새로 시작하세요."
+        en: "For a moment, fewer than two pods were ready. This cannot be undone, so run `labkit reset --task` to try again."
+        ko: "준비된 Pod가 잠시 두 개보다 적었습니다. 이미 일어난 일은 되돌릴 수 없으니 `labkit reset --task`로 다시 해 보세요."
     checks:
       - id: spread
-        title: {en: "The shop has two pods again, one on each worker", ko: "쇼핑몰의 Pod가 다시 두 개이고, 워커마다 하나씩 있다"}
+        title: {en: "worker1 is back in service, and each worker runs one pod of the shop", ko: "worker1이 다시 Pod를 받고, 워커마다 쇼핑몰의 Pod가 하나씩 있다"}
         points: 3
         eventually: 60s
         cel:
           # The lab also starts in this state. So the pod on worker1 has to be younger than the Deployment.
           cel: >-
-            shop != null && shop.spec.replicas == 2 && pods.size() == 2 && pods.all(p, p.status.phase == 'Running')
+            !(has(node.spec.unschedulable) && node.spec.unschedulable)
+            && shop != null && shop.spec.replicas == 2 && pods.size() == 2 && pods.all(p, p.status.phase == 'Running')
             && pods.exists(p, p.spec.nodeName == 'worker2')
             && pods.exists(p, p.spec.nodeName == 'worker1'
               && timestamp(p.metadata.creationTimestamp) - timestamp(shop.metadata.creationTimestamp) > duration('5s'))
           objects:
+            node: {kind: Node, name: worker1}
             shop: {kind: Deployment, name: shop}
             pods: {kind: Pod, labelSelector: app=shop}
+        says:
+          - {when: "has(node.spec.unschedulable) && node.spec.unschedulable", en: Node worker1 is cordoned., ko: 노드 worker1이 cordon되어 있습니다.}
+          - {when: "shop == null", en: There is no Deployment shop., ko: Deployment shop이 없습니다.}
+          - when: "shop.spec.replicas != 2"
+            en: "The number of replicas of Deployment shop is ${shop.spec.replicas}, not 2."
+            ko: "Deployment shop의 레플리카가 2개가 아니라 ${shop.spec.replicas}개입니다."
+          - when: "pods.size() != 2 || pods.exists(p, p.status.phase != 'Running')"
+            en: Some pods of the shop are still starting or stopping.
+            ko: 쇼핑몰의 Pod 가운데 아직 시작 중이거나 종료 중인 것이 있습니다.
+          - when: "pods[0].spec.nodeName == pods[1].spec.nodeName"
+            en: "Both pods of the shop run on ${pods[0].spec.nodeName}."
+            ko: "쇼핑몰의 Pod가 둘 다 ${pods[0].spec.nodeName}에서 실행 중입니다."
+          - en: Node worker1 was never emptied. It still runs its original pod.
+            ko: 노드 worker1을 비운 적이 없습니다. 처음의 Pod가 그대로 실행 중입니다.
       - id: available
         title: {en: At least two shop pods were ready at all times, ko: 쇼핑몰의 Pod가 늘 두 개 이상 준비되어 있었다}
         points: 2
         after: [spread]
         throughout: task
-        cel: *available
+        available: *available
   - id: your-turn
     title: {en: "Your turn: drain worker2", ko: "직접 해 보기: worker2 비우기"}
     setup:
@@ -166,6 +192,15 @@ tasks:
           objects:
             node: {kind: Node, name: worker2}
             pods: {kind: Pod, allNamespaces: true, fieldSelector: spec.nodeName=worker2}
+        says:
+          - when: "node == null"
+            en: Node worker2 was deleted.
+            ko: 노드 worker2가 삭제되었습니다.
+          - when: "pods.size() > 0"
+            en: "Node worker2 still has these pods: ${pods.map(p, p.metadata.name).join(', ')}."
+            ko: "노드 worker2에 남아 있는 Pod: ${pods.map(p, p.metadata.name).join(', ')}"
+          - en: Node worker2 is not cordoned, so new pods can be scheduled to it.
+            ko: 노드 worker2가 cordon되지 않아 새 Pod가 들어올 수 있습니다.
       - id: available
         title: {en: At least two pods of pay were ready at all times, ko: pay의 Pod가 늘 두 개 이상 준비되어 있었다}
         points: 5
@@ -174,11 +209,15 @@ tasks:
         hint:
           en: Bypassing the budget empties the node, but causes the outage that the budget prevented. Run `labkit reset --task` to try again.
           ko: PDB를 우회하면 노드는 비지만, PDB가 막고 있던 장애가 일어납니다. `labkit reset --task`로 다시 해 보세요.
-        cel:
-          cel: "pods.filter(p, !has(p.metadata.deletionTimestamp) && has(p.status.conditions) && p.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')).size() >= 2"
-          objects: {pods: {kind: Pod, namespace: payments, labelSelector: app=pay}}
+        available: {of: {kind: Deployment, namespace: payments, name: pay}, atLeast: 2}
       - id: budget
-        title: {en: The budget pay still protects two pods, ko: PDB pay가 여전히 Pod 두 개를 지킨다}
+        title: {en: The budget pay was never changed, ko: PDB pay를 한 번도 바꾸지 않았다}
         points: 2
         after: [available]
-        resource: {of: {kind: PodDisruptionBudget, namespace: payments, name: pay}, object: {spec: {minAvailable: 2, selector: {matchLabels: {app: pay}}}}}
+        throughout: task
+        hint:
+          en: The budget belongs to another team. Run `labkit reset --task` to try again.
+          ko: 이 PDB는 다른 팀의 것입니다. `labkit reset --task`로 다시 해 보세요.
+        unchanged:
+          of: [{kind: PodDisruptionBudget, namespace: payments, name: pay}]
+          except: [{kind: PodDisruptionBudget, fields: [metadata.labels]}]
