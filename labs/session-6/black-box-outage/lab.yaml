@@ -113,10 +113,10 @@ tasks:
     title: {en: Bring the shop back, ko: 쇼핑몰 살리기}
     # `labkit check` shows the first hint of a failing check. That is why the hints about causes are not attached to any check.
     hints:
-      - afterFailed: answers
+      - afterFailed: running
         en: "Send the customer's request, and read the error message carefully: `kubectl exec customer -- wget -T 2 -O - http://shop.store`. Then work out which step did not happen, and which component is responsible for it."
         ko: "고객이 되어 메시지를 한 단어씩 읽어 보세요: kubectl exec customer -- wget -T 2 -O - http://shop.store. 일어나지 않은 일은 누가 했어야 할까요?"
-      - afterFailed: answers
+      - afterFailed: running
         en: "If the message has changed since your last repair, you are one step further. Each cause hides the next one."
         ko: "고친 뒤에 메시지가 달라졌나요? 그렇다면 한 걸음 더 나아간 것입니다. 원인 하나가 다음 원인을 가리고 있습니다."
       - untilPassed: repair-1
@@ -126,8 +126,11 @@ tasks:
         en: "Find the component with `kubectl get deployments -n kube-system`. Add its name to your answer."
         ko: "kubectl get deployments -n kube-system을 실행하고, 그 이름을 답에 추가하세요."
       - afterFailed: repair-1
-        en: "CoreDNS needs pods: `kubectl scale deployment coredns -n kube-system --replicas=2`. If they stay Pending, look for the next cause."
-        ko: "CoreDNS에는 Pod가 필요합니다: kubectl scale deployment coredns -n kube-system --replicas=2. Pod가 계속 Pending이라면 다음 원인을 찾으세요."
+        en: "CoreDNS needs running pods. If it has some and they stay Pending, look for the next cause."
+        ko: "CoreDNS에는 실행 중인 Pod가 필요합니다. Pod가 있는데 계속 Pending이라면 다음 원인을 찾으세요."
+      - untilPassed: repair-1
+        en: "kubectl scale deployment coredns -n kube-system --replicas=2"
+        ko: "kubectl scale deployment coredns -n kube-system --replicas=2"
       - untilPassed: repair-2
         en: "New pods stay Pending, and `kubectl describe` shows no events. So nothing has even tried to find a node for them."
         ko: "새 Pod가 계속 Pending인데 kubectl describe에 이벤트도 없습니다. 노드를 찾아본 프로그램조차 없다는 뜻입니다."
@@ -137,7 +140,7 @@ tasks:
       - afterFailed: repair-2
         en: "There is a typo in a flag. It is in a file under /etc/kubernetes/manifests on the master node. You can correct it from a pod, as in lab 1.3."
         ko: "플래그에 오타가 있습니다. 노드 master의 /etc/kubernetes/manifests 아래에 있는 파일입니다. 실습 1.3처럼 Pod로 고칠 수 있습니다."
-      - afterFailed: repair-2
+      - untilPassed: repair-2
         en: "kubectl debug node/master --profile=general --image=busybox -- sed -i s/elekt/elect/ /host/etc/kubernetes/manifests/kube-scheduler.yaml"
         ko: "kubectl debug node/master --profile=general --image=busybox -- sed -i s/elekt/elect/ /host/etc/kubernetes/manifests/kube-scheduler.yaml"
       - untilPassed: repair-3
@@ -147,95 +150,143 @@ tasks:
         en: "The word after \"exceeded quota\" is the name of the quota."
         ko: "exceeded quota 바로 뒤에 나오는 단어가 쿼터의 이름입니다."
       - afterFailed: repair-3
-        en: "Somebody forgot a digit. `kubectl get quota savings -n store -o yaml` shows a note with the intended value. If the quota is gone, recreate it: kubectl create quota savings -n store --hard=pods=10"
-        ko: "누군가 숫자 하나를 빠뜨렸습니다. kubectl get quota savings -n store -o yaml을 보면 원래 값이 메모로 남아 있습니다. 쿼터를 지웠다면 다시 만드세요: kubectl create quota savings -n store --hard=pods=10"
-      - afterFailed: repair-3
+        en: "Somebody forgot a digit. The quota's annotation has the intended value. After a repair, the controller can take minutes to retry."
+        ko: "누군가 숫자 하나를 빠뜨렸습니다. 원래 값은 쿼터의 어노테이션에 있습니다. 고친 뒤에도 컨트롤러가 다시 시도하기까지 몇 분이 걸릴 수 있습니다."
+      - untilPassed: repair-3
         en: "Run `kubectl patch quota savings -n store -p '{\"spec\": {\"hard\": {\"pods\": \"10\"}}}'`, and then `kubectl rollout restart deployment shop -n store`."
         ko: "kubectl patch quota savings -n store -p '{\"spec\": {\"hard\": {\"pods\": \"10\"}}}' 다음에 kubectl rollout restart deployment shop -n store를 실행하세요."
       - untilPassed: repair-4
         en: "Why does no node accept the shop's pods? Run `kubectl get events -n store`, and then `kubectl get nodes`."
         ko: "쇼핑몰의 Pod를 왜 어느 노드도 받지 않을까요? kubectl get events -n store 다음에 kubectl get nodes를 실행하세요."
       - afterFailed: repair-4
-        en: "Run `labkit node worker2 -- systemctl status kubelet`. What should be running there, but is not?"
-        ko: "labkit node worker2 -- systemctl status kubelet을 실행해 보세요. 무엇이 실행되고 있어야 하나요?"
-      - afterFailed: repair-4
+        en: "Look at the services on worker2 with systemctl. What should be running there, but is not?"
+        ko: "worker2의 서비스를 systemctl로 살펴보세요. 무엇이 실행되고 있어야 하나요?"
+      - untilPassed: repair-4
         en: "Run `labkit fault start kubelet/worker2`, and then `labkit clock +20s`."
         ko: "labkit fault start kubelet/worker2 다음에 labkit clock +20s를 실행하세요."
       - afterFailed: blog
-        en: "The blog was down for a moment. This cannot be undone, so run `labkit reset` to start over."
-        ko: "블로그가 잠시 멈췄습니다. 이미 일어난 일은 되돌릴 수 없으니 labkit reset으로 새로 시작하세요."
-      - afterFailed: rules
-        en: "The savings quota must exist with a limit of at most 10 pods, and the shop must request two pods on a node with an SSD. Only worker2 has one, whatever the labels say. If the quota is gone, recreate it: kubectl create quota savings -n store --hard=pods=10"
-        ko: "쿼터 savings가 Pod를 10개 이하로 제한하고 있어야 하고, 쇼핑몰은 SSD가 있는 노드에 Pod 두 개를 원해야 합니다. 레이블에 뭐라고 쓰여 있든 SSD는 worker2에만 있습니다. 쿼터를 지웠다면 다시 만드세요: kubectl create quota savings -n store --hard=pods=10"
+        en: "The blog was down for a moment. This cannot be undone, so run `labkit reset --task` to try again."
+        ko: "블로그가 잠시 멈췄습니다. 이미 일어난 일은 되돌릴 수 없으니 `labkit reset --task`로 다시 해 보세요."
+      - afterFailed: kept
+        en: "Create the object again as it was, or run `labkit reset --task`."
+        ko: "오브젝트를 원래대로 다시 만들거나 `labkit reset --task`를 실행하세요."
     checks:
+      - id: running
+        title: {en: The shop is running, ko: 쇼핑몰이 실행되고 있다}
+        points: 0
+        eventually: 60s
+        available: {of: {kind: Deployment, namespace: store, name: shop}, atLeast: 1}
       - id: answers
         title: {en: Customers can reach the shop, ko: 고객이 쇼핑몰에 연결된다}
         points: 10
+        after: [running]
         eventually: 60s
         reach: {from: {pod: customer}, to: "http://shop.store"}
-      # A student sees the expected result of a repair only after naming its cause. An answer can have at most four names, in any
-      # order.
+      - id: kept
+        title: {en: Nothing is missing from the cluster, ko: 클러스터에서 없어진 것이 없다}
+        points: 0
+        unchanged:
+          of: [{kind: Deployment}, {kind: DaemonSet}, {kind: Service}, {kind: ResourceQuota}, {kind: ConfigMap}, {kind: Node}]
+          except:
+            - {kind: Deployment, fields: &any [metadata.uid, metadata.labels, metadata.finalizers, spec, data]}
+            - {kind: DaemonSet, fields: *any}
+            - {kind: Service, fields: *any}
+            - {kind: ResourceQuota, fields: *any}
+            - {kind: ConfigMap, fields: *any}
+            - {kind: Node, fields: *any}
+      # A student sees the expected result of a repair only after naming its cause.
       - id: cause-1
         title: {en: You named the first cause, ko: 첫 번째 원인을 밝혔다}
         points: 2
-        answer: {id: causes, oneOf: "answers.causes.matches('^[^,]*(,[^,]*){0,3}$') && answers.causes.matches('(?i)dns') ? [answers.causes] : []"}
+        answer:
+          id: causes
+          oneOf: [coredns, dns, kube-dns, deploy/coredns, coredns deployment, deployment coredns]
+          inListOf: 4
+          tries: 6
       - id: repair-1
         title: {en: You fixed the first cause, ko: 첫 번째 원인을 없앴다}
         points: 3
         after: [cause-1]
         eventually: 60s
         reach: {from: {node: worker1}, to: "10.96.0.10:53"}   # the Service kube-dns
+        says: [{en: No pod of CoreDNS answers queries., ko: 질의에 응답하는 CoreDNS Pod가 없습니다.}]
       - id: cause-2
         title: {en: You named the second cause, ko: 두 번째 원인을 밝혔다}
         points: 2
-        answer: {id: causes, oneOf: "answers.causes.matches('^[^,]*(,[^,]*){0,3}$') && answers.causes.matches('(?i)scheduler') ? [answers.causes] : []"}
+        answer:
+          id: causes
+          oneOf: [kube-scheduler-master, kube-scheduler, scheduler, kube-scheduler.yaml, po/kube-scheduler-master, pod kube-scheduler-master]
+          inListOf: 4
+          tries: 6
       - id: repair-2
         title: {en: You fixed the second cause, ko: 두 번째 원인을 없앴다}
         points: 3
         after: [cause-2]
         eventually: 60s
         reach: {from: {node: master}, to: "127.0.0.1:10259"}   # the scheduler's port
+        says: [{en: The scheduler on master is not running., ko: master의 스케줄러가 실행 중이 아닙니다.}]
       - id: cause-3
         title: {en: You named the third cause, ko: 세 번째 원인을 밝혔다}
         points: 2
-        answer: {id: causes, oneOf: "answers.causes.matches('^[^,]*(,[^,]*){0,3}$') && answers.causes.matches('(?i)savings|quota') ? [answers.causes] : []"}
+        answer:
+          id: causes
+          oneOf: [savings, quota, resourcequota, quota/savings, store/savings, savings quota, quota savings, resourcequota savings]
+          inListOf: 4
+          tries: 6
       - id: repair-3
         title: {en: You fixed the third cause, ko: 세 번째 원인을 없앴다}
         points: 3
-        after: [cause-3]
+        after: [cause-3, kept]
         eventually: 60s
         count: {of: {kind: Pod, namespace: store, labelSelector: app=shop}, atLeast: 1}
       - id: cause-4
         title: {en: You named the fourth cause, ko: 네 번째 원인을 밝혔다}
         points: 2
-        answer: {id: causes, oneOf: "answers.causes.matches('^[^,]*(,[^,]*){0,3}$') && answers.causes.matches('(?i)worker2|kubelet') ? [answers.causes] : []"}
+        answer:
+          id: causes
+          oneOf: [worker2, kubelet, kubelet/worker2, worker2/kubelet, worker2 kubelet, kubelet worker2, kubelet on worker2, node worker2]
+          inListOf: 4
+          tries: 6
       - id: repair-4
         title: {en: You fixed the fourth cause, ko: 네 번째 원인을 없앴다}
         points: 3
         after: [cause-4]
         eventually: 60s
         exec: {in: {node: worker2}, command: systemctl is-active kubelet}
+        says: [{en: The kubelet on worker2 is not running., ko: worker2의 kubelet이 실행 중이 아닙니다.}]
       - id: blog
         title: {en: The blog stayed online the whole time, ko: 블로그가 한 번도 멈추지 않았다}
         points: 2
         after: [answers]
         throughout: task
-        cel:
-          cel: "blog != null && has(blog.status.readyReplicas) && blog.status.readyReplicas == 1"
-          objects: {blog: {kind: Deployment, name: blog}}
+        available: {of: {kind: Deployment, name: blog}, atLeast: 1}
       - id: rules
         title: {en: The shop's constraints still apply, ko: 쇼핑몰의 규칙이 그대로 지켜진다}
         points: 3
-        after: [answers]
+        after: [answers, kept]
+        eventually: 60s
         cel:
           cel: >-
-            savings != null && int(savings.spec.hard.pods) <= 10
-            && shop.spec.replicas == 2 && shop.spec.template.spec.nodeSelector == {'disk': 'ssd'}
-            && disks.all(node, node.metadata.name == 'worker2')
+            has(savings.spec.hard) && has(savings.spec.hard.pods) && int(savings.spec.hard.pods) <= 10 && !has(savings.spec.scopes) && !has(savings.spec.scopeSelector)
+            && has(shop.spec.template.spec.nodeSelector) && shop.spec.template.spec.nodeSelector.disk == 'ssd'
+            && !has(shop.spec.template.spec.nodeName) && disks.map(node, node.metadata.name) == ['worker2']
+            && has(shop.status.readyReplicas) && shop.status.readyReplicas >= 2
           objects:
             disks: {kind: Node, labelSelector: disk=ssd}
             savings: {kind: ResourceQuota, namespace: store, name: savings}
             shop: {kind: Deployment, namespace: store, name: shop}
+        says:
+          - when: "!has(savings.spec.hard) || !has(savings.spec.hard.pods) || int(savings.spec.hard.pods) > 10 || has(savings.spec.scopes) || has(savings.spec.scopeSelector)"
+            en: Quota savings no longer limits the shop to the 10 pods that its annotation asked for.
+            ko: 쿼터 savings가 어노테이션에 적혀 있던 대로 쇼핑몰의 Pod를 10개 이하로 제한하지 않습니다.
+          - when: "disks.map(node, node.metadata.name) != ['worker2']"
+            en: Only worker2 has an SSD, but the labels of the nodes say otherwise.
+            ko: SSD는 worker2에만 있는데 노드의 레이블은 그렇게 되어 있지 않습니다.
+          - when: "!has(shop.status.readyReplicas) || shop.status.readyReplicas < 2"
+            en: Deployment shop has fewer than two ready pods.
+            ko: Deployment shop의 준비된 Pod가 두 개보다 적습니다.
+          - en: Deployment shop no longer asks the scheduler for a node with an SSD.
+            ko: Deployment shop이 더 이상 스케줄러에 SSD가 있는 노드를 요구하지 않습니다.
   - id: your-turn
     title: {en: "Your turn: the second incident", ko: "직접 해 보기: 두 번째 장애"}
     setup:
@@ -289,7 +340,7 @@ tasks:
       - scale: {kind: Deployment, namespace: billing, name: invoices, replicas: 2}
       - wait: 10s
     hints:
-      - afterFailed: reached
+      - afterFailed: running
         en: "Ask the same question as before: what should happen next, and which component is responsible for it?"
         ko: "앞에서와 같은 질문을 하세요. 다음에 일어나야 할 일은 무엇이고, 어느 컴포넌트가 하나요?"
       - en: "One cause is in the pods: do they exist, have a node, and become ready? The other is on the way to them: does the Service have endpoints, and is the connection refused or dropped?"
@@ -300,22 +351,33 @@ tasks:
       en: "This time, every component was healthy. Both causes were references that led nowhere: a name, a label or a port. The API server accepts a Deployment, a Service or a policy without following such references, so only a real request tests the whole path."
       ko: "이번에는 모든 컴포넌트가 정상이었습니다. 두 원인 모두 없는 이름, 레이블, 포트를 가리키는 참조였습니다. API 서버는 이런 참조를 따라가 보지 않고 Deployment, Service, 정책을 받아들이므로, 전체 경로는 실제 요청으로만 확인할 수 있습니다."
     checks:
+      - id: running
+        title: {en: The Deployment invoices is running, ko: Deployment invoices가 실행되고 있다}
+        points: 0
+        eventually: 30s
+        available: {of: {kind: Deployment, namespace: billing, name: invoices}, atLeast: 1}
       - id: reached
         title: {en: checkout can reach invoices, ko: checkout이 invoices에 연결된다}
         points: 9
+        after: [running]
         eventually: 30s
         reach: {from: {pod: checkout, namespace: billing}, to: "http://invoices"}
       - id: ready
         title: {en: invoices has pods that pass their readiness probe, ko: invoices의 Pod가 readiness 프로브를 통과한다}
         points: 4
         after: [reached]
-        hint:
-          en: Without a probe, a pod receives requests even when it cannot serve them. Correct the probe instead of removing it.
-          ko: 프로브가 없으면 응답할 수 없는 Pod에도 요청이 갑니다. 프로브를 없애지 말고 고치세요.
         eventually: 30s
         cel:
-          cel: "pods.exists(p, has(p.status.containerStatuses) && p.status.containerStatuses[0].ready && has(p.spec.containers[0].readinessProbe))"
-          objects: {pods: {kind: Pod, namespace: billing, labelSelector: app=invoices}}
+          cel: >-
+            invoices.spec.template.spec.containers.exists(c, has(c.readinessProbe)) && has(invoices.status.updatedReplicas)
+            && invoices.status.updatedReplicas == invoices.status.replicas && has(invoices.status.readyReplicas)
+          objects: {invoices: {kind: Deployment, namespace: billing, name: invoices}}
+        says:
+          - when: "!invoices.spec.template.spec.containers.exists(c, has(c.readinessProbe))"
+            en: Deployment invoices has no readiness probe. Without one, a pod receives requests even when it cannot serve them.
+            ko: Deployment invoices에 readiness 프로브가 없습니다. 프로브가 없으면 응답할 수 없는 Pod에도 요청이 갑니다.
+          - en: The latest pods of Deployment invoices are not all ready yet.
+            ko: Deployment invoices의 최신 Pod 가운데 아직 준비되지 않은 것이 있습니다.
       - id: private
         title: {en: guest cannot reach invoices, ko: guest는 invoices에 연결되지 않는다}
         points: 6

@@ -21,4 +21,4 @@ steps:
           volumes: [{name: host-root, hostPath: {path: /}}]
   - wait: 1m
 answers: {causes: kube-scheduler}
-expect: {fails: [repair/answers, repair/cause-1, repair/cause-3, repair/cause-4, your-turn/reached]}
+expect: {fails: [repair/running, repair/cause-1, repair/cause-3, repair/cause-4, your-turn/running]}
