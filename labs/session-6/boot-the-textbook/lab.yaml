@@ -69,9 +69,6 @@ tasks:
       - afterFailed: defects
         en: "The NODE column shows where etcd runs. Also check whether the API server's certificate is valid for the name k8s-api.example.com."
         ko: "etcd가 어디서 실행되는지는 NODE 열에 나옵니다. 그리고 API 서버의 인증서에는 k8s-api.example.com이라는 이름이 있나요?"
-      - afterFailed: defects
-        en: "labkit answer defects etcd,names"
-        ko: "labkit answer defects etcd,names"
       - afterFailed: address
         en: "The error message for 10.0.0.100 lists the addresses in the certificate. One of them begins with 10.96."
         ko: "10.0.0.100에 대한 오류 메시지에 인증서의 주소가 모두 나옵니다. 그중 하나가 10.96으로 시작합니다."
@@ -79,11 +76,16 @@ tasks:
       - id: defects
         title: {en: You found both defects, ko: 하자 두 개를 찾았다}
         points: 4
-        answer: {id: defects, equals: "['etcd', 'names']", anyOrder: true}
+        answer:
+          id: defects
+          # A line is named as in the table or as in the file.
+          oneOf: "['etcd', 'external', 'etcd.external'].map(a, ['names', 'certSANs', 'apiServer.certSANs'].map(b, [a, b])).flatten()"
+          anyOrder: true
+          tries: 2
       - id: address
         title: {en: You found an address that the file does not contain, ko: 파일에 없는 주소를 찾았다}
         points: 2
-        answer: {id: address, equals: "'10.96.0.1'"}
+        answer: {id: address, equals: "'10.96.0.1'", tries: 3}
   - id: plug
     title: {en: Pull the plug, ko: 플러그 뽑기}
     hints:
@@ -93,35 +95,65 @@ tasks:
       - afterFailed: servers
         en: "The kubelet reads the /etc/kubernetes/manifests directory. On master2 and master3, three files are in the wrong place. Compare the names of the directories letter by letter."
         ko: "kubelet은 /etc/kubernetes/manifests 디렉터리를 읽습니다. master2와 master3에는 파일 세 개가 다른 곳에 있습니다. 디렉터리 이름을 한 글자씩 비교해 보세요."
-      - afterFailed: servers
+      - untilPassed: servers
         en: "Run `kubectl debug node/master2 --profile=general --image=busybox -- sh -c 'mv /host/etc/kubernetes/manifest/* /host/etc/kubernetes/manifests/'`. Then do the same for master3, and run `labkit clock +60s`."
         ko: "kubectl debug node/master2 --profile=general --image=busybox -- sh -c 'mv /host/etc/kubernetes/manifest/* /host/etc/kubernetes/manifests/'를 실행하세요. master3에도 똑같이 하고 labkit clock +60s를 실행하세요."
       - afterFailed: survives
-        en: "If master1 is off and the shop is running, give the cluster time to notice with `labkit clock +60s`. Otherwise, run `labkit fault power-off node/master1`, `labkit clock +10s`, `kubectl create deployment shop --image=nginx` and `labkit clock +60s`, in this order."
-        ko: "master1이 꺼져 있고 쇼핑몰이 실행 중인가요? 그렇다면 클러스터가 알아챌 시간을 주세요: labkit clock +60s. 아니라면: labkit fault power-off node/master1, labkit clock +10s, kubectl create deployment shop --image=nginx, labkit clock +60s"
+        en: "The other machines need a moment to elect new leaders. Keep master1 off, and advance the clock by a minute."
+        ko: "다른 머신이 새 리더를 뽑는 데 시간이 걸립니다. master1을 꺼 둔 채 시계를 1분 보내세요."
     checks:
       - id: servers
-        title: {en: master2 and master3 each run an API server, ko: master2와 master3에 API 서버가 있다}
+        title: {en: master2 and master3 each run the whole control plane, ko: master2와 master3에서 각각 컨트롤 플레인 전체가 실행된다}
         points: 4
         eventually: 30s
         cel:
           # This is also true before the setup has run, so the check also requires the prices service that the setup creates.
-          cel: "prices != null && ['10.0.0.2', '10.0.0.3'].all(address, servers.endpoints.exists(e, address in e.addresses))"
-          objects: {servers: {kind: EndpointSlice, name: kubernetes}, prices: {kind: Service, name: prices}}
+          cel: >-
+            ['master2', 'master3'].all(n, ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'].all(c, pods.exists(p,
+            p.metadata.name == c + '-' + n && has(p.status.containerStatuses) && p.status.containerStatuses[0].ready)))
+            && prices != null && ['10.0.0.2', '10.0.0.3'].all(address, servers.endpoints.exists(e, address in e.addresses))
+          objects:
+            pods: &pods {kind: Pod, namespace: kube-system, labelSelector: tier=control-plane}
+            servers: {kind: EndpointSlice, name: kubernetes}
+            prices: {kind: Service, name: prices}
+        says:
+          - &broken
+            when: "pods.exists(p, has(p.status.containerStatuses) && !p.status.containerStatuses[0].ready)"
+            en: "These pods are not ready: ${pods.filter(p, has(p.status.containerStatuses) && !p.status.containerStatuses[0].ready).map(p, p.metadata.name).join(', ')}."
+            ko: "준비되지 않은 Pod: ${pods.filter(p, has(p.status.containerStatuses) && !p.status.containerStatuses[0].ready).map(p, p.metadata.name).join(', ')}"
+          - &missing
+            when: "pods.size() < 12"
+            en: "Parts of the control plane are missing on ${['master1', 'master2', 'master3'].filter(n, pods.filter(p, p.spec.nodeName == n).size() < 4).join(' and ')}."
+            ko: "${['master1', 'master2', 'master3'].filter(n, pods.filter(p, p.spec.nodeName == n).size() < 4).join(', ')}에 컨트롤 플레인의 일부가 없습니다."
+          - &down
+            en: A machine of the control plane is off, or one of its components does not respond yet.
+            ko: 컨트롤 플레인의 머신이 꺼져 있거나, 아직 응답하지 않는 컴포넌트가 있습니다.
+      - id: created
+        title: {en: You created the shop while master1 was powered off, ko: master1의 전원이 꺼진 동안 쇼핑몰을 만들었다}
+        points: 0
+        after: [servers]
+        hint:
+          en: A shop that existed before the failure proves nothing. If you have one, delete it, and create it again while master1 is off.
+          ko: 장애 전부터 있던 쇼핑몰로는 증명이 되지 않습니다. 이미 만들었다면 지우고, master1이 꺼진 동안 다시 만드세요.
+        changed: {of: {kind: Deployment, name: shop, namespace: default}, how: created, while: {down: node/master1}}
       - id: survives
         title: {en: The shop is running while master1 is powered off, ko: master1의 전원이 꺼져 있어도 쇼핑몰이 실행된다}
         points: 5
-        after: [servers]
-        eventually: 60s
+        after: [created]
+        sometime: task
+        while: {down: node/master1}
         cel:
-          # Another machine's scheduler has taken over, so master1 is down.
           cel: >-
-            shop != null && has(shop.status.readyReplicas) && shop.status.readyReplicas > 0 &&
-            !servers.endpoints.exists(e, '10.0.0.1' in e.addresses) && !scheduler.spec.holderIdentity.startsWith('master1')
-          objects:
-            shop: {kind: Deployment, name: shop}
-            servers: {kind: EndpointSlice, name: kubernetes}
-            scheduler: {kind: Lease, namespace: kube-system, name: kube-scheduler}
+            shop != null && shop.spec.template.spec.containers.exists(c, c.image.contains('nginx'))
+            && has(shop.status.readyReplicas) && shop.status.readyReplicas > 0
+          objects: {shop: {kind: Deployment, name: shop}}
+        says:
+          - {when: "shop == null", en: There is no Deployment shop., ko: Deployment shop이 없습니다.}
+          - when: "!shop.spec.template.spec.containers.exists(c, c.image.contains('nginx'))"
+            en: Deployment shop does not use the image nginx.
+            ko: Deployment shop이 nginx 이미지를 쓰지 않습니다.
+          - en: Deployment shop has not had a ready pod while master1 was off.
+            ko: master1이 꺼진 동안 Deployment shop의 Pod가 준비된 적이 없습니다.
   - id: your-turn
     title: {en: "Your turn: which plug must stay in?", ko: "직접 해 보기: 뽑으면 안 되는 플러그"}
     setup:
@@ -151,7 +183,7 @@ tasks:
             objects: {pods: {kind: Pod, namespace: kube-system, labelSelector: component=kube-scheduler}}
           atMost: 90s
     hints:
-      - afterFailed: redundant
+      - afterFailed: complete
         en: "Count the working replicas of each component. Removing a replica that fails makes the list look healthy, but leaves you without a spare."
         ko: "컴포넌트마다 정상인 레플리카를 세어 보세요. 고장 난 레플리카를 없애면 목록은 깨끗해지지만 여분은 여전히 없습니다."
       - en: "If a pod crashes, read its log. If pods are missing, find out where that machine's kubelet looks for them. For the answer: etcd needs two of its three members, and the other components need one replica."
@@ -162,16 +194,46 @@ tasks:
       en: "Redundancy hides the first failure, and the healthy machines become the ones that you cannot lose. With one etcd member down, the quorum needs both others; with two schedulers down, every new pod depends on the third. Monitor the number of healthy replicas, not only whether the cluster responds."
       ko: "이중화는 첫 번째 고장을 가립니다. 그때부터 꺼지면 안 되는 것은 오히려 정상인 머신입니다. etcd 멤버 하나가 멈추면 쿼럼에 나머지 둘이 모두 필요하고, 스케줄러 둘이 멈추면 새 Pod는 남은 하나에 달려 있습니다. 클러스터의 응답뿐 아니라 정상인 레플리카의 수도 모니터링하세요."
     checks:
-      - id: redundant
+      - id: complete
         title: {en: Each of the three machines runs a complete control plane, ko: 세 머신 모두에서 컨트롤 플레인 전체가 실행된다}
-        points: 6
+        points: 0
         always: 5s
         cel:
           cel: >-
-            pods.filter(p, has(p.metadata.annotations) && 'kubernetes.io/config.mirror' in p.metadata.annotations
-            && has(p.status.containerStatuses) && p.status.containerStatuses[0].ready).size() == 12
+            ['master1', 'master2', 'master3'].all(n, ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'].all(c, pods.exists(p,
+            p.metadata.name == c + '-' + n && has(p.status.containerStatuses) && p.status.containerStatuses[0].ready)))
             && etcd.members.all(member, member.running)
-          objects: {pods: {kind: Pod, namespace: kube-system, labelSelector: tier=control-plane}}
+          objects: {pods: *pods}
+        says: [*broken, *missing, *down]
+      - id: redundant
+        title: {en: The cluster survives the failure of any one machine, ko: 어느 머신 한 대가 고장 나도 클러스터가 동작한다}
+        points: 6
+        after: [complete]
+        trial:
+          does:
+            en: We powered off each machine in turn, and created a Deployment while it was off.
+            ko: 머신의 전원을 한 대씩 차례로 끄고, 꺼진 동안 Deployment를 만들었습니다.
+          steps:
+            - fault: {id: plug1, powerOff: node/master1}
+            - wait: 10s
+            - kubectl: create deployment without-master1 --image=nginx
+            - kubectl: rollout status deployment without-master1 --timeout=60s
+            - heal: plug1
+            - wait: 10s
+            - fault: {id: plug2, powerOff: node/master2}
+            - wait: 10s
+            - kubectl: create deployment without-master2 --image=nginx
+            - kubectl: rollout status deployment without-master2 --timeout=60s
+            - heal: plug2
+            - wait: 10s
+            - fault: {id: plug3, powerOff: node/master3}
+            - wait: 10s
+            - kubectl: create deployment without-master3 --image=nginx
+            - kubectl: rollout status deployment without-master3 --timeout=60s
+          checks:
+            - id: started
+              title: {en: The last Deployment is running, ko: 마지막 Deployment가 실행된다}
+              available: {of: {kind: Deployment, name: without-master3}, atLeast: 1}
       - id: fatal
         title: {en: You named the single points of failure, ko: 단일 장애점을 찾았다}
         points: 3
@@ -180,3 +242,4 @@ tasks:
           id: fatal
           equals: "['master1', 'master2', 'master3'].filter(name, (name == '${machine}') == ('${cause}' == 'scheduler'))"
           anyOrder: true
+          tries: 2

@@ -25,18 +25,10 @@ steps:
           metadata: {name: node-debugger-master3}
           spec: {nodeName: master3, restartPolicy: Never, tolerations: *all, containers: *debugger, volumes: *host}
   - wait: 20s
-  # This comes before the power failure, because etcd accepts no writes until it has a leader again.
-  - create:
-      manifest:
-        apiVersion: apps/v1
-        kind: Deployment
-        metadata: {name: shop}
-        spec:
-          selector: {matchLabels: {app: shop}}
-          template:
-            metadata: {labels: {app: shop}}
-            spec: {containers: [{name: nginx, image: nginx}]}
   - fault: {id: plug, powerOff: node/master1}
+  - wait: 10s
+  - kubectl: create deployment shop --image=nginx
+  - wait: 30s
   - task: your-turn
     only: {cause: [etcd, kubelet], machine: master1}
     node:
@@ -60,7 +52,3 @@ equivalent:
     because:
       en: The pods only run mv, which other images have, too.
       ko: 실행되는 프로그램은 mv이고, 다른 이미지에도 mv가 있습니다.
-  - mutants: [step-3.create.manifest.spec.template.spec.containers.0.image]
-    because:
-      en: The lab is about the machines, so the shop may run any program.
-      ko: 머신에 대한 실습이므로 쇼핑몰은 어떤 프로그램이어도 됩니다.

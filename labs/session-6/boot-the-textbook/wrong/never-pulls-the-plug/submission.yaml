@@ -37,4 +37,4 @@ steps:
             metadata: {labels: {app: shop}}
             spec: {containers: [{name: nginx, image: nginx}]}
 answers: {defects: [names, services], address: 10.0.0.100}
-expect: {fails: [plan/defects, plan/address, plug/survives, your-turn/redundant]}
+expect: {fails: [plan/defects, plan/address, plug/created, your-turn/complete]}

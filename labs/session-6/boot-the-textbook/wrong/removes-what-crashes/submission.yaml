@@ -26,18 +26,10 @@ steps:
           metadata: {name: node-debugger-master3}
           spec: {nodeName: master3, restartPolicy: Never, tolerations: *all, containers: *debugger, volumes: *host}
   - wait: 20s
-  # This comes before the power failure, because etcd accepts no writes until it has a leader again.
-  - create:
-      manifest:
-        apiVersion: apps/v1
-        kind: Deployment
-        metadata: {name: shop}
-        spec:
-          selector: {matchLabels: {app: shop}}
-          template:
-            metadata: {labels: {app: shop}}
-            spec: {containers: [{name: nginx, image: nginx}]}
   - fault: {id: plug, powerOff: node/master1}
+  - wait: 10s
+  - kubectl: create deployment shop --image=nginx
+  - wait: 30s
   - task: your-turn
     node:
       name: master1
@@ -50,4 +42,4 @@ steps:
   - node: {name: master3, command: *change}
   - wait: 20s
 answers: {defects: [etcd, names], address: 10.96.0.1, fatal: {cel: "['master1', 'master2', 'master3'].filter(name, (name == '${machine}') == ('${cause}' == 'scheduler'))"}}
-expect: {fails: [your-turn/redundant]}
+expect: {fails: [your-turn/complete]}

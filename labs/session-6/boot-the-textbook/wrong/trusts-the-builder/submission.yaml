@@ -17,4 +17,4 @@ steps:
             spec: {containers: [{name: nginx, image: nginx}]}
   - fault: {id: plug, powerOff: node/master1}
 answers: {defects: [etcd, names], address: 10.96.0.1}
-expect: {fails: [plug/servers, your-turn/redundant]}
+expect: {fails: [plug/servers, your-turn/complete]}
