@@ -31,42 +31,87 @@ tasks:
   - id: address
     title: {en: Get a public address, ko: 외부 주소 받기}
     hints:
+      - afterFailed: stopped
+        en: "Stop the component first, and then expose the Deployment. To start over, run `labkit reset --task`."
+        ko: "컴포넌트를 먼저 멈춘 다음 Deployment를 노출하세요. 다시 하려면 `labkit reset --task`를 실행하세요."
       - afterFailed: balanced
-        en: "The Service must be named shop and have the type LoadBalancer. Does `labkit status` show that every component is running?"
-        ko: "Service의 이름은 shop, 타입은 LoadBalancer여야 합니다. `labkit status`에서 모든 컴포넌트가 실행 중인가요?"
+        en: "Does `labkit status` show that every component is running? One that you have just started can take 20 seconds to become active."
+        ko: "`labkit status`에서 모든 컴포넌트가 실행 중인가요? 방금 시작한 컴포넌트는 일하기까지 20초쯤 걸릴 수 있습니다."
       - afterFailed: finalizer
         en: "Look under `metadata` in `kubectl get service shop -o yaml`."
         ko: "`kubectl get service shop -o yaml`에서 `metadata` 아래를 보세요."
     checks:
+      - id: stopped
+        title: {en: You asked for a load balancer while the cloud controller manager was stopped, ko: 클라우드 컨트롤러 매니저가 멈춘 동안 로드 밸런서를 요청했다}
+        points: 0
+        changed:
+          of: &shop {kind: Service, name: shop, namespace: default}
+          to: {spec: {type: LoadBalancer}, status: {loadBalancer: {ingress: null}}}
+          while: {down: cloudControllerManager}
+        says:
+          - {when: "shop == null", objects: {shop: *shop}, en: There is no Service shop., ko: Service shop이 없습니다.}
+          - when: "shop.spec.type != 'LoadBalancer'"
+            objects: {shop: *shop}
+            en: "Service shop has the type ${shop.spec.type}, not LoadBalancer."
+            ko: "Service shop의 타입이 LoadBalancer가 아니라 ${shop.spec.type}입니다."
+          - en: The cloud controller manager was running when you created Service shop.
+            ko: Service shop을 만들 때 클라우드 컨트롤러 매니저가 실행 중이었습니다.
+      - id: exposed
+        title: {en: The Service exposes port 80 of the shop, ko: Service가 shop의 80번 포트를 노출한다}
+        points: 0
+        after: [stopped]
+        changed: {of: *shop, to: {spec: {selector: {app: shop}, ports: [{targetPort: 80}]}}}
+        says:
+          - objects: {shop: *shop}
+            when: "shop.spec.ports.all(port, port.targetPort != 80)"
+            en: "Service shop forwards to port ${shop.spec.ports[0].targetPort}, not to port 80."
+            ko: "Service shop이 80번이 아니라 ${shop.spec.ports[0].targetPort}번 포트로 전달합니다."
+          - en: Service shop does not select the pods of the Deployment, which have the label app=shop.
+            ko: Service shop이 Deployment의 Pod(레이블 app=shop)를 선택하지 않습니다.
       - id: balanced
         title: {en: The cloud has created a load balancer for the shop, ko: 클라우드가 shop의 로드 밸런서를 만들었다}
         points: 4
+        after: [exposed]
         eventually: 30s
-        event: {reason: EnsuredLoadBalancer, regarding: {kind: Service, name: shop}}
+        changed: {of: *shop, field: status.loadBalancer, to: {status: {loadBalancer: {ingress: [{}]}}}, through: component}
+        says:
+          - {en: The cloud has not given Service shop an address yet., ko: 클라우드가 아직 Service shop에 주소를 주지 않았습니다.}
       - id: finalizer
         title: {en: You found the finalizer, ko: 파이널라이저를 찾았다}
         points: 3
         after: [balanced]
-        answer: {id: finalizer, oneOf: "['service.kubernetes.io/load-balancer-cleanup', 'load-balancer-cleanup']"}
+        answer: {id: finalizer, oneOf: [service.kubernetes.io/load-balancer-cleanup, load-balancer-cleanup]}
   - id: machine
     title: {en: Delete a machine, ko: 머신 삭제하기}
     hints:
       - afterFailed: deleted
         en: "Delete the instance in the cloud, not the Node object. `labkit node worker1 -- cloud` lists the commands."
         ko: "Node 오브젝트가 아니라 클라우드의 인스턴스를 지우세요. `labkit node worker1 -- cloud`를 실행하면 명령 목록이 나옵니다."
+      - afterFailed: noticed
+        en: "The cluster needs about a minute to notice. Advance the clock."
+        ko: "클러스터가 알아차리는 데 1분쯤 걸립니다. 시계를 앞으로 돌리세요."
       - afterFailed: call
-        en: "Run `labkit clock +2m`. In the timeline, look for the first call from cloudControllerManager about worker2 after your DeleteInstance."
-        ko: "`labkit clock +2m`을 실행하세요. 타임라인에서 DeleteInstance 다음에 cloudControllerManager가 worker2에 대해 보낸 첫 호출을 찾으세요."
+        en: "In the timeline, look for the first call from cloudControllerManager about worker2 after your DeleteInstance. Answer with the name of the call."
+        ko: "타임라인에서 DeleteInstance 다음에 cloudControllerManager가 worker2에 대해 보낸 첫 호출을 찾아 그 이름을 답하세요."
     checks:
       - id: deleted
         title: {en: You deleted the instance of worker2, ko: worker2의 인스턴스를 지웠다}
         points: 4
-        trace: {order: [{to: cloud/0, kind: DeleteInstance, text: worker2}]}
+        trace: {order: [{to: cloud/0, kind: DeleteInstance, fields: {node: worker2}}]}
+        says:
+          - en: In this task, nobody has asked the cloud to delete the instance worker2.
+            ko: 이 과제에서 클라우드에 인스턴스 worker2의 삭제를 요청한 적이 없습니다.
+      - id: noticed
+        title: {en: The Node worker2 has disappeared, ko: Node worker2가 사라졌다}
+        points: 0
+        after: [deleted]
+        eventually: 30s
+        resource: {of: {kind: Node, name: worker2}, absent: true}
       - id: call
         title: {en: You know how the cluster found out, ko: 클러스터가 어떻게 알아냈는지 안다}
         points: 4
-        after: [deleted]
-        answer: {id: call, equals: "'InstanceExists'"}
+        after: [noticed]
+        answer: {id: call, oneOf: [InstanceExists, InstanceExists node=worker2, InstanceExists worker2, InstanceExists()], tries: 2}
   - id: your-turn
     title: {en: "Your turn: open the ticket sale", ko: "직접 해 보기: 티켓 판매 시작하기"}
     setup:
@@ -116,8 +161,8 @@ tasks:
       - wait: 5s
     hints:
       - afterFailed: balanced
-        en: "Did the cloud refuse, or was it never asked? The Service's events tell you. Writing the address into `externalIPs` or the status does not help, because that creates no load balancer."
-        ko: "클라우드가 거부했나요, 아니면 요청조차 받지 못했나요? Service의 이벤트를 보면 알 수 있습니다. `externalIPs`나 status에 주소를 직접 적어도 로드 밸런서는 생기지 않습니다."
+        en: "Did the cloud refuse, or was it never asked? The events in `kubectl describe service tickets` tell you."
+        ko: "클라우드가 거부했나요, 아니면 요청조차 받지 못했나요? `kubectl describe service tickets`의 이벤트를 보면 알 수 있습니다."
       - en: "If there is a warning, list the cloud's load balancers. If there are no events, the controller ignores this Service: compare its spec with that of shop."
         ko: "경고가 있다면 클라우드의 로드 밸런서 목록을 보세요. 이벤트가 없다면 컨트롤러가 이 Service를 무시하는 것입니다. spec을 shop과 비교해 보세요."
       - en: "If an unused Service holds the address, delete it, and run `labkit clock +5m` for the next retry. Otherwise, recreate tickets with the type LoadBalancer, the same loadBalancerIP, and no loadBalancerClass."
@@ -130,7 +175,18 @@ tasks:
         title: {en: The cloud has created a load balancer for tickets, ko: 클라우드가 tickets의 로드 밸런서를 만들었다}
         points: 3
         eventually: 30s
-        event: {reason: EnsuredLoadBalancer, regarding: {kind: Service, name: tickets}}
+        changed:
+          of: &tickets {kind: Service, name: tickets, namespace: default}
+          field: status.loadBalancer
+          to: {status: {loadBalancer: {ingress: [{}]}}}
+          through: component
+        says:
+          - {when: "tickets == null", objects: {tickets: *tickets}, en: There is no Service tickets., ko: Service tickets가 없습니다.}
+          - when: "has(tickets.spec.externalIPs) || has(tickets.status.loadBalancer.ingress)"
+            objects: {tickets: *tickets}
+            en: The address of Service tickets was entered by hand, which creates no load balancer.
+            ko: Service tickets의 주소는 직접 적은 것입니다. 그렇게 해도 로드 밸런서는 생기지 않습니다.
+          - {en: The cloud has not given Service tickets an address., ko: 클라우드가 Service tickets에 주소를 주지 않았습니다.}
       - id: address
         title: {en: The load balancer has the published address, ko: 로드 밸런서의 주소가 공지한 주소와 같다}
         points: 4
@@ -139,7 +195,14 @@ tasks:
         hint:
           en: Customers know only 192.0.2.80, so another address does not help them.
           ko: 고객이 아는 주소는 192.0.2.80뿐이므로 다른 주소는 소용없습니다.
-        resource: {of: {kind: Service, name: tickets}, object: {status: {loadBalancer: {ingress: [{ip: 192.0.2.80}]}}}}
+        changed: {of: *tickets, field: status.loadBalancer, to: {status: {loadBalancer: {ingress: [{ip: 192.0.2.80}]}}}, through: component}
+        says:
+          - when: "tickets.status.loadBalancer.ingress[0].ip != '192.0.2.80'"
+            objects: {tickets: *tickets}
+            en: "Service tickets has the address ${tickets.status.loadBalancer.ingress[0].ip}."
+            ko: "Service tickets의 주소는 ${tickets.status.loadBalancer.ingress[0].ip}입니다."
+          - en: The cloud has not given Service tickets the address 192.0.2.80.
+            ko: 클라우드가 Service tickets에 192.0.2.80 주소를 주지 않았습니다.
       - id: serves
         title: {en: The ticket shop responds at this address, ko: 이 주소에서 티켓 판매 사이트가 응답한다}
         points: 3

@@ -42,9 +42,9 @@ tasks:
       - afterFailed: stopped
         en: "The message begins with the name of the program that wrote it."
         ko: "메시지는 그것을 출력한 프로그램의 이름으로 시작합니다."
-      - afterFailed: stopped
-        en: "`export` is a shell builtin. Did etcdctl run at all?"
-        ko: "export는 셸의 명령입니다. etcdctl을 시작한 프로그램이 있나요?"
+      - untilPassed: stopped
+        en: "Which program runs `export`? Did etcdctl run at all?"
+        ko: "`export`는 어느 프로그램이 실행하나요? etcdctl이 시작되기는 했나요?"
     explanation:
       en: "`export` expects variable names, and `./etcdctl` is not one, so etcdctl never ran. To set a variable for one command, omit `export`: `ETCDCTL_API=3 etcdctl version`."
       ko: "`export` 뒤에는 변수 이름이 와야 하는데 `./etcdctl`은 변수 이름이 아니므로 etcdctl은 시작되지도 않았습니다. 명령 하나에만 변수를 주려면 `export`를 빼세요: `ETCDCTL_API=3 etcdctl version`"
@@ -52,16 +52,16 @@ tasks:
       - id: stopped
         title: {en: You know which program rejected the first command, ko: 첫 번째 명령을 누가 막았는지 안다}
         points: 4
-        answer: {id: stopped, oneOf: "['shell', 'bash', 'zsh', 'sh']"}
+        answer: {id: stopped, oneOf: [shell, the shell, bash, zsh, sh, dash, fish, 셸, 쉘], tries: 2}
   - id: kubectl
     title: {en: List the keys, ko: 키 나열하기}
     hints:
       - afterFailed: key
         en: "`grep -v ^/registry` filters out the Kubernetes objects. If you see compact_rev_key, ignore it: it belongs to the API server."
         ko: "`grep -v ^/registry`로 쿠버네티스 오브젝트를 걸러 내세요. compact_rev_key가 보이면 API 서버의 키이니 무시하세요."
-      - afterFailed: key
-        en: "The key belongs to a network plugin and ends with /network/config."
-        ko: "네트워크 플러그인의 키이고 /network/config로 끝납니다."
+      - untilPassed: key
+        en: "The key belongs to a network plugin. Answer with the whole key, including the first slash."
+        ko: "네트워크 플러그인의 키입니다. 맨 앞의 /까지 포함해서 키 전체를 답하세요."
     checks:
       - id: key
         title: {en: You found the key that does not belong to Kubernetes, ko: 쿠버네티스의 것이 아닌 키를 찾았다}
@@ -73,9 +73,9 @@ tasks:
       - afterFailed: shop
         en: "A service belongs to a namespace, so the path must include the namespace. `kubectl get services -v=6` shows the path that kubectl uses."
         ko: "Service는 네임스페이스 안에 있으므로 경로에도 네임스페이스가 있어야 합니다. kubectl get services -v=6을 실행하면 kubectl이 쓰는 경로가 나옵니다."
-      - afterFailed: shop
-        en: "kubectl create --raw /api/v1/namespaces/default/services -f shop.json"
-        ko: "kubectl create --raw /api/v1/namespaces/default/services -f shop.json"
+      - untilPassed: shop
+        en: "The path that lists the services of one namespace also accepts a POST. To see the whole command, run `labkit task --commands`."
+        ko: "한 네임스페이스의 Service를 나열하는 경로는 POST도 받습니다. 전체 명령은 `labkit task --commands`로 볼 수 있습니다."
     checks:
       - id: shop
         title: {en: The shop service exists, ko: Service shop이 있다}
@@ -88,7 +88,7 @@ tasks:
       - afterFailed: changes
         en: "Run `kubectl get lease kube-scheduler -n kube-system -o yaml`. Which field counts the changes?"
         ko: "kubectl get lease kube-scheduler -n kube-system -o yaml을 실행하세요. 리더가 바뀐 횟수는 어느 필드에 있나요?"
-      - afterFailed: changes
+      - untilPassed: changes
         en: "The field is leaseTransitions. It differs from the number of restarts, because a restarted scheduler first has to become the leader."
         ko: "leaseTransitions 필드입니다. 재시작 횟수와는 다릅니다. 재시작한 스케줄러는 먼저 리더가 되어야 합니다."
     checks:
@@ -99,20 +99,25 @@ tasks:
         answer:
           id: changes
           equals: {cel: lease.spec.leaseTransitions, objects: {lease: {kind: Lease, namespace: kube-system, name: kube-scheduler}}}
+          tries: 2
   - id: silence
     title: {en: Read a service in etcd, ko: etcd에서 Service 읽기}
     hints:
       - afterFailed: path
-        en: "List the keys that begin with /registry/services: etcdctl get /registry/services --prefix --keys-only"
-        ko: "/registry/services로 시작하는 키를 나열해 보세요: etcdctl get /registry/services --prefix --keys-only"
-      - afterFailed: path
-        en: "Two keys end with default/kubernetes. The one under `endpoints` holds the addresses behind the service. The service itself is stored under `specs`."
-        ko: "default/kubernetes로 끝나는 키가 두 개 있습니다. endpoints는 Service 뒤에 있는 주소이고, Service 자체는 specs 아래에 있습니다."
+        en: "etcd matches whole keys. Ask for a shorter key, and add --prefix."
+        ko: "etcd는 키 전체가 일치해야 값을 돌려줍니다. 키를 더 짧게 쓰고 --prefix를 붙여 보세요."
+      - untilPassed: path
+        en: "Two keys end with default/kubernetes. One holds the addresses behind the service, and the other the service itself."
+        ko: "default/kubernetes로 끝나는 키가 두 개 있습니다. 하나에는 Service 뒤에 있는 주소가, 다른 하나에는 Service 자체가 들어 있습니다."
     checks:
       - id: path
         title: {en: You found the kubernetes service in etcd, ko: etcd에서 Service kubernetes를 찾았다}
         points: 4
         answer: {id: path, equals: "'/registry/services/specs/default/kubernetes'"}
+        says:
+          - when: "answers.path.contains('endpoint')"
+            en: This key holds the addresses behind the service, not the service itself.
+            ko: 이 키에는 Service 자체가 아니라 Service 뒤에 있는 주소가 들어 있습니다.
   - id: your-turn
     title: {en: "Your turn: fact-check a runbook", ko: "직접 해 보기: 런북의 오류 찾기"}
     setup:
@@ -171,11 +176,24 @@ tasks:
       ko: "2단계에서 아무것도 나오지 않은 것은 의도와 다른 것을 조회했기 때문입니다. $변수는 kubectl보다 내 셸이 먼저 치환하고, etcd는 키 전체가 일치해야 하며, JSONPath는 이스케이프하지 않은 점마다 이름을 나눕니다. 결과가 비어 있으면 조회 범위를 넓혀 보세요."
     checks:
       - id: deployed
-        title: {en: The Deployment runs nginx with its default command, ko: Deployment가 nginx를 기본 명령으로 실행한다}
+        title: {en: The Deployment reports runs nginx, ko: Deployment reports가 nginx를 실행한다}
         points: 2
         cel:
-          cel: "reports != null && reports.spec.template.spec.containers.exists(c, c.image.matches('(^|/)nginx(:|$)') && !has(c.command))"
+          cel: >-
+            reports != null && reports.spec.template.spec.containers.exists(c, c.image.matches('(^|/)nginx([:@]|$)')
+              && (!has(c.command) || c.command.exists(word, word.contains('nginx'))))
           objects: {reports: {kind: Deployment, name: reports}}
+        says:
+          - when: "reports == null && pod != null"
+            objects: {pod: {kind: Pod, name: reports}}
+            en: There is a single Pod reports, but no Deployment with this name.
+            ko: Pod reports 하나만 있고, 이 이름의 Deployment는 없습니다.
+          - {when: "reports == null", en: There is no Deployment reports., ko: Deployment reports가 없습니다.}
+          - when: "has(reports.spec.template.spec.containers[0].command)"
+            en: "The pods of reports try to run the program `${reports.spec.template.spec.containers[0].command[0]}` instead of nginx."
+            ko: "reports의 Pod가 nginx 대신 다른 프로그램(`${reports.spec.template.spec.containers[0].command[0]}`)을 실행하려고 합니다."
+          - en: "The pods of reports have the image ${reports.spec.template.spec.containers[0].image}."
+            ko: "reports의 Pod 이미지가 ${reports.spec.template.spec.containers[0].image}입니다."
       - id: ready
         title: {en: It has as many ready pods as the runbook asks for, ko: Pod가 런북에 적힌 수만큼 준비되었다}
         points: 4
@@ -184,6 +202,13 @@ tasks:
         resource:
           of: {kind: Deployment, name: reports}
           object: {spec: {replicas: "${replicas}"}, status: {readyReplicas: "${replicas}"}}
+        says:
+          - when: "reports.spec.replicas != ${replicas}"
+            objects: {reports: {kind: Deployment, name: reports}}
+            en: "The number of replicas of reports is ${reports.spec.replicas}, but the runbook asks for ${replicas}."
+            ko: "reports의 레플리카는 ${reports.spec.replicas}개인데 런북에는 ${replicas}개로 적혀 있습니다."
+          - en: "Not all ${replicas} pods of reports are ready yet. `kubectl get pods` shows their state."
+            ko: "reports의 Pod ${replicas}개가 아직 모두 준비되지는 않았습니다. 상태는 `kubectl get pods`로 볼 수 있습니다."
       - id: build
         title: {en: You found the build number, ko: 빌드 번호를 찾았다}
         points: 7

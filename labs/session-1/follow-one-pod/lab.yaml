@@ -35,8 +35,8 @@ tasks:
     title: {en: Create a pod and follow it, ko: Pod를 만들고 따라가기}
     hints:
       - afterFailed: pod-runs
-        en: "The pod must be named web and be in the default namespace: kubectl run web --image=nginx"
-        ko: "Pod의 이름은 web, 네임스페이스는 default여야 합니다: kubectl run web --image=nginx"
+        en: "The pod must be named web and be in the default namespace. `kubectl run --help` shows how to create a pod."
+        ko: "Pod의 이름은 web, 네임스페이스는 default여야 합니다. Pod를 만드는 방법은 `kubectl run --help`에 나옵니다."
       - afterFailed: order
         en: "Which program created the pod? Which one assigned it to a node? Which one can know that its container is running?"
         ko: "누가 Pod를 만들었나요? 누가 노드를 정했나요? 컨테이너가 실행 중인지는 누가 알 수 있나요?"
@@ -61,18 +61,20 @@ tasks:
         after: [pod-runs]
         trace:
           order:
-            - {kind: POST, text: /namespaces/default/pods}
-            - {from: scheduler/0, kind: POST, text: /pods/web/binding}
-            - {kind: PATCH, text: /pods/web/status (kubelet)}
+            - {from: scheduler/0, kind: POST, text: /namespaces/default/pods/web/binding}
+            - {kind: PATCH, text: /namespaces/default/pods/web/status (kubelet)}
+        says:
+          - en: The scheduler did not choose the node of web. Delete the pod, and create it again without a node.
+            ko: web의 노드를 스케줄러가 정하지 않았습니다. Pod를 지우고, 노드를 지정하지 말고 다시 만드세요.
       - id: order
-        title: {en: Order of the first writes, ko: 처음 쓴 순서}
+        title: {en: You know the order of the first writes, ko: 처음 쓴 순서를 안다}
         points: 5
-        after: [pod-runs]
-        answer: {id: order, equals: "['kubectl', 'scheduler', 'kubelet']"}
+        after: [flow]
+        answer: {id: order, oneOf: [[kubectl, scheduler, kubelet], [kubectl, kube-scheduler, kubelet]], tries: 2}
       - id: bound
-        title: {en: Revision of the binding, ko: 바인딩된 리비전}
+        title: {en: You found the revision at which the pod got its node, ko: 노드가 정해진 리비전을 찾았다}
         points: 5
-        after: [pod-runs]
+        after: [flow]
         live: true
         answer:
           id: bound
@@ -80,9 +82,9 @@ tasks:
             cel: "pod.filter(write, has(write.value.spec.nodeName))[0].revision"
             history: {pod: /registry/pods/default/web}
       - id: running
-        title: {en: Revision at which the pod became Running, ko: 실행된 리비전}
+        title: {en: You found the revision at which the pod became Running, ko: Running이 된 리비전을 찾았다}
         points: 5
-        after: [pod-runs]
+        after: [flow]
         live: true
         answer:
           id: running
@@ -90,15 +92,16 @@ tasks:
             cel: "pod.filter(write, has(write.value.status.phase) && write.value.status.phase == 'Running')[0].revision"
             history: {pod: /registry/pods/default/web}
       - id: puts
-        title: {en: Number of writes until the pod was Running, ko: 실행될 때까지의 쓰기 횟수}
+        title: {en: You counted the writes until the pod was Running, ko: Running이 될 때까지의 쓰기 횟수를 셌다}
         points: 5
-        after: [pod-runs]
+        after: [flow]
         live: true
         answer:
           id: puts
           equals:
             cel: "pod.filter(write, write.revision <= pod.filter(run, has(run.value.status.phase) && run.value.status.phase == 'Running')[0].revision).size()"
             history: {pod: /registry/pods/default/web}
+          tries: 3
   - id: your-turn
     title: {en: "Your turn: find the change that broke a pod", ko: "직접 해 보기: Pod를 고장 낸 변경 찾기"}
     setup:
@@ -148,14 +151,18 @@ tasks:
       - id: ticket
         title: {en: You found the change that broke the pod, ko: Pod를 고장 낸 변경을 찾았다}
         points: 8
-        answer: {id: ticket, oneOf: "['T-${badTicket}', '${badTicket}']"}
+        answer: {id: ticket, oneOf: "['T-${badTicket}', 'T${badTicket}', '${badTicket}']"}
       - id: restored
         title: {en: The pod has the image that last worked, ko: Pod의 이미지가 마지막으로 정상 동작한 이미지다}
         points: 4
-        hint:
-          en: Not every image that starts will do. The shop needs the version that it ran before the failure.
-          ko: 실행되기만 하면 되는 것이 아닙니다. 고장 나기 직전에 쓰던 버전이어야 합니다.
-        resource: {of: {kind: Pod, name: cart}, object: {spec: {containers: [{image: "shop/cart:1.${good}"}]}}}
+        cel:
+          # The status has the image with its registry.
+          cel: "cart != null && cart.spec.containers[0].image.matches('^(docker.io/)?shop/cart:1[.]${good}(@|$)')"
+          objects: {cart: {kind: Pod, name: cart}}
+        says:
+          - {when: "cart == null", en: There is no Pod cart., ko: Pod cart가 없습니다.}
+          - en: "Pod cart asks for the image ${cart.spec.containers[0].image}, which is not the one that it ran just before the failure."
+            ko: "Pod cart에 지정된 이미지(${cart.spec.containers[0].image})는 고장 나기 직전에 실행하던 이미지가 아닙니다."
       - id: serves
         title: {en: The pod responds, ko: Pod가 응답한다}
         points: 3

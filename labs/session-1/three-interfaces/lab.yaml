@@ -64,8 +64,8 @@ tasks:
     title: {en: Follow the calls, ko: 호출 따라가기}
     hints:
       - afterFailed: runs
-        en: "Use `kubectl scale`, and then give the pod some time: `labkit clock +10s`"
-        ko: "`kubectl scale`을 실행한 뒤 Pod가 시작될 시간을 주세요: `labkit clock +10s`"
+        en: "Use `kubectl scale`, and then give the pod ten seconds to start."
+        ko: "`kubectl scale`을 실행한 뒤 Pod가 시작되도록 10초 기다리세요."
       - afterFailed: order
         en: "Read the timeline from the top, and separate the four names with commas."
         ko: "타임라인을 위에서부터 읽고, 이름 네 개를 쉼표로 구분해서 쓰세요."
@@ -77,43 +77,88 @@ tasks:
         title: {en: The notes pod is running with its volume, ko: notes의 Pod가 볼륨과 함께 실행된다}
         points: 2
         eventually: 30s
-        exec: {in: {labelSelector: app=notes}, command: ls /data}
+        changed:
+          of: {kind: Pod, labelSelector: app=notes}
+          to: {spec: {volumes: [{csi: {}}]}, status: {phase: Running}}
+          through: component
+        says:
+          - when: "pods.size() == 0"
+            objects: {pods: {kind: Pod, labelSelector: app=notes}}
+            en: Deployment notes has no pod.
+            ko: Deployment notes에 Pod가 없습니다.
+          - en: No pod of notes has started with its CSI volume yet.
+            ko: CSI 볼륨과 함께 시작된 notes의 Pod가 아직 없습니다.
       - id: order
         title: {en: You know the order of the calls, ko: 호출 순서를 안다}
         points: 4
         after: [runs]
-        answer: {id: order, equals: "['NodePublishVolume', 'RunPodSandbox', 'ADD', 'StartContainer']"}
+        answer: {id: order, equals: "['NodePublishVolume', 'RunPodSandbox', 'ADD', 'StartContainer']", tries: 3}
       - id: caller
         title: {en: You know who calls the network plugin, ko: 네트워크 플러그인을 누가 호출하는지 안다}
         points: 3
         after: [runs]
-        answer: {id: caller, oneOf: "['cri', 'cri/worker1', 'runtime', 'container runtime', 'containerd', '런타임', '컨테이너 런타임']"}
+        answer:
+          id: caller
+          oneOf: [cri, cri/worker1, runtime, the runtime, container runtime, the container runtime, containerd, 런타임, 컨테이너 런타임]
+          tries: 2
   - id: no-network
     title: {en: Take the network plugin away, ko: 네트워크 플러그인 빼 보기}
     hints:
+      - afterFailed: stopped
+        en: "Stop the plugin, wait ten seconds, and then scale both Deployments."
+        ko: "플러그인을 멈추고 10초 기다린 뒤 두 Deployment를 스케일하세요."
       - afterFailed: waited
-        en: "The kubelet must notice that the plugin is gone before the pod arrives. Stop the plugin, run `labkit clock +10s`, and then scale. If web already has a pod, delete it."
-        ko: "Pod가 생기기 전에 플러그인이 없어진 것을 kubelet이 알아야 합니다. 플러그인을 멈추고 `labkit clock +10s`를 실행한 뒤 스케일하세요. web의 Pod가 이미 있다면 지우세요."
+        en: "The kubelet must notice that the plugin is gone before the pod arrives. With the plugin stopped, wait ten seconds, and delete the pod of web to get a new one."
+        ko: "Pod가 생기기 전에 플러그인이 없어진 것을 kubelet이 알아야 합니다. 플러그인을 멈춘 채 10초 기다린 뒤 web의 Pod를 지워서 새로 만드세요."
       - afterFailed: address
         en: "Look at the IP column of `kubectl get pods -o wide`, and compare it with `kubectl get nodes -o wide`."
         ko: "`kubectl get pods -o wide`의 IP 열을 `kubectl get nodes -o wide`와 비교해 보세요."
     checks:
+      - id: stopped
+        title: {en: Both Deployments had a replica while the network plugin was stopped, ko: 네트워크 플러그인이 멈춘 동안 두 Deployment에 레플리카가 있었다}
+        points: 0
+        sometime: task
+        while: {down: cni/worker1}
+        cel:
+          cel: "web.spec.replicas > 0 && agent.spec.replicas > 0"
+          objects: {web: {kind: Deployment, name: web}, agent: {kind: Deployment, name: agent}}
+        says:
+          - {when: "web.spec.replicas == 0", en: Deployment web asks for no replicas., ko: Deployment web의 레플리카가 0개입니다.}
+          - {when: "agent.spec.replicas == 0", en: Deployment agent asks for no replicas., ko: Deployment agent의 레플리카가 0개입니다.}
+          - en: The network plugin of worker1 has been running ever since web and agent both got a replica.
+            ko: web과 agent에 모두 레플리카가 생긴 뒤로 worker1의 네트워크 플러그인이 계속 실행 중이었습니다.
       - id: waited
         title: {en: A pod had to wait for the network plugin, ko: Pod가 네트워크 플러그인을 기다렸다}
         points: 2
+        after: [stopped]
         eventually: 30s
         event: {reason: NetworkNotReady}
+        says:
+          - en: The kubelet has not reported any pod that is waiting for the network.
+            ko: kubelet이 네트워크를 기다리는 Pod를 보고한 적이 없습니다.
       - id: recovered
-        title: {en: The pods of web and agent are running, ko: web과 agent의 Pod가 실행된다}
+        title: {en: "The plugin is back, and the pods of web and agent are running", ko: 플러그인이 돌아왔고 web과 agent의 Pod가 실행된다}
         points: 2
         after: [waited]
         eventually: 30s
-        count: {of: {kind: Pod, labelSelector: "app in (web,agent)", fieldSelector: status.phase=Running}, atLeast: 2}
+        cel:
+          cel: >-
+            node.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')
+              && ['web', 'agent'].all(app, running.exists(p, p.metadata.labels.app == app))
+          objects:
+            node: {kind: Node, name: worker1}
+            running: {kind: Pod, labelSelector: "app in (web,agent)", fieldSelector: status.phase=Running}
+        says:
+          - when: "!node.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')"
+            en: Node worker1 is not ready. Start the plugin if it is stopped, and give the kubelet twenty seconds.
+            ko: 노드 worker1이 준비되지 않았습니다. 플러그인이 멈춰 있다면 시작하고 kubelet을 20초 기다리세요.
+          - en: "No pod is running yet for ${['web', 'agent'].filter(app, !running.exists(p, p.metadata.labels.app == app))}."
+            ko: "${['web', 'agent'].filter(app, !running.exists(p, p.metadata.labels.app == app))}에 실행 중인 Pod가 아직 없습니다."
       - id: address
         title: {en: You found the address of the agent, ko: agent의 주소를 찾았다}
         points: 2
         after: [waited]
-        answer: {id: address, equals: "'10.0.0.11'"}
+        answer: {id: address, equals: "'10.0.0.11'", tries: 3}
   - id: your-turn
     title: {en: "Your turn: repair two nodes", ko: "직접 해 보기: 노드 두 대 고치기"}
     setup:
@@ -141,9 +186,12 @@ tasks:
                   volumes: [{name: data, csi: {driver: hostpath.csi.k8s.io}}]
       - wait: 40s
     hints:
+      - afterFailed: broken
+        en: "Name one of cri, cni and csi for worker1, and then one for worker2. They can be the same."
+        ko: "cri, cni, csi 중에서 worker1의 것을 먼저, worker2의 것을 다음에 쓰세요. 둘이 같을 수도 있습니다."
       - afterFailed: recording
-        en: "How far did each pod get in the order of calls? Removing its volume or moving it to the host network does not count, because the node stays broken."
-        ko: "각 Pod는 호출 순서에서 어디까지 갔나요? 볼륨을 빼거나 호스트 네트워크를 쓰게 해도 노드는 여전히 고장 난 상태이므로 인정되지 않습니다."
+        en: "How far did each pod get in the order of calls?"
+        ko: "각 Pod는 호출 순서에서 어디까지 갔나요?"
       - en: "Read the events in `kubectl describe pods -l app=recorder`, and the Ready conditions in `kubectl describe nodes`. A node can be Ready although one of the three is down. Events expire after an hour; delete a pod to get new ones."
         ko: "`kubectl describe pods -l app=recorder`의 이벤트와 `kubectl describe nodes`의 Ready 컨디션을 읽어 보세요. 셋 중 하나가 멈춰도 노드는 Ready일 수 있습니다. 한 시간이 지나 이벤트가 사라졌다면 Pod를 지워서 새로 만드세요."
       - en: "FailedMount points to csi, NetworkNotReady to cni, and an error about containerd.sock to cri. Run `labkit fault start NAME/NODE` for each node, and then `labkit clock +70s`."
@@ -155,7 +203,7 @@ tasks:
       - id: broken
         title: {en: You know what failed on each node, ko: 각 노드에서 무엇이 고장 났는지 안다}
         points: 5
-        answer: {id: broken, equals: "['${first}', '${second}']"}
+        answer: {id: broken, oneOf: "[['${first}', '${second}'], ['${first}/worker1', '${second}/worker2']]", tries: 2}
       - id: recording
         title: {en: Each node runs a recorder with its own address and volume, ko: 노드마다 recorder가 자기 주소와 볼륨을 갖고 실행된다}
         points: 5
@@ -166,3 +214,12 @@ tasks:
               && p.status.podIP != p.status.hostIP && p.spec.volumes.exists(v, has(v.csi))
               && started.exists(e, e.involvedObject.name == p.metadata.name)))
           objects: {pods: {kind: Pod, labelSelector: app=recorder}, started: {kind: Event, fieldSelector: reason=Started}}
+        says:
+          - when: "pods.exists(p, has(p.spec.hostNetwork) || !p.spec.volumes.exists(v, has(v.csi)))"
+            en: A pod of recorder uses the host network or lacks its CSI volume. That avoids the failure, but the node stays broken.
+            ko: 호스트 네트워크를 쓰거나 CSI 볼륨이 없는 recorder의 Pod가 있습니다. 장애를 피해 갈 뿐, 노드는 여전히 고장 난 상태입니다.
+          - when: "pods.filter(p, p.status.phase == 'Running').size() < 2"
+            en: "No pod of recorder is running on ${['worker1', 'worker2'].filter(node, !pods.exists(p, p.status.phase == 'Running' && p.spec.nodeName == node))}."
+            ko: "${['worker1', 'worker2'].filter(node, !pods.exists(p, p.status.phase == 'Running' && p.spec.nodeName == node))}에서 실행 중인 recorder의 Pod가 없습니다."
+          - en: The kubelets have not started a pod of recorder on each node.
+            ko: kubelet이 recorder의 Pod를 시작하지 않은 노드가 있습니다.

@@ -62,12 +62,12 @@ tasks:
       - afterFailed: services
         en: "The name of the flag contains \"service\" and \"range\". Both files have it. Include the prefix length, such as /24."
         ko: "이름에 service와 range가 들어 있는 플래그입니다. 두 파일에 모두 있습니다. 범위는 /24처럼 길이까지 써야 합니다."
-      - afterFailed: services
-        en: "labkit node master -- grep service-cluster-ip-range /etc/kubernetes/manifests/kube-apiserver.yaml"
-        ko: "labkit node master -- grep service-cluster-ip-range /etc/kubernetes/manifests/kube-apiserver.yaml"
+      - untilPassed: services
+        en: "Run `labkit node master -- grep service-cluster-ip-range /etc/kubernetes/manifests/kube-apiserver.yaml`."
+        ko: "`labkit node master -- grep service-cluster-ip-range /etc/kubernetes/manifests/kube-apiserver.yaml`을 실행하세요."
       - afterFailed: etcd
-        en: "labkit node master -- grep etcd-servers /etc/kubernetes/manifests/kube-apiserver.yaml"
-        ko: "labkit node master -- grep etcd-servers /etc/kubernetes/manifests/kube-apiserver.yaml"
+        en: "Several flags begin with --etcd. Most name a file, and one has an address."
+        ko: "--etcd로 시작하는 플래그가 여러 개 있습니다. 대부분 파일을 가리키고, 하나에만 주소가 있습니다."
       - afterFailed: file
         en: "Ask systemd whether the service is running: labkit node master -- systemctl status kube-apiserver"
         ko: "systemd의 서비스가 실행 중인지 확인해 보세요: labkit node master -- systemctl status kube-apiserver"
@@ -75,52 +75,69 @@ tasks:
       - id: services
         title: {en: You found the service address range, ko: Service의 주소 범위를 찾았다}
         points: 2
-        answer: {id: services, equals: "'10.96.0.0/12'"}
+        answer: {id: services, oneOf: [10.96.0.0/12, --service-cluster-ip-range=10.96.0.0/12]}
       - id: etcd
         title: {en: You found the address of etcd, ko: etcd의 주소를 찾았다}
         points: 2
-        answer: {id: etcd, oneOf: "['https://127.0.0.1:2379', '127.0.0.1:2379', '127.0.0.1']"}
+        answer:
+          id: etcd
+          oneOf: ["https://127.0.0.1:2379", "127.0.0.1:2379", 127.0.0.1, "localhost:2379", "--etcd-servers=https://127.0.0.1:2379"]
       - id: file
         title: {en: You know which file is in use, ko: 어느 파일이 쓰이는지 안다}
         points: 2
-        answer: {id: file, oneOf: "['manifest', 'manifests', 'kube-apiserver.yaml', '/etc/kubernetes/manifests/kube-apiserver.yaml']"}
+        answer:
+          id: file
+          oneOf: [manifest, manifests, the manifest, manifest file, 매니페스트, kube-apiserver.yaml, /etc/kubernetes/manifests/kube-apiserver.yaml]
+          tries: 1
   - id: flag
     title: {en: Find the program, ko: 프로그램 찾기}
     hints:
       - afterFailed: with-a-pod
-        en: "This task assumes that you are not allowed to log in to the nodes. Start a pod on the node instead: `kubectl debug node/master`"
-        ko: "노드에 로그인할 수 없는 클러스터라고 생각하세요. 노드로 Pod를 보내면 됩니다: `kubectl debug node/master`"
+        en: "`kubectl debug` can create such a pod. Give it node/master, an image and a command."
+        ko: "`kubectl debug`로 그런 Pod를 만들 수 있습니다. node/master와 이미지, 명령을 지정하세요."
       - afterFailed: detailed
-        en: "Change --v=2 to --v=3 in the file that is in use. Then give the kubelet some time: `labkit clock +20s`. If `kubectl` no longer gets a response, run `labkit reset` to start over."
-        ko: "실제로 쓰이는 파일에서 --v=2를 --v=3으로 바꾸세요. 그런 다음 kubelet을 기다립니다: `labkit clock +20s`. `kubectl`이 더는 응답하지 않으면 `labkit reset`으로 새로 시작하세요."
-      - afterFailed: detailed
-        en: "kubectl debug node/master --profile=general --image=busybox -- sed -i s/--v=2/--v=3/ /host/etc/kubernetes/manifests/kube-apiserver.yaml"
-        ko: "kubectl debug node/master --profile=general --image=busybox -- sed -i s/--v=2/--v=3/ /host/etc/kubernetes/manifests/kube-apiserver.yaml"
+        en: "Change --v=2 to --v=3 in the file that is in use, and give the kubelet twenty seconds. In the pod, the file's path begins with /host."
+        ko: "실제로 쓰이는 파일에서 --v=2를 --v=3으로 바꾸고 kubelet을 20초 기다리세요. Pod 안에서는 파일 경로가 /host로 시작합니다."
+      - untilPassed: detailed
+        en: "`sed -i s/OLD/NEW/ FILE` replaces a text in a file. To see the whole command, run `labkit task --commands`."
+        ko: "`sed -i s/이전/이후/ 파일`은 파일 안의 문자열을 바꿉니다. 전체 명령은 `labkit task --commands`로 볼 수 있습니다."
       - afterFailed: who
         en: "`kubectl logs -n kube-system kube-apiserver-master | grep resp=401` shows the rejected requests. The userAgent field of each line identifies the program."
-        ko: "kubectl logs -n kube-system kube-apiserver-master | grep resp=401을 실행하면 거부된 요청이 나옵니다. 프로그램 이름은 userAgent에 있습니다."
+        ko: "`kubectl logs -n kube-system kube-apiserver-master | grep resp=401`을 실행하면 거부된 요청이 나옵니다. 프로그램 이름은 userAgent에 있습니다."
     checks:
       - id: with-a-pod
-        title: {en: You started a pod on the node, ko: 노드에 Pod를 보냈다}
+        title: {en: You created a pod that mounts the files of master, ko: master의 파일을 마운트하는 Pod를 만들었다}
         points: 1
-        eventually: 20s
+        sometime: task
         cel:
-          # The event outlives the pod.
-          cel: "started.exists(e, !e.involvedObject.name.endsWith('-bot'))"
-          objects: {started: {kind: Event, fieldSelector: reason=Started}}
+          cel: "pods.exists(p, has(p.spec.volumes) && p.spec.volumes.exists(v, has(v.hostPath)))"
+          objects: {pods: {kind: Pod, allNamespaces: true, fieldSelector: spec.nodeName=master, labelSelector: tier!=control-plane}}
+        says:
+          - when: "pods.size() == 0"
+            en: There is no pod of yours on master.
+            ko: master에 직접 만든 Pod가 없습니다.
+          - en: "The node's files are not mounted in ${pods.map(p, p.metadata.name)}."
+            ko: "${pods.map(p, p.metadata.name)}에는 노드의 파일이 마운트되어 있지 않습니다."
+          - &down
+            en: The API server does not respond. If it is not back in twenty seconds, correct its file, or run `labkit reset --task`.
+            ko: API 서버가 응답하지 않습니다. 20초 뒤에도 그대로라면 파일을 바로잡거나 `labkit reset --task`를 실행하세요.
       - id: detailed
         title: {en: The API server logs each request, ko: API 서버가 요청을 모두 로그에 남긴다}
         points: 5
         after: [with-a-pod]
         eventually: 60s
-        cel:
-          cel: "server != null && server.spec.containers[0].command.exists(flag, flag.matches('^--v=([3-9]|10)$'))"
-          objects: {server: {kind: Pod, namespace: kube-system, name: kube-apiserver-master}}
+        logs: {of: {pod: kube-apiserver-master, namespace: kube-system}, output: {contains: resp=200}}
+        says:
+          - when: "server != null"
+            objects: {server: {kind: Pod, namespace: kube-system, name: kube-apiserver-master}}
+            en: The API server is running, but its log shows no requests.
+            ko: API 서버는 실행 중이지만 로그에 요청이 나오지 않습니다.
+          - *down
       - id: who
         title: {en: You found the program whose requests are rejected, ko: 거부당하는 프로그램을 찾았다}
         points: 3
         after: [detailed]
-        answer: {id: who, equals: "'review-bot'"}
+        answer: {id: who, oneOf: [review-bot, review bot, review, userAgent=review-bot, 'userAgent="review-bot"'], tries: 2}
   - id: your-turn
     title: {en: "Your turn: finish a change that went wrong", ko: "직접 해 보기: 잘못된 플래그 변경 바로잡기"}
     setup:
@@ -152,16 +169,24 @@ tasks:
         eventually: 30s
         exec:
           in: {node: master}
-          command: "ps -aux | grep -oE 'event-ttl[= ][0-9hms]+' | tail -n 1 | grep -qE '[= ](24h|1440m|86400s)' && echo in effect || echo not in effect in the running API server"
-          output: {equals: in effect}
+          # If a flag is repeated, its last value counts.
+          command: "ps -aux | grep -E '^[^-]*:[0-9]+ kube-apiserver ' | grep -oE ' kube-apiserver |event-ttl[= ][^ ]+' | tail -n 1"
+          output: {matches: '^event-ttl[= ](24h(0m)?|1440m|86400s)(0s)?\s*$'}
+        says:
+          - {when: "output == ''", en: The API server is not running., ko: API 서버가 실행 중이 아닙니다.}
+          - en: The API server is running, but does not keep events for 24 hours.
+            ko: API 서버가 실행 중이지만 이벤트를 24시간 보관하지는 않습니다.
       - id: tidy
         title: {en: "The next change will take effect, too", ko: 다음 변경도 제대로 적용된다}
         points: 3
         after: [effective]
         hint:
-          en: Two files in the manifest directory define the API server, and the kubelet runs only one of them. Move the copy elsewhere.
-          ko: 매니페스트 디렉터리에 API 서버를 정의한 파일이 두 개 있고, kubelet은 그중 하나만 실행합니다. 사본을 다른 곳으로 옮기세요.
+          en: The kubelet runs only one of these files. Keep a copy outside the manifest directory.
+          ko: kubelet은 그중 하나만 실행합니다. 사본은 매니페스트 디렉터리 밖에 두세요.
         exec:
           in: {node: master}
-          command: 'echo "manifests of the API server: $(grep -l etcd-servers /etc/kubernetes/manifests/* | wc -l)"'
-          output: {equals: "manifests of the API server: 1"}
+          command: grep -ls etcd-servers /etc/kubernetes/manifests/* | wc -l
+          output: {equals: "1"}
+        says:
+          - en: "${output} files in /etc/kubernetes/manifests define the API server."
+            ko: "/etc/kubernetes/manifests에 API 서버를 정의한 파일이 ${output}개 있습니다."

@@ -3,15 +3,12 @@ apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: ask-the-cloud
 steps:
-  - {task: address, kubectl: expose deployment shop --port=80 --type=LoadBalancer}
+  - {task: address, stop: cloudControllerManager}
+  - kubectl: expose deployment shop --port=80 --type=LoadBalancer
+  - start: cloudControllerManager
   - {task: machine, node: {name: worker1, command: [cloud, delete-instance, worker2]}}
   - wait: 1m
   - {task: your-turn, only: {cause: taken}, delete: {kind: Service, name: last-years-sale, namespace: "${team}"}}
   - {task: your-turn, kubectl: delete service tickets}
   - kubectl: expose deployment tickets --port=80 --type=LoadBalancer --load-balancer-ip=192.0.2.80
 answers: {finalizer: service.kubernetes.io/load-balancer-cleanup, call: InstanceExists}
-equivalent:
-  - mutants: [without-step-3]
-    because:
-      en: The wait only lets the student see the call that the question asks for.
-      ko: 질문의 답이 되는 호출을 눈으로 보려고 기다릴 뿐입니다.

@@ -7,6 +7,7 @@ steps:
   - {task: no-network, stop: cni/worker1}
   - wait: 10s
   - kubectl: scale deployment web agent --replicas=1
+  - wait: 10s
   - start: cni/worker1
   - {task: your-turn, start: "${first}/worker1"}
   - start: ${second}/worker2
@@ -21,7 +22,7 @@ equivalent:
     because:
       en: Two pods cause the same calls and events as one.
       ko: Pod가 두 개여도 호출과 이벤트는 같습니다.
-  - mutants: [without-step-8]
+  - mutants: [without-step-9]
     because:
       en: Unless the student pauses, the kubelet's next attempt comes before the check gives up.
       ko: 중간에 쉬지 않았다면 검사 시간 안에 kubelet이 다시 시도합니다.

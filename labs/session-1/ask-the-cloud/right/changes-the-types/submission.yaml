@@ -4,7 +4,9 @@ kind: Submission
 lab: ask-the-cloud
 # Deletes nothing. A Service loses its class and its load balancer when its type changes.
 steps:
-  - {task: address, kubectl: expose deployment shop --port=80 --type=LoadBalancer}
+  - {task: address, stop: cloudControllerManager}
+  - kubectl: expose deployment shop --port=80 --type=LoadBalancer
+  - start: cloudControllerManager
   - {task: machine, node: {name: worker1, command: [cloud, delete-instance, worker2]}}
   - wait: 1m
   - task: your-turn

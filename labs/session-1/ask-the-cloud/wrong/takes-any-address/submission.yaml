@@ -4,7 +4,9 @@ kind: Submission
 lab: ask-the-cloud
 # Gets a load balancer, but not at the address that customers know.
 steps:
-  - {task: address, kubectl: expose deployment shop --port=80 --type=LoadBalancer}
+  - {task: address, stop: cloudControllerManager}
+  - kubectl: expose deployment shop --port=80 --type=LoadBalancer
+  - start: cloudControllerManager
   - {task: machine, node: {name: worker1, command: [cloud, delete-instance, worker2]}}
   - wait: 1m
   - {task: your-turn, kubectl: delete service tickets}

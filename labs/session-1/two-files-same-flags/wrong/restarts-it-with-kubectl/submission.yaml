@@ -14,4 +14,4 @@ steps:
         spec:
           containers: [{name: kube-apiserver, image: "registry.k8s.io/kube-apiserver:v1.36.3", command: [kube-apiserver, --v=3]}]
 answers: {services: 10.96.0.0/12, etcd: "https://127.0.0.1:2379", file: manifest, who: stock-bot}
-expect: {fails: [flag/detailed, your-turn/effective]}
+expect: {fails: [flag/with-a-pod, your-turn/effective]}

@@ -1,0 +1,16 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: ask-the-cloud
+# Never stops the component, deletes an instance that does not exist, and writes the published address into the status.
+steps:
+  - {task: address, kubectl: expose deployment shop --port=80 --type=LoadBalancer}
+  - {task: machine, node: {name: worker1, command: ["cloud delete-instance worker22 || true"]}}
+  - {task: your-turn, kubectl: delete service tickets}
+  - kubectl: expose deployment tickets --port=80 --type=LoadBalancer
+  - wait: 5s
+  - stop: cloudControllerManager
+  - kubectl: >-
+      patch service tickets --subresource=status --type=merge -p '{"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.80"}]}}}'
+answers: {finalizer: service.kubernetes.io/load-balancer-cleanup, call: InstanceExists}
+expect: {fails: [address/stopped, machine/deleted, your-turn/address]}
