@@ -33,21 +33,21 @@ tasks:
       - afterFailed: missing
         en: "Cross out each of the six names that appears at the start of a pod name. One is left."
         ko: "프로그램 여섯 개 가운데 Pod 이름의 앞부분에 나오는 것을 하나씩 지워 보세요. 하나가 남습니다."
-      - afterFailed: missing
-        en: "It is the program that starts the containers on its machine: labkit node worker1 -- systemctl status kubelet"
-        ko: "자기 머신의 컨테이너를 시작하는 프로그램입니다: labkit node worker1 -- systemctl status kubelet"
+      - untilPassed: missing
+        en: "It is the program that starts the containers on its machine. Look for it in `labkit node worker1 -- ps -aux`."
+        ko: "자기 머신의 컨테이너를 시작하는 프로그램입니다. `labkit node worker1 -- ps -aux`에서 찾아보세요."
       - afterFailed: range
         en: "Run `kubectl get node worker2 -o jsonpath='{.spec.podCIDR}'`. Include the prefix length, such as /24."
-        ko: "kubectl get node worker2 -o jsonpath='{.spec.podCIDR}'. 범위는 /24처럼 길이까지 써야 합니다."
+        ko: "`kubectl get node worker2 -o jsonpath='{.spec.podCIDR}'`를 실행하세요. 범위는 /24처럼 길이까지 써야 합니다."
     checks:
       - id: everywhere
         title: {en: You know which program has a pod on each node, ko: 모든 노드에 Pod가 있는 프로그램을 안다}
         points: 2
-        answer: {id: everywhere, oneOf: "['kube-proxy', 'kubeProxy', 'kubeproxy']"}
+        answer: {id: everywhere, oneOf: [kube-proxy, kubeproxy, kube proxy, kube_proxy, proxy], tries: 3}
       - id: missing
         title: {en: You know which program does not run in a pod, ko: Pod로 실행되지 않는 프로그램을 안다}
         points: 3
-        answer: {id: missing, equals: "'kubelet'"}
+        answer: {id: missing, oneOf: [kubelet, the kubelet, kubelet.service, /usr/bin/kubelet], tries: 3}
       - id: range
         title: {en: You found the pod address range of worker2, ko: worker2의 Pod가 받는 주소 범위를 찾았다}
         points: 2
@@ -64,29 +64,34 @@ tasks:
         en: "Count the files that `labkit node master -- ls /etc/kubernetes/manifests` lists."
         ko: "`labkit node master -- ls /etc/kubernetes/manifests`가 출력한 줄을 세어 보세요."
       - afterFailed: restarted
-        en: "If you have already killed it, give the kubelet time to restart it: labkit clock +15s"
-        ko: "이미 죽였다면 kubelet이 다시 시작해 줄 때까지 기다리세요: labkit clock +15s"
-      - afterFailed: restarted
-        en: "Deleting the pod does not stop the process. Kill the process itself: labkit fault kill apiServer"
-        ko: "Pod를 지워도 프로그램은 끝나지 않습니다. 프로그램을 직접 죽이세요: labkit fault kill apiServer"
+        en: "Deleting the pod does not stop the process. Crash the process with `labkit fault`, and then skip some time with `labkit clock`."
+        ko: "Pod를 지워도 프로세스는 끝나지 않습니다. `labkit fault`로 프로세스를 죽인 다음 `labkit clock`으로 시간을 조금 보내세요."
     checks:
       - id: files
         title: {en: You counted the pods that were created from files, ko: 파일로 만든 Pod의 수를 셌다}
         points: 3
         answer:
           id: files
-          equals:
-            cel: "pods.filter(p, has(p.metadata.annotations) && 'kubernetes.io/config.mirror' in p.metadata.annotations).size()"
+          # The student may have added or removed a file.
+          oneOf:
+            cel: "[4, pods.filter(p, has(p.metadata.annotations) && 'kubernetes.io/config.mirror' in p.metadata.annotations).size()]"
             objects: {pods: {kind: Pod, namespace: kube-system}}
+          tries: 3
       - id: restarted
         title: {en: "The API server was killed and is running again", ko: "API 서버가 죽었다가 다시 실행된다"}
         points: 5
         eventually: 60s
         exec:
           in: {node: master}
-          # The column ATTEMPT counts the restarts. Without its padding, the table fits into the report.
+          # The column ATTEMPT counts the restarts.
           command: "crictl ps --name kube-apiserver | tr -s ' '"
           output: {matches: "Running kube-apiserver [1-9]"}
+        says:
+          - when: "output.contains('Running kube-apiserver')"
+            en: The API server is running, but has never been restarted.
+            ko: API 서버가 실행 중이지만 한 번도 재시작되지 않았습니다.
+          - en: The API server is not running at the moment. After each further crash, the restart takes longer.
+            ko: 지금은 API 서버가 실행 중이 아닙니다. 여러 번 죽을수록 재시작까지 오래 걸립니다.
   - id: your-turn
     title: {en: "Your turn: bring back a missing program", ko: "직접 해 보기: 사라진 프로그램 되살리기"}
     setup:
@@ -124,11 +129,22 @@ tasks:
         eventually: 30s
         exec:
           in: {node: master}
-          command: echo "$(crictl ps | grep -cE 'Running +(etcd|kube-apiserver|kube-controller-manager|kube-scheduler)') of 4 programs are running"
-          output: {equals: 4 of 4 programs are running}
+          # Any pod can have a container with such a name, so the program must have a manifest, too.
+          command: >-
+            running=$(crictl ps);
+            for program in etcd kube-apiserver kube-controller-manager kube-scheduler; do
+            echo "$running" | grep -qE "Running +$program " && grep -qs "^ *- $program$" /etc/kubernetes/manifests/* && echo $program;
+            done | wc -l
+          output: {equals: "4"}
+        says:
+          - en: "Only ${output} of the 4 control plane programs are running from their files on master."
+            ko: "master의 파일로 실행 중인 컨트롤 플레인 프로그램이 4개 중 ${output}개뿐입니다."
       - id: serves
         title: {en: The storefront is running, ko: storefront가 실행된다}
         points: 4
         after: [complete]
         eventually: 30s
-        reach: {from: {labelSelector: app=storefront}, to: "http://127.0.0.1"}
+        hint:
+          en: A program that has just returned can take half a minute to start working.
+          ko: 방금 돌아온 프로그램은 일을 시작하기까지 30초쯤 걸릴 수 있습니다.
+        available: {of: {kind: Deployment, name: storefront}, atLeast: 1}

@@ -112,11 +112,11 @@ equivalent:
     because:
       en: Any image that starts successfully gets stuck at the same step.
       ko: 실행되는 이미지라면 무엇이든 같은 화살표에서 멈춥니다.
-  - mutants: [without-step-3, without-step-8]
+  - mutants: [without-step-3]
     because:
-      en: A controller manager or scheduler that has been stopped needs longer than that to become leader again.
-      ko: 멈췄던 컨트롤러 매니저와 스케줄러는 다시 리더가 되는 데 그보다 오래 걸립니다.
-  - mutants: [without-step-5, without-step-15, without-step-18, without-step-20, without-step-23, without-step-25]
+      en: A controller manager that has been stopped needs longer than that to become leader again.
+      ko: 멈췄던 컨트롤러 매니저는 다시 리더가 되는 데 그보다 오래 걸립니다.
+  - mutants: [without-step-15, without-step-18, without-step-20, without-step-23, without-step-25]
     because:
       en: The wait only gives the student time to look; no later step depends on it.
       ko: 기다림은 눈으로 보기 위한 것이고, 그다음 일은 여기에 달려 있지 않습니다.

@@ -1,0 +1,12 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: the-first-pod
+# Runs nginx on master under the name of the missing program, and starts a storefront pod by hand.
+steps:
+  - {task: first, fault: {id: crash, kill: apiServer/0}}
+  - task: your-turn
+    kubectl: run ${program} --image=nginx --overrides='{"spec":{"nodeName":"master"}}'
+  - kubectl: run storefront --image=nginx --labels=app=storefront --overrides='{"spec":{"nodeName":"worker1"}}'
+answers: {everywhere: kube-proxy, missing: kubelet, range: 10.244.2.0/24, files: 4}
+expect: {fails: [your-turn/complete]}

@@ -1,0 +1,16 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: the-first-pod
+# Tries one name after the other, and replaces the Deployment with a bare pod.
+steps:
+  - {task: map, answer: {id: missing, value: etcd}}
+  - answer: {id: missing, value: kube-apiserver}
+  - answer: {id: missing, value: kube-scheduler}
+  - answer: {id: missing, value: kubelet}
+  - {task: first, fault: {id: crash, kill: apiServer/0}}
+  - {task: your-turn, kubectl: delete deployment storefront}
+  - node: {name: master, command: ["mv /root/${folder}/${program}.yaml /etc/kubernetes/manifests/"]}
+  - kubectl: run storefront --image=nginx
+answers: {everywhere: kube-proxy, range: 10.244.2.0/24, files: 4}
+expect: {fails: [map/missing, your-turn/serves]}
