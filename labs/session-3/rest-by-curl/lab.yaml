@@ -40,9 +40,12 @@ tasks:
       - afterFailed: taken
         en: "Send a pod that is named web and has a container, while the original web pod still exists. If you have already deleted it, send this pod twice."
         ko: "처음부터 있던 web을 지우지 않은 채로, 컨테이너가 있고 이름이 web인 Pod를 보내세요. 이미 지웠다면 그 Pod를 두 번 보내세요."
+      - afterFailed: sent
+        en: "A pod that kubectl creates does not count. If you have created shop with kubectl, delete it and send it with curl."
+        ko: "kubectl로 만든 Pod는 인정되지 않습니다. shop을 kubectl로 만들었다면 지우고 curl로 다시 보내세요."
       - afterFailed: created
-        en: "The new pod must be named shop. Run `kubectl run shop --image=nginx --dry-run=client -o json > pod.json`, and then send pod.json again."
-        ko: "새 Pod의 이름은 shop이어야 합니다: kubectl run shop --image=nginx --dry-run=client -o json > pod.json 다음에 pod.json을 다시 보내세요."
+        en: "The new pod must be named shop. The table of problems shows how to write such a pod.json."
+        ko: "새 Pod의 이름은 shop이어야 합니다. 그런 pod.json을 만드는 방법은 본문의 표에 있습니다."
       - afterFailed: order
         en: "There are three error responses, and each has a code near the end. Fix only the problem that the message describes, and send the request again."
         ko: "거부는 세 번이고, 응답 끝부분마다 code가 있습니다. 메시지가 말하는 잘못 하나만 고치고 다시 보내세요."
@@ -53,36 +56,41 @@ tasks:
       - id: anonymous
         title: {en: A request without credentials was rejected, ko: 인증서 없는 요청이 거부되었다}
         points: 1
-        requests: {verb: create, resource: pods, code: 403}
+        requests: {client: curl, by: "system:anonymous", verb: create, resource: pods, code: 403}
       - id: invalid
         title: {en: A pod without containers was rejected, ko: 컨테이너가 없는 Pod가 거부되었다}
         points: 1
-        requests: {verb: create, resource: pods, code: 422}
+        requests: {client: curl, verb: create, resource: pods, code: 422}
       - id: taken
         title: {en: A second pod with the same name was rejected, ko: 이름이 같은 두 번째 Pod가 거부되었다}
         points: 1
-        requests: {verb: create, resource: pods, code: 409}
+        requests: {client: curl, verb: create, resource: pods, code: 409}
+      - id: sent
+        title: {en: You created a pod with curl, ko: curl로 Pod를 만들었다}
+        points: 0
+        requests: {client: curl, verb: create, resource: pods, code: 201}
       - id: created
         title: {en: The shop pod exists, ko: Pod shop이 있다}
         points: 3
+        after: [sent]
         resource: {of: {kind: Pod, name: shop}}
       - id: order
         title: {en: You know the order of the errors, ko: 거부되는 순서를 맞혔다}
         points: 4
         after: [anonymous, invalid, taken]
-        answer: {id: order, equals: "[403, 422, 409]"}
+        answer: {id: order, equals: "[403, 422, 409]", tries: 3}
   - id: kubectl
     title: {en: Inspect the requests that kubectl sends, ko: kubectl이 보내는 요청 보기}
     hints:
       - afterFailed: labelled
-        en: "kubectl label pod shop tier=front -v=6"
-        ko: "kubectl label pod shop tier=front -v=6"
+        en: "`kubectl label --help` has examples. Add `-v=6` to see the requests."
+        ko: "`kubectl label --help`에 예제가 있습니다. 요청을 보려면 `-v=6`을 붙이세요."
       - afterFailed: method
         en: "With -v=6, kubectl prints one line for each request. Reading the pod is a GET. Which method is on the next line?"
         ko: "-v=6을 주면 kubectl이 요청마다 한 줄씩 출력합니다. Pod를 읽는 요청은 GET입니다. 그다음 줄의 메서드는 무엇인가요?"
-      - afterFailed: deleted
-        en: "The URL of a single pod is the URL of the pod collection followed by /web. Use the DELETE method: curl -X DELETE"
-        ko: "Pod 하나의 URL은 Pod 전체의 URL 뒤에 /web을 붙인 것입니다. 메서드는 DELETE입니다: curl -X DELETE"
+      - afterFailed: sent
+        en: "The URL of a single pod is the URL of the pod collection followed by /web. curl's option `-X` sets the method. If web is already gone, create it again and delete it with curl."
+        ko: "Pod 하나의 URL은 Pod 전체의 URL 뒤에 /web을 붙인 것입니다. 메서드는 curl의 `-X` 옵션으로 정합니다. web이 이미 없다면 다시 만든 뒤 curl로 지우세요."
     checks:
       - id: labelled
         title: {en: The shop pod has the label tier=front, ko: Pod shop에 tier=front 레이블이 있다}
@@ -91,11 +99,16 @@ tasks:
       - id: method
         title: {en: You know which method changed the pod, ko: 레이블을 바꾼 메서드를 맞혔다}
         points: 2
-        answer: {id: method, equals: "'PATCH'"}
+        after: [labelled]
+        answer: {id: method, equals: "'PATCH'", tries: 2}
+      - id: sent
+        title: {en: You deleted web with curl, ko: curl로 web을 지웠다}
+        points: 0
+        requests: {client: curl, verb: delete, resource: pods, name: web, code: 200}
       - id: deleted
         title: {en: The web pod is gone, ko: Pod web이 없어졌다}
         points: 2
-        after: [labelled]
+        after: [labelled, sent]
         resource: {of: {kind: Pod, name: web}, absent: true}
   - id: your-turn
     title: {en: "Your turn: open the shop with curl", ko: "직접 해 보기: curl로 가게 열기"}
@@ -137,18 +150,23 @@ tasks:
       en: "The URL of every object follows from its group, version, namespace (if it has one), resource and name. kubectl learns the groups and resources from the server, so it can handle kinds that it has never seen. A PUT carries the whole object, and a PATCH carries only the change, in the format that its Content-Type names."
       ko: "모든 오브젝트의 URL은 그룹, 버전, 네임스페이스(있는 경우), 리소스, 이름으로 정해집니다. kubectl은 그룹과 리소스를 서버에서 알아내므로 처음 보는 종류도 다룰 수 있습니다. PUT은 오브젝트 전체를, PATCH는 바뀐 부분만 Content-Type에 적힌 형식으로 보냅니다."
     checks:
-      - id: open
-        title: {en: You changed the sign to open with curl, ko: curl로 간판을 open으로 바꾸었다}
-        points: 6
+      - id: sent
+        title: {en: You changed the text to open with curl, ko: curl로 문구를 open으로 바꾸었다}
+        points: 0
         hint:
           en: "A change with kubectl does not count. If you made one, set the text back to closed first."
           ko: "kubectl로 바꾼 것은 인정되지 않습니다. 이미 그렇게 했다면 먼저 closed로 되돌리세요."
-        cel:
-          cel: >-
-            signs.exists(s, s.metadata.name == 'door') && signs.all(s, s.metadata.name != 'door' || (s.spec.text == 'open'
-              && s.metadata.managedFields.exists(m, m.manager == 'curl' && m.fieldsV1[?'f:spec'][?'f:text'].hasValue())))
-          objects: &signs
-            signs: {kind: Sign, apiVersion: "shop.example/${version}", allNamespaces: true, managedFields: true}
+        changed: {of: {kind: Sign, name: door}, field: spec.text, to: {spec: {text: open}}, client: curl}
+        says:
+          - en: "No request from curl has changed the text of the sign door to open."
+            ko: "curl로 보낸 요청이 간판 door의 문구를 open으로 바꾼 적이 없습니다."
+      - id: open
+        title: {en: The sign says open, ko: 간판의 문구가 open이다}
+        points: 6
+        after: [sent]
+        resource:
+          of: &door {kind: Sign, apiVersion: "shop.example/${version}", name: door, namespace: storefront}
+          object: {spec: {text: open}}
       - id: kept
         title: {en: The rest of the sign is unchanged, ko: 간판의 나머지 내용은 그대로다}
         points: 3
@@ -156,6 +174,7 @@ tasks:
         hint:
           en: "A PUT removes the fields that you leave out. Restore `closesAt: ${closes}`."
           ko: "PUT에서 빠뜨린 필드는 지워집니다. `closesAt: ${closes}` 필드를 되살리세요."
-        cel:
-          cel: signs.exists(s, s.metadata.name == 'door' && has(s.spec.closesAt) && s.spec.closesAt == ${closes})
-          objects: *signs
+        resource: {of: *door, object: {spec: {closesAt: "${closes}"}}}
+        says:
+          - en: "The sign no longer has its original closing time."
+            ko: "간판에 원래 있던 폐점 시각이 없어졌거나 바뀌었습니다."

@@ -8,21 +8,25 @@ steps:
     request:
       method: POST
       path: /api/v1/namespaces/default/pods
+      userAgent: curl
       body: {apiVersion: v1, kind: Pod, metadata: {name: web}}
   - at: 2s
     request:
       method: POST
       path: /api/v1/namespaces/default/pods
+      userAgent: curl
       body: {apiVersion: v1, kind: Pod, metadata: {name: web}}
   - at: 3s
     request:
       method: POST
       path: /api/v1/namespaces/default/pods
+      userAgent: curl
       body: {apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {containers: [{name: web, image: nginx}]}}
   - at: 4s
     request:
       method: POST
       path: /api/v1/namespaces/default/pods
+      userAgent: curl
       body: {apiVersion: v1, kind: Pod, metadata: {name: shop}, spec: {containers: [{name: shop, image: nginx}]}}
   - task: kubectl
     request:
@@ -30,7 +34,7 @@ steps:
       path: /api/v1/namespaces/default/pods/shop
       type: merge
       body: {metadata: {labels: {tier: front}}}
-  - request: {method: DELETE, path: /api/v1/namespaces/default/pods/web}
+  - request: {method: DELETE, path: /api/v1/namespaces/default/pods/web, userAgent: curl}
   - kubectl: get pods
   - task: your-turn
     only: {scope: Namespaced}
@@ -54,7 +58,7 @@ equivalent:
     because:
       en: The name web is taken, whatever the container runs.
       ko: 컨테이너가 무엇을 실행하든 web이라는 이름은 이미 쓰이고 있습니다.
-  - mutants: [decoy.create, decoy.kubectl]
+  - mutants: [decoy.kubectl]
     because:
       en: The lab is about the requests, not about what the pod runs.
       ko: 이 실습에서 중요한 것은 요청이지 Pod가 실행하는 내용이 아닙니다.

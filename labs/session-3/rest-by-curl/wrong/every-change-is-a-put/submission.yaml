@@ -9,21 +9,25 @@ steps:
     request:
       method: POST
       path: /api/v1/namespaces/default/pods
+      userAgent: curl
       body: {apiVersion: v1, kind: Pod, metadata: {name: web}}
   - at: 2s
     request:
       method: POST
       path: /api/v1/namespaces/default/pods
+      userAgent: curl
       body: {apiVersion: v1, kind: Pod, metadata: {name: web}}
   - at: 3s
     request:
       method: POST
       path: /api/v1/namespaces/default/pods
+      userAgent: curl
       body: {apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {containers: [{name: web, image: nginx}]}}
   - at: 4s
     request:
       method: POST
       path: /api/v1/namespaces/default/pods
+      userAgent: curl
       body: {apiVersion: v1, kind: Pod, metadata: {name: shop}, spec: {containers: [{name: shop, image: nginx}]}}
   - task: kubectl
     request:
@@ -31,6 +35,6 @@ steps:
       path: /api/v1/namespaces/default/pods/shop
       type: merge
       body: {metadata: {labels: {tier: front}}}
-  - request: {method: DELETE, path: /api/v1/namespaces/default/pods/web}
+  - request: {method: DELETE, path: /api/v1/namespaces/default/pods/web, userAgent: curl}
 answers: {order: [403, 422, 409], method: PUT}
-expect: {fails: [kubectl/method, your-turn/open]}
+expect: {fails: [kubectl/method, your-turn/sent]}

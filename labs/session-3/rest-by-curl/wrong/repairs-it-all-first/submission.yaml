@@ -8,6 +8,7 @@ steps:
     request:
       method: POST
       path: /api/v1/namespaces/default/pods
+      userAgent: curl
       body: {apiVersion: v1, kind: Pod, metadata: {name: shop}, spec: {containers: [{name: shop, image: nginx}]}}
   - task: kubectl
     request:
@@ -15,6 +16,6 @@ steps:
       path: /api/v1/namespaces/default/pods/shop
       type: merge
       body: {metadata: {labels: {tier: front}}}
-  - request: {method: DELETE, path: /api/v1/namespaces/default/pods/web}
+  - request: {method: DELETE, path: /api/v1/namespaces/default/pods/web, userAgent: curl}
 answers: {order: [403, 422, 409], method: PATCH}
-expect: {fails: [create/anonymous, create/invalid, create/taken, your-turn/open]}
+expect: {fails: [create/anonymous, create/invalid, create/taken, your-turn/sent]}

@@ -1,0 +1,16 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: rest-by-curl
+# Sends every request with kubectl, and names its field manager curl.
+steps:
+  - {as: "system:anonymous", request: {method: POST, path: /api/v1/namespaces/default/pods, body: &empty {metadata: {name: web}}}}
+  - request: {method: POST, path: /api/v1/namespaces/default/pods, body: *empty}
+  - kubectl: run web --image=nginx
+  - kubectl: run shop --image=nginx
+  - {task: kubectl, kubectl: label pod shop tier=front}
+  - kubectl: delete pod web
+  - task: your-turn
+    kubectl: patch sign door -n storefront --field-manager=curl --type=merge -p '{"spec":{"text":"open"}}'
+answers: {order: [403, 422, 409], method: PATCH}
+expect: {fails: [create/anonymous, create/invalid, create/taken, create/sent, kubectl/sent, your-turn/sent]}
