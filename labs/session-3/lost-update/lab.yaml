@@ -37,33 +37,40 @@ tasks:
         en: "Ann and Ben both have to write their names into A1, one after the other."
         ko: "Ann과 Ben이 차례로 A1에 자기 이름을 써야 합니다."
       - afterFailed: sold-twice
-        en: "Run `kubectl patch configmap seats -p '{\"data\": {\"A1\": \"ann\"}}'`, and then the same command with ben."
-        ko: "`kubectl patch configmap seats -p '{\"data\": {\"A1\": \"ann\"}}'` 다음에 ben으로 한 번 더 실행하세요."
+        en: "A patch contains only the fields that change, and the seats are under `data`. `kubectl patch --help` has examples."
+        ko: "patch에는 바꿀 필드만 적으며, 좌석은 `data` 아래에 있습니다. `kubectl patch --help`에 예제가 있습니다."
     checks:
       - id: sold-twice
         title: {en: Seat A1 was sold twice, ko: 좌석 A1이 두 번 팔렸다}
         points: 4
+        # The seat was not free between the two sales.
         cel:
-          cel: "['ann', 'ben'].all(name, seats.exists(write, write.value.data.A1 == name))"
+          cel: >-
+            seats.exists(first, seats.exists(second, first.version < second.version
+              && [first.value.data.A1, second.value.data.A1] in [['ann', 'ben'], ['ben', 'ann']]
+              && !seats.exists(write, first.version < write.version && write.version < second.version && write.value.data.A1 == 'free')))
           history: {seats: /registry/configmaps/default/seats}
+        says:
+          - when: "seats.size() == 0"
+            en: There is no ConfigMap seats. `labkit reset --task` brings it back.
+            ko: ConfigMap seats가 없습니다. `labkit reset --task`로 되살릴 수 있습니다.
+          - en: 'A1 is "${seats[seats.size() - 1].value.data.A1}". So far, neither of ann and ben has overwritten the other.'
+            ko: 'A1의 현재 값은 "${seats[seats.size() - 1].value.data.A1}"입니다. ann과 ben 중 한쪽이 다른 쪽을 덮어쓴 적은 아직 없습니다.'
   - id: replace
     title: {en: Sell each seat once, ko: 좌석마다 한 번만 팔기}
     hints:
       - afterFailed: refused
-        en: "Make both copies before you send either of them back. If A2 is already sold, free it with `kubectl patch configmap seats -p '{\"data\": {\"A2\": \"free\"}}'`. Then make both copies again, and send Ann's followed by Ben's."
-        ko: "사본 두 개를 모두 만든 뒤에 하나씩 되돌려 보내야 합니다. A2가 이미 팔렸다면 다시 비우세요: `kubectl patch configmap seats -p '{\"data\": {\"A2\": \"free\"}}'`. 그런 다음 사본 두 개를 새로 만들고 Ann의 것, Ben의 것 순서로 보내세요."
+        en: "Make both copies before you send either of them back. If A2 is already sold, set it to `free` again, make two new copies, and send Ann's followed by Ben's."
+        ko: "사본 두 개를 모두 만든 뒤에 하나씩 되돌려 보내야 합니다. A2가 이미 팔렸다면 `free`로 되돌리고 사본 두 개를 새로 만들어 Ann의 것, Ben의 것 순서로 보내세요."
       - afterFailed: refused
-        en: "If Ben's write was rejected before you had sold A1 twice, just send his copy again: `kubectl replace -f ben.yaml`"
-        ko: "A1을 두 번 팔기 전에 Ben이 거부당했다면 Ben의 사본만 다시 보내면 됩니다: `kubectl replace -f ben.yaml`"
+        en: "If Ben's write was rejected before you had sold A1 twice, just send his copy again."
+        ko: "A1을 두 번 팔기 전에 Ben이 거부당했다면 Ben의 사본만 다시 보내면 됩니다."
       - afterFailed: event
-        en: "Answer with the word after \"type\" in the output of the watch. If that word is ADDED, the watch started without a version. Run it again with the resourceVersion from ben.yaml."
-        ko: "watch 출력에서 \"type\" 뒤에 나온 단어를 답하세요. 그 단어가 ADDED라면 버전 없이 watch를 시작한 것이니, ben.yaml의 resourceVersion으로 다시 실행하세요."
+        en: "Answer with the word after \"type\" in the output of the watch. The watch must start at the resourceVersion from ben.yaml. Without a version, it reports every object as new."
+        ko: "watch 출력에서 \"type\" 뒤에 나온 단어를 답하세요. watch는 ben.yaml의 resourceVersion부터 시작해야 합니다. 버전이 없으면 모든 오브젝트가 새것으로 나옵니다."
       - afterFailed: seated
-        en: "If A3 is still free, the person whose write was rejected should read the map again and take it. If both seats belong to the same person, give A3 to the other one. To give it to Ann: `kubectl patch configmap seats -p '{\"data\": {\"A3\": \"ann\"}}'`"
-        ko: "A3이 아직 비어 있다면, 거부당한 사람이 좌석표를 다시 읽고 A3에 이름을 써야 합니다. 두 좌석이 모두 한 사람의 것인가요? 그렇다면 A3은 다른 사람의 자리입니다. 그 사람이 Ann이라면: `kubectl patch configmap seats -p '{\"data\": {\"A3\": \"ann\"}}'`"
-      - afterFailed: seated
-        en: "`kubectl get configmap seats -o yaml` shows who has which seat. If A2 is still free, sell it first: make both copies, and send them back."
-        ko: "좌석의 주인은 `kubectl get configmap seats -o yaml`로 볼 수 있습니다. A2가 아직 비어 있다면 A2부터 파세요. 사본 두 개를 만들어 되돌려 보내면 됩니다."
+        en: "The person whose write was rejected reads the map again and takes A3. The other one keeps A2."
+        ko: "거부당한 사람은 좌석표를 다시 읽고 A3에 이름을 씁니다. A2는 다른 한 사람의 자리입니다."
     checks:
       - id: refused
         title: {en: A write with an outdated version was rejected, ko: 오래된 버전으로 보낸 쓰기가 거부되었다}
@@ -72,13 +79,28 @@ tasks:
       - id: event
         title: {en: You know the type of the change that Ben missed, ko: Ben이 놓친 변경의 type을 맞혔다}
         points: 3
-        answer: {id: event, oneOf: "['MODIFIED', '\"type\":\"MODIFIED\"']"}
+        after: [refused]
+        answer: {id: event, oneOf: "['MODIFIED', '\"type\":\"MODIFIED\"']", tries: 2}
       - id: seated
-        title: {en: A2 and A3 belong to two different people, ko: A2와 A3의 주인이 서로 다르다}
+        title: {en: "The first buyer keeps A2, and the other one has A3", ko: A2는 먼저 산 사람의 자리이고 A3은 다른 사람의 자리다}
         points: 4
+        after: [refused]
         cel:
-          cel: "seats.data.A2 != 'free' && seats.data.A3 != 'free' && seats.data.A2 != seats.data.A3"
+          cel: >-
+            [seats.data.A2, seats.data.A3] in [['ann', 'ben'], ['ben', 'ann']]
+            && writes.exists(sale, sale.value.data.A2 == seats.data.A2
+              && !writes.exists(before, before.version == sale.version - 1 && before.value.data.A2 != 'free'))
           objects: {seats: {kind: ConfigMap, name: seats}}
+          history: {writes: /registry/configmaps/default/seats}
+        says:
+          - when: "seats == null"
+            en: "There is no ConfigMap seats."
+            ko: "ConfigMap seats가 없습니다."
+          - when: "[seats.data.A2, seats.data.A3] in [['ann', 'ben'], ['ben', 'ann']]"
+            en: "${seats.data.A2} got A2 by overwriting the first buyer."
+            ko: "A2의 주인(${seats.data.A2})은 먼저 산 사람의 이름을 덮어쓰고 그 자리를 얻었습니다."
+          - en: "A2 is \"${seats.?data.?A2.orValue('')}\" and A3 is \"${seats.?data.?A3.orValue('')}\". One must be ann, and the other ben."
+            ko: "A2의 값은 \"${seats.?data.?A2.orValue('')}\", A3의 값은 \"${seats.?data.?A3.orValue('')}\"입니다. 하나는 ann, 다른 하나는 ben이어야 합니다."
   - id: your-turn
     title: {en: "Your turn: find the lost ticket", ko: "직접 해 보기: 사라진 표 찾기"}
     setup:
@@ -116,7 +138,7 @@ tasks:
       - id: ticket
         title: {en: You found the lost ticket, ko: 사라진 표를 찾았다}
         points: 6
-        answer: {id: ticket, oneOf: "['t${lost}', '${lost}']"}
+        answer: {id: ticket, oneOf: "['t${lost}', '${lost}']", tries: 3}
       - id: seated
         title: {en: "It has one seat, and everybody else keeps theirs", ko: 그 표에 좌석이 하나 있고 다른 손님의 좌석도 그대로다}
         points: 3
@@ -129,3 +151,12 @@ tasks:
             gala.data.B1 == 't106' && gala.data.B2 == 't275' && gala.data.B3 == 't942' && gala.data.B5 == 't318'
             && [gala.data.B4, gala.data.B6] in [['t${lost}', 'free'], ['free', 't${lost}']]
           objects: {gala: {kind: ConfigMap, name: gala}}
+        says:
+          - when: "gala == null"
+            en: "There is no ConfigMap gala."
+            ko: "ConfigMap gala가 없습니다."
+          - when: "[gala.data.B1, gala.data.B2, gala.data.B3, gala.data.B5] != ['t106', 't275', 't942', 't318']"
+            en: "A customer has lost a seat. B1, B2, B3 and B5 belonged to t106, t275, t942 and t318."
+            ko: "좌석을 잃은 손님이 있습니다. B1, B2, B3, B5는 원래 t106, t275, t942, t318의 자리였습니다."
+          - en: "Of the two seats that were free, B4 is \"${gala.?data.?B4.orValue('')}\" and B6 is \"${gala.?data.?B6.orValue('')}\"."
+            ko: "비어 있던 두 좌석 가운데 B4의 값은 \"${gala.?data.?B4.orValue('')}\", B6의 값은 \"${gala.?data.?B6.orValue('')}\"입니다."
