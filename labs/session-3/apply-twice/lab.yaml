@@ -53,17 +53,17 @@ tasks:
     title: {en: Remove a line from the manifest, ko: 매니페스트에서 한 줄 지우기}
     hints:
       - afterFailed: scaled
-        en: "Scale the Deployment to six replicas: `kubectl scale deployment web --replicas=6`"
-        ko: "Deployment의 레플리카를 여섯 개로 늘리세요: `kubectl scale deployment web --replicas=6`"
+        en: "`kubectl scale --help` has examples."
+        ko: "`kubectl scale --help`에 예제가 있습니다."
       - afterFailed: removed
-        en: "Apply the file without the line: `kubectl apply -f shared.yaml`. If you did that and all six pods remained, run `kubectl apply -f web.yaml` and `kubectl scale deployment web --replicas=6`, and then apply shared.yaml again."
-        ko: "아직 적용하지 않았다면 `kubectl apply -f shared.yaml`을 실행하세요. 적용했는데도 Pod 여섯 개가 그대로라면 `kubectl apply -f web.yaml`과 `kubectl scale deployment web --replicas=6`을 실행한 뒤 shared.yaml을 다시 적용하세요."
+        en: "Apply the file without the line. If you did that and all six pods remained, apply web.yaml, scale to six replicas, and then apply shared.yaml again."
+        ko: "그 줄이 없는 파일을 적용하세요. 적용했는데도 Pod 여섯 개가 그대로라면 web.yaml을 적용하고 레플리카를 여섯 개로 늘린 뒤 shared.yaml을 다시 적용하세요."
       - afterFailed: removed
         en: "`kubectl apply view-last-applied deployment web` shows the copy. Before you apply shared.yaml, the copy must contain the line, and the Deployment must have six replicas."
         ko: "사본은 `kubectl apply view-last-applied deployment web`으로 볼 수 있습니다. shared.yaml을 적용하기 전에 사본에는 그 줄이 있어야 하고, Deployment의 레플리카는 여섯 개여야 합니다."
       - afterFailed: left
-        en: "The question is about the apply that removed the field. If your answer is from an earlier attempt in which all six pods remained, count them again with `kubectl get pods` and answer with a number. If you have scaled up since then, `kubectl get events --field-selector reason=ScalingReplicaSet` shows how many were left."
-        ko: "필드를 지운 apply 뒤의 Pod 수를 묻는 것입니다. 여섯 개가 그대로 남았던 앞선 시도에서 답했다면 `kubectl get pods`로 다시 세어 숫자로 새로 답하세요. 그 뒤에 레플리카를 늘렸다면 몇 개가 남았었는지는 `kubectl get events --field-selector reason=ScalingReplicaSet`에 나옵니다."
+        en: "Count the pods that were left after the apply that removed the field. If you have scaled up since then, `kubectl get events --field-selector reason=ScalingReplicaSet` shows how many there were."
+        ko: "필드를 지운 apply 뒤에 남은 Pod를 세세요. 그 뒤에 레플리카를 늘렸다면 몇 개가 남았었는지는 `kubectl get events --field-selector reason=ScalingReplicaSet`에 나옵니다."
     checks:
       - id: scaled
         title: {en: The Deployment had six replicas, ko: Deployment의 레플리카가 여섯 개였다}
@@ -71,34 +71,47 @@ tasks:
         cel:
           cel: "web.exists(write, write.value.spec.replicas == 6)"
           history: {web: /registry/deployments/default/web}
+        says:
+          - when: "web.size() == 0"
+            en: "There is no Deployment web."
+            ko: "Deployment web이 없습니다."
+          - en: "Deployment web is set to ${web[web.size() - 1].value.spec.replicas} replicas, and has never had six."
+            ko: "Deployment web의 레플리카는 ${web[web.size() - 1].value.spec.replicas}개이고, 여섯 개였던 적이 없습니다."
       - id: removed
         title: {en: kubectl apply removed the replicas field, ko: kubectl apply가 replicas 필드를 지웠다}
         points: 3
         after: [scaled]
-        # A student who replaced the copy first has lost no replicas, and would correctly answer 6.
+        # One write took the line out of the copy and reset the replicas. Replacing the copy and scaling down takes two.
         cel:
           cel: >-
-            web.exists(write, write.value.spec.replicas < 6
-              && web.exists(before, before.revision < write.revision && before.value.spec.replicas == 6)
-              && !write.value.metadata.annotations['kubectl.kubernetes.io/last-applied-configuration'].contains('replicas'))
+            web.exists(write, write.value.spec.replicas == 1
+              && !write.value.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('').contains('replicas')
+              && web.exists(before, before.version == write.version - 1 && before.value.spec.replicas > 1
+                && before.value.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('').contains('replicas')))
           history: {web: /registry/deployments/default/web}
+        says:
+          - when: "web[web.size() - 1].value.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('').contains('replicas')"
+            en: "The last applied configuration of web still has the replicas line."
+            ko: "web에 마지막으로 적용한 내용에 아직 replicas 줄이 있습니다."
+          - en: "The line is gone from the last applied configuration of web, but no apply has removed the field from the Deployment itself."
+            ko: "web에 마지막으로 적용한 내용에서는 그 줄이 빠졌지만, apply가 Deployment의 필드를 지운 적은 없습니다."
       - id: left
         title: {en: You know how many pods were left, ko: 남은 Pod의 수를 맞혔다}
         points: 4
         after: [removed]
-        answer: {id: left, equals: "1"}
+        answer: {id: left, equals: "1", tries: 2}
   - id: hand-over
     title: {en: Do it again without losing a pod, ko: Pod를 잃지 않고 다시 하기}
     hints:
       - afterFailed: copy
-        en: "Start with the old file and six replicas: run `kubectl apply -f web.yaml`, and then `kubectl scale deployment web --replicas=6`. Then replace the copy before you apply the new file."
-        ko: "예전 파일과 레플리카 여섯 개로 시작하세요: `kubectl apply -f web.yaml` 다음에 `kubectl scale deployment web --replicas=6`. 그런 다음 새 파일을 적용하기 전에 사본부터 바꾸세요."
+        en: "Start with the old file and six replicas. Then replace the copy before you apply the new file."
+        ko: "예전 파일과 레플리카 여섯 개로 시작하세요. 그런 다음 새 파일을 적용하기 전에 사본부터 바꾸세요."
       - afterFailed: copy
-        en: "While there are six replicas, remove the line from the copy before you apply the new file: `kubectl apply set-last-applied -f shared.yaml`"
-        ko: "레플리카가 여섯 개일 때, 새 파일을 적용하기 전에 사본에서 먼저 그 줄을 빼야 합니다: `kubectl apply set-last-applied -f shared.yaml`"
+        en: "`kubectl apply set-last-applied --help` shows how to replace the copy with a file."
+        ko: "사본을 파일의 내용으로 바꾸는 방법은 `kubectl apply set-last-applied --help`에 나옵니다."
       - afterFailed: kept
-        en: "Did you skip `kubectl apply -f web.yaml`? If so, the pods that you lost earlier still count against you. Run it, followed by `kubectl scale deployment web --replicas=6` and `kubectl apply set-last-applied -f shared.yaml`."
-        ko: "`kubectl apply -f web.yaml`을 건너뛰었나요? 이 명령을 빼면 앞에서 잃은 Pod도 채점에 들어갑니다. 이 명령부터 실행한 뒤 이어서 하세요: `kubectl scale deployment web --replicas=6`, `kubectl apply set-last-applied -f shared.yaml`"
+        en: "Start over: apply web.yaml, so that the copy has the line again. Scale to six replicas, and then replace only the copy."
+        ko: "처음부터 다시 하세요. web.yaml을 적용해 사본에 그 줄을 다시 넣고, 레플리카를 여섯 개로 늘린 다음 사본만 바꾸세요."
     checks:
       - id: copy
         title: {en: "The Deployment has six replicas, and the copy no longer has the line", ko: "Deployment의 레플리카가 여섯 개이고 사본에는 그 줄이 없다"}
@@ -106,17 +119,33 @@ tasks:
         cel:
           cel: "web.spec.replicas == 6 && !web.metadata.annotations['kubectl.kubernetes.io/last-applied-configuration'].contains('replicas')"
           objects: {web: {kind: Deployment, name: web}}
+        says:
+          - when: "web == null"
+            en: "There is no Deployment web."
+            ko: "Deployment web이 없습니다."
+          - when: "web.spec.replicas != 6"
+            en: "The number of replicas of web is ${web.spec.replicas}."
+            ko: "Deployment web의 레플리카는 ${web.spec.replicas}개입니다."
+          - when: "web.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('') == ''"
+            en: "Deployment web has no copy of a last applied configuration."
+            ko: "Deployment web에 마지막으로 적용한 내용의 사본이 없습니다."
+          - en: "The copy still has the replicas line."
+            ko: "사본에 아직 replicas 줄이 있습니다."
       - id: kept
         title: {en: No replica was lost in the process, ko: 그동안 레플리카를 하나도 잃지 않았다}
         points: 5
         after: [copy]
-        # There have been six replicas ever since the line was last removed from the copy.
+        # Since the last write whose copy had the line, the number has never been lower than it was then.
         cel:
           cel: >-
-            web.all(write, write.value.spec.replicas == 6
-              || web.exists(later, later.revision >= write.revision
-                && later.value.metadata.annotations['kubectl.kubernetes.io/last-applied-configuration'].contains('replicas')))
+            web.exists(last, last.value.spec.replicas > 1
+              && last.value.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('').contains('replicas')
+              && web.all(later, later.version <= last.version || (later.value.spec.replicas >= last.value.spec.replicas
+                && !later.value.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('').contains('replicas'))))
           history: {web: /registry/deployments/default/web}
+        says:
+          - en: "Deployment web has lost replicas, or has been created again, since its copy last had the line."
+            ko: "사본에 그 줄이 마지막으로 있었던 뒤로 Deployment web의 레플리카가 줄었거나 Deployment를 다시 만들었습니다."
   - id: your-turn
     title: {en: "Your turn: release during a sale", ko: "직접 해 보기: 할인 행사 중에 배포하기"}
     setup:
@@ -213,18 +242,24 @@ tasks:
       ko: "`kubectl apply`는 파일에 없는 필드를 사본에 있을 때만 지웁니다. 그래서 ${leftover} 변수도 수동으로 넣었거나 `set-last-applied`로 사본에서 빠졌다면 레플리카 수처럼 그대로 남습니다. `kubectl diff`에 아무것도 나오지 않아도 오브젝트에는 파일에 없는 내용이 있을 수 있습니다."
     checks:
       - id: released
-        title: {en: The new image is applied, ko: 새 이미지가 적용되었다}
+        title: {en: The cart rolls out the new image, ko: cart가 새 이미지로 롤아웃된다}
         points: 1
         resource:
           of: &cart {kind: Deployment, name: cart}
-          object: {spec: {template: {spec: {containers: [{name: cart, image: "nginx:1.28"}]}}}}
+          object: {spec: {paused: null, template: {spec: {containers: [{name: cart, image: "nginx:1.28"}]}}}}
       - id: exact
         title: {en: The environment is that of the file, ko: 환경 변수가 파일과 같다}
         points: 3
         after: [released]
         cel:
-          cel: "cart.spec.template.spec.containers[0].env == [{'name': 'CURRENCY', 'value': 'KRW'}]"
+          cel: "cart.spec.template.spec.containers.all(c, c.name == 'cart' && c.env == [{'name': 'CURRENCY', 'value': 'KRW'}] && !has(c.envFrom))"
           objects: {cart: *cart}
+        says:
+          - when: "cart.spec.template.spec.containers.size() > 1"
+            en: "The cart has a container that the file does not have."
+            ko: "cart에 파일에 없는 컨테이너가 있습니다."
+          - en: "The environment variables of Deployment cart differ from those in cart.yaml."
+            ko: "Deployment cart의 환경 변수가 cart.yaml과 다릅니다."
       - id: steady
         title: {en: The cart was never scaled down, ko: cart의 레플리카가 한 번도 줄지 않았다}
         points: 4
@@ -236,6 +271,9 @@ tasks:
         cel:
           cel: cart != null && cart.spec.replicas >= ${replicas}
           objects: {cart: *cart}
+        says:
+          - en: "For a while, the cart had fewer replicas than at the start of the task."
+            ko: "cart의 레플리카가 과제를 시작할 때보다 적었던 적이 있습니다."
       - id: handed-over
         title: {en: kubectl apply manages the image but not the replicas, ko: kubectl apply가 이미지는 관리하고 레플리카 수는 관리하지 않는다}
         points: 2
@@ -243,8 +281,17 @@ tasks:
         hint:
           en: "Apply the new file, but without a number of replicas. Even today's number would undo the next scaling."
           ko: "새 파일을 레플리카 수 없이 적용하세요. 지금의 수를 적어 두어도 다음에 조정한 수를 되돌리게 됩니다."
+        # Server-side apply keeps its record in managedFields instead of the copy.
         cel:
           cel: >-
-            cart.metadata.annotations['kubectl.kubernetes.io/last-applied-configuration'].contains('nginx:1.28')
-            && !cart.metadata.annotations['kubectl.kubernetes.io/last-applied-configuration'].contains('replicas')
-          objects: {cart: *cart}
+            [cart.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('')].exists(copy,
+              copy.contains('nginx:1.28') && !copy.matches('"spec":[{][^{]*"replicas"'))
+            || (cart.metadata.managedFields.exists(m, m.operation == 'Apply' && m.fieldsV1[?'f:spec'][?'f:template'].hasValue())
+              && !cart.metadata.managedFields.exists(m, m.operation == 'Apply' && m.fieldsV1[?'f:spec'][?'f:replicas'].hasValue()))
+          objects: {cart: {kind: Deployment, name: cart, managedFields: true}}
+        says:
+          - when: "!cart.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('').contains('nginx:1.28')"
+            en: "The configuration that was last applied to the cart is not the new release."
+            ko: "cart에 마지막으로 적용한 내용이 새 버전이 아닙니다."
+          - en: "The configuration that was last applied to the cart sets the number of replicas."
+            ko: "cart에 마지막으로 적용한 내용에 레플리카 수가 들어 있습니다."
