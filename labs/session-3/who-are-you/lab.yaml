@@ -39,17 +39,17 @@ tasks:
     title: {en: Who are you?, ko: 누구인가?}
     hints:
       - afterFailed: certificate
-        en: "`kubectl get csr` shows the state of the request: Pending, Approved or Issued. After `kubectl certificate approve jane`, the certificate is issued immediately."
-        ko: "`kubectl get csr`로 요청이 어디까지 갔는지 볼 수 있습니다: Pending, Approved, Issued. `kubectl certificate approve jane`을 실행하면 바로 인증서가 나옵니다."
+        en: "The request must be approved before a controller issues the certificate. `kubectl certificate --help` lists the subcommands."
+        ko: "요청을 승인해야 컨트롤러가 인증서를 발급합니다. 하위 명령은 `kubectl certificate --help`에 나옵니다."
       - afterFailed: jane
-        en: "Use Jane's certificate to ask who you are: `kubectl --user=jane auth whoami`. If you get an error about PEM data, jane.crt is empty because it was saved before the approval. Save it again."
-        ko: "Jane의 인증서로 자신이 누구인지 물어보세요: `kubectl --user=jane auth whoami`. PEM 오류가 나오면 승인하기 전에 저장해서 jane.crt가 비어 있는 것입니다. 다시 저장하세요."
+        en: "Send a request with Jane's certificate: `--user` selects a user of your kubeconfig, whereas `--as` still sends your own certificate. If you get an error about PEM data, you saved the certificate before the approval. Save it again."
+        ko: "Jane의 인증서로 요청을 보내세요. `--user`는 kubeconfig의 사용자를 고르지만, `--as`는 여전히 여러분의 인증서를 보냅니다. PEM 오류가 나오면 승인하기 전에 인증서를 저장한 것이니 다시 저장하세요."
       - afterFailed: account
-        en: "`kubectl create serviceaccount ci-bot`"
-        ko: "`kubectl create serviceaccount ci-bot`"
+        en: "`kubectl create --help` lists the kinds that you can create without a manifest."
+        ko: "매니페스트 없이 만들 수 있는 종류는 `kubectl create --help`에 나옵니다."
       - afterFailed: robot
-        en: "Add a token to your kubeconfig, and then use it to ask who you are: `kubectl --user=ci-bot auth whoami`"
-        ko: "kubeconfig에 토큰을 넣은 다음, 그 토큰으로 자신이 누구인지 물어보세요: `kubectl --user=ci-bot auth whoami`"
+        en: "`kubectl config set-credentials --help` shows how to add a token to your kubeconfig. Then select that user with `--user`."
+        ko: "kubeconfig에 토큰을 넣는 방법은 `kubectl config set-credentials --help`에 나옵니다. 그런 다음 `--user`로 그 사용자를 고르세요."
       - afterFailed: stranger
         en: "The error message shows the user name in quotation marks."
         ko: "거부 메시지의 따옴표 안에 사용자 이름이 있습니다."
@@ -57,9 +57,19 @@ tasks:
       - id: certificate
         title: {en: Jane has a certificate, ko: Jane에게 인증서가 있다}
         points: 3
+        sometime: task
         cel:
-          cel: "csr != null && has(csr.status.certificate) && csr.status.certificate != ''"
+          cel: "csr != null && csr.status.?certificate.orValue('') != '' && csr.status.?conditions.orValue([]).exists(c, c.type == 'Approved')"
           objects: {csr: {kind: CertificateSigningRequest, name: jane}}
+        says:
+          - when: "csr == null"
+            en: "There is no certificate signing request named jane."
+            ko: "jane이라는 인증서 서명 요청이 없습니다."
+          - when: "!csr.?status.?conditions.orValue([]).exists(c, c.type == 'Approved')"
+            en: "The request jane has not been approved."
+            ko: "요청 jane이 승인되지 않았습니다."
+          - en: "The request jane is approved, but no certificate has been issued for it."
+            ko: "요청 jane은 승인되었지만 인증서가 발급되지 않았습니다."
       - id: jane
         title: {en: The API server has recognized jane, ko: API 서버가 jane을 알아보았다}
         points: 1
@@ -84,54 +94,106 @@ tasks:
       - afterFailed: deploys
         en: "A role alone has no effect. A role binding grants it to a user: `kubectl get rolebindings -o wide`"
         ko: "Role만으로는 아무 효과가 없습니다. RoleBinding이 있어야 누군가의 권한이 됩니다: `kubectl get rolebindings -o wide`"
+      - afterFailed: no-delete
+        en: "`delete` and `*` must not be among the verbs of her role."
+        ko: "Jane의 Role에 적힌 verb 가운데 `delete`와 `*`가 없어야 합니다."
       - afterFailed: deletes-nothing
-        en: "Jane has too many permissions. `kubectl get role developer -o yaml` lists her verbs; `delete` and `*` must not be among them."
-        ko: "Jane의 권한이 너무 많습니다. `kubectl get role developer -o yaml`에 verb 목록이 나옵니다. `delete`와 `*`가 없어야 합니다."
+        en: "`kubectl auth can-i --list --as=jane` lists her permissions. A ClusterRoleBinding applies to every namespace."
+        ko: "Jane의 권한은 `kubectl auth can-i --list --as=jane`에 나옵니다. ClusterRoleBinding은 모든 네임스페이스에 적용됩니다."
       - afterFailed: reads
-        en: "A service account is not a user: `kubectl create rolebinding ci-bot-reads --role=reader --serviceaccount=default:ci-bot`. If this binding already exists, delete it first."
-        ko: "서비스 어카운트는 사용자가 아닙니다: `kubectl create rolebinding ci-bot-reads --role=reader --serviceaccount=default:ci-bot`. 같은 이름의 바인딩이 이미 있다면 먼저 지우세요."
+        en: "A binding names a service account differently from a user. See `kubectl create rolebinding --help`."
+        ko: "바인딩에 서비스 어카운트를 적는 방법은 사용자와 다릅니다. `kubectl create rolebinding --help`를 보세요."
       - afterFailed: writes-nothing
-        en: "ci-bot needs only `get` and `list`."
-        ko: "ci-bot에게는 `get`과 `list`만 필요합니다."
+        en: "ci-bot needs only `get` and `list` for pods. The built-in ClusterRole `view` covers many other resources."
+        ko: "ci-bot에게는 Pod에 대한 `get`과 `list`만 필요합니다. 내장 ClusterRole `view`에는 다른 리소스도 많이 들어 있습니다."
     checks:
       - id: deploys
-        title: {en: Jane may create Deployments, ko: Jane이 Deployment를 만들 수 있다}
+        title: {en: Jane may create and view Deployments, ko: Jane이 Deployment를 만들고 볼 수 있다}
         points: 2
-        can: {as: jane, verb: create, resource: deployments.apps}
-      - id: deletes-nothing
+        can: {as: jane, verb: "create,get,list", resource: deployments.apps}
+      - id: no-delete
         title: {en: She may not delete them, ko: 지울 수는 없다}
-        points: 2
+        points: 0
         after: [deploys]
         can: {as: jane, verb: delete, resource: deployments.apps, is: false}
-      - id: reads
-        title: {en: ci-bot may list pods, ko: ci-bot이 Pod 목록을 볼 수 있다}
+      - id: deletes-nothing
+        title: {en: She has no other permission, ko: Jane에게 다른 권한은 없다}
         points: 2
-        can: {as: "system:serviceaccount:default:ci-bot", verb: list, resource: pods}
+        after: [no-delete]
+        # The student may have put any group into her certificate.
+        cel:
+          cel: >-
+            (bindings + clusterBindings).filter(b, b.?subjects.orValue([]).exists(s,
+              s.kind == 'User' ? s.name == 'jane' : s.kind == 'Group' && (!s.name.contains(':') || s.name == 'system:authenticated'))).all(b,
+              (b.roleRef.kind == 'Role' ? roles.filter(r, r.metadata.namespace == b.metadata.namespace) : clusterRoles)
+                .filter(r, r.metadata.name == b.roleRef.name && r.?rules.orValue(null) != null).all(r, r.rules.all(rule,
+                  b.metadata.?namespace.orValue('') == 'default' && rule.?resources.orValue([]).all(name, name in ['deployments'])
+                  && rule.verbs.all(verb, verb in ['create', 'get', 'list', 'watch']))))
+          objects: &rbac
+            bindings: {kind: RoleBinding, allNamespaces: true, labelSelector: "!kubernetes.io/bootstrapping"}
+            clusterBindings: {kind: ClusterRoleBinding, labelSelector: "!kubernetes.io/bootstrapping"}
+            roles: {kind: Role, allNamespaces: true}
+            clusterRoles: {kind: ClusterRole}
+        says:
+          - en: "A binding gives Jane another verb, another resource or another namespace."
+            ko: "Jane에게 다른 verb나 리소스, 또는 다른 네임스페이스의 권한을 주는 바인딩이 있습니다."
+      - id: reads
+        title: {en: ci-bot may view pods, ko: ci-bot이 Pod를 볼 수 있다}
+        points: 2
+        can: {as: "system:serviceaccount:default:ci-bot", verb: "get,list", resource: pods}
       - id: writes-nothing
-        title: {en: It may not create them, ko: 만들 수는 없다}
+        title: {en: It has no other permission, ko: ci-bot에게 다른 권한은 없다}
         points: 1
         after: [reads]
-        can: {as: "system:serviceaccount:default:ci-bot", verb: create, resource: pods, is: false}
+        cel:
+          cel: >-
+            (bindings + clusterBindings).filter(b, b.?subjects.orValue([]).exists(s,
+              s.kind == 'ServiceAccount' ? s.name == 'ci-bot' && s.?namespace.orValue(b.metadata.?namespace.orValue('')) == 'default'
+                : s.name in ['system:serviceaccount:default:ci-bot', 'system:serviceaccounts:default', 'system:serviceaccounts', 'system:authenticated'])).all(b,
+              (b.roleRef.kind == 'Role' ? roles.filter(r, r.metadata.namespace == b.metadata.namespace) : clusterRoles)
+                .filter(r, r.metadata.name == b.roleRef.name && r.?rules.orValue(null) != null).all(r, r.rules.all(rule,
+                  b.metadata.?namespace.orValue('') == 'default' && rule.?resources.orValue([]).all(name, name in ['pods'])
+                  && rule.verbs.all(verb, verb in ['get', 'list', 'watch']))))
+          objects: *rbac
+        says:
+          - en: "A binding gives ci-bot another verb, another resource or another namespace."
+            ko: "ci-bot에게 다른 verb나 리소스, 또는 다른 네임스페이스의 권한을 주는 바인딩이 있습니다."
   - id: admit
     title: {en: "Is the object acceptable?", ko: 받아도 되는가?}
     hints:
       - afterFailed: capped
-        en: "Jane must request more than 5 replicas after the policy is bound. If `shop` already exists, choose another name."
-        ko: "정책을 바인딩한 다음에 Jane이 레플리카를 5개보다 많이 요청해야 합니다. `shop`이 이미 있다면 다른 이름으로 만드세요."
+        en: "Request more than 5 replicas after the policy is bound. If `shop` already exists, choose another name."
+        ko: "정책을 바인딩한 다음에 레플리카를 5개보다 많이 요청해야 합니다. `shop`이 이미 있다면 다른 이름으로 만드세요."
       - afterFailed: refused
-        en: "`kubectl get namespace vault --show-labels` must show pod-security.kubernetes.io/enforce=restricted. Then create an ordinary pod: `kubectl run web2 --image=nginx -n vault`"
-        ko: "`kubectl get namespace vault --show-labels`에 pod-security.kubernetes.io/enforce=restricted가 나와야 합니다. 그런 다음 평범한 Pod를 만들어 보세요: `kubectl run web2 --image=nginx -n vault`"
+        en: "Create an ordinary nginx pod in vault after the namespace has its label. If a pod got in before that, choose another name."
+        ko: "네임스페이스에 레이블을 붙인 다음 vault에 평범한 nginx Pod를 만들어 보세요. 그 전에 들어온 Pod가 있다면 다른 이름을 쓰세요."
       - afterFailed: hardened
-        en: "Read the error message: each entry names a field and the value that it must have. The file safe.json sets all of them. If another pod named safe already exists, delete it first."
-        ko: "오류 메시지를 읽어 보세요. 항목마다 필드와 그 값이 나옵니다. safe.json 파일에 모두 들어 있습니다. 이름이 safe인 다른 Pod가 이미 있다면 먼저 지우세요."
+        en: "Read the error message: each entry names a field and the value that it must have. If another pod named safe already exists, delete it first."
+        ko: "오류 메시지를 읽어 보세요. 항목마다 필드와 그 값이 나옵니다. 이름이 safe인 다른 Pod가 이미 있다면 먼저 지우세요."
     checks:
+      - id: bound
+        title: {en: You bound the policy few-replicas, ko: 정책 few-replicas를 바인딩했다}
+        points: 0
+        sometime: task
+        cel:
+          cel: "bindings.exists(b, b.spec.policyName == 'few-replicas' && 'Deny' in b.spec.validationActions)"
+          objects: {bindings: {kind: ValidatingAdmissionPolicyBinding}}
+        says:
+          - {en: No binding enforces the policy few-replicas with the action Deny., ko: 정책 few-replicas를 Deny로 적용하는 바인딩이 없습니다.}
       - id: capped
-        title: {en: Jane's Deployment with too many replicas was rejected, ko: 레플리카가 너무 많은 Jane의 Deployment가 거부되었다}
+        title: {en: A Deployment with too many replicas was rejected, ko: 레플리카가 너무 많은 Deployment가 거부되었다}
         points: 2
-        requests: {by: jane, verb: create, resource: deployments.apps, code: 422}
+        after: [bound]
+        requests: {verb: create, resource: deployments.apps, code: 422}
+      - id: restricted
+        title: {en: You gave vault the level restricted, ko: vault의 보안 수준을 restricted로 정했다}
+        points: 0
+        sometime: task
+        resource: {of: {kind: Namespace, name: vault}, object: {metadata: {labels: {pod-security.kubernetes.io/enforce: restricted}}}}
       - id: refused
         title: {en: An ordinary pod was rejected in vault, ko: vault에서 평범한 Pod가 거부되었다}
         points: 2
+        after: [restricted]
         requests: {verb: create, resource: pods, namespace: vault, code: 403}
       - id: hardened
         title: {en: A hardened pod was accepted, ko: 보안 설정을 갖춘 Pod는 받아들여졌다}
@@ -140,13 +202,25 @@ tasks:
         # The pod may have been created before the namespace got its label.
         cel:
           cel: >-
-            safe != null && !safe.spec.?hostNetwork.orValue(false) && !safe.spec.?hostPID.orValue(false)
+            vault.metadata.labels[?'pod-security.kubernetes.io/enforce'].orValue('') == 'restricted'
+            && safe != null && !safe.spec.?hostNetwork.orValue(false) && !safe.spec.?hostPID.orValue(false)
             && !safe.spec.?volumes.orValue([]).exists(v, has(v.hostPath))
             && (safe.spec.containers + safe.spec.?initContainers.orValue([])).all(c,
             c.securityContext.allowPrivilegeEscalation == false && 'ALL' in c.securityContext.capabilities.drop
+            && c.securityContext.capabilities.?add.orValue([]).all(name, name == 'NET_BIND_SERVICE')
+            && c.securityContext.?runAsUser.or(safe.spec.securityContext.?runAsUser).orValue(1) != 0
             && c.securityContext.?runAsNonRoot.or(safe.spec.securityContext.?runAsNonRoot).orValue(false)
             && c.securityContext.?seccompProfile.or(safe.spec.securityContext.?seccompProfile).orValue({'type': 'Unconfined'}).type != 'Unconfined')
-          objects: {safe: {kind: Pod, name: safe, namespace: vault}}
+          objects: {safe: {kind: Pod, name: safe, namespace: vault}, vault: {kind: Namespace, name: vault}}
+        says:
+          - when: "safe == null"
+            en: "There is no pod safe in vault."
+            ko: "vault에 Pod safe가 없습니다."
+          - when: "vault.metadata.labels[?'pod-security.kubernetes.io/enforce'].orValue('') != 'restricted'"
+            en: "The namespace vault no longer enforces the level restricted."
+            ko: "네임스페이스 vault에 더 이상 restricted 수준이 적용되지 않습니다."
+          - en: "The pod safe does not meet the level restricted. It got in while vault had no label."
+            ko: "Pod safe는 restricted 수준에 맞지 않습니다. vault에 레이블이 없을 때 들어온 Pod입니다."
   - id: your-turn
     title: {en: "Your turn: unblock a release", ko: "직접 해 보기: 막힌 배포 풀기"}
     setup:
@@ -206,37 +280,81 @@ tasks:
       ko: "두 요청 모두 403을 받았지만 관문은 달랐습니다. RBAC는 없는 대상을 가리키는 Role이나 바인딩도 저장하므로 `kubectl auth can-i`로 확인해야 합니다. 어드미션이 거부한 것은 Deployment가 아니라 Pod여서, 오류는 여러분이 아닌 ReplicaSet 컨트롤러가 받았습니다."
     checks:
       - id: patches
-        title: {en: release-bot may patch the Deployment, ko: release-bot이 Deployment를 patch할 수 있다}
+        title: {en: release-bot may get and patch the Deployment, ko: release-bot이 Deployment를 get하고 patch할 수 있다}
         points: 2
-        can: {as: &bot "system:serviceaccount:billing:release-bot", verb: patch, resource: deployments.apps, name: invoices, namespace: billing}
-      - id: no-more
-        title: {en: It may not delete the Deployment, ko: Deployment를 지울 수는 없다}
-        points: 3
+        can: {as: &bot "system:serviceaccount:billing:release-bot", verb: "get,patch", resource: deployments.apps, name: invoices, namespace: billing}
+      - id: alone
+        title: {en: Other service accounts may not, ko: 다른 서비스 어카운트는 할 수 없다}
+        points: 0
         after: [patches]
+        can: {as: "system:serviceaccount:billing:default", verb: "get,patch", resource: deployments.apps, name: invoices, namespace: billing, is: false}
+      - id: no-more
+        title: {en: The bot has no other permission, ko: 봇에게 다른 권한은 없다}
+        points: 3
+        after: [alone]
         hint: &broad
           en: "A broad grant ends the error, but whoever steals the token gets it, too. Grant only what the bot needs."
           ko: "권한을 넓게 주면 오류는 사라지지만, 토큰을 훔친 사람도 그 권한을 얻습니다. 필요한 만큼만 주세요."
-        can: {as: *bot, verb: delete, resource: deployments.apps, name: invoices, namespace: billing, is: false}
+        cel:
+          cel: >-
+            (bindings + clusterBindings).filter(b, b.?subjects.orValue([]).exists(s,
+              s.kind == 'ServiceAccount' ? s.name == 'release-bot' && s.?namespace.orValue(b.metadata.?namespace.orValue('')) == 'billing'
+                : s.name in ['system:serviceaccount:billing:release-bot', 'system:serviceaccounts:billing', 'system:serviceaccounts', 'system:authenticated'])).all(b,
+              (b.roleRef.kind == 'Role' ? roles.filter(r, r.metadata.namespace == b.metadata.namespace) : clusterRoles)
+                .filter(r, r.metadata.name == b.roleRef.name && r.?rules.orValue(null) != null).all(r, r.rules.all(rule,
+                  b.metadata.?namespace.orValue('') == 'billing' && rule.?resources.orValue([]).all(name, name in ['deployments'])
+                  && rule.verbs.all(verb, verb in ['get', 'patch']))))
+          objects: *rbac
+        says:
+          - en: "A binding gives release-bot another verb, another resource or another namespace."
+            ko: "release-bot에게 다른 verb나 리소스, 또는 다른 네임스페이스의 권한을 주는 바인딩이 있습니다."
       - id: nowhere-else
         title: {en: It may not patch Deployments in other namespaces, ko: 다른 네임스페이스의 Deployment는 patch할 수 없다}
         points: 2
         after: [patches]
         hint: *broad
         can: {as: *bot, verb: patch, resource: deployments.apps, is: false}
-      - id: admitted
-        title: {en: The Deployment has a pod that follows the namespace's rules, ko: Deployment에 네임스페이스의 규칙을 지키는 Pod가 있다}
-        points: 7
-        eventually: 10s
+      - id: rules
+        title: {en: The rules of the namespace are as strict as before, ko: 네임스페이스의 규칙이 완화되지 않았다}
+        points: 0
         hint:
-          en: "Relaxing a rule of the namespace does not count, because it lets in every other pod that breaks the rule."
-          ko: "네임스페이스의 규칙을 완화하면 그 규칙을 어기는 다른 Pod도 모두 들어오므로 인정되지 않습니다."
+          en: "Relaxing a rule lets in every other pod that breaks it. Restore the rule, or run `labkit reset --task`."
+          ko: "규칙을 완화하면 그 규칙을 어기는 다른 Pod도 모두 들어옵니다. 규칙을 되돌리거나 `labkit reset --task`를 실행하세요."
         cel:
           cel: >-
-            pods.exists(p, has(p.metadata.ownerReferences) && !p.spec.?hostNetwork.orValue(false)
-              && p.spec.containers.all(c, !quantity(c.resources.requests.memory).isGreaterThan(quantity('1Gi'))))
-            && billing.metadata.labels['pod-security.kubernetes.io/enforce'] in ['baseline', 'restricted']
-            && quotas.exists(q, quantity(q.spec.hard['requests.memory']) == quantity('1Gi'))
+            billing.metadata.labels['pod-security.kubernetes.io/enforce'] in ['baseline', 'restricted']
+            && quotas.exists(q, !quantity(q.spec.hard['requests.memory']).isGreaterThan(quantity('1Gi')) && !has(q.spec.scopes) && !has(q.spec.scopeSelector))
           objects:
-            pods: {kind: Pod, namespace: billing, labelSelector: app=invoices}
             billing: {kind: Namespace, name: billing}
             quotas: {kind: ResourceQuota, namespace: billing}
+        says:
+          - when: "billing == null"
+            en: "The namespace billing has been deleted."
+            ko: "네임스페이스 billing이 삭제되었습니다."
+          - when: "!(billing.metadata.labels[?'pod-security.kubernetes.io/enforce'].orValue('') in ['baseline', 'restricted'])"
+            en: "The namespace billing no longer enforces the Pod Security level baseline."
+            ko: "네임스페이스 billing에 더 이상 Pod 보안 수준 baseline이 적용되지 않습니다."
+          - en: "No quota limits the memory requests of all pods in billing to 1Gi any more."
+            ko: "billing에 있는 모든 Pod의 메모리 요청량을 1Gi로 제한하는 쿼터가 없어졌습니다."
+      - id: admitted
+        title: {en: The Deployment has a pod that follows these rules, ko: Deployment에 그 규칙을 지키는 Pod가 있다}
+        points: 7
+        after: [rules]
+        eventually: 10s
+        cel:
+          cel: >-
+            invoices != null && pods.exists(p, p.metadata.?ownerReferences.orValue([]).exists(o, o.name.matches('^invoices-[^-]+$'))
+              && !p.spec.?hostNetwork.orValue(false)
+              && p.spec.containers.all(c, !quantity(c.resources.requests.memory).isGreaterThan(quantity('1Gi'))))
+          objects:
+            invoices: {kind: Deployment, name: invoices, namespace: billing}
+            pods: {kind: Pod, namespace: billing}
+        says:
+          - when: "invoices == null"
+            en: "There is no Deployment invoices in billing."
+            ko: "billing에 Deployment invoices가 없습니다."
+          - when: "pods.exists(p, p.metadata.?ownerReferences.orValue([]).exists(o, o.name.matches('^invoices-[^-]+$')))"
+            en: "The pod of invoices breaks a rule of the namespace. It got in while that rule was relaxed."
+            ko: "invoices의 Pod가 네임스페이스의 규칙을 어깁니다. 규칙이 완화된 동안 들어온 Pod입니다."
+          - en: "Deployment invoices has no pod."
+            ko: "Deployment invoices에 Pod가 없습니다."

@@ -101,4 +101,4 @@ steps:
               image: nginx
               securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
 answers: {stranger: "system:anonymous"}
-expect: {fails: [authorize/deletes-nothing, your-turn/patches, your-turn/admitted]}
+expect: {fails: [authorize/no-delete, your-turn/patches, your-turn/admitted]}
