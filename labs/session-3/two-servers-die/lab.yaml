@@ -25,55 +25,63 @@ tasks:
     title: {en: Place an order with one API server, ko: API 서버 한 대로 주문받기}
     hints:
       - afterFailed: ordered
-        en: "`kubectl get endpointslices kubernetes` lists the running API servers. A dead one disappears after 15 seconds."
-        ko: "`kubectl get endpointslices kubernetes`에 살아 있는 API 서버가 나옵니다. 죽은 서버는 15초 뒤에 사라집니다."
+        en: "The order must come in while two servers are dead. If margherita is older, delete it and order it again."
+        ko: "주문은 서버 두 대가 죽어 있는 동안 들어와야 합니다. margherita를 그 전에 만들었다면 지우고 다시 주문하세요."
       - afterFailed: ordered
-        en: "Kill two of them, for example with `labkit fault kill apiServer/0`. Then run `labkit clock +20s` and `kubectl create configmap margherita`."
-        ko: "`labkit fault kill apiServer/0`처럼 두 대를 죽이세요. 그런 다음 `labkit clock +20s`와 `kubectl create configmap margherita`를 실행하세요."
+        en: "`labkit fault --help` shows how to kill a component."
+        ko: "컴포넌트를 죽이는 방법은 `labkit fault --help`에 나옵니다."
     checks:
       - id: ordered
-        title: {en: "Only one API server is left, and an order exists", ko: API 서버가 한 대만 남았고 주문이 있다}
+        title: {en: You ordered the margherita with only one API server, ko: API 서버가 한 대뿐일 때 margherita를 주문했다}
         points: 5
-        eventually: 20s
-        cel:
-          cel: "servers.endpoints.size() == 1 && orders.size() > 0"
-          objects:
-            servers: {kind: EndpointSlice, name: kubernetes}
-            orders: {kind: ConfigMap}
+        changed: {of: {kind: ConfigMap, name: margherita, namespace: default}, how: created, while: {down: apiServer, atLeast: 2}}
   - id: continue
     title: {en: Bring the screen back, ko: 화면 다시 켜기}
     hints:
+      - afterFailed: funghi
+        en: "The funghi is the last order that the screen sees. Place it before you kill the screen's server."
+        ko: "funghi는 화면이 마지막으로 보는 주문입니다. 화면이 연결된 서버를 죽이기 전에 주문하세요."
+      - afterFailed: salami
+        en: "The screen is connected to `apiServer/2`, so that server must be down when you order the salami. If you ordered it earlier, delete it and order it again."
+        ko: "화면은 `apiServer/2`에 연결되어 있으므로, 이 서버가 죽은 상태에서 salami를 주문해야 합니다. 그 전에 주문했다면 지우고 다시 주문하세요."
       - afterFailed: dark
-        en: "The screen is connected to `apiServer/2`. That server must be down when the salami is ordered and the margherita is cancelled."
-        ko: "화면은 `apiServer/2`에 연결되어 있습니다. 이 서버가 죽은 상태에서 salami 주문이 들어오고 margherita 주문이 취소되어야 합니다."
-      - afterFailed: dark
-        en: "Run `labkit fault start apiServer/0`, and then `labkit fault kill apiServer/2`. Then run `kubectl create configmap salami` and `kubectl delete configmap margherita`. After 20 seconds, the dead server is no longer listed."
-        ko: "`labkit fault start apiServer/0` 다음에 `labkit fault kill apiServer/2`를 실행하세요. 그리고 `kubectl create configmap salami`와 `kubectl delete configmap margherita`를 실행하면 됩니다. 죽은 서버는 20초쯤 뒤에 목록에서 빠집니다."
+        en: "Cancel the margherita while `apiServer/2` is down. If it is already gone, order it again first."
+        ko: "`apiServer/2`가 죽은 상태에서 margherita를 취소하세요. 이미 없다면 먼저 다시 주문하세요."
       - afterFailed: margherita
-        en: "The watch must start at the version of the funghi order. Without a version, it shows only the current orders, which do not include a cancelled one. If the watch prints ERROR, order and cancel the margherita once more, and watch from the version of this new order."
-        ko: "funghi의 버전부터 watch해야 합니다. 버전을 주지 않으면 지금 있는 주문만 나오는데, 취소된 주문은 거기에 없습니다. watch에 ERROR가 나오면 margherita를 한 번 더 주문했다가 취소하고, 그 새 주문의 버전부터 watch하세요."
+        en: "The watch must start at the version of the funghi order. Without a version, it shows only the current orders, which do not include a cancelled one."
+        ko: "funghi의 버전부터 watch해야 합니다. 버전을 주지 않으면 지금 있는 주문만 나오는데, 취소된 주문은 거기에 없습니다."
       - afterFailed: margherita
         en: "Each change has a type and a name. Which type comes before margherita?"
         ko: "변경마다 type과 name이 있습니다. margherita 앞에 있는 type은 무엇인가요?"
       - afterFailed: margherita
-        en: "If you got an ERROR, this API server started after that version and does not know the earlier changes. Run `kubectl create configmap margherita`, save its resourceVersion in the `version` file, delete the ConfigMap, and watch again."
-        ko: "ERROR가 나왔나요? API 서버가 그 버전 뒤에 시작해서 이전 변경을 모르는 것입니다. `kubectl create configmap margherita`를 실행하고 그 resourceVersion을 version에 저장한 다음, margherita를 지우고 다시 watch하세요."
+        en: "If you got an ERROR, this API server started after that version and does not know the earlier changes. Order the margherita once more, save its resourceVersion in the `version` file, cancel it, and watch again."
+        ko: "ERROR가 나왔나요? API 서버가 그 버전 뒤에 시작해서 이전 변경을 모르는 것입니다. margherita를 한 번 더 주문해 그 resourceVersion을 `version` 파일에 저장한 다음, 취소하고 다시 watch하세요."
     checks:
+      - id: funghi
+        title: {en: You ordered the funghi, ko: funghi를 주문했다}
+        points: 0
+        sometime: task
+        resource: {of: {kind: ConfigMap, name: funghi}}
+      - id: salami
+        title: {en: You ordered the salami while the screen was dark, ko: 화면이 꺼진 동안 salami를 주문했다}
+        points: 0
+        changed: {of: {kind: ConfigMap, name: salami, namespace: default}, how: created, while: {down: apiServer/2}}
+        says:
+          - en: "No ConfigMap salami has been created while apiServer/2 was down."
+            ko: "apiServer/2가 죽어 있는 동안 ConfigMap salami를 만든 적이 없습니다."
       - id: dark
-        title: {en: "The screen's API server is dead, and the orders have changed", ko: 화면이 연결된 API 서버가 죽었고 주문이 바뀌었다}
+        title: {en: You cancelled the margherita while the screen was dark, ko: 화면이 꺼진 동안 margherita를 취소했다}
         points: 3
-        eventually: 20s
-        cel:
-          cel: "!servers.endpoints.exists(e, e.addresses[0] == '10.0.0.3') && salami != null && margherita == null"
-          objects:
-            servers: {kind: EndpointSlice, name: kubernetes}
-            salami: {kind: ConfigMap, name: salami}
-            margherita: {kind: ConfigMap, name: margherita}
+        after: [funghi, salami]
+        changed: {of: {kind: ConfigMap, name: margherita, namespace: default}, how: deleted, while: {down: apiServer/2}}
+        says:
+          - en: "No ConfigMap margherita has been deleted while apiServer/2 was down."
+            ko: "apiServer/2가 죽어 있는 동안 ConfigMap margherita를 지운 적이 없습니다."
       - id: margherita
         title: {en: You know which event the kitchen receives for the margherita, ko: 주방이 받은 margherita의 변경을 맞혔다}
         points: 4
         after: [dark]
-        answer: {id: margherita, oneOf: "['DELETED', 'DELETE', '삭제']"}
+        answer: {id: margherita, oneOf: [DELETED, DELETE, '"type":"DELETED"', 삭제], tries: 2}
   - id: your-turn
     title: {en: "Your turn: catch up after an upgrade", ko: "직접 해 보기: 업그레이드 뒤에 따라잡기"}
     setup:
@@ -136,11 +144,11 @@ tasks:
       - id: cancelled
         title: {en: You found the order that no longer exists, ko: 없어진 주문을 찾았다}
         points: 3
-        answer: {id: cancelled, oneOf: "['order-${cancelled}', '${cancelled}']"}
+        answer: {id: cancelled, oneOf: "['order-${cancelled}', '${cancelled}']", tries: 3}
       - id: changed
         title: {en: You found the order that has changed, ko: 내용이 바뀐 주문을 찾았다}
         points: 5
         hint:
           en: "New orders do not count, nor do changes that the screen has already seen."
           ko: "새 주문과 화면이 이미 본 변경은 해당하지 않습니다."
-        answer: {id: changed, oneOf: "['order-${changed}', '${changed}']"}
+        answer: {id: changed, oneOf: "['order-${changed}', '${changed}']", tries: 2}

@@ -8,6 +8,7 @@ steps:
   - fault: {id: second, kill: apiServer/1}
   - create: {manifest: {apiVersion: v1, kind: ConfigMap, metadata: {name: margherita}}}
   - {task: continue, start: apiServer/0}
+  - create: {manifest: {apiVersion: v1, kind: ConfigMap, metadata: {name: funghi}}}
   - fault: {id: third, kill: apiServer/2}
   - create: {manifest: {apiVersion: v1, kind: ConfigMap, metadata: {name: salami}}}
   - delete: {kind: ConfigMap, name: margherita}

@@ -8,7 +8,8 @@ steps:
   - fault: {id: second, kill: apiServer/1}
   - create: {manifest: {apiVersion: v1, kind: ConfigMap, metadata: {name: margherita}}}
   - {task: continue, start: apiServer/0}
+  - create: {manifest: {apiVersion: v1, kind: ConfigMap, metadata: {name: funghi}}}
   - create: {manifest: {apiVersion: v1, kind: ConfigMap, metadata: {name: salami}}}
   - delete: {kind: ConfigMap, name: margherita}
 answers: {margherita: DELETED}
-expect: {fails: [continue/dark, your-turn/cancelled, your-turn/changed]}
+expect: {fails: [continue/salami, your-turn/cancelled, your-turn/changed]}
