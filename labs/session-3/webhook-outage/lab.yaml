@@ -85,32 +85,35 @@ tasks:
     title: {en: Let guests in, ko: 손님 들여보내기}
     hints:
       - afterFailed: stamped
-        en: "Each guest is a pod: `kubectl run ann --image=nginx`. If the message says \"failed calling webhook\", you sent the doorman outside too early. Run `labkit reset` to start over."
-        ko: "손님 한 명이 Pod 하나입니다: `kubectl run ann --image=nginx`. failed calling webhook이라고 나오나요? 문지기를 너무 일찍 내보냈기 때문입니다. labkit reset으로 새로 시작하세요."
-      - afterFailed: stamped
-        en: "A guest gets a stamp only while the doorman is running: kubectl get pods -n club"
-        ko: "손님은 문지기가 실행 중일 때만 도장을 받습니다: kubectl get pods -n club"
+        en: "`kubectl run` creates a pod. If it says \"failed calling webhook\", you sent the doorman outside too early. Run `labkit reset --task` to start over."
+        ko: "Pod는 `kubectl run`으로 만듭니다. failed calling webhook이라고 나오면 문지기를 너무 일찍 내보낸 것입니다. `labkit reset --task`로 다시 시작하세요."
     checks:
       - id: stamped
         title: {en: A guest is inside and has the stamp, ko: 도장을 받은 손님이 안에 있다}
         points: 3
         eventually: 10s
-        count: {of: {kind: Pod, labelSelector: added-label=yes}, atLeast: 1}
+        # A client owns the labels that it sends. Nobody owns a label that a webhook adds.
+        cel:
+          cel: &stamped guests.exists(g, !g.metadata.managedFields.exists(m, m.fieldsV1[?'f:metadata'][?'f:labels'][?'f:added-label'].hasValue()))
+          objects: {guests: {kind: Pod, labelSelector: added-label=yes, managedFields: true}}
+        says:
+          - when: "guests.size() > 0"
+            en: "You added the label added-label=yes yourself. The stamp must come from the doorman."
+            ko: "added-label=yes 레이블을 직접 붙였습니다. 도장은 문지기가 찍어야 합니다."
+          - en: "No pod in the namespace default has the stamp."
+            ko: "네임스페이스 default에 도장을 받은 Pod가 없습니다."
   - id: outage
     title: {en: Find the cause of the outage, ko: 막고 있는 설정 찾기}
     hints:
       - afterFailed: locked-out
-        en: "Delete the doorman's pod and give the cluster time to replace it: run `kubectl delete pods --all -n club`, and then `labkit clock +1m`. If he came back immediately, the webhook no longer applies to the club namespace. Run `labkit reset` to start over."
-        ko: "문지기의 Pod를 지우고, 클러스터가 대신할 Pod를 만들 시간을 주세요: kubectl delete pods --all -n club 다음에 `labkit clock +1m`. 문지기가 바로 돌아왔나요? 그렇다면 웹훅이 더 이상 club 네임스페이스를 확인하지 않는 것입니다. labkit reset으로 새로 시작하세요."
-      - afterFailed: locked-out
-        en: "The ReplicaSet reports each failed attempt: kubectl get events -n club --field-selector reason=FailedCreate"
-        ko: "ReplicaSet은 실패한 시도를 이벤트로 남깁니다: kubectl get events -n club --field-selector reason=FailedCreate"
+        en: "Delete the doorman's pod in the namespace club, and give the cluster time to replace it. If he came back, the webhook no longer applies to club. Undo that change, or run `labkit reset --task`."
+        ko: "네임스페이스 club에 있는 문지기의 Pod를 지우고, 클러스터가 새 Pod를 만들 시간을 주세요. 문지기가 돌아왔다면 웹훅이 더 이상 club에 적용되지 않는 것입니다. 그 변경을 되돌리거나 `labkit reset --task`를 실행하세요."
       - afterFailed: configuration
-        en: "The message says: failed calling webhook \"hand.club.example\". Which configuration contains this webhook?"
-        ko: "메시지에 failed calling webhook \"hand.club.example\"이라고 나옵니다. 이 웹훅은 어느 설정에 들어 있나요?"
+        en: "The FailedCreate event names a webhook. Which configuration contains this webhook?"
+        ko: "FailedCreate 이벤트에 웹훅의 이름이 나옵니다. 이 웹훅은 어느 설정에 들어 있나요?"
       - afterFailed: configuration
-        en: "The last command of the task prints a table. The answer is the first word in the row that contains hand.club.example."
-        ko: "이 과제의 마지막 명령이 표를 출력합니다. hand.club.example이 있는 줄의 첫 단어가 답입니다."
+        en: "The last command of the task prints a table. The answer is the first word in the row of that webhook."
+        ko: "이 과제의 마지막 명령이 표를 출력합니다. 그 웹훅이 있는 줄의 첫 단어가 답입니다."
     checks:
       - id: locked-out
         title: {en: The doorman cannot get back in, ko: 문지기가 다시 들어오지 못한다}
@@ -121,55 +124,76 @@ tasks:
         title: {en: You know which configuration keeps him out, ko: 어느 설정이 문지기를 막는지 안다}
         points: 3
         after: [locked-out]
-        answer: {id: configuration, equals: "'stamps'"}
+        answer: {id: configuration, oneOf: [stamps, MutatingWebhookConfiguration stamps], tries: 1}
   - id: recover
     title: {en: Let the doorman in, ko: 문지기 들여보내기}
     hints:
       - afterFailed: tested
-        en: "The doorman must be running before you can kick him out again. Check with `kubectl get pods -n club`. If he is not, change the stamps configuration first."
-        ko: "문지기를 다시 내보내려면 먼저 자리에 있어야 합니다: kubectl get pods -n club. 자리에 없다면 설정 stamps부터 고치세요."
+        en: "The doorman must be back before you can send him out again. Exclude club from the webhook that keeps him out, and restart his Deployment."
+        ko: "문지기를 다시 내보내려면 먼저 돌아와 있어야 합니다. 문지기를 막는 웹훅에서 club을 제외하고 Deployment를 재시작하세요."
       - afterFailed: tested
-        en: "After you apply the patch from the instructions, `kubectl rollout restart deployment doorman -n club` brings him back. Then delete his pod once more: kubectl delete pods --all -n club"
-        ko: "본문의 patch 명령을 실행한 다음 kubectl rollout restart deployment doorman -n club을 실행하면 문지기가 돌아옵니다. 그런 다음 Pod를 한 번 더 지우세요: kubectl delete pods --all -n club"
+        en: "A `namespaceSelector` is a label selector. Its `matchExpressions` can use the operator `NotIn`."
+        ko: "`namespaceSelector`는 레이블 셀렉터입니다. `matchExpressions`에 `NotIn` 연산자를 쓸 수 있습니다."
+      - afterFailed: guest
+        en: "Only new pods get a stamp, and only while the doorman is running. If you deleted a configuration, restore your copy or run `labkit reset --task`."
+        ko: "도장은 문지기가 실행 중일 때 새로 만든 Pod만 받습니다. 설정을 지웠다면 저장해 둔 것을 되돌리거나 `labkit reset --task`를 실행하세요."
       - afterFailed: back
-        en: "Two things are required: the doorman must have a pod, and a guest must have come in after him. `kubectl get pods -A --show-labels` shows both. Only new pods get a stamp, and only if the stamps configuration exists, so try `kubectl run dan --image=nginx`. If you deleted stamps, restore your copy or run `labkit reset`."
-        ko: "두 가지가 필요합니다. 문지기의 Pod가 있어야 하고, 그 뒤에 들어온 손님이 있어야 합니다. kubectl get pods -A --show-labels에 둘 다 나옵니다. 도장은 설정 stamps가 있을 때 새로 만든 Pod만 받습니다: `kubectl run dan --image=nginx`. stamps를 지웠다면 저장해 둔 설정을 되돌리거나 labkit reset을 실행하세요."
-      - afterFailed: back
-        en: "Without the stamps configuration, nobody gets a stamp, and the doorman comes back only because no webhook is called. Restore your copy or run `labkit reset`. Then exclude the club namespace, and kick him out again."
-        ko: "설정 stamps가 없으면 아무도 도장을 받지 못하고, 문지기도 아무에게도 묻지 않아서 돌아올 뿐입니다. 저장해 둔 설정을 되돌리거나 labkit reset을 실행하세요. 그런 다음 club 네임스페이스를 제외하고 문지기를 다시 내보내세요."
-      - afterFailed: back
-        en: "With `failurePolicy: Ignore`, guests get in without a stamp while the doorman is away. Keep `Fail`, and exclude the club namespace instead."
-        ko: "`failurePolicy: Ignore`로 두면 문지기가 없는 동안 손님이 도장 없이 들어옵니다. `Fail`을 유지하고 club 네임스페이스를 제외하세요."
+        en: "The webhook must skip the namespace club, but apply to every guest elsewhere. Keep `failurePolicy: Fail`: with `Ignore`, guests get in without a stamp while the doorman is away."
+        ko: "웹훅은 네임스페이스 club은 건너뛰되 다른 곳의 손님에게는 모두 적용되어야 합니다. `failurePolicy: Fail`은 유지하세요. `Ignore`로 두면 문지기가 없는 동안 손님이 도장 없이 들어옵니다."
       - afterFailed: rules
-        en: "The house-rules configuration has nothing to do with the outage. Without it, ben gets in. Run `labkit reset` to start over."
-        ko: "설정 house-rules는 이 장애와 관계가 없습니다. 이 설정이 없으면 ben이 들어옵니다. labkit reset으로 새로 시작하세요."
+        en: "The house-rules configuration has nothing to do with the outage. Restore it, or run `labkit reset --task`."
+        ko: "설정 house-rules는 이 장애와 관계가 없습니다. 원래대로 되돌리거나 `labkit reset --task`를 실행하세요."
     checks:
       - id: tested
         title: {en: You sent the doorman out once more, ko: 문지기를 한 번 더 내보냈다}
         points: 1
-        requests: {verb: delete, resource: pods, namespace: club, code: 200}
-      - id: back
-        title: {en: "He came back on his own, and new guests get their stamp", ko: "문지기가 스스로 돌아왔고, 새 손님이 도장을 받는다"}
-        points: 5
+        changed: {of: {kind: Pod, namespace: club, labelSelector: app=doorman}, how: deleted, through: api}
+      - id: guest
+        title: {en: A new guest got the stamp, ko: 새 손님이 도장을 받았다}
+        points: 0
         after: [tested]
-        eventually: 30s
-        cel:
-          cel: >-
-            stamps != null && stamps.webhooks.all(w, w.failurePolicy == 'Fail')
-            && doormen.exists(d, !has(d.metadata.deletionTimestamp) && has(d.status.conditions) && d.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')
-            && timestamp(stamps.metadata.creationTimestamp) <= timestamp(d.metadata.creationTimestamp)
-            && guests.exists(g, timestamp(g.metadata.creationTimestamp) > timestamp(d.metadata.creationTimestamp)))
-          objects:
-            doormen: {kind: Pod, namespace: club, labelSelector: app=doorman}
-            guests: {kind: Pod, labelSelector: added-label=yes}
-            stamps: {kind: MutatingWebhookConfiguration, name: stamps}
+        changed: {of: {kind: Pod, namespace: default, labelSelector: added-label=yes}, how: created}
+      - id: back
+        title: {en: "He comes back on his own, and no guest gets in without a stamp", ko: "문지기가 스스로 돌아오고, 도장 없이 들어오는 손님이 없다"}
+        points: 5
+        after: [guest]
+        trial:
+          does:
+            en: We sent the doorman out, tried to let guests into default and into a new namespace, and called him back.
+            ko: 문지기를 내보내고 default와 새 네임스페이스에 손님을 들여보내 본 뒤, 문지기를 다시 불렀습니다.
+          mayFail: true
+          steps:
+            - kubectl: create namespace terrace
+            - &away {scale: {kind: Deployment, namespace: club, name: doorman, replicas: 0}}
+            - wait: 5s
+            - kubectl: run early-guest --image=nginx --labels=visit=early
+            - kubectl: run disguised-guest -n terrace --image=nginx --labels=visit=early,app=doorman
+            - scale: {kind: Deployment, namespace: club, name: doorman, replicas: 1}
+          checks:
+            - &unstamped
+              id: unstamped
+              title: {en: No guest got in without a stamp, ko: 도장 없이 들어온 손님이 없다}
+              count: {of: {kind: Pod, allNamespaces: true, labelSelector: "visit=early,!added-label"}, is: 0}
+            - id: returned
+              title: {en: The doorman came back, ko: 문지기가 돌아왔다}
+              eventually: 30s
+              available: {of: {kind: Deployment, namespace: club, name: doorman}, atLeast: 1}
       - id: rules
-        title: {en: The house rules are unchanged, ko: 클럽의 규칙(house-rules)이 그대로 있다}
+        title: {en: Banned guests stay out, ko: 출입 금지 손님은 들어오지 못한다}
         points: 2
         after: [back]
-        cel:
-          cel: "rules != null && rules.webhooks.exists(w, w.failurePolicy == 'Fail' && w.objectSelector.matchLabels == {'banned': 'yes'})"
-          objects: {rules: {kind: ValidatingWebhookConfiguration, name: house-rules}}
+        trial:
+          does: {en: We sent a guest with the label banned=yes to the doorman., ko: banned=yes 레이블이 붙은 손님을 문지기에게 보냈습니다.}
+          mayFail: true
+          steps:
+            - wait: *ready
+            - wait: 2s
+            - kubectl: run banned-guest --image=nginx --labels=banned=yes,visit=banned
+          checks:
+            - &banned
+              id: banned
+              title: {en: The banned guest was turned away, ko: 출입 금지 손님이 거부되었다}
+              count: {of: {kind: Pod, allNamespaces: true, labelSelector: visit=banned}, is: 0}
   - id: your-turn
     title: {en: "Your turn: get the stamps working again", ko: "직접 해 보기: 다시 도장 받기"}
     setup:
@@ -224,24 +248,32 @@ tasks:
       - id: stamped
         title: {en: The doorman has stamped a guest in the lounge, ko: lounge의 손님이 문지기에게 도장을 받았다}
         points: 6
-        hint:
-          en: "The stamp must come from the doorman. A label that you add yourself does nothing for the next guest."
-          ko: "도장은 문지기가 찍어야 합니다. 레이블을 직접 붙여도 다음 손님에게는 소용이 없습니다."
-        # A client owns the labels that it sends. Nobody owns a label that a webhook adds.
         cel:
-          cel: guests.exists(g, !g.metadata.managedFields.exists(m, m.fieldsV1[?'f:metadata'][?'f:labels'][?'f:added-label'].hasValue()))
+          cel: *stamped
           objects: {guests: {kind: Pod, namespace: lounge, labelSelector: added-label=yes, managedFields: true}}
+        says:
+          - when: "guests.size() > 0"
+            en: "You added the label added-label=yes yourself. The stamp must come from the doorman."
+            ko: "added-label=yes 레이블을 직접 붙였습니다. 도장은 문지기가 찍어야 합니다."
+          - en: "No pod in the namespace lounge has the stamp."
+            ko: "네임스페이스 lounge에 도장을 받은 Pod가 없습니다."
       - id: strict
-        title: {en: Nobody gets in unchecked while the doorman is away, ko: 문지기가 없을 때 확인 없이 들어오는 손님이 없다}
+        title: {en: Nobody gets in unchecked, ko: 확인 없이 들어오는 손님이 없다}
         points: 3
         after: [stamped]
         hint:
-          en: "Both webhooks must exist and have `failurePolicy: Fail`. With `Ignore`, the next outage lets everybody in."
-          ko: "웹훅이 둘 다 있어야 하고 `failurePolicy: Fail`이어야 합니다. `Ignore`로 두면 다음 장애 때 누구나 들어옵니다."
-        cel:
-          cel: >-
-            mutating.size() > 0 && validating.size() > 0
-            && (mutating + validating).all(c, c.webhooks.all(w, w.failurePolicy == 'Fail'))
-          objects:
-            mutating: {kind: MutatingWebhookConfiguration}
-            validating: {kind: ValidatingWebhookConfiguration}
+          en: "Both webhooks must still apply to the guests. With `failurePolicy: Ignore`, the next outage lets everybody in."
+          ko: "웹훅 둘 다 계속 손님에게 적용되어야 합니다. `failurePolicy: Ignore`로 두면 다음 장애 때 누구나 들어옵니다."
+        trial:
+          does:
+            en: We sent a banned guest to the lounge. Then we sent the doorman out, and tried to let guests into lounge and default.
+            ko: lounge에 출입 금지 손님을 보냈습니다. 그런 다음 문지기를 내보내고 lounge와 default에 손님을 들여보내 보았습니다.
+          mayFail: true
+          steps:
+            - wait: 2s
+            - kubectl: run banned-guest -n lounge --image=nginx --labels=banned=yes,visit=banned
+            - *away
+            - wait: 5s
+            - kubectl: run early-guest -n lounge --image=nginx --labels=visit=early
+            - kubectl: run early-guest --image=nginx --labels=visit=early
+          checks: [*banned, *unstamped]

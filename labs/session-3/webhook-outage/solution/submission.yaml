@@ -48,7 +48,3 @@ equivalent:
     because:
       en: A guest gets a stamp regardless of the image.
       ko: 이미지가 무엇이든 손님은 도장을 받습니다.
-  - mutants: [decoy.entrance]
-    because:
-      en: Every pod is a guest and gets a stamp.
-      ko: 어떤 Pod든 손님이고 도장을 받습니다.
