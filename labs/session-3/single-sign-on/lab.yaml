@@ -73,44 +73,85 @@ tasks:
       - afterFailed: recognized
         en: "The lab tries Jane's token every 15 seconds. To see the result at once, run `kubectl --user=jane auth whoami`."
         ko: "실습은 15초마다 Jane의 토큰을 시험합니다. 결과를 바로 보려면 `kubectl --user=jane auth whoami`를 실행하세요."
-      - untilPassed: recognized
+      - afterFailed: configured
         en: "Each flag is one line below `- kube-apiserver`, with the same indentation. If the API server does not come back, find its container with `crictl ps -a` on master, and read `crictl logs`."
         ko: "플래그는 `- kube-apiserver` 아래에 같은 들여쓰기로 한 줄씩 적습니다. API 서버가 돌아오지 않으면 master에서 `crictl ps -a`로 컨테이너를 찾아 `crictl logs`를 읽으세요."
-      - afterFailed: team
+      - afterFailed: edit
         en: "Bind the group and not the user, with the exact name that `auth whoami` prints."
         ko: "사용자가 아니라 그룹을 바인딩하세요. 이름은 `auth whoami`에 나온 그대로 써야 합니다."
     checks:
+      # The login test keeps its result in a file, which a student could also write.
+      - &configured
+        id: configured
+        title: {en: The API server's settings fit Jane's token, ko: API 서버의 설정이 Jane의 토큰과 맞는다}
+        points: 0
+        eventually: 30s
+        exec:
+          in: {node: master}
+          command: |
+            server="$(ps aux | grep 'kube-apiserve[r] ') "
+            if [ "$server" = " " ]; then echo stopped; exit; fi
+            for flag in issuer-url.https://10.96.0.50 client-id.kubernetes username-claim.email groups-claim.teams; do
+              echo "$server" | grep -q -e "--oidc-$flag " -e --authentication-config || { echo differs; exit; }
+            done
+            echo fits
+          output: {equals: fits}
+        says:
+          - {when: "output.contains('stopped')", en: The API server is not running., ko: API 서버가 실행 중이 아닙니다.}
+          - en: The running API server lacks an OIDC flag, or has one that does not fit the token.
+            ko: 실행 중인 API 서버에 OIDC 플래그가 빠졌거나, 토큰과 맞지 않는 플래그가 있습니다.
       - id: recognized
         title: &recognized {en: The API server recognizes Jane and her team, ko: API 서버가 Jane과 소속 팀을 알아본다}
         points: 4
+        after: [configured]
         eventually: 30s
         exec: &login
           in: {labelSelector: app=login-test, namespace: company}
           command: cat /tmp/login
           output: {contains: sso-jane@example.com sso-developers}
+        says: &last-login
+          - when: "output.contains('jane') || output.contains('system:authenticated')"
+            en: "At her last login, Jane got this user name and these groups: ${output.trim()}"
+            ko: "마지막 로그인에서 Jane이 받은 사용자 이름과 그룹: ${output.trim()}"
+          - {en: Jane's last login failed., ko: Jane의 마지막 로그인이 실패했습니다.}
+      - id: edit
+        title: {en: Her team has the ClusterRole edit in prod, ko: Jane의 팀이 prod에서 ClusterRole edit에 바인딩되었다}
+        points: 0
+        cel:
+          cel: >-
+            bindings.exists(b, b.roleRef.kind == 'ClusterRole' && b.roleRef.name == 'edit'
+              && b.?subjects.orValue([]).exists(s, s.kind == 'Group' && s.name == 'sso-developers'))
+          objects: {bindings: {kind: RoleBinding, namespace: prod}}
+        says:
+          - {en: No RoleBinding in prod grants the ClusterRole edit to the group of Jane's team., ko: Jane의 팀 그룹에 ClusterRole edit을 주는 RoleBinding이 prod에 없습니다.}
+      - id: only-team
+        title: {en: Other employees have no access to prod, ko: 다른 직원에게는 prod의 권한이 없다}
+        points: 0
+        after: [edit]
+        can: {as: a-seller, groups: [sso-sales], verb: "list,create", resource: deployments.apps, namespace: prod, is: false}
+      - id: only-prod
+        title: {en: The team has no access to other namespaces, ko: 팀에 다른 네임스페이스의 권한은 없다}
+        points: 0
+        after: [edit]
+        can: {as: a-developer, groups: [sso-developers], verb: "list,create", resource: deployments.apps, is: false}
       - id: team
         title: {en: Every developer may create Deployments in prod, ko: 모든 개발자가 prod에 Deployment를 만들 수 있다}
         points: 3
-        after: [recognized]
+        after: [recognized, only-team, only-prod]
         # Without the prefix in the user name, the result does not depend on the freeze.
         can: &bound {as: a-developer, groups: [sso-developers], verb: create, resource: deployments.apps, namespace: prod}
   - id: freeze
     title: {en: Enforce a change freeze, ko: 변경 동결 적용하기}
     hints:
-      - afterFailed: denied
-        en: "After you edit the file, restart the API server, and send a change as Jane."
-        ko: "파일을 고친 뒤 API 서버를 재시작하고, Jane으로 변경 요청을 보내세요."
-      - en: "Move the line with RBAC to the end of the file. Then, on master, run `crictl stop $(crictl ps -q --name kube-apiserver)`."
-        ko: "RBAC가 있는 줄을 파일 끝으로 옮기세요. 그런 다음 master에서 `crictl stop $(crictl ps -q --name kube-apiserver)`를 실행하세요."
+      - afterFailed: frozen
+        en: "After you edit the file, restart the API server."
+        ko: "파일을 고친 뒤에는 API 서버를 재시작하세요."
+      - en: "The API server asks the authorizers in the order of the file. On master, `crictl ps` shows the ID of its container."
+        ko: "API 서버는 파일에 적힌 순서대로 인가 모듈에 묻습니다. API 서버 컨테이너의 ID는 master에서 `crictl ps`로 볼 수 있습니다."
     checks:
-      - id: denied
-        title: {en: A change by Jane in prod was rejected, ko: prod에서 Jane의 변경이 거부되었다}
-        points: 1
-        requests: {by: sso-jane@example.com, namespace: prod, code: 403}
-      - id: bound
+      - id: granted
         title: {en: The developers still have their role, ko: 개발자의 권한은 그대로다}
-        points: 1
-        after: [denied]
+        points: 0
         hint: &unbound
           en: "Removing a binding stops only one team, and somebody has to restore it after the freeze. Let the webhook decide."
           ko: "바인딩을 지우면 그 팀만 막히고, 동결이 끝나면 되살려야 합니다. 웹훅이 결정하게 하세요."
@@ -118,8 +159,18 @@ tasks:
       - id: frozen
         title: {en: The freeze overrides that role, ko: 동결이 그 권한보다 우선한다}
         points: 4
-        after: [bound]
-        can: &frozen {as: sso-developer@example.com, groups: [sso-developers], verb: create, resource: deployments.apps, namespace: prod, is: false}
+        after: [granted]
+        can: &frozen {as: sso-developer@example.com, groups: [sso-developers], verb: "create,update,patch,delete", resource: deployments.apps, namespace: prod, is: false}
+      - id: bound
+        title: {en: The developers can still read, ko: 개발자가 조회는 계속 할 수 있다}
+        points: 1
+        after: [frozen]
+        can: {as: sso-developer@example.com, groups: [sso-developers], verb: "get,list", resource: configmaps, namespace: prod}
+      - id: denied
+        title: {en: A change by Jane in prod was rejected, ko: prod에서 Jane의 변경이 거부되었다}
+        points: 1
+        after: [frozen]
+        requests: {by: sso-jane@example.com, namespace: prod, code: 403}
   - id: your-turn
     title: {en: "Your turn: let the developers back in", ko: "직접 해 보기: 개발자 다시 들여보내기"}
     setup:
@@ -166,15 +217,31 @@ tasks:
       en: "A wrong issuer or client ID gives a 401, but a wrong groups claim signs the user in without the groups, which looks like a problem of RBAC. So run `kubectl auth whoami` first. A binding must use exactly the names that it prints, and no binding can override a denial by an earlier authorizer."
       ko: "issuer나 client ID가 틀리면 401이 나오지만, 그룹 클레임이 틀리면 그룹 없이 로그인되어 RBAC 문제처럼 보입니다. 그러니 `kubectl auth whoami`부터 실행하세요. 바인딩에는 거기 나온 이름을 그대로 써야 하고, 앞선 인가 모듈의 거부는 어떤 바인딩으로도 뒤집을 수 없습니다."
     checks:
+      - *configured
       - id: recognized
         title: *recognized
         points: 4
+        after: [configured]
         eventually: 30s
         exec: *login
+        says: *last-login
+      - id: outside
+        title: {en: The roles and bindings outside staging are unchanged, ko: staging 밖의 Role과 바인딩이 그대로다}
+        points: 0
+        hint:
+          en: "Take the change back, or run `labkit reset --task`. A RoleBinding in staging can also refer to a ClusterRole."
+          ko: "변경을 되돌리거나 `labkit reset --task`를 실행하세요. staging의 RoleBinding도 ClusterRole을 가리킬 수 있습니다."
+        unchanged:
+          of: [{kind: Role}, {kind: RoleBinding}, {kind: ClusterRole}, {kind: ClusterRoleBinding}]
+          except:
+            - {kind: Role, namespace: staging}
+            - {kind: RoleBinding, namespace: staging}
+            - {kind: RoleBinding, namespace: prod, fields: [metadata.uid]}
+          nothingAdded: true
       - id: team
         title: {en: Every developer may create Deployments in staging, ko: 모든 개발자가 staging에 Deployment를 만들 수 있다}
         points: 2
-        after: [recognized]
+        after: [recognized, outside]
         hint:
           en: "Try it as Jane, and read the error. If it works for her, remember that a binding for Jane alone does not help the rest of her team."
           ko: "Jane으로 시도해 보고 오류를 읽으세요. Jane은 되나요? Jane만 바인딩하면 나머지 팀원에게는 소용이 없습니다."

@@ -13,4 +13,4 @@ steps:
   - at: 1s
     as: {user: sso-jane@example.com, groups: [sso-developers]}
     kubectl: create configmap second -n prod
-expect: {fails: [freeze/bound, your-turn/recognized]}
+expect: {fails: [freeze/granted, your-turn/configured]}
