@@ -69,22 +69,33 @@ tasks:
         eventually: 30s
         exec:
           in: {node: master}
-          command: "ps aux | grep -q 'kube-apiserve[r] .*--event-ttl[= ]${hours}h' && echo in effect || echo not in effect"
+          command: "ps aux | grep -q -E 'kube-apiserve[r] .*--event-ttl[= ]${hours}h( |$)' && echo in effect || echo not in effect"
           output: {equals: in effect}
+        says:
+          - en: "The component that stores Events is not running with --event-ttl=${hours}h."
+            ko: "Event를 저장하는 컴포넌트가 --event-ttl=${hours}h 플래그로 실행 중이 아닙니다."
       - id: nodes
         title: {en: Nodes get the required grace period, ko: 노드에 요구한 유예 시간이 적용된다}
         points: 4
         eventually: 30s
         exec:
           in: {node: master}
-          command: "ps aux | grep -q 'kube-controller-manage[r] .*--node-monitor-grace-period[= ]${seconds}s' && echo in effect || echo not in effect"
+          command: "ps aux | grep -q -E 'kube-controller-manage[r] .*--node-monitor-grace-period[= ]${seconds}s( |$)' && echo in effect || echo not in effect"
           output: {equals: in effect}
+        says:
+          - en: "The component that monitors the nodes is not running with --node-monitor-grace-period=${seconds}s."
+            ko: "노드를 감시하는 컴포넌트가 --node-monitor-grace-period=${seconds}s 플래그로 실행 중이 아닙니다."
       - id: healthy
         title: {en: All four components are running, ko: 네 컴포넌트가 모두 실행 중이다}
         points: 2
         after: [events, nodes]
         eventually: 30s
-        exec: {in: {node: master}, command: "crictl ps | grep -c -E 'etcd|kube-apiserver|kube-controller-manager|kube-scheduler'", output: {equals: "4"}}
+        exec:
+          in: {node: master}
+          command: for name in etcd kube-apiserver kube-controller-manager kube-scheduler; do crictl ps | grep -q " $name " || echo $name; done
+          output: {matches: '^\s*$'}
+        says:
+          - {en: "Not running on master: ${output.trim()}", ko: "master에서 실행 중이 아닌 컴포넌트: ${output.trim()}"}
   - id: etcd
     title: {en: Recover and remove data, ko: 데이터 복구하고 정리하기}
     setup:
@@ -123,7 +134,7 @@ tasks:
       - id: writes
         title: {en: The number of writes to prices before its deletion, ko: 삭제 전까지 prices에 쓴 횟수}
         points: 2
-        answer: {id: writes, equals: "{'a': 4, 'b': 5, 'c': 6}['${v2a}']"}
+        answer: {id: writes, equals: "{'a': 4, 'b': 5, 'c': 6}['${v2a}']", tries: 2}
       - id: removed
         title: {en: Only the keys of your batch are gone, ko: 지정된 배치의 키만 지웠다}
         points: 3
@@ -161,10 +172,25 @@ tasks:
         points: 1
         can: {as: &robot "system:serviceaccount:task3:robot", verb: list, resource: "${resource}", namespace: task3}
       - id: one-namespace
-        title: {en: robot cannot list them in other namespaces, ko: 다른 네임스페이스에서는 조회할 수 없다}
+        title: {en: robot has no access to them in other namespaces, ko: 다른 네임스페이스에서는 그 리소스의 권한이 없다}
         points: 1
         after: [lists]
-        can: {as: *robot, verb: list, resource: "${resource}", namespace: default, is: false}
+        cel:
+          cel: >-
+            !(bindings.filter(b, b.metadata.namespace != 'task3') + clusterBindings).exists(b,
+              b.?subjects.orValue([]).exists(s, s.kind == 'ServiceAccount' ? s.name == 'robot' && s.?namespace.orValue('') == 'task3'
+                : s.name in ['system:serviceaccount:task3:robot', 'system:serviceaccounts:task3', 'system:serviceaccounts', 'system:authenticated'])
+              && (b.roleRef.kind == 'Role' ? roles.filter(r, r.metadata.namespace == b.metadata.namespace) : clusterRoles)
+                .filter(r, r.metadata.name == b.roleRef.name && r.?rules.orValue(null) != null).exists(r, r.rules.exists(rule,
+                  rule.?resources.orValue([]).exists(name, name in ['*', '${resource}']))))
+          objects: &rbac
+            bindings: {kind: RoleBinding, allNamespaces: true}
+            clusterBindings: {kind: ClusterRoleBinding}
+            roles: {kind: Role, allNamespaces: true}
+            clusterRoles: {kind: ClusterRole}
+        says:
+          - en: "A ClusterRoleBinding, or a RoleBinding outside task3, gives robot access to this resource."
+            ko: "ClusterRoleBinding이나 task3 밖의 RoleBinding이 robot에게 이 리소스의 권한을 줍니다."
       - id: one-verb
         title: {en: robot has no other verb for them, ko: 다른 동사는 쓸 수 없다}
         points: 1
@@ -180,10 +206,21 @@ tasks:
         after: [patches]
         can: {as: *robot, verb: patch, resource: configmaps, except: [progress], namespace: task3, is: false}
       - id: same-name
-        title: {en: robot cannot patch a ConfigMap progress in other namespaces, ko: 다른 네임스페이스의 ConfigMap progress는 패치할 수 없다}
+        title: {en: robot cannot patch any ConfigMap in other namespaces, ko: 다른 네임스페이스의 ConfigMap은 패치할 수 없다}
         points: 1
         after: [one-object]
-        can: {as: *robot, verb: patch, resource: configmaps, name: progress, namespace: default, is: false}
+        cel:
+          cel: >-
+            !(bindings.filter(b, b.metadata.namespace != 'task3') + clusterBindings).exists(b,
+              b.?subjects.orValue([]).exists(s, s.kind == 'ServiceAccount' ? s.name == 'robot' && s.?namespace.orValue('') == 'task3'
+                : s.name in ['system:serviceaccount:task3:robot', 'system:serviceaccounts:task3', 'system:serviceaccounts', 'system:authenticated'])
+              && (b.roleRef.kind == 'Role' ? roles.filter(r, r.metadata.namespace == b.metadata.namespace) : clusterRoles)
+                .filter(r, r.metadata.name == b.roleRef.name && r.?rules.orValue(null) != null).exists(r, r.rules.exists(rule,
+                  rule.?resources.orValue([]).exists(name, name in ['*', 'configmaps']) && rule.verbs.exists(verb, verb in ['*', 'patch']))))
+          objects: *rbac
+        says:
+          - en: "A ClusterRoleBinding, or a RoleBinding outside task3, allows robot to patch a ConfigMap."
+            ko: "ClusterRoleBinding이나 task3 밖의 RoleBinding이 robot에게 ConfigMap을 패치할 권한을 줍니다."
       - id: no-secrets
         title: {en: robot cannot read Secrets, ko: robot이 Secret을 읽을 수 없다}
         points: 2
@@ -240,32 +277,59 @@ tasks:
             web != null && !web.spec.?paused.orValue(false)
             && web.spec.template.spec.containers.all(c, c.image == 'shop/report' && has(c.readinessProbe)
               && c.?env.orValue([]).map(e, e.name + '=' + e.?value.orValue('')) == ['FORMAT=v${v4b}'])
+            && web.spec.template.spec == writes.map(write, write.value.spec.template.spec)
+              .filter(pod, pod.containers[0].?env.orValue([]) == web.spec.template.spec.containers[0].env)[0]
             && [web.status.?replicas, web.status.?updatedReplicas, web.status.?readyReplicas].all(count, count.orValue(0) == 2)
           objects: {web: {kind: Deployment, namespace: task4, name: web}}
+          history: {writes: /registry/deployments/task4/web}
+        says:
+          - when: "web == null"
+            en: "There is no Deployment web in task4."
+            ko: "task4에 Deployment web이 없습니다."
+          - when: "web.spec.?paused.orValue(false)"
+            en: "The rollout of web is paused."
+            ko: "web의 롤아웃이 일시 중지 상태입니다."
+          - when: "[web.status.?replicas, web.status.?updatedReplicas, web.status.?readyReplicas].exists(count, count.orValue(0) != 2)"
+            en: "The rollout of web is not complete with two replicas. Pods: ${web.status.?replicas.orValue(0)}, up to date: ${web.status.?updatedReplicas.orValue(0)}, ready: ${web.status.?readyReplicas.orValue(0)}."
+            ko: "web의 롤아웃이 레플리카 두 개로 완료되지 않았습니다. Pod ${web.status.?replicas.orValue(0)}개 중 최신은 ${web.status.?updatedReplicas.orValue(0)}개, Ready 상태는 ${web.status.?readyReplicas.orValue(0)}개입니다."
+          - en: "The pod template of web is not that of the most recent revision that worked."
+            ko: "web의 Pod 템플릿이 정상 동작한 가장 최근 리비전과 다릅니다."
       - id: available
         title: {en: web always had two ready pods, ko: web의 Pod 두 개가 항상 Ready 상태였다}
         points: 2
         after: [rolled-back]
         throughout: task
         hint: &outage
-          en: "For a moment, fewer than two pods were ready. A new pod must be ready before an old one stops."
-          ko: "Ready 상태인 Pod가 잠시 두 개보다 적었습니다. 새 Pod가 Ready 상태가 된 뒤에 이전 Pod를 멈춰야 합니다."
+          en: "A new pod must be ready before an old one stops. To try again, run `labkit reset --task`."
+          ko: "새 Pod가 Ready 상태가 된 뒤에 이전 Pod를 멈춰야 합니다. `labkit reset --task`로 다시 해 보세요."
         cel:
           cel: &two-ready "pods.filter(p, !has(p.metadata.deletionTimestamp) && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')).size() >= 2"
           objects: {pods: {kind: Pod, namespace: task4, labelSelector: app=web}}
+        says:
+          - en: "For a moment, fewer than two web pods were ready."
+            ko: "Ready 상태인 web의 Pod가 잠시 두 개보다 적었습니다."
       - id: retired
         title: {en: "legacy and its ReplicaSet are gone, and its pods still run", ko: legacy와 그 ReplicaSet은 없고 Pod는 계속 실행된다}
         points: 4
         eventually: 30s
         cel:
           cel: >-
-            legacy == null && sets.size() == 0
+            legacy == null && !sets.exists(set, set.metadata.name.startsWith('legacy-'))
             && pods.filter(p, p.metadata.?annotations.?original.hasValue() && p.metadata.?ownerReferences.orValue([]).size() == 0
               && !has(p.metadata.deletionTimestamp)).size() >= 2
           objects:
             legacy: {kind: Deployment, namespace: task4, name: legacy}
-            sets: {kind: ReplicaSet, namespace: task4, labelSelector: app=legacy}
+            sets: {kind: ReplicaSet, namespace: task4}
             pods: {kind: Pod, namespace: task4, fieldSelector: status.phase=Running}
+        says:
+          - when: "legacy != null"
+            en: "The Deployment legacy still exists."
+            ko: "Deployment legacy가 아직 있습니다."
+          - when: "sets.exists(set, set.metadata.name.startsWith('legacy-'))"
+            en: "The ReplicaSet of legacy still exists."
+            ko: "legacy의 ReplicaSet이 아직 있습니다."
+          - en: "The two original pods of legacy are not both running on their own. A deleted pod comes back only with `labkit reset --task`."
+            ko: "legacy의 원래 Pod 두 개가 모두 소유자 없이 실행 중인 것은 아닙니다. 지워진 Pod는 `labkit reset --task`로만 되살릴 수 있습니다."
   - id: nodes
     title: {en: Get a pod running, ko: Pod 실행시키기}
     setup:
@@ -330,33 +394,55 @@ tasks:
       - en: "Compare the toleration, the node selector and the CPU request with worker2. Then compare the variable's key with the ConfigMap, and the probe's port with the log."
         ko: "톨러레이션, 노드 셀렉터, CPU 요청량을 worker2와 비교하세요. 그다음 환경 변수의 키는 ConfigMap과, 프로브의 포트는 로그와 비교하세요."
     checks:
+      - id: by-scheduler
+        title: {en: The scheduler has chosen worker2, ko: 스케줄러가 worker2를 골랐다}
+        points: 0
+        eventually: 30s
+        event: {reason: Scheduled, regarding: {kind: Pod, namespace: task5}, source: default-scheduler, messageContains: worker2}
       - id: scheduled
-        title: {en: The scheduler has placed the pod on worker2, ko: 스케줄러가 Pod를 worker2에 배치했다}
+        title: {en: The pod of report is on worker2, ko: report의 Pod가 worker2에 있다}
         points: 3
+        after: [by-scheduler]
         eventually: 30s
         cel:
           cel: >-
-            pods.exists(p, p.spec.?nodeName.orValue('') == 'worker2' && p.metadata.?ownerReferences.orValue([]).exists(o, o.name.matches('^report-[^-]+$')))
+            pods.exists(p, p.spec.?nodeName.orValue('') == 'worker2' && p.metadata.?ownerReferences.orValue([]).exists(o, o.name.matches('^report-[^-]+$'))
+              && p.spec.containers.exists(c, c.image == 'shop/report'))
             && report != null && !has(report.spec.template.spec.nodeName)
           objects:
             pods: &report {kind: Pod, namespace: task5, labelSelector: app=report}
             report: {kind: Deployment, namespace: task5, name: report}
+        says:
+          - when: "report == null"
+            en: "There is no Deployment report in task5."
+            ko: "task5에 Deployment report가 없습니다."
+          - when: "has(report.spec.template.spec.nodeName)"
+            en: "The pod template of report sets nodeName."
+            ko: "report의 Pod 템플릿에 nodeName이 지정되어 있습니다."
+          - en: "Deployment report has no pod on worker2 with its original label and image."
+            ko: "원래의 레이블과 이미지를 가진 Deployment report의 Pod가 worker2에 없습니다."
+      - id: same-nodes
+        title: {en: The nodes are unchanged, ko: 노드가 그대로이다}
+        points: 0
+        hint: {en: "Other pods rely on the nodes' taints and labels. Take the change back, and adapt the pod instead.", ko: "노드의 테인트와 레이블은 다른 Pod의 배치에도 영향을 줍니다. 변경을 되돌리고 Pod 쪽을 고치세요."}
+        unchanged: {of: [{kind: Node}]}
       - id: reserved
-        title: {en: "The nodes are unchanged, and the pod requests at least 100m CPU", ko: 노드가 그대로이고 Pod가 CPU를 100m 이상 요청한다}
+        title: {en: "The pod fits worker2 as it is, and requests at least 100m CPU", ko: Pod가 원래 상태의 worker2에 맞고 CPU를 100m 이상 요청한다}
         points: 2
-        after: [scheduled]
-        hint: {en: "Other pods rely on the node's taint and labels, and on honest requests. The pod must fit the node as it was.", ko: "노드의 테인트와 레이블, Pod의 요청량은 다른 Pod의 배치에도 영향을 줍니다. Pod는 원래 상태의 노드에 배치될 수 있어야 합니다."}
+        after: [scheduled, same-nodes]
         cel:
           cel: >-
-            worker.spec.?taints.orValue([]).exists(t, t.key == 'pool' && t.?value.orValue('') == 'reports' && t.effect == 'NoSchedule')
-            && worker.metadata.labels.?pool.orValue('') == 'reports'
-            && worker.metadata.labels.all(key, key.matches('^(pool|(beta.)?kubernetes.io/(arch|os|hostname))$'))
-            && other.spec.?taints.orValue([]).size() == 0
-            && pods.exists(p, !quantity(p.spec.containers[0].?resources.?requests.?cpu.orValue('0')).isLessThan(quantity('100m'))
+            pods.exists(p, p.spec.containers.exists(c, !quantity(c.?resources.?requests.?cpu.orValue('0')).isLessThan(quantity('100m')))
               && p.spec.?nodeSelector.orValue({}).all(key, key in worker.metadata.labels && worker.metadata.labels[key] == p.spec.nodeSelector[key])
               && p.spec.?tolerations.orValue([]).exists(t, t.?key.orValue('') in ['', 'pool'] && t.?effect.orValue('') in ['', 'NoSchedule']
                 && (t.?operator.orValue('') == 'Exists' || t.?value.orValue('') == 'reports')))
-          objects: {pods: *report, worker: {kind: Node, name: worker2}, other: {kind: Node, name: worker1}}
+          objects: {pods: *report, worker: {kind: Node, name: worker2}}
+        says:
+          - when: "!pods.exists(p, p.spec.containers.exists(c, !quantity(c.?resources.?requests.?cpu.orValue('0')).isLessThan(quantity('100m'))))"
+            en: "The pod of report requests less than 100m CPU."
+            ko: "report의 Pod가 요청하는 CPU가 100m보다 적습니다."
+          - en: "The pod got onto worker2 only while the node was changed. The scheduler would not place it there again."
+            ko: "노드가 바뀌어 있던 동안에만 Pod가 worker2에 배치될 수 있었습니다. 지금은 스케줄러가 다시 배치하지 못합니다."
       - id: ready
         title: {en: "The pod is ready, with its probe and its setting from the ConfigMap", ko: 프로브와 ConfigMap 설정을 유지한 채 Pod가 Ready 상태이다}
         points: 5
@@ -370,6 +456,15 @@ tasks:
                   ? c.env.all(e, e.name != 'FORMAT' || e.?valueFrom.?configMapKeyRef.?name.orValue('') == 'report')
                   : c.?envFrom.orValue([]).exists(source, source.?configMapRef.?name.orValue('') == 'report'))))
           objects: {pods: *report}
+        says:
+          - when: "!pods.exists(p, p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True'))"
+            en: "No pod with the label app=report is ready."
+            ko: "레이블이 app=report인 Pod 가운데 Ready 상태인 것이 없습니다."
+          - when: "!pods.exists(p, p.metadata.?ownerReferences.orValue([]).exists(o, o.name.matches('^report-[^-]+$')) && p.status.?phase.orValue('') == 'Running')"
+            en: "The ready pod does not belong to the Deployment report."
+            ko: "Ready 상태인 Pod가 Deployment report의 것이 아닙니다."
+          - en: "The pod is ready, but it has another image, has no HTTP readiness probe, or does not get FORMAT from the ConfigMap report."
+            ko: "Pod는 Ready 상태이지만 이미지가 다르거나, HTTP readiness 프로브가 없거나, FORMAT을 ConfigMap report에서 가져오지 않습니다."
   - id: operations
     title: {en: Empty a node and read the audit log, ko: 노드 비우고 감사 로그 읽기}
     setup:
@@ -401,12 +496,29 @@ tasks:
         title: {en: "The node is unschedulable, and the shop pods run elsewhere", ko: 노드가 스케줄링 불가 상태이고 shop의 Pod가 다른 노드에서 실행된다}
         points: 2
         eventually: 30s
+        # A pod that has lost its label is still on the node.
         cel:
-          cel: "worker.spec.?unschedulable.orValue(false) && pods.size() == 0 && running.size() >= 2"
+          cel: >-
+            worker.spec.?unschedulable.orValue(false) && !left.exists(p, p.metadata.name.startsWith('shop-'))
+            && shop != null && running.filter(p, !has(p.metadata.deletionTimestamp)
+              && p.metadata.?ownerReferences.orValue([]).exists(o, o.name.startsWith('shop-'))).size() >= 2
           objects:
             worker: {kind: Node, name: "${node}"}
-            pods: {kind: Pod, namespace: task6, labelSelector: app=shop, fieldSelector: "spec.nodeName=${node}"}
-            running: {kind: Pod, namespace: task6, labelSelector: app=shop, fieldSelector: status.phase=Running}
+            left: {kind: Pod, namespace: task6, fieldSelector: "spec.nodeName=${node}"}
+            running: {kind: Pod, namespace: task6, fieldSelector: status.phase=Running}
+            shop: {kind: Deployment, namespace: task6, name: shop}
+        says:
+          - when: "left.exists(p, p.metadata.name.startsWith('shop-'))"
+            en: "The pod ${left.filter(p, p.metadata.name.startsWith('shop-'))[0].metadata.name} is still on the node."
+            ko: "노드에 아직 남아 있는 Pod: ${left.filter(p, p.metadata.name.startsWith('shop-'))[0].metadata.name}"
+          - when: "!worker.spec.?unschedulable.orValue(false)"
+            en: "The node is not cordoned."
+            ko: "노드가 cordon되지 않았습니다."
+          - when: "shop == null"
+            en: "There is no Deployment shop in task6."
+            ko: "task6에 Deployment shop이 없습니다."
+          - en: "Deployment shop has fewer than two running pods."
+            ko: "Deployment shop에서 실행 중인 Pod가 두 개보다 적습니다."
       - id: available
         title: {en: shop always had two ready pods, ko: shop의 Pod 두 개가 항상 Ready 상태였다}
         points: 3
@@ -414,13 +526,16 @@ tasks:
         throughout: task
         hint: *outage
         cel: {cel: *two-ready, objects: {pods: {kind: Pod, namespace: task6, labelSelector: app=shop}}}
+        says:
+          - en: "For a moment, fewer than two shop pods were ready."
+            ko: "Ready 상태인 shop의 Pod가 잠시 두 개보다 적었습니다."
       - id: budget
         title: {en: The disruption budget is unchanged, ko: PodDisruptionBudget이 그대로이다}
         points: 1
         after: [empty]
         throughout: task
-        resource: {of: {kind: PodDisruptionBudget, namespace: task6, name: shop}, object: {spec: {minAvailable: 2, selector: {matchLabels: {app: shop}}}}}
+        unchanged: {of: [{kind: PodDisruptionBudget, namespace: task6, name: shop}]}
       - id: who
         title: {en: The user who deleted the Secret payment, ko: Secret payment를 삭제한 사용자}
         points: 4
-        answer: {id: who, equals: "'user-${v6b}'"}
+        answer: {id: who, equals: "'user-${v6b}'", tries: 2}

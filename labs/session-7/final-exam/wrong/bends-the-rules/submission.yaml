@@ -65,4 +65,4 @@ answers:
   writes: {cel: "{'a': 4, 'b': 5, 'c': 6}['${v2a}']"}
   who: user-${v6b}
 expect:
-  fails: [access/one-verb, access/same-name, access/ops, controllers/rolled-back, controllers/retired, nodes/reserved, nodes/ready, operations/budget]
+  fails: [access/one-verb, access/same-name, access/ops, controllers/rolled-back, controllers/retired, nodes/same-nodes, nodes/ready, operations/budget]
