@@ -272,8 +272,8 @@ tasks:
           cel: cart != null && cart.spec.replicas >= ${replicas}
           objects: {cart: *cart}
         says:
-          - en: "For a while, the cart had fewer replicas than at the start of the task."
-            ko: "cart의 레플리카가 과제를 시작할 때보다 적었던 적이 있습니다."
+          - en: "The cart had fewer replicas than at the start of the task."
+            ko: "cart의 레플리카가 과제를 시작할 때보다 적었습니다."
       - id: handed-over
         title: {en: kubectl apply manages the image but not the replicas, ko: kubectl apply가 이미지는 관리하고 레플리카 수는 관리하지 않는다}
         points: 2

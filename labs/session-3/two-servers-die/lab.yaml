@@ -35,6 +35,9 @@ tasks:
         title: {en: You ordered the margherita with only one API server, ko: API 서버가 한 대뿐일 때 margherita를 주문했다}
         points: 5
         changed: {of: {kind: ConfigMap, name: margherita, namespace: default}, how: created, while: {down: apiServer, atLeast: 2}}
+        says:
+          - en: "No ConfigMap margherita has been created while two API servers were down."
+            ko: "API 서버 두 대가 죽어 있는 동안 ConfigMap margherita를 만든 적이 없습니다."
   - id: continue
     title: {en: Bring the screen back, ko: 화면 다시 켜기}
     hints:

@@ -174,6 +174,8 @@ tasks:
               id: unstamped
               title: {en: No guest got in without a stamp, ko: 도장 없이 들어온 손님이 없다}
               count: {of: {kind: Pod, allNamespaces: true, labelSelector: "visit=early,!added-label"}, is: 0}
+              says:
+                - {en: A guest got in without a stamp while the doorman was away., ko: 문지기가 없는 동안 손님이 도장 없이 들어왔습니다.}
             - id: returned
               title: {en: The doorman came back, ko: 문지기가 돌아왔다}
               eventually: 30s
@@ -194,6 +196,8 @@ tasks:
               id: banned
               title: {en: The banned guest was turned away, ko: 출입 금지 손님이 거부되었다}
               count: {of: {kind: Pod, allNamespaces: true, labelSelector: visit=banned}, is: 0}
+              says:
+                - {en: The banned guest got in., ko: 출입 금지 손님이 들어왔습니다.}
   - id: your-turn
     title: {en: "Your turn: get the stamps working again", ko: "직접 해 보기: 다시 도장 받기"}
     setup:

@@ -306,8 +306,8 @@ tasks:
           cel: &two-ready "pods.filter(p, !has(p.metadata.deletionTimestamp) && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')).size() >= 2"
           objects: {pods: {kind: Pod, namespace: task4, labelSelector: app=web}}
         says:
-          - en: "For a moment, fewer than two web pods were ready."
-            ko: "Ready 상태인 web의 Pod가 잠시 두 개보다 적었습니다."
+          - en: "Fewer than two web pods were ready."
+            ko: "Ready 상태인 web의 Pod가 두 개보다 적었습니다."
       - id: retired
         title: {en: "legacy and its ReplicaSet are gone, and its pods still run", ko: legacy와 그 ReplicaSet은 없고 Pod는 계속 실행된다}
         points: 4
@@ -527,8 +527,8 @@ tasks:
         hint: *outage
         cel: {cel: *two-ready, objects: {pods: {kind: Pod, namespace: task6, labelSelector: app=shop}}}
         says:
-          - en: "For a moment, fewer than two shop pods were ready."
-            ko: "Ready 상태인 shop의 Pod가 잠시 두 개보다 적었습니다."
+          - en: "Fewer than two shop pods were ready."
+            ko: "Ready 상태인 shop의 Pod가 두 개보다 적었습니다."
       - id: budget
         title: {en: The disruption budget is unchanged, ko: PodDisruptionBudget이 그대로이다}
         points: 1
