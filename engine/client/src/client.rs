@@ -125,6 +125,7 @@ impl Client {
             world: world.clone(),
             from: from.into(),
             user: Arc::new(user),
+            impersonator: None,
             user_agent: user_agent.into(),
             address: RemoteAddress::default(),
             servers,
@@ -153,6 +154,11 @@ impl Client {
     /// Returns a client with another user.
     pub fn with_user(&self, user: UserInfo) -> Client {
         self.with_link(|link| link.user = Arc::new(user))
+    }
+
+    /// Returns a client whose requests appear in the trace as those of a user who impersonates the client's own.
+    pub fn impersonated_by(&self, user: &str) -> Client {
+        self.with_link(|link| link.impersonator = Some(user.into()))
     }
 
     /// Returns a client that connects to the API servers in another way.

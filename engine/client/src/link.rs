@@ -47,6 +47,8 @@ pub(crate) struct Link {
     /// Name of the client's component in the trace.
     pub from: Arc<str>,
     pub user: Arc<UserInfo>,
+    /// The user whom the trace names, if that user impersonates `user`.
+    pub impersonator: Option<Arc<str>>,
     pub user_agent: Arc<str>,
     pub address: RemoteAddress,
     pub servers: Arc<dyn ApiServers>,
@@ -269,7 +271,7 @@ impl Link {
         }
         request.extensions_mut().insert(self.address);
         let user = request.extensions().get::<UserInfo>().unwrap_or(&*self.user);
-        let mut sent = HttpRequest::of(&request, &user.name);
+        let mut sent = HttpRequest::of(&request, self.impersonator.as_deref().unwrap_or(&user.name));
         if self.world.trace().keeps_bodies() && self.world.find(&self.from).is_none() {
             sent = sent.with_full_request(&request);
         }

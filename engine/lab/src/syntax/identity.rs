@@ -29,6 +29,9 @@ pub(crate) struct WithGroups {
     /// Further attributes of the user, which admission policies and webhooks can read: {scopes: [view]}.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     extra: BTreeMap<String, Vec<String>>,
+    /// The user who signed in and impersonated this one. A `requests` check counts the request for that user.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub impersonated_by: Option<String>,
 }
 
 impl Identity {
@@ -41,7 +44,7 @@ impl Identity {
         let with_groups = |count: usize| {
             let UserInfo { name, uid, mut groups, extra } = user.clone();
             groups.truncate(count);
-            Identity(WithGroups { user: name, groups, uid, extra })
+            Identity(WithGroups { user: name, groups, uid, extra, impersonated_by: None })
         };
         let all = user.groups.len();
         let mut shorter = [0, all.saturating_sub(1)].into_iter().map(with_groups);
@@ -54,7 +57,7 @@ impl Identity {
 
     /// The impersonated user as seen by the API server, including implicit groups such as system:authenticated.
     pub(crate) fn user_info(&self) -> UserInfo {
-        let WithGroups { user, mut groups, uid, extra } = self.0.clone();
+        let WithGroups { user, mut groups, uid, extra, .. } = self.0.clone();
         let account = user.strip_prefix(SERVICE_ACCOUNTS).and_then(|rest| rest.strip_prefix(':'));
         if let Some((namespace, _)) = account.and_then(|account| account.split_once(':'))
             && groups.is_empty()

@@ -130,3 +130,13 @@ fn a_refused_impersonation_is_refused_again() {
         assert_eq!(create(session, "a", Some(UserInfo::new("eve", &[])), &headers).await, 403);
     });
 }
+
+#[test]
+fn an_impersonated_request_counts_for_the_user_who_signed_in() {
+    let lab =
+        lab(&["requests: {by: jane, is: 0}", "requests: {by: kubernetes-admin, verb: create, code: 201}"]);
+    check(&lab, async |session| {
+        let jane = [("impersonate-user", "jane"), ("impersonate-group", "dev")];
+        assert_eq!(create(session, "a", None, &jane).await, 201);
+    });
+}

@@ -72,7 +72,12 @@ pub(super) fn step_of(sent: &HttpRequest, code: u16, is_needed: bool) -> Result<
 pub(super) fn identity(sent: &HttpRequest) -> Option<Identity> {
     match sent.acting_user() {
         Some(user) if user.name == ADMIN && user.groups.iter().any(|group| group == ADMIN_GROUP) => None,
-        Some(user) => Some(Identity::of(user)),
+        Some(user) => {
+            let mut identity = Identity::of(user);
+            identity.0.impersonated_by =
+                Some(sent.user_name().to_owned()).filter(|name| !name.is_empty() && *name != user.name);
+            Some(identity)
+        }
         None => Some(Identity::anonymous()),
     }
 }

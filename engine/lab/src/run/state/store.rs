@@ -15,7 +15,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::run::clients::is_external_user;
+use crate::run::clients::{KUBECTL, is_external_user};
 use crate::text::{Text, text};
 
 /// The keys of Kubernetes begin with this.
@@ -123,7 +123,10 @@ fn origin(trace: &Trace, cause: Option<RecordId>) -> Option<(Through, Option<Arc
     let mut causes = std::iter::successors(first, |record| trace.recent(record.cause?)).take(CAUSES_MAX);
     causes.find_map(|record| {
         if let Some(request) = record.payload_as::<HttpRequest>() {
-            let is_student = is_external_user(request.user_name());
+            // A student may act as a component, and the replay repeats that as a step.
+            let is_student = &*record.from == KUBECTL
+                || request.full_request.is_some()
+                || is_external_user(request.user_name());
             return Some((
                 if is_student { Through::Api } else { Through::Component },
                 Some(request.user_agent.clone()),

@@ -63,7 +63,14 @@ impl StepContext<'_> {
     pub fn client(self, run: &Run) -> Result<Client, Text> {
         let client = run.kubectl()?;
         Ok(match self.identity {
-            Some(identity) => client.with_user(identity.user_info()),
+            Some(identity) => {
+                let client = client.with_user(identity.user_info());
+                identity
+                    .0
+                    .impersonated_by
+                    .as_ref()
+                    .map_or(client.clone(), |user| client.impersonated_by(user))
+            }
             None => client,
         })
     }
