@@ -87,8 +87,8 @@ tasks:
     title: {en: Work out the scheduler's choice, ko: 스케줄러의 선택 계산하기}
     hints:
       - afterFailed: placed
-        en: "The web Deployment has no replicas yet: kubectl scale deployment web --replicas=1"
-        ko: "Deployment web에는 아직 레플리카가 없습니다: kubectl scale deployment web --replicas=1"
+        en: "The scheduler has nothing to place until the Deployment web has a replica."
+        ko: "Deployment web에 레플리카가 있어야 스케줄러가 배정할 Pod가 생깁니다."
       - afterFailed: filtered
         en: "Add up what the pods on each worker request. Which worker has less than 1 of its 4 CPUs left?"
         ko: "워커마다 Pod들이 요청한 CPU를 더해 보세요. CPU 4개 가운데 남은 것이 1개가 안 되는 워커는 어디인가요?"
@@ -96,8 +96,8 @@ tasks:
         en: "Did you count what the pods request, rather than what they use? The new pod counts, too."
         ko: "사용량이 아니라 요청량으로 계산했나요? 새 Pod의 요청량도 더해야 합니다."
       - afterFailed: worker1
-        en: "video requests 1 CPU and web requests 1 more, so 2 of the 4 CPUs are left, which is 50%. Do the same for the memory."
-        ko: "video가 CPU 1개, web이 1개를 요청하므로 4개 가운데 2개, 즉 50%가 남습니다. 메모리도 똑같이 계산하세요."
+        en: "On worker1, add the requests of video and web. What percentage of the 4 CPUs is left? Do the same for the 8Gi of memory."
+        ko: "worker1에서는 video와 web의 요청량을 더합니다. CPU 4개 가운데 몇 퍼센트가 남나요? 메모리 8Gi도 똑같이 계산하세요."
       - afterFailed: worker2
         en: "Add the requests of web to those of the pods on worker2. The score is the percentage that is left."
         ko: "worker2에 있는 Pod의 요청량에 web의 요청량을 더하세요. 남는 비율이 점수입니다."
@@ -110,20 +110,26 @@ tasks:
         points: 2
         eventually: 30s
         cel:
-          cel: "pods.exists(p, has(p.spec.nodeName) && p.status.phase == 'Running')"
-          objects: {pods: {kind: Pod, labelSelector: app=web}}
+          # The event outlives the pod.
+          cel: "scheduled.exists(e, e.involvedObject.name.startsWith('web-'))"
+          objects: {scheduled: {kind: Event, fieldSelector: reason=Scheduled}}
+        says:
+          - {en: The scheduler has not placed a pod of the Deployment web., ko: 스케줄러가 Deployment web의 Pod를 배정한 적이 없습니다.}
       - id: filtered
         title: {en: You know which worker is filtered out, ko: 필터링에서 탈락한 워커를 안다}
         points: 2
-        answer: {id: filtered, equals: "'worker3'"}
+        after: [placed]
+        answer: {id: filtered, equals: "'worker3'", tries: 2}
       - id: worker1
         title: {en: You worked out the score of worker1, ko: worker1의 점수를 계산했다}
         points: 3
-        answer: {id: worker1, equals: "50"}
+        after: [placed]
+        answer: {id: worker1, equals: "50", tries: 3}
       - id: worker2
         title: {en: You worked out the score of worker2, ko: worker2의 점수를 계산했다}
         points: 3
-        answer: {id: worker2, equals: "25"}
+        after: [placed]
+        answer: {id: worker2, equals: "25", tries: 3}
   - id: repair
     title: {en: Tell the scheduler the truth, ko: 스케줄러에게 사실대로 알리기}
     hints:
@@ -131,8 +137,8 @@ tasks:
         en: "How much CPU does video use, and how much does it request?"
         ko: "video는 CPU를 얼마나 쓰고, 얼마나 요청하나요?"
       - afterFailed: honest
-        en: "`kubectl top pods` shows how much video uses. Its Deployment should request about as much: kubectl set resources deployment video --requests=cpu=3900m"
-        ko: "video가 실제로 쓰는 양은 kubectl top pods에 나옵니다. Deployment가 그만큼 요청해야 합니다: kubectl set resources deployment video --requests=cpu=3900m"
+        en: "`kubectl top pods` shows how much video uses. `kubectl set resources --help` explains how to change the requests of a Deployment."
+        ko: "video가 실제로 쓰는 양은 `kubectl top pods`에 나옵니다. Deployment의 요청량을 바꾸는 방법은 `kubectl set resources --help`에 있습니다."
       - afterFailed: quiet-worker
         en: "If the video pod is Pending, web is still taking up its room on worker1. Scale web to 0, and back to 1 once video is running."
         ko: "video의 Pod가 Pending인가요? 그렇다면 web이 아직 worker1의 자리를 차지하고 있습니다. web을 0으로 줄였다가, video가 실행되면 다시 1로 늘리세요."
@@ -141,21 +147,43 @@ tasks:
         title: {en: The video Deployment requests as much CPU as it uses, ko: Deployment video가 실제로 쓰는 만큼의 CPU를 요청한다}
         points: 2
         cel:
-          cel: "video != null && has(video.spec.template.spec.containers[0].resources.requests) && video.spec.template.spec.containers[0].resources.requests.cpu.matches('^(3[5-9][0-9][0-9]m|3[.][5-9][0-9]*|4|4000m)$')"
+          cel: >-
+            video != null && [quantity(video.spec.template.spec.containers[0].resources.?requests.?cpu.orValue('0'))]
+            .all(cpu, !cpu.isLessThan(quantity('3900m')) && !cpu.isGreaterThan(quantity('4')))
           objects: {video: {kind: Deployment, name: video}}
+        says:
+          - {when: video == null, en: There is no Deployment video., ko: Deployment video가 없습니다.}
+          - when: "quantity(video.spec.template.spec.containers[0].resources.requests.cpu).isGreaterThan(quantity('4'))"
+            en: The Deployment video requests more CPU than a worker has. Check the unit.
+            ko: Deployment video가 워커 한 대보다 많은 CPU를 요청합니다. 단위를 확인하세요.
+          - en: "The CPU request of video is ${video.spec.template.spec.containers[0].resources.?requests.?cpu.orValue('0')}, which is less than it uses."
+            ko: "video의 CPU 요청량(${video.spec.template.spec.containers[0].resources.?requests.?cpu.orValue('0')})이 사용량보다 적습니다."
       - id: quiet-worker
         title: {en: "web is running on the idle worker2, and video is running, too", ko: "web은 한가한 worker2에서 실행되고, video도 worker1에서 실행된다"}
         points: 3
         after: [honest]
         eventually: 60s
         cel:
-          cel: "video.exists(p, p.status.phase == 'Running' && !has(p.metadata.deletionTimestamp)) && web.exists(p, p.status.phase == 'Running' && p.spec.nodeName == 'worker2')"
+          cel: >-
+            video.exists(p, !quantity(p.spec.containers[0].resources.?requests.?cpu.orValue('0')).isLessThan(quantity('3900m')))
+            && web.exists(p, p.spec.nodeName == 'worker2' && has(p.metadata.ownerReferences)) && web.all(p, p.spec.nodeName != 'worker1')
           objects:
-            video: {kind: Pod, labelSelector: app=video}
-            web: {kind: Pod, labelSelector: app=web}
+            video: {kind: Pod, labelSelector: app=video, fieldSelector: "status.phase=Running,spec.nodeName=worker1"}
+            web: {kind: Pod, labelSelector: app=web, fieldSelector: status.phase=Running}
+        says:
+          - when: "web.exists(p, p.spec.nodeName == 'worker1')"
+            en: A pod of web is still running on worker1.
+            ko: web의 Pod가 아직 worker1에서 실행되고 있습니다.
+          - when: "!web.exists(p, p.spec.nodeName == 'worker2' && has(p.metadata.ownerReferences))"
+            en: The Deployment web has no running pod on worker2.
+            ko: worker2에서 실행 중인 Deployment web의 Pod가 없습니다.
+          - {en: No pod of video with the new request is running on worker1., ko: 새 요청량이 적용된 video의 Pod가 worker1에서 실행되고 있지 않습니다.}
   - id: your-turn
     title: {en: "Your turn: make room without a new node", ko: "직접 해 보기: 노드를 늘리지 않고 자리 만들기"}
     setup:
+      # Further replicas of web would take the room that the database leaves.
+      - kubectl: scale deployment web --replicas=1
+      - wait: 1s
       - kubectl: delete pod database --ignore-not-found --now
       - kubectl: uncordon worker3
       - apply:
@@ -261,11 +289,17 @@ tasks:
             && p.status.phase == 'Running' && has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp)))
           objects:
             pods: &shop {kind: Pod, namespace: shop, labelSelector: app, fieldSelector: spec.nodeName=worker3}
+        says:
+          - en: >-
+              These Deployments have no running pod on worker3: ${['checkout', 'catalog', 'reviews', 'sessions'].filter(app, !pods.exists(p,
+              p.metadata.labels.app == app && p.status.phase == 'Running' && has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp))).join(', ')}.
+            ko: >-
+              worker3에서 실행 중인 Pod가 없는 Deployment: ${['checkout', 'catalog', 'reviews', 'sessions'].filter(app, !pods.exists(p,
+              p.metadata.labels.app == app && p.status.phase == 'Running' && has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp))).join(', ')}
       - id: covered
         title: {en: "Each of them requests as much as it needs", ko: "각 애플리케이션이 필요한 만큼 요청한다"}
         points: 10
         after: [all-run]
-        eventually: 30s
         hint:
           en: "A pod that requests too little fits only on paper. checkout needs its original requests, and the others need at least what they use. `kubectl rollout undo` reverts a change."
           ko: "요청량을 필요한 것보다 줄이면 장부에서만 자리가 생깁니다. checkout에는 원래 요청량이, 나머지에는 사용량 이상이 필요합니다. 변경은 `kubectl rollout undo`로 되돌릴 수 있습니다."
@@ -278,3 +312,20 @@ tasks:
             && !quantity(p.spec.containers[0].resources.?requests.?memory.orValue('0')).isLessThan(quantity(need[2]))))
           objects:
             pods: *shop
+        says:
+          - when: >-
+              pods.filter(p, p.metadata.labels.app == 'catalog').map(p, p.spec.containers[0].resources).exists(r,
+              quantity(r.?requests.?cpu.orValue('0')).isLessThan(quantity('1300m')) || quantity(r.?requests.?memory.orValue('0')).isLessThan(quantity('2600Mi')))
+            en: catalog requests less than it uses.
+            ko: catalog의 요청량이 사용량보다 적습니다.
+          - when: >-
+              pods.filter(p, p.metadata.labels.app == 'reviews').map(p, p.spec.containers[0].resources).exists(r,
+              quantity(r.?requests.?cpu.orValue('0')).isLessThan(quantity('1000m')) || quantity(r.?requests.?memory.orValue('0')).isLessThan(quantity('500Mi')))
+            en: reviews requests less than it uses.
+            ko: reviews의 요청량이 사용량보다 적습니다.
+          - when: >-
+              pods.filter(p, p.metadata.labels.app == 'sessions').map(p, p.spec.containers[0].resources).exists(r,
+              quantity(r.?requests.?cpu.orValue('0')).isLessThan(quantity('250m')) || quantity(r.?requests.?memory.orValue('0')).isLessThan(quantity('2000Mi')))
+            en: sessions requests less than it uses.
+            ko: sessions의 요청량이 사용량보다 적습니다.
+          - {en: checkout requests less than the load test found., ko: checkout의 요청량이 부하 테스트로 정한 값보다 적습니다.}
