@@ -94,23 +94,52 @@ tasks:
   - id: server
     title: {en: Switch on the new server, ko: 새 서버 투입하기}
     hints:
-      - afterFailed: search
-        en: "Which kubectl command is the opposite of cordon?"
-        ko: "cordon의 반대인 kubectl 명령은 무엇인가요?"
-      - afterFailed: search
-        en: "worker4 is new and empty, but cordoned: `kubectl uncordon worker4`. The lab needs the original search pod, which requests 3 CPUs. If you deleted or changed it, run `labkit reset` to start over."
-        ko: "worker4는 비어 있는 새 서버이지만 Pod를 받지 않게 막혀 있습니다: `kubectl uncordon worker4`. 이 실습에서는 CPU 3개를 요청하는 원래의 Pod search가 실행되어야 합니다. 지우거나 바꾸었다면 labkit reset으로 새로 시작하세요."
+      - afterFailed: open
+        en: "A cordoned node gets no new pods. Which kubectl command is the opposite of cordon?"
+        ko: "cordon된 노드에는 새 Pod가 배정되지 않습니다. cordon의 반대인 kubectl 명령은 무엇인가요?"
+      - afterFailed: open
+        en: "worker4 is new and empty, but cordoned. `labkit task --commands` shows the commands."
+        ko: "worker4는 비어 있는 새 서버이지만 cordon되어 있습니다. `labkit task --commands`로 명령을 볼 수 있습니다."
       - afterFailed: search
         en: "If worker4 is uncordoned and search is still pending, ask the scheduler why: labkit explain schedule search"
         ko: "worker4를 열었는데도 search가 기다리고 있다면 스케줄러가 밝힌 이유를 보세요: labkit explain schedule search"
     checks:
+      - id: open
+        title: {en: worker4 accepts pods, ko: worker4에 Pod를 배정할 수 있다}
+        points: 0
+        cel: {cel: "!node.spec.?unschedulable.orValue(false)", objects: {node: {kind: Node, name: worker4}}}
+        says:
+          - {when: node == null, en: There is no node worker4., ko: 노드 worker4가 없습니다.}
+          - {en: worker4 is still cordoned., ko: worker4가 아직 cordon되어 있습니다.}
       - id: search
         title: {en: "No pod is waiting for a new server any longer", ko: 새 서버를 기다리는 Pod가 더는 없다}
         points: 3
+        after: [open]
         eventually: 30s
         cel:
-          cel: "search != null && has(search.spec.nodeName) && search.status.phase == 'Running' && search.spec.containers[0].resources.requests.cpu == '3'"
-          objects: {search: {kind: Pod, name: search}}
+          cel: >-
+            pod != null && pod.status.phase == 'Running' && scheduled.exists(e, e.involvedObject.uid == pod.metadata.uid)
+            && pod.spec.containers[0].resources.?requests.?cpu.orValue('0') == '3'
+          objects: {pod: {kind: Pod, name: search}, scheduled: &scheduled {kind: Event, fieldSelector: reason=Scheduled}}
+        says:
+          - &missing
+            when: pod == null
+            en: The pod no longer exists. Run `labkit reset --task` for the task in which you deleted it.
+            ko: Pod가 없어졌습니다. Pod를 지운 과제를 `labkit reset --task`로 다시 시작하세요.
+          - &waiting
+            when: "!has(pod.spec.nodeName)"
+            en: "The pod ${pod.metadata.name} has no node yet."
+            ko: "Pod ${pod.metadata.name}에 아직 노드가 배정되지 않았습니다."
+          - &bypassed
+            when: "!scheduled.exists(e, e.involvedObject.uid == pod.metadata.uid)"
+            en: "The pod ${pod.metadata.name} got its node from you, not from the scheduler. Run `labkit reset --task` to try again."
+            ko: "Pod ${pod.metadata.name}의 노드를 스케줄러가 아니라 직접 정했습니다. `labkit reset --task`로 다시 시작하세요."
+          - when: "pod.spec.containers[0].resources.?requests.?cpu.orValue('0') != '3'"
+            en: search no longer requests 3 CPUs. Run `labkit reset --task` to get the original pod back.
+            ko: search의 CPU 요청량이 3이 아닙니다. `labkit reset --task`로 원래 Pod를 되돌리세요.
+          - &starting
+            en: "The pod ${pod.metadata.name} has a node, but is not running."
+            ko: "Pod ${pod.metadata.name}에 노드는 배정되었지만 아직 실행되지 않습니다."
   - id: taint
     title: {en: Solve the case of backup, ko: backup 사건 해결하기}
     hints:
@@ -118,22 +147,49 @@ tasks:
         en: "Which node would suit backup? Read the scheduler's reason for that node."
         ko: "backup에 맞는 노드는 어느 것인가요? 스케줄러가 그 노드를 뺀 이유를 읽어 보세요."
       - afterFailed: backup
-        en: "Which worker has the disk that backup asks for, and what keeps pods away from it? Run `kubectl describe node worker3 | grep Taints`. A pod never moves, so if backup is running elsewhere or no longer exists, run `labkit reset` to start over."
-        ko: "backup이 요구하는 디스크는 어느 워커에 있나요? 무엇이 그 워커에서 Pod를 막고 있나요? `kubectl describe node worker3 | grep Taints`. backup이 다른 워커에서 실행되고 있거나 이미 없나요? Pod는 옮겨 가지 않습니다. labkit reset으로 새로 시작하세요."
+        en: "Which worker has the disk that backup asks for, and what keeps pods away from it? Run `kubectl describe node worker3 | grep Taints`."
+        ko: "backup이 요구하는 디스크는 어느 워커에 있나요? 무엇이 그 워커에서 Pod를 막고 있나요? `kubectl describe node worker3 | grep Taints`를 실행해 보세요."
       - afterFailed: backup
-        en: "A trailing dash removes a taint: kubectl taint node worker3 maintenance-"
-        ko: "끝에 -를 붙이면 테인트가 제거됩니다: kubectl taint node worker3 maintenance-"
+        en: "`kubectl taint --help` explains how to remove a taint."
+        ko: "테인트를 제거하는 방법은 `kubectl taint --help`에 있습니다."
       - afterFailed: backup
         en: "If the taint is gone and backup is still pending, ask the scheduler why: labkit explain schedule backup"
         ko: "테인트를 지웠는데도 backup이 기다리고 있다면 스케줄러가 밝힌 이유를 보세요: labkit explain schedule backup"
     checks:
+      - &kept
+        id: kept
+        title: {en: You have deleted none of the five pods, ko: Pod 다섯 개를 하나도 지우지 않았다}
+        points: 0
+        hint:
+          en: "The pods ask for the right things. To get them back, run `labkit reset --task`."
+          ko: "Pod들의 요구 사항은 정당합니다. Pod를 되돌리려면 `labkit reset --task`를 실행하세요."
+        unchanged:
+          of:
+            - {kind: Pod, namespace: default, name: search}
+            - {kind: Pod, namespace: default, name: backup}
+            - {kind: Pod, namespace: default, name: shop}
+            - {kind: Pod, namespace: default, name: orders}
+            - {kind: Pod, namespace: default, name: newsletter}
+          except: [{kind: Pod, fields: [spec, metadata.labels]}]
       - id: backup
         title: {en: "backup is running on the kind of node that it asks for", ko: "backup이 자신이 요구한 종류의 노드에서 실행된다"}
         points: 4
+        after: [kept]
         eventually: 30s
         cel:
-          cel: "backup != null && has(backup.spec.nodeSelector) && backup.status.phase == 'Running' && backup.spec.nodeName == 'worker3'"
-          objects: {backup: {kind: Pod, name: backup}}
+          cel: >-
+            pod != null && pod.status.phase == 'Running' && scheduled.exists(e, e.involvedObject.uid == pod.metadata.uid)
+            && has(pod.spec.nodeSelector) && pod.spec.nodeName == 'worker3'
+          objects: {pod: {kind: Pod, name: backup}, scheduled: *scheduled}
+        says:
+          - *missing
+          - *waiting
+          - *bypassed
+          - when: "pod.spec.nodeName != 'worker3'"
+            en: "backup is on ${pod.spec.nodeName}, which has another kind of disk, whatever its label says. A pod never moves, so run `labkit reset --task`."
+            ko: "backup이 배정된 ${pod.spec.nodeName}에는 레이블과 상관없이 필요한 디스크가 없습니다. Pod는 옮겨 가지 않으므로 `labkit reset --task`로 다시 시작하세요."
+          - {when: "!has(pod.spec.nodeSelector)", en: backup no longer asks for a kind of disk., ko: backup에 디스크 종류를 요구하는 노드 셀렉터가 없습니다.}
+          - *starting
   - id: rest
     title: {en: Solve the last three cases, ko: 남은 세 건 해결하기}
     hints:
@@ -141,17 +197,17 @@ tasks:
         en: "Read the message for shop again. What does the pod ask for, and what do the nodes offer?"
         ko: "shop의 메시지를 다시 읽어 보세요. Pod는 무엇을 요구하고, 노드에는 무엇이 있나요?"
       - afterFailed: shop
-        en: "shop asks for disk=ssd. Read the DISK column of `kubectl get nodes -L disk` letter by letter. Is shop already running, but on another worker? That worker has no SSD, whatever its label says. A pod never moves, so run `labkit reset` to start over."
-        ko: "shop은 disk=ssd를 요구합니다. kubectl get nodes -L disk의 DISK 열을 한 글자씩 읽어 보세요. shop이 이미 다른 워커에서 실행되고 있나요? 레이블에 뭐라고 쓰여 있든 그 워커에는 SSD가 없고, Pod는 옮겨 가지 않습니다. labkit reset으로 새로 시작하세요."
+        en: "shop asks for disk=ssd. Read the nodes' labels letter by letter."
+        ko: "shop은 disk=ssd를 요구합니다. 노드의 레이블을 한 글자씩 읽어 보세요."
       - afterFailed: shop
-        en: "worker2 has the SSD, but there is a typo in its label: kubectl label node worker2 disk=ssd --overwrite"
-        ko: "SSD는 worker2에 있는데 레이블에 오타가 있습니다: kubectl label node worker2 disk=ssd --overwrite"
+        en: "worker2 has the SSD, but there is a typo in its label. Correct it with `kubectl label`."
+        ko: "SSD는 worker2에 있는데 레이블에 오타가 있습니다. `kubectl label`로 고치세요."
       - afterFailed: orders
         en: "Is the message for orders about the nodes at all?"
         ko: "orders의 메시지는 노드에 관한 내용인가요?"
       - afterFailed: orders
-        en: "`kubectl get persistentvolumeclaims` shows that the orders claim is Pending, too. It needs a PersistentVolume."
-        ko: "kubectl get persistentvolumeclaims를 보면 클레임 orders도 Pending입니다. PersistentVolume이 필요합니다."
+        en: "The claim that orders uses is Pending, too. It needs a PersistentVolume."
+        ko: "orders가 쓰는 클레임도 Pending입니다. PersistentVolume이 필요합니다."
       - afterFailed: orders
         en: "The volume must offer at least 1Gi and the access mode ReadWriteOnce, and have no storage class. `labkit task --commands` shows a suitable one."
         ko: "볼륨은 1Gi 이상이고 접근 모드가 ReadWriteOnce이며 스토리지 클래스가 없어야 합니다. `labkit task --commands`에 알맞은 예가 있습니다."
@@ -162,32 +218,65 @@ tasks:
         en: "The scheduler has not looked for a node yet: kubectl get pod newsletter -o 'custom-columns=POD:.metadata.name,GATES:.spec.schedulingGates[*].name'"
         ko: "스케줄러가 아직 노드를 찾아보지도 않았습니다: kubectl get pod newsletter -o 'custom-columns=POD:.metadata.name,GATES:.spec.schedulingGates[*].name'"
       - afterFailed: newsletter
-        en: "kubectl patch pod newsletter -p '{\"spec\": {\"schedulingGates\": null}}'"
-        ko: "kubectl patch pod newsletter -p '{\"spec\": {\"schedulingGates\": null}}'"
+        en: "Remove the scheduling gate from the pod, for example with `kubectl edit`."
+        ko: "`kubectl edit` 등으로 Pod에서 스케줄링 게이트를 지우세요."
     checks:
+      - *kept
       - id: shop
         title: {en: "shop is running on the kind of node that it asks for", ko: shop이 자신이 요구한 종류의 노드에서 실행된다}
         points: 3
-        eventually: 30s
-        cel:
-          cel: "shop != null && has(shop.spec.nodeSelector) && shop.status.phase == 'Running' && shop.spec.nodeName == 'worker2'"
-          objects: {shop: {kind: Pod, name: shop}}
-      - id: orders
-        title: {en: "orders is running with all that it asks for", ko: orders가 요구한 것을 모두 갖추고 실행된다}
-        points: 3
+        after: [kept]
         eventually: 30s
         cel:
           cel: >-
-            orders != null && orders.status.phase == 'Running' && claim != null && claim.status.phase == 'Bound'
-            && orders.spec.volumes.exists(v, has(v.persistentVolumeClaim) && v.persistentVolumeClaim.claimName == 'orders')
-          objects: {orders: {kind: Pod, name: orders}, claim: {kind: PersistentVolumeClaim, name: orders}}
+            pod != null && pod.status.phase == 'Running' && scheduled.exists(e, e.involvedObject.uid == pod.metadata.uid)
+            && has(pod.spec.nodeSelector) && pod.spec.nodeName == 'worker2'
+          objects: {pod: {kind: Pod, name: shop}, scheduled: *scheduled}
+        says:
+          - *missing
+          - *waiting
+          - *bypassed
+          - when: "pod.spec.nodeName != 'worker2'"
+            en: "shop is on ${pod.spec.nodeName}, which has another kind of disk, whatever its label says. A pod never moves, so run `labkit reset --task`."
+            ko: "shop이 배정된 ${pod.spec.nodeName}에는 레이블과 상관없이 필요한 디스크가 없습니다. Pod는 옮겨 가지 않으므로 `labkit reset --task`로 다시 시작하세요."
+          - {when: "!has(pod.spec.nodeSelector)", en: shop no longer asks for a kind of disk., ko: shop에 디스크 종류를 요구하는 노드 셀렉터가 없습니다.}
+          - *starting
+      - id: orders
+        title: {en: "orders is running with all that it asks for", ko: orders가 요구한 것을 모두 갖추고 실행된다}
+        points: 3
+        after: [kept]
+        eventually: 30s
+        cel:
+          cel: >-
+            pod != null && pod.status.phase == 'Running' && scheduled.exists(e, e.involvedObject.uid == pod.metadata.uid)
+            && pod.spec.volumes.exists(v, v.?persistentVolumeClaim.?claimName.orValue('') == 'orders')
+          objects: {pod: {kind: Pod, name: orders}, scheduled: *scheduled}
+        says:
+          - *missing
+          - *waiting
+          - *bypassed
+          - when: "pod.status.phase == 'Running'"
+            en: orders is running without its claim.
+            ko: orders가 클레임 없이 실행되고 있습니다.
+          - *starting
       - id: newsletter
         title: {en: newsletter is running, ko: newsletter가 실행된다}
         points: 2
+        after: [kept]
         eventually: 30s
         cel:
-          cel: "newsletter != null && has(newsletter.spec.nodeName) && newsletter.status.phase == 'Running' && newsletter.spec.containers[0].image.startsWith('nginx')"
-          objects: {newsletter: {kind: Pod, name: newsletter}}
+          cel: >-
+            pod != null && pod.status.phase == 'Running' && scheduled.exists(e, e.involvedObject.uid == pod.metadata.uid)
+            && pod.spec.containers[0].image.startsWith('nginx')
+          objects: {pod: {kind: Pod, name: newsletter}, scheduled: *scheduled}
+        says:
+          - *missing
+          - *waiting
+          - *bypassed
+          - when: "pod.status.phase == 'Running'"
+            en: newsletter no longer runs the image nginx.
+            ko: newsletter의 이미지가 nginx가 아닙니다.
+          - *starting
   - id: your-turn
     title: {en: "Your turn: the sixth case", ko: "직접 해 보기: 여섯 번째 사건"}
     setup:
@@ -268,30 +357,51 @@ tasks:
     checks:
       - id: runs
         title: {en: "ledger is running on the finance team's node", ko: "ledger가 재무팀의 노드에서 실행된다"}
-        # Hiding the symptom passes this check, so the next one has the points.
+        # Hiding the symptom passes this check, so the last one has the points.
         points: 0
         eventually: 30s
         cel:
           cel: >-
-            pods.exists(p, has(p.spec.nodeName) && p.status.phase == 'Running' && !has(p.metadata.deletionTimestamp)
-            && p.spec.nodeName == '${node}' && has(p.metadata.ownerReferences))
+            pods.exists(p, p.metadata.name.startsWith('ledger-') && has(p.metadata.ownerReferences)
+            && p.spec.nodeName == '${node}' && !has(p.metadata.deletionTimestamp))
           objects:
-            pods: {kind: Pod, namespace: finance, labelSelector: app=ledger}
+            pods: {kind: Pod, namespace: finance, fieldSelector: status.phase=Running}
+        says:
+          - when: "pods.exists(p, p.metadata.name.startsWith('ledger-') && has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp))"
+            en: ledger is running on a node that is not the finance team's.
+            ko: ledger가 재무팀의 노드가 아닌 곳에서 실행되고 있습니다.
+          - {en: The Deployment ledger has no running pod., ko: Deployment ledger에 실행 중인 Pod가 없습니다.}
+      - id: nodes
+        title: {en: The nodes are unchanged, ko: 노드가 그대로이다}
+        points: 0
+        hint:
+          en: "This time, the nodes are configured correctly. Undo your change, or run `labkit reset --task`."
+          ko: "이번에는 노드 설정에 문제가 없습니다. 바꾼 것을 되돌리거나 `labkit reset --task`를 실행하세요."
+        unchanged: {of: [{kind: Node}]}
       - id: reserved
         title: {en: "The scheduler keeps ledger on that node, and other teams off it", ko: "스케줄러가 그 노드에 ledger는 배정하고 다른 팀의 Pod는 배정하지 않는다"}
         points: 10
-        after: [runs]
+        after: [runs, nodes]
         eventually: 30s
         hint:
-          en: "The rules must still hold for the next pod. Keep the node closed to other teams, let the Deployment ask for that node, and do not bypass the scheduler with nodeName."
-          ko: "다음 Pod에도 규칙이 적용되어야 합니다. 노드는 다른 팀에 닫혀 있어야 하고, Deployment는 그 노드를 요구해야 합니다. nodeName으로 스케줄러를 우회해서도 안 됩니다."
+          en: "The rules must still hold for the next pod. The Deployment must ask for that node and be allowed on it."
+          ko: "다음 Pod에도 규칙이 적용되어야 합니다. Deployment는 그 노드를 요구해야 하고, 그 노드에 들어갈 수 있어야 합니다."
         cel:
+          # The template tolerates the taint, and its node selector or a required affinity leads to the team's node.
           cel: >-
-            has(node.spec.taints) && ledger != null && [ledger.spec.template.spec].all(s, !has(s.nodeName)
-            && (has(s.nodeSelector) || has(s.affinity)) && has(s.tolerations)
-            && node.spec.taints.exists(taint, taint.effect != 'PreferNoSchedule' && s.tolerations.exists(t,
-            t.?key.orValue(taint.key) == taint.key && t.?effect.orValue(taint.effect) == taint.effect
-            && (t.?operator.orValue('') == 'Exists' || t.?value.orValue('') == taint.?value.orValue('')))))
+            ledger != null && [ledger.spec.template.spec].all(s, !has(s.nodeName)
+            && s.?tolerations.orValue([]).exists(t, t.?key.orValue('') in ['', 'dedicated'] && t.?effect.orValue('') in ['', 'NoSchedule']
+              && (t.?operator.orValue('') == 'Exists' || t.?value.orValue('') == 'finance'))
+            && [nodes.filter(n, s.?nodeSelector.orValue({}).all(key, n.metadata.labels[?key].orValue('') == s.nodeSelector[key]))
+              .map(n, n.metadata.name)].all(selected, selected == ['${node}']
+              || ('${node}' in selected && s.?affinity.?nodeAffinity.?requiredDuringSchedulingIgnoredDuringExecution.hasValue())))
           objects:
-            node: {kind: Node, name: "${node}"}
+            nodes: {kind: Node}
             ledger: {kind: Deployment, namespace: finance, name: ledger}
+        says:
+          - {when: ledger == null, en: There is no Deployment ledger., ko: Deployment ledger가 없습니다.}
+          - when: has(ledger.spec.template.spec.nodeName)
+            en: The pod template of ledger names a node, which bypasses the scheduler.
+            ko: ledger의 Pod 템플릿에 노드 이름이 적혀 있어서 스케줄러를 거치지 않습니다.
+          - en: The next pod of ledger could stay pending, or land on another node.
+            ko: ledger의 다음 Pod는 Pending으로 남거나 다른 노드에 배정될 수 있습니다.
