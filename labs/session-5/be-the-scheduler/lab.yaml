@@ -38,8 +38,8 @@ tasks:
     title: {en: Assign one pod by hand, ko: Pod 하나를 직접 배정하기}
     hints:
       - afterFailed: on-worker3
-        en: "Does `kubectl get pods -o wide` show a pod on worker3? Use a Binding to put one there, and leave worker3 cordoned. If worker3 is no longer cordoned, run `kubectl cordon worker3`. If all four jobs are already bound to other nodes, run `labkit reset` to start over."
-        ko: "kubectl get pods -o wide를 보세요. worker3에 Pod가 있나요? Pod는 Binding으로 worker3에 배정하고, worker3은 cordon된 채로 둡니다. worker3의 cordon을 풀었다면 kubectl cordon worker3을 실행하세요. job 네 개가 이미 모두 다른 노드에 있다면 labkit reset으로 새로 시작하세요."
+        en: "Fill in the Binding from the instructions, and send it with `kubectl create -f`. If all four jobs are already bound to other nodes, run `labkit reset --task`."
+        ko: "본문의 Binding에 이름을 채워 `kubectl create -f`로 보내세요. job 네 개가 이미 모두 다른 노드에 있다면 `labkit reset --task`로 다시 시작하세요."
       - afterFailed: on-worker3
         en: "If job-1 is already bound to another node, send the first Binding from the instructions with the name of an unbound job."
         ko: "job-1이 이미 다른 노드에 배정되었다면, 본문의 첫 번째 Binding에 아직 노드가 없는 job의 이름을 넣어 보내세요."
@@ -47,37 +47,81 @@ tasks:
         en: "The answer is the single word in parentheses after 'Error from server'."
         ko: "'Error from server' 뒤의 괄호 안에 있는 한 단어가 답입니다."
     checks:
+      - id: cordoned
+        title: {en: worker3 is cordoned when it gets the pod, ko: Pod를 배정할 때 worker3이 cordon되어 있다}
+        points: 0
+        throughout: task
+        cel:
+          # A pod is Pending for a moment after its binding.
+          cel: "arriving.size() == 0 || node.spec.?unschedulable.orValue(false)"
+          objects:
+            node: {kind: Node, name: worker3}
+            arriving: {kind: Pod, labelSelector: app=job, fieldSelector: "spec.nodeName=worker3,status.phase=Pending"}
+        says:
+          - en: You bound a job to worker3 while it was not cordoned. Run `labkit reset --task` to try again.
+            ko: worker3의 cordon을 푼 상태에서 job을 바인딩했습니다. `labkit reset --task`로 다시 시작하세요.
       - id: on-worker3
         title: {en: "You tried a Binding to worker3 while it is cordoned", ko: "cordon된 worker3에 Binding을 시도했다"}
         points: 6
+        after: [cordoned]
         eventually: 30s
-        cel:
-          cel: "has(node.spec.unschedulable) && node.spec.unschedulable && jobs.exists(p, p.spec.schedulerName == 'mine' && has(p.spec.nodeName) && p.spec.nodeName == 'worker3' && p.status.phase == 'Running')"
-          objects:
-            node: {kind: Node, name: worker3}
-            jobs: {kind: Pod, labelSelector: app=job}
+        # Only a Binding can set the node of an existing pod.
+        changed: {of: &jobs {kind: Pod, namespace: default, labelSelector: app=job}, how: updated, field: spec.nodeName, to: {spec: {nodeName: worker3}}, through: api}
+        says:
+          - {en: You have not bound a job to worker3 with a Binding., ko: Binding으로 worker3에 배정한 job이 없습니다.}
       - id: twice
         title: {en: You know the response to a second Binding, ko: 두 번째 Binding이 받는 응답을 안다}
         points: 3
+        # Released submissions contain no refused requests, so the second Binding cannot be required.
         after: [on-worker3]
-        answer: {id: twice, oneOf: "['Conflict', '(Conflict)', '409']"}
+        answer: {id: twice, oneOf: [Conflict, "409", 409 Conflict], tries: 3}
   - id: all-pods
     title: {en: Write a scheduler, ko: 스케줄러 작성하기}
     hints:
       - afterFailed: all-run
-        en: "Use `kubectl get pods -o wide` to find the jobs that have no node yet, or a node that does not exist. Each job needs a Binding to an existing node. A wrong binding cannot be corrected, so in that case run `labkit reset` to start over."
-        ko: "kubectl get pods -o wide에서 노드가 없거나 없는 노드에 배정된 job을 찾으세요. job마다 실제로 있는 노드로 보내는 Binding이 하나씩 필요합니다. 잘못 배정한 job은 되돌릴 수 없으니 labkit reset으로 새로 시작하세요."
+        en: "Each job without a node needs a Binding of its own. `kubectl get pods -o wide` shows which ones are left."
+        ko: "노드가 없는 job마다 Binding이 하나씩 필요합니다. 남은 job은 `kubectl get pods -o wide`에 나옵니다."
       - afterFailed: all-run
-        en: "Is a job missing, or Pending even though it has a node? Then that node does not exist, or its kubelet is stopped. Run `labkit reset` to start over."
-        ko: "사라진 job이나, 노드가 정해졌는데도 Pending인 job이 있나요? 없는 노드를 골랐거나 그 노드의 kubelet이 멈춰 있는 것입니다. labkit reset으로 새로 시작하세요."
+        en: "Is a job missing, or Pending even though it has a node? Then that node does not exist, or its kubelet is stopped. A binding cannot be corrected, so run `labkit reset --task`."
+        ko: "사라진 job이나, 노드가 정해졌는데도 Pending인 job이 있나요? 없는 노드를 골랐거나 그 노드의 kubelet이 멈춰 있는 것입니다. 바인딩은 고칠 수 없으니 `labkit reset --task`로 다시 시작하세요."
     checks:
+      - id: same-jobs
+        title: {en: You have replaced no job, ko: job을 새로 만들지 않았다}
+        points: 0
+        hint: &again
+          en: "This cannot be undone. Run `labkit reset --task` to try again."
+          ko: "되돌릴 수 없는 변경입니다. `labkit reset --task`로 다시 시작하세요."
+        unchanged: {of: [*jobs], except: [{kind: Pod, fields: [spec, metadata.labels]}]}
+      - id: not-worker2
+        title: {en: You have bound no job to worker2, ko: worker2에는 job을 바인딩하지 않았다}
+        points: 0
+        hint: *again
+        changed: {of: *jobs, how: updated, field: spec.nodeName, to: {spec: {nodeName: worker2}}, is: 0}
+        says:
+          - {en: You bound a job to worker2 instead of worker1., ko: job을 worker1이 아니라 worker2에 바인딩했습니다.}
+      - id: not-worker3
+        title: {en: You have bound no further job to worker3, ko: worker3에는 job을 더 바인딩하지 않았다}
+        points: 0
+        hint: *again
+        changed: {of: *jobs, how: updated, field: spec.nodeName, to: {spec: {nodeName: worker3}}, is: 0}
+        says:
+          - {en: You bound a job to worker3 instead of worker1., ko: job을 worker1이 아니라 worker3에 바인딩했습니다.}
       - id: all-run
         title: {en: All four jobs are running, ko: job 네 개가 모두 실행된다}
         points: 6
+        after: [same-jobs, not-worker2, not-worker3]
         eventually: 30s
         cel:
-          cel: "jobs.filter(p, p.spec.schedulerName == 'mine' && has(p.spec.nodeName) && p.status.phase == 'Running').size() == 4"
-          objects: {jobs: {kind: Pod, labelSelector: app=job}}
+          cel: >-
+            ['job-1', 'job-2', 'job-3', 'job-4'].all(name, running.exists(p, p.metadata.name == name && p.spec.schedulerName == 'mine'))
+            && running.exists(p, p.spec.nodeName == 'worker1')
+          objects: {running: {kind: Pod, labelSelector: app=job, fieldSelector: status.phase=Running}}
+        says:
+          - when: "running.size() < 4"
+            en: "These jobs are not running: ${['job-1', 'job-2', 'job-3', 'job-4'].filter(name, !running.exists(p, p.metadata.name == name)).join(', ')}."
+            ko: "실행되지 않는 job: ${['job-1', 'job-2', 'job-3', 'job-4'].filter(name, !running.exists(p, p.metadata.name == name)).join(', ')}"
+          - en: The original jobs have not been bound to worker1. Run `labkit reset --task 1` to try again.
+            ko: 원래의 job이 worker1에 바인딩되지 않았습니다. `labkit reset --task 1`로 다시 시작하세요.
   - id: your-turn
     title: {en: "Your turn: schedule the night shift", ko: "직접 해 보기: 야간 작업 배정하기"}
     setup:
@@ -184,26 +228,50 @@ tasks:
     checks:
       - id: placed
         title: {en: "All four pods are running on nodes that you chose", ko: "Pod 네 개가 모두 직접 고른 노드에서 실행된다"}
-        # Hiding the symptom passes this check, so the next one has the points.
+        # Hiding the symptom passes this check, so the last one has the points.
         points: 0
         eventually: 30s
         cel:
-          cel: >-
-            ['index-0', 'invoice-0', 'render-0', 'report-0'].all(name, pods.exists(p, p.metadata.name == name
-            && has(p.spec.nodeName) && p.status.phase == 'Running' && !has(p.metadata.deletionTimestamp) && p.spec.schedulerName == 'mine'))
+          cel: "['index-0', 'invoice-0', 'render-0', 'report-0'].all(name, pods.exists(p, p.metadata.name == name && !has(p.metadata.deletionTimestamp)))"
           objects:
-            pods: &night {kind: Pod, namespace: night, labelSelector: app}
+            pods: &night {kind: Pod, namespace: night, labelSelector: "app in (index, invoice, render, report)", fieldSelector: status.phase=Running}
+        says:
+          - en: "These pods are not running: ${['index-0', 'invoice-0', 'render-0', 'report-0'].filter(name, !pods.exists(p, p.metadata.name == name && !has(p.metadata.deletionTimestamp))).join(', ')}."
+            ko: "실행되지 않는 Pod: ${['index-0', 'invoice-0', 'render-0', 'report-0'].filter(name, !pods.exists(p, p.metadata.name == name && !has(p.metadata.deletionTimestamp))).join(', ')}"
+      - id: bound
+        title: {en: You have sent a Binding for each of them, ko: Pod마다 Binding을 보냈다}
+        points: 0
+        after: [placed]
+        changed: {of: {kind: Pod, namespace: night}, how: updated, field: spec.nodeName, through: api, atLeast: 4}
+        says:
+          - {en: Some of the pods got their node without a Binding from you., ko: 직접 보낸 Binding 없이 노드가 정해진 Pod가 있습니다.}
+      - id: nothing-else
+        title: {en: You have changed nothing else, ko: 다른 것은 바꾸지 않았다}
+        points: 0
+        hint:
+          en: "The four pods fit on the nodes as they are. Undo your change, or run `labkit reset --task`."
+          ko: "노드를 그대로 두어도 Pod 네 개가 모두 들어갑니다. 바꾼 것을 되돌리거나 `labkit reset --task`를 실행하세요."
+        # The jobs of the earlier tasks request nothing, so they are never in the way.
+        unchanged: {except: [*jobs]}
       - id: feasible
         title: {en: "The default scheduler's filters would accept each choice", ko: "모든 배정이 기본 스케줄러의 필터를 통과할 수 있다"}
         points: 10
-        after: [placed]
-        eventually: 30s
+        after: [placed, bound, nothing-else]
         hint:
           en: "A running pod can still be on a node that is not meant for it, because the kubelet repeats only some of the filters. The original specs of the pods and nodes count."
           ko: "kubelet은 필터 가운데 일부만 다시 확인하므로, 실행 중인 Pod도 들어가면 안 되는 노드에 있을 수 있습니다. Pod와 노드의 원래 spec이 기준입니다."
         cel:
+          # Only one placement fits: invoice-0 on the tainted node, render-0 beside the monitor, and the other two on the third node.
           cel: >-
-            pods.all(p, has(p.spec.nodeName) && (p.spec.nodeName != '${tainted}' || p.metadata.name == 'invoice-0')
-            && p.spec.containers[0].resources.?requests.?cpu.orValue('0') == (p.metadata.name == 'render-0' ? '3' : '2'))
+            pods.size() == 4 && monitor != null && pods.all(p, (p.spec.nodeName == '${tainted}') == (p.metadata.name == 'invoice-0')
+            && (p.spec.nodeName == monitor.spec.template.spec.nodeName) == (p.metadata.name == 'render-0'))
           objects:
             pods: *night
+            monitor: {kind: Deployment, namespace: kube-system, name: monitor}
+        says:
+          - when: "pods.exists(p, p.metadata.name != 'invoice-0' && nodes.exists(n, n.metadata.name == p.spec.nodeName && has(n.spec.taints)))"
+            objects: {nodes: {kind: Node}}
+            en: A pod is on a node whose taint it does not tolerate.
+            ko: 테인트를 견디지 못하는 Pod가 그 테인트가 있는 노드에 있습니다.
+          - en: With the original requests, one of the nodes does not have enough CPU for its pods.
+            ko: 원래 요청량으로 계산하면 CPU가 모자란 노드가 있습니다.

@@ -4,8 +4,10 @@ kind: Submission
 lab: be-the-scheduler
 # Overfills the tainted node, whose kubelet rejects the second pod. Then deletes the first pod and starts again.
 steps:
-  - task: one-pod
-    request:
+  # A cordon that is lifted and restored before the binding does no harm.
+  - {task: one-pod, kubectl: uncordon worker3}
+  - kubectl: cordon worker3
+  - request:
       method: POST
       path: /api/v1/namespaces/default/bindings
       body: {apiVersion: v1, kind: Binding, metadata: {name: job-1}, target: {kind: Node, name: worker3}}

@@ -23,4 +23,4 @@ steps:
       path: /api/v1/namespaces/default/bindings
       body: {apiVersion: v1, kind: Binding, metadata: {name: job-4}, target: {kind: Node, name: worker1}}
 answers: {twice: Conflict}
-expect: {fails: [one-pod/on-worker3, your-turn/placed]}
+expect: {fails: [one-pod/cordoned, your-turn/placed]}
