@@ -80,8 +80,8 @@ tasks:
         en: "If the test pod is Pending, look at its priority. A pod gets its priority when it is created. At that point, the normal class must exist and be the global default. If the pod is older than the class, scale test to 0 and then back to 1."
         ko: "test의 Pod가 Pending이라면 우선순위를 확인하세요. 우선순위는 Pod가 만들어질 때 정해지므로, 그 전에 클래스 normal이 기본값(global default)으로 있어야 합니다. Pod가 클래스보다 먼저 만들어졌다면 test를 0으로 줄였다가 다시 1로 늘리세요."
       - afterFailed: stopped
-        en: "If the class does not exist, run `kubectl create priorityclass normal --value=1000 --global-default`. Then run `kubectl scale deployment test --replicas=0`, followed by the same command with `--replicas=1`."
-        ko: "클래스가 아직 없으면 `kubectl create priorityclass normal --value=1000 --global-default`를 실행하세요. 그런 다음 `kubectl scale deployment test --replicas=0`을 실행하고 `--replicas=1`로 한 번 더 실행하세요."
+        en: "`labkit task --commands` shows the commands."
+        ko: "`labkit task --commands`로 명령을 볼 수 있습니다."
       - afterFailed: victims
         en: "Each line of `kubectl get events --field-selector reason=Preempted` is one preempted pod."
         ko: "`kubectl get events --field-selector reason=Preempted`의 한 줄이 종료된 Pod 하나입니다."
@@ -89,24 +89,39 @@ tasks:
         en: "The event for payments shows which node it was on. Which pod is running there now?"
         ko: "payments의 이벤트에 어느 노드였는지 나옵니다. 지금 그 노드에서는 어느 Pod가 실행되고 있나요?"
     checks:
+      - id: class
+        title: {en: "The class normal is the default, with the value 1000", ko: 값이 1000인 클래스 normal이 기본값이다}
+        points: 0
+        sometime: task
+        resource: {of: {kind: PriorityClass, name: normal}, object: {value: 1000, globalDefault: true}}
       - id: stopped
         title: {en: You started test with the default priority, ko: 기본 우선순위로 test를 시작했다}
         points: 3
+        after: [class]
         eventually: 30s
         cel:
-          cel: "preempted.exists(e, e.involvedObject.name.startsWith('payments-'))"
-          objects: {preempted: &preempted {kind: Event, fieldSelector: reason=Preempted}}
+          cel: "preempted.exists(e, e.involvedObject.name.startsWith('payments-')) && scheduled.exists(e, e.involvedObject.name.startsWith('test-'))"
+          objects:
+            preempted: &preempted {kind: Event, fieldSelector: reason=Preempted}
+            scheduled: &scheduled {kind: Event, fieldSelector: reason=Scheduled}
+        says:
+          - when: "!scheduled.exists(e, e.involvedObject.name.startsWith('test-'))"
+            en: No pod of the Deployment test has been given a node.
+            ko: Deployment test의 Pod가 노드에 배정된 적이 없습니다.
+          - en: test has a node, but the pods have not settled as expected. If this lasts, run `labkit reset --task`.
+            ko: test는 배정되었지만 다른 Pod들이 아직 예상대로 바뀌지 않았습니다. 이 상태가 계속되면 `labkit reset --task`를 실행하세요.
       - id: victims
         title: {en: You counted the preempted pods, ko: 선점된 Pod의 수를 셌다}
         points: 2
         after: [stopped]
-        answer: {id: victims, equals: {cel: preempted.size(), objects: {preempted: *preempted}}}
+        answer: {id: victims, tries: 3, equals: {cel: preempted.size(), objects: {preempted: *preempted}}}
       - id: by
         title: {en: You found out which application is on the node, ko: 그 노드에 어느 애플리케이션이 있는지 알아냈다}
         points: 3
         after: [stopped]
         answer:
           id: by
+          tries: 2
           # The event contains the UID of the preempting pod.
           oneOf:
             cel: >-
@@ -118,7 +133,7 @@ tasks:
               preempted: *preempted
               pods: {kind: Pod}
               # These events identify the pods that no longer exist.
-              scheduled: {kind: Event, fieldSelector: reason=Scheduled}
+              scheduled: *scheduled
   - id: patient
     title: {en: Let the test wait, ko: 테스트를 기다리게 하기}
     hints:
@@ -126,11 +141,11 @@ tasks:
         en: "The three nodes have room for three pods, and test can wait. If it has preempted other pods again, look at the PREEMPTIONPOLICY column of `kubectl get priorityclasses`."
         ko: "노드 세 대에는 Pod 세 개가 들어가고, 기다려도 되는 것은 test입니다. test가 또 다른 Pod를 밀어냈나요? 그렇다면 `kubectl get priorityclasses`의 PREEMPTIONPOLICY 열을 확인하세요."
       - afterFailed: back
-        en: "Run `kubectl scale deployment test --replicas=0`, and then `labkit clock +10s`."
-        ko: "`kubectl scale deployment test --replicas=0` 다음에 `labkit clock +10s`"
+        en: "A Deployment with no replicas has no pods. Once the test pod is gone, the waiting application gets its node."
+        ko: "레플리카가 0인 Deployment에는 Pod가 없습니다. test의 Pod가 없어지면 기다리던 애플리케이션이 그 노드에 배정됩니다."
       - afterFailed: waits
-        en: "The test pod needs a class with a value above 1000 and with `--preemption-policy=Never`. `kubectl get priorityclasses` shows both. Neither can be changed later, so delete the class and recreate it. If the pod is running instead of waiting, scale test to 0 until the others are running."
-        ko: "test의 Pod에는 값이 1000보다 크고 --preemption-policy=Never인 클래스가 필요합니다. `kubectl get priorityclasses`로 둘 다 확인할 수 있습니다. 나중에 바꿀 수는 없으니 클래스를 지우고 다시 만드세요. Pod가 기다리지 않고 실행 중이라면 다른 Pod가 모두 실행될 때까지 test를 0으로 줄여 두세요."
+        en: "`kubectl get priorityclasses` shows the value and the preemption policy of each class. Neither can be changed later, so to correct one, delete the class and recreate it. A pod keeps the values that it was created with."
+        ko: "클래스의 값과 선점 정책은 `kubectl get priorityclasses`에 나옵니다. 둘 다 나중에 바꿀 수 없으니, 고치려면 클래스를 지우고 다시 만드세요. Pod는 만들어질 때 받은 값을 계속 씁니다."
       - afterFailed: waits
         en: "If the pod is running, it was created before payments. Scale test to 0, wait until payments is running, and scale test back to 1."
         ko: "test의 Pod가 실행 중이라면 payments보다 먼저 들어간 것입니다. test를 0으로 줄이고, payments가 실행되면 다시 1로 늘리세요."
@@ -141,16 +156,39 @@ tasks:
         eventually: 30s
         cel:
           # The pods from before the incident had priority 0.
-          cel: "['payments', 'search', 'mail'].all(app, pods.exists(p, p.metadata.labels.app == app && has(p.metadata.ownerReferences) && has(p.spec.nodeName) && p.status.phase == 'Running' && p.spec.priority >= 1000))"
-          objects: {pods: &pods {kind: Pod, labelSelector: "app in (payments, search, mail, test)"}}
+          cel: >-
+            ['payments', 'search', 'mail'].all(app, pods.exists(p, p.metadata.labels.app == app && has(p.metadata.ownerReferences)
+            && has(p.spec.nodeName) && p.status.phase == 'Running' && p.spec.priority >= 1000))
+            && pods.all(p, p.spec.containers[0].resources.?requests.?cpu.orValue('0') == '2')
+          objects: {pods: {kind: Pod, labelSelector: "app in (payments, search, mail, test)"}}
+        says:
+          - when: "pods.exists(p, p.spec.containers[0].resources.?requests.?cpu.orValue('0') != '2')"
+            en: A pod no longer requests 2 CPUs.
+            ko: CPU 요청량이 2가 아닌 Pod가 있습니다.
+          - when: "['payments', 'search', 'mail'].filter(app, !pods.exists(p, p.metadata.labels.app == app && p.status.phase == 'Running' && has(p.metadata.ownerReferences))).size() > 0"
+            en: "These applications are not running: ${['payments', 'search', 'mail'].filter(app, !pods.exists(p, p.metadata.labels.app == app && p.status.phase == 'Running' && has(p.metadata.ownerReferences))).join(', ')}."
+            ko: "실행되지 않는 애플리케이션: ${['payments', 'search', 'mail'].filter(app, !pods.exists(p, p.metadata.labels.app == app && p.status.phase == 'Running' && has(p.metadata.ownerReferences))).join(', ')}"
+          - en: The pods are still those from before the default class. Do the first task with `labkit reset --task 1`.
+            ko: 기본 클래스보다 먼저 만들어진 Pod가 그대로 있습니다. `labkit reset --task 1`로 첫 번째 과제부터 하세요.
       - id: waits
         title: {en: "The test pod has a higher priority than the others, but is waiting", ko: "test의 Pod가 우선순위가 더 높은데도 기다린다"}
         points: 4
         after: [back]
         eventually: 30s
         cel:
-          cel: "pods.exists(p, p.metadata.labels.app == 'test' && !has(p.spec.nodeName) && p.spec.preemptionPolicy == 'Never' && pods.exists(other, other.status.phase == 'Running' && other.spec.priority < p.spec.priority))"
-          objects: {pods: *pods}
+          cel: >-
+            test.exists(p, p.spec.?priorityClassName.orValue('') == 'patient' && p.spec.priority == 2000 && p.spec.preemptionPolicy == 'Never'
+            && !has(p.spec.nodeName) && p.status.?conditions.orValue([]).exists(c, c.?reason.orValue('') == 'Unschedulable'))
+          objects: {test: {kind: Pod, labelSelector: app=test}}
+        says:
+          - {when: test.size() == 0, en: The Deployment test has no pod., ko: Deployment test에 Pod가 없습니다.}
+          - when: "!test.exists(p, p.spec.?priorityClassName.orValue('') == 'patient')"
+            en: The test pod does not have the class patient.
+            ko: test의 Pod에 클래스 patient가 지정되어 있지 않습니다.
+          - when: "!test.exists(p, p.spec.priority == 2000 && p.spec.preemptionPolicy == 'Never')"
+            en: "The test pod has the priority ${test[0].spec.priority} and the preemption policy ${test[0].spec.preemptionPolicy}."
+            ko: "test의 Pod는 우선순위가 ${test[0].spec.priority}, 선점 정책이 ${test[0].spec.preemptionPolicy}입니다."
+          - {en: The test pod is not waiting for room on a node., ko: test의 Pod가 노드에 자리가 나기를 기다리고 있지 않습니다.}
   - id: your-turn
     title: {en: "Your turn: the wrong pod is waiting", ko: "직접 해 보기: 엉뚱한 Pod가 기다린다"}
     setup:
@@ -270,7 +308,7 @@ tasks:
     checks:
       - id: serving
         title: {en: "login, accounts and transfers are running", ko: "login, accounts, transfers가 실행된다"}
-        # Hiding the symptom passes this check, so the next one has the points.
+        # Hiding the symptom passes this check, so the last one has the points.
         points: 0
         eventually: 30s
         cel:
@@ -279,18 +317,67 @@ tasks:
             && has(p.spec.nodeName) && p.status.phase == 'Running' && !has(p.metadata.deletionTimestamp) && has(p.metadata.ownerReferences)))
           objects:
             services: &services {kind: Pod, namespace: bank, labelSelector: "app in (login, accounts, transfers)"}
-      - id: yields
-        title: {en: "statistics is waiting, and would give way to each of them", ko: "statistics는 기다리고 있고, 다음에도 세 서비스에 자리를 내준다"}
-        points: 10
-        after: [serving]
-        eventually: 30s
+        says:
+          - when: "['login', 'accounts', 'transfers'].filter(app, !services.exists(p, p.metadata.labels.app == app && p.status.phase == 'Running' && !has(p.metadata.deletionTimestamp))).size() > 0"
+            en: "These services are not running: ${['login', 'accounts', 'transfers'].filter(app, !services.exists(p, p.metadata.labels.app == app && p.status.phase == 'Running' && !has(p.metadata.deletionTimestamp))).join(', ')}."
+            ko: "실행되지 않는 서비스: ${['login', 'accounts', 'transfers'].filter(app, !services.exists(p, p.metadata.labels.app == app && p.status.phase == 'Running' && !has(p.metadata.deletionTimestamp))).join(', ')}"
+          - {en: A service is running without its Deployment., ko: Deployment 없이 실행되는 서비스가 있습니다.}
+      - id: same-size
+        title: {en: The replicas and the requests are unchanged, ko: 레플리카 수와 요청량이 그대로이다}
+        points: 0
         hint:
-          en: "Making room by hand helps only once. Keep all four Deployments and their requests. Could each service take the place of statistics without your help?"
-          ko: "손으로 자리를 비우면 이번 한 번만 해결됩니다. Deployment 네 개와 요청량은 그대로 두세요. 세 서비스 모두 사람의 도움 없이 statistics의 자리를 가져올 수 있나요?"
+          en: "Making room by hand helps only once. Undo your change, or run `labkit reset --task`."
+          ko: "손으로 자리를 비우면 이번 한 번만 해결됩니다. 바꾼 것을 되돌리거나 `labkit reset --task`를 실행하세요."
         cel:
           cel: >-
-            statistics.exists(s, !has(s.spec.nodeName) && services.all(p, p.spec.priority > s.spec.priority
-            && p.spec.preemptionPolicy != 'Never' && p.spec.containers[0].resources.?requests.?memory.orValue('0') == '5Gi'))
+            ['login', 'accounts', 'transfers', 'statistics'].all(name, deployments.exists(d, d.metadata.name == name && d.spec.replicas == 1
+            && quantity(d.spec.template.spec.containers[0].resources.?requests.?memory.orValue('0')) == quantity('5Gi')))
+          objects: {deployments: {kind: Deployment, namespace: bank}}
+        says:
+          - when: "deployments.exists(d, d.spec.replicas != 1)"
+            en: "The Deployment ${deployments.filter(d, d.spec.replicas != 1)[0].metadata.name} no longer has exactly one replica."
+            ko: "Deployment ${deployments.filter(d, d.spec.replicas != 1)[0].metadata.name}의 레플리카가 하나가 아닙니다."
+          - en: One of the four Deployments is gone, or no longer requests 5Gi of memory.
+            ko: Deployment 네 개 가운데 없어졌거나 메모리 요청량이 5Gi가 아닌 것이 있습니다.
+      - id: outranked
+        title: &outranked {en: Each service could take the place of statistics, ko: 세 서비스 모두 statistics의 자리를 가져올 수 있다}
+        points: 0
+        after: [serving, same-size]
+        eventually: 30s
+        cel: &outranks
+          cel: >-
+            services.size() >= 3 && statistics.exists(s, !has(s.spec.nodeName)
+            && services.all(p, has(p.spec.nodeName) && p.spec.priority > s.spec.priority && p.spec.preemptionPolicy != 'Never'))
           objects:
             services: *services
             statistics: {kind: Pod, namespace: bank, labelSelector: app=statistics}
+        says: &cannot-preempt
+          - {when: statistics.size() == 0, en: statistics has no pod., ko: statistics에 Pod가 없습니다.}
+          - when: "services.size() < 3"
+            en: One of the three services has no pod.
+            ko: 세 서비스 가운데 Pod가 없는 것이 있습니다.
+          - en: "The pod of ${services.filter(p, p.spec.priority <= statistics[0].spec.priority || p.spec.preemptionPolicy == 'Never')[0].metadata.labels.app} cannot preempt statistics."
+            ko: "${services.filter(p, p.spec.priority <= statistics[0].spec.priority || p.spec.preemptionPolicy == 'Never')[0].metadata.labels.app}의 Pod는 statistics를 선점할 수 없습니다."
+          - {en: statistics is not the pod that waits., ko: 기다리는 Pod가 statistics가 아닙니다.}
+      - id: yields
+        title: {en: "statistics is waiting, and would give way to each of them", ko: "statistics는 기다리고 있고, 다음에도 세 서비스에 자리를 내준다"}
+        points: 10
+        after: [outranked]
+        hint:
+          en: "New pods get their priority from the class that their template names. Would they get the same values as the present ones?"
+          ko: "새 Pod는 템플릿에 적힌 클래스에서 우선순위를 받습니다. 새 Pod도 지금의 Pod와 같은 값을 받을까요?"
+        trial:
+          does:
+            en: We stopped the three services, replaced the pod of statistics, and started the services again.
+            ko: 세 서비스를 멈추고 statistics의 Pod를 교체한 뒤, 서비스를 다시 시작했습니다.
+          steps:
+            - kubectl: -n bank scale deployment login accounts transfers --replicas=0
+            - kubectl: -n bank delete pods -l app=statistics
+            - wait: 15s
+            - kubectl: -n bank scale deployment login accounts transfers --replicas=1
+          checks:
+            - id: ran
+              title: {en: statistics runs while there is room, ko: 자리가 남는 동안 statistics가 실행된다}
+              sometime: task
+              available: {of: {kind: Deployment, namespace: bank, name: statistics}, atLeast: 1}
+            - {id: gave-way, title: *outranked, eventually: 60s, cel: *outranks, says: *cannot-preempt}

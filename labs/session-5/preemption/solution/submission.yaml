@@ -32,10 +32,6 @@ steps:
       patch: {spec: {template: {spec: {priorityClassName: bank-batch}}}}
 answers: {victims: 3, by: search}
 equivalent:
-  - mutants: [step-1.create.manifest.value, step-5.create.manifest.value]
-    because:
-      en: Only the order of the priorities matters, not the numbers.
-      ko: 숫자 자체가 아니라 어느 쪽이 더 높은지만 중요합니다.
   - mutants: [decoy.patient]
     because:
       en: Deleting the pods also makes room for payments, search and mail.

@@ -17,4 +17,4 @@ steps:
   - task: your-turn
     kubectl: -n bank scale deployment statistics --replicas=0
 answers: {victims: 3, by: search}
-expect: {fails: [your-turn/yields]}
+expect: {fails: [your-turn/same-size]}
