@@ -31,8 +31,8 @@ tasks:
     title: {en: Send the newsletter and have a coffee, ko: 뉴스레터를 보내고 커피 마시기}
     hints:
       - afterFailed: restarted
-        en: "The pod must be named newsletter and have the default restart policy. If it has a different policy, delete it first: `kubectl delete pod newsletter`. Create it as the instructions show, and then run `labkit clock +30m`."
-        ko: "Pod의 이름은 newsletter이고 재시작 정책은 기본값이어야 합니다. 다른 정책으로 만들었다면 먼저 지우세요: `kubectl delete pod newsletter`. 본문대로 만든 다음 labkit clock +30m을 실행하세요."
+        en: "`kubectl run` creates a pod with the default restart policy. `labkit clock +30m` advances the clock by half an hour."
+        ko: "`kubectl run`은 재시작 정책이 기본값인 Pod를 만듭니다. `labkit clock +30m`은 시간을 30분 앞으로 돌립니다."
       - afterFailed: exit-code
         en: "`kubectl get pod newsletter -o jsonpath='{.status.containerStatuses[0].lastState.terminated}'` shows how the program last exited."
         ko: "kubectl get pod newsletter -o jsonpath='{.status.containerStatuses[0].lastState.terminated}'를 실행하면 프로그램이 지난번에 어떻게 끝났는지 나옵니다."
@@ -46,23 +46,38 @@ tasks:
       - id: restarted
         title: {en: You left the newsletter pod alone for half an hour, ko: Pod newsletter를 30분 동안 그대로 두었다}
         points: 2
+        sometime: task
         cel:
-          # The events outlive the pod.
-          cel: "events.exists(e, e.involvedObject.name == 'newsletter' && e.reason == 'Started' && e.count >= 8)"
-          objects: {events: {kind: Event}}
+          cel: >-
+            pod != null && pod.status.?containerStatuses.orValue([]).exists(c, c.restartCount >= 10
+            && c.?lastState.?terminated.?exitCode.orValue(-1) == 0)
+          objects: {pod: {kind: Pod, name: newsletter}}
+        says:
+          - {when: pod == null, en: There is no pod newsletter., ko: Pod newsletter가 없습니다.}
+          - when: "pod.spec.restartPolicy != 'Always'"
+            en: "newsletter has the restart policy ${pod.spec.restartPolicy}, which is not the default. Delete the pod, and create it again."
+            ko: "newsletter의 재시작 정책(${pod.spec.restartPolicy})이 기본값이 아닙니다. Pod를 지우고 다시 만드세요."
+          - when: "pod.status.containerStatuses[0].lastState.terminated.exitCode != 0"
+            en: newsletter does not run the command from the instructions. Delete the pod, and create it again.
+            ko: newsletter가 본문과 다른 명령을 실행합니다. Pod를 지우고 다시 만드세요.
+          - en: newsletter has not been running its command for half an hour yet.
+            ko: newsletter가 명령을 실행한 지 아직 30분이 되지 않았습니다.
       - id: exit-code
         title: {en: You know the program's exit code, ko: 프로그램의 종료 코드를 안다}
         points: 2
-        answer: {id: exit-code, equals: "0"}
+        after: [restarted]
+        answer: {id: exit-code, equals: "0", tries: 2}
       - id: sent
         title: {en: You counted the newsletters sent in the first half hour, ko: 30분 동안 뉴스레터가 몇 번 나갔는지 셌다}
         points: 3
+        after: [restarted]
         # The twelfth newsletter is sent 12 seconds after the half hour is over.
-        answer: {id: sent, oneOf: "[11, 12]"}
+        answer: {id: sent, oneOf: "[11, 12]", tries: 3}
       - id: longest-pause
         title: {en: You found the longest pause, ko: 가장 긴 대기 시간을 찾았다}
         points: 3
-        answer: {id: longest-pause, equals: "300", tolerance: 2}
+        after: [restarted]
+        answer: {id: longest-pause, equals: "300", tolerance: 2, tries: 3}
   - id: once
     title: {en: Send it once, ko: 한 번만 보내기}
     hints:
@@ -70,16 +85,27 @@ tasks:
         en: "The restart policy of a pod cannot be changed. Delete the pod, and recreate it with a different policy."
         ko: "Pod의 재시작 정책은 바꿀 수 없습니다. Pod를 지우고 다른 정책으로 다시 만드세요."
       - afterFailed: completed
-        en: "kubectl run newsletter --image=busybox --restart=OnFailure -- echo 'sent to 5,000 customers'"
-        ko: "kubectl run newsletter --image=busybox --restart=OnFailure -- echo 'sent to 5,000 customers'"
+        en: "`kubectl explain pod.spec.restartPolicy` lists the policies, and `kubectl run --help` shows how to choose one."
+        ko: "정책의 종류는 `kubectl explain pod.spec.restartPolicy`에, 지정하는 방법은 `kubectl run --help`에 나옵니다."
     checks:
       - id: completed
         title: {en: "The newsletter was sent once, and no pod is resending it", ko: "뉴스레터가 한 번만 나갔고, 다시 보내는 Pod가 없다"}
         points: 5
         eventually: 30s
         cel:
-          cel: "pods.size() > 0 && pods.all(p, p.status.phase == 'Succeeded' && p.status.containerStatuses[0].restartCount == 0)"
+          # A sender is recognized by its command, so a Job counts and a debug pod does not.
+          cel: >-
+            [pods.filter(p, p.spec.containers.exists(c, (c.?command.orValue([]) + c.?args.orValue([])).join(' ').matches('(?i)echo.*(sent|customers)')))]
+            .all(senders, senders.exists(p, p.status.phase == 'Succeeded' && p.status.containerStatuses[0].restartCount == 0)
+            && senders.all(p, p.spec.restartPolicy != 'Always'))
+            && !pods.exists(p, p.metadata.name == 'newsletter' && p.spec.restartPolicy == 'Always')
           objects: {pods: {kind: Pod}}
+        says:
+          - when: "pods.exists(p, p.spec.restartPolicy == 'Always' && p.status.containerStatuses[0].restartCount > 0)"
+            en: "The kubelet keeps restarting the pod ${pods.filter(p, p.spec.restartPolicy == 'Always' && p.status.containerStatuses[0].restartCount > 0)[0].metadata.name}."
+            ko: "kubelet이 Pod ${pods.filter(p, p.spec.restartPolicy == 'Always' && p.status.containerStatuses[0].restartCount > 0)[0].metadata.name}의 컨테이너를 계속 다시 시작합니다."
+          - en: No pod has run the newsletter's echo command once and then stayed Completed.
+            ko: 뉴스레터의 echo 명령을 한 번 실행하고 Completed로 남은 Pod가 없습니다.
   - id: your-turn
     title: {en: "Your turn: same status, another cause", ko: "직접 해 보기: 같은 상태, 다른 원인"}
     setup:
@@ -141,26 +167,61 @@ tasks:
     checks:
       - id: answers
         title: {en: "tracker answers requests", ko: "tracker가 요청에 응답한다"}
-        # Hiding the symptom passes this check, so the next one has the points.
+        # Hiding the symptom passes this check, so the last one has the points.
         points: 0
         eventually: 30s
         exec:
           in: {namespace: parcels, labelSelector: app=tracker}
           command: wget -qO- http://localhost:8080/healthz
           output: {contains: tracking}
+        says:
+          - en: tracker does not answer on port 8080. A new container needs some time to start.
+            ko: tracker가 8080 포트에서 응답하지 않습니다. 새 컨테이너는 시작하는 데 시간이 걸립니다.
+      - id: repaired
+        title: {en: "The repair is in the Deployment, which runs the same program", ko: Deployment를 고쳤고 프로그램은 그대로이다}
+        points: 0
+        after: [answers]
+        cel:
+          cel: >-
+            tracker != null && tracker.status.?updatedReplicas.orValue(0) > 0 && tracker.spec.template.spec.containers.exists(c,
+            c.image.contains('parcels/tracker') && !has(c.command)
+            && !quantity(c.resources.?limits.?memory.orValue('1Gi')).isLessThan(quantity('200Mi')))
+          objects: {tracker: {kind: Deployment, namespace: parcels, name: tracker}}
+        says:
+          - {when: tracker == null, en: There is no Deployment tracker., ko: Deployment tracker가 없습니다.}
+          - when: "!tracker.spec.template.spec.containers.exists(c, c.image.contains('parcels/tracker') && !has(c.command))"
+            en: The Deployment tracker has another image or another command.
+            ko: Deployment tracker의 이미지나 명령이 바뀌었습니다.
+          - en: The pod that answers was not created from the Deployment's template as it is now.
+            ko: 응답하는 Pod가 지금의 Deployment 템플릿으로 만들어진 것이 아닙니다.
       - id: guarded
         title: {en: "It would still be restarted if it hung or leaked memory", ko: "멈추거나 메모리가 새면 여전히 재시작된다"}
         points: 10
-        after: [answers]
-        eventually: 30s
+        after: [answers, repaired]
         hint:
           en: "Without its safeguards, the next real failure goes unnoticed. Keep a memory limit, and a liveness probe that would detect a hang within ten minutes."
           ko: "안전장치를 없애면 다음에 진짜 장애가 나도 알 수 없습니다. 메모리 제한과, 멈춘 것을 10분 안에 알아챌 liveness 프로브는 남겨 두세요."
         cel:
+          # The probe must ask the server, and get an answer: one that always fails only postpones the next restart.
           cel: >-
             pods.size() > 0 && pods.all(p, has(p.metadata.ownerReferences) && p.spec.containers.exists(c,
-            c.resources.?limits.?memory.hasValue() && has(c.livenessProbe)
-            && (!has(c.livenessProbe.exec) || c.livenessProbe.exec.command.exists(word, word.contains('8080')))
-            && c.livenessProbe.?initialDelaySeconds.orValue(0) + c.livenessProbe.periodSeconds * c.livenessProbe.failureThreshold <= 600))
+            quantity(c.resources.?limits.?memory.orValue('8Gi')).isLessThan(quantity('8Gi')) && has(c.livenessProbe) && [c.livenessProbe].all(probe,
+              (has(probe.exec) ? probe.exec.command.exists(word, word.contains('8080'))
+                : string(has(probe.httpGet) ? probe.httpGet.port : probe.?tcpSocket.?port.orValue(0))
+                  in ['8080'] + c.?ports.orValue([]).filter(port, port.containerPort == 8080).map(port, port.?name.orValue('')))
+              && probe.?httpGet.?path.orValue('/healthz').endsWith('healthz')
+              && probe.?initialDelaySeconds.orValue(0) + [probe.periodSeconds, probe.timeoutSeconds].max() * probe.failureThreshold <= 600)))
           objects:
             pods: {kind: Pod, namespace: parcels, labelSelector: app=tracker}
+        says:
+          - when: "pods.exists(p, p.spec.containers.all(c, !quantity(c.resources.?limits.?memory.orValue('8Gi')).isLessThan(quantity('8Gi'))))"
+            en: tracker has no memory limit that it would reach before the node runs out of memory.
+            ko: tracker에 노드의 메모리가 바닥나기 전에 걸릴 메모리 제한이 없습니다.
+          - when: "pods.exists(p, p.spec.containers.all(c, !has(c.livenessProbe)))"
+            en: tracker has no liveness probe.
+            ko: tracker에 liveness 프로브가 없습니다.
+          - when: "pods.exists(p, !has(p.metadata.ownerReferences))"
+            en: A tracker pod does not belong to the Deployment.
+            ko: Deployment에 속하지 않은 tracker Pod가 있습니다.
+          - en: The liveness probe of tracker does not ask /healthz on port 8080, or needs more than ten minutes to notice a hang.
+            ko: tracker의 liveness 프로브가 8080 포트의 /healthz를 확인하지 않거나, 멈춘 것을 알아채는 데 10분이 넘게 걸립니다.
