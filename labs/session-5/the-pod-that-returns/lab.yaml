@@ -60,8 +60,8 @@ tasks:
     title: {en: Delete it, ko: 지워 보기}
     hints:
       - afterFailed: deleted
-        en: "Run `kubectl delete pod sale-worker1`. If the pod is gone for good because you have already removed its file, `labkit reset` brings it back."
-        ko: "kubectl delete pod sale-worker1을 실행하세요. 파일을 먼저 지워서 Pod가 아예 없어졌다면 `labkit reset`으로 처음부터 다시 시작하세요."
+        en: "Delete the pod with kubectl. If it is gone for good because you have already removed its file, `labkit reset --task` brings it back."
+        ko: "kubectl로 Pod를 지우세요. 파일을 먼저 지워서 Pod가 아예 없어졌다면 `labkit reset --task`로 다시 시작하세요."
       - afterFailed: starts
         en: "Ask the container runtime, not the API server. If you add -a, it also lists containers that have exited."
         ko: "API 서버 말고 컨테이너 런타임에 물어보세요. -a를 붙이면 끝난 컨테이너도 나옵니다."
@@ -78,56 +78,81 @@ tasks:
       - id: deleted
         title: {en: You deleted the pod, ko: Pod를 지웠다}
         points: 2
-        requests: {verb: delete, resource: pods, name: sale-worker1, code: 200}
+        changed: {of: {kind: Pod, namespace: default, name: sale-worker1}, how: deleted, through: api}
+      - id: restarted
+        title: {en: You stopped the container, ko: 컨테이너를 멈췄다}
+        points: 0
+        eventually: 15s
+        hint:
+          en: "`crictl stop` takes the container's ID, which is in the first column of `crictl ps`."
+          ko: "`crictl stop`에는 컨테이너 ID를 넘깁니다. ID는 `crictl ps`의 첫 번째 열에 있습니다."
+        cel:
+          # Some released submissions do not contain `crictl stop`. Their answer shows it, and the next check verifies that answer.
+          cel: "started.map(e, e.count).sum() > 1 || ('starts' in answers && string(answers.starts).matches('^[2-9]'))"
+          objects: {started: &started {kind: Event, fieldSelector: "involvedObject.name=sale-worker1,reason=Started"}}
+        says:
+          - en: The container of sale-worker1 has been running without interruption.
+            ko: sale-worker1의 컨테이너가 한 번도 멈추지 않았습니다.
       - id: starts
         title: {en: You counted how many times the container was started, ko: 컨테이너가 몇 번 시작되었는지 셌다}
         points: 3
-        after: [deleted]
-        # `crictl stop` is not recorded in a submission, so the graded run has fewer starts.
+        after: [deleted, restarted]
+        # Without `crictl stop` in the submission, the graded run has fewer starts.
         live: true
         answer:
           id: starts
+          tries: 3
           equals:
             cel: "sale != null && has(sale.status.containerStatuses) ? sale.status.containerStatuses[0].restartCount + 1 : started.size() > 0 ? started[0].count : 0"
             objects:
               sale: {kind: Pod, name: sale-worker1}
-              started: {kind: Event, fieldSelector: "involvedObject.name=sale-worker1,reason=Started"}
+              started: *started
       - id: file
         title: {en: You found the file that brings the pod back, ko: Pod를 되살리는 파일을 찾았다}
         points: 2
-        answer: {id: file, oneOf: "['half-price.yaml', '/etc/kubernetes/manifests/half-price.yaml']"}
+        answer: {id: file, oneOf: [half-price.yaml, /etc/kubernetes/manifests/half-price.yaml, /host/etc/kubernetes/manifests/half-price.yaml]}
   - id: stop
     title: {en: End the sale, ko: 할인 끝내기}
     hints:
       - afterFailed: with-a-pod
-        en: "Commands that you run directly on a node do not count in this task. `kubectl debug node/worker1` starts a pod that can access the node's files."
-        ko: "이 과제에서는 노드에 직접 입력한 명령을 세지 않습니다. `kubectl debug node/worker1`을 쓰면 노드의 파일을 볼 수 있는 Pod가 시작됩니다."
-      - afterFailed: gone
+        en: "`kubectl debug --help` has an example for a node."
+        ko: "`kubectl debug --help`에 노드를 대상으로 하는 예제가 있습니다."
+      - afterFailed: stopped
         en: "As long as the file exists, the kubelet runs the pod. Remove the file. In the debug pod, it is under /host."
         ko: "파일이 있는 한 kubelet은 Pod를 실행합니다. 파일을 지우세요. 디버그 Pod에서는 /host 아래에 있습니다."
-      - afterFailed: gone
-        en: "kubectl debug node/worker1 --image=busybox -- rm /host/etc/kubernetes/manifests/half-price.yaml"
-        ko: "kubectl debug node/worker1 --image=busybox -- rm /host/etc/kubernetes/manifests/half-price.yaml"
+      - afterFailed: stopped
+        en: "`labkit task --commands` shows the commands."
+        ko: "`labkit task --commands`로 명령을 볼 수 있습니다."
     checks:
       - id: with-a-pod
         title: {en: You started a pod on the node, ko: 노드에 Pod를 보냈다}
         points: 1
-        eventually: 20s
+        sometime: task
         cel:
-          # The event outlives the pod.
-          cel: "started.exists(e, e.involvedObject.name != 'sale-worker1')"
-          objects: {started: {kind: Event, fieldSelector: reason=Started}}
+          cel: "pods.exists(p, p.spec.?volumes.orValue([]).exists(v, has(v.hostPath)))"
+          objects: {pods: {kind: Pod, allNamespaces: true, fieldSelector: spec.nodeName=worker1}}
+        says:
+          - {en: No pod on worker1 has mounted the node's files., ko: worker1에서 노드의 파일을 마운트한 Pod가 없습니다.}
+      - id: stopped
+        title: &stopped {en: worker1 does not run the sale, ko: worker1에서 할인 Pod가 실행되지 않는다}
+        points: 0
+        after: [with-a-pod]
+        eventually: 30s
+        # The sandbox stays if only the container is stopped. The container keeps its name if the pod is renamed.
+        exec: &no-sale {in: {node: worker1}, command: "(crictl pods; crictl ps) | grep -e sale-worker1 -e ' shop '", exitCode: 1}
+        says: &still-selling
+          - {when: "output != ''", en: The container runtime of worker1 still has the sale pod., ko: worker1의 컨테이너 런타임에 할인 Pod가 아직 있습니다.}
       - id: gone
         title: {en: The sale pod is gone and does not come back, ko: 할인이 끝났고 다시 시작되지 않는다}
         points: 4
-        after: [with-a-pod]
-        eventually: 30s
-        cel:
-          # Deleting the pod also makes it disappear for a moment. In that case, however, no container is stopped.
-          cel: "sale == null && stopped.size() > 0"
-          objects:
-            sale: {kind: Pod, name: sale-worker1}
-            stopped: {kind: Event, fieldSelector: "involvedObject.name=sale-worker1,reason=Killing"}
+        after: [stopped]
+        hint:
+          en: "The kubelet starts the pod again as long as it finds the manifest."
+          ko: "매니페스트가 있는 한 kubelet은 Pod를 다시 시작합니다."
+        trial:
+          does: {en: We restarted the kubelet of worker1., ko: worker1의 kubelet을 재시작했습니다.}
+          steps: [{node: {name: worker1, command: [systemctl restart kubelet]}}, {wait: 25s}]
+          checks: [{id: still-stopped, title: *stopped, exec: *no-sale, says: *still-selling}]
   - id: your-turn
     title: {en: "Your turn: the coupon that still works", ko: "직접 해 보기: 아직도 쓸 수 있는 쿠폰"}
     setup:
@@ -193,25 +218,41 @@ tasks:
       en: "A static pod ends only when a running kubelet no longer finds it under staticPodPath. The kubelet reads every file there whose name does not begin with a dot, including backups. Stopping the kubelet does not stop its containers."
       ko: "정적 Pod는 실행 중인 kubelet이 staticPodPath에서 그 Pod를 더는 찾지 못할 때 끝납니다. kubelet은 이름이 점으로 시작하지 않는 파일을 백업 파일까지 모두 읽습니다. kubelet을 멈춰도 컨테이너는 멈추지 않습니다."
     checks:
-      - id: ended
-        title: {en: "worker2 no longer has the coupon pod", ko: "worker2에 coupon Pod가 더는 없다"}
-        points: 2
+      - id: stopped
+        title: &coupon-stopped {en: "worker2 no longer has the coupon pod", ko: "worker2에 coupon Pod가 더는 없다"}
+        points: 0
         eventually: 30s
         hint:
           en: "This check asks the container runtime. Deleting the mirror pod or stopping the container does not remove the pod from the node."
           ko: "이 검사는 컨테이너 런타임에 물어봅니다. 미러 Pod를 지우거나 컨테이너를 멈춰도 노드에서 Pod가 없어지지는 않습니다."
-        # The sandbox stays if only the container is stopped, or only the mirror pod is deleted.
-        exec: {in: {node: worker2}, command: crictl pods, output: {excludes: coupon}}
+        exec: &no-coupon {in: {node: worker2}, command: "(crictl pods; crictl ps) | grep -e coupon-worker2 -e ' coupon '", exitCode: 1}
+        says: &still-accepted
+          - {when: "output != ''", en: The container runtime of worker2 still has the coupon pod., ko: worker2의 컨테이너 런타임에 coupon Pod가 아직 있습니다.}
+      - id: ended
+        title: {en: The coupon pod does not come back, ko: coupon Pod가 다시 시작되지 않는다}
+        points: 2
+        after: [stopped]
+        hint:
+          en: "The kubelet still finds a manifest of the pod."
+          ko: "kubelet이 아직 이 Pod의 매니페스트를 읽고 있습니다."
+        trial:
+          does: {en: We restarted the kubelet of worker2., ko: worker2의 kubelet을 재시작했습니다.}
+          steps: [{node: {name: worker2, command: [systemctl restart kubelet]}}, {wait: 25s}]
+          checks: [{id: still-stopped, title: *coupon-stopped, exec: *no-coupon, says: *still-accepted}]
       - id: unharmed
         title: {en: "The node works, and receipts is still running", ko: "노드가 정상이고 receipts는 계속 실행된다"}
         points: 6
         after: [ended]
         eventually: 30s
         hint:
-          en: "Only coupon may stop. If you removed the manifest of receipts, write it again: a pod and a container named receipts, in the namespace outlet, with the image nginx:1.27."
-          ko: "coupon만 멈춰야 합니다. receipts의 매니페스트를 지웠다면 다시 작성하세요. Pod와 컨테이너의 이름은 receipts, 네임스페이스는 outlet, 이미지는 nginx:1.27입니다."
+          en: "Only coupon may stop. If you have deleted too much, `labkit reset --task` brings it back."
+          ko: "coupon만 멈춰야 합니다. 다른 것까지 지웠다면 `labkit reset --task`로 되돌릴 수 있습니다."
         exec:
           in: {node: worker2}
           command: >-
             systemctl is-active kubelet && crictl ps | grep receipts
             && grep -r receipts $(sed -n 's/^staticPodPath://p' /var/lib/kubelet/config.yaml | tr -d '"')
+        says:
+          - {when: "!output.startsWith('active')", en: The kubelet of worker2 is not running., ko: worker2의 kubelet이 실행되고 있지 않습니다.}
+          - {when: "!output.contains('receipts')", en: The container of receipts is not running., ko: receipts의 컨테이너가 실행되고 있지 않습니다.}
+          - {en: The kubelet's directory no longer has the manifest of receipts., ko: kubelet이 읽는 디렉터리에 receipts의 매니페스트가 없습니다.}

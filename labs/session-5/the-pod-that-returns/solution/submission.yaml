@@ -4,7 +4,8 @@ kind: Submission
 lab: the-pod-that-returns
 steps:
   - {task: delete, delete: {kind: Pod, name: sale-worker1}}
-  - wait: 2s
+  - node: {name: worker1, command: ['crictl stop $(crictl ps | grep shop | cut -d" " -f1)']}
+  - wait: 5s
   # The pod that `kubectl debug node/worker1` creates.
   - task: stop
     create:

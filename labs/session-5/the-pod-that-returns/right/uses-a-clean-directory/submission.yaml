@@ -5,7 +5,8 @@ lab: the-pod-that-returns
 # Points the kubelet to a directory that has only the manifest of receipts.
 steps:
   - {task: delete, delete: {kind: Pod, name: sale-worker1}}
-  - wait: 2s
+  - node: {name: worker1, command: ['crictl stop $(crictl ps | grep shop | cut -d" " -f1)']}
+  - wait: 5s
   # The pod that `kubectl debug node/worker1` creates.
   - task: stop
     create:

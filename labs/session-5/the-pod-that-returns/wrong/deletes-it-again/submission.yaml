@@ -8,4 +8,4 @@ steps:
   - wait: 5s
   - {task: stop, delete: {kind: Pod, name: sale-worker1, gracePeriodSeconds: 0}}
 answers: {starts: 3, file: half-price.yaml}
-expect: {fails: [delete/starts, stop/with-a-pod, your-turn/ended]}
+expect: {fails: [delete/starts, stop/with-a-pod, your-turn/stopped]}

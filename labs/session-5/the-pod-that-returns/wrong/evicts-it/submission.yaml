@@ -25,4 +25,4 @@ steps:
 answers:
   starts: 1
   file: /etc/kubernetes/manifests/half-price.yaml
-expect: {fails: [stop/gone, your-turn/ended]}
+expect: {fails: [delete/restarted, stop/stopped, your-turn/stopped]}

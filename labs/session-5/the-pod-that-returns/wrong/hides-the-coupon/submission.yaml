@@ -5,7 +5,8 @@ lab: the-pod-that-returns
 # Stops the kubelet and deletes the mirror pod. kubectl shows nothing, but the container keeps running.
 steps:
   - {task: delete, delete: {kind: Pod, name: sale-worker1}}
-  - wait: 2s
+  - node: {name: worker1, command: ['crictl stop $(crictl ps | grep shop | cut -d" " -f1)']}
+  - wait: 5s
   # The pod that `kubectl debug node/worker1` creates.
   - task: stop
     create:
@@ -31,4 +32,4 @@ steps:
 answers:
   starts: {cel: "sale.status.containerStatuses[0].restartCount + 1", objects: {sale: {kind: Pod, name: sale-worker1}}}
   file: half-price.yaml
-expect: {fails: [your-turn/ended]}
+expect: {fails: [your-turn/stopped]}
