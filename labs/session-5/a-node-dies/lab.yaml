@@ -45,18 +45,24 @@ tasks:
     title: {en: Pull the plug on worker2, ko: worker2의 전원 끄기}
     hints:
       - afterFailed: not-ready
-        en: "Run `labkit fault power-off node/worker2`, and then `labkit clock +45s`. Nothing notifies the control plane, so it has to notice the missing heartbeats."
-        ko: "labkit fault power-off node/worker2 다음에 labkit clock +45s를 실행하세요. 아무도 알려 주지 않으므로 컨트롤 플레인은 하트비트가 없다는 것을 스스로 알아채야 합니다."
+        en: "`labkit fault --help` lists the faults. Nothing notifies the control plane, so it needs time to notice the missing heartbeats."
+        ko: "장애의 종류는 `labkit fault --help`에 나옵니다. 아무도 알려 주지 않으므로 컨트롤 플레인이 하트비트가 없다는 것을 알아채려면 시간이 걸립니다."
       - afterFailed: not-ready-after
         en: "Count from the last heartbeat, not from the power failure. `kubectl -n kube-node-lease get lease worker2 -o yaml` shows it as renewTime."
         ko: "전원이 꺼진 때가 아니라 마지막 하트비트부터 셉니다. kubectl -n kube-node-lease get lease worker2 -o yaml의 renewTime을 보세요."
     checks:
       - id: not-ready
-        title: {en: worker2 is NotReady, ko: worker2가 NotReady가 된다}
+        title: {en: worker2 is powered off and NotReady, ko: 전원이 꺼진 worker2가 NotReady가 된다}
         points: 2
-        cel:
-          cel: "node.status.conditions.exists(c, c.type == 'Ready' && c.status == 'Unknown' && c.reason == 'NodeStatusUnknown')"
-          objects: {node: {kind: Node, name: worker2}}
+        sometime: task
+        while: {down: node/worker2}
+        condition: {of: {kind: Node, name: worker2}, type: Ready, status: Unknown, reason: NodeStatusUnknown}
+        says:
+          - when: "node.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')"
+            objects: {node: {kind: Node, name: worker2}}
+            en: The control plane still considers worker2 Ready.
+            ko: 컨트롤 플레인은 아직 worker2를 Ready로 알고 있습니다.
+          - {en: "worker2 is not Ready, but its power is on.", ko: worker2가 Ready는 아니지만 전원은 켜져 있습니다.}
       - id: not-ready-after
         title: {en: Seconds from the last heartbeat until the node was NotReady, ko: 소식이 끊긴 뒤 고장으로 판단하기까지의 시간(초)}
         points: 3
@@ -65,6 +71,7 @@ tasks:
         answer:
           id: not-ready-after
           tolerance: 1
+          tries: 3
           equals:
             cel: "(timestamp(node.status.conditions.filter(c, c.type == 'Ready')[0].lastTransitionTime) - timestamp(lease.spec.renewTime)).getSeconds()"
             objects:
@@ -77,8 +84,8 @@ tasks:
         en: "The pod stays for as long as it tolerates the taint. Has that much time passed?"
         ko: "Pod는 테인트를 견디는 동안 그대로 남습니다. 그만큼 시간이 지났나요?"
       - afterFailed: terminating
-        en: "Each pod tolerates the taint for tolerationSeconds. Advance the clock by that much with `labkit clock +5m`. If worker2 is Ready again, power it off once more and advance the clock by 6 minutes."
-        ko: "각 Pod는 tolerationSeconds만큼 테인트를 견딥니다. 그만큼 시간을 앞으로 돌리세요: labkit clock +5m. worker2가 다시 Ready인가요? 그렇다면 전원을 한 번 더 끄고 시간을 6분 앞으로 돌리세요."
+        en: "Each pod tolerates the taint for the tolerationSeconds in its spec. Advance the clock by that much. If worker2 is Ready again, power it off once more."
+        ko: "각 Pod는 spec의 tolerationSeconds만큼 테인트를 견딥니다. 그만큼 시간을 앞으로 돌리세요. worker2가 다시 Ready라면 전원을 한 번 더 끄세요."
       - afterFailed: evicted-after
         en: "The pod was marked at the lastTransitionTime of its DisruptionTarget condition. Its deletionTimestamp is 30 seconds later, at the end of its grace period."
         ko: "Pod에 삭제 표시가 붙은 시각은 DisruptionTarget 컨디션의 lastTransitionTime입니다. deletionTimestamp는 유예 시간이 끝나는 때라서 30초 늦습니다."
@@ -89,9 +96,22 @@ tasks:
       - id: terminating
         title: {en: The pod on worker2 is marked for deletion but still exists, ko: worker2의 Pod가 삭제 표시된 채 남아 있다}
         points: 2
+        sometime: task
         cel:
-          cel: "pods.exists(p, p.spec.nodeName == 'worker2' && has(p.metadata.deletionTimestamp))"
-          objects: {pods: {kind: Pod, labelSelector: app=web, fieldSelector: spec.nodeName=worker2}}
+          # Deleting the pod, shortening its toleration or adding another taint marks it earlier.
+          cel: >-
+            pods.exists(p, has(p.metadata.deletionTimestamp) && p.status.conditions.exists(c, c.?reason.orValue('') == 'DeletionByTaintManager'
+            && node.spec.?taints.orValue([]).exists(t, t.key == 'node.kubernetes.io/unreachable' && t.effect == 'NoExecute'
+            && timestamp(c.lastTransitionTime) - timestamp(t.timeAdded) >= duration('295s'))))
+          objects:
+            node: {kind: Node, name: worker2}
+            pods: {kind: Pod, labelSelector: app=web, fieldSelector: spec.nodeName=worker2}
+        says:
+          - when: "pods.size() == 0 || pods.exists(p, has(p.metadata.deletionTimestamp))"
+            en: The pod on worker2 was deleted before its original toleration ran out. Run `labkit reset --task` to try again.
+            ko: 원래의 톨러레이션이 끝나기 전에 worker2의 Pod가 삭제되었습니다. `labkit reset --task`로 다시 시작하세요.
+          - {when: "!has(node.spec.taints)", en: "worker2 has no taint, so nothing evicts its pod.", ko: worker2에 테인트가 없어서 Pod가 축출되지 않습니다.}
+          - {en: The pod on worker2 has not been marked for deletion yet., ko: worker2의 Pod에 아직 삭제 표시가 붙지 않았습니다.}
       - id: evicted-after
         title: {en: Seconds from the taint to the deletion, ko: 테인트부터 삭제 표시까지의 시간(초)}
         points: 3
@@ -100,6 +120,7 @@ tasks:
         answer:
           id: evicted-after
           tolerance: 2
+          tries: 3
           equals:
             cel: "(timestamp(pods[0].status.conditions.filter(c, c.type == 'DisruptionTarget')[0].lastTransitionTime) - timestamp(node.spec.taints.filter(t, t.key == 'node.kubernetes.io/unreachable' && t.effect == 'NoExecute')[0].timeAdded)).getSeconds()"
             objects:
@@ -108,26 +129,44 @@ tasks:
       - id: replaced
         title: {en: A replacement is running on another node, ko: 대체 Pod가 다른 노드에서 실행된다}
         points: 3
+        after: [terminating]
         eventually: 60s
-        cel:
-          cel: "pods.filter(p, p.status.phase == 'Running' && !has(p.metadata.deletionTimestamp) && p.spec.nodeName != 'worker2').size() == 3"
-          objects: {pods: {kind: Pod, labelSelector: app=web}}
+        available: {of: {kind: Deployment, name: web}, atLeast: 3}
   - id: come-back
     title: {en: Power the node back on, ko: 전원 다시 켜기}
     hints:
-      - afterFailed: gone
-        en: "Run `labkit fault heal`, and give the kubelet a few seconds to notice that the pod is marked for deletion and has no running containers."
-        ko: "labkit fault heal을 실행하고, kubelet이 다시 시작하도록 labkit clock +20s로 시간을 앞으로 돌리세요. kubelet은 삭제 표시된 Pod를 발견하지만 컨테이너는 없습니다."
+      - afterFailed: ready
+        en: "`labkit fault --help` explains how to end a fault. The kubelet then needs a few seconds to report to the API server."
+        ko: "장애를 끝내는 방법은 `labkit fault --help`에 나옵니다. 그 뒤 kubelet이 API 서버에 보고하기까지 몇 초가 걸립니다."
     checks:
+      - id: ready
+        title: {en: The kubelet of worker2 reports again, ko: worker2의 kubelet이 다시 보고한다}
+        points: 0
+        eventually: 60s
+        cel:
+          # The Lease shows that the kubelet is back, even if somebody has edited the node's status.
+          cel: >-
+            node.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True'
+            && evictions.all(e, timestamp(lease.spec.renewTime) >= timestamp(e.firstTimestamp) || !e.message.startsWith('Marking')))
+          objects:
+            node: {kind: Node, name: worker2}
+            lease: {kind: Lease, namespace: kube-node-lease, name: worker2}
+            evictions: &evictions {kind: Event, fieldSelector: reason=TaintManagerEviction}
+        says:
+          - {en: The kubelet of worker2 has not reported that the node is Ready., ko: worker2의 kubelet이 아직 Ready라고 보고하지 않았습니다.}
       - id: gone
         title: {en: The old pod is gone and worker2 is Ready, ko: 예전 Pod가 사라지고 worker2가 Ready가 된다}
         points: 2
+        after: [ready]
         eventually: 60s
         cel:
-          cel: "pods.size() == 3 && !pods.exists(p, has(p.metadata.deletionTimestamp) || p.spec.nodeName == 'worker2') && node.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')"
-          objects:
-            pods: {kind: Pod, labelSelector: app=web}
-            node: {kind: Node, name: worker2}
+          cel: "evictions.exists(e, e.message.startsWith('Marking') && !pods.exists(p, p.metadata.name == e.involvedObject.name))"
+          objects: {evictions: *evictions, pods: {kind: Pod}}
+        says:
+          - when: "!evictions.exists(e, e.message.startsWith('Marking'))"
+            en: The pod on worker2 was never evicted. Do the previous task with `labkit reset --task 2`.
+            ko: worker2의 Pod가 축출된 적이 없습니다. `labkit reset --task 2`로 앞의 과제부터 하세요.
+          - {en: The old pod is still Terminating., ko: 예전 Pod가 아직 Terminating입니다.}
   - id: your-turn
     title: {en: "Your turn: the node does not come back", ko: "직접 해 보기: 돌아오지 않는 노드"}
     setup:
@@ -198,21 +237,32 @@ tasks:
       en: "Unless somebody intervenes, a pod is replaced only if its toleration ends, its controller creates another pod, and that pod fits another node. A StatefulSet waits even after the eviction, because two pods with one identity could corrupt data. Force the deletion only if you know that the machine is off."
       ko: "아무도 개입하지 않을 때 Pod가 대체되려면 톨러레이션이 끝나고, 컨트롤러가 새 Pod를 만들고, 그 Pod에 맞는 다른 노드가 있어야 합니다. 같은 이름의 Pod 둘이 데이터를 망가뜨릴 수 있으므로 StatefulSet은 축출 뒤에도 기다립니다. 강제 삭제는 머신이 꺼진 것이 확실할 때만 하세요."
     checks:
+      - id: left-off
+        title: {en: worker2 has stayed off, ko: worker2를 켜지 않았다}
+        points: 0
+        hint:
+          en: "This machine cannot be repaired, so healing the fault does not count. Run `labkit reset --task` to try again."
+          ko: "이 머신은 고칠 수 없으므로 전원을 다시 켜는 것은 해결로 치지 않습니다. `labkit reset --task`로 다시 시작하세요."
+        cel: "faults['burnt-out'].healedAt == null"
+        says:
+          - {en: You powered worker2 on., ko: worker2의 전원을 켰습니다.}
       - id: recovered
         title: {en: "queue is running again, without worker2", ko: "worker2 없이 queue가 다시 실행된다"}
         points: 5
+        after: [left-off]
         eventually: 30s
-        hint:
-          en: "This machine cannot be repaired, so healing the fault does not count. If worker2 is Ready, power it off again."
-          ko: "이 머신은 고칠 수 없으므로 전원을 다시 켜는 것은 해결로 치지 않습니다. worker2가 Ready라면 전원을 다시 끄세요."
         cel:
+          # A second replica of the StatefulSet has another identity.
           cel: >-
-            pods.exists(p, has(p.spec.nodeName) && p.status.phase == 'Running' && !has(p.metadata.deletionTimestamp)
-            && p.spec.nodeName != 'worker2' && has(p.metadata.ownerReferences) && !p.metadata.name.matches('^queue-[1-9]$'))
-            && (node == null || !node.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True'))
+            pods.exists(p, p.status.phase == 'Running' && !has(p.metadata.deletionTimestamp) && has(p.metadata.ownerReferences)
+            && p.metadata.name.matches('${cause}' == 'stateful' ? '^queue-0$' : '^queue-[a-z0-9]+-[a-z0-9]+$'))
           objects:
-            pods: &queue {kind: Pod, namespace: orders, labelSelector: app=queue}
-            node: {kind: Node, name: worker2}
+            pods: &queue {kind: Pod, namespace: orders, labelSelector: app=queue, fieldSelector: "spec.nodeName!=worker2"}
+        says:
+          - when: "pods.exists(p, p.status.phase == 'Running' && !has(p.metadata.deletionTimestamp))"
+            en: A pod is running on another node, but it is not the replacement that the original controller creates for the old pod.
+            ko: 다른 노드에서 Pod가 실행되고 있지만, 원래 컨트롤러가 예전 Pod 대신 만든 Pod가 아닙니다.
+          - {en: No pod of queue is running on another node., ko: 다른 노드에서 실행 중인 queue의 Pod가 없습니다.}
       - id: in-time
         title: {en: "After the next failure, its pod would be evicted on time", ko: "다음 장애 때는 Pod가 제때 축출된다"}
         points: 5
@@ -224,9 +274,13 @@ tasks:
         # The taint follows the last heartbeat after 40 to 45 seconds. The first toleration that matches it counts.
         cel:
           cel: >-
-            pods.exists(p, has(p.spec.nodeName) && p.spec.nodeName != 'worker2' && !has(p.metadata.deletionTimestamp)
+            pods.exists(p, has(p.spec.nodeName) && has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp)
             && [p.spec.tolerations.filter(t, t.?key.orValue('') in ['', 'node.kubernetes.io/unreachable']
-            && t.?effect.orValue('') in ['', 'NoExecute'])[0].?tolerationSeconds.orValue(0)]
+            && t.?effect.orValue('') in ['', 'NoExecute'] && t.?value.orValue('') == '')[0].?tolerationSeconds.orValue(0)]
             .all(seconds, seconds + 45 <= ${deadline} && seconds + 40 >= ${deadline} - 20))
           objects:
             pods: *queue
+        says:
+          - en: "The pod tolerates an unreachable node for ${pods[0].spec.tolerations.filter(t, t.?key.orValue('') in ['', 'node.kubernetes.io/unreachable'])[0].tolerationSeconds} seconds, so it could be marked too early or too late."
+            ko: "Pod가 unreachable 테인트를 ${pods[0].spec.tolerations.filter(t, t.?key.orValue('') in ['', 'node.kubernetes.io/unreachable'])[0].tolerationSeconds}초 동안 견디므로, 삭제 표시가 너무 일찍 또는 너무 늦게 붙을 수 있습니다."
+          - {en: The pod tolerates an unreachable node without a time limit., ko: Pod가 unreachable 테인트를 시간제한 없이 견딥니다.}

@@ -46,10 +46,6 @@ steps:
     kubectl: -n orders delete pod queue-0 --force
 answers: {evicted-after: 300}
 equivalent:
-  - mutants: [status.power-off]
-    because:
-      en: NotReady is only a status. The next task requires a node that stays down.
-      ko: NotReady는 status일 뿐입니다. 다음 과제에서는 노드가 계속 꺼져 있어야 합니다.
   - mutants: [decoy.your-turn]
     because:
       en: The probe first force-deletes the old pod, which is a real repair for the StatefulSet.

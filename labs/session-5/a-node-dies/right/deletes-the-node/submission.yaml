@@ -13,8 +13,12 @@ steps:
         objects:
           node: {kind: Node, name: worker2}
           lease: {kind: Lease, namespace: kube-node-lease, name: worker2}
-  - {task: eviction, fastForward: 300s}
+  # More replicas, and a restart after the node is back, cost no points.
+  - {task: eviction, scale: {kind: Deployment, name: web, replicas: 4}}
+  - fastForward: 300s
   - {task: come-back, heal: dead}
+  - wait: 10s
+  - kubectl: rollout restart deployment web
   - task: your-turn
     only: {cause: stateful, deadline: 120}
     kubectl: >-

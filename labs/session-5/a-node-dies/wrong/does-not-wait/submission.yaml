@@ -16,4 +16,4 @@ steps:
   - {task: eviction, fastForward: 60s}
   - {task: come-back, heal: dead}
 answers: {evicted-after: 300}
-expect: {fails: [eviction/terminating, eviction/replaced, come-back/gone, your-turn/recovered]}
+expect: {fails: [eviction/terminating, come-back/gone, your-turn/recovered]}

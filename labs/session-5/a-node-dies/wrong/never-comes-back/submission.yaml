@@ -15,4 +15,4 @@ steps:
           lease: {kind: Lease, namespace: kube-node-lease, name: worker2}
   - {task: eviction, fastForward: 300s}
 answers: {evicted-after: 300}
-expect: {fails: [come-back/gone, your-turn/recovered]}
+expect: {fails: [come-back/ready, your-turn/recovered]}

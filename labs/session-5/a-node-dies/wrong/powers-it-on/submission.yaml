@@ -18,4 +18,4 @@ steps:
   - task: your-turn
     heal: burnt-out
 answers: {evicted-after: 300}
-expect: {fails: [your-turn/recovered]}
+expect: {fails: [your-turn/left-off]}
