@@ -79,12 +79,12 @@ tasks:
   - id: kill
     title: {en: Kill kube-proxy on worker1, ko: worker1의 kube-proxy 죽이기}
     hints:
-      - afterFailed: cut-off
+      - afterFailed: replaced
         en: "Without kube-proxy, the rules on worker1 stay as they are. They only become wrong when something else changes."
         ko: "kube-proxy가 없으면 worker1의 규칙은 그대로 남습니다. 그러니 다른 무언가가 바뀌어야 규칙이 틀리게 됩니다."
       - afterFailed: cut-off
-        en: "Run `labkit fault kill kubeProxy/worker1`, then `kubectl rollout restart deployment cart`, and then `labkit clock +20s`. The shop1 pod must exist on worker1."
-        ko: "먼저 `labkit fault kill kubeProxy/worker1`, 다음에 `kubectl rollout restart deployment cart`, 그다음에 `labkit clock +20s`를 실행하세요. Pod shop1이 worker1에 있어야 합니다."
+        en: "Kill kube-proxy first, and replace the cart pod afterwards. Then advance the clock, so that shop1 sends a few requests."
+        ko: "kube-proxy를 먼저 죽이고, 그다음에 cart의 Pod를 교체하세요. 그런 뒤 shop1이 요청을 몇 번 보내도록 시간을 앞으로 돌리세요."
       - afterFailed: gone
         en: "`labkit explain packet shop1 cart:80` prints the rules. The last rule shows the address that replaces the service's address. If you have restarted kube-proxy, it has corrected the rules, so kill it and restart cart once more."
         ko: "`labkit explain packet shop1 cart:80`을 실행하면 규칙이 나옵니다. 마지막 규칙에 패킷이 Service의 주소 대신 어디로 가는지 적혀 있습니다. kube-proxy를 이미 다시 시작했다면 규칙이 고쳐진 것입니다. kube-proxy를 죽이고 cart를 한 번 더 재시작하세요."
@@ -92,14 +92,25 @@ tasks:
         en: "It is the address after --to-destination. If a cart pod has that address (see `kubectl get pods -o wide`), kube-proxy is running on worker1 again. Kill it, and restart cart once more."
         ko: "--to-destination 뒤의 주소입니다. `kubectl get pods -o wide`에서 cart의 Pod가 그 주소를 갖고 있다면 worker1의 kube-proxy가 다시 실행 중인 것입니다. kube-proxy를 죽이고 cart를 한 번 더 재시작하세요."
     checks:
-      - id: cut-off
+      - id: replaced
         title: {en: You replaced the cart pod while kube-proxy was down, ko: kube-proxy가 없는 동안 cart의 Pod를 교체했다}
-        points: 4
+        points: 0
         eventually: 20s
-        cel:
+        changed: {of: {kind: Pod, namespace: default, labelSelector: app=cart}, how: deleted, while: {down: kubeProxy/worker1}}
+        says:
+          - en: No cart pod has been replaced while kube-proxy on worker1 was down.
+            ko: worker1의 kube-proxy가 멈춘 동안 교체된 cart의 Pod가 없습니다.
+      - id: cut-off
+        title: {en: You saw what that does to the shops, ko: 쇼핑몰에 어떤 일이 생기는지 확인했다}
+        points: 4
+        after: [replaced]
+        eventually: 20s
+        cel: &cut-off
           # If cart had no pods, the message would be "Connection refused". One or two timeouts are normal while cart restarts.
           cel: "failures.exists(f, f.message.contains('timed out') && f.count >= 3)"
-          objects: {failures: &failures {kind: Event, fieldSelector: "involvedObject.name=shop1,reason=Unhealthy"}}
+          objects: {failures: {kind: Event, fieldSelector: "involvedObject.name=shop1,reason=Unhealthy"}}
+        says:
+          - {en: Fewer than three requests of shop1 have timed out so far., ko: 시간이 초과된 shop1의 요청이 아직 세 번이 되지 않습니다.}
       - id: gone
         title: {en: You found the address to which worker1 sends the requests, ko: worker1이 요청을 보내는 주소를 찾았다}
         points: 4
@@ -107,12 +118,12 @@ tasks:
         live: true
         answer:
           id: gone
+          tries: 3
           # The addresses that cart had before the current one, with and without the port.
           oneOf:
             cel: >-
-              (cart.filter(e, has(e.value.subsets) && has(e.value.subsets[0].addresses)).map(e, e.value.subsets[0].addresses[0].ip)
-              + cart.filter(e, has(e.value.subsets) && has(e.value.subsets[0].addresses)).map(e, e.value.subsets[0].addresses[0].ip + ':80'))
-              .filter(gone, !pods.exists(p, has(p.status.podIP) && gone in [p.status.podIP, p.status.podIP + ':80']))
+              cart.map(e, e.value.?subsets[?0].?addresses.orValue([])).flatten()
+              .filter(gone, !pods.exists(p, p.status.?podIP.orValue('') == gone.ip)).map(gone, [gone.ip, gone.ip + ':80']).flatten()
             history: {cart: /registry/services/endpoints/default/cart}
             objects: {pods: {kind: Pod, labelSelector: app=cart}}
   - id: repair
@@ -122,18 +133,40 @@ tasks:
         en: "cart is fine, and so is the shop. Which component has to correct the rules on worker1?"
         ko: "cart도 shop1도 멀쩡합니다. worker1의 규칙은 누가 고쳐야 할까요?"
       - afterFailed: reaches
-        en: "Run `labkit fault start kubeProxy/worker1`. If you deleted the shop1 pod, recreate it on worker1 with its readiness probe, or run `labkit reset` to start over."
-        ko: "`labkit fault start kubeProxy/worker1`을 실행하세요. Pod shop1을 지웠다면 readiness 프로브까지 넣어 worker1에 다시 만드세요. `labkit reset`으로 처음부터 다시 시작해도 됩니다."
+        en: "`labkit fault --help` explains how to start a component again."
+        ko: "컴포넌트를 다시 시작하는 방법은 `labkit fault --help`에 나옵니다."
     checks:
+      - id: was-cut-off
+        title: {en: You have done the first task, ko: 첫 번째 과제를 했다}
+        points: 0
+        cel: *cut-off
+        says:
+          - en: shop1 has never been cut off, so there is nothing to repair. Run `labkit reset --task 1`.
+            ko: shop1의 연결이 끊긴 적이 없어서 복구할 것이 없습니다. `labkit reset --task 1`을 실행하세요.
+      - id: same-pods
+        title: {en: The pods and the Service are still the same, ko: Pod와 Service가 그대로이다}
+        points: 0
+        hint:
+          en: "Nothing is wrong with the pods or the Service. To get them back, run `labkit reset --task`."
+          ko: "Pod와 Service에는 문제가 없습니다. 되돌리려면 `labkit reset --task`를 실행하세요."
+        unchanged:
+          of:
+            - {kind: Pod, namespace: default, name: shop1}
+            - {kind: Pod, namespace: default, name: shop2}
+            - {kind: Pod, namespace: default, labelSelector: app=cart}
+            - {kind: Service, namespace: default, name: cart}
+          except: [{kind: Pod, fields: [spec, metadata.labels]}, {kind: Service, fields: [metadata.labels]}]
+      - id: shop2
+        title: {en: The shop on worker2 reaches cart, ko: worker2의 shop2가 cart에 연결된다}
+        points: 0
+        eventually: 30s
+        reach: {from: {pod: shop2}, to: "http://cart"}
       - id: reaches
         title: {en: The shop on worker1 reaches the new cart pod, ko: worker1의 shop1이 cart의 새 Pod에 연결된다}
         points: 4
+        after: [was-cut-off, same-pods, shop2]
         eventually: 30s
-        cel:
-          cel: "shop != null && shop.spec.nodeName == 'worker1' && has(shop.spec.containers[0].readinessProbe) && shop.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True') && failures.exists(f, f.message.contains('timed out') && f.count >= 3)"
-          objects:
-            shop: {kind: Pod, name: shop1}
-            failures: *failures
+        reach: {from: {pod: shop1}, to: "http://cart"}
   - id: your-turn
     title: {en: "Your turn: follow the packet", ko: "직접 해 보기: 패킷 따라가기"}
     setup:
@@ -184,6 +217,18 @@ tasks:
       en: "This time, kube-proxy wrote exactly the rules that the Service asked for. If all requests fail, suspect the port or the selector; if some fail, one of the endpoints; if those from one node fail, its kube-proxy or a Local traffic policy."
       ko: "이번에는 kube-proxy가 Service에 적힌 그대로 규칙을 썼습니다. 요청이 모두 실패하면 포트나 셀렉터를, 일부만 실패하면 엔드포인트 가운데 하나를, 한 노드에서만 실패하면 그 노드의 kube-proxy나 Local 트래픽 정책을 의심하세요."
     checks:
+      - id: kept
+        title: {en: You have deleted no pod other than those of stock, ko: stock의 Pod가 아닌 Pod는 지우지 않았다}
+        points: 0
+        hint:
+          en: "The staff need these pods. To get them back, run `labkit reset --task`."
+          ko: "직원들에게 필요한 Pod입니다. 되돌리려면 `labkit reset --task`를 실행하세요."
+        unchanged:
+          of:
+            - {kind: Pod, namespace: warehouse, name: scanner1}
+            - {kind: Pod, namespace: warehouse, name: scanner2}
+            - {kind: Pod, namespace: warehouse, name: import}
+          except: [{kind: Pod, fields: [spec, metadata.labels]}]
       - id: answered
         title: {en: "stock answers every request of the scanners", ko: "stock이 스캐너의 모든 요청에 응답한다"}
         # Hiding the symptom passes this check, so the next one has the points.
@@ -193,18 +238,22 @@ tasks:
       - id: lasting
         title: {en: "This holds on both nodes, and for future stock pods", ko: "두 노드 모두에서 되고, stock의 Pod가 바뀌어도 된다"}
         points: 8
-        after: [answered]
-        eventually: 30s
+        after: [kept, answered]
         hint:
-          en: "Removing a client or pointing to one particular pod only hides the problem. Each node needs a pod with the label app=scanner, and the Service must select labels of the Deployment's pod template."
-          ko: "클라이언트를 없애거나 특정 Pod 하나만 가리키면 문제가 가려질 뿐입니다. 노드마다 app=scanner 레이블이 붙은 Pod가 있어야 하고, Service는 Deployment의 Pod 템플릿에 있는 레이블로 Pod를 골라야 합니다."
-        cel:
-          cel: >-
-            ['worker1', 'worker2'].all(node, scanners.exists(p, p.status.phase == 'Running' && p.spec.nodeName == node
-            && !has(p.metadata.deletionTimestamp))) && service != null && stock != null && has(service.spec.selector)
-            && service.spec.selector.all(key, key in stock.spec.template.metadata.labels
-            && stock.spec.template.metadata.labels[key] == service.spec.selector[key])
-          objects:
-            scanners: {kind: Pod, namespace: warehouse, labelSelector: app=scanner}
-            service: {kind: Service, namespace: warehouse, name: stock}
-            stock: {kind: Deployment, namespace: warehouse, name: stock}
+          en: "Pointing to one particular pod only hides the problem. The Service must also lead to the next pods of the Deployment, wherever they run."
+          ko: "특정 Pod 하나만 가리키면 문제가 가려질 뿐입니다. Service는 Deployment의 다음 Pod가 어디에서 실행되든 그 Pod로 이어져야 합니다."
+        trial:
+          does: {en: We rolled out a new release of stock., ko: stock을 새로 배포했습니다.}
+          steps:
+            - kubectl: -n warehouse set env deployment/stock NEXT_RELEASE=yes
+            - kubectl: -n warehouse rollout status deployment/stock --timeout=60s
+            - wait: 5s
+          checks:
+            - id: scanner1
+              title: {en: stock answers scanner1, ko: stock이 scanner1에 응답한다}
+              eventually: 10s
+              reach: {from: {namespace: warehouse, pod: scanner1}, to: "http://stock", body: {contains: in stock}}
+            - id: scanner2
+              title: {en: stock answers scanner2, ko: stock이 scanner2에 응답한다}
+              eventually: 10s
+              reach: {from: {namespace: warehouse, pod: scanner2}, to: "http://stock", body: {contains: in stock}}

@@ -9,4 +9,4 @@ steps:
   - {task: repair, start: kubeProxy/worker1}
 answers:
   gone: {cel: "cart.filter(e, has(e.value.subsets) && has(e.value.subsets[0].addresses))[0].value.subsets[0].addresses[0].ip", history: {cart: /registry/services/endpoints/default/cart}}
-expect: {fails: [kill/cut-off, repair/reaches, your-turn/answered]}
+expect: {fails: [kill/replaced, repair/was-cut-off, your-turn/answered]}

@@ -18,4 +18,4 @@ steps:
     kubectl: -n warehouse label pod import app-
 answers:
   gone: {cel: "cart.filter(e, has(e.value.subsets) && has(e.value.subsets[0].addresses))[0].value.subsets[0].addresses[0].ip", history: {cart: /registry/services/endpoints/default/cart}}
-expect: {fails: [your-turn/lasting]}
+expect: {fails: [your-turn/kept]}
