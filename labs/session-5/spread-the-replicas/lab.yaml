@@ -34,22 +34,46 @@ tasks:
   - id: apart
     title: {en: Keep the cache's pods apart, ko: cache의 Pod를 서로 떼어 놓기}
     hints:
-      - afterFailed: apart
+      - afterFailed: ssd
         en: "The rules belong in the pod template, under `spec.template.spec.affinity`."
         ko: "규칙은 Pod 템플릿의 `spec.template.spec.affinity`에 넣습니다."
       - en: "`labkit task --commands` shows the patch. If a wrong rule has blocked the rollout, scale cache to 0 and back to 3 after you correct it."
         ko: "`labkit task --commands`로 패치를 볼 수 있습니다. 잘못된 규칙 때문에 롤아웃이 멈췄다면 규칙을 고친 뒤 cache를 0개로 줄였다가 3개로 늘리세요."
     checks:
-      - id: apart
-        title: {en: The rules put one cache pod on each node with an SSD, ko: 규칙에 따라 SSD 노드마다 cache의 Pod가 하나씩 있다}
-        points: 5
+      - id: ssd
+        title: {en: The cache's pods require a node with an SSD, ko: cache의 Pod가 SSD가 있는 노드를 요구한다}
+        points: 0
         eventually: 30s
         cel:
           cel: >-
-            pods.size() == 3 && ['worker2', 'worker3', 'worker4'].all(node, pods.exists(p, p.spec.nodeName == node))
-            && pods.all(p, has(p.spec.affinity) && has(p.spec.affinity.podAntiAffinity)
-              && (has(p.spec.affinity.nodeAffinity) || has(p.spec.nodeSelector)))
-          objects: {pods: {kind: Pod, labelSelector: app=cache, fieldSelector: status.phase=Running}}
+            pods.size() > 0 && pods.all(p, p.spec.?nodeSelector.?disk.orValue('') == 'ssd'
+            || p.spec.?affinity.?nodeAffinity.?requiredDuringSchedulingIgnoredDuringExecution.?nodeSelectorTerms.orValue([{}])
+              .all(term, term.?matchExpressions.orValue([]).exists(e, e.key == 'disk')))
+          objects: {pods: &cache {kind: Pod, labelSelector: app=cache, fieldSelector: status.phase=Running}}
+        says:
+          - {when: pods.size() == 0, en: No cache pod is running., ko: 실행 중인 cache의 Pod가 없습니다.}
+          - {en: A running cache pod has no required rule about the label disk., ko: 레이블 disk에 대한 필수 규칙 없이 실행 중인 cache의 Pod가 있습니다.}
+      - id: apart
+        title: {en: The rules put one cache pod on each node with an SSD, ko: 규칙에 따라 SSD 노드마다 cache의 Pod가 하나씩 있다}
+        points: 5
+        after: [ssd]
+        eventually: 30s
+        cel:
+          # Each pod has a required anti-affinity whose selector matches the pod itself.
+          cel: >-
+            pods.map(p, p.spec.nodeName).sort() == ['worker2', 'worker3', 'worker4']
+            && pods.all(p, p.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([])
+              .exists(r, r.topologyKey in ['kubernetes.io/hostname', 'topology.kubernetes.io/zone'] && has(r.labelSelector)
+              && r.labelSelector.?matchLabels.orValue({}).all(k, p.metadata.labels[?k].orValue('') == r.labelSelector.matchLabels[k])
+              && r.labelSelector.?matchExpressions.orValue([]).all(e, (e.operator in ['In', 'Exists'])
+                == (e.key in p.metadata.labels && (!has(e.values) || p.metadata.labels[e.key] in e.values)))))
+          objects: {pods: *cache}
+        says:
+          - when: "pods.map(p, p.spec.nodeName).sort() != ['worker2', 'worker3', 'worker4']"
+            en: "The cache's pods are running on ${pods.map(p, p.spec.nodeName).sort().join(', ')}."
+            ko: "cache의 Pod가 실행 중인 노드: ${pods.map(p, p.spec.nodeName).sort().join(', ')}"
+          - en: The pods are apart, but no required anti-affinity keeps them apart.
+            ko: Pod가 서로 떨어져 있지만, 이를 강제하는 필수 안티 어피니티가 없습니다.
   - id: zones
     title: {en: Spread the shop over the zones, ko: shop을 여러 영역에 분산하기}
     hints:
@@ -60,14 +84,28 @@ tasks:
         ko: "`matchLabelKeys`가 없으면 이전 Pod까지 세므로 결과가 고르지 않을 수 있습니다. `labkit task --commands`로 패치를 볼 수 있습니다."
     checks:
       - id: even
-        title: {en: A constraint puts two shop pods in each zone, ko: 제약 조건에 따라 영역마다 shop의 Pod가 두 개씩 있다}
+        title: {en: A constraint spreads the shop's pods evenly over the zones, ko: 제약 조건에 따라 shop의 Pod가 영역마다 고르게 있다}
         points: 6
         eventually: 30s
         cel:
           cel: >-
-            pods.all(p, has(p.spec.topologySpreadConstraints) && p.spec.topologySpreadConstraints.exists(c, c.maxSkew == 1))
-            && [['worker1', 'worker2'], ['worker3'], ['worker4']].all(zone, pods.filter(p, p.spec.nodeName in zone).size() == 2)
+            [[['worker1', 'worker2'], ['worker3'], ['worker4']].map(zone, pods.filter(p, p.spec.nodeName in zone).size())]
+              .all(counts, counts.min() >= 2 && counts.max() - counts.min() <= 1)
+            && pods.all(p, !has(p.metadata.deletionTimestamp) && p.spec.?topologySpreadConstraints.orValue([])
+              .exists(r, r.topologyKey == 'topology.kubernetes.io/zone' && r.maxSkew == 1 && r.whenUnsatisfiable == 'DoNotSchedule' && has(r.labelSelector)
+              && r.labelSelector.?matchLabels.orValue({}).all(k, p.metadata.labels[?k].orValue('') == r.labelSelector.matchLabels[k])
+              && r.labelSelector.?matchExpressions.orValue([]).all(e, (e.operator in ['In', 'Exists'])
+                == (e.key in p.metadata.labels && (!has(e.values) || p.metadata.labels[e.key] in e.values)))))
           objects: {pods: {kind: Pod, labelSelector: app=shop, fieldSelector: status.phase=Running}}
+        says:
+          - when: "pods.exists(p, !has(p.spec.topologySpreadConstraints))"
+            en: A running shop pod has no topology spread constraint.
+            ko: 토폴로지 분배 제약 조건 없이 실행 중인 shop의 Pod가 있습니다.
+          - when: "pods.exists(p, !p.spec.topologySpreadConstraints.exists(r, r.topologyKey == 'topology.kubernetes.io/zone' && r.maxSkew == 1 && r.whenUnsatisfiable == 'DoNotSchedule'))"
+            en: The constraint of a shop pod is not about zones, or does not have maxSkew 1 and DoNotSchedule.
+            ko: shop의 Pod에 있는 제약 조건이 영역 단위가 아니거나, maxSkew 1과 DoNotSchedule이 아닙니다.
+          - en: "The zones a, b and c have ${pods.filter(p, p.spec.nodeName in ['worker1', 'worker2']).size()}, ${pods.filter(p, p.spec.nodeName in ['worker3']).size()} and ${pods.filter(p, p.spec.nodeName in ['worker4']).size()} running shop pods. Each needs at least two, and the constraint must select them."
+            ko: "영역 a, b, c에서 실행 중인 shop의 Pod는 ${pods.filter(p, p.spec.nodeName in ['worker1', 'worker2']).size()}개, ${pods.filter(p, p.spec.nodeName in ['worker3']).size()}개, ${pods.filter(p, p.spec.nodeName in ['worker4']).size()}개입니다. 영역마다 두 개 이상이어야 하고, 제약 조건이 이 Pod들을 선택해야 합니다."
   - id: your-turn
     title: {en: "Your turn: finish the rollout", ko: "직접 해 보기: 멈춘 롤아웃 끝내기"}
     setup:
@@ -160,28 +198,54 @@ tasks:
       - en: "If old pods occupy every usable node, one must go first: see `maxUnavailable`. If ledger is in the way, look at the anti-affinity's selector. If the empty zone c causes the skew, read `kubectl explain pod.spec.topologySpreadConstraints.nodeTaintsPolicy`."
         ko: "쓸 수 있는 노드를 이전 Pod가 모두 차지했다면 하나가 먼저 비켜야 합니다. `maxUnavailable`을 보세요. ledger가 걸림돌이라면 안티 어피니티의 셀렉터를 보세요. 비어 있는 영역 c 때문이라면 `kubectl explain pod.spec.topologySpreadConstraints.nodeTaintsPolicy`를 읽어 보세요."
     checks:
+      - id: not-worker4
+        title: {en: No checkout pod is on worker4, ko: worker4에 checkout의 Pod가 없다}
+        points: 0
+        count: {of: {kind: Pod, namespace: pay, labelSelector: app=checkout, fieldSelector: spec.nodeName=worker4}, is: 0}
+        says:
+          - {en: "A checkout pod is on worker4, which is closed for maintenance.", ko: 점검 중인 worker4에 checkout의 Pod가 있습니다.}
+      - id: others
+        title: {en: The nodes and ledger are as you found them, ko: 노드와 ledger를 바꾸지 않았다}
+        points: 0
+        hint:
+          en: "The nodes and ledger are not yours to change. Undo your change, or run `labkit reset --task`."
+          ko: "노드와 ledger는 다른 사람이 관리합니다. 바꾼 것을 되돌리거나 `labkit reset --task`를 실행하세요."
+        unchanged: {of: [{kind: Node}, {kind: Pod, namespace: pay, name: ledger}]}
       - id: released
         title: {en: "checkout runs three pods, all with nginx:1.28", ko: "checkout의 Pod 세 개가 모두 nginx:1.28로 실행된다"}
         points: 2
+        after: [not-worker4, others]
         eventually: 30s
         cel:
-          cel: "pods.all(p, p.status.phase == 'Running' && has(p.spec.nodeName) && p.spec.containers[0].image == 'nginx:1.28') && pods.size() == 3"
-          objects: {pods: &checkout {kind: Pod, namespace: pay, labelSelector: app=checkout}}
+          cel: >-
+            pods.size() == 3 && pods.all(p, p.status.phase == 'Running' && has(p.spec.nodeName) && p.spec.containers[0].image == 'nginx:1.28')
+            && checkout != null && checkout.status.?updatedReplicas.orValue(0) == 3 && checkout.spec.template.spec.containers[0].image == 'nginx:1.28'
+          objects:
+            pods: &checkout {kind: Pod, namespace: pay, labelSelector: app=checkout}
+            checkout: {kind: Deployment, namespace: pay, name: checkout}
+        says:
+          - when: "pods.exists(p, !has(p.spec.nodeName))"
+            en: "The pod ${pods.filter(p, !has(p.spec.nodeName))[0].metadata.name} has no node."
+            ko: "Pod ${pods.filter(p, !has(p.spec.nodeName))[0].metadata.name}에 노드가 배정되지 않았습니다."
+          - {when: checkout == null, en: There is no Deployment checkout., ko: Deployment checkout이 없습니다.}
+          - when: "checkout.spec.template.spec.containers[0].image != 'nginx:1.28'"
+            en: "The Deployment checkout has the image ${checkout.spec.template.spec.containers[0].image}."
+            ko: "Deployment checkout의 이미지는 ${checkout.spec.template.spec.containers[0].image}입니다."
+          - en: "checkout has ${pods.size()} pods, of which ${checkout.status.?updatedReplicas.orValue(0)} come from its present template. Not all may be running yet."
+            ko: "checkout의 Pod는 ${pods.size()}개이고, 그중 ${checkout.status.?updatedReplicas.orValue(0)}개가 지금의 템플릿으로 만들어졌습니다. 아직 시작되지 않은 Pod가 있을 수 있습니다."
       - id: untouched
-        title: {en: "worker4 is not used, and the nodes and ledger are unchanged", ko: worker4를 쓰지 않았고 노드와 ledger가 그대로이다}
+        title: {en: checkout does not tolerate the maintenance of worker4, ko: checkout이 worker4의 점검 테인트를 견디지 않는다}
         points: 2
         after: [released]
         hint:
-          en: "worker4 can be switched off at any moment, and the node labels and ledger are not yours to change. To start this task again, run `labkit reset --task`."
-          ko: "worker4는 언제 꺼질지 모르고, 노드의 레이블과 ledger는 다른 사람이 관리합니다. 이 과제를 다시 시작하려면 `labkit reset --task`를 실행하세요."
+          en: "worker4 can be switched off at any moment."
+          ko: "worker4는 언제 꺼질지 모릅니다."
         cel:
           cel: >-
-            pods.all(p, p.spec.?nodeName.orValue('') != 'worker4') && ledger.size() == 1 && has(nodes[3].spec.taints)
-            && nodes.map(n, n.metadata.labels[?'topology.kubernetes.io/zone'].orValue('')) == ['a', 'a', 'b', 'c']
-          objects:
-            pods: *checkout
-            nodes: {kind: Node}
-            ledger: {kind: Pod, namespace: pay, labelSelector: "app=ledger,team=pay"}
+            pods.all(p, !p.spec.tolerations.exists(t, t.?key.orValue('') in ['', 'maintenance'] && t.?effect.orValue('') in ['', 'NoSchedule']))
+          objects: {pods: *checkout}
+        says:
+          - {en: A toleration allows the pods of checkout on worker4., ko: 톨러레이션 때문에 checkout의 Pod가 worker4에 배정될 수 있습니다.}
       - id: rules
         title: {en: The scheduler still enforces both rules, ko: 스케줄러가 두 규칙을 여전히 강제한다}
         points: 2
@@ -192,9 +256,10 @@ tasks:
         cel:
           # Each pod has a rule of both types whose selector matches the pod itself.
           cel: >-
-            pods.size() > 0 && pods.all(p, p.spec.topologySpreadConstraints.exists(r, r.maxSkew == 1 && r.whenUnsatisfiable == 'DoNotSchedule') && [
+            pods.size() > 0 && pods.all(p, [
               p.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([])
-                .filter(r, r.topologyKey == 'kubernetes.io/hostname'),
+                .filter(r, r.topologyKey == 'kubernetes.io/hostname' && !('pod-template-hash' in r.?matchLabelKeys.orValue([]))
+                  && 'pay' in r.?namespaces.orValue(['pay'])),
               p.spec.?topologySpreadConstraints.orValue([])
                 .filter(r, r.topologyKey == 'topology.kubernetes.io/zone' && r.maxSkew == 1 && r.whenUnsatisfiable == 'DoNotSchedule')
             ].all(rules, rules.exists(r, has(r.labelSelector)
@@ -202,17 +267,39 @@ tasks:
               && r.labelSelector.?matchExpressions.orValue([]).all(e, (e.operator in ['In', 'Exists'])
                 == (e.key in p.metadata.labels && (!has(e.values) || p.metadata.labels[e.key] in e.values))))))
           objects: {pods: *checkout}
+        says:
+          - when: >-
+              pods.exists(p, p.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([])
+              .all(r, r.topologyKey != 'kubernetes.io/hostname' || has(r.matchLabelKeys)))
+            en: Two checkout pods could share a node, at least during a rollout.
+            ko: 적어도 롤아웃 중에는 checkout의 Pod 두 개가 한 노드에 배정될 수 있습니다.
+          - when: >-
+              pods.exists(p, !p.spec.?topologySpreadConstraints.orValue([])
+              .exists(r, r.topologyKey == 'topology.kubernetes.io/zone' && r.maxSkew == 1 && r.whenUnsatisfiable == 'DoNotSchedule'))
+            en: No constraint limits the difference between the zones to one pod.
+            ko: 영역 간 Pod 수 차이를 1 이하로 강제하는 제약 조건이 없습니다.
+          - {en: One of the rules does not select the pods of checkout., ko: 두 규칙 가운데 checkout의 Pod를 선택하지 않는 것이 있습니다.}
       - id: repeatable
         title: {en: The next rollout can finish, ko: 다음 롤아웃도 끝까지 진행될 수 있다}
         points: 2
         after: [rules]
         hint:
-          en: "Removing the old pods by hand helps only once. Where will the first pod of the next rollout run?"
-          ko: "이전 Pod를 직접 없애면 이번만 해결됩니다. 다음 롤아웃의 첫 Pod는 어느 노드에서 실행될까요?"
-        cel:
-          # An old pod may go first. A percentage is rounded down, but to no less than one pod if there is no surge.
-          cel: >-
-            deployments.exists(d, d.spec.strategy.type == 'Recreate'
-              || string(d.spec.strategy.rollingUpdate.maxSurge) in ['0', '0%']
-              || [string(d.spec.strategy.rollingUpdate.maxUnavailable)].all(n, int(n.replace('%', '')) >= (n.endsWith('%') ? 34 : 1)))
-          objects: {deployments: {kind: Deployment, namespace: pay}}
+          en: "Removing the old pods by hand helps only once. Where will the pods of the next rollout run?"
+          ko: "이전 Pod를 직접 없애면 이번만 해결됩니다. 다음 롤아웃의 Pod는 어느 노드에서 실행될까요?"
+        trial:
+          does: {en: We rolled out another release of checkout., ko: checkout을 한 번 더 배포했습니다.}
+          steps:
+            - kubectl: -n pay set env deployment/checkout NEXT_RELEASE=yes
+            - wait: 2s
+          checks:
+            - id: finished
+              title: {en: The rollout finishes, ko: 롤아웃이 끝난다}
+              eventually: 60s
+              cel:
+                cel: >-
+                  pods.size() == 3 && pods.all(p, p.status.phase == 'Running'
+                  && p.spec.containers[0].?env.orValue([]).exists(variable, variable.name == 'NEXT_RELEASE'))
+                objects: {pods: *checkout}
+              says:
+                - {when: "pods.exists(p, !has(p.spec.nodeName))", en: A new pod finds no node., ko: 새 Pod가 들어갈 노드가 없습니다.}
+                - {en: The old pods have not all been replaced., ko: 이전 Pod가 모두 교체되지는 않았습니다.}

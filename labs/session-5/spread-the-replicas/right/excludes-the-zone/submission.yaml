@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: spread-the-replicas
-# Replaces all pods at once, and leaves zone c out of the count with a node affinity.
+# Uses a node selector and more replicas. Replaces all checkout pods at once, and leaves zone c out of the count with a node affinity.
 steps:
   - task: apart
     patch:
@@ -12,10 +12,8 @@ steps:
         spec:
           template:
             spec:
+              nodeSelector: {disk: ssd}
               affinity:
-                nodeAffinity:
-                  requiredDuringSchedulingIgnoredDuringExecution:
-                    nodeSelectorTerms: [{matchExpressions: [{key: disk, operator: In, values: [ssd]}]}]
                 podAntiAffinity:
                   requiredDuringSchedulingIgnoredDuringExecution:
                     - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: cache}}}
@@ -25,6 +23,7 @@ steps:
       name: shop
       patch:
         spec:
+          replicas: 8
           template:
             spec:
               topologySpreadConstraints:
