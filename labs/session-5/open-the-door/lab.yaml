@@ -47,16 +47,27 @@ tasks:
   - id: node-port
     title: {en: Open a node port, ko: 노드 포트 열기}
     hints:
-      - afterFailed: open
+      - afterFailed: type
         en: "The Service needs two changes: its `type`, and the `nodePort` of its port."
         ko: "Service에서 두 곳을 바꿔야 합니다. `type`과 포트의 `nodePort`입니다."
       - &commands
         en: "`labkit task --commands` shows the command."
         ko: "`labkit task --commands`로 명령을 볼 수 있습니다."
     checks:
+      - id: type
+        title: {en: The Service shop has the type NodePort and the node port 30080, ko: Service shop의 타입이 NodePort이고 노드 포트가 30080이다}
+        points: 0
+        cel:
+          cel: "shop != null && shop.spec.type == 'NodePort' && shop.spec.ports.exists(port, port.nodePort == 30080)"
+          objects: {shop: {kind: Service, name: shop}}
+        says:
+          - {when: shop == null, en: There is no Service shop., ko: Service shop이 없습니다.}
+          - {when: "shop.spec.type != 'NodePort'", en: "The Service shop has the type ${shop.spec.type}.", ko: "Service shop의 타입은 ${shop.spec.type}입니다."}
+          - {en: "The Service shop has the node port ${shop.spec.ports[0].nodePort}.", ko: "Service shop의 노드 포트는 ${shop.spec.ports[0].nodePort}입니다."}
       - id: open
         title: {en: The shop answers on node port 30080, ko: shop이 노드 포트 30080에서 응답한다}
         points: 3
+        after: [type]
         eventually: 10s
         reach: {from: {node: worker1}, to: "http://10.0.0.12:30080", body: {contains: Hello from shop}}
   - id: ingress
@@ -68,31 +79,86 @@ tasks:
       - *commands
     checks:
       - id: routed
-        title: {en: "/cart/items reaches cart, and /books reaches shop", ko: "/cart/items는 cart로, /books는 shop으로 간다"}
+        title: {en: "On shop.example, /cart leads to cart and all other paths to shop", ko: "shop.example에서 /cart는 cart로, 나머지 경로는 shop으로 간다"}
         points: 4
         eventually: 10s
         exec:
           in: {node: worker1}
-          command: "for path in cart/items books; do curl -s -H 'Host: shop.example' 10.0.0.11:30000/$path; done"
-          output: {matches: 'from cart\s+Hello from shop'}
+          # Prints the first request that goes astray.
+          command: |
+            pod() { curl -s -H "Host: $1" 10.0.0.11:30000$2 | sed -n 's/^Hello from \([a-z]*\).*/\1/p'; }
+            for path in /cart /cart/items /cart/7; do [ "$(pod shop.example $path)" = cart ] || { echo "cart $path"; exit 1; }; done
+            for path in / /books /cartoons; do [ "$(pod shop.example $path)" = shop ] || { echo "shop $path"; exit 1; }; done
+            for path in / /cart; do [ -z "$(pod other.example $path)" ] || { echo other; exit 1; }; done
+        says:
+          - when: "output.startsWith('other')"
+            en: Requests for other hosts, such as other.example, reach the pods too.
+            ko: other.example 같은 다른 호스트의 요청도 Pod에 도착합니다.
+          - en: "A request for shop.example${output.trim().split(' ')[1]} does not reach the pod ${output.split(' ')[0]}."
+            ko: "shop.example${output.trim().split(' ')[1]} 요청이 Pod ${output.split(' ')[0]}에 도착하지 않습니다."
   - id: policy
     title: {en: Close the other ways in, ko: 다른 길은 막기}
     hints:
-      - afterFailed: closed
-        en: "Save the policy in a file and apply it. `labkit explain packet stranger cart:80` shows which policies apply."
-        ko: "정책을 파일에 저장하고 적용하세요. `labkit explain packet stranger cart:80`으로 어느 정책이 적용되는지 볼 수 있습니다."
+      - afterFailed: shop-closed
+        en: "`labkit explain packet stranger shop:80` shows which policies apply. To create the policy, save it in a file and apply that."
+        ko: "`labkit explain packet stranger shop:80`으로 어느 정책이 적용되는지 볼 수 있습니다. 정책을 만들려면 파일에 저장한 뒤 적용하세요."
       - *commands
     checks:
+      - id: shop-closed
+        title: {en: stranger cannot connect to shop, ko: stranger가 shop에 연결할 수 없다}
+        points: 0
+        eventually: 10s
+        reach: {from: {pod: stranger}, to: "shop:80", blocked: true}
       - id: closed
         title: {en: stranger cannot connect to cart, ko: stranger가 cart에 연결할 수 없다}
         points: 2
+        after: [shop-closed]
         eventually: 10s
         reach: {from: {pod: stranger}, to: "cart:80", blocked: true}
+      - id: outsiders
+        title: {en: Pods in other namespaces cannot connect either, ko: 다른 네임스페이스의 Pod도 연결할 수 없다}
+        points: 0
+        after: [closed]
+        hint:
+          en: "The policy must protect shop and cart themselves, and allow only the controller's namespace."
+          ko: "정책은 shop과 cart 쪽에서 컨트롤러의 네임스페이스만 허용해야 합니다."
+        trial:
+          does: &visitor
+            en: We started a pod with the controller's labels in a new namespace.
+            ko: 새 네임스페이스에서 컨트롤러와 레이블이 같은 Pod를 실행했습니다.
+          steps: &visit
+            - kubectl: create namespace newcomers
+            - wait: 1s
+            - create:
+                manifest:
+                  apiVersion: v1
+                  kind: Pod
+                  metadata: {name: visitor, namespace: newcomers, labels: {app.kubernetes.io/name: ingress-nginx}}
+                  spec: *client
+            - kubectl: wait --for=condition=Ready pod/visitor -n newcomers
+            # The network plugin needs a moment to learn the pod's address.
+            - wait: 3s
+          checks:
+            - id: shop
+              title: {en: It cannot connect to shop, ko: 이 Pod가 shop에 연결할 수 없다}
+              reach: {from: {namespace: newcomers, pod: visitor}, to: "shop.default:80", blocked: true}
+            - id: cart
+              title: {en: It cannot connect to cart, ko: 이 Pod가 cart에 연결할 수 없다}
+              reach: {from: {namespace: newcomers, pod: visitor}, to: "cart.default:80", blocked: true}
+      - id: shop-admitted
+        title: {en: The ingress controller can still connect to shop, ko: 인그레스 컨트롤러는 여전히 shop에 연결할 수 있다}
+        points: 0
+        after: [closed]
+        hint: &admit
+          en: "A policy sees the namespace of the client and the port of the pod, not the port of the Service."
+          ko: "정책은 클라이언트의 네임스페이스와 Pod의 포트를 봅니다. Service의 포트가 아닙니다."
+        reach: {from: &controller {namespace: ingress-nginx, labelSelector: app.kubernetes.io/name=ingress-nginx}, to: "shop.default:80"}
       - id: admitted
         title: {en: The ingress controller can still connect to cart, ko: 인그레스 컨트롤러는 여전히 cart에 연결할 수 있다}
         points: 3
-        after: [closed]
-        reach: {from: {namespace: ingress-nginx, labelSelector: app.kubernetes.io/name=ingress-nginx}, to: "cart.default:80"}
+        after: [closed, outsiders, shop-admitted]
+        hint: *admit
+        reach: {from: *controller, to: "cart.default:80"}
   - id: your-turn
     title: {en: "Your turn: open the ticket office", ko: "직접 해 보기: 예매 사이트 열기"}
     setup:
@@ -163,14 +229,30 @@ tasks:
       - en: "Compare the Ingress with `kubectl get ingressclass`, and the Service's selector and targetPort with the pod. The policy needs a namespaceSelector with a label that the namespace ingress-nginx has, and must allow the pod's port."
         ko: "Ingress는 `kubectl get ingressclass`의 출력과, Service의 셀렉터와 targetPort는 Pod와 비교하세요. 정책은 네임스페이스 ingress-nginx에 실제로 있는 레이블을 namespaceSelector로 선택하고, Pod의 포트를 허용해야 합니다."
     checks:
+      - id: port
+        title: {en: The Service tickets has the port 80, ko: Service tickets의 포트가 80이다}
+        points: 0
+        cel:
+          cel: "tickets != null && tickets.spec.ports.exists(port, port.port == 80)"
+          objects: {tickets: {kind: Service, namespace: tickets, name: tickets}}
+        says:
+          - {when: tickets == null, en: There is no Service tickets., ko: Service tickets가 없습니다.}
+          - {en: "The Service tickets has the port ${tickets.spec.ports[0].port}.", ko: "Service tickets의 포트는 ${tickets.spec.ports[0].port}입니다."}
       - id: open
         title: {en: Customers reach tickets.example, ko: 고객이 tickets.example에 접속할 수 있다}
         points: 3
+        after: [port]
         eventually: 10s
         exec:
           in: {node: worker1}
           command: "curl -s -H 'Host: tickets.example' 10.0.0.11:30000"
           output: {contains: Hello from tickets}
+        says:
+          - when: "output.contains('<title>')"
+            en: "The controller answers with the error ${output.split('<title>')[1].split('<')[0]}."
+            ko: "컨트롤러가 오류로 응답합니다: ${output.split('<title>')[1].split('<')[0]}"
+          - {when: "output == ''", en: The request gets no response., ko: 요청에 응답이 없습니다.}
+          - {en: The response does not come from the pod tickets., ko: Pod tickets가 보낸 응답이 아닙니다.}
       - id: neighbor
         title: {en: neighbor cannot connect to tickets directly, ko: neighbor가 tickets에 직접 연결할 수 없다}
         points: 2
@@ -193,8 +275,16 @@ tasks:
         title: {en: Other pods cannot connect directly either, ko: 그 밖의 Pod도 직접 연결할 수 없다}
         points: 1
         after: [neighbor, guest]
-        eventually: 10s
         hint:
           en: "You have stopped two clients, but any other pod still gets in. Protect the pod tickets itself, and allow only the controller's namespace."
           ko: "두 클라이언트는 막았지만 다른 Pod는 여전히 들어옵니다. Pod tickets 쪽에서 컨트롤러의 네임스페이스만 허용하세요."
-        reach: {from: {pod: passerby}, to: "tickets.tickets:80", blocked: true}
+        trial:
+          does: *visitor
+          steps: *visit
+          checks:
+            - id: visitor
+              title: {en: It cannot connect to tickets, ko: 이 Pod가 tickets에 연결할 수 없다}
+              reach: {from: {namespace: newcomers, pod: visitor}, to: "tickets.tickets:80", blocked: true}
+            - id: passerby
+              title: {en: A pod in the namespace default cannot connect to tickets, ko: 네임스페이스 default의 Pod가 tickets에 연결할 수 없다}
+              reach: {from: {pod: passerby}, to: "tickets.tickets:80", blocked: true}

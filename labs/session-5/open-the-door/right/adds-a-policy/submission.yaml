@@ -2,11 +2,12 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: open-the-door
-# Recreates the Service and the Ingress, and allows the controller in a second policy.
+# Uses one Ingress per route. Later recreates the Service and the Ingress, and allows the controller in a second policy.
 steps:
   - {task: node-port, patch: {kind: Service, name: shop, patch: {spec: {type: NodePort, ports: [{port: 80, nodePort: 30080}]}}}}
   - task: ingress
-    kubectl: create ingress shop --rule='shop.example/*=shop:80' --rule='shop.example/cart*=cart:80'
+    kubectl: create ingress front --class=nginx --rule='shop.example/*=shop:80'
+  - kubectl: create ingress basket --rule='shop.example/cart*=cart:80'
   - task: policy
     apply:
       manifest:
