@@ -31,8 +31,3 @@ steps:
       name: statistics
       patch: {spec: {template: {spec: {priorityClassName: bank-batch}}}}
 answers: {victims: 3, by: search}
-equivalent:
-  - mutants: [decoy.patient]
-    because:
-      en: Deleting the pods also makes room for payments, search and mail.
-      ko: Pod를 삭제해도 payments, search, mail이 들어갈 자리가 생깁니다.

@@ -44,7 +44,7 @@ answers:
   starts: {cel: "sale.status.containerStatuses[0].restartCount + 1", objects: {sale: {kind: Pod, name: sale-worker1}}}
   file: half-price.yaml
 equivalent:
-  - mutants: [step-3.create.manifest.spec.containers.0.image]
+  - mutants: [step-4.create.manifest.spec.containers.0.image]
     because:
       en: The pod only runs rm, which other images have, too.
       ko: 실행되는 프로그램은 rm이고, 다른 이미지에도 rm이 있습니다.
