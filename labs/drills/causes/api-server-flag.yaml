@@ -16,6 +16,9 @@ repair:
 wrong:
   always-allow:
     - node: {name: master, command: ["sed -i s/Node,RABC/AlwaysAllow/ /etc/kubernetes/manifests/kube-apiserver.yaml"]}
+  no-node-mode:
+    - node: {name: master, command: ["sed -i s/Node,RABC/RBAC/ /etc/kubernetes/manifests/kube-apiserver.yaml"]}
+    - wait: 20s
 hints:
   - en: "When kubectl gets no answer, ask the runtime on `master`: `crictl ps -a`."
     ko: "kubectl이 응답을 받지 못하면 `master`의 런타임에 물어보세요: `crictl ps -a`."

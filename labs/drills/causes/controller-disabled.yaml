@@ -18,6 +18,9 @@ break:
 repair:
   - node: {name: master, command: ["sed -i s/,-replicaset-controller// /etc/kubernetes/manifests/kube-controller-manager.yaml"]}
   - wait: 20s
+wrong:
+  pod-by-hand:
+    - kubectl: run frontend -n shop --image=shop/frontend:1.4 --labels=app=frontend --env=BACKEND_URL=http://backend --env=PAYMENT_KEY=demo-7f3a
 hints:
   - en: Compare the frontend's ReplicaSet with the pods that exist. Who should notice the difference?
     ko: frontend의 ReplicaSet과 실제 Pod를 비교하세요. 이 차이는 누가 알아차려야 하나요?

@@ -10,6 +10,13 @@ break:
   - patch: {kind: Deployment, namespace: shop, name: frontend, patch: {spec: {template: {spec: {dnsPolicy: Default}}}}}
 repair:
   - patch: {kind: Deployment, namespace: shop, name: frontend, patch: {spec: {template: {spec: {dnsPolicy: ClusterFirst}}}}}
+wrong:
+  fixed-server:
+    - patch:
+        kind: Deployment
+        namespace: shop
+        name: frontend
+        patch: {spec: {template: {spec: {dnsPolicy: None, dnsConfig: {nameservers: [10.96.0.10], searches: [shop.svc.cluster.local]}}}}}
 hints:
   - en: Compare `/etc/resolv.conf` in a frontend pod and in the customer's pod.
     ko: frontend Pod와 고객 Pod의 `/etc/resolv.conf`를 비교하세요.

@@ -19,6 +19,14 @@ repair:
       name: master
       command: ["kubectl get configmap coredns -n kube-system -o yaml | sed s/cluster.internal/cluster.local/ | kubectl replace -f -"]
   - kubectl: rollout restart deployment coredns -n kube-system
+wrong:
+  search-domains:
+    - patch:
+        kind: Deployment
+        namespace: shop
+        name: frontend
+        patch: {spec: {template: {spec: {dnsConfig: {searches: [shop.svc.cluster.internal]}}}}}
+    - patch: {kind: Deployment, name: customer, patch: {spec: {template: {spec: {dnsConfig: {searches: [svc.cluster.internal]}}}}}}
 hints:
   - en: Look up `kubernetes.default` from the customer's pod. Is the DNS server silent, or does it not know the name?
     ko: 고객 Pod에서 `kubernetes.default`를 조회해 보세요. DNS 서버가 응답하지 않나요, 아니면 이름을 모른다고 하나요?

@@ -13,6 +13,12 @@ break:
 repair:
   - node: {name: master, command: ["sed -i s,/mnt/ssd/etcd,/var/lib/etcd, /etc/kubernetes/manifests/etcd.yaml"]}
   - wait: 60s
+right:
+  move-the-data:
+    - node: {name: master, command: [mv /etc/kubernetes/manifests/etcd.yaml /tmp]}
+    - wait: 10s
+    - node: {name: master, command: [rm -r /mnt/ssd/etcd && cp -r /var/lib/etcd /mnt/ssd/etcd && mv /tmp/etcd.yaml /etc/kubernetes/manifests]}
+    - wait: 60s
 hints:
   - en: All objects seem to be gone. Before you recreate anything, ask where they were stored.
     ko: 오브젝트가 모두 사라진 것처럼 보입니다. 다시 만들기 전에, 원래 어디에 저장되어 있었는지 생각해 보세요.

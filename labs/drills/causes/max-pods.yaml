@@ -13,6 +13,9 @@ break:
   - delete: {kind: Pod, namespace: shop, labelSelector: app=backend}
 repair:
   - node: {name: worker2, command: [sed -i /maxPods/d /var/lib/kubelet/config.yaml && systemctl restart kubelet]}
+wrong:
+  just-enough:
+    - node: {name: worker2, command: ["sed -i 's/maxPods: 1/maxPods: 5/' /var/lib/kubelet/config.yaml && systemctl restart kubelet"]}
 hints:
   - en: Why does the backend not fit on `worker2`? Compare the capacity of the two workers.
     ko: backend는 왜 `worker2`에 들어가지 못할까요? 두 워커의 `Capacity`를 비교하세요.

@@ -10,6 +10,11 @@ break:
   - kubectl: set resources deployment frontend -n shop --limits=memory=28Mi
 repair:
   - kubectl: set resources deployment frontend -n shop --limits=memory=128Mi
+right:
+  more-of-everything:
+    - kubectl: set resources deployment frontend -n shop --limits=memory=256Mi --requests=cpu=0.25
+    - kubectl: scale deployment frontend -n shop --replicas=3
+    - kubectl: delete pods --all -n shop
 wrong:
   no-limit:
     - patch:
@@ -17,6 +22,9 @@ wrong:
         namespace: shop
         name: frontend
         patch: {spec: {template: {spec: {containers: [{name: frontend, resources: {limits: null}}]}}}}
+  undo-both:
+    - kubectl: rollout undo deployment/frontend -n shop
+    - kubectl: rollout undo deployment/backend -n shop
 hints:
   - en: Why did the frontend's containers end? Look for `Last State` in the description of a pod.
     ko: frontend의 컨테이너는 왜 종료되었나요? `kubectl describe`에서 `Last State`를 찾아보세요.

@@ -11,6 +11,23 @@ break:
   - kubectl: patch deployment backend -n shop --type=json -p '[{"op":"replace","path":"/spec/template/spec/containers/0/volumeMounts/0/mountPath","value":"/var/data"}]'
 repair:
   - kubectl: patch deployment backend -n shop --type=json -p '[{"op":"replace","path":"/spec/template/spec/containers/0/volumeMounts/0/mountPath","value":"/data"}]'
+wrong:
+  copy:
+    - patch:
+        kind: Deployment
+        namespace: shop
+        name: backend
+        patch:
+          spec:
+            template:
+              spec:
+                volumes: [{name: copy, emptyDir: {}}]
+                containers: [{name: backend, volumeMounts: [{name: copy, mountPath: /data}]}]
+                initContainers:
+                  - name: copy
+                    image: busybox
+                    command: [cp, /from/orders, /to]
+                    volumeMounts: [{name: orders, mountPath: /from}, {name: copy, mountPath: /to}]
 hints:
   - en: The backend exits as soon as it starts. Read its log.
     ko: backend가 시작하자마자 종료됩니다. 로그를 읽어 보세요.

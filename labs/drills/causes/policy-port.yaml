@@ -18,9 +18,14 @@ repair:
       namespace: shop
       name: backend
       patch: {spec: {ingress: [{from: [{podSelector: {matchLabels: {app: frontend}}}], ports: [{port: 9090}]}]}}
+right:
+  any-port:
+    - patch: {kind: NetworkPolicy, namespace: shop, name: backend, patch: {spec: {ingress: [{from: [{podSelector: {matchLabels: {app: frontend}}}]}]}}}
 wrong:
   no-policy:
     - kubectl: delete networkpolicy backend -n shop
+  whole-namespace:
+    - patch: {kind: NetworkPolicy, namespace: shop, name: backend, patch: {spec: {ingress: [{from: [{podSelector: {}}]}]}}}
 hints:
   - en: Requests to the backend time out instead of being refused. What drops packets silently?
     ko: backend로 가는 요청이 거부되지 않고 시간 초과로 끝납니다. 패킷을 조용히 버리는 것은 무엇일까요?

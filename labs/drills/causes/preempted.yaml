@@ -29,6 +29,8 @@ wrong:
         namespace: shop
         name: frontend
         patch: {spec: {template: {spec: {containers: [{name: frontend, resources: {requests: null}}]}}}}
+  tiny-request:
+    - kubectl: set resources deployment frontend -n shop --requests=cpu=1m
 hints:
   - en: The frontend used to fit on `worker1`. What takes up the room now?
     ko: frontend는 원래 `worker1`에 들어갔습니다. 지금은 무엇이 자리를 차지하고 있나요?

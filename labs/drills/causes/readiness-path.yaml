@@ -25,6 +25,12 @@ wrong:
         namespace: shop
         name: frontend
         patch: {spec: {template: {spec: {containers: [{name: frontend, readinessProbe: null}]}}}}
+  port-only:
+    - patch:
+        kind: Deployment
+        namespace: shop
+        name: frontend
+        patch: {spec: {template: {spec: {containers: [{name: frontend, readinessProbe: {httpGet: null, tcpSocket: {port: 8080}}}]}}}}
 hints:
   - en: A running pod is not always a ready pod. Look at the frontend's `READY` column.
     ko: 실행 중인 Pod가 모두 준비된 것은 아닙니다. frontend의 `READY` 열을 보세요.

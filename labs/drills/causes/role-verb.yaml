@@ -27,6 +27,9 @@ wrong:
         namespace: shop
         name: read-prices
         patch: {rules: [{apiGroups: [""], resources: [configmaps], resourceNames: [prices], verbs: [get, patch]}]}
+  old-prices:
+    - patch: {kind: Role, namespace: shop, name: read-prices, patch: {rules: [{apiGroups: [""], resources: [configmaps], resourceNames: [prices], verbs: [get]}]}}
+    - patch: {kind: ConfigMap, namespace: shop, name: prices, patch: {data: {list: "tea 4, coffee 5"}}}
 hints:
   - en: Why does the backend have no prices? Read its log.
     ko: backend에 왜 가격 정보가 없을까요? 로그를 읽어 보세요.

@@ -14,6 +14,18 @@ repair:
   - patch: {kind: Secret, namespace: shop, name: payment, patch: {stringData: {key: demo-7f3a}}}
   - kubectl: rollout restart deployment frontend -n shop
   - wait: 1s   # kubectl refuses two restarts within a second
+right:
+  recreate:
+    - kubectl: delete secret payment -n shop
+    - kubectl: create secret generic payment -n shop --from-literal=key=demo-7f3a
+    - delete: {kind: Pod, namespace: shop, labelSelector: app=frontend}
+wrong:
+  skip-the-entrypoint:
+    - patch:
+        kind: Deployment
+        namespace: shop
+        name: frontend
+        patch: {spec: {template: {spec: {containers: [{name: frontend, command: [frontend]}]}}}}
 hints:
   - en: Read the frontend's log. Where does the value that it rejects come from?
     ko: frontend의 로그를 읽어 보세요. 거부된 값은 어디에서 오나요?

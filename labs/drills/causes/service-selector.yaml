@@ -14,6 +14,10 @@ right:
   recreate:
     - kubectl: delete service frontend -n shop
     - kubectl: expose deployment frontend -n shop --port=80 --target-port=8080
+wrong:
+  relabel-a-pod:
+    - node: {name: master, command: [kubectl label -n shop --overwrite $(kubectl get pods -n shop -l app=frontend -o name | head -n 1) app=front-end]}
+    - patch: {kind: NetworkPolicy, namespace: shop, name: backend, patch: {spec: {ingress: [{from: [{podSelector: {matchExpressions: [{key: app, operator: In, values: [frontend, front-end]}]}}]}]}}}
 hints:
   - en: Does the Service `frontend` have endpoints?
     ko: Service `frontend`에 엔드포인트가 있나요?

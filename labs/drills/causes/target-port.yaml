@@ -11,6 +11,11 @@ break:
   - patch: {kind: Service, namespace: shop, name: backend, patch: {spec: {ports: [{port: 80, targetPort: 8080}]}}}
 repair:
   - patch: {kind: Service, namespace: shop, name: backend, patch: {spec: {ports: [{port: 80, targetPort: 9090}]}}}
+wrong:
+  second-service:
+    - kubectl: expose deployment backend -n shop --name=api --port=80 --target-port=9090
+    - patch: {kind: ConfigMap, namespace: shop, name: frontend, patch: {data: {backend-url: "http://api"}}}
+    - kubectl: rollout restart deployment frontend -n shop
 hints:
   - en: Follow a request from the frontend to the backend. At which address and port does it arrive?
     ko: frontend에서 backend로 가는 요청을 따라가 보세요. 어느 주소의 어느 포트에 도착하나요?
