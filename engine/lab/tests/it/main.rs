@@ -7,6 +7,7 @@ mod copies;
 mod course;
 mod deeds;
 mod digests;
+mod drills;
 mod identities;
 mod kubectl;
 mod lint;

@@ -1,0 +1,4 @@
+# Replaces only the Deployments and Services, as `kubectl replace --force` does.
+steps:
+  - kubectl: delete deployments,services --all -n shop
+  - create: {file: healthy/workloads.yaml}
