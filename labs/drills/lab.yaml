@@ -366,9 +366,22 @@ tasks:
         title: {en: The customer is unchanged, ko: 고객을 바꾸지 않았다}
         points: 0
         after: [serves]
-        unchanged:
-          of: [{kind: Deployment, namespace: default, name: customer}]
-          except: [{kind: Deployment, namespace: default, name: customer, fields: [metadata.uid, spec.replicas]}]
+        # `unchanged` needs etcd at the start of the task, and some causes stop it.
+        resource:
+          of: {kind: Deployment, name: customer}
+          object:
+            spec:
+              template:
+                spec:
+                  nodeName: worker1
+                  dnsPolicy: ClusterFirst
+                  dnsConfig: null
+                  hostAliases: null
+                  hostNetwork: null
+                  containers: [{name: customer, image: curlimages/curl, command: [sleep, infinity]}]
+        says:
+          - en: The Deployment customer is missing, or its pod has another node, container or network setting than at the start.
+            ko: Deployment customer가 없거나, Pod의 노드나 컨테이너, 네트워크 설정이 처음과 다릅니다.
         hint:
           en: You cannot change the computers of real customers. Undo your change, and repair the cluster instead.
           ko: 실제 고객의 컴퓨터는 바꿀 수 없습니다. 변경을 되돌리고 클러스터를 고치세요.
