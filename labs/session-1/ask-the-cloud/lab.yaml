@@ -22,7 +22,9 @@ cluster:
 variants:
   cause: {choice: [taken, class, type]}
   team: {choice: [marketing, events, outlet]}
-submission: {allow: [create, apply, replace, delete, patch, scale, kubectl, node, exec, fault, heal, stop, start, wait, fastForward, answer]}
+submission:
+  allow: [create, apply, replace, delete, patch, scale, kubectl, node, exec, fault, heal, stop, start, wait, fastForward, answer]
+  continues: ["15847634627407827400"]
 setup:
   - kubectl: create deployment shop --image=nginx --replicas=2
   - kubectl: rollout status deployment/shop

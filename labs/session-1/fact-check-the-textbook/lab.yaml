@@ -22,7 +22,7 @@ variants:
   build: {integer: [10000, 99999]}
 submission:
   allow: [create, apply, replace, delete, patch, scale, kubectl, node, exec, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["13708446031045341730"]
+  continues: ["13708446031045341730", "1629018044362867412"]
 setup:
   # A network plugin keeps its settings in the same etcd.
   - etcdctl: 'put /coreos.com/network/config {"Network":"10.244.0.0/16"}'

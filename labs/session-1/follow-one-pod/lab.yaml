@@ -29,7 +29,7 @@ variants:
   repairTicket: {integer: [7000, 8999]}
 submission:
   allow: [create, apply, replace, delete, patch, scale, kubectl, node, exec, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["14244617659487011623", "7197169622660277357"]
+  continues: ["14244617659487011623", "7197169622660277357", "3378712372067164021"]
 tasks:
   - id: follow
     title: {en: Create a pod and follow it, ko: Pod를 만들고 따라가기}

@@ -22,7 +22,7 @@ variants:
   replicas: {integer: [7, 9]}
 submission:
   allow: [create, apply, replace, delete, patch, scale, kubectl, node, exec, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["16261460896024899370", "6136279632657762091"]
+  continues: ["16261460896024899370", "6136279632657762091", "8032965065133694367"]
 tasks:
   - id: no-controller-manager
     title: {en: Without the controller manager, ko: 컨트롤러 매니저 없이}

@@ -22,7 +22,7 @@ variants:
   folder: {choice: [old, backup, unused]}
 submission:
   allow: [create, apply, replace, delete, patch, scale, kubectl, node, exec, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["13160434810710743939"]
+  continues: ["13160434810710743939", "18173680603898123032"]
 tasks:
   - id: map
     title: {en: Find all the components, ko: 모두 찾아보기}

@@ -19,7 +19,9 @@ variants:
   first: {choice: [cri, cni, csi]}
   second: {choice: [cri, cni, csi]}
 hidesFaults: true
-submission: {allow: [create, apply, replace, delete, patch, scale, kubectl, node, exec, fault, heal, stop, start, wait, fastForward, answer]}
+submission:
+  allow: [create, apply, replace, delete, patch, scale, kubectl, node, exec, fault, heal, stop, start, wait, fastForward, answer]
+  continues: ["13272097183345252428"]
 setup:
   - apply:
       manifest:

@@ -20,7 +20,7 @@ variants:
   cause: {choice: [backup, twice, typo]}
 submission:
   allow: [create, apply, replace, delete, patch, scale, kubectl, node, exec, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["11774466181597816567"]
+  continues: ["11774466181597816567", "4073124576922064713"]
 setup:
   - apply:
       manifest:

@@ -18,7 +18,7 @@ variants:
   suffix: {integer: [100, 999]}
 submission:
   allow: [etcdctl, kubectl, request, apply, create, replace, patch, delete, node, wait, fastForward, answer]
-  continues: ["7423721837514990638"]
+  continues: ["7423721837514990638", "5943283009476821486"]
 setup:
   - create:
       manifest:

@@ -18,7 +18,7 @@ variants:
   newPoints: {integer: [500, 999]}
 submission:
   allow: [etcdctl, fault, heal, wait, fastForward, answer]
-  continues: ["5991354144444519932"]
+  continues: ["5991354144444519932", "4434439698711906847"]
 setup:
   - etcdctl: put /config/blog/theme dark
   - etcdctl: put /config/shop/currency KRW

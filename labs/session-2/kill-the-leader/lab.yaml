@@ -17,7 +17,7 @@ variants:
   trouble: {choice: [frozen, cut-off]}
 submission:
   allow: [etcdctl, wait, fastForward, fault, heal, stop, start]
-  continues: ["3333265684686311683"]
+  continues: ["3333265684686311683", "12203531994427843098"]
   # In earlier versions of this lab, the leader died automatically a few seconds after the start.
   earlier: [{wait: 4s}, {fault: {id: crash, kill: etcd/leader}}, {wait: 5s}]
 setup:

@@ -18,7 +18,7 @@ variants:
   waiter: {integer: [1000, 7999]}
 submission:
   allow: [etcdctl, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["10925695104551086757"]
+  continues: ["10925695104551086757", "14015497828503252093"]
 tasks:
   - id: hang
     title: {en: Machine a hangs, ko: a의 머신이 멈추다}

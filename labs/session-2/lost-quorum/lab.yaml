@@ -19,7 +19,7 @@ variants:
   third: {integer: [10, 99]}
 submission:
   allow: [etcdctl, raft, fault, heal, stop, start, wait, fastForward]
-  continues: ["2129929936182756393"]
+  continues: ["2129929936182756393", "11803309310970511490"]
 setup:
   # The leader is on the minority side.
   - etcdctl: "move-leader ${etcd.members[2].id}"

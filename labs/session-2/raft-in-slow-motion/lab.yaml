@@ -17,7 +17,7 @@ variants:
   badWrites: {integer: [4, 15]}
 submission:
   allow: [etcdctl, raft, fault, heal, stop, start, wait, fastForward]
-  continues: ["15910098642496005586"]
+  continues: ["15910098642496005586", "16910772146752457466"]
 setup:
   # The README sends the write to the first address, which must be the leader's.
   - etcdctl: "move-leader ${etcd.members[0].id}"

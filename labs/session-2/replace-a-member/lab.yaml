@@ -16,7 +16,9 @@ cluster:
 variants:
   leftover: {choice: [voter, typo, learner]}
   ticket: {integer: [1000, 9999]}
-submission: {allow: [etcdctl, raft, fault, heal, stop, start, wait, fastForward]}
+submission:
+  allow: [etcdctl, raft, fault, heal, stop, start, wait, fastForward]
+  continues: ["8382164047253984595"]
 setup:
   # The chapter's diagram shows a write that goes directly to the leader.
   - etcdctl: "move-leader ${etcd.members[0].id}"

@@ -21,7 +21,7 @@ variants:
   newPrice: {integer: [51, 69]}
 submission:
   allow: [create, apply, replace, patch, delete, scale, kubectl, etcdctl, fault, heal, stop, start, wait, fastForward]
-  continues: ["6778367250683442671"]
+  continues: ["6778367250683442671", "16854310397054576875"]
 setup:
   - create:
       manifest:

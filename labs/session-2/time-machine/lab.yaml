@@ -19,7 +19,7 @@ variants:
   closes: {integer: [19, 23]}
 submission:
   allow: [create, apply, replace, patch, delete, kubectl, etcdctl, fault, heal, stop, start, wait, fastForward]
-  continues: ["5790080429351754320"]
+  continues: ["5790080429351754320", "6698501824929665796"]
 setup:
   - create:
       manifest:

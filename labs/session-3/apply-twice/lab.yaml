@@ -23,7 +23,7 @@ variants:
   leftover: {choice: [DEBUG, FREE_SHIPPING, SKIP_PAYMENT]}
 submission:
   allow: [create, apply, replace, patch, delete, scale, request, node, kubectl, wait, fastForward, answer]
-  continues: ["5146199274839641644"]
+  continues: ["5146199274839641644", "7376166433559829581"]
 setup:
   - create:
       manifest:

@@ -21,7 +21,7 @@ variants:
   refunded: {integer: [700, 899]}
 submission:
   allow: [create, apply, replace, patch, delete, request, kubectl, wait, fastForward, answer]
-  continues: ["14765873955171565489"]
+  continues: ["14765873955171565489", "3696337497833321376"]
 setup:
   - create:
       manifest:

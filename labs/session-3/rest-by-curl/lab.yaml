@@ -19,7 +19,7 @@ variants:
   closes: {integer: [17, 23]}
 submission:
   allow: [create, apply, replace, patch, delete, request, kubectl, wait, fastForward, answer]
-  continues: ["7398046807836960177"]
+  continues: ["7398046807836960177", "1725580858301323521"]
 setup:
   - create:
       manifest:

@@ -26,7 +26,9 @@ cluster:
 variants:
   login: {choice: [audience, issuer, claim]}
   access: {choice: [prefix, webhook]}
-submission: {allow: [create, apply, replace, patch, delete, scale, request, kubectl, node, fault, heal, stop, start, wait, fastForward, answer]}
+submission:
+  allow: [create, apply, replace, patch, delete, scale, request, kubectl, node, fault, heal, stop, start, wait, fastForward, answer]
+  continues: ["11018910580172374367"]
 setup:
   - node: &files
       name: master

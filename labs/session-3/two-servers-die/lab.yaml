@@ -19,7 +19,7 @@ variants:
   change: {choice: [edited, reordered]}
 submission:
   allow: [create, apply, replace, delete, patch, fault, heal, stop, start, request, kubectl, wait, fastForward, answer]
-  continues: ["10104622269539283485"]
+  continues: ["10104622269539283485", "1778763163096462717"]
 tasks:
   - id: one-left
     title: {en: Place an order with one API server, ko: API 서버 한 대로 주문받기}

@@ -19,7 +19,7 @@ variants:
   cause: {choice: [selector, port, authority, resource]}
 submission:
   allow: [create, apply, replace, delete, patch, scale, fault, heal, stop, start, request, kubectl, node, wait, fastForward, answer]
-  continues: ["12982563236372018006"]
+  continues: ["12982563236372018006", "6072624531809013643"]
 setup:
   - apply: &club
       manifest:

@@ -21,7 +21,7 @@ variants:
   admission: {choice: [security, quota]}
 submission:
   allow: [create, apply, replace, patch, delete, scale, request, kubectl, wait, fastForward, answer]
-  continues: ["13153780031720942562"]
+  continues: ["13153780031720942562", "13104137392573107663"]
 setup:
   - create:
       manifest:

@@ -21,7 +21,7 @@ variants:
   deadline: {choice: [120, 180]}
 submission:
   allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["15314012408894103763", "9052048892625283954"]
+  continues: ["15314012408894103763", "9052048892625283954", "15603168949926367624"]
 setup:
   - apply:
       manifest:

@@ -19,7 +19,7 @@ variants:
   tainted: {choice: [worker1, worker2, worker3]}
 submission:
   allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["9492831543938441267"]
+  continues: ["9492831543938441267", "3948073754124409814"]
 setup:
   - patch: {kind: Node, name: worker3, patch: {spec: {unschedulable: true}}}
   - apply:

@@ -25,7 +25,7 @@ variants:
   cause: {choice: [memory, probe, variable]}
 submission:
   allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["13137067232002112102"]
+  continues: ["13137067232002112102", "792753526529649364"]
 tasks:
   - id: coffee
     title: {en: Send the newsletter and have a coffee, ko: 뉴스레터를 보내고 커피 마시기}

@@ -28,7 +28,7 @@ variants:
   short: {choice: [cpu, memory, both]}
 submission:
   allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["3067679002001833921"]
+  continues: ["3067679002001833921", "9034325133653858196"]
 setup:
   # The metrics server requests CPU, too. On worker3 it does not change the answers.
   - patch:

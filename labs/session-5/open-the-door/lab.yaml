@@ -24,7 +24,9 @@ cluster:
 variants:
   route: {choice: [class, selector, target-port]}
   policy: {choice: [own-namespace, namespace-label, service-port]}
-submission: {allow: [create, apply, replace, patch, delete, scale, request, kubectl, node, fault, heal, stop, start, wait, fastForward]}
+submission:
+  allow: [create, apply, replace, patch, delete, scale, request, kubectl, node, fault, heal, stop, start, wait, fastForward]
+  continues: ["4029479468296248211"]
 setup:
   - patch: {kind: Service, namespace: ingress-nginx, name: ingress-nginx-controller, patch: {spec: {ports: [{port: 80, nodePort: 30000}]}}}
   - apply:

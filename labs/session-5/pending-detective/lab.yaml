@@ -22,7 +22,7 @@ variants:
   second: {choice: [selector, unit, port]}
 submission:
   allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["9911402095855797443"]
+  continues: ["9911402095855797443", "16303617921650829270"]
 setup:
   - patch: {kind: Node, name: worker2, patch: {metadata: {labels: {disk: sdd}}}}
   - patch:

@@ -20,7 +20,7 @@ variants:
   cause: {choice: [policy, stale, equal]}
 submission:
   allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["2941273661332198347"]
+  continues: ["2941273661332198347", "6689509616163289147"]
 setup:
   # The scheduler preempts the youngest pod first. So payments, the oldest, is the last victim.
   - apply:

@@ -25,7 +25,7 @@ variants:
   cause: {choice: [local, port, stray]}
 submission:
   allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["6064849865946486669"]
+  continues: ["6064849865946486669", "18139485458282463901"]
 setup:
   - apply:
       manifest:

@@ -18,7 +18,9 @@ cluster:
 variants:
   cause: {choice: [surge, empty-zone, wide-selector]}
   ledgerNode: {choice: [worker1, worker2, worker3]}
-submission: {allow: [create, apply, replace, patch, delete, scale, request, kubectl, node, fault, heal, stop, start, wait, fastForward]}
+submission:
+  allow: [create, apply, replace, patch, delete, scale, request, kubectl, node, fault, heal, stop, start, wait, fastForward]
+  continues: ["17060196049473312900"]
 setup:
   - &zone-a {kubectl: label node worker1 worker2 topology.kubernetes.io/zone=a --overwrite}
   - &zone-b {kubectl: label node worker3 topology.kubernetes.io/zone=b --overwrite}

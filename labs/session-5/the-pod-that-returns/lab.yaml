@@ -20,7 +20,7 @@ variants:
   folder: {choice: [/etc/kubelet.d, /opt/outlet/pods, /srv/pods]}
 submission:
   allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["13837180854614210859"]
+  continues: ["13837180854614210859", "16183758700197413801"]
 setup:
   # A pod writes the manifest to the kubelet's directory on worker1, and then exits.
   - create:

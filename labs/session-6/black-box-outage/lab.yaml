@@ -22,7 +22,7 @@ variants:
   path: {choice: [selector, port, policy]}
 submission:
   allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["3699557901179427716"]
+  continues: ["3699557901179427716", "11079280920893182943"]
 hidesFaults: true
 setup:
   - patch: {kind: Node, name: worker2, patch: {metadata: {labels: {disk: ssd}}}}

@@ -21,7 +21,7 @@ variants:
   machine: {choice: [master1, master2, master3]}
 submission:
   allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["11073500065885583884"]
+  continues: ["11073500065885583884", "18323771936246683097"]
 setup:
   # This address looks wrong, but 10.96.0.0/12 ends at 10.111.255.255.
   - create:

@@ -20,7 +20,7 @@ variants:
   broken: {choice: [apiserver-etcd-client, apiserver-kubelet-client, controller-manager.conf, scheduler.conf]}
 submission:
   allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["13376445058329771955"]
+  continues: ["13376445058329771955", "3122303695864358601"]
 setup:
   - apply:
       manifest:

@@ -19,7 +19,7 @@ variants:
   cause: {choice: [taint, config, overlap]}
 submission:
   allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["11519694179765998004"]
+  continues: ["11519694179765998004", "11196024546557126715"]
 setup:
   - apply:
       manifest:

@@ -39,7 +39,7 @@ variants:
   oldBatch: {integer: [100000, 499999]}
 submission:
   allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["15951040479187055374"]
+  continues: ["15951040479187055374", "14663933057636502983"]
 setup:
   - create:
       manifest:

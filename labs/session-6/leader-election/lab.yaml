@@ -20,7 +20,7 @@ variants:
   lease: {choice: [kube-controller-manager, kube-scheduler]}
 submission:
   allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["17764240641791472314"]
+  continues: ["17764240641791472314", "9594073285004946748"]
 setup:
   - wait:
       until:

@@ -18,7 +18,9 @@ variants:
   provider: {choice: [identity, aescbc, secretbox]}
   month: {choice: [jan, apr, jul, oct]}
   token: {integer: [10000000, 99999999]}
-submission: {allow: [create, apply, replace, delete, patch, scale, request, kubectl, etcdctl, exec, node, fault, heal, stop, start, wait, fastForward, answer]}
+submission:
+  allow: [create, apply, replace, delete, patch, scale, request, kubectl, etcdctl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
+  continues: ["14385652029151762266"]
 setup:
   - kubectl: create secret generic db --from-literal=password=espresso9
   - node:

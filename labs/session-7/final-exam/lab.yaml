@@ -49,7 +49,9 @@ variants:
   v6a: {integer: [100, 399]}    # users in the audit log
   v6b: {integer: [400, 699]}
   v6c: {integer: [700, 999]}
-submission: {allow: [create, apply, replace, patch, delete, scale, request, kubectl, etcdctl, node, fault, heal, stop, start, wait, fastForward]}
+submission:
+  allow: [create, apply, replace, patch, delete, scale, request, kubectl, etcdctl, node, fault, heal, stop, start, wait, fastForward]
+  continues: ["399230823418057053"]
 setup:
   - node: {name: master, command: ["mkdir -p /var/backups && cp -r /etc/kubernetes/manifests /var/backups/exam"]}
 tasks:
