@@ -1,6 +1,6 @@
 //! `unchanged`: checks that objects are as they were at the start of the task.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
@@ -13,7 +13,7 @@ use super::selection::{Selection, covers, differences};
 use super::words::{Words, first_facts};
 use crate::files::variants::Secrets;
 use crate::run::state::Run;
-use crate::run::state::store::{REGISTRY, Through, by_key, current};
+use crate::run::state::store::{Through, Write};
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::text::{Text, text};
 
@@ -61,9 +61,8 @@ impl CheckVerb for UnchangedCheck {
         Box::pin(async move {
             // The title says what must stay.
             match self.changes(run, Words::new(run, secrets)) {
-                Err(error) => CheckResult::failed("", error),
-                Ok(changes) if changes.is_empty() => CheckResult::one(true, "", text!("nothing has changed")),
-                Ok(changes) => CheckResult::one(false, "", first_facts(changes)),
+                changes if changes.is_empty() => CheckResult::one(true, "", text!("nothing has changed")),
+                changes => CheckResult::one(false, "", first_facts(changes)),
             }
         })
     }
@@ -80,18 +79,21 @@ impl CheckVerb for UnchangedCheck {
 
 impl UnchangedCheck {
     /// Describes each forbidden change in a sentence.
-    fn changes(&self, run: &Run, words: Words<'_>) -> Result<Vec<Text>, Text> {
-        let (before, after) = (run.store.at_start()?, by_key(current(&run.cluster, REGISTRY)?));
+    fn changes(&self, run: &Run, words: Words<'_>) -> Vec<Text> {
         let writes = run.store.writes();
-        let counted =
-            writes.iter().filter(|write| !self.of.is_empty() || write.through != Through::Component);
-        let keys: BTreeSet<_> = counted.map(|write| write.key()).filter(|key| !is_routine_key(key)).collect();
-        let change = |key| {
+        // For each key: its first and its last write, and whether the student has written it.
+        let mut keys: BTreeMap<_, (&Write, &Write, bool)> = BTreeMap::new();
+        for write in writes.iter().filter(|write| !is_routine_key(write.key())) {
+            let (_, last, is_students) = keys.entry(write.key()).or_insert((write, write, false));
+            (*last, *is_students) = (write, *is_students || write.through != Through::Component);
+        }
+        let counted = keys.into_values().filter(|(.., is_students)| *is_students || !self.of.is_empty());
+        let change = |(first, last, _): (&Write, &Write, bool)| {
             let [before, after] =
-                [before.get(key), after.get(key)].map(|kv| kv.map(|kv| run.store.decode(kv)));
+                [&first.before, &last.after].map(|kv| kv.as_ref().map(|kv| run.store.decode(kv)));
             self.change(before.as_deref(), after.as_deref(), words)
         };
-        Ok(keys.into_iter().filter_map(change).collect())
+        counted.filter_map(change).collect()
     }
 
     fn change(&self, before: Option<&Value>, after: Option<&Value>, words: Words<'_>) -> Option<Text> {

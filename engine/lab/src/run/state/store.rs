@@ -19,10 +19,12 @@ use crate::run::clients::{KUBECTL, is_external_user};
 use crate::text::{Text, text};
 
 /// The keys of Kubernetes begin with this.
-pub(crate) const REGISTRY: &str = "/registry/";
+const REGISTRY: &str = "/registry/";
 
 /// The most messages between a request to the API server and the commit of its write.
 const CAUSES_MAX: usize = 16;
+
+const DECODED_MAX: usize = 2000;
 
 /// The way in which a write reaches etcd.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -49,23 +51,20 @@ pub(crate) struct Write {
     pub after: Option<KeyValue>,
 }
 
+/// Stored values and what they contain, by key and revision.
+type Decoded = BTreeMap<(Bytes, i64), (Bytes, Arc<Value>)>;
+
 /// The store as checks see it.
 #[derive(Debug, Default)]
 pub(crate) struct Store {
-    /// The keys of Kubernetes at the start of the task.
-    at_start: Mutex<Option<Arc<BTreeMap<Bytes, KeyValue>>>>,
     writes: Arc<Mutex<Vec<Write>>>,
-    /// The last version of each key that was decoded.
-    decoded: Mutex<BTreeMap<Bytes, (Bytes, Arc<Value>)>>,
+    decoded: Mutex<Decoded>,
 }
 
 impl Store {
-    /// Notes the keys, and collects the writes from now on. Of routine keys, it collects only the student's writes.
+    /// Collects the writes from now on. Of routine keys, it collects only the student's writes.
     pub fn follow(&self, cluster: &Cluster) {
-        let keys = cluster.etcd().peek(REGISTRY);
-        *locked(&self.at_start) = keys.map(|keys| Arc::new(by_key(keys)));
         locked(&self.writes).clear();
-        locked(&self.decoded).clear();
         let (world, writes) = (cluster.world(), self.writes.clone());
         let (trace, clock) = (world.trace().clone(), world.clock().clone());
         cluster.etcd().observe_writes(move |KeyWrite { before, after, cause }| {
@@ -78,10 +77,6 @@ impl Store {
         });
     }
 
-    pub fn at_start(&self) -> Result<Arc<BTreeMap<Bytes, KeyValue>>, Text> {
-        locked(&self.at_start).clone().ok_or_else(|| text!("etcd was down when the task began"))
-    }
-
     /// The writes since the start of the task, oldest first. No write can be committed while the result is held.
     pub fn writes(&self) -> MutexGuard<'_, Vec<Write>> {
         locked(&self.writes)
@@ -89,15 +84,19 @@ impl Store {
 
     /// Returns the object in a key. Any other value, such as an encrypted one, is returned as `{value: TEXT}`.
     pub fn decode(&self, kv: &KeyValue) -> Arc<Value> {
-        let mut decoded = locked(&self.decoded);
-        if let Some((_, value)) = decoded.get(&kv.key).filter(|(bytes, _)| *bytes == kv.value) {
+        let (version, mut decoded) = ((kv.key.clone(), kv.mod_revision), locked(&self.decoded));
+        // A restored store repeats revisions.
+        if let Some((_, value)) = decoded.get(&version).filter(|(bytes, _)| *bytes == kv.value) {
             return value.clone();
         }
         let object =
             serde_json::from_slice(&kv.value).ok().filter(|_| kv.key.starts_with(REGISTRY.as_bytes()));
         let plain = || json!({"value": String::from_utf8_lossy(&kv.value)});
         let value = Arc::new(object.filter(Value::is_object).unwrap_or_else(plain));
-        decoded.insert(kv.key.clone(), (kv.value.clone(), value.clone()));
+        if decoded.len() == DECODED_MAX {
+            decoded.clear();
+        }
+        decoded.insert(version, (kv.value.clone(), value.clone()));
         value
     }
 }
@@ -111,10 +110,6 @@ impl Write {
 /// Returns the current keys with a prefix.
 pub(crate) fn current(cluster: &Cluster, prefix: &str) -> Result<Vec<KeyValue>, Text> {
     cluster.etcd().peek(prefix).ok_or_else(|| text!("etcd is down"))
-}
-
-pub(crate) fn by_key(keys: Vec<KeyValue>) -> BTreeMap<Bytes, KeyValue> {
-    keys.into_iter().map(|kv| (kv.key.clone(), kv)).collect()
 }
 
 /// Follows the causes of a write back to a client's request.
