@@ -32,8 +32,8 @@ tasks:
     title: {en: Create a Deployment without direct connections, ko: 직접 연결 없이 Deployment 만들기}
     hints:
       - afterFailed: available
-        en: "The Deployment must be named web: kubectl create deployment web --image=nginx"
-        ko: "Deployment의 이름은 web이어야 합니다: kubectl create deployment web --image=nginx"
+        en: "The Deployment must be named web, and its pod needs a few seconds to start."
+        ko: "Deployment의 이름은 web이어야 하고, Pod가 시작되려면 몇 초 걸립니다."
       - afterFailed: actors
         en: "Each line of the timeline is one change. The name in parentheses at the end of the line shows who made the change."
         ko: "타임라인의 각 줄이 변경 하나입니다. 줄 끝의 괄호 안에 누가 바꾸었는지 나옵니다."
@@ -44,9 +44,32 @@ tasks:
         en: "Does `labkit timeline` show any message from a controller to the scheduler, or from the scheduler to a kubelet?"
         ko: "labkit timeline에 컨트롤러에서 스케줄러로, 또는 스케줄러에서 kubelet으로 바로 가는 줄이 있나요?"
     checks:
+      - id: apart
+        title: {en: "A pod was created while the connections were cut", ko: "연결이 끊긴 동안 Pod가 만들어졌다"}
+        points: 0
+        changed: {of: {kind: Pod, namespace: default}, how: created, through: component, while: {fault: partition, on: scheduler}}
+        says:
+          - en: "No controller has created a pod while the components were cut off from each other."
+            ko: "컴포넌트 사이의 연결이 끊긴 동안 컨트롤러가 만든 Pod가 없습니다."
+        hint:
+          en: "Cut the connections before you create the Deployment. If it already exists, delete it and create it again."
+          ko: "연결을 먼저 끊고 Deployment를 만드세요. 이미 만들었다면 지우고 다시 만드세요."
+      - id: nginx
+        title: {en: "The web Deployment runs nginx", ko: "Deployment web이 nginx를 실행한다"}
+        points: 0
+        cel:
+          cel: "web != null && web.spec.template.spec.containers.exists(c, c.image.contains('nginx'))"
+          objects: {web: {kind: Deployment, name: web}}
+        says:
+          - when: "web == null"
+            en: "There is no Deployment web."
+            ko: "web Deployment가 없습니다."
+          - en: "web has the image ${web.spec.template.spec.containers[0].image}."
+            ko: "web의 이미지는 ${web.spec.template.spec.containers[0].image}입니다."
       - id: available
         title: {en: The web Deployment is available, ko: Deployment web이 Available이 된다}
         points: 1
+        after: [apart, nginx]
         eventually: 60s
         condition: {of: {kind: Deployment, name: web}, type: Available}
       - id: arrows
@@ -55,7 +78,8 @@ tasks:
         after: [available]
         trace:
           order:
-            - {to: apiServer/0, kind: POST, text: /deployments}
+            # No method is given, because a server-side apply creates with PATCH.
+            - {to: apiServer/0, text: /namespaces/default/deployments}
             - {from: apiServer/0, to: controllerManager/0, kind: ADDED, text: deployments.apps default/web}
             - {from: controllerManager/0, kind: POST, text: /replicasets (deployment-controller)}
             - {from: apiServer/0, to: controllerManager/0, kind: ADDED, text: replicasets.apps default/web}
@@ -68,6 +92,9 @@ tasks:
             - {from: controllerManager/0, kind: PUT, text: /status (replicaset-controller)}
             - {from: apiServer/0, to: controllerManager/0, kind: MODIFIED, text: replicasets.apps default/web}
             - {from: controllerManager/0, kind: PUT, text: /deployments/web/status (deployment-controller)}
+        says:
+          - en: "Since this task began, no new Deployment web has gone through all 13 steps."
+            ko: "이 과제를 시작한 뒤로 13단계를 모두 거친 새 Deployment web이 없습니다."
       - id: actors
         title: {en: You named the component that makes each change, ko: 각 변경을 누가 하는지 맞혔다}
         points: 6
@@ -79,24 +106,41 @@ tasks:
         title: {en: You counted the arrows that bypass the API server, ko: API 서버를 거치지 않는 화살표의 수를 맞혔다}
         points: 2
         after: [available]
-        answer: {id: direct, oneOf: "[0, 'none', '없음']"}
+        answer: {id: direct, equals: "0", tries: 2}
   - id: cut
     title: {en: Cut a connection that is in use, ko: 실제로 쓰이는 화살표 끊기}
     hints:
       - afterFailed: unseen
-        en: "The controller manager must not see the change. Cut its connection before you scale: `labkit fault partition \"apiServer | controllerManager\"`. If the controller manager has already seen the change to 3 replicas, scale to another number while the connection is cut, and then back to 3."
-        ko: "컨트롤러 매니저가 변경을 알면 안 됩니다. 먼저 연결을 끊고 나서 scale하세요: `labkit fault partition \"apiServer | controllerManager\"`. 컨트롤러 매니저가 이미 3을 보았다면, 연결이 끊긴 동안 다른 수로 바꾸었다가 다시 3으로 바꾸세요."
-      - afterFailed: unseen
-        en: "While the connection is cut, run `kubectl scale deployment web --replicas=2`, and then the same command with `--replicas=3`."
-        ko: "연결이 끊긴 동안 `kubectl scale deployment web --replicas=2`를 실행하고 `--replicas=3`으로 한 번 더 실행하세요."
+        en: "The controller manager must not see the change, so cut its connection before you scale. If it has already seen 3 replicas, scale to another number while the connection is cut, and then back to 3."
+        ko: "컨트롤러 매니저가 변경을 알면 안 되므로 연결을 먼저 끊고 나서 scale하세요. 이미 3을 보았다면, 연결이 끊긴 동안 다른 수로 바꾸었다가 다시 3으로 바꾸세요."
     checks:
+      - id: deaf
+        title: {en: "The controller manager is cut off from the API server", ko: "컨트롤러 매니저와 API 서버 사이의 연결이 끊겨 있다"}
+        points: 0
+        cel: "faults.exists(id, faults[id].healedAt == null && faults[id].target.contains('apiServer') && faults[id].target.contains('controllerManager'))"
+        says:
+          - en: "No fault cuts the connection between apiServer and controllerManager."
+            ko: "apiServer와 controllerManager 사이의 연결을 끊는 장애가 없습니다."
+        hint:
+          en: "Use a partition, as in the first task. Stopping the controller manager does not cut a connection."
+          ko: "첫 번째 과제처럼 partition을 쓰세요. 컨트롤러 매니저를 멈추는 것은 연결을 끊는 것과 다릅니다."
       - id: unseen
         title: {en: "The Deployment specifies 3 replicas, and its controller has not seen the change", ko: "Deployment는 레플리카 3개를 원하지만 컨트롤러는 모른다"}
         points: 2
+        after: [deaf]
         always: 2s
         cel:
           cel: "web != null && web.spec.replicas == 3 && web.status.observedGeneration < web.metadata.generation"
           objects: {web: {kind: Deployment, name: web}}
+        says:
+          - when: "web == null"
+            en: "There is no Deployment web."
+            ko: "web Deployment가 없습니다."
+          - when: "web.spec.replicas != 3"
+            en: "The number of replicas of web is ${web.spec.replicas}, not 3."
+            ko: "web의 레플리카는 3개가 아니라 ${web.spec.replicas}개입니다."
+          - en: "The Deployment controller has already seen that web specifies 3 replicas."
+            ko: "Deployment 컨트롤러가 web의 레플리카가 3개라는 것을 이미 알고 있습니다."
   - id: heal
     title: {en: Find the gap and close it, ko: 빠진 곳을 찾아 다시 연결하기}
     hints:
@@ -104,21 +148,48 @@ tasks:
         en: "Go through the table from the top. Which arrow is the first to use the connection that you cut?"
         ko: "표를 위에서부터 살펴보세요. 방금 끊은 연결을 처음으로 지나는 화살표는 어느 것인가요?"
       - afterFailed: caught-up
-        en: "Run `labkit fault heal`, and then `labkit clock +30s`, because the controller manager lost its Lease and has to acquire it again."
-        ko: "labkit fault heal 다음에 labkit clock +30s를 실행하세요. 컨트롤러 매니저는 그동안 잃은 Lease를 다시 얻어야 합니다."
+        en: "After you heal the fault, advance the clock by 30 seconds. The controller manager has lost its Lease, and has to acquire it again."
+        ko: "장애를 복구한 뒤 시계를 30초 앞으로 돌리세요. 컨트롤러 매니저는 그동안 잃은 Lease를 다시 얻어야 합니다."
     checks:
+      - id: was-cut
+        title: {en: "You cut the connection, as task 2 asked", ko: "과제 2에서 요구한 대로 연결을 끊었다"}
+        points: 0
+        cel: "faults.exists(id, faults[id].target.contains('apiServer') && faults[id].target.contains('controllerManager'))"
+        says:
+          - en: "The connection between apiServer and controllerManager has never been cut."
+            ko: "apiServer와 controllerManager 사이의 연결이 끊긴 적이 없습니다."
+        hint:
+          en: "You can still cut it now, and heal it afterwards."
+          ko: "지금 끊었다가 복구해도 됩니다."
       - id: missing
         title: {en: You found the missing arrow, ko: 빠진 화살표를 찾았다}
         points: 1
-        answer: {id: missing, equals: "2"}
+        after: [was-cut]
+        answer: {id: missing, equals: "2", tries: 2}
       - id: caught-up
-        title: {en: Three pods are running, ko: Pod 세 개가 실행된다}
+        title: {en: "The connection is back, and three pods are running", ko: "연결이 복구되었고 Pod 세 개가 실행된다"}
         points: 1
+        after: [was-cut]
         # If the cut also interrupts the watch on the nodes' leases, the nodes are NotReady until their next report.
         eventually: 6m
         cel:
-          cel: "web != null && web.status.observedGeneration == web.metadata.generation && has(web.status.readyReplicas) && web.status.readyReplicas == 3 && pods.size() >= 3"
+          cel: >-
+            !faults.exists(id, faults[id].healedAt == null && faults[id].target.contains('apiServer') && faults[id].target.contains('controllerManager'))
+            && web != null && web.status.observedGeneration == web.metadata.generation
+            && web.status.?readyReplicas.orValue(0) >= 3 && pods.size() >= 3
           objects: {web: {kind: Deployment, name: web}, pods: {kind: Pod}}
+        says:
+          - when: "web == null"
+            en: "There is no Deployment web."
+            ko: "web Deployment가 없습니다."
+          - when: "faults.exists(id, faults[id].healedAt == null && faults[id].target.contains('apiServer') && faults[id].target.contains('controllerManager'))"
+            en: "The connection between apiServer and controllerManager is still cut."
+            ko: "apiServer와 controllerManager 사이의 연결이 아직 끊겨 있습니다."
+          - when: "web.status.observedGeneration < web.metadata.generation"
+            en: "The Deployment controller has not yet seen the last change to web."
+            ko: "Deployment 컨트롤러가 web의 마지막 변경을 아직 보지 못했습니다."
+          - en: "web has ${web.status.?readyReplicas.orValue(0)} of 3 pods ready."
+            ko: "web의 Pod 3개 중 ${web.status.?readyReplicas.orValue(0)}개가 준비되었습니다."
   - id: your-turn
     title: {en: "Your turn: two Deployments that never start", ko: "직접 해 보기: 시작되지 않는 Deployment 두 개"}
     setup:
@@ -199,37 +270,77 @@ tasks:
       - id: stopped
         title: {en: "You found where each Deployment stopped", ko: "각 Deployment가 어디서 멈췄는지 찾았다"}
         points: 4
-        answer: {id: stopped, equals: "[${cart}, ${mail}]"}
+        answer: {id: stopped, equals: "[${cart}, ${mail}]", tries: 2}
       - id: cart
-        title: {en: "The cart Deployment has two ready nginx pods", ko: "Deployment cart에 준비된 nginx Pod가 두 개 있다"}
+        title: {en: "cart has two ready nginx pods, and the components do all the work", ko: "cart에 준비된 nginx Pod가 두 개 있고, 모든 단계를 컴포넌트가 처리한다"}
         points: 3
         eventually: 30s
-        hint:
-          en: "Pods that you start by hand do not count, because the Deployment still could not replace them."
-          ko: "직접 띄운 Pod는 인정되지 않습니다. 그 Pod가 사라지면 Deployment는 여전히 새 Pod를 띄우지 못합니다."
         cel:
           cel: >-
-            cart != null && has(cart.status.readyReplicas) && cart.status.readyReplicas >= 2
-            && cart.spec.template.spec.containers[0].image.startsWith('nginx')
+            cart != null && cart.status.?readyReplicas.orValue(0) >= 2
+            && cart.spec.template.spec.containers.exists(c, c.image.contains('nginx'))
+            && !cart.spec.?paused.orValue(false)
+            && cart.spec.template.spec.schedulerName == 'default-scheduler' && !has(cart.spec.template.spec.nodeName)
           objects: {cart: {kind: Deployment, namespace: store, name: cart}}
-      - id: mail
-        title: {en: "The mail Deployment has two ready nginx pods", ko: "Deployment mail에 준비된 nginx Pod가 두 개 있다"}
-        points: 1
+        says:
+          - when: "cart == null"
+            en: "There is no Deployment cart."
+            ko: "cart Deployment가 없습니다."
+          - when: "!cart.spec.template.spec.containers.exists(c, c.image.contains('nginx'))"
+            en: "cart no longer runs nginx."
+            ko: "cart Deployment가 더 이상 nginx를 실행하지 않습니다."
+          - when: "cart.status.?readyReplicas.orValue(0) < 2"
+            en: "cart has ${cart.status.?readyReplicas.orValue(0)} of 2 pods ready."
+            ko: "cart의 Pod 2개 중 ${cart.status.?readyReplicas.orValue(0)}개가 준비되었습니다."
+          - en: "cart has ready pods, but one of the components still does not make its change for this Deployment."
+            ko: "cart에 준비된 Pod는 있지만, 컴포넌트 하나가 여전히 이 Deployment에 대해 자기 일을 하지 않습니다."
+      - id: mail-ready
+        title: {en: "mail has two ready nginx pods", ko: "mail에 준비된 nginx Pod가 두 개 있다"}
+        points: 0
         eventually: 30s
-        hint:
-          en: "Pods that you start by hand do not count, because the Deployment still could not replace them."
-          ko: "직접 띄운 Pod는 인정되지 않습니다. 그 Pod가 사라지면 Deployment는 여전히 새 Pod를 띄우지 못합니다."
         cel:
           cel: >-
-            mail != null && has(mail.status.readyReplicas) && mail.status.readyReplicas >= 2
-            && mail.spec.template.spec.containers[0].image.startsWith('nginx')
+            mail != null && mail.status.?readyReplicas.orValue(0) >= 2 && mail.status.?updatedReplicas.orValue(0) >= 2
+            && mail.spec.template.spec.containers.exists(c, c.image.contains('nginx'))
           objects: {mail: {kind: Deployment, namespace: store, name: mail}}
+        says:
+          - when: "mail == null"
+            en: "There is no Deployment mail."
+            ko: "mail Deployment가 없습니다."
+          - when: "!mail.spec.template.spec.containers.exists(c, c.image.contains('nginx'))"
+            en: "mail no longer runs nginx."
+            ko: "mail Deployment가 더 이상 nginx를 실행하지 않습니다."
+          - when: "mail.status.?readyReplicas.orValue(0) >= 2"
+            en: "The ready pods of mail are from an earlier version of its template."
+            ko: "mail의 준비된 Pod는 예전 템플릿으로 만든 것입니다."
+          - en: "mail has ${mail.status.?readyReplicas.orValue(0)} of 2 pods ready."
+            ko: "mail의 Pod 2개 중 ${mail.status.?readyReplicas.orValue(0)}개가 준비되었습니다."
+      - id: mail
+        title: {en: "mail can replace its pods", ko: "mail이 Pod를 스스로 다시 만들 수 있다"}
+        points: 1
+        after: [mail-ready]
+        trial:
+          does: {en: "We deleted the pods in the namespace store.", ko: "네임스페이스 store의 Pod를 모두 지웠습니다."}
+          steps:
+            - delete: {kind: Pod, namespace: store, all: true}
+          checks:
+            - id: back
+              title: {en: "mail has two ready pods again", ko: "mail에 준비된 Pod가 다시 두 개 있다"}
+              eventually: 60s
+              available: {of: {kind: Deployment, namespace: store, name: mail}, atLeast: 2}
+        hint:
+          en: "Pods that you start by hand do not repair a Deployment."
+          ko: "Pod를 직접 띄워도 Deployment는 고쳐지지 않습니다."
       - id: configured
         title: {en: "The mail pods have their settings", ko: "mail의 Pod에 설정이 들어 있다"}
         points: 2
         after: [mail]
         eventually: 30s
-        hint:
-          en: "The pods run, but they cannot send mail without the variable RELAY from the mail ConfigMap."
-          ko: "Pod는 실행되지만 ConfigMap mail의 RELAY 변수가 없으면 메일을 보낼 수 없습니다."
         exec: {in: {labelSelector: app=mail, namespace: store}, command: echo $RELAY, output: {equals: smtp.example}}
+        says:
+          - when: "pods.size() == 0"
+            objects: {pods: {kind: Pod, namespace: store, labelSelector: app=mail}}
+            en: "No pod in store has the label app=mail."
+            ko: "store에 app=mail 레이블이 붙은 Pod가 없습니다."
+          - en: "In a pod of mail, the variable RELAY is missing, or differs from the value that was stored in the mail ConfigMap."
+            ko: "mail의 Pod에 RELAY 변수가 없거나, 그 값이 ConfigMap mail에 저장되어 있던 값과 다릅니다."

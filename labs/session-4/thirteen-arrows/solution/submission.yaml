@@ -36,15 +36,7 @@ answers:
   missing: 2
   stopped: "${cart},${mail}"
 equivalent:
-  - mutants: [without-step-1]
+  - mutants: [step-2.create.manifest.spec.replicas]
     because:
-      en: "This is the point of the lab: no component uses the connections that this step cuts."
-      ko: "이 실습이 보여 주려는 것입니다. 이 단계에서 끊는 연결은 아무도 쓰지 않습니다."
-  - mutants: [step-2.create.manifest.spec.replicas, step-2.create.manifest.spec.template.spec.containers.0.image]
-    because:
-      en: The arrows are the same for any number of pods and for any image that starts successfully.
-      ko: Pod가 몇 개든, 실행되는 이미지가 무엇이든 화살표는 같습니다.
-  - mutants: [decoy.follow]
-    because:
-      en: Every Deployment whose pod starts causes the same arrows.
-      ko: Pod가 시작되기만 하면 어떤 Deployment든 화살표는 같습니다.
+      en: The arrows are the same for any number of pods.
+      ko: Pod가 몇 개든 화살표는 같습니다.

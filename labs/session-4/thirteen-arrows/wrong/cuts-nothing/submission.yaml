@@ -1,0 +1,17 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: thirteen-arrows
+# Cuts no connection, runs another image, and stops the controller manager instead.
+steps:
+  - kubectl: create deployment web --image=redis:7.2
+  - wait: 10s
+  - {task: cut, stop: controllerManager}
+  - scale: {kind: Deployment, name: web, replicas: 3}
+  - {task: heal, start: controllerManager}
+answers:
+  actors: [deployment-controller, replicaset-controller, scheduler, kubelet, replicaset-controller, deployment-controller]
+  direct: 0
+  missing: 2
+  stopped: "${cart},${mail}"
+expect: {fails: [follow/apart, follow/nginx, cut/deaf, heal/was-cut, your-turn/cart, your-turn/mail-ready]}
