@@ -45,18 +45,15 @@ tasks:
   - id: catch-up
     title: {en: Make changes while the controllers are down, ko: 컨트롤러가 없는 동안 바꾸기}
     hints:
-      - afterFailed: three-changes
-        en: "First stop the controller manager with `labkit fault stop controllerManager`. Then scale the Deployment three times, to 7, to 2 and to 5: kubectl scale deployment web --replicas=7"
-        ko: "먼저 컨트롤러 매니저를 멈추세요(labkit fault stop controllerManager). 그런 다음 Deployment의 레플리카 수를 7, 2, 5로 세 번 바꾸세요: kubectl scale deployment web --replicas=7"
       - afterFailed: caught-up
-        en: "If the controller manager is not running yet, run `labkit fault start controllerManager`, and then `labkit clock +30s`."
-        ko: "컨트롤러 매니저가 다시 실행 중인가요? labkit fault start controllerManager 다음에 labkit clock +30s를 실행하세요."
+        en: "Start the controller manager again, and advance the clock by 30 seconds."
+        ko: "컨트롤러 매니저를 다시 시작하고 시계를 30초 앞으로 돌리세요."
       - afterFailed: one-reaction
-        en: "The controller manager saw more than the last change. It must be stopped before you scale for the first time, so run `labkit reset` to start over."
-        ko: "컨트롤러 매니저가 마지막 변경 말고도 다른 변경을 보았습니다. 처음 scale하기 전에 멈춰야 합니다. labkit reset으로 새로 시작하세요."
+        en: "Leave the controller manager stopped from the first change to the last. You can stop it again, and repeat the three changes."
+        ko: "첫 번째 변경부터 마지막 변경까지 컨트롤러 매니저를 멈춰 두세요. 다시 멈추고 세 번의 변경을 되풀이해도 됩니다."
       - afterFailed: four-pods
-        en: "Delete the pods on two of the workers while the controller manager is stopped, so that one pod is left. Run `labkit reset` to start over."
-        ko: "컨트롤러 매니저가 멈춰 있는 동안 워커 두 대의 Pod를 지워서 Pod 하나만 남기세요. labkit reset으로 새로 시작할 수 있습니다."
+        en: "Delete the pods before you start the controller manager. If it is already running, run `labkit reset --task`."
+        ko: "컨트롤러 매니저를 시작하기 전에 Pod를 지우세요. 이미 시작했다면 `labkit reset --task`를 실행하세요."
       - afterFailed: created
         en: "Run `kubectl get pods`, and count the pods that are younger than the one that you left on worker3. Answer with a number."
         ko: "kubectl get pods에서, 지우지 않고 남겨 둔 worker3의 Pod보다 나중에 생긴 Pod를 세어 보세요. 답은 숫자로 쓰세요."
@@ -64,12 +61,32 @@ tasks:
         en: A new object has generation 1. Each change to its spec adds one. Answer with a number.
         ko: 새 오브젝트의 generation은 1이고, spec이 바뀔 때마다 1씩 커집니다. 답은 숫자로 쓰세요.
     checks:
+      - id: seven
+        title: {en: "You scaled to 7 while the controller manager was stopped", ko: "컨트롤러 매니저가 멈춘 동안 레플리카를 7개로 바꾸었다"}
+        points: 0
+        changed: {of: {kind: Deployment, name: web}, field: spec.replicas, to: {spec: {replicas: 7}}, while: {down: controllerManager}}
+        says:
+          - en: "web has not been scaled to 7 replicas while the controller manager was stopped."
+            ko: "컨트롤러 매니저가 멈춰 있는 동안 web의 레플리카를 7개로 바꾼 적이 없습니다."
+        hint:
+          en: "Only changes that you make while the controller manager is stopped count. You can stop it now, and repeat them."
+          ko: "컨트롤러 매니저가 멈춰 있는 동안의 변경만 인정됩니다. 지금 멈추고 되풀이해도 됩니다."
+      - id: two
+        title: {en: "You scaled to 2 while it was stopped", ko: "멈춘 동안 레플리카를 2개로 바꾸었다"}
+        points: 0
+        after: [seven]
+        changed: {of: {kind: Deployment, name: web}, field: spec.replicas, to: {spec: {replicas: 2}}, while: {down: controllerManager}}
+        says:
+          - en: "web has not been scaled to 2 replicas while the controller manager was stopped."
+            ko: "컨트롤러 매니저가 멈춰 있는 동안 web의 레플리카를 2개로 바꾼 적이 없습니다."
       - id: three-changes
-        title: {en: "You scaled the Deployment three times, ending with 5 replicas", ko: "Deployment의 레플리카 수를 세 번 바꾸었고, 마지막 값은 5개다"}
+        title: {en: "You scaled to 5 while it was stopped", ko: "멈춘 동안 레플리카를 5개로 바꾸었다"}
         points: 1
-        cel:
-          cel: "web != null && web.metadata.generation >= 4 && web.spec.replicas == 5"
-          objects: {web: {kind: Deployment, name: web}}
+        after: [two]
+        changed: {of: {kind: Deployment, name: web}, field: spec.replicas, to: {spec: {replicas: 5}}, while: {down: controllerManager}}
+        says:
+          - en: "web has not been scaled to 5 replicas while the controller manager was stopped."
+            ko: "컨트롤러 매니저가 멈춰 있는 동안 web의 레플리카를 5개로 바꾼 적이 없습니다."
       - id: caught-up
         title: {en: The Deployment is available again, ko: Deployment가 다시 Available이 된다}
         points: 3
@@ -79,27 +96,65 @@ tasks:
         condition: {of: {kind: Deployment, name: web}, type: Available}
       # The next two titles must not give away the answers to the questions.
       - id: one-reaction
-        title: {en: The controller manager was stopped while you scaled, ko: 레플리카 수를 바꾸는 동안 컨트롤러 매니저가 멈춰 있었다}
+        title: {en: "The controller manager missed all three changes, the last of them to 5", ko: "컨트롤러 매니저가 5개로 끝나는 세 번의 변경을 모두 놓쳤다"}
         points: 3
         after: [caught-up]
+        sometime: task
         cel:
-          cel: "sets.size() == 1 && sets[0].metadata.generation == 2"
-          objects: {sets: {kind: ReplicaSet, labelSelector: app=web}}
+          cel: "web != null && web.spec.replicas == 5 && web.metadata.generation - web.status.observedGeneration >= 3"
+          objects: {web: {kind: Deployment, name: web}}
+        says:
+          - en: "The controller manager was running between your changes, or the last change was not to 5 replicas."
+            ko: "변경하는 도중에 컨트롤러 매니저가 실행되었거나, 마지막으로 바꾼 값이 5가 아닙니다."
+      - id: spared
+        title: {en: "You left the pod on worker3 alone", ko: "worker3의 Pod는 지우지 않았다"}
+        points: 0
+        changed:
+          of: {kind: Pod, namespace: default, labelSelector: app=web}
+          how: deleted
+          from: {spec: {nodeName: worker3}}
+          through: api
+          while: {down: controllerManager}
+          is: 0
+        hint:
+          en: "To try again, run `labkit reset --task`."
+          ko: "다시 하려면 `labkit reset --task`를 실행하세요."
       - id: four-pods
-        title: {en: "It stayed stopped, and you deleted two pods", ko: "Pod 두 개를 지울 때까지 컨트롤러 매니저가 줄곧 멈춰 있었다"}
+        title: {en: "While it was stopped, you deleted the pods on the other workers", ko: "멈춰 있는 동안 다른 워커의 Pod를 지웠다"}
         points: 3
-        after: [caught-up]
-        requests: {by: replicaset-controller, verb: create, resource: pods, code: 201, is: 4}
+        after: [caught-up, spared]
+        sometime: task
+        cel:
+          cel: >-
+            web != null && web.metadata.generation - web.status.observedGeneration >= 2
+            && pods.all(p, p.spec.?nodeName.orValue('') == 'worker3' || has(p.metadata.deletionTimestamp))
+          objects: {web: {kind: Deployment, name: web}, pods: {kind: Pod, labelSelector: app=web}}
+        says:
+          - en: "While the controller manager was stopped, web always had a pod on worker1 or worker2."
+            ko: "컨트롤러 매니저가 멈춰 있는 동안 worker1이나 worker2에 web의 Pod가 줄곧 남아 있었습니다."
       - id: created
         title: {en: You counted the new pods, ko: 새 Pod의 수를 맞혔다}
         points: 3
         after: [four-pods]
-        answer: {id: created, equals: "4"}
+        answer:
+          id: created
+          tries: 3
+          # The second value is for a student who has repeated the experiment, or has changed more since.
+          oneOf:
+            cel: "[4, pods.filter(p, timestamp(p.metadata.creationTimestamp) + duration('1s') > timestamp(lease.spec.acquireTime)).size()]"
+            objects:
+              pods: {kind: Pod, labelSelector: app=web}
+              lease: {kind: Lease, namespace: kube-system, name: kube-controller-manager}
       - id: resized
         title: {en: You counted the changes to the ReplicaSet, ko: ReplicaSet이 바뀐 횟수를 맞혔다}
         points: 2
         after: [one-reaction]
-        answer: {id: resized, equals: "1"}
+        answer:
+          id: resized
+          tries: 2
+          oneOf:
+            cel: "[1] + sets.map(s, s.metadata.generation - 1)"
+            objects: {sets: {kind: ReplicaSet, labelSelector: app=web}}
   - id: your-turn
     title: {en: "Your turn: take it back in time", ko: "직접 해 보기: 늦기 전에 되돌리기"}
     setup:
@@ -135,25 +190,48 @@ tasks:
       en: "The script had scaled all three Deployments to 9 and then to 1, and had changed the template of ${changed}. You only had to remove the differences that remained. For a level-triggered controller, a change that is taken back before it looks has never happened."
       ko: "스크립트는 세 Deployment의 레플리카를 9개로 늘렸다가 1개로 줄이고 ${changed}의 템플릿을 바꾸었습니다. 그래도 마지막에 남은 차이만 없애면 충분했습니다. 레벨 트리거 컨트롤러에게는, 보기 전에 되돌린 변경은 없었던 일과 같습니다."
     checks:
-      - id: settled
-        title: {en: "The controllers have caught up, and there are as many pods as before", ko: "컨트롤러가 따라잡았고 Pod의 수는 전과 같다"}
-        points: 3
+      - id: back
+        title: {en: "The controller manager is back, and has looked at the Deployments", ko: "컨트롤러 매니저가 돌아와 Deployment들을 확인했다"}
+        points: 0
         eventually: 40s
+        changed: {of: {kind: Deployment, namespace: caches}, field: status.observedGeneration, through: component, atLeast: 3}
+        says:
+          - en: "The Deployment controller has not yet seen the changes to all three Deployments."
+            ko: "Deployment 컨트롤러가 세 Deployment의 변경을 아직 다 보지 못했습니다."
         hint:
-          en: "Start the controller manager last. Leaving it stopped, or pausing a Deployment, only postpones the damage."
-          ko: "컨트롤러 매니저는 마지막에 시작하세요. 계속 멈춰 두거나 Deployment를 일시 중지하면 사고가 미뤄질 뿐입니다."
+          en: "Start the controller manager last. It needs 20 seconds before it acts."
+          ko: "컨트롤러 매니저는 마지막에 시작하세요. 일을 시작하기까지 20초쯤 걸립니다."
+      - id: settled
+        title: {en: "Each Deployment has as many pods as before, and no update is pending", ko: "Deployment마다 Pod의 수가 전과 같고, 밀린 업데이트가 없다"}
+        points: 3
+        after: [back]
+        eventually: 40s
         cel:
           cel: >-
-            caches.size() == 3 && caches.all(d, d.status.observedGeneration == d.metadata.generation)
-            && caches.all(d, has(d.status.updatedReplicas) && d.status.updatedReplicas == d.spec.replicas)
-            && caches.all(d, d.spec.replicas == (d.metadata.name == '${scaled}' ? ${replicas} : 1))
-            && caches.all(d, d.spec.template.spec.containers[0].image.startsWith('redis'))
+            caches.filter(d, d.metadata.name in ['carts', 'prices', 'sessions']
+            && d.spec.replicas == (d.metadata.name == '${scaled}' ? ${replicas} : 1)
+            && d.status.?observedGeneration.orValue(0) == d.metadata.generation
+            && d.status.?updatedReplicas.orValue(0) == d.spec.replicas && d.status.replicas == d.spec.replicas).size() == 3
           objects: {caches: {kind: Deployment, namespace: caches}}
+        says:
+          - when: "caches.filter(d, d.metadata.name in ['carts', 'prices', 'sessions']).size() < 3"
+            en: "One of the Deployments carts, prices and sessions is gone."
+            ko: "carts, prices, sessions 중에 없어진 Deployment가 있습니다."
+          - when: "caches.exists(d, d.status.?updatedReplicas.orValue(0) != d.spec.replicas || d.status.replicas != d.spec.replicas)"
+            en: "A Deployment has an update that is paused or unfinished."
+            ko: "업데이트가 일시 중지되었거나 아직 끝나지 않은 Deployment가 있습니다."
+          - en: "A Deployment does not have the number of pods that it had before the script ran."
+            ko: "Pod의 수가 스크립트가 실행되기 전과 다른 Deployment가 있습니다."
+        hint:
+          en: "Pausing a Deployment only postpones the damage. If a pod is already lost, run `labkit reset --task`."
+          ko: "Deployment를 일시 중지하면 사고가 미뤄질 뿐입니다. 이미 Pod를 잃었다면 `labkit reset --task`를 실행하세요."
       - id: kept
-        title: {en: "No pod was replaced", ko: "교체된 Pod가 없다"}
+        title: {en: "No pod was deleted or replaced", ko: "삭제되거나 교체된 Pod가 없다"}
         points: 7
         after: [settled]
+        unchanged:
+          of: [{kind: Pod, namespace: caches}]
+          except: [{kind: Pod, fields: [metadata.labels, metadata.ownerReferences, spec.ephemeralContainers]}]
         hint:
-          en: "The controllers found a difference and acted on it. A new pod has none of the old data. To try again, run `labkit reset --task`."
-          ko: "컨트롤러가 차이를 발견하고 반영했습니다. 새 Pod에는 예전 데이터가 없습니다. 다시 하려면 `labkit reset --task`를 실행하세요."
-        requests: {by: replicaset-controller, verb: create, resource: pods, namespace: caches, is: 0}
+          en: "A new pod has none of the old data. To try again, run `labkit reset --task`."
+          ko: "새 Pod에는 예전 데이터가 없습니다. 다시 하려면 `labkit reset --task`를 실행하세요."
