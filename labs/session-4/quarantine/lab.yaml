@@ -65,39 +65,58 @@ tasks:
     title: {en: Isolate the pod, ko: Pod 격리하기}
     hints:
       - afterFailed: isolated
-        en: "A label determines whether a pod belongs to the ReplicaSet. Compare the labels with `kubectl get pods --show-labels`. If web-2 is gone, run `labkit reset` to start over."
-        ko: "Pod가 ReplicaSet에 속하는지는 레이블로 정해집니다. 비교해 보세요: kubectl get pods --show-labels. web-2가 없다면 labkit reset으로 새로 시작하세요."
-      - afterFailed: isolated
-        en: "Run `kubectl label pod web-2 app=sick --overwrite`. If web-2 no longer exists, run `labkit reset` to start over."
-        ko: "kubectl label pod web-2 app=sick --overwrite를 실행하세요. web-2가 이미 없다면 labkit reset으로 새로 시작하세요."
+        en: "A label determines whether a pod belongs to the ReplicaSet. To change a label that already has a value, `kubectl label` needs `--overwrite`."
+        ko: "Pod가 ReplicaSet에 속하는지는 레이블로 정해집니다. 이미 값이 있는 레이블을 바꾸려면 `kubectl label`에 `--overwrite`가 필요합니다."
       - afterFailed: replaced
         en: "A new pod needs a few seconds to start. `kubectl get replicaset web` should show three desired and three ready replicas. If you scaled it, run `kubectl scale replicaset web --replicas=3`."
         ko: "새 Pod가 시작되려면 몇 초 걸립니다. kubectl get replicaset web을 보세요. 레플리카 세 개를 원하고, 세 개가 있어야 합니다. 레플리카 수를 바꾸었다면 kubectl scale replicaset web --replicas=3을 실행하세요."
     checks:
+      - id: alive
+        title: {en: "web-2 was not deleted", ko: "web-2를 지우지 않았다"}
+        points: 0
+        changed: {of: {kind: Pod, name: web-2}, how: deleted, is: 0}
+        says:
+          - en: "The original pod web-2 has been deleted."
+            ko: "원래의 Pod web-2가 삭제되었습니다."
+        hint:
+          en: "Deleting the pod destroys the evidence. To try again, run `labkit reset --task`."
+          ko: "Pod를 지우면 증거도 사라집니다. 다시 하려면 `labkit reset --task`를 실행하세요."
       - id: isolated
-        title: {en: "web-2 is running and does not belong to the ReplicaSet", ko: web-2가 실행 중이고 ReplicaSet에 속하지 않는다}
+        title: {en: "web-2 is running and does not belong to the ReplicaSet", ko: "web-2가 실행 중이고 ReplicaSet에 속하지 않는다"}
         points: 3
+        after: [alive]
         eventually: 30s
         cel:
-          cel: "sick != null && sick.spec.containers[0].image == 'shop:2019' && sick.status.phase == 'Running' && !has(sick.metadata.deletionTimestamp) && !has(sick.metadata.ownerReferences)"
+          cel: >-
+            sick != null && sick.spec.containers[0].image == 'shop:2019' && sick.status.phase == 'Running'
+            && sick.metadata.?labels.?app.orValue('') != 'web' && !has(sick.metadata.ownerReferences)
           objects: {sick: {kind: Pod, name: web-2}}
+        says:
+          - when: "sick.spec.containers[0].image != 'shop:2019'"
+            en: "web-2 no longer has its image shop:2019, so there is nothing left to examine."
+            ko: "web-2의 이미지가 더 이상 shop:2019가 아니어서 조사할 것이 없습니다."
+          - when: "sick.metadata.?labels.?app.orValue('') == 'web'"
+            en: "web-2 still has the label app=web."
+            ko: "web-2에 아직 app=web 레이블이 있습니다."
+          - when: "has(sick.metadata.ownerReferences)"
+            en: "The ReplicaSet has not yet released web-2."
+            ko: "ReplicaSet이 아직 web-2를 놓아주지 않았습니다."
+          - en: "web-2 is not running."
+            ko: "web-2가 실행 중이 아닙니다."
       - id: replaced
         title: {en: The ReplicaSet has three running pods without it, ko: ReplicaSet에 web-2 말고도 실행 중인 Pod가 세 개 있다}
         points: 2
         after: [isolated]
         eventually: 30s
         cel:
-          cel: "pods.size() == 3 && pods.all(p, has(p.metadata.ownerReferences) && p.status.phase == 'Running')"
+          cel: "pods.filter(p, has(p.metadata.ownerReferences) && p.status.phase == 'Running').size() >= 3"
           objects: {pods: {kind: Pod, labelSelector: app=web}}
+        says:
+          - en: "The ReplicaSet has ${pods.filter(p, has(p.metadata.ownerReferences) && p.status.phase == 'Running').size()} of 3 pods running."
+            ko: "ReplicaSet의 Pod 3개 중 ${pods.filter(p, has(p.metadata.ownerReferences) && p.status.phase == 'Running').size()}개가 실행 중입니다."
   - id: return
     title: {en: A helpful colleague, ko: 친절한 동료}
     hints:
-      - afterFailed: returned
-        en: "The colleague gives web-2 the same label as the other pods. Do not delete web-2 before task 3. If it no longer exists, run `labkit reset` to start over."
-        ko: "동료는 web-2에 다른 Pod와 같은 레이블을 붙입니다. web-2가 이미 없다면 labkit reset으로 새로 시작하세요. web-2는 과제 3 전에는 지우지 마세요."
-      - afterFailed: returned
-        en: "kubectl label pod web-2 app=web --overwrite"
-        ko: "kubectl label pod web-2 app=web --overwrite"
       - afterFailed: deleted
         en: "A ReplicaSet reports each pod that it deletes: kubectl get events --field-selector reason=SuccessfulDelete"
         ko: "ReplicaSet은 무엇을 지웠는지 이벤트로 남깁니다: kubectl get events --field-selector reason=SuccessfulDelete"
@@ -105,13 +124,44 @@ tasks:
         en: "The answer is the name of the pod, which is the last word of the event."
         ko: "이벤트의 마지막 단어인 Pod 이름이 답입니다."
     checks:
+      - id: relabeled
+        title: {en: "You gave web-2 the label app=web again", ko: "web-2에 app=web 레이블을 다시 붙였다"}
+        points: 0
+        changed: {of: {kind: Pod, name: web-2}, how: updated, field: metadata.labels.app, to: {metadata: {labels: {app: web}}}}
+        says:
+          - when: "sick == null"
+            objects: {sick: {kind: Pod, name: web-2}}
+            en: "web-2 no longer exists."
+            ko: "web-2가 더 이상 없습니다."
+          - when: "sick.metadata.?labels.?app.orValue('') == 'web'"
+            objects: {sick: {kind: Pod, name: web-2}}
+            en: "web-2 was not in quarantine during this task."
+            ko: "이 과제 중에 web-2는 격리된 상태가 아니었습니다."
+          - en: "web-2 does not have the label app=web."
+            ko: "web-2에 app=web 레이블이 없습니다."
+        hint:
+          en: "The colleague gives web-2 the same label as the other pods. If you have deleted web-2, run `labkit reset --task`, or `labkit reset --task isolate` if that was in task 1."
+          ko: "동료는 web-2에 다른 Pod와 같은 레이블을 붙입니다. web-2를 지웠다면 `labkit reset --task`를, 과제 1에서 지웠다면 `labkit reset --task isolate`를 실행하세요."
+      # After a long break, the pods count as equally old, and the ReplicaSet may delete web-2 itself.
       - id: returned
-        title: {en: "You restored the label, and the ReplicaSet has three pods", ko: 레이블을 되돌렸고 ReplicaSet의 Pod는 세 개다}
+        title: {en: "The ReplicaSet has the right number of pods again", ko: "ReplicaSet의 Pod 수가 다시 맞는다"}
         points: 2
+        after: [relabeled]
         eventually: 30s
         cel:
-          cel: "pods.size() == 3 && pods.exists(p, p.metadata.name == 'web-2') && pods.all(p, has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp))"
-          objects: {pods: {kind: Pod, labelSelector: app=web}}
+          cel: >-
+            web != null && pods.size() == web.spec.replicas && pods.all(p, has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp))
+            && (sick == null || has(sick.metadata.ownerReferences))
+          objects: {web: {kind: ReplicaSet, name: web}, pods: {kind: Pod, labelSelector: app=web}, sick: {kind: Pod, name: web-2}}
+        says:
+          - when: "web == null"
+            en: "There is no ReplicaSet web."
+            ko: "ReplicaSet web이 없습니다."
+          - when: "sick != null && !has(sick.metadata.ownerReferences)"
+            en: "web-2 does not belong to the ReplicaSet."
+            ko: "web-2가 ReplicaSet에 속해 있지 않습니다."
+          - en: "${pods.size()} pods have the label app=web, and the ReplicaSet has not yet finished adjusting them."
+            ko: "app=web 레이블이 붙은 Pod가 ${pods.size()}개이고, ReplicaSet이 아직 수를 맞추는 중입니다."
       - id: deleted
         title: {en: You know which pod was deleted, ko: 어느 Pod가 지워졌는지 안다}
         points: 5
@@ -128,16 +178,30 @@ tasks:
         en: "Which image is in the ReplicaSet's template, and when does the ReplicaSet use that template?"
         ko: "ReplicaSet의 템플릿에는 어떤 이미지가 있나요? ReplicaSet은 그 템플릿을 언제 쓸까요?"
       - afterFailed: cured
-        en: "You no longer need web-2, and the ReplicaSet will replace it: kubectl delete pod web-2"
-        ko: "이제 web-2는 필요 없고, ReplicaSet이 대신할 Pod를 만듭니다: kubectl delete pod web-2"
+        en: "You no longer need web-2, and the ReplicaSet replaces any pod that is missing."
+        ko: "이제 web-2는 필요 없고, ReplicaSet은 모자란 Pod를 새로 만듭니다."
     checks:
+      - id: not-by-hand
+        title: {en: "You created no pod for the shop yourself", ko: "쇼핑몰의 Pod를 직접 만들지 않았다"}
+        points: 0
+        changed: {of: {kind: Pod, namespace: default, labelSelector: app=web}, how: created, through: api, is: 0}
+        hint:
+          en: "To try again, run `labkit reset --task`."
+          ko: "다시 하려면 `labkit reset --task`를 실행하세요."
       - id: cured
-        title: {en: "Three pods are running, all with the 2026 prices", ko: Pod 세 개가 모두 2026년 가격으로 실행된다}
+        title: {en: "Three pods are running, all with the 2026 prices", ko: "Pod 세 개가 모두 2026년 가격으로 실행된다"}
         points: 3
+        after: [not-by-hand]
         eventually: 60s
         cel:
-          cel: "pods.size() == 3 && pods.all(p, p.status.phase == 'Running' && p.spec.containers[0].image == 'shop:2026')"
-          objects: {pods: {kind: Pod}}
+          cel: "pods.size() >= 3 && pods.all(p, p.status.phase == 'Running' && p.spec.containers[0].image == 'shop:2026')"
+          objects: {pods: {kind: Pod, labelSelector: app=web}}
+        says:
+          - when: "pods.filter(p, p.spec.containers[0].image != 'shop:2026').size() > 0"
+            en: "Pod ${pods.filter(p, p.spec.containers[0].image != 'shop:2026')[0].metadata.name} has the image ${pods.filter(p, p.spec.containers[0].image != 'shop:2026')[0].spec.containers[0].image}."
+            ko: "Pod ${pods.filter(p, p.spec.containers[0].image != 'shop:2026')[0].metadata.name}의 이미지는 ${pods.filter(p, p.spec.containers[0].image != 'shop:2026')[0].spec.containers[0].image}입니다."
+          - en: "The shop has ${pods.filter(p, p.status.phase == 'Running').size()} of 3 pods running."
+            ko: "쇼핑몰의 Pod 3개 중 ${pods.filter(p, p.status.phase == 'Running').size()}개가 실행 중입니다."
   - id: your-turn
     title: {en: "Your turn: isolated, but still monitored", ko: "직접 해 보기: 격리하되 모니터링은 그대로"}
     setup:
@@ -213,13 +277,33 @@ tasks:
       en: "A Service knows nothing about ReplicaSets: each evaluates its own selector. A pod can therefore lose its owner and still serve customers. Before you change a label, find every selector that uses it, including those of network policies."
       ko: "Service는 ReplicaSet을 알지 못하고, 둘은 각자의 셀렉터만 봅니다. 그래서 소유자가 없어진 Pod도 계속 손님을 받을 수 있습니다. 레이블을 바꾸기 전에 네트워크 정책까지 포함해 그 레이블을 쓰는 셀렉터를 모두 찾아보세요."
     checks:
+      - id: alive
+        title: {en: "The faulty pod was not deleted", ko: "문제의 Pod를 지우지 않았다"}
+        points: 0
+        changed: {of: {kind: Pod, namespace: store, name: "checkout-${sick}"}, how: deleted, is: 0}
+        says:
+          - en: "The pod that charged twice has been deleted."
+            ko: "두 번씩 결제하던 Pod가 삭제되었습니다."
+        hint:
+          en: "Deleting the pod destroys the evidence. To try again, run `labkit reset --task`."
+          ko: "Pod를 지우면 증거도 사라집니다. 다시 하려면 `labkit reset --task`를 실행하세요."
+      - id: only-one
+        title: {en: "No healthy pod is in quarantine", ko: "격리된 정상 Pod가 없다"}
+        points: 0
+        cel:
+          cel: "pods.filter(p, p.metadata.name.matches('^checkout-[1-4]$') && p.spec.containers[0].image == 'checkout:7' && !has(p.metadata.ownerReferences)).size() == 0"
+          objects: {pods: {kind: Pod, namespace: store}}
+        says:
+          - en: "A pod that does not charge twice has left the ReplicaSet."
+            ko: "두 번 결제하지 않는 Pod가 ReplicaSet에서 빠져 있습니다."
+        hint:
+          en: "Give the healthy pod its labels back, or delete it."
+          ko: "그 Pod의 레이블을 되돌리거나 그 Pod를 지우세요."
       - id: released
         title: {en: "The faulty pod is running, and the ReplicaSet has replaced it", ko: "문제의 Pod가 실행 중이고 ReplicaSet은 대신할 Pod를 만들었다"}
         points: 2
+        after: [alive, only-one]
         eventually: 30s
-        hint:
-          en: "Deleting the pod destroys the evidence. If it is gone, run `labkit reset --task`."
-          ko: "Pod를 지우면 증거도 사라집니다. 이미 지웠다면 `labkit reset --task`를 실행하세요."
         cel:
           cel: >-
             sick != null && !has(sick.metadata.ownerReferences) && sick.spec.containers[0].image == 'checkout:7-rc'
@@ -227,30 +311,54 @@ tasks:
           objects:
             sick: {kind: Pod, namespace: store, name: "checkout-${sick}"}
             sets: {kind: ReplicaSet, namespace: store}
+        says:
+          - when: "has(sick.metadata.ownerReferences)"
+            en: "The faulty pod still belongs to the ReplicaSet."
+            ko: "문제의 Pod가 아직 ReplicaSet에 속해 있습니다."
+          - when: "sick.spec.containers[0].image != 'checkout:7-rc'"
+            en: "The faulty pod has another image now, so there is nothing left to examine."
+            ko: "문제의 Pod의 이미지가 바뀌어서 조사할 것이 없습니다."
+          - en: "The ReplicaSet has fewer than four ready pods."
+            ko: "ReplicaSet의 준비된 Pod가 네 개보다 적습니다."
       - id: no-customers
         title: {en: "web and mobile reach four healthy pods, and not the faulty one", ko: "web과 mobile이 정상 Pod 네 개로만 연결된다"}
         points: 3
         after: [released]
         eventually: 30s
-        hint:
-          en: "A pod that has left its ReplicaSet can still receive customers."
-          ko: "ReplicaSet에서 빠진 Pod에도 손님은 올 수 있습니다."
         cel:
           cel: >-
             services.filter(s, s.metadata.name in ['web', 'mobile'] && has(s.subsets) && has(s.subsets[0].addresses)
             && s.subsets[0].addresses.size() >= 4
             && s.subsets[0].addresses.all(a, a.targetRef.name != 'checkout-${sick}')).size() == 2
           objects: {services: {kind: Endpoints, namespace: store}}
+        says:
+          - when: "services.exists(s, s.metadata.name == 'web' && s.subsets[0].addresses.exists(a, a.targetRef.name == sick.metadata.name))"
+            objects: {sick: {kind: Pod, namespace: store, name: "checkout-${sick}"}}
+            en: "The Service web still sends customers to the faulty pod."
+            ko: "web Service가 아직 손님을 문제의 Pod로 보냅니다."
+          - when: "services.exists(s, s.metadata.name == 'mobile' && s.subsets[0].addresses.exists(a, a.targetRef.name == sick.metadata.name))"
+            objects: {sick: {kind: Pod, namespace: store, name: "checkout-${sick}"}}
+            en: "The Service mobile still sends customers to the faulty pod."
+            ko: "mobile Service가 아직 손님을 문제의 Pod로 보냅니다."
+          - en: "The Service web or mobile reaches fewer than four pods."
+            ko: "web 또는 mobile Service가 연결하는 Pod가 네 개보다 적습니다."
       - id: monitored
         title: {en: "metrics reaches all five pods", ko: "metrics가 Pod 다섯 개 모두로 연결된다"}
         points: 5
         after: [no-customers]
         eventually: 30s
-        hint:
-          en: "The developers cannot study a pod that the monitoring no longer finds."
-          ko: "모니터링에서 사라진 Pod는 개발자가 조사할 수 없습니다."
         cel:
           cel: >-
             metrics != null && has(metrics.subsets) && metrics.subsets[0].addresses.size() >= 5
             && metrics.subsets[0].addresses.exists(a, a.targetRef.name == 'checkout-${sick}')
           objects: {metrics: {kind: Endpoints, namespace: store, name: metrics}}
+        says:
+          - when: "metrics == null"
+            en: "There is no Service metrics."
+            ko: "metrics Service가 없습니다."
+          - when: "!has(metrics.subsets) || !metrics.subsets[0].addresses.exists(a, a.targetRef.name == sick.metadata.name)"
+            objects: {sick: {kind: Pod, namespace: store, name: "checkout-${sick}"}}
+            en: "The Service metrics no longer reaches the faulty pod."
+            ko: "metrics Service가 더 이상 문제의 Pod로 연결되지 않습니다."
+          - en: "The Service metrics reaches only ${metrics.subsets[0].addresses.size()} of the 5 pods."
+            ko: "metrics Service가 Pod 5개 중 ${metrics.subsets[0].addresses.size()}개로만 연결됩니다."
