@@ -54,14 +54,14 @@ tasks:
     title: {en: Update to a version that does not exist, ko: 없는 버전으로 업데이트하기}
     hints:
       - afterFailed: typo
-        en: "The lab is about the mistyped version: kubectl set image deployment web web=nginx:1.72"
-        ko: "이 실습의 주제는 잘못 입력한 버전입니다: kubectl set image deployment web web=nginx:1.72"
+        en: "`kubectl set image` changes the image of a container. The lab is about the mistyped version."
+        ko: "컨테이너의 이미지는 `kubectl set image`로 바꿉니다. 이 실습의 주제는 잘못 입력한 버전입니다."
       - afterFailed: deadline
-        en: "A Deployment has ten minutes to make progress. Advance the clock past that deadline: labkit clock +15m"
-        ko: "Deployment가 진척을 보여야 하는 시간은 10분입니다. 시간을 그만큼 앞으로 돌리세요: labkit clock +15m"
+        en: "A Deployment has ten minutes to make progress. Advance the clock past that deadline with `labkit clock`."
+        ko: "Deployment가 진척을 보여야 하는 시간은 10분입니다. `labkit clock`으로 시계를 그 뒤까지 돌리세요."
       - afterFailed: available
-        en: "Too few pods were available for a moment. This cannot be undone, so run `labkit reset` to start over. Change only the image, and do not scale or delete anything."
-        ko: "한때 Available인 Pod가 너무 적었습니다. 지난 일은 되돌릴 수 없으니 labkit reset으로 새로 시작하세요. 이미지만 바꾸고, scale하거나 삭제하지 마세요."
+        en: "The update alone does not cause this. Run `labkit reset --task`, and change only the image."
+        ko: "업데이트만 해서는 이렇게 되지 않습니다. `labkit reset --task`를 실행하고 이미지만 바꾸세요."
     checks:
       - id: typo
         title: {en: "You set the image to nginx:1.72", ko: "이미지를 nginx:1.72로 바꾸었다"}
@@ -69,51 +69,71 @@ tasks:
         cel:
           cel: "web != null && web.spec.template.spec.containers[0].image == 'nginx:1.72'"
           objects: {web: {kind: Deployment, name: web}}
+        says:
+          - when: "web == null"
+            en: "There is no Deployment web."
+            ko: "web Deployment가 없습니다."
+          - en: "web has the image ${web.spec.template.spec.containers[0].image}."
+            ko: "web의 이미지는 ${web.spec.template.spec.containers[0].image}입니다."
       - id: deadline
         title: {en: The update has missed its deadline, ko: 업데이트가 기한을 넘겼다}
         points: 3
         after: [typo]
-        condition: {of: {kind: Deployment, name: web}, type: Progressing, status: "False", reason: ProgressDeadlineExceeded}
+        changed:
+          of: {kind: Deployment, name: web}
+          from: {status: {conditions: [{type: Progressing, status: "True"}]}}
+          to: {status: {conditions: [{type: Progressing, status: "False", reason: ProgressDeadlineExceeded}]}}
+          through: component
+        says:
+          - en: "The Deployment controller has not yet reported that the update of web is overdue."
+            ko: "Deployment 컨트롤러가 web의 업데이트가 기한을 넘겼다고 아직 보고하지 않았습니다."
       - id: available
         title: {en: Enough pods were available at all times, ko: Available인 Pod가 줄곧 충분했다}
         points: 2
         after: [deadline]
         throughout: task
-        cel:
-          cel: "web != null && has(web.status.availableReplicas) && web.status.availableReplicas >= 3"
-          objects: {web: {kind: Deployment, name: web}}
+        available: {of: {kind: Deployment, name: web}, atLeast: 3}
   - id: undo
     title: {en: "Understand the update, and undo it", ko: 이해하고 되돌리기}
     hints:
       - afterFailed: serving
-        en: "The question is about the time before the undo: how many pods did `kubectl get pods` show as 1/1 and Running? If you have already undone the update, work it out: a quarter of the four pods can be unavailable during an update. Answer with a number."
-        ko: "되돌리기 전의 상태를 묻는 것입니다. kubectl get pods에서 1/1, Running인 Pod는 몇 개였나요? 이미 되돌렸다면 계산해 보세요. 업데이트하는 동안에는 Pod 네 개 중 4분의 1까지 Available이 아니어도 됩니다. 답은 숫자로 쓰세요."
-      - afterFailed: serving
-        en: "The Deployment stopped one of its four old pods, and none of the new ones became ready."
-        ko: "Deployment는 예전 Pod 네 개 중 하나를 멈췄고, 새 Pod는 하나도 준비되지 않았습니다."
+        en: "The question is about the time before the undo: how many pods did `kubectl get pods` show as 1/1 and Running? If you have already undone the update, work it out from the Deployment's maxUnavailable. Answer with a number."
+        ko: "되돌리기 전의 상태를 묻는 것입니다. kubectl get pods에서 1/1, Running인 Pod는 몇 개였나요? 이미 되돌렸다면 Deployment의 maxUnavailable로 계산해 보세요. 답은 숫자로 쓰세요."
       - afterFailed: back
-        en: "Kubernetes does not undo the update for you. If you undid it twice, web is at nginx:1.72 again. Either way, run this once: `kubectl rollout undo deployment web`. If you made other updates or deleted the Deployment, run `labkit hint`."
-        ko: "아무도 대신 되돌려 주지 않습니다. 두 번 되돌렸다면 다시 nginx:1.72가 된 것입니다. 어느 쪽이든 이 명령을 한 번 실행하세요: `kubectl rollout undo deployment web`. 중간에 다른 업데이트도 했거나 Deployment를 지웠다면 labkit hint를 보세요."
+        en: "Kubernetes does not undo the update for you. `kubectl rollout --help` lists the command. A second undo returns to the mistyped version."
+        ko: "아무도 대신 되돌려 주지 않습니다. 명령은 `kubectl rollout --help`에 나옵니다. 두 번 되돌리면 다시 잘못 입력한 버전이 됩니다."
       - afterFailed: back
-        en: "If there were other updates in between, find the revision with nginx:1.26 by running `kubectl rollout history deployment web --revision=N`. Then roll back to it: kubectl rollout undo deployment web --to-revision=N"
-        ko: "중간에 다른 업데이트도 했다면 nginx:1.26인 리비전을 찾으세요: kubectl rollout history deployment web --revision=N. 그런 다음 kubectl rollout undo deployment web --to-revision=N을 실행합니다."
-      - afterFailed: back
-        en: "If you deleted the Deployment, its history is gone, too. Run `labkit reset` to start over."
-        ko: "Deployment를 지웠다면 이력도 함께 사라졌습니다. labkit reset으로 새로 시작하세요."
+        en: "If there were other updates in between, find the revision with nginx:1.26 in the history, and select it with `--to-revision`. If you deleted the Deployment, its history is gone, too: run `labkit reset --task`."
+        ko: "중간에 다른 업데이트도 했다면 이력에서 nginx:1.26인 리비전을 찾아 `--to-revision`으로 지정하세요. Deployment를 지웠다면 이력도 함께 사라졌으니 `labkit reset --task`를 실행하세요."
       - afterFailed: available
-        en: "Too few pods were available for a moment. The undo alone does not cause this, so leave the pods alone. This cannot be undone, so run `labkit reset` to start over."
-        ko: "한때 Available인 Pod가 너무 적었습니다. 되돌리기만 해서는 이렇게 되지 않으니 Pod는 그대로 두세요. 지난 일은 되돌릴 수 없으니 labkit reset으로 새로 시작하세요."
+        en: "The undo alone does not cause this. Run `labkit reset --task`, and leave the pods alone."
+        ko: "되돌리기만 해서는 이렇게 되지 않습니다. `labkit reset --task`를 실행하고 Pod는 그대로 두세요."
       - afterFailed: kept
         en: "In the output of `kubectl get pods`, the AGE column distinguishes the original pods from those that the undo started. Answer with a number."
         ko: "kubectl get pods의 AGE 열을 보면 업데이트 전부터 있던 Pod와 되돌리면서 새로 시작한 Pod를 구별할 수 있습니다. 답은 숫자로 쓰세요."
     checks:
+      - id: mistyped
+        title: {en: "There was an update to nginx:1.72", ko: "nginx:1.72로 업데이트한 적이 있다"}
+        points: 0
+        sometime: task
+        cel:
+          cel: "sets.exists(s, s.spec.template.spec.containers[0].image == 'nginx:1.72')"
+          objects: {sets: {kind: ReplicaSet, labelSelector: app=web}}
+        says:
+          - en: "web has no revision with the image nginx:1.72."
+            ko: "web에 이미지가 nginx:1.72인 리비전이 없습니다."
+        hint:
+          en: "This task is about the update of task 1. You can still make that update now."
+          ko: "이 과제는 과제 1의 업데이트에 대한 것입니다. 지금 업데이트해도 됩니다."
       - id: serving
         title: {en: You counted the pods that kept serving during the failed update, ko: 업데이트가 멈춘 동안 서비스한 Pod의 수를 맞혔다}
         points: 2
-        answer: {id: serving, oneOf: "[3, '3/4', '3 of 4']"}
+        after: [mistyped]
+        answer: {id: serving, oneOf: "[3, '3/4', '3 of 4', '3 out of 4']", tries: 2}
       - id: back
         title: {en: "The Deployment has returned to nginx:1.26, with four available pods", ko: "Deployment가 nginx:1.26으로 돌아왔고 Pod 네 개가 Available이다"}
         points: 3
+        after: [mistyped]
         eventually: 60s
         # The mistake was revision 2, so the rollback is a later revision.
         cel:
@@ -121,27 +141,39 @@ tasks:
             web != null && web.spec.template.spec.containers[0].image == 'nginx:1.26'
             && int(web.metadata.annotations['deployment.kubernetes.io/revision']) > 2
             && web.status.observedGeneration == web.metadata.generation
-            && has(web.status.availableReplicas) && web.status.availableReplicas == 4
-            && web.status.replicas == 4 && web.status.updatedReplicas == 4
+            && has(web.status.availableReplicas) && web.status.availableReplicas >= 4
+            && web.status.replicas == web.spec.replicas && web.status.updatedReplicas == web.spec.replicas
           objects: {web: {kind: Deployment, name: web}}
+        says:
+          - when: "web == null"
+            en: "There is no Deployment web."
+            ko: "web Deployment가 없습니다."
+          - when: "web.spec.template.spec.containers[0].image != 'nginx:1.26'"
+            en: "web has the image ${web.spec.template.spec.containers[0].image}."
+            ko: "web의 이미지는 ${web.spec.template.spec.containers[0].image}입니다."
+          - when: "int(web.metadata.annotations['deployment.kubernetes.io/revision']) == 1"
+            en: "web has only one revision, so it was not rolled back."
+            ko: "web의 리비전이 하나뿐이므로 롤백한 것이 아닙니다."
+          - en: "The rollback has not finished: ${web.status.?availableReplicas.orValue(0)} of 4 pods are available."
+            ko: "롤백이 끝나지 않았습니다. Pod 4개 중 ${web.status.?availableReplicas.orValue(0)}개가 Available입니다."
       - id: available
         title: {en: Enough pods were available at all times, ko: Available인 Pod가 줄곧 충분했다}
         points: 2
         after: [back]
         throughout: task
-        cel:
-          cel: "web != null && has(web.status.availableReplicas) && web.status.availableReplicas >= 3"
-          objects: {web: {kind: Deployment, name: web}}
+        available: {of: {kind: Deployment, name: web}, atLeast: 3}
       - id: kept
         title: {en: You counted the pods that were running the whole time, ko: 처음부터 계속 실행된 Pod의 수를 맞혔다}
         points: 2
         after: [back]
         answer:
           id: kept
+          tries: 2
           # The ReplicaSet of nginx:1.72 was created at the moment of the mistake.
           equals:
             cel: >-
-              pods.filter(p, timestamp(p.metadata.creationTimestamp) <= timestamp(sets.filter(s,
+              pods.filter(p, p.spec.containers[0].image == 'nginx:1.26'
+              && timestamp(p.metadata.creationTimestamp) <= timestamp(sets.filter(s,
               s.spec.template.spec.containers[0].image == 'nginx:1.72')[0].metadata.creationTimestamp)).size()
             objects:
               pods: {kind: Pod, labelSelector: app=web}
@@ -190,26 +222,45 @@ tasks:
         title: {en: "Four pods of the new version are available, with their safeguards", ko: "안전장치를 유지한 새 버전의 Pod 네 개가 Available이다"}
         points: 6
         eventually: 60s
-        hint:
-          en: "An undo keeps the security hole. Without the HTTP probe or the CPU request, an update can finish with pods that cannot serve."
-          ko: "되돌리면 보안 취약점이 남습니다. HTTP 프로브나 CPU 요청량을 없애면 서비스할 수 없는 Pod로도 업데이트가 끝나 버립니다."
         cel:
           cel: >-
             api != null && api.status.observedGeneration == api.metadata.generation
-            && has(api.status.updatedReplicas) && api.status.updatedReplicas == 4 && api.status.replicas == 4
-            && has(api.status.availableReplicas) && api.status.availableReplicas == 4
+            && api.status.?updatedReplicas.orValue(0) == api.status.replicas && api.status.?availableReplicas.orValue(0) >= 4
             && api.spec.template.spec.containers.exists(c, c.image == 'api:${release}'
             && has(c.readinessProbe) && has(c.readinessProbe.httpGet)
-            && has(c.resources.requests) && quantity(c.resources.requests.cpu) == quantity('1500m'))
-          objects: {api: {kind: Deployment, namespace: store, name: api}}
+            && !quantity(c.?resources.?requests.?cpu.orValue('0')).isLessThan(quantity('1500m')))
+            && pods.filter(p, p.spec.containers.exists(c, c.image == 'api:${release}')
+            && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')).size() >= 4
+          objects: {api: {kind: Deployment, namespace: store, name: api}, pods: {kind: Pod, namespace: store}}
+        says:
+          - when: "api == null"
+            en: "There is no Deployment api."
+            ko: "api Deployment가 없습니다."
+          - when: "api.spec.template.spec.containers[0].image != 'api:${release}'"
+            en: "api has the image ${api.spec.template.spec.containers[0].image}, which is not the one of the update."
+            ko: "api의 이미지는 ${api.spec.template.spec.containers[0].image}인데, 업데이트하려던 이미지가 아닙니다."
+          - when: "!api.spec.template.spec.containers[0].?readinessProbe.?httpGet.hasValue()"
+            en: "The pods of api have no HTTP readiness probe."
+            ko: "api의 Pod에 HTTP readiness 프로브가 없습니다."
+          - when: "quantity(api.spec.template.spec.containers[0].?resources.?requests.?cpu.orValue('0')).isLessThan(quantity('1500m'))"
+            en: "The pods of api request less than their 1500m of CPU."
+            ko: "api의 Pod의 CPU 요청량이 원래의 1500m보다 적습니다."
+          - en: "The update has not finished: ${pods.filter(p, p.spec.containers[0].image == api.spec.template.spec.containers[0].image && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')).size()} of 4 pods are ready with the new version."
+            ko: "업데이트가 끝나지 않았습니다. Pod 4개 중 ${pods.filter(p, p.spec.containers[0].image == api.spec.template.spec.containers[0].image && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')).size()}개가 새 버전으로 준비되었습니다."
       - id: no-outage
         title: {en: "At most one pod was unavailable at any time", ko: "동시에 빠진 Pod는 많아야 하나였다"}
         points: 4
         after: [updated]
         throughout: task
-        hint:
-          en: "For a moment, too few pods served your users. To try again, run `labkit reset --task`."
-          ko: "한때 서비스하는 Pod가 너무 적었습니다. 다시 하려면 `labkit reset --task`를 실행하세요."
+        # The pods are counted by their image, because they keep serving while their Deployment is orphaned and created again.
         cel:
-          cel: "sets.map(s, has(s.status.availableReplicas) ? s.status.availableReplicas : 0).sum() >= 3"
-          objects: {sets: {kind: ReplicaSet, namespace: store}}
+          cel: >-
+            pods.filter(p, p.spec.containers.exists(c, c.image.startsWith('api:')) && !has(p.metadata.deletionTimestamp)
+            && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')).size() >= 3
+          objects: {pods: {kind: Pod, namespace: store}}
+        says:
+          - en: "Fewer than three pods of api were ready."
+            ko: "api의 준비된 Pod가 세 개보다 적었습니다."
+        hint:
+          en: "To try again, run `labkit reset --task`."
+          ko: "다시 하려면 `labkit reset --task`를 실행하세요."

@@ -1,0 +1,18 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: rollout-and-undo
+# Answers without a failed update. Then stops all old pods of api, while another Deployment keeps up the count.
+steps:
+  - task: your-turn
+    kubectl: create deployment filler -n store --image=nginx:1.26 --replicas=3
+  - wait: 10s
+  - kubectl: patch deployment api -n store -p '{"spec":{"strategy":{"rollingUpdate":{"maxUnavailable":4}}}}'
+  - only: {release: v2}
+    kubectl: patch deployment api -n store -p '{"spec":{"template":{"spec":{"containers":[{"name":"api","readinessProbe":{"httpGet":{"path":"/readyz"}}}]}}}}'
+  - only: {release: v3}
+    kubectl: patch deployment api -n store -p '{"spec":{"template":{"spec":{"containers":[{"name":"api","readinessProbe":{"httpGet":{"port":9090}}}]}}}}'
+  - only: {release: v4}
+    kubectl: set env deployment api -n store TLS_MODE=strict
+answers: {serving: 3, kept: 3}
+expect: {fails: [stuck/typo, undo/mistyped, your-turn/no-outage]}
