@@ -69,26 +69,45 @@ tasks:
   - id: owner
     title: {en: "Delete the Deployment, pods first", ko: "Deployment를 Pod부터 지우기"}
     hints:
+      - afterFailed: foreground
+        en: "Choose the option from the table. If the Deployment is already gone, recreate it: `kubectl create deployment web -n shop --image=shop:1`. If the namespace is also being deleted, run `labkit reset --task`."
+        ko: "표에서 알맞은 옵션을 고르세요. Deployment가 이미 사라졌다면 다시 만드세요: `kubectl create deployment web -n shop --image=shop:1`. 네임스페이스까지 지우는 중이라면 `labkit reset --task`를 실행하세요."
       - afterFailed: pods-first
-        en: "Use `kubectl delete` with `--cascade=foreground`, and then run `labkit clock +70s`, because the pods take a minute to stop. If the Deployment is already gone, recreate it: `kubectl create deployment web -n shop --image=shop:1`. If the namespace is also being deleted, nothing can be created in it, so run `labkit reset` to start over."
-        ko: "kubectl delete에 --cascade=foreground를 쓰고 labkit clock +70s를 실행하세요. Pod가 멈추는 데 1분이 걸립니다. Deployment가 이미 사라졌다면 다시 만드세요: `kubectl create deployment web -n shop --image=shop:1`. 네임스페이스까지 지우는 중이라면 그 안에 아무것도 만들 수 없습니다. labkit reset으로 새로 시작하세요."
-      - afterFailed: pods-first
-        en: "Run `kubectl delete deployment web -n shop --cascade=foreground --wait=false`, and then `labkit clock +70s`."
-        ko: "`kubectl delete deployment web -n shop --cascade=foreground --wait=false` 다음에 `labkit clock +70s`를 실행하세요."
+        en: "The pods take a minute to stop, so advance the clock by 70 seconds. If the Deployment is already gone, recreate it: `kubectl create deployment web -n shop --image=shop:1`. If the namespace is also being deleted, run `labkit reset --task`."
+        ko: "Pod가 멈추는 데 1분이 걸리므로 시계를 70초 앞으로 돌리세요. Deployment가 이미 사라졌다면 다시 만드세요: `kubectl create deployment web -n shop --image=shop:1`. 네임스페이스까지 지우는 중이라면 `labkit reset --task`를 실행하세요."
       - afterFailed: waits-for
         en: "Scroll up to the output of the command that ends in `head -16`. The answer is the entry under finalizers, exactly as it is written there."
         ko: "터미널을 위로 올려 head -16으로 끝나는 명령의 출력을 보세요. finalizers 아래의 항목을 적힌 그대로 답하면 됩니다."
       - afterFailed: waits-for
-        en: "If you missed it, recreate the Deployment and repeat the task: `kubectl create deployment web -n shop --image=shop:1`. The name begins with foreground."
-        ko: "놓쳤다면 Deployment를 다시 만들어 되풀이하세요: `kubectl create deployment web -n shop --image=shop:1`. 이름은 foreground로 시작합니다."
+        en: "If you missed it, recreate the Deployment and repeat the task: `kubectl create deployment web -n shop --image=shop:1`."
+        ko: "놓쳤다면 Deployment를 다시 만들어 되풀이하세요: `kubectl create deployment web -n shop --image=shop:1`."
     checks:
+      - id: foreground
+        title: {en: "You told the Deployment to wait for its dependents", ko: "Deployment가 소유한 오브젝트를 기다리도록 지웠다"}
+        points: 0
+        changed: {of: {kind: Deployment, namespace: shop, name: web}, how: deleted, to: {metadata: {finalizers: [foregroundDeletion]}}}
+        says:
+          - when: "web == null"
+            objects: {web: {kind: Deployment, namespace: shop, name: web}}
+            en: "web was deleted without waiting for its pods."
+            ko: "web이 Pod를 기다리지 않고 삭제되었습니다."
+          - en: "web has not been deleted with the option that removes its pods first."
+            ko: "Pod를 먼저 없애는 옵션으로 web을 지우지 않았습니다."
       - id: pods-first
         title: {en: The pods were deleted before the Deployment, ko: Pod가 Deployment보다 먼저 사라졌다}
         points: 3
+        after: [foreground]
         trace:
           order:
             - {kind: DELETED, text: pods shop/web}
             - {kind: DELETED, text: deployments.apps shop/web}
+        says:
+          - when: "web != null"
+            objects: {web: {kind: Deployment, namespace: shop, name: web}}
+            en: "web still exists."
+            ko: "web이 아직 남아 있습니다."
+          - en: "web disappeared before any of its pods did."
+            ko: "web이 Pod보다 먼저 사라졌습니다."
       - id: waits-for
         title: {en: You found the finalizer that delayed the deletion, ko: Deployment를 붙잡아 둔 것을 찾았다}
         points: 2
@@ -98,28 +117,32 @@ tasks:
     title: {en: Delete the namespace, ko: 네임스페이스 지우기}
     hints:
       - afterFailed: deleted
-        en: "Run `kubectl delete namespace shop --wait=false`, and then `labkit clock +1m`. If you deleted it earlier and created a new shop namespace while this task was still open, delete the new one too, and continue with task 3."
-        ko: "kubectl delete namespace shop --wait=false 다음에 labkit clock +1m을 실행하세요. 이미 지웠는데 이 과제가 끝나기 전에 shop을 새로 만들었나요? 그렇다면 새 네임스페이스도 지우고 과제 3부터 이어서 하세요."
+        en: "Add `--wait=false` to `kubectl delete`, or it will wait forever."
+        ko: "`kubectl delete`에 `--wait=false`를 붙이세요. 붙이지 않으면 끝없이 기다립니다."
       - afterFailed: blocker
         en: "`kubectl describe namespace shop` shows which kind is left. The answer is not the kind, but the name of the only object of that kind. If you have already removed the object, run `labkit reset --task`."
         ko: "남은 오브젝트의 종류는 kubectl describe namespace shop에 나옵니다. 답은 종류가 아니라 그 종류인 오브젝트의 이름입니다. 오브젝트를 이미 없앴다면 `labkit reset --task`를 실행하세요."
       - afterFailed: blocker
-        en: "kubectl get databases -n shop"
-        ko: "kubectl get databases -n shop"
+        en: "`kubectl get` also lists custom resources. Give it the kind from the conditions, and `-n shop`."
+        ko: "`kubectl get`은 커스텀 리소스도 조회합니다. 컨디션에 나온 종류와 `-n shop`을 지정하세요."
     checks:
-      - id: blocker
-        title: {en: You found the object that the namespace is waiting for, ko: 네임스페이스가 기다리는 오브젝트를 찾았다}
-        points: 2
-        # The form that kubectl prints is accepted, too.
-        answer: {id: blocker, oneOf: "['orders', 'database/orders', 'databases/orders', 'database.shop.example/orders', 'databases.shop.example/orders', 'shop/orders']"}
       # A student who has already freed the namespace must have deleted it, too.
       - id: deleted
         title: {en: You asked for the namespace to be deleted, ko: 네임스페이스 삭제를 요청했다}
         points: 1
-        after: [blocker]
+        sometime: task
         cel:
           cel: "shop == null || has(shop.metadata.deletionTimestamp)"
           objects: {shop: {kind: Namespace, name: shop}}
+        says:
+          - en: "The namespace shop is active. Nobody has asked for its deletion."
+            ko: "네임스페이스 shop이 Active 상태입니다. 삭제 요청이 없었습니다."
+      - id: blocker
+        title: {en: You found the object that the namespace is waiting for, ko: 네임스페이스가 기다리는 오브젝트를 찾았다}
+        points: 2
+        after: [deleted]
+        # The form that kubectl prints is accepted, too.
+        answer: {id: blocker, oneOf: "['orders', 'database/orders', 'databases/orders', 'database.shop.example/orders', 'databases.shop.example/orders', 'shop/orders']"}
   - id: force
     title: {en: Follow the advice from the Internet, ko: 인터넷에서 찾은 방법 따라 하기}
     hints:
@@ -135,25 +158,53 @@ tasks:
           objects:
             shop: {kind: Namespace, name: shop}
             orders: {kind: Database, namespace: shop, name: orders}
+        says:
+          - when: "orders == null"
+            en: "The Database is gone."
+            ko: "Database가 사라졌습니다."
+          - when: "has(shop.metadata.deletionTimestamp)"
+            en: "The namespace shop is still Terminating."
+            ko: "네임스페이스 shop이 아직 Terminating 상태입니다."
+          - en: "The namespace shop is active. It has to be deleted first."
+            ko: "네임스페이스 shop이 Active 상태입니다. 먼저 지워야 합니다."
   - id: clean-up
     title: {en: Clean up, ko: 정리하기}
     hints:
       - afterFailed: clean
-        en: "If the Database still exists, remove its finalizer with `kubectl edit` or `kubectl patch`. If the shop namespace is missing, create it first: kubectl create namespace shop"
-        ko: "Database가 남아 있다면 `kubectl edit`이나 `kubectl patch`로 파이널라이저를 지우세요. 네임스페이스 shop이 없다면 먼저 만드세요: kubectl create namespace shop"
+        en: "The namespace has to exist before you can change the Database. Then remove its finalizer with `kubectl edit` or `kubectl patch`."
+        ko: "네임스페이스가 있어야 Database를 수정할 수 있습니다. 그런 다음 `kubectl edit`이나 `kubectl patch`로 파이널라이저를 지우세요."
       - afterFailed: clean
-        en: "`labkit task --commands` shows both commands: `kubectl create namespace`, and the `kubectl patch` that sets the finalizers to null."
-        ko: "두 명령 모두 `labkit task --commands`에 나옵니다. kubectl create namespace, 그리고 finalizers를 null로 바꾸는 kubectl patch입니다."
+        en: "`labkit task --commands` shows both commands."
+        ko: "두 명령 모두 `labkit task --commands`에 나옵니다."
     checks:
       - id: clean
         title: {en: A new shop namespace exists without the old Database, ko: 새 네임스페이스 shop이 있고 예전 Database는 없다}
         points: 5
         eventually: 60s
+        # The old namespace was created together with the definition of Databases.
         cel:
-          cel: "shop != null && shop.status.phase == 'Active' && orders == null"
+          cel: >-
+            shop != null && shop.status.phase == 'Active' && kind != null && orders == null
+            && timestamp(shop.metadata.creationTimestamp) - timestamp(kind.metadata.creationTimestamp) > duration('2s')
           objects:
+            kind: {kind: CustomResourceDefinition, name: databases.shop.example}
             shop: {kind: Namespace, name: shop}
             orders: {kind: Database, namespace: shop, name: orders}
+        says:
+          - when: "shop == null"
+            en: "There is no namespace shop."
+            ko: "네임스페이스 shop이 없습니다."
+          - when: "shop.status.phase != 'Active'"
+            en: "The namespace shop is still Terminating."
+            ko: "네임스페이스 shop이 아직 Terminating 상태입니다."
+          - when: "timestamp(shop.metadata.creationTimestamp) - timestamp(kind.metadata.creationTimestamp) <= duration('2s')"
+            en: "shop is still the old namespace. It was never deleted."
+            ko: "shop은 아직 예전 네임스페이스입니다. 삭제된 적이 없습니다."
+          - when: "orders != null"
+            en: "The old Database still exists."
+            ko: "예전 Database가 아직 남아 있습니다."
+          - en: "The definition of Databases was deleted, which only hides the old Database."
+            ko: "Database의 정의가 삭제되었습니다. 그러면 예전 Database가 가려질 뿐입니다."
   - id: your-turn
     title: {en: "Your turn: deleted, but still there", ko: "직접 해 보기: 지웠는데 남아 있는 것들"}
     setup:
@@ -225,31 +276,63 @@ tasks:
       en: "The finalizers of both objects worked as intended: the garbage collector waited for reports-0, and the claim was protected because ${user} used it. Follow such a chain to its end, and remove the obstacle there. The controllers then remove their own finalizers."
       ko: "두 오브젝트의 파이널라이저는 제 역할을 하고 있었습니다. 가비지 컬렉터는 reports-0을 기다렸고, 클레임은 ${user} Pod가 쓰고 있어서 보호되었습니다. 기다리는 대상을 끝까지 따라가 거기서 원인을 없애면, 파이널라이저는 컨트롤러가 알아서 지웁니다."
     checks:
+      - id: rest
+        title: {en: "The other pods in billing were left running", ko: "billing의 나머지 Pod는 그대로 실행 중이다"}
+        points: 0
+        unchanged:
+          of: [{kind: Pod, namespace: billing}]
+          except:
+            - {kind: Pod, namespace: billing, name: "${user}"}
+            - {kind: Pod, namespace: billing, name: reports-0}
+            - {kind: Pod, fields: [metadata.labels, spec.ephemeralContainers]}
+        says:
+          - en: "A pod that has nothing to do with reports or archive was deleted or changed."
+            ko: "reports나 archive와 관계없는 Pod가 삭제되거나 바뀌었습니다."
+        hint:
+          en: "To try again, run `labkit reset --task`."
+          ko: "다시 하려면 `labkit reset --task`를 실행하세요."
+      - id: protected
+        title: {en: "The claim was not removed by force", ko: "클레임을 억지로 없애지 않았다"}
+        points: 0
+        changed: {of: {kind: PersistentVolumeClaim, namespace: billing, name: archive}, how: deleted, through: api, is: 0}
+        says:
+          - en: "You removed the finalizer of archive yourself, while its controller was still waiting."
+            ko: "컨트롤러가 아직 기다리고 있는데 archive의 파이널라이저를 직접 지웠습니다."
+        hint:
+          en: "A claim that is removed while it is in use can cost data. To try again, run `labkit reset --task`."
+          ko: "사용 중인 클레임을 억지로 없애면 데이터를 잃을 수 있습니다. 다시 하려면 `labkit reset --task`를 실행하세요."
       - id: reports
         title: {en: "reports is gone, and has left nothing behind", ko: "reports가 아무것도 남기지 않고 사라졌다"}
         points: 5
+        after: [rest]
         eventually: 30s
-        hint:
-          en: "Removing an object's finalizer makes the object disappear, but not whatever it was waiting for."
-          ko: "파이널라이저를 지우면 그 오브젝트는 사라지지만, 기다리던 대상은 그대로 남습니다."
         cel:
-          cel: "reports == null && leftovers.size() == 0 && others.size() > 0"
+          cel: "billing != null && reports == null && pod == null"
           objects:
+            billing: {kind: Namespace, name: billing}
             reports: {kind: StatefulSet, namespace: billing, name: reports}
-            leftovers: {kind: Pod, namespace: billing, fieldSelector: metadata.name=reports-0}
-            others: {kind: Pod, namespace: billing}
+            pod: {kind: Pod, namespace: billing, name: reports-0}
+        says:
+          - when: "reports != null"
+            en: "The StatefulSet reports still exists."
+            ko: "StatefulSet reports가 아직 남아 있습니다."
+          - en: "The StatefulSet is gone, but the pod that it was waiting for is still there."
+            ko: "StatefulSet은 사라졌지만, 그것이 기다리던 Pod는 아직 남아 있습니다."
       - id: archive
-        title: {en: "archive is gone and unused, and the rest of billing is running", ko: "archive와 그것을 쓰던 것만 사라지고 billing의 나머지는 실행 중이다"}
+        title: {en: "archive is gone, and no pod uses it", ko: "archive가 사라졌고 그것을 쓰는 Pod도 없다"}
         points: 5
+        after: [rest, protected]
         eventually: 30s
-        hint:
-          en: "A claim that is removed while it is in use can cost data. If you have deleted too much, run `labkit reset --task`."
-          ko: "사용 중인 클레임을 억지로 없애면 데이터를 잃을 수 있습니다. 너무 많이 지웠다면 `labkit reset --task`를 실행하세요."
         cel:
           cel: >-
-            archive == null && pods.all(p, !has(p.spec.volumes) || p.spec.volumes.all(v, !has(v.persistentVolumeClaim)))
-            && pods.filter(p, p.metadata.name != '${user}' && p.metadata.name != 'reports-0'
-            && p.status.phase == 'Running' && p.spec.containers[0].image.startsWith('nginx')).size() >= 3
+            archive == null && pods.size() > 0
+            && !pods.exists(p, p.spec.?volumes.orValue([]).exists(v, v.?persistentVolumeClaim.?claimName.orValue('') == 'archive'))
           objects:
             archive: {kind: PersistentVolumeClaim, namespace: billing, name: archive}
             pods: {kind: Pod, namespace: billing}
+        says:
+          - when: "archive != null"
+            en: "The claim archive still exists."
+            ko: "클레임 archive가 아직 남아 있습니다."
+          - en: "The claim is gone, but a pod still refers to it."
+            ko: "클레임은 사라졌지만, 그것을 참조하는 Pod가 아직 있습니다."

@@ -16,4 +16,4 @@ steps:
   - {task: clean-up, create: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: shop}}}}
   - patch: {kind: Database, namespace: shop, name: orders, type: merge, patch: {metadata: {finalizers: null}}}
 answers: {waits-for: foregroundDeletion, blocker: orders}
-expect: {fails: [owner/pods-first, your-turn/reports, your-turn/archive]}
+expect: {fails: [owner/foreground, your-turn/reports, your-turn/archive]}

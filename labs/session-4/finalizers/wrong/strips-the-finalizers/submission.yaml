@@ -19,4 +19,4 @@ steps:
     kubectl: patch statefulset reports -n billing --type=merge -p '{"metadata":{"finalizers":null}}'
   - kubectl: patch pvc archive -n billing --type=merge -p '{"metadata":{"finalizers":null}}'
 answers: {waits-for: foregroundDeletion, blocker: orders}
-expect: {fails: [your-turn/reports, your-turn/archive]}
+expect: {fails: [your-turn/protected, your-turn/reports]}
