@@ -34,4 +34,4 @@ steps:
             spec: {containers: [{name: web, image: "nginx:1.27"}]}
   - {task: remove, delete: {kind: Website, name: shop}}
 answers: {who: garbage-collector}
-expect: {fails: [remove/gone, your-turn/served]}
+expect: {fails: [run/repaired, remove/by-itself, your-turn/served]}

@@ -11,4 +11,4 @@ steps:
   - wait: 60s
   - {task: remove, delete: {kind: Website, name: shop}}
 answers: {who: garbage-collector}
-expect: {fails: [run/deleted, your-turn/served]}
+expect: {fails: [run/deleted, remove/by-itself, your-turn/served]}
