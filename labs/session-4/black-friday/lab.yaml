@@ -37,63 +37,81 @@ tasks:
     title: {en: Let the controller work, ko: 컨트롤러에 맡기기}
     hints:
       - afterFailed: first
-        en: "The controller manager must be running, and it needs a few seconds before it becomes active. Run `labkit fault start controllerManager`, and then `labkit clock +1m`."
-        ko: "컨트롤러 매니저가 실행 중이어야 하고, 일을 시작하기까지 시간이 조금 걸립니다. labkit fault start controllerManager 다음에 labkit clock +1m을 실행하세요."
+        en: "The controller manager must be running, and it needs some time before it becomes active. Start it, and advance the clock by one minute."
+        ko: "컨트롤러 매니저가 실행 중이어야 하고, 일을 시작하기까지 시간이 조금 걸립니다. 시작한 뒤 시계를 1분 앞으로 돌리세요."
       - afterFailed: seconds
-        en: "Look at the AGE column. How many seconds older is the pod of shop-01 than the pod of shop-02?"
-        ko: "AGE 열을 보세요. shop-01의 Pod는 shop-02의 Pod보다 몇 초 먼저 생겼나요?"
-      - afterFailed: seconds
-        en: "Each shop takes two sequential requests: one creates the pod, and one updates the status of the ReplicaSet. Each request takes 4 seconds."
-        ko: "쇼핑몰 하나에 요청이 두 번, 차례로 필요합니다. Pod를 만들고, ReplicaSet의 status를 씁니다. 요청 한 번에 4초가 걸립니다."
+        en: "Look at the AGE column. How many seconds older is the pod of shop-01 than the pod of shop-02? If you have healed the slow connection, run `labkit reset --task`."
+        ko: "AGE 열을 보세요. shop-01의 Pod는 shop-02의 Pod보다 몇 초 먼저 생겼나요? 느린 연결을 이미 복구했다면 `labkit reset --task`를 실행하세요."
     checks:
       - id: first
-        title: {en: The first shop is open again, ko: 첫 번째 쇼핑몰이 다시 열렸다}
+        title: {en: "The controller has created a pod for a shop again", ko: "컨트롤러가 쇼핑몰의 Pod를 다시 만들었다"}
         points: 2
         eventually: 60s
-        cel:
-          cel: "pods.filter(p, p.status.phase == 'Running').size() >= 1"
-          objects: {pods: {kind: Pod, labelSelector: app=shop-01}}
+        changed: {of: {kind: Pod, namespace: default}, how: created, through: component}
+        says:
+          - en: "The controller has not created a pod since this task began."
+            ko: "이 과제를 시작한 뒤로 컨트롤러가 만든 Pod가 없습니다."
       - id: seconds
         title: {en: You measured the time for one shop, ko: 쇼핑몰 하나에 걸리는 시간을 쟀다}
         points: 3
-        answer: {id: seconds, equals: "8", tolerance: 1}
+        after: [first]
+        answer: {id: seconds, equals: "8", tolerance: 1, tries: 2}
   - id: jump
     title: {en: Jump the queue, ko: 차례를 기다리지 않기}
     hints:
       - afterFailed: served
-        en: "The toys pod must be running before the controller reaches shop-39. Create it with `kubectl run`, as `labkit task --commands` shows. If shop-39 already has a pod, it is too late, so run `labkit reset` to start over."
-        ko: "컨트롤러가 shop-39을 처리하기 전에 toys의 Pod가 실행되어야 합니다. `labkit task --commands`에 나오는 대로 kubectl run으로 만드세요. shop-39에 이미 Pod가 있다면 늦은 것이니 labkit reset으로 새로 시작하세요."
-      - afterFailed: served
-        en: "If the controller was faster than you, run `labkit reset` to start over. You have more than four minutes after `labkit clock +1m`."
-        ko: "컨트롤러가 더 빨랐나요? 지난 일은 되돌릴 수 없으니 labkit reset으로 새로 시작하세요. labkit clock +1m 다음에 4분 넘게 여유가 있습니다."
+        en: "`kubectl run` creates a pod, and `--labels` sets its labels. If the controller was faster than you, run `labkit reset --task queue`: you have more than four minutes after the first shop opens."
+        ko: "Pod는 `kubectl run`으로 만들고 레이블은 `--labels`로 붙입니다. 컨트롤러가 더 빨랐다면 `labkit reset --task queue`를 실행하세요. 첫 쇼핑몰이 열린 뒤로 4분 넘게 여유가 있습니다."
     checks:
       - id: served
-        title: {en: "toys is open while shop-39, which is ahead of it in the queue, is still waiting", ko: "toys는 열렸는데, 큐에서 앞에 있는 shop-39은 아직 기다린다"}
+        title: {en: "A matching pod of yours runs before the controller has reached toys", ko: "컨트롤러가 toys에 이르기 전에, 직접 만든 알맞은 Pod가 실행된다"}
         points: 4
         eventually: 20s
+        # The controller manager manages the spec of the pods that it has created, but not of those that it has adopted.
         cel:
-          cel: "toys.exists(p, p.status.phase == 'Running') && others.size() == 0"
-          objects: {toys: {kind: Pod, labelSelector: app=toys}, others: {kind: Pod, labelSelector: app=shop-39}}
+          cel: >-
+            !toys.exists(p, p.metadata.?managedFields.orValue([]).exists(m, m.manager == 'kube-controller-manager' && 'f:spec' in m.fieldsV1))
+            && toys.exists(p, p.status.phase == 'Running' && p.metadata.labels[?'pod-template-hash'].orValue('') == '5557bf46bc'
+            && p.spec.containers.exists(c, c.image.endsWith('nginx:1.27')))
+          objects: {toys: {kind: Pod, labelSelector: app=toys, managedFields: true}}
+        says:
+          - when: "toys.size() == 0"
+            en: "No pod has the label app=toys."
+            ko: "app=toys 레이블이 붙은 Pod가 없습니다."
+          - when: "toys.exists(p, p.metadata.?managedFields.orValue([]).exists(m, m.manager == 'kube-controller-manager' && 'f:spec' in m.fieldsV1))"
+            en: "The controller has already created a pod for toys."
+            ko: "컨트롤러가 이미 toys의 Pod를 만들었습니다."
+          - when: "!toys.exists(p, p.metadata.labels[?'pod-template-hash'].orValue('') == '5557bf46bc')"
+            en: "Pod ${toys[0].metadata.name} has only a part of the labels in the ReplicaSet's selector."
+            ko: "Pod ${toys[0].metadata.name}에는 ReplicaSet의 셀렉터에 있는 레이블 중 일부만 있습니다."
+          - when: "!toys.exists(p, p.spec.containers.exists(c, c.image.endsWith('nginx:1.27')))"
+            en: "Pod ${toys[0].metadata.name} has the image ${toys[0].spec.containers[0].image}, which is not the ReplicaSet's."
+            ko: "Pod ${toys[0].metadata.name}의 이미지는 ${toys[0].spec.containers[0].image}인데, ReplicaSet의 이미지와 다릅니다."
+          - en: "Your pod is not running yet."
+            ko: "직접 만든 Pod가 아직 실행 중이 아닙니다."
   - id: drain
     title: {en: Let the queue drain, ko: 큐 비우기}
     hints:
       - afterFailed: drained
-        en: "`labkit fault heal` makes the connection fast again. Then run `labkit clock +1m`."
-        ko: "labkit fault heal을 실행하면 연결이 다시 빨라집니다. 그런 다음 labkit clock +1m을 실행하세요."
+        en: "With the slow connection, the queue takes five minutes. Heal the fault, and advance the clock by one minute."
+        ko: "연결이 느린 채로는 큐를 비우는 데 5분이 걸립니다. 장애를 복구하고 시계를 1분 앞으로 돌리세요."
       - afterFailed: one-pod
         en: "If toys has two pods, yours lacks a label that the ReplicaSet selects, so the controller created another one. Add the label, or delete your pod."
         ko: "toys의 Pod가 두 개인가요? 직접 만든 Pod에 ReplicaSet이 찾는 레이블이 빠져 있어서 컨트롤러가 하나를 더 만든 것입니다. 레이블을 붙이거나 그 Pod를 지우세요."
-      - afterFailed: created
-        en: "Run `kubectl get pods --selector app=toys`. The name of a pod shows who created it. Do not count yours. Answer with a number."
-        ko: "kubectl get pods --selector app=toys의 이름을 보면 누가 만들었는지 알 수 있습니다. 직접 만든 것은 빼고 세세요. 답은 숫자로 쓰세요."
+      - untilPassed: created
+        en: "Run `kubectl get pods --selector app=toys`. The name of a pod shows who created it."
+        ko: "kubectl get pods --selector app=toys의 이름을 보면 누가 만들었는지 알 수 있습니다."
     checks:
       - id: drained
         title: {en: "The controller has reached shop-40, the last shop before toys", ko: 컨트롤러가 toys 바로 앞인 shop-40까지 처리했다}
         points: 1
         eventually: 60s
         cel:
-          cel: "pods.exists(p, p.status.phase == 'Running')"
+          cel: "pods.exists(p, p.status.phase == 'Running' && has(p.metadata.ownerReferences))"
           objects: {pods: {kind: Pod, labelSelector: app=shop-40}}
+        says:
+          - en: "The ReplicaSet of shop-40 has no running pod yet."
+            ko: "shop-40의 ReplicaSet에 실행 중인 Pod가 아직 없습니다."
       - id: one-pod
         title: {en: "The pods of toys match its ReplicaSet", ko: "toys의 Pod가 ReplicaSet과 맞는다"}
         points: 2
@@ -102,12 +120,22 @@ tasks:
         cel:
           cel: "toys.size() == 1 && toys.all(p, has(p.metadata.ownerReferences))"
           objects: {toys: {kind: Pod, labelSelector: app=toys}}
+        says:
+          - when: "toys.size() == 0"
+            en: "toys has no pod."
+            ko: "toys에 Pod가 없습니다."
+          - when: "toys.exists(p, !has(p.metadata.ownerReferences))"
+            en: "Pod ${toys.filter(p, !has(p.metadata.ownerReferences))[0].metadata.name} does not belong to the ReplicaSet of toys."
+            ko: "${toys.filter(p, !has(p.metadata.ownerReferences))[0].metadata.name} Pod가 toys의 ReplicaSet에 속해 있지 않습니다."
+          - en: "toys has ${toys.size()} pods instead of one."
+            ko: "toys의 Pod가 하나가 아니라 ${toys.size()}개입니다."
       - id: created
         title: {en: You know how much work the controller had left for toys, ko: 컨트롤러가 toys를 위해 할 일이 얼마나 남아 있었는지 안다}
         points: 3
         after: [one-pod]
         answer:
           id: created
+          tries: 1
           # The first pod was created before midnight.
           equals:
             cel: "created.size() - 1"
@@ -165,27 +193,51 @@ tasks:
       en: "A ReplicaSet only counts pods. A StatefulSet also looks at their names, a DaemonSet at their nodes, and both read the template's version from the label controller-revision-hash. None of them asks who created a pod."
       ko: "ReplicaSet은 Pod의 수만 셉니다. StatefulSet은 이름도, DaemonSet은 노드도 보고, 둘 다 controller-revision-hash 레이블로 템플릿의 버전을 판단합니다. 누가 Pod를 만들었는지는 어느 쪽도 따지지 않습니다."
     checks:
-      - id: complete
-        title: {en: "The controller is back, and cache has three up-to-date pods", ko: "컨트롤러가 돌아왔고 cache에 최신 Pod가 세 개 있다"}
-        points: 1
+      - id: back
+        title: {en: "The controller manager is back, and has looked at cache", ko: "컨트롤러 매니저가 돌아와 cache를 확인했다"}
+        points: 0
         eventually: 40s
+        requests: {by: "${workload}-controller", verb: update, resource: "${workload}s/status", namespace: backend, code: 200}
+        says:
+          - en: "No controller has looked at cache since it lost its pod."
+            ko: "cache가 Pod를 잃은 뒤로 cache를 확인한 컨트롤러가 없습니다."
         hint:
-          en: "Start the controller manager last. Scaling cache down, or turning off its updates, does not bring the lost pod back."
-          ko: "컨트롤러 매니저는 마지막에 시작하세요. cache의 규모를 줄이거나 업데이트를 꺼도 잃어버린 Pod는 돌아오지 않습니다."
+          en: "Start the controller manager last. It needs 20 seconds before it acts."
+          ko: "컨트롤러 매니저는 마지막에 시작하세요. 일을 시작하기까지 20초쯤 걸립니다."
+      - id: complete
+        title: {en: "cache has three up-to-date pods", ko: "cache에 최신 Pod가 세 개 있다"}
+        points: 1
+        after: [back]
+        eventually: 40s
         cel:
           cel: >-
-            pods.size() == 3 && pods.all(p, p.status.phase == 'Running' && p.spec.containers[0].image == 'redis:7.2')
+            pods.size() == 3 && pods.all(p, p.status.phase == 'Running' && p.spec.containers[0].image.endsWith('redis:7.2'))
             && ('${workload}' == 'statefulset' ? statefulSets : daemonSets).exists(w, w.status.observedGeneration == w.metadata.generation
             && ['updatedReplicas', 'updatedNumberScheduled'].exists(field, field in w.status && w.status[field] == 3))
           objects:
             pods: {kind: Pod, namespace: backend, labelSelector: app=cache}
             statefulSets: {kind: StatefulSet, namespace: backend}
             daemonSets: {kind: DaemonSet, namespace: backend}
+        says:
+          - when: "pods.size() != 3"
+            en: "The number of pods with the label app=cache is ${pods.size()}, not 3."
+            ko: "app=cache 레이블이 붙은 Pod가 3개가 아니라 ${pods.size()}개입니다."
+          - when: "pods.exists(p, !p.spec.containers[0].image.endsWith('redis:7.2'))"
+            en: "A pod of cache does not have the image redis:7.2."
+            ko: "이미지가 redis:7.2가 아닌 cache의 Pod가 있습니다."
+          - when: "pods.exists(p, p.status.phase != 'Running')"
+            en: "A pod of cache is not running yet."
+            ko: "아직 실행 중이 아닌 cache의 Pod가 있습니다."
+          - en: "The controller does not count all three pods as up to date."
+            ko: "컨트롤러가 Pod 세 개를 모두 최신으로 보지는 않습니다."
       - id: accepted
         title: {en: "The controller has accepted your pod", ko: "컨트롤러가 직접 만든 Pod를 받아들였다"}
         points: 9
         after: [complete]
-        hint:
-          en: "The controller had to create a pod, because yours was missing or was not the one that it expected. Look at the new pod, and try again with `labkit reset --task`."
-          ko: "직접 만든 Pod가 없었거나 기대와 달라서 컨트롤러가 Pod를 새로 만들었습니다. 새 Pod를 살펴본 뒤 `labkit reset --task`로 다시 해 보세요."
         requests: {by: "${workload}-controller", verb: create, resource: pods, namespace: backend, code: 201, is: 0}
+        says:
+          - en: "The controller had to create a pod, because yours was missing or was not the one that it expected."
+            ko: "직접 만든 Pod가 없었거나 기대와 달라서 컨트롤러가 Pod를 새로 만들었습니다."
+        hint:
+          en: "Look at the new pod, and try again with `labkit reset --task`."
+          ko: "새 Pod를 살펴본 뒤 `labkit reset --task`로 다시 해 보세요."

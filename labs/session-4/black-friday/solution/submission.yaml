@@ -29,14 +29,6 @@ equivalent:
     because:
       en: The first check itself waits for the first shop.
       ko: 첫 번째 검사도 첫 쇼핑몰이 열릴 때까지 기다립니다.
-  - mutants: [step-3.create.manifest.spec.containers.0.image]
-    because:
-      en: "As lab 4.3 shows, a ReplicaSet does not compare the images of its pods."
-      ko: "실습 4.3에서 본 대로입니다. ReplicaSet은 Pod의 이미지를 비교하지 않습니다."
-  - mutants: [decoy.queue, decoy.jump, decoy.drain]
-    because:
-      en: Creating a pod by hand is the technique that this lab teaches.
-      ko: Pod를 직접 만드는 것이 이 실습에서 배우는 방법입니다.
   - mutants: [pause.queue, pause.jump]
     because:
       en: The lab is a race against the controller's queue. Its page tells students to stop the clock for a break.

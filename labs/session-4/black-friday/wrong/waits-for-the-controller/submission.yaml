@@ -7,4 +7,4 @@ steps:
   - {task: queue, start: controllerManager}
   - fastForward: 10m
 answers: {seconds: 4, created: 1}
-expect: {fails: [queue/seconds, jump/served, your-turn/complete]}
+expect: {fails: [queue/seconds, jump/served, your-turn/back]}
