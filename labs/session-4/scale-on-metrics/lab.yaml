@@ -53,22 +53,19 @@ tasks:
       - id: utilization
         title: {en: "You worked out the CPU utilization of a web pod", ko: "web Pod의 CPU 사용률을 계산했다"}
         points: 4
-        answer: {id: utilization, equals: "168", tolerance: 2}
+        answer: {id: utilization, equals: "168", tolerance: 2, tries: 4}
   - id: autoscale
     title: {en: "Let a controller choose the replicas", ko: "레플리카 수를 컨트롤러에 맡기기"}
     hints:
       - en: "`kubectl autoscale --help` lists the flags. The autoscaler needs a few rounds, so run `labkit clock +1m` afterwards."
         ko: "플래그는 `kubectl autoscale --help`에 나옵니다. 몇 차례에 걸쳐 조정하므로 만든 뒤에 `labkit clock +1m`을 실행하세요."
-      - en: "Run `kubectl autoscale deployment web --min=2 --max=10 --cpu-percent=60`. If an autoscaler with other values exists, delete it first."
-        ko: "`kubectl autoscale deployment web --min=2 --max=10 --cpu-percent=60`을 실행하세요. 값이 다른 오토스케일러가 이미 있다면 먼저 지우세요."
+      - en: "`labkit task --commands` shows the command. If an autoscaler with other values exists, delete it first."
+        ko: "명령은 `labkit task --commands`에 나옵니다. 값이 다른 오토스케일러가 이미 있다면 먼저 지우세요."
     checks:
       - id: chain
         title: {en: "The autoscaler has scaled web, and the other controllers have followed", ko: "오토스케일러가 web을 늘렸고 다른 컨트롤러들이 뒤따랐다"}
         points: 3
         eventually: 60s
-        hint:
-          en: "A number that you set by hand does not follow the load. If you have scaled web yourself, scale it back to 2."
-          ko: "직접 정한 숫자는 부하를 따라가지 않습니다. web을 직접 늘렸다면 2개로 되돌리세요."
         trace:
           order:
             - {from: controllerManager/0, kind: GET, text: /apis/metrics.k8s.io/v1beta1/namespaces/default/pods}
@@ -79,6 +76,17 @@ tasks:
             - {from: controllerManager/0, kind: POST, text: /pods (replicaset-controller)}
             - {to: controllerManager/0, kind: MODIFIED, text: pods default/web}
             - {from: controllerManager/0, kind: PUT, text: /endpointslices/web}
+        says:
+          - when: "!autoscalers.exists(a, a.spec.scaleTargetRef.name == 'web')"
+            objects: {autoscalers: {kind: HorizontalPodAutoscaler, apiVersion: autoscaling/v2}}
+            en: "web has no autoscaler."
+            ko: "web에 오토스케일러가 없습니다."
+          - when: "web.spec.replicas > 2"
+            objects: {web: {kind: Deployment, name: web}}
+            en: "web has ${web.spec.replicas} replicas, but the autoscaler has not added any during this task. If they were there before, scale web back to 2."
+            ko: "web의 레플리카는 ${web.spec.replicas}개이지만, 이 과제 중에 오토스케일러가 늘린 것은 없습니다. 전부터 있던 것이라면 web을 2개로 되돌리세요."
+          - en: "The autoscaler has not added a pod to web yet."
+            ko: "오토스케일러가 아직 web의 Pod를 늘리지 않았습니다."
       - id: on-target
         title: {en: "The utilization is near 60%, with 2 to 10 replicas allowed", ko: "레플리카 범위가 2~10개이고 사용률이 60% 안팎이다"}
         points: 3
@@ -87,9 +95,23 @@ tasks:
         cel:
           cel: >-
             autoscalers.exists(a, a.spec.scaleTargetRef.name == 'web' && a.spec.minReplicas == 2 && a.spec.maxReplicas == 10
-            && a.spec.metrics[0].resource.target.averageUtilization == 60
-            && a.?status.?currentMetrics[?0].?resource.?current.?averageUtilization.orValue(100) <= 66)
+            && a.spec.metrics.exists(m, ['resource', 'containerResource'].exists(key,
+            key in m && m[key].name == 'cpu' && m[key].target.?averageUtilization.orValue(0) == 60))
+            && a.?status.?currentMetrics.orValue([]).exists(m, ['resource', 'containerResource'].exists(key,
+            key in m && m[key].name == 'cpu' && m[key].current.?averageUtilization.orValue(100) <= 66)))
           objects: {autoscalers: {kind: HorizontalPodAutoscaler, apiVersion: autoscaling/v2}}
+        says:
+          - when: "autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web').size() == 0"
+            en: "web has no autoscaler."
+            ko: "web에 오토스케일러가 없습니다."
+          - when: "autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web').all(a, a.spec.minReplicas != 2 || a.spec.maxReplicas != 10)"
+            en: "The autoscaler allows ${autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web')[0].spec.minReplicas} to ${autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web')[0].spec.maxReplicas} replicas."
+            ko: "오토스케일러의 레플리카 범위는 ${autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web')[0].spec.minReplicas}~${autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web')[0].spec.maxReplicas}개입니다."
+          - when: "!autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web').exists(a, a.spec.metrics.exists(m, ['resource', 'containerResource'].exists(key, key in m && m[key].name == 'cpu' && m[key].target.?averageUtilization.orValue(0) == 60)))"
+            en: "The target of the autoscaler is not a CPU utilization of 60%."
+            ko: "오토스케일러의 목표가 CPU 사용률 60%가 아닙니다."
+          - en: "The autoscaler has not yet measured a utilization near 60%. It needs about two minutes."
+            ko: "오토스케일러가 측정한 사용률이 아직 60% 안팎이 아닙니다. 2분쯤 걸립니다."
   - id: monitor
     title: {en: "Find what the dashboard does not show", ko: "대시보드에 나오지 않는 것 찾기"}
     setup:
@@ -109,7 +131,7 @@ tasks:
       - id: rejected
         title: {en: "You counted the rejected ConfigMaps", ko: "거부된 ConfigMap의 수를 찾았다"}
         points: 5
-        answer: {id: rejected, equals: "int(${rejected})"}
+        answer: {id: rejected, equals: "int(${rejected})", tries: 3}
   - id: your-turn
     title: {en: "Your turn: an autoscaler that does nothing", ko: "직접 해 보기: 움직이지 않는 오토스케일러"}
     setup:
@@ -160,34 +182,71 @@ tasks:
       en: "An autoscaler that cannot get its workload, any usage, or the requests that its metric needs leaves the replicas as they are. The cause can be as small as a wrong name, a metrics Service without endpoints, or one container without a CPU request. The pods look healthy, so nobody notices until the load rises. Alert on the conditions AbleToScale and ScalingActive."
       ko: "오토스케일러는 대상 워크로드나 사용량, 또는 메트릭 계산에 필요한 요청량을 얻지 못하면 레플리카 수를 그대로 둡니다. 잘못 적은 이름, 엔드포인트가 없는 메트릭 Service, CPU 요청량이 없는 컨테이너 하나처럼 작은 원인으로도 그렇게 됩니다. Pod는 멀쩡해 보이므로 부하가 늘 때까지 아무도 모릅니다. AbleToScale과 ScalingActive 컨디션에 알람을 걸어 두세요."
     checks:
+      - id: measures
+        title: {en: "An autoscaler in store has measured the load", ko: "store의 오토스케일러가 부하를 측정했다"}
+        points: 0
+        eventually: 60s
+        changed:
+          of: {kind: HorizontalPodAutoscaler, namespace: store}
+          to: {status: {conditions: [{type: ScalingActive, status: "True"}]}}
+          through: component
+        says:
+          - en: "No autoscaler in store has been able to work out a number of replicas yet."
+            ko: "store에 레플리카 수를 계산해 낸 오토스케일러가 아직 없습니다."
+        hint:
+          en: "After a repair, give the autoscaler a minute. Scaling by hand or raising the minimum only hides the problem."
+          ko: "고친 뒤에는 1분쯤 기다리세요. 직접 늘리거나 최솟값을 올리면 문제가 가려질 뿐입니다."
       - id: scaled
         title: {en: "checkout has several pods, and a working autoscaler", ko: "checkout의 Pod가 여러 개이고 오토스케일러가 동작한다"}
         points: 6
+        after: [measures]
         eventually: 60s
-        hint:
-          en: "After a repair, give the autoscaler a minute. Scaling by hand, raising the minimum or inflating the requests only hides the problem."
-          ko: "고친 뒤에는 1분쯤 기다리세요. 직접 늘리거나, 최솟값을 올리거나, 요청량을 부풀리면 문제가 가려질 뿐입니다."
         cel:
           cel: >-
-            checkout != null && has(checkout.status.readyReplicas) && checkout.status.readyReplicas > 1
-            && autoscalers.exists(a, a.spec.minReplicas < a.spec.maxReplicas
-            && has(a.status.conditions) && a.status.conditions.exists(c, c.type == 'ScalingActive' && c.status == 'True'))
+            checkout != null && checkout.status.?readyReplicas.orValue(0) > 1
+            && autoscalers.exists(a, a.spec.scaleTargetRef.kind == 'Deployment' && a.spec.scaleTargetRef.name == 'checkout'
+            && a.spec.minReplicas < a.spec.maxReplicas
+            && a.?status.?conditions.orValue([]).exists(c, c.type == 'ScalingActive' && c.status == 'True'))
           objects:
             checkout: {kind: Deployment, namespace: store, name: checkout}
             autoscalers: {kind: HorizontalPodAutoscaler, apiVersion: autoscaling/v2, namespace: store}
+        says:
+          - when: "checkout == null"
+            en: "There is no Deployment checkout."
+            ko: "checkout Deployment가 없습니다."
+          - when: "!autoscalers.exists(a, a.spec.scaleTargetRef.kind == 'Deployment' && a.spec.scaleTargetRef.name == 'checkout')"
+            en: "No autoscaler manages the Deployment checkout."
+            ko: "Deployment checkout을 관리하는 오토스케일러가 없습니다."
+          - when: "autoscalers.all(a, a.spec.minReplicas == a.spec.maxReplicas)"
+            en: "The minimum and the maximum of the autoscaler are equal, so it cannot follow the load."
+            ko: "오토스케일러의 최솟값과 최댓값이 같아서 부하를 따라갈 수 없습니다."
+          - when: "checkout.status.?readyReplicas.orValue(0) < 2"
+            en: "checkout still has fewer than two ready pods."
+            ko: "checkout의 준비된 Pod가 아직 두 개보다 적습니다."
+          - en: "The autoscaler of checkout cannot work out a number of replicas at the moment."
+            ko: "checkout의 오토스케일러가 지금은 레플리카 수를 계산하지 못합니다."
       - id: relieved
-        title: {en: "The utilization is down to about 60%, and no container was removed", ko: "컨테이너를 없애지 않고 사용률을 60% 안팎으로 낮췄다"}
+        title: {en: "The utilization is down to the target of 60%, with both containers", ko: "컨테이너 둘을 유지한 채 사용률을 목표인 60%까지 낮췄다"}
         points: 4
         after: [scaled]
         eventually: 2m
-        hint:
-          en: "Give the autoscaler two minutes. A higher target only hides the load, and the shop needs both containers."
-          ko: "2분쯤 기다려 보세요. 목표를 올리면 부하가 가려질 뿐이고, 컨테이너는 둘 다 필요합니다."
         cel:
           cel: >-
-            checkout != null && checkout.spec.template.spec.containers.size() >= 2
-            && autoscalers.exists(a, a.?status.?currentMetrics.orValue([]).exists(m, ['resource', 'containerResource'].exists(key,
+            checkout != null && ['shop:sale', 'log-agent:1'].all(image, checkout.spec.template.spec.containers.exists(c, c.image == image))
+            && autoscalers.exists(a, a.spec.scaleTargetRef.kind == 'Deployment' && a.spec.scaleTargetRef.name == 'checkout'
+            && a.spec.metrics.exists(m, ['resource', 'containerResource'].exists(key,
+            key in m && m[key].name == 'cpu' && m[key].target.?averageUtilization.orValue(0) == 60))
+            && a.?status.?currentMetrics.orValue([]).exists(m, ['resource', 'containerResource'].exists(key,
             key in m && m[key].name == 'cpu' && m[key].current.?averageUtilization.orValue(100) <= 66)))
           objects:
             checkout: {kind: Deployment, namespace: store, name: checkout}
             autoscalers: {kind: HorizontalPodAutoscaler, apiVersion: autoscaling/v2, namespace: store}
+        says:
+          - when: "!['shop:sale', 'log-agent:1'].all(image, checkout.spec.template.spec.containers.exists(c, c.image == image))"
+            en: "A container of checkout was removed, or has another image."
+            ko: "checkout의 컨테이너가 없어졌거나 이미지가 바뀌었습니다."
+          - when: "!autoscalers.exists(a, a.spec.scaleTargetRef.kind == 'Deployment' && a.spec.scaleTargetRef.name == 'checkout' && a.spec.metrics.exists(m, ['resource', 'containerResource'].exists(key, key in m && m[key].name == 'cpu' && m[key].target.?averageUtilization.orValue(0) == 60)))"
+            en: "The target of the autoscaler is not a CPU utilization of 60%."
+            ko: "오토스케일러의 목표가 CPU 사용률 60%가 아닙니다."
+          - en: "The autoscaler has not yet measured a utilization near 60%. It needs about two minutes."
+            ko: "오토스케일러가 측정한 사용률이 아직 60% 안팎이 아닙니다. 2분쯤 걸립니다."

@@ -2,10 +2,21 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: scale-on-metrics
-# Replaces the autoscaler with one that measures only the main container, and adapts the metrics server's labels.
+# Uses autoscalers that measure only the main container, and adapts the metrics server's labels.
 steps:
   - task: autoscale
-    kubectl: autoscale deployment web --min=2 --max=10 --cpu=60%
+    create:
+      manifest:
+        apiVersion: autoscaling/v2
+        kind: HorizontalPodAutoscaler
+        metadata: {name: shop}
+        spec:
+          scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}
+          minReplicas: 2
+          maxReplicas: 10
+          metrics:
+            - type: ContainerResource
+              containerResource: {name: cpu, container: web, target: {type: Utilization, averageUtilization: 60}}
   - task: your-turn
     kubectl: delete hpa checkout -n store
   - only: {cause: server}

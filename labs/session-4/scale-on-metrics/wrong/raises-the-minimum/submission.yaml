@@ -10,4 +10,4 @@ steps:
     kubectl: patch hpa checkout -n store -p '{"spec":{"minReplicas":6}}'
   - kubectl: scale deployment checkout -n store --replicas=6
 answers: {utilization: 168, rejected: "${rejected}"}
-expect: {fails: [your-turn/scaled]}
+expect: {fails: [your-turn/measures]}
