@@ -58,7 +58,7 @@ tasks:
         title: {en: "The web Deployment runs nginx", ko: "Deployment web이 nginx를 실행한다"}
         points: 0
         cel:
-          cel: "web != null && web.spec.template.spec.containers.exists(c, c.image.contains('nginx'))"
+          cel: "web != null && web.spec.template.spec.containers.exists(c, c.image.matches('(^|/)nginx($|[:@])'))"
           objects: {web: {kind: Deployment, name: web}}
         says:
           - when: "web == null"
@@ -148,8 +148,8 @@ tasks:
         en: "Go through the table from the top. Which arrow is the first to use the connection that you cut?"
         ko: "표를 위에서부터 살펴보세요. 방금 끊은 연결을 처음으로 지나는 화살표는 어느 것인가요?"
       - afterFailed: caught-up
-        en: "After you heal the fault, advance the clock by 30 seconds. The controller manager has lost its Lease, and has to acquire it again."
-        ko: "장애를 복구한 뒤 시계를 30초 앞으로 돌리세요. 컨트롤러 매니저는 그동안 잃은 Lease를 다시 얻어야 합니다."
+        en: "After you heal the fault, advance the clock by one minute. The controller manager has lost its Lease, and has to acquire it again."
+        ko: "장애를 복구한 뒤 시계를 1분 앞으로 돌리세요. 컨트롤러 매니저는 그동안 잃은 Lease를 다시 얻어야 합니다."
     checks:
       - id: was-cut
         title: {en: "You cut the connection, as task 2 asked", ko: "과제 2에서 요구한 대로 연결을 끊었다"}
