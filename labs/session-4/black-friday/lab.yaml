@@ -20,7 +20,7 @@ variants:
   lost: {choice: [1, 2]}
 submission:
   allow: [apply, create, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["1622457575035389496"]
+  continues: ["1622457575035389496", "2452720126058276978"]
 setup:
   - apply: {file: shops.yaml}
   - wait:

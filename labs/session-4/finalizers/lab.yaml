@@ -24,7 +24,7 @@ variants:
   user: {choice: [export, invoices, mailer, taxes]}
 submission:
   allow: [apply, create, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["2894922534883135912"]
+  continues: ["2894922534883135912", "6219612926502830091"]
 setup:
   - create:
       manifest:

@@ -22,7 +22,7 @@ variants:
   cause: {choice: [image, variable, restart]}
 submission:
   allow: [apply, create, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["3841627973260424224"]
+  continues: ["3841627973260424224", "10314101934582955"]
 setup:
   - apply:
       manifest:

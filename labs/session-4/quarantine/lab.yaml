@@ -25,7 +25,7 @@ variants:
   selectors: {choice: [a, b, c]}
 submission:
   allow: [apply, create, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["9913819052663928083"]
+  continues: ["9913819052663928083", "2816796029033945150"]
 setup:
   # The pods are older than their ReplicaSet, which adopts them. This gives them names that a student can type.
   - apply:

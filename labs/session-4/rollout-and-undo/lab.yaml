@@ -30,7 +30,7 @@ variants:
   release: {choice: [v2, v3, v4]}
 submission:
   allow: [apply, create, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["12271972476101648440"]
+  continues: ["12271972476101648440", "676267536817126105"]
 setup:
   - apply:
       manifest:

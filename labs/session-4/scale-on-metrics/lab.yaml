@@ -24,7 +24,9 @@ cluster:
 variants:
   rejected: {integer: [7, 19]}
   cause: {choice: [request, target, server]}
-submission: {allow: [apply, create, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]}
+submission:
+  allow: [apply, create, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
+  continues: ["13820175998849525244"]
 setup:
   - apply:
       manifest:

@@ -23,7 +23,7 @@ variants:
   mail: {choice: [5, 9]}
 submission:
   allow: [apply, create, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["17196860246197551846"]
+  continues: ["17196860246197551846", "9468846450112648038"]
 setup:
   # Wait until all components are active and watching.
   - wait: 3s

@@ -20,7 +20,7 @@ variants:
   departed: {choice: [coffee, hats, pets]}
 submission:
   allow: [apply, create, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
-  continues: ["10933348101711270447"]
+  continues: ["10933348101711270447", "3261051029081566845"]
 setup:
   - apply:
       manifest:
