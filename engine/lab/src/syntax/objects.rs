@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use labkit_api::{GroupVersionKind, Object, ObjectList, Resource};
-use labkit_cluster::client::{Client, Decode, ListParams};
+use labkit_cluster::client::{Client, Decode, Error, ListParams};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -72,14 +72,23 @@ impl ObjectRef {
                 field_selector: self.field_selector.clone().unwrap_or_default(),
                 ..ListParams::default()
             };
-            let json = client.list_json(&resource, &params).await.map_err(|error| error.to_string())?;
+            let json = client.list_json(&resource, &params).await.map_err(reason)?;
             return Ok(Response::List(resource.gvk, json));
         };
         match client.get_json(&resource, &namespace, name).await {
             Ok(json) => Ok(Response::Object(json)),
             Err(error) if error.is_not_found() => Ok(Response::NotFound),
-            Err(error) => Err(error.to_string().into()),
+            Err(error) => Err(reason(error)),
         }
+    }
+}
+
+/// Says why a read has failed.
+fn reason(error: Error) -> Text {
+    match error {
+        Error::Unreachable(_) => text!("the API server is not running, or cannot be reached"),
+        Error::Timeout { .. } => text!("the API server does not answer"),
+        error => error.to_string().into(),
     }
 }
 
