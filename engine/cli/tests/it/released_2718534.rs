@@ -59,7 +59,8 @@ fn a_drill_from_own_causes_is_graded_and_restored() {
 #[test]
 fn work_in_the_built_in_course_keeps_its_points() {
     let home = Home::new();
-    check_points(&home, "drill-33", &format!("{SAMPLES}/2718534/plays/drill-33"), "20260001", 20);
+    let play = format!("{SAMPLES}/2718534/plays/drill-33");
+    assert_eq!(home.json(&["run", "drill-33", "--submission", &play, "--student", "20260001"])["points"], 20);
     home.run(&["start", "kill-the-leader", "--student", "20260001"]).exits_with(0);
     home.run(&["restore", &format!("{SAMPLES}/2718534/browser/kill-the-leader.labkit.json")]).exits_with(0);
     home.run(&["check"]).out_has(&["/24 points"]);
