@@ -88,7 +88,7 @@ fn a_write_is_repeated_with_the_whole_identity() {
     let recorded: Vec<Value> = submission.steps.iter().map(|step| json!(step.identity)).collect();
     let expected = [
         json!({"user": "system:bootstrap:abcdef", "groups": ["system:bootstrappers"]}),
-        json!({"user": "bob", "groups": ["dev"], "uid": "7", "extra": {"scopes": ["view"]}}),
+        json!({"user": "bob", "groups": ["dev"], "uid": "7", "extra": {"scopes": ["view"]}, "impersonatedBy": "system:bootstrap:abcdef"}),
         json!({"user": "kubernetes-admin", "groups": ["dev"]}),
         Value::Null,
     ];
@@ -133,10 +133,12 @@ fn a_refused_impersonation_is_refused_again() {
 
 #[test]
 fn an_impersonated_request_counts_for_the_user_who_signed_in() {
-    let lab =
-        lab(&["requests: {by: jane, is: 0}", "requests: {by: kubernetes-admin, verb: create, code: 201}"]);
+    let lab = lab(&[
+        "requests: {by: jane, is: 0}",
+        "requests: {by: 'system:bootstrap:abcdef', verb: create, code: 201}",
+    ]);
     check(&lab, async |session| {
-        let jane = [("impersonate-user", "jane"), ("impersonate-group", "dev")];
+        let jane = [BOOTSTRAP_TOKEN, ("impersonate-user", "jane"), ("impersonate-group", "dev")];
         assert_eq!(create(session, "a", None, &jane).await, 201);
     });
 }

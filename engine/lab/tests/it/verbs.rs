@@ -103,7 +103,7 @@ fn a_failed_check_reports_all_differences_and_the_last_error() {
     assert_eq!(checks[0].actual, "the label a of Node worker1 is not set; Node worker1 is not cordoned");
     assert_eq!(checks[0].points, 1, "one of three holds");
     assert_eq!(checks[1].actual, "Pod nobody does not exist");
-    assert!(checks[2].error.as_ref().unwrap().contains("refused"), "{:?}", checks[2]);
+    assert!(checks[2].error.as_ref().unwrap().contains("is not running"), "{:?}", checks[2]);
 }
 
 #[test]

@@ -145,7 +145,10 @@ pub(super) fn check_view(check: &Check, report: &CheckReport, has_open_question:
     let hides_messages =
         has_open_question && check.expects_messages() && (report.hint.is_some() || !check.says.is_empty());
     let shows = ShownValues {
-        expected: !check.expects_code() && !hides_messages && report.verdict != Verdict::Skipped,
+        expected: !check.expects_code()
+            && !report.expects_code
+            && !hides_messages
+            && report.verdict != Verdict::Skipped,
         actual: !hides_messages || !check.says.is_empty() || report.verdict == Verdict::Skipped,
     };
     CheckView {

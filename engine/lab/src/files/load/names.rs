@@ -1,6 +1,7 @@
 //! Collects the names that a lab's expressions can use.
 
 use crate::files::lab::Lab;
+use crate::run::faults::FaultSpec;
 use crate::run::verbs::KnownNames;
 
 pub(super) fn known_names(lab: &Lab) -> KnownNames {
@@ -11,6 +12,7 @@ pub(super) fn known_names(lab: &Lab) -> KnownNames {
     let loads = lab.setup_steps().chain(of_trials()).filter(|step| step.load.is_some());
     KnownNames {
         faults: faults.map(|fault| fault.id.clone()).collect(),
+        fault_kinds: FaultSpec::VERBS,
         earlier_faults: earlier_faults.map(|fault| fault.id.clone()).collect(),
         loads: loads.filter_map(|step| step.id.clone()).collect(),
         answers: owned(lab.answer_ids()),

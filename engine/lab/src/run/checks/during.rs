@@ -6,7 +6,6 @@ use labkit_sim::{ComponentState, RecordId};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::run::faults::FaultSpec;
 use crate::run::state::Run;
 use crate::run::verbs::Validator;
 use crate::text::{Text, text};
@@ -119,7 +118,7 @@ impl During {
         }
         if let Some(fault) = &self.fault {
             let mut known = validator.names.faults.clone();
-            known.extend(FaultSpec::VERBS.iter().chain(&[HOLD]).map(|verb| (*verb).to_owned()));
+            known.extend(validator.names.fault_kinds.iter().chain(&[HOLD]).map(|verb| (*verb).to_owned()));
             validator.one_of(&format!("{at}/fault"), &text!("fault"), fault, &known);
         }
     }

@@ -23,7 +23,7 @@ mod resource;
 mod says;
 mod selection;
 mod text_match;
-mod trace;
+pub(crate) mod trace;
 mod trial;
 mod unchanged;
 pub(crate) mod words;

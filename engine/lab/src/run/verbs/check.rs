@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::validator::Validator;
 use crate::files::variants::Secrets;
-use crate::run::checks::MessagePattern;
+use crate::run::checks::trace::MessagePattern;
 use crate::run::checks::words::{Words, sentences};
 use crate::run::state::Run;
 use crate::syntax::objects::ObjectRef;

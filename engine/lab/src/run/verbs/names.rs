@@ -7,6 +7,8 @@ use crate::text::{Text, text};
 /// Names that are available in a lab's expressions.
 pub(crate) struct KnownNames {
     pub faults: Vec<String>,
+    /// The kinds of faults, such as `pause`.
+    pub fault_kinds: &'static [&'static str],
     /// Faults that an earlier version of the lab injected. Submissions for that version may refer to them.
     pub earlier_faults: Vec<String>,
     pub loads: Vec<String>,
