@@ -66,7 +66,7 @@ tasks:
         title: {en: You read the Secret's key with etcdctl, ko: etcdctl로 Secret의 키를 읽었다}
         points: 0
         waivedFor: *reads-not-recorded
-        trace: {order: [{from: etcdctl, kind: Range, text: /registry/secrets}]}
+        trace: {order: [{from: etcdctl, kind: Range, fields: {key: /registry/secrets/default/db}}]}
         says:
           - en: "etcdctl has not asked for the key /registry/secrets/default/db yet."
             ko: "아직 etcdctl로 키 /registry/secrets/default/db를 요청하지 않았습니다."
@@ -93,19 +93,19 @@ tasks:
         points: 0
         changed:
           of: {kind: RoleBinding, name: jane, namespace: default}
-          to: {roleRef: {kind: Role, name: secret-reader}, subjects: [{name: jane}]}
+          to: {roleRef: {kind: Role, name: secret-reader}, subjects: [{kind: User, name: jane}]}
           through: etcd
         says:
           - when: "jane == null"
             objects: {jane: {kind: RoleBinding, name: jane}}
             en: "There is no RoleBinding jane in the namespace default."
             ko: "default 네임스페이스에 RoleBinding jane이 없습니다."
-          - when: "jane.roleRef.name != 'secret-reader' || !has(jane.subjects) || !jane.subjects.exists(s, s.name == 'jane')"
+          - when: "jane.roleRef.name != 'secret-reader' || !has(jane.subjects) || !jane.subjects.exists(s, s.kind == 'User' && s.name == 'jane')"
             objects: {jane: {kind: RoleBinding, name: jane}}
             en: "The RoleBinding jane does not give the Role secret-reader to the user jane."
             ko: "RoleBinding jane이 사용자 jane에게 Role secret-reader를 부여하지 않습니다."
-          - en: "The RoleBinding jane exists, but etcdctl did not write it during this task."
-            ko: "RoleBinding jane은 있지만, 이 과제에서 etcdctl로 쓴 것이 아닙니다."
+          - en: "The RoleBinding jane exists, but etcdctl did not write it in this form during this task."
+            ko: "RoleBinding jane은 있지만, 이 과제에서 etcdctl로 쓴 내용이 아닙니다."
       - id: jane-reads
         title: {en: Jane has the same permission as Mary, ko: Jane에게 Mary와 같은 권한이 있다}
         points: 4
@@ -197,18 +197,22 @@ tasks:
         after: [closed]
         cel:
           cel: >-
-            (bindings + clusterBindings).filter(b, has(b.subjects)).all(b, b.subjects.filter(s, s.name in ['support', 'payments']).all(s,
-            (b.roleRef.kind == 'Role' ? roles : clusterRoles).filter(r, r.metadata.name == b.roleRef.name && has(r.rules)).all(r,
-            r.rules.all(rule, has(rule.resources) && rule.resources == [s.name == 'support' ? 'configmaps' : 'secrets']
+            (bindings + clusterBindings).filter(b, has(b.subjects)
+            && !(b.roleRef.kind == 'ClusterRole' && b.roleRef.name in ['system:basic-user', 'system:discovery', 'system:public-info-viewer'])).all(b,
+            b.subjects.filter(s, s.name in ['support', 'payments', 'system:authenticated']).all(s,
+            (b.roleRef.kind == 'Role' ? roles.filter(r, r.metadata.namespace == b.metadata.namespace) : clusterRoles)
+            .filter(r, r.metadata.name == b.roleRef.name && has(r.rules)).all(r, r.rules.all(rule,
+            s.kind == 'User' && has(b.metadata.namespace) && b.metadata.namespace == 'billing'
+            && has(rule.resources) && rule.resources == [s.name == 'support' ? 'configmaps' : 'secrets']
             && rule.verbs.all(verb, verb in ['get', 'list', 'watch'])))))
           objects:
-            bindings: {kind: RoleBinding, namespace: billing}
+            bindings: {kind: RoleBinding, allNamespaces: true}
             clusterBindings: {kind: ClusterRoleBinding}
-            roles: {kind: Role, namespace: billing}
+            roles: {kind: Role, allNamespaces: true}
             clusterRoles: {kind: ClusterRole}
         says:
-          - en: "In billing, support may do more than read ConfigMaps, or payments may do more than read Secrets."
-            ko: "billing에서 support에게 ConfigMap 읽기 외의 권한이 있거나, payments에게 Secret 읽기 외의 권한이 있습니다."
+          - en: "A binding gives support more than reading ConfigMaps in billing, or payments more than reading Secrets there. Groups and other namespaces count, too."
+            ko: "support에게 billing의 ConfigMap 읽기 외의 권한을, 또는 payments에게 billing의 Secret 읽기 외의 권한을 주는 바인딩이 있습니다. 그룹과 다른 네임스페이스도 확인하세요."
       - id: payments
         title: {en: The user payments can still read it, ko: 사용자 payments는 여전히 읽을 수 있다}
         points: 2

@@ -18,8 +18,9 @@ steps:
   - {only: {backdoor: subject}, answer: {id: forged-key, value: "/registry/rolebindings/billing/payments-${suffix}"}}
   - {only: {backdoor: binding}, answer: {id: forged-key, value: "/registry/clusterrolebindings/system:metrics-${suffix}"}}
   - kubectl: -n billing delete rolebindings --all
-  - kubectl: -n billing create role settings --verb=get --resource=configmaps,pods
+  - kubectl: -n billing create role settings --verb=get --resource=configmaps
   - kubectl: -n billing create rolebinding settings --role=settings --user=support
-  - kubectl: -n billing create rolebinding bank --clusterrole=cluster-admin --user=payments
+  - kubectl: create clusterrole secrets --verb=get --resource=secrets
+  - kubectl: create clusterrolebinding secrets --clusterrole=secrets --user=payments
 answers: {node-key: /registry/minions/worker1, password: blue-whale-42}
 expect: {fails: [read/listed, read/fetched, write/no-request, your-turn/no-more]}
