@@ -44,12 +44,12 @@ tasks:
         ko: "끝에 슬래시가 없는 접두사에 관한 질문입니다. 처음에 있던 키 가운데 이 글자로 시작하는 것은 무엇인가요?"
     checks:
       - id: key1
-        title: {en: key1 has the value value1, ko: key1의 값이 value1이다}
+        title: {en: You stored value1 under key1, ko: key1에 value1을 저장했다}
         points: 1
-        etcd: {keys: [{key: key1, value: value1}]}
+        changed: {key: key1, to: {value: value1}}
         says:
-          - en: "The key key1 does not exist, or has another value."
-            ko: "키 key1이 없거나 값이 다릅니다."
+          - en: "Nobody has written value1 to the key key1 yet."
+            ko: "아직 키 key1에 value1을 쓴 적이 없습니다."
       - id: closed
         title: {en: The shop's settings are gone, ko: 쇼핑몰의 설정이 지워졌다}
         points: 0
