@@ -101,13 +101,14 @@ tasks:
         after: [value]
         answer:
           id: message
-          oneOf: [AppendEntriesResponse, AppendEntries Response, Append Entries Response, append-entries-response, append_entries_response]
+          oneOf: [AppendEntriesResponse, AppendEntries Response, Append Entries Response, append-entries-response, append_entries_response, MsgAppResp]
           tries: 3
+          penalty: 2
       - id: applied
         title: {en: You counted the members that had applied the write, ko: 그때 쓰기를 적용한 멤버의 수를 맞혔다}
         points: 3
         after: [value]
-        answer: {id: applied, equals: "1", tries: 2}
+        answer: {id: applied, equals: "1", tries: 1}
       - id: leader
         title: {en: You named the new leader, ko: 새 리더의 이름을 맞혔다}
         points: 3
