@@ -38,8 +38,8 @@ tasks:
         en: "After the partition is healed, etcd3 needs a moment to catch up. Wait a few seconds, and then run `labkit check` again. If `labkit fault` still shows the partition, heal it."
         ko: "네트워크 분할을 복구한 뒤 etcd3이 따라잡는 데 시간이 조금 걸립니다. 몇 초 뒤에 labkit check를 다시 실행하세요. labkit fault에 분할이 아직 보이면 복구하세요."
       - afterFailed: stale
-        en: "Answer with the color that etcd3 showed with --consistency=s after you wrote green to the other two. If it is still cut off, repeat that read. If not, scroll up to its earlier output."
-        ko: "나머지 둘에 green을 쓴 뒤 etcd3에서 --consistency=s로 읽은 색을 답하세요. etcd3이 아직 고립되어 있다면 그 명령으로 다시 읽어 보세요. 이미 복구했다면 터미널을 위로 올려 그때의 출력을 찾으세요."
+        en: "The question is about the color that etcd3 still had while the other two had green. To repeat the experiment, run `labkit reset --task`."
+        ko: "나머지 둘에 green이 있는 동안 etcd3에 남아 있던 색을 묻는 질문입니다. 실험을 다시 하려면 `labkit reset --task`를 실행하세요."
     checks:
       - id: cut
         title: {en: "etcd3 was cut off, and the other two elected a leader", ko: "etcd3이 고립되었고, 나머지 둘이 리더를 뽑았다"}
@@ -100,13 +100,13 @@ tasks:
         title: {en: You know which value the isolated member had, ko: 고립된 멤버가 가진 값을 안다}
         points: 3
         after: [majority, asked]
-        # Any value before the last write is accepted, because a student may isolate etcd3 a second time.
+        # A student may have written other colors before the partition.
         answer:
           id: stale
           oneOf:
-            cel: "color.filter(write, write.revision < color[color.size() - 1].revision).map(write, write.value)"
+            cel: "['white', '흰색', '하얀색'] + color.filter(write, write.value != 'green').map(write, write.value)"
             history: {color: color}
-          tries: 2
+          tries: 1
   - id: slow
     title: {en: The same error again, ko: 같은 오류를 한 번 더}
     hints:
@@ -134,7 +134,7 @@ tasks:
         title: {en: You know what the error says about the value, ko: 오류가 값에 대해 무엇을 말해 주는지 안다}
         points: 4
         after: [stored]
-        answer: {id: meaning, oneOf: "['unknown', '알 수 없음', '알 수 없다', '모름']", tries: 2}
+        answer: {id: meaning, oneOf: "['unknown', '알 수 없음', '알 수 없다', '모름']", tries: 1}
   - id: your-turn
     title: {en: "Your turn: charge each order once", ko: "직접 해 보기: 주문마다 한 번만 결제하기"}
     setup:
@@ -195,4 +195,8 @@ tasks:
       - id: twice
         title: {en: "You know which orders your colleague would have charged twice", ko: 동료의 방법으로는 어느 주문이 두 번 결제되는지 안다}
         points: 4
-        answer: {id: twice, equals: "['${second}1', '${third}6']", anyOrder: true, tries: 3}
+        answer:
+          id: twice
+          oneOf: "['', 'paid/', 'orders/'].map(prefix, [prefix + '${second}1', prefix + '${third}6'])"
+          anyOrder: true
+          tries: 2

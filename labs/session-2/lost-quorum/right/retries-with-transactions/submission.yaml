@@ -35,4 +35,4 @@ steps:
       create("paid/${second}1") = "0"
 
       put paid/${second}1 9000
-answers: {stale: white, meaning: unknown, twice: ["${second}1", "${third}6"]}
+answers: {stale: white, meaning: unknown, twice: "paid/${third}6 paid/${second}1"}

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: lost-quorum
-# Mistakes the timeout for a failure, as the first half of the lab suggests.
+# Mistakes the timeout for a failure, as the first half of the lab suggests, and then guesses again.
 steps:
   - {task: partition, fault: {id: cut, partition: "etcd3 | etcd1, etcd2"}}
   - wait: 5s
@@ -14,5 +14,7 @@ steps:
   - {task: slow, raft: hold}
   - etcdctl: put color blue
   - raft: release
-answers: {stale: white, meaning: lost}
+  - answer: {id: meaning, value: lost}
+  - answer: {id: meaning, value: unknown}
+answers: {stale: white}
 expect: {fails: [slow/meaning, your-turn/paid, your-turn/twice]}

@@ -8,6 +8,7 @@ steps:
   - wait: 5s
   - etcdctl: put color red --endpoints=etcd3 --command-timeout=3s
   - etcdctl: put color green
+  - etcdctl: put color green
   - etcdctl: get color --endpoints=etcd3 --consistency=s
   - wait: 10s
   - heal: cut
