@@ -91,8 +91,11 @@ tasks:
         after: [compacted]
         answer:
           id: who
-          oneOf: [apiServer, apiServer/0, api server, api-server, the api server, the apiserver, kube-apiserver, kube-apiserver/0, API 서버, API서버]
-          tries: 2
+          oneOf: >-
+            ['', 'the ', 'kube-', 'kube ', 'the kube-', 'kubernetes ', 'the kubernetes ', 'k8s ', '쿠버네티스 '].map(prefix,
+            ['apiServer', 'apiServer/0', 'apiServer0', 'api server', 'api server 0', 'api-server', 'api_server', 'api', 'API 서버', 'API서버']
+            .map(name, prefix + name)).flatten()
+          penalty: 2
   - id: your-turn
     title: {en: "Your turn: undo a migration", ko: "직접 해 보기: 마이그레이션 되돌리기"}
     setup:

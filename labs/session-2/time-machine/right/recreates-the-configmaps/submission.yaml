@@ -16,4 +16,4 @@ steps:
   - kubectl: -n cafe delete configmaps --all
   - kubectl: -n cafe create configmap hours --from-literal=closes=${closes}:30
   - kubectl: -n cafe create configmap menu --from-literal=latte=${price}00
-answers: {who: apiServer}
+answers: {who: Kubernetes API server}
