@@ -144,7 +144,7 @@ tasks:
         after: [created]
         resource:
           of: {kind: Service, name: web, namespace: shop}
-          object: {spec: {selector: {app: web}, ports: [{port: 80}]}}
+          object: {spec: {type: ClusterIP, selector: {app: web}, ports: [{port: 80, targetPort: 80}]}}
       - id: prices
         title: {en: The prices ConfigMap is back as it is in the backup, ko: ConfigMap prices가 백업에 있는 그대로 돌아왔다}
         points: 2
