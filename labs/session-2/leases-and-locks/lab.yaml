@@ -65,15 +65,34 @@ tasks:
         says:
           - en: "No lease of the lock nightly has expired."
             ko: "nightly 락의 리스가 만료된 적이 없습니다."
+      - id: in-turn
+        title: {en: Machine b wrote only after it had acquired the lock, ko: b는 락을 잡은 뒤에 보고서를 썼다}
+        points: 0
+        after: [expired]
+        sometime: task
+        hint:
+          en: Now that the lease has expired, let `etcdctl lock nightly` run the command that writes `b`.
+          ko: 리스가 만료되었으니, `b`를 쓰는 명령을 `etcdctl lock nightly`로 실행하세요.
+        # Besides the first revision and the writes of the report, three revisions must precede b's write:
+        # a's lock key, its expiry, and b's lock key.
+        cel:
+          cel: "report.exists(write, write.value == 'b' && write.revision - write.version >= 4)"
+          history: {report: report}
+        says:
+          - when: "report.exists(write, write.value == 'b')"
+            en: "The report was set to b before the lock had passed from a to b."
+            ko: "락이 a에서 b로 넘어가기 전에 보고서에 b를 썼습니다."
+          - en: "Machine b has not written the report yet."
+            ko: "b가 아직 보고서를 쓰지 않았습니다."
       - id: report
         title: {en: "Machine b has written the report, and ten seconds have passed", ko: b가 보고서를 썼고 10초가 지났다}
         points: 4
-        after: [expired]
+        after: [in-turn]
         eventually: 30s
         changed: {key: report, from: {value: b}, to: {value: a}}
         says:
-          - en: "Either b has not written the report, or a has not resumed since then."
-            ko: "b가 아직 보고서를 쓰지 않았거나, 그 뒤로 a가 다시 움직이지 않았습니다."
+          - en: "Machine a has not resumed since b wrote the report."
+            ko: "b가 보고서를 쓴 뒤로 a가 다시 움직이지 않았습니다."
       - id: free
         title: {en: The lock is no longer held, ko: 이제 아무도 락을 가지고 있지 않다}
         points: 1
@@ -83,7 +102,7 @@ tasks:
         title: {en: You saw how machine a lost the lock, ko: a의 락이 어떻게 풀렸는지 보았다}
         points: 2
         after: [report]
-        answer: {id: event, oneOf: "['DELETE', '삭제']", tries: 2}
+        answer: {id: event, oneOf: "['DELETE', '삭제']", tries: 1}
   - id: your-turn
     title: {en: "Your turn: free a stuck lock", ko: "직접 해 보기: 풀리지 않는 락 풀기"}
     setup:
