@@ -38,14 +38,29 @@ tasks:
       - id: claimed
         title: {en: A transaction with one comparison has succeeded, ko: 비교가 하나 있는 트랜잭션이 성공했다}
         points: 2
-        trace: {order: [{kind: Txn, fields: {key: maintenance, compares: 1, writes: [Put maintenance]}}, {kind: TxnResponse, fields: {succeeded: true}}]}
+        trace:
+          order:
+            - &claim {kind: Txn, fields: {key: maintenance, compares: 1, writes: [Put maintenance]}}
+            - &success {kind: TxnResponse, fields: {succeeded: true}}
         says:
           - en: "No transaction that compares and writes maintenance has ended with SUCCESS yet."
             ko: "maintenance를 비교하고 쓰는 트랜잭션이 SUCCESS로 끝난 적이 아직 없습니다."
+      - id: exclusive
+        title: {en: The same transaction fails the second time, ko: 같은 트랜잭션이 두 번째에는 실패한다}
+        points: 0
+        after: [claimed]
+        waivedFor: ["8e94a36e130dd421"]
+        hint:
+          en: Send your transaction again. If it succeeds again, set the key back to `free`, and correct the comparison.
+          ko: 트랜잭션을 한 번 더 보내세요. 또 성공한다면 값을 `free`로 되돌리고 비교를 고치세요.
+        trace: {order: [*claim, *success, *claim, {kind: TxnResponse, fields: {succeeded: false}}]}
+        says:
+          - en: "Since the SUCCESS, no second attempt to claim maintenance has ended with FAILURE."
+            ko: "SUCCESS 이후에 maintenance를 다시 선점하려다 FAILURE로 끝난 트랜잭션이 없습니다."
       - id: value
         title: {en: maintenance changed from free to etcd3, ko: maintenance의 값이 free에서 etcd3으로 바뀌었다}
         points: 2
-        after: [claimed]
+        after: [exclusive]
         hint:
           en: Set the key back to `free`, and send a transaction that expects this value.
           ko: 값을 `free`로 되돌린 다음, 이 값을 기대하는 트랜잭션을 보내세요.
@@ -75,7 +90,7 @@ tasks:
       - id: promoted
         title: {en: "You removed a member, added a learner, and promoted it", ko: "멤버를 제거하고, 러너를 추가하고, 승격했다"}
         points: 2
-        trace: {order: [{kind: MemberRemove}, {kind: MemberAdd}, {kind: MemberPromoteResponse, text: members=}]}
+        trace: {order: [{kind: MemberRemove}, {kind: MemberAdd, text: "https://etcd3:2380"}, {kind: MemberPromoteResponse, text: members=}]}
         says:
           - when: "size(etcd.members) < 3"
             en: "The cluster has only ${size(etcd.members)} members."
@@ -86,8 +101,8 @@ tasks:
           - when: "etcd.members.exists(m, !m.running)"
             en: "Not running: ${etcd.members.filter(m, !m.running).map(m, m.name).join(', ')}."
             ko: "실행 중이 아닌 멤버: ${etcd.members.filter(m, !m.running).map(m, m.name).join(', ')}."
-          - en: "No learner has been promoted."
-            ko: "승격된 러너가 없습니다."
+          - en: "No learner with the peer URL https://etcd3:2380 has been promoted."
+            ko: "피어 URL이 https://etcd3:2380인 러너가 승격된 적이 없습니다."
       - id: voters
         title: {en: Three voting members have the same data, ko: 투표하는 멤버 셋이 같은 데이터를 가진다}
         points: 6
@@ -152,13 +167,16 @@ tasks:
         hint:
           en: Both keys must get their values in the same revision. If you have already changed one of them alone, run `labkit reset --task`.
           ko: 두 키는 같은 리비전에서 바뀌어야 합니다. 이미 하나만 따로 바꿨다면 `labkit reset --task`를 실행하세요.
-        # Since the ticket was opened, each write of `free` and each copy of the ticket must share its revision with a write of the other key.
+        # Since the ticket was opened, each write of `free` and each copy of the ticket must share its revision with a write of the other key,
+        # unless it keeps the value.
         cel:
           cel: >-
             size(status) > 0 && status[size(status) - 1].value == 'free' && size(copy) > 0 && copy[size(copy) - 1].value == 'ticket-${ticket}'
             && status.all(s, s.value != 'free' || copy.exists(c, c.revision == s.revision)
-            || !status.exists(opened, opened.value == 'ticket-${ticket}' && opened.revision < s.revision))
-            && copy.all(c, c.value != 'ticket-${ticket}' || status.exists(s, s.value == 'free' && s.revision == c.revision))
+            || !status.exists(opened, opened.value == 'ticket-${ticket}' && opened.revision < s.revision)
+            || status.exists(before, before.version == s.version - 1 && before.value == s.value))
+            && copy.all(c, c.value != 'ticket-${ticket}' || status.exists(s, s.value == 'free' && s.revision == c.revision)
+            || copy.exists(before, before.version == c.version - 1 && before.value == c.value))
           history: {status: maintenance, copy: last-repair}
         says:
           - when: "size(status) == 0 || status[size(status) - 1].value != 'free'"

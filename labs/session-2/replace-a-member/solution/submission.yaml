@@ -8,6 +8,11 @@ steps:
       value("maintenance") = "free"
 
       put maintenance etcd3
+  - etcdctl: |
+      txn
+      value("maintenance") = "free"
+
+      put maintenance etcd3
   - {task: replace, etcdctl: "member remove ${etcd.members.filter(m, m.name == 'etcd3')[0].id}"}
   - etcdctl: member add etcd3 --learner --peer-urls=https://etcd3:2380
   - start: etcd/etcd3

@@ -9,6 +9,11 @@ steps:
       value("maintenance") = "free"
 
       put maintenance etcd3
+  - etcdctl: |
+      txn
+      value("maintenance") = "free"
+
+      put maintenance etcd3
   - {task: replace, etcdctl: "member remove ${etcd.members.filter(m, m.name == 'etcd3')[0].id}"}
   - {task: your-turn, etcdctl: member list}
   - {only: {leftover: typo}, etcdctl: "member remove ${etcd.members.filter(m, m.name == 'ectd3')[0].id}"}

@@ -27,4 +27,4 @@ steps:
 
       put last-repair ticket-${ticket}
       put maintenance free
-expect: {fails: [claim/value, replace/promoted, your-turn/closed]}
+expect: {fails: [claim/exclusive, replace/promoted, your-turn/closed]}
