@@ -54,6 +54,7 @@ tasks:
         answer:
           id: range
           equals: {cel: node.spec.podCIDR, objects: {node: {kind: Node, name: worker2}}}
+          tries: 3
   - id: first
     title: {en: Kill the API server, ko: API 서버 죽이기}
     hints:
@@ -64,8 +65,8 @@ tasks:
         en: "Count the files that `labkit node master -- ls /etc/kubernetes/manifests` lists."
         ko: "`labkit node master -- ls /etc/kubernetes/manifests`가 출력한 줄을 세어 보세요."
       - afterFailed: restarted
-        en: "Deleting the pod does not stop the process. Crash the process with `labkit fault`, and then skip some time with `labkit clock`."
-        ko: "Pod를 지워도 프로세스는 끝나지 않습니다. `labkit fault`로 프로세스를 죽인 다음 `labkit clock`으로 시간을 조금 보내세요."
+        en: "Crash the API server's process with `labkit fault`, and then skip some time with `labkit clock`. kubectl cannot stop this process."
+        ko: "`labkit fault`로 API 서버의 프로세스를 죽인 다음 `labkit clock`으로 시간을 조금 보내세요. kubectl로는 이 프로세스를 멈출 수 없습니다."
     checks:
       - id: files
         title: {en: You counted the pods that were created from files, ko: 파일로 만든 Pod의 수를 셌다}
@@ -76,22 +77,22 @@ tasks:
           oneOf:
             cel: "[4, pods.filter(p, has(p.metadata.annotations) && 'kubernetes.io/config.mirror' in p.metadata.annotations).size()]"
             objects: {pods: {kind: Pod, namespace: kube-system}}
-          tries: 3
+          tries: 2
       - id: restarted
         title: {en: "The API server was killed and is running again", ko: "API 서버가 죽었다가 다시 실행된다"}
         points: 5
         eventually: 60s
-        exec:
-          in: {node: master}
-          # The column ATTEMPT counts the restarts.
-          command: "crictl ps --name kube-apiserver | tr -s ' '"
-          output: {matches: "Running kube-apiserver [1-9]"}
+        changed:
+          of: &server {kind: Pod, name: kube-apiserver-master, namespace: kube-system}
+          to: {status: {containerStatuses: [{lastState: {terminated: {}}, state: {running: {}}}]}}
+          through: component
         says:
-          - when: "output.contains('Running kube-apiserver')"
+          - when: "server != null && server.status.containerStatuses[0].restartCount == 0"
+            objects: {server: *server}
             en: The API server is running, but has never been restarted.
             ko: API 서버가 실행 중이지만 한 번도 재시작되지 않았습니다.
-          - en: The API server is not running at the moment. After each further crash, the restart takes longer.
-            ko: 지금은 API 서버가 실행 중이 아닙니다. 여러 번 죽을수록 재시작까지 오래 걸립니다.
+          - en: The kubelet has not yet reported a restarted API server. After each further crash, the restart takes longer.
+            ko: kubelet이 아직 API 서버의 재시작을 보고하지 않았습니다. 여러 번 죽을수록 재시작까지 오래 걸립니다.
   - id: your-turn
     title: {en: "Your turn: bring back a missing program", ko: "직접 해 보기: 사라진 프로그램 되살리기"}
     setup:
