@@ -189,20 +189,29 @@ tasks:
             en: The address of Service tickets was entered by hand, which creates no load balancer.
             ko: Service tickets의 주소는 직접 적은 것입니다. 그렇게 해도 로드 밸런서는 생기지 않습니다.
           - {en: The cloud has not given Service tickets an address., ko: 클라우드가 Service tickets에 주소를 주지 않았습니다.}
-      - id: address
-        title: {en: The load balancer has the published address, ko: 로드 밸런서의 주소가 공지한 주소와 같다}
-        points: 4
+      - id: kept
+        title: {en: Service tickets is a LoadBalancer with the published address, ko: Service tickets가 공지한 주소를 가진 LoadBalancer이다}
+        points: 0
         after: [balanced]
         eventually: 30s
         hint:
           en: Customers know only 192.0.2.80, so another address does not help them.
           ko: 고객이 아는 주소는 192.0.2.80뿐이므로 다른 주소는 소용없습니다.
-        changed: {of: *tickets, field: status.loadBalancer, to: {status: {loadBalancer: {ingress: [{ip: 192.0.2.80}]}}}, through: component}
+        resource: {of: *tickets, object: {spec: {type: LoadBalancer}, status: &published {loadBalancer: {ingress: [{ip: 192.0.2.80}]}}}}
         says:
+          - {when: "tickets == null", objects: {tickets: *tickets}, en: There is no Service tickets., ko: Service tickets가 없습니다.}
           - when: "tickets.status.loadBalancer.ingress[0].ip != '192.0.2.80'"
             objects: {tickets: *tickets}
             en: "Service tickets has the address ${tickets.status.loadBalancer.ingress[0].ip}."
             ko: "Service tickets의 주소는 ${tickets.status.loadBalancer.ingress[0].ip}입니다."
+          - {en: Service tickets no longer has a load balancer., ko: Service tickets에 이제 로드 밸런서가 없습니다.}
+      - id: address
+        title: {en: The load balancer has the published address, ko: 로드 밸런서의 주소가 공지한 주소와 같다}
+        points: 4
+        after: [kept]
+        eventually: 30s
+        changed: {of: *tickets, field: status.loadBalancer, to: {status: *published}, through: component}
+        says:
           - en: The cloud has not given Service tickets the address 192.0.2.80.
             ko: 클라우드가 Service tickets에 192.0.2.80 주소를 주지 않았습니다.
       - id: serves
