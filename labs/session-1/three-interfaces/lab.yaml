@@ -101,8 +101,11 @@ tasks:
         after: [runs]
         answer:
           id: caller
-          oneOf: [cri, cri/worker1, runtime, the runtime, container runtime, the container runtime, containerd, 런타임, 컨테이너 런타임]
+          oneOf:
+            [cri, cri/worker1, the cri, cri runtime, runtime, the runtime, container runtime, container-runtime, the container runtime,
+             cri (container runtime), container runtime (cri), containerd, 런타임, 컨테이너 런타임, 컨테이너런타임]
           tries: 2
+          penalty: 2
   - id: no-network
     title: {en: Take the network plugin away, ko: 네트워크 플러그인 빼 보기}
     hints:
@@ -206,22 +209,23 @@ tasks:
         title: {en: You know what failed on each node, ko: 각 노드에서 무엇이 고장 났는지 안다}
         points: 5
         answer: {id: broken, oneOf: "[['${first}', '${second}'], ['${first}/worker1', '${second}/worker2']]", tries: 2}
+      - id: reported
+        title: {en: You did not mark a pod as running by hand, ko: Pod의 상태를 직접 Running으로 바꾸지 않았다}
+        points: 0
+        changed: {of: {kind: Pod, labelSelector: app=recorder}, field: status.phase, to: {status: {phase: Running}}, through: api, is: 0}
       - id: recording
         title: {en: Each node runs a recorder with its own address and volume, ko: 노드마다 recorder가 자기 주소와 볼륨을 갖고 실행된다}
         points: 5
+        after: [broken, reported]
         eventually: 30s
         cel:
           cel: >-
             ['worker1', 'worker2'].all(node, pods.exists(p, p.status.phase == 'Running' && p.spec.nodeName == node
-              && p.status.podIP != p.status.hostIP && p.spec.volumes.exists(v, has(v.csi))
-              && started.exists(e, e.involvedObject.name == p.metadata.name)))
-          objects: {pods: {kind: Pod, labelSelector: app=recorder}, started: {kind: Event, fieldSelector: reason=Started}}
+              && p.status.podIP != p.status.hostIP && p.spec.volumes.exists(v, has(v.csi))))
+          objects: {pods: {kind: Pod, labelSelector: app=recorder}}
         says:
           - when: "pods.exists(p, has(p.spec.hostNetwork) || !p.spec.volumes.exists(v, has(v.csi)))"
             en: A pod of recorder uses the host network or lacks its CSI volume. That avoids the failure, but the node stays broken.
             ko: 호스트 네트워크를 쓰거나 CSI 볼륨이 없는 recorder의 Pod가 있습니다. 장애를 피해 갈 뿐, 노드는 여전히 고장 난 상태입니다.
-          - when: "pods.filter(p, p.status.phase == 'Running').size() < 2"
-            en: "No pod of recorder is running on ${['worker1', 'worker2'].filter(node, !pods.exists(p, p.status.phase == 'Running' && p.spec.nodeName == node))}."
+          - en: "No pod of recorder is running on ${['worker1', 'worker2'].filter(node, !pods.exists(p, p.status.phase == 'Running' && p.spec.nodeName == node))}."
             ko: "${['worker1', 'worker2'].filter(node, !pods.exists(p, p.status.phase == 'Running' && p.spec.nodeName == node))}에서 실행 중인 recorder의 Pod가 없습니다."
-          - en: The kubelets have not started a pod of recorder on each node.
-            ko: kubelet이 recorder의 Pod를 시작하지 않은 노드가 있습니다.

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: three-interfaces
-# Scales notes down again after the calls, and answers with the full names of the programs.
+# Scales notes down again after the calls, lets the events go, and answers with the full names of the programs.
 steps:
   - {task: calls, kubectl: scale deployment notes --replicas=1}
   - wait: 10s
@@ -15,7 +15,8 @@ steps:
   - start: cni/worker1
   - {task: your-turn, start: "${first}/worker1"}
   - start: ${second}/worker2
-  - wait: 40s
+  - wait: 70s
+  - delete: {kind: Event, all: true}
 answers:
   order: [NodePublishVolume, RunPodSandbox, ADD, StartContainer]
   caller: the container runtime

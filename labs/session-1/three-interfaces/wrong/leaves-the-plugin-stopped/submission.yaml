@@ -13,4 +13,4 @@ steps:
   - answer: {id: broken, value: [kubelet, cni]}
   - answer: {id: broken, value: ["${first}", "${second}"]}
 answers: {order: [NodePublishVolume, RunPodSandbox, ADD, StartContainer], caller: cri, address: 10.0.0.11}
-expect: {fails: [no-network/recovered, your-turn/broken, your-turn/recording]}
+expect: {fails: [no-network/recovered, your-turn/broken]}

@@ -12,4 +12,4 @@ steps:
   - start: cni/worker1
   - kubectl: scale deployment agent --replicas=1
 answers: {order: [NodePublishVolume, RunPodSandbox, ADD, StartContainer], caller: cri, address: 10.0.0.11}
-expect: {fails: [no-network/stopped, your-turn/broken, your-turn/recording]}
+expect: {fails: [no-network/stopped, your-turn/broken]}
