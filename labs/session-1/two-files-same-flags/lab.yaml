@@ -81,7 +81,7 @@ tasks:
         points: 2
         answer:
           id: etcd
-          oneOf: ["https://127.0.0.1:2379", "127.0.0.1:2379", 127.0.0.1, "localhost:2379", "--etcd-servers=https://127.0.0.1:2379"]
+          oneOf: ["https://127.0.0.1:2379", "127.0.0.1:2379", 127.0.0.1, "localhost:2379", "https://localhost:2379", "--etcd-servers=https://127.0.0.1:2379"]
       - id: file
         title: {en: You know which file is in use, ko: 어느 파일이 쓰이는지 안다}
         points: 2
@@ -110,14 +110,16 @@ tasks:
         points: 1
         sometime: task
         cel:
-          cel: "pods.exists(p, has(p.spec.volumes) && p.spec.volumes.exists(v, has(v.hostPath)))"
+          cel: >-
+            pods.exists(p, has(p.spec.volumes) && p.spec.volumes.exists(v, has(v.hostPath)
+              && '/etc/kubernetes/manifests/kube-apiserver.yaml'.startsWith(v.hostPath.path)))
           objects: {pods: {kind: Pod, allNamespaces: true, fieldSelector: spec.nodeName=master, labelSelector: tier!=control-plane}}
         says:
           - when: "pods.size() == 0"
             en: There is no pod of yours on master.
             ko: master에 직접 만든 Pod가 없습니다.
-          - en: "The node's files are not mounted in ${pods.map(p, p.metadata.name)}."
-            ko: "${pods.map(p, p.metadata.name)}에는 노드의 파일이 마운트되어 있지 않습니다."
+          - en: "The node's directory with the API server's file is not mounted in ${pods.map(p, p.metadata.name)}."
+            ko: "${pods.map(p, p.metadata.name)}에는 API 서버의 파일이 있는 노드의 디렉터리가 마운트되어 있지 않습니다."
           - &down
             en: The API server does not respond. If it is not back in twenty seconds, correct its file, or run `labkit reset --task`.
             ko: API 서버가 응답하지 않습니다. 20초 뒤에도 그대로라면 파일을 바로잡거나 `labkit reset --task`를 실행하세요.
@@ -137,7 +139,12 @@ tasks:
         title: {en: You found the program whose requests are rejected, ko: 거부당하는 프로그램을 찾았다}
         points: 3
         after: [detailed]
-        answer: {id: who, oneOf: [review-bot, review bot, review, userAgent=review-bot, 'userAgent="review-bot"'], tries: 2}
+        answer:
+          id: who
+          oneOf:
+            [review-bot, review bot, reviewbot, review_bot, review, the review bot, default/review-bot, pod/review-bot, '"review-bot"',
+             userAgent=review-bot, 'userAgent="review-bot"']
+          tries: 1
   - id: your-turn
     title: {en: "Your turn: finish a change that went wrong", ko: "직접 해 보기: 잘못된 플래그 변경 바로잡기"}
     setup:
@@ -181,12 +188,19 @@ tasks:
         points: 3
         after: [effective]
         hint:
-          en: The kubelet runs only one of these files. Keep a copy outside the manifest directory.
-          ko: kubelet은 그중 하나만 실행합니다. 사본은 매니페스트 디렉터리 밖에 두세요.
+          en: Of several files or flags, only one takes effect. Keep that one, and put copies outside the manifest directory.
+          ko: 파일이나 플래그가 여러 개이면 하나만 적용됩니다. 그것만 남기고, 사본은 매니페스트 디렉터리 밖에 두세요.
         exec:
           in: {node: master}
-          command: grep -ls etcd-servers /etc/kubernetes/manifests/* | wc -l
+          # The number of files, or else the conflicting values of the flag.
+          command: >-
+            cd /etc/kubernetes/manifests; files=$(grep -ls etcd-servers * | wc -l);
+            values=$(grep -hs event-ttl * | sed 's/#.*//' | grep -oE 'event-ttl=[0-9a-z.]+' | sort -u | wc -l);
+            if [ $files -eq 1 ] && [ $values -gt 1 ]; then echo conflict; else echo $files; fi
           output: {equals: "1"}
         says:
+          - when: "output == 'conflict'"
+            en: The manifest sets --event-ttl more than once, with different values.
+            ko: 매니페스트에 --event-ttl이 서로 다른 값으로 여러 번 나옵니다.
           - en: "${output} files in /etc/kubernetes/manifests define the API server."
             ko: "/etc/kubernetes/manifests에 API 서버를 정의한 파일이 ${output}개 있습니다."
