@@ -81,6 +81,7 @@ tasks:
           equals:
             cel: "pod.filter(write, has(write.value.spec.nodeName))[0].revision"
             history: {pod: /registry/pods/default/web}
+          tries: 3
       - id: running
         title: {en: You found the revision at which the pod became Running, ko: Running이 된 리비전을 찾았다}
         points: 5
@@ -91,6 +92,7 @@ tasks:
           equals:
             cel: "pod.filter(write, has(write.value.status.phase) && write.value.status.phase == 'Running')[0].revision"
             history: {pod: /registry/pods/default/web}
+          tries: 3
       - id: puts
         title: {en: You counted the writes until the pod was Running, ko: Running이 될 때까지의 쓰기 횟수를 셌다}
         points: 5
@@ -151,7 +153,7 @@ tasks:
       - id: ticket
         title: {en: You found the change that broke the pod, ko: Pod를 고장 낸 변경을 찾았다}
         points: 8
-        answer: {id: ticket, oneOf: "['T-${badTicket}', 'T${badTicket}', '${badTicket}']"}
+        answer: {id: ticket, oneOf: "['T-${badTicket}', 'T${badTicket}', '${badTicket}', 'T ${badTicket}', 'ticket=T-${badTicket}']", tries: 2}
       - id: restored
         title: {en: The pod has the image that last worked, ko: Pod의 이미지가 마지막으로 정상 동작한 이미지다}
         points: 4
