@@ -261,7 +261,7 @@ tasks:
         title: {en: You changed only the number of replicas of frozen, ko: frozen에서 레플리카 수만 바꿨다}
         points: 0
         unchanged:
-          of: [{kind: Deployment, name: frozen, namespace: default, fields: [spec.template.spec, spec.selector]}]
+          of: [{kind: Deployment, name: frozen, namespace: default, fields: [spec.template.spec, spec.selector, spec.paused, spec.strategy]}]
       - id: untouched
         title: {en: You did not create or edit its pods by hand, ko: Pod를 직접 만들거나 고치지 않았다}
         points: 0
