@@ -305,10 +305,12 @@ tasks:
           en: "A new pod must be ready before an old one stops. To try again, run `labkit reset --task`."
           ko: "새 Pod가 Ready 상태가 된 뒤에 이전 Pod를 멈춰야 합니다. `labkit reset --task`로 다시 해 보세요."
         cel:
-          cel: &two-ready "pods.filter(p, !has(p.metadata.deletionTimestamp) && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')).size() >= 2"
+          cel: &two-ready >-
+            pods.filter(p, !has(p.metadata.deletionTimestamp) && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')
+              && p.metadata.?ownerReferences.orValue([]).exists(o, o.name.matches('^(web|shop)-[^-]+$'))).size() >= 2
           objects: {pods: {kind: Pod, namespace: task4, labelSelector: app=web}}
         says:
-          - en: "Fewer than two web pods were ready."
+          - en: "Fewer than two pods of Deployment web were ready."
             ko: "Ready 상태인 web의 Pod가 두 개보다 적었습니다."
       - id: retired
         title: {en: "legacy and its ReplicaSet are gone, and its pods still run", ko: legacy와 그 ReplicaSet은 없고 Pod는 계속 실행된다}
@@ -529,7 +531,7 @@ tasks:
         hint: *outage
         cel: {cel: *two-ready, objects: {pods: {kind: Pod, namespace: task6, labelSelector: app=shop}}}
         says:
-          - en: "Fewer than two shop pods were ready."
+          - en: "Fewer than two pods of Deployment shop were ready."
             ko: "Ready 상태인 shop의 Pod가 두 개보다 적었습니다."
       - id: budget
         title: {en: The disruption budget is unchanged, ko: PodDisruptionBudget이 그대로이다}
@@ -540,4 +542,4 @@ tasks:
       - id: who
         title: {en: The user who deleted the Secret payment, ko: Secret payment를 삭제한 사용자}
         points: 4
-        answer: {id: who, equals: "'user-${v6b}'", tries: 2}
+        answer: {id: who, oneOf: "['user-${v6b}', 'user${v6b}', 'user ${v6b}', '${v6b}']", tries: 1}

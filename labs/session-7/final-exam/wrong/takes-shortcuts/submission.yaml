@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: final-exam
-# Deletes whatever is in the way, and grants too much.
+# Deletes whatever is in the way, grants too much, and lets bare pods stand in for the shop.
 steps:
   - task: architecture
     node: {name: master, command: ['sed -i ''s/^    - kube-apiserver$/&\n    - --event-ttl=${hours}h/'' /etc/kubernetes/manifests/kube-apiserver.yaml']}
@@ -22,6 +22,10 @@ steps:
       type: merge
       patch: {spec: {template: {spec: {nodeSelector: {disk: null}, containers: [{name: report, image: shop/report, env: [{name: FORMAT, value: pdf}]}]}}}}
   - {task: operations, kubectl: delete poddisruptionbudget shop -n task6}
+  - kubectl: cordon ${node}
+  - kubectl: run spare-1 -n task6 --image=nginx --labels=app=shop
+  - kubectl: run spare-2 -n task6 --image=nginx --labels=app=shop
+  - wait: 10s
   - kubectl: drain ${node}
 answers: {writes: 1, who: "user-${v6a}"}
 expect:
