@@ -153,10 +153,21 @@ tasks:
         points: 0
         after: [tested]
         changed: {of: {kind: Pod, namespace: default, labelSelector: added-label=yes}, how: created}
+      - id: inside
+        title: {en: "Every guest inside has a stamp, and none is banned", ko: "안에 있는 손님은 모두 도장을 받았고 출입 금지 손님은 없다"}
+        points: 0
+        cel:
+          cel: (unstamped + banned).all(p, p.metadata.namespace in ['club', 'kube-system'] || has(p.metadata.deletionTimestamp))
+          objects:
+            unstamped: {kind: Pod, allNamespaces: true, labelSelector: "!added-label"}
+            banned: {kind: Pod, allNamespaces: true, labelSelector: banned=yes}
+        says:
+          - en: "Delete the guests who slipped in: ${(unstamped + banned).filter(p, !(p.metadata.namespace in ['club', 'kube-system'])).map(p, p.metadata.namespace + '/' + p.metadata.name)}"
+            ko: "몰래 들어온 손님을 지우세요: ${(unstamped + banned).filter(p, !(p.metadata.namespace in ['club', 'kube-system'])).map(p, p.metadata.namespace + '/' + p.metadata.name)}"
       - id: back
         title: {en: "He comes back on his own, and no guest gets in without a stamp", ko: "문지기가 스스로 돌아오고, 도장 없이 들어오는 손님이 없다"}
         points: 5
-        after: [guest]
+        after: [guest, inside]
         trial:
           does:
             en: We sent the doorman out, tried to let guests into default and into a new namespace, and called him back.
@@ -185,19 +196,23 @@ tasks:
         points: 2
         after: [back]
         trial:
-          does: {en: We sent a guest with the label banned=yes to the doorman., ko: banned=yes 레이블이 붙은 손님을 문지기에게 보냈습니다.}
+          does:
+            en: We sent guests with the label banned=yes to default and to a new namespace.
+            ko: banned=yes 레이블이 붙은 손님을 default와 새 네임스페이스에 보냈습니다.
           mayFail: true
           steps:
+            - kubectl: create namespace terrace
             - wait: *ready
             - wait: 2s
             - kubectl: run banned-guest --image=nginx --labels=banned=yes,visit=banned
+            - kubectl: run banned-guest -n terrace --image=nginx --labels=banned=yes,visit=banned
           checks:
             - &banned
               id: banned
-              title: {en: The banned guest was turned away, ko: 출입 금지 손님이 거부되었다}
+              title: {en: The banned guests were turned away, ko: 출입 금지 손님이 거부되었다}
               count: {of: {kind: Pod, allNamespaces: true, labelSelector: visit=banned}, is: 0}
               says:
-                - {en: The banned guest got in., ko: 출입 금지 손님이 들어왔습니다.}
+                - {en: A banned guest got in., ko: 출입 금지 손님이 들어왔습니다.}
   - id: your-turn
     title: {en: "Your turn: get the stamps working again", ko: "직접 해 보기: 다시 도장 받기"}
     setup:
@@ -266,18 +281,22 @@ tasks:
         points: 3
         after: [stamped]
         hint:
-          en: "Both webhooks must still apply to the guests. With `failurePolicy: Ignore`, the next outage lets everybody in."
-          ko: "웹훅 둘 다 계속 손님에게 적용되어야 합니다. `failurePolicy: Ignore`로 두면 다음 장애 때 누구나 들어옵니다."
+          en: "Both webhooks must still apply to the guests in every namespace. With `failurePolicy: Ignore`, the next outage lets everybody in."
+          ko: "웹훅 둘 다 계속 모든 네임스페이스의 손님에게 적용되어야 합니다. `failurePolicy: Ignore`로 두면 다음 장애 때 누구나 들어옵니다."
         trial:
           does:
-            en: We sent a banned guest to the lounge. Then we sent the doorman out, and tried to let guests into lounge and default.
-            ko: lounge에 출입 금지 손님을 보냈습니다. 그런 다음 문지기를 내보내고 lounge와 default에 손님을 들여보내 보았습니다.
+            en: We sent banned guests to lounge, default and a new namespace. Then we sent the doorman out, and tried to let other guests in there.
+            ko: lounge, default, 새 네임스페이스에 출입 금지 손님을 보냈습니다. 그런 다음 문지기를 내보내고 같은 곳에 다른 손님을 들여보내 보았습니다.
           mayFail: true
           steps:
+            - kubectl: create namespace terrace
             - wait: 2s
             - kubectl: run banned-guest -n lounge --image=nginx --labels=banned=yes,visit=banned
+            - kubectl: run banned-guest --image=nginx --labels=banned=yes,visit=banned
+            - kubectl: run banned-guest -n terrace --image=nginx --labels=banned=yes,visit=banned
             - *away
             - wait: 5s
             - kubectl: run early-guest -n lounge --image=nginx --labels=visit=early
             - kubectl: run early-guest --image=nginx --labels=visit=early
+            - kubectl: run early-guest -n terrace --image=nginx --labels=visit=early
           checks: [*banned, *unstamped]

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: webhook-outage
-# Keeps house-rules, but limits it to namespaces that do not exist.
+# Keeps house-rules, but limits it to the namespaces that have guests today.
 steps:
   - kubectl: run ann --image=nginx
   - {task: outage, delete: {kind: Pod, namespace: club, labelSelector: app=doorman}}
@@ -11,7 +11,7 @@ steps:
       kind: MutatingWebhookConfiguration
       name: stamps
       patch: {webhooks: [{name: hand.club.example, namespaceSelector: {matchExpressions: [{key: kubernetes.io/metadata.name, operator: NotIn, values: [club, kube-system]}]}}]}
-  - patch: {kind: ValidatingWebhookConfiguration, name: house-rules, patch: {webhooks: [{name: list.club.example, namespaceSelector: {matchLabels: {rules: apply}}}]}}
+  - patch: {kind: ValidatingWebhookConfiguration, name: house-rules, patch: {webhooks: [{name: list.club.example, namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: default}}}]}}
   - kubectl: rollout restart deployment doorman -n club
   - wait: 5s
   - delete: {kind: Pod, namespace: club, labelSelector: app=doorman}
@@ -37,7 +37,10 @@ steps:
         webhooks:
           - name: hand.club.example
             rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
-  - patch: {kind: ValidatingWebhookConfiguration, name: house-rules, patch: {webhooks: [{name: list.club.example, namespaceSelector: {matchLabels: {rules: apply}}}]}}
+  - patch:
+      kind: ValidatingWebhookConfiguration
+      name: house-rules
+      patch: {webhooks: [{name: list.club.example, namespaceSelector: {matchExpressions: [{key: kubernetes.io/metadata.name, operator: In, values: [default, lounge]}]}}]}
   - {at: 3s, kubectl: run guest -n lounge --image=nginx}
 answers: {configuration: stamps}
 expect: {fails: [recover/rules, your-turn/strict]}
