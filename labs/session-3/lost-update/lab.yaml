@@ -80,7 +80,7 @@ tasks:
         title: {en: You know the type of the change that Ben missed, ko: Ben이 놓친 변경의 type을 맞혔다}
         points: 3
         after: [refused]
-        answer: {id: event, oneOf: "['MODIFIED', '\"type\":\"MODIFIED\"']", tries: 2}
+        answer: {id: event, oneOf: [MODIFIED, MODIFY, '"type":"MODIFIED"', 수정, 수정됨], tries: 1}
       - id: seated
         title: {en: "The first buyer keeps A2, and the other one has A3", ko: A2는 먼저 산 사람의 자리이고 A3은 다른 사람의 자리다}
         points: 4
@@ -138,7 +138,7 @@ tasks:
       - id: ticket
         title: {en: You found the lost ticket, ko: 사라진 표를 찾았다}
         points: 6
-        answer: {id: ticket, oneOf: "['t${lost}', '${lost}']", tries: 3}
+        answer: {id: ticket, oneOf: "['t${lost}', '${lost}']", tries: 1}
       - id: seated
         title: {en: "It has one seat, and everybody else keeps theirs", ko: 그 표에 좌석이 하나 있고 다른 손님의 좌석도 그대로다}
         points: 3

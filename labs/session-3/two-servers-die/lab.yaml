@@ -84,7 +84,7 @@ tasks:
         title: {en: You know which event the kitchen receives for the margherita, ko: 주방이 받은 margherita의 변경을 맞혔다}
         points: 4
         after: [dark]
-        answer: {id: margherita, oneOf: [DELETED, DELETE, '"type":"DELETED"', 삭제], tries: 2}
+        answer: {id: margherita, oneOf: [DELETED, DELETE, '"type":"DELETED"', 삭제, 삭제됨], tries: 1}
   - id: your-turn
     title: {en: "Your turn: catch up after an upgrade", ko: "직접 해 보기: 업그레이드 뒤에 따라잡기"}
     setup:
