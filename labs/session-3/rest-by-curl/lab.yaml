@@ -66,11 +66,9 @@ tasks:
         points: 1
         requests: {client: curl, verb: create, resource: pods, code: 409}
       - id: sent
-        title: {en: You created shop with curl, ko: curl로 shop을 만들었다}
+        title: {en: You created a pod with curl, ko: curl로 Pod를 만들었다}
         points: 0
-        changed: {of: {kind: Pod, name: shop, namespace: default}, how: created, client: curl}
-        says:
-          - {en: No request from curl has created the pod shop., ko: curl로 보낸 요청이 Pod shop을 만든 적이 없습니다.}
+        requests: {client: curl, verb: create, resource: pods, code: 201}
       - id: created
         title: {en: The shop pod exists, ko: Pod shop이 있다}
         points: 3
@@ -107,9 +105,7 @@ tasks:
       - id: sent
         title: {en: You deleted web with curl, ko: curl로 web을 지웠다}
         points: 0
-        changed: {of: {kind: Pod, name: web, namespace: default}, how: deleted, client: curl}
-        says:
-          - {en: No request from curl has deleted the pod web., ko: curl로 보낸 요청이 Pod web을 지운 적이 없습니다.}
+        requests: {client: curl, verb: delete, resource: pods, name: web, code: 200}
       - id: deleted
         title: {en: The web pod is gone, ko: Pod web이 없어졌다}
         points: 2
