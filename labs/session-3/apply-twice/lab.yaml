@@ -247,10 +247,23 @@ tasks:
         resource:
           of: &cart {kind: Deployment, name: cart}
           object: {spec: {paused: null, template: {spec: {containers: [{name: cart, image: "nginx:1.28"}]}}}}
+      - id: applied
+        title: {en: You applied the new file, ko: 새 파일을 적용했다}
+        points: 0
+        after: [released]
+        # Server-side apply keeps its record in managedFields instead of the copy.
+        cel:
+          cel: >-
+            cart.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('').contains('nginx:1.28')
+            || cart.metadata.managedFields.exists(m, m.operation == 'Apply' && m.fieldsV1[?'f:spec'][?'f:template'].hasValue())
+          objects: {cart: {kind: Deployment, name: cart, managedFields: true}}
+        says:
+          - en: "The configuration that was last applied to the cart is not the new release."
+            ko: "cart에 마지막으로 적용한 내용이 새 버전이 아닙니다."
       - id: exact
         title: {en: The environment is that of the file, ko: 환경 변수가 파일과 같다}
         points: 3
-        after: [released]
+        after: [applied]
         cel:
           cel: "cart.spec.template.spec.containers.all(c, c.name == 'cart' && c.env == [{'name': 'CURRENCY', 'value': 'KRW'}] && !has(c.envFrom))"
           objects: {cart: *cart}
@@ -263,7 +276,7 @@ tasks:
       - id: steady
         title: {en: The cart was never scaled down, ko: cart의 레플리카가 한 번도 줄지 않았다}
         points: 4
-        after: [released]
+        after: [applied]
         throughout: task
         hint:
           en: "Scaling up again does not help the customers whose pods were missing. To try again, run `labkit reset --task`."
@@ -277,11 +290,10 @@ tasks:
       - id: handed-over
         title: {en: kubectl apply manages the image but not the replicas, ko: kubectl apply가 이미지는 관리하고 레플리카 수는 관리하지 않는다}
         points: 2
-        after: [released]
+        after: [applied]
         hint:
           en: "Apply the new file, but without a number of replicas. Even today's number would undo the next scaling."
           ko: "새 파일을 레플리카 수 없이 적용하세요. 지금의 수를 적어 두어도 다음에 조정한 수를 되돌리게 됩니다."
-        # Server-side apply keeps its record in managedFields instead of the copy.
         cel:
           cel: >-
             [cart.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('')].exists(copy,
@@ -290,8 +302,5 @@ tasks:
               && !cart.metadata.managedFields.exists(m, m.operation == 'Apply' && m.fieldsV1[?'f:spec'][?'f:replicas'].hasValue()))
           objects: {cart: {kind: Deployment, name: cart, managedFields: true}}
         says:
-          - when: "!cart.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('').contains('nginx:1.28')"
-            en: "The configuration that was last applied to the cart is not the new release."
-            ko: "cart에 마지막으로 적용한 내용이 새 버전이 아닙니다."
           - en: "The configuration that was last applied to the cart sets the number of replicas."
             ko: "cart에 마지막으로 적용한 내용에 레플리카 수가 들어 있습니다."
