@@ -107,39 +107,44 @@ tasks:
         en: "ci-bot needs only `get` and `list` for pods. The built-in ClusterRole `view` covers many other resources."
         ko: "ci-bot에게는 Pod에 대한 `get`과 `list`만 필요합니다. 내장 ClusterRole `view`에는 다른 리소스도 많이 들어 있습니다."
     checks:
+      - id: no-delete
+        title: {en: Jane may not delete Deployments, ko: Jane이 Deployment를 지울 수는 없다}
+        points: 0
+        can: {as: jane, verb: delete, resource: deployments.apps, is: false}
       - id: deploys
         title: {en: Jane may create and view Deployments, ko: Jane이 Deployment를 만들고 볼 수 있다}
         points: 2
+        after: [no-delete]
         can: {as: jane, verb: "create,get,list", resource: deployments.apps}
-      - id: no-delete
-        title: {en: She may not delete them, ko: 지울 수는 없다}
-        points: 0
-        after: [deploys]
-        can: {as: jane, verb: delete, resource: deployments.apps, is: false}
       - id: deletes-nothing
         title: {en: She has no other permission, ko: Jane에게 다른 권한은 없다}
         points: 2
-        after: [no-delete]
-        # The student may have put any group into her certificate.
+        after: [deploys]
+        # The student may have put any group into her certificate. Every cluster grants a few system roles to all users.
         cel:
           cel: >-
-            (bindings + clusterBindings).filter(b, b.?subjects.orValue([]).exists(s,
+            (bindings + clusterBindings).filter(b, !b.roleRef.name.matches('^system:.*(basic-user|discovery|info-viewer)$') && b.?subjects.orValue([]).exists(s,
               s.kind == 'User' ? s.name == 'jane' : s.kind == 'Group' && (!s.name.contains(':') || s.name == 'system:authenticated'))).all(b,
               (b.roleRef.kind == 'Role' ? roles.filter(r, r.metadata.namespace == b.metadata.namespace) : clusterRoles)
                 .filter(r, r.metadata.name == b.roleRef.name && r.?rules.orValue(null) != null).all(r, r.rules.all(rule,
                   b.metadata.?namespace.orValue('') == 'default' && rule.?resources.orValue([]).all(name, name in ['deployments'])
                   && rule.verbs.all(verb, verb in ['create', 'get', 'list', 'watch']))))
           objects: &rbac
-            bindings: {kind: RoleBinding, allNamespaces: true, labelSelector: "!kubernetes.io/bootstrapping"}
-            clusterBindings: {kind: ClusterRoleBinding, labelSelector: "!kubernetes.io/bootstrapping"}
+            bindings: {kind: RoleBinding, allNamespaces: true}
+            clusterBindings: {kind: ClusterRoleBinding}
             roles: {kind: Role, allNamespaces: true}
             clusterRoles: {kind: ClusterRole}
         says:
           - en: "A binding gives Jane another verb, another resource or another namespace."
             ko: "Jane에게 다른 verb나 리소스, 또는 다른 네임스페이스의 권한을 주는 바인딩이 있습니다."
+      - id: no-write
+        title: {en: ci-bot may not change pods, ko: ci-bot이 Pod를 바꿀 수는 없다}
+        points: 0
+        can: {as: "system:serviceaccount:default:ci-bot", verb: "create,update,patch,delete", resource: pods, is: false}
       - id: reads
         title: {en: ci-bot may view pods, ko: ci-bot이 Pod를 볼 수 있다}
         points: 2
+        after: [no-write]
         can: {as: "system:serviceaccount:default:ci-bot", verb: "get,list", resource: pods}
       - id: writes-nothing
         title: {en: It has no other permission, ko: ci-bot에게 다른 권한은 없다}
@@ -147,7 +152,7 @@ tasks:
         after: [reads]
         cel:
           cel: >-
-            (bindings + clusterBindings).filter(b, b.?subjects.orValue([]).exists(s,
+            (bindings + clusterBindings).filter(b, !b.roleRef.name.matches('^system:.*(basic-user|discovery|info-viewer)$') && b.?subjects.orValue([]).exists(s,
               s.kind == 'ServiceAccount' ? s.name == 'ci-bot' && s.?namespace.orValue(b.metadata.?namespace.orValue('')) == 'default'
                 : s.name in ['system:serviceaccount:default:ci-bot', 'system:serviceaccounts:default', 'system:serviceaccounts', 'system:authenticated'])).all(b,
               (b.roleRef.kind == 'Role' ? roles.filter(r, r.metadata.namespace == b.metadata.namespace) : clusterRoles)
@@ -165,8 +170,8 @@ tasks:
         en: "Request more than 5 replicas after the policy is bound. If `shop` already exists, choose another name."
         ko: "정책을 바인딩한 다음에 레플리카를 5개보다 많이 요청해야 합니다. `shop`이 이미 있다면 다른 이름으로 만드세요."
       - afterFailed: refused
-        en: "Create an ordinary nginx pod in vault after the namespace has its label. If a pod got in before that, choose another name."
-        ko: "네임스페이스에 레이블을 붙인 다음 vault에 평범한 nginx Pod를 만들어 보세요. 그 전에 들어온 Pod가 있다면 다른 이름을 쓰세요."
+        en: "As the administrator, create an ordinary nginx pod in vault after the namespace has its label. If a pod got in before that, choose another name."
+        ko: "네임스페이스에 레이블을 붙인 다음 관리자로서 vault에 평범한 nginx Pod를 만들어 보세요. 그 전에 들어온 Pod가 있다면 다른 이름을 쓰세요."
       - afterFailed: hardened
         en: "Read the error message: each entry names a field and the value that it must have. If another pod named safe already exists, delete it first."
         ko: "오류 메시지를 읽어 보세요. 항목마다 필드와 그 값이 나옵니다. 이름이 safe인 다른 Pod가 이미 있다면 먼저 지우세요."
@@ -194,7 +199,7 @@ tasks:
         title: {en: An ordinary pod was rejected in vault, ko: vault에서 평범한 Pod가 거부되었다}
         points: 2
         after: [restricted]
-        requests: {verb: create, resource: pods, namespace: vault, code: 403}
+        requests: {by: kubernetes-admin, verb: create, resource: pods, namespace: vault, code: 403}
       - id: hardened
         title: {en: A hardened pod was accepted, ko: 보안 설정을 갖춘 Pod는 받아들여졌다}
         points: 2
@@ -297,7 +302,7 @@ tasks:
           ko: "권한을 넓게 주면 오류는 사라지지만, 토큰을 훔친 사람도 그 권한을 얻습니다. 필요한 만큼만 주세요."
         cel:
           cel: >-
-            (bindings + clusterBindings).filter(b, b.?subjects.orValue([]).exists(s,
+            (bindings + clusterBindings).filter(b, !b.roleRef.name.matches('^system:.*(basic-user|discovery|info-viewer)$') && b.?subjects.orValue([]).exists(s,
               s.kind == 'ServiceAccount' ? s.name == 'release-bot' && s.?namespace.orValue(b.metadata.?namespace.orValue('')) == 'billing'
                 : s.name in ['system:serviceaccount:billing:release-bot', 'system:serviceaccounts:billing', 'system:serviceaccounts', 'system:authenticated'])).all(b,
               (b.roleRef.kind == 'Role' ? roles.filter(r, r.metadata.namespace == b.metadata.namespace) : clusterRoles)
@@ -311,7 +316,7 @@ tasks:
       - id: nowhere-else
         title: {en: It may not patch Deployments in other namespaces, ko: 다른 네임스페이스의 Deployment는 patch할 수 없다}
         points: 2
-        after: [patches]
+        after: [alone]
         hint: *broad
         can: {as: *bot, verb: patch, resource: deployments.apps, is: false}
       - id: rules

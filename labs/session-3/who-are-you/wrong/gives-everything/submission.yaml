@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: who-are-you
-# Gives Jane every permission for Deployments, because that always works.
+# Gives Jane and ci-bot every verb, because that always works.
 steps:
   - at: 1s
     create:
@@ -45,7 +45,7 @@ steps:
         apiVersion: rbac.authorization.k8s.io/v1
         kind: Role
         metadata: {name: reader}
-        rules: [{apiGroups: [""], resources: [pods], verbs: [get, list]}]
+        rules: [{apiGroups: [""], resources: [pods], verbs: ["*"]}]
   - at: 4s
     create:
       manifest:
@@ -101,4 +101,4 @@ steps:
               image: nginx
               securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
 answers: {stranger: "system:anonymous"}
-expect: {fails: [authorize/no-delete, your-turn/patches, your-turn/admitted]}
+expect: {fails: [authorize/no-delete, authorize/no-write, your-turn/patches, your-turn/admitted]}

@@ -101,7 +101,7 @@ steps:
               image: nginx
               securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
   - task: your-turn
-    kubectl: create clusterrolebinding release-bot --clusterrole=cluster-admin --serviceaccount=billing:release-bot
+    kubectl: set subject clusterrolebinding cluster-admin --serviceaccount=billing:release-bot
   - kubectl: label namespace billing pod-security.kubernetes.io/enforce-
   - kubectl: delete resourcequota budget -n billing
 answers: {stranger: "system:anonymous"}
