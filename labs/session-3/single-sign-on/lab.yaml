@@ -132,10 +132,19 @@ tasks:
         after: [edit]
         can: {as: a-seller, groups: [sso-sales], verb: "list,create", resource: deployments.apps, namespace: prod, is: false}
       - id: only-prod
-        title: {en: The team has no access to other namespaces, ko: 팀에 다른 네임스페이스의 권한은 없다}
+        title: {en: Nothing is granted to other employees or in other namespaces, ko: 다른 직원이나 다른 네임스페이스에 준 권한은 없다}
         points: 0
         after: [edit]
-        can: {as: a-developer, groups: [sso-developers], verb: "list,create", resource: deployments.apps, is: false}
+        # Every cluster grants a few system roles to all users.
+        cel:
+          cel: >-
+            (bindings + clusterBindings).all(b, b.roleRef.name.matches('^system:.*(basic-user|discovery|info-viewer)$')
+              || b.?subjects.orValue([]).filter(s, s.name.startsWith('sso-') || s.name == 'system:authenticated').all(s,
+                b.metadata.?namespace.orValue('') == 'prod' && s.name in ['sso-developers', 'sso-jane@example.com']))
+          objects: {bindings: {kind: RoleBinding, allNamespaces: true}, clusterBindings: {kind: ClusterRoleBinding}}
+        says:
+          - en: A binding gives employees a role outside prod, or gives one to employees outside Jane's team.
+            ko: 직원에게 prod 밖의 권한을 주거나 Jane의 팀이 아닌 직원에게 권한을 주는 바인딩이 있습니다.
       - id: team
         title: {en: Every developer may create Deployments in prod, ko: 모든 개발자가 prod에 Deployment를 만들 수 있다}
         points: 3
@@ -145,7 +154,7 @@ tasks:
   - id: freeze
     title: {en: Enforce a change freeze, ko: 변경 동결 적용하기}
     hints:
-      - afterFailed: frozen
+      - afterFailed: everybody
         en: "After you edit the file, restart the API server."
         ko: "파일을 고친 뒤에는 API 서버를 재시작하세요."
       - en: "The API server asks the authorizers in the order of the file. On master, `crictl ps` shows the ID of its container."
@@ -158,10 +167,27 @@ tasks:
           en: "Removing a binding stops only one team, and somebody has to restore it after the freeze. Let the webhook decide."
           ko: "바인딩을 지우면 그 팀만 막히고, 동결이 끝나면 되살려야 합니다. 웹훅이 결정하게 하세요."
         can: *bound
-      - id: frozen
-        title: {en: The freeze overrides that role, ko: 동결이 그 권한보다 우선한다}
-        points: 4
+      - id: readable
+        title: {en: The freeze does not apply to reads, ko: 조회는 동결되지 않았다}
+        points: 0
         after: [granted]
+        can: {as: sso-developer@example.com, groups: [sso-developers], verb: "get,list,watch", resource: deployments.apps, namespace: prod}
+      - id: rbac
+        title: {en: RBAC still decides the other requests, ko: 나머지 요청은 여전히 RBAC가 결정한다}
+        points: 0
+        can: {as: a-stranger, verb: create, resource: secrets, namespace: kube-system, is: false}
+      - id: everybody
+        title: &everybody {en: No employee may change prod, ko: 어느 직원도 prod를 바꿀 수 없다}
+        points: 0
+        after: [granted]
+        # RBAC allows this group everything, so only the webhook can deny the request.
+        can: &seller {as: sso-seller@example.com, groups: [sso-sales, "kubeadm:cluster-admins"], verb: "create,update,patch,delete,deletecollection", resource: configmaps, namespace: prod, is: false}
+        says: &thawed
+          - {en: An employee who has a role for it can change ConfigMaps in prod., ko: 권한이 있는 직원은 prod의 ConfigMap을 바꿀 수 있습니다.}
+      - id: frozen
+        title: {en: The freeze overrides the developers' role, ko: 동결이 개발자의 권한보다 우선한다}
+        points: 4
+        after: [readable, rbac, everybody]
         can: &frozen {as: sso-developer@example.com, groups: [sso-developers], verb: "create,update,patch,delete", resource: deployments.apps, namespace: prod, is: false}
       - id: bound
         title: {en: The developers can still read, ko: 개발자가 조회는 계속 할 수 있다}
@@ -240,10 +266,27 @@ tasks:
             - {kind: RoleBinding, namespace: staging}
             - {kind: RoleBinding, namespace: prod, fields: [metadata.uid]}
           nothingAdded: true
+      - id: everybody
+        title: *everybody
+        points: 0
+        after: [recognized]
+        hint: &whole
+          en: "The freeze must apply to every employee. If you remove the webhook or put it after RBAC, the freeze ends in prod, too."
+          ko: "동결은 모든 직원에게 적용되어야 합니다. 웹훅을 없애거나 RBAC 뒤로 옮기면 prod의 동결도 풀립니다."
+        can: *seller
+        says: *thawed
+      - id: not-all
+        title: {en: A login alone does not open staging, ko: 로그인만으로는 staging에 Deployment를 만들 수 없다}
+        points: 0
+        after: [recognized]
+        hint:
+          en: "Everybody in the company can get a token, so a grant to all authenticated users is too broad."
+          ko: "회사의 누구나 토큰을 받을 수 있으므로, 인증된 사용자 모두에게 권한을 주면 너무 넓습니다."
+        can: {as: sso-intern@example.com, groups: ["system:authenticated"], verb: create, resource: deployments.apps, namespace: staging, is: false}
       - id: team
         title: {en: Every developer may create Deployments in staging, ko: 모든 개발자가 staging에 Deployment를 만들 수 있다}
         points: 2
-        after: [recognized, outside]
+        after: [outside, everybody, not-all]
         hint:
           en: "Try it as Jane, and read the error. If it works for her, remember that a binding for Jane alone does not help the rest of her team."
           ko: "Jane으로 시도해 보고 오류를 읽으세요. Jane은 되나요? Jane만 바인딩하면 나머지 팀원에게는 소용이 없습니다."
@@ -252,9 +295,6 @@ tasks:
         title: {en: Other employees may not, ko: 다른 직원은 만들 수 없다}
         points: 1
         after: [team]
-        hint:
-          en: "Everybody in the company can get a token, so a grant to all authenticated users is too broad."
-          ko: "회사의 누구나 토큰을 받을 수 있으므로, 인증된 사용자 모두에게 권한을 주면 너무 넓습니다."
         can: {as: sso-sales@example.com, groups: [sso-sales], verb: create, resource: deployments.apps, namespace: staging, is: false}
       - id: only-staging
         title: {en: The developers have not gained access to other namespaces, ko: 개발자에게 다른 네임스페이스의 권한은 생기지 않았다}
@@ -275,7 +315,5 @@ tasks:
         title: {en: prod is still frozen, ko: prod는 여전히 동결 상태다}
         points: 2
         after: [bound]
-        hint:
-          en: "The freeze must apply to every employee. If you remove the webhook or put it after RBAC, the freeze ends in prod, too."
-          ko: "동결은 모든 직원에게 적용되어야 합니다. 웹훅을 없애거나 RBAC 뒤로 옮기면 prod의 동결도 풀립니다."
+        hint: *whole
         can: *frozen

@@ -9,4 +9,4 @@ steps:
   - task: freeze
     as: {user: sso-jane@example.com, groups: [sso-developers]}
     kubectl: get roles -n prod
-expect: {fails: [sign-in/configured, sign-in/only-team, freeze/frozen, your-turn/configured]}
+expect: {fails: [sign-in/configured, sign-in/only-team, sign-in/only-prod, freeze/everybody, your-turn/configured]}

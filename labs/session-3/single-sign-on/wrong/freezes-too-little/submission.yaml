@@ -2,8 +2,9 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: single-sign-on
-# Freezes only the creation of objects, and later gives the developers a role in default as well.
+# Gives the developers roles in other namespaces as well, and freezes only the creation of objects.
 steps:
+  - kubectl: create rolebinding viewers -n company --clusterrole=view --group=sso-developers
   - kubectl: create rolebinding developers -n prod --clusterrole=edit --group=sso-developers
   - node:
       name: master
@@ -35,4 +36,4 @@ steps:
         sed -i 's#--oidc-issuer-url=.*#--oidc-issuer-url=https://10.96.0.50#' /etc/kubernetes/manifests/kube-apiserver.yaml
         sed -i 's#--oidc-client-id=.*#--oidc-client-id=kubernetes#' /etc/kubernetes/manifests/kube-apiserver.yaml
         sed -i 's#--oidc-groups-claim=.*#--oidc-groups-claim=teams#' /etc/kubernetes/manifests/kube-apiserver.yaml
-expect: {fails: [freeze/frozen, your-turn/outside]}
+expect: {fails: [sign-in/only-prod, freeze/everybody, your-turn/outside]}
