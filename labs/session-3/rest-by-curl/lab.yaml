@@ -105,7 +105,9 @@ tasks:
       - id: sent
         title: {en: You deleted web with curl, ko: curl로 web을 지웠다}
         points: 0
-        requests: {client: curl, verb: delete, resource: pods, name: web, code: 200}
+        changed: {of: {kind: Pod, name: web, namespace: default}, how: deleted, client: curl}
+        says:
+          - {en: No request from curl has deleted the pod web., ko: curl로 보낸 요청이 Pod web을 지운 적이 없습니다.}
       - id: deleted
         title: {en: The web pod is gone, ko: Pod web이 없어졌다}
         points: 2

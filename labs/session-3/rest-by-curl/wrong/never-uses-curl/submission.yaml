@@ -2,13 +2,14 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: rest-by-curl
-# Sends every request with kubectl, and names its field manager curl.
+# Uses curl only for a dry run, and names its field manager curl.
 steps:
   - {as: "system:anonymous", request: {method: POST, path: /api/v1/namespaces/default/pods, body: &empty {metadata: {name: web}}}}
   - request: {method: POST, path: /api/v1/namespaces/default/pods, body: *empty}
   - kubectl: run web --image=nginx
   - kubectl: run shop --image=nginx
   - {task: kubectl, kubectl: label pod shop tier=front}
+  - request: {method: DELETE, path: "/api/v1/namespaces/default/pods/web?dryRun=All", userAgent: curl}
   - kubectl: delete pod web
   - task: your-turn
     kubectl: patch sign door -n storefront --field-manager=curl --type=merge -p '{"spec":{"text":"open"}}'
