@@ -66,9 +66,11 @@ tasks:
         points: 1
         requests: {client: curl, verb: create, resource: pods, code: 409}
       - id: sent
-        title: {en: You created a pod with curl, ko: curl로 Pod를 만들었다}
+        title: {en: You created shop with curl, ko: curl로 shop을 만들었다}
         points: 0
-        requests: {client: curl, verb: create, resource: pods, code: 201}
+        changed: {of: {kind: Pod, name: shop, namespace: default}, how: created, client: curl}
+        says:
+          - {en: No request from curl has created the pod shop., ko: curl로 보낸 요청이 Pod shop을 만든 적이 없습니다.}
       - id: created
         title: {en: The shop pod exists, ko: Pod shop이 있다}
         points: 3

@@ -2,11 +2,16 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: rest-by-curl
-# Uses curl only for a dry run, and names its field manager curl.
+# Uses curl only for requests that do not matter, and names its field manager curl.
 steps:
   - {as: "system:anonymous", request: {method: POST, path: /api/v1/namespaces/default/pods, body: &empty {metadata: {name: web}}}}
   - request: {method: POST, path: /api/v1/namespaces/default/pods, body: *empty}
   - kubectl: run web --image=nginx
+  - request:
+      method: POST
+      path: /api/v1/namespaces/default/pods
+      userAgent: curl
+      body: {metadata: {name: other}, spec: {containers: [{name: other, image: nginx}]}}
   - kubectl: run shop --image=nginx
   - {task: kubectl, kubectl: label pod shop tier=front}
   - request: {method: DELETE, path: "/api/v1/namespaces/default/pods/web?dryRun=All", userAgent: curl}
