@@ -67,11 +67,11 @@ tasks:
           - {when: "shop.spec.type != 'NodePort'", en: "The Service shop has the type ${shop.spec.type}.", ko: "Service shop의 타입은 ${shop.spec.type}입니다."}
           - {en: "The Service shop has the node port ${shop.spec.ports[0].nodePort}.", ko: "Service shop의 노드 포트는 ${shop.spec.ports[0].nodePort}입니다."}
       - id: open
-        title: {en: The shop answers on node port 30080, ko: shop이 노드 포트 30080에서 응답한다}
+        title: {en: The shop answers on node port 30080 of worker1, ko: shop이 worker1의 노드 포트 30080에서 응답한다}
         points: 3
         after: [type]
         eventually: 10s
-        reach: {from: {node: worker1}, to: "http://10.0.0.12:30080", body: {contains: Hello from shop}}
+        reach: {from: {node: worker2}, to: "http://10.0.0.11:30080", body: {contains: Hello from shop}}
   - id: ingress
     title: {en: Route by host and path, ko: 호스트와 경로로 라우팅하기}
     hints:
@@ -117,36 +117,60 @@ tasks:
         after: [shop-closed]
         eventually: 10s
         reach: {from: {pod: stranger}, to: "cart:80", blocked: true}
+      - id: no-addresses
+        title: {en: No policy admits clients by their address, ko: 주소로 클라이언트를 허용하는 정책이 없다}
+        points: 0
+        cel:
+          cel: "policies.all(p, p.spec.?ingress.orValue([]).all(rule, rule.?from.orValue([]).all(peer, !has(peer.ipBlock))))"
+          objects: {policies: {kind: NetworkPolicy, namespace: default}}
+        says:
+          - en: A policy has an ipBlock. The policy in the instructions admits only the namespace ingress-nginx.
+            ko: ipBlock이 있는 정책이 있습니다. 본문의 정책은 네임스페이스 ingress-nginx만 허용합니다.
       - id: outsiders
-        title: {en: Pods in other namespaces cannot connect either, ko: 다른 네임스페이스의 Pod도 연결할 수 없다}
+        title: {en: Other pods cannot connect either, ko: 그 밖의 Pod도 연결할 수 없다}
         points: 0
         after: [closed]
         hint:
-          en: "The policy must protect shop and cart themselves, and allow only the controller's namespace."
-          ko: "정책은 shop과 cart 쪽에서 컨트롤러의 네임스페이스만 허용해야 합니다."
+          en: "The policy must protect shop and cart themselves, and allow only the controller's namespace. Each item under `from` admits clients on its own."
+          ko: "정책은 shop과 cart 쪽에서 컨트롤러의 네임스페이스만 허용해야 합니다. `from`의 항목 가운데 하나만 맞아도 연결이 허용됩니다."
         trial:
-          does: &visitor
-            en: We started a pod with the controller's labels in a new namespace.
-            ko: 새 네임스페이스에서 컨트롤러와 레이블이 같은 Pod를 실행했습니다.
-          steps: &visit
+          does:
+            en: "We started two pods with the controller's labels: visitor in a new namespace, and impostor in default."
+            ko: 컨트롤러와 레이블이 같은 Pod 두 개를 실행했습니다. visitor는 새 네임스페이스에, impostor는 default에 있습니다.
+          steps:
             - kubectl: create namespace newcomers
             - wait: 1s
             - create:
                 manifest:
-                  apiVersion: v1
-                  kind: Pod
-                  metadata: {name: visitor, namespace: newcomers, labels: {app.kubernetes.io/name: ingress-nginx}}
-                  spec: *client
+                  - &visitor
+                    apiVersion: v1
+                    kind: Pod
+                    metadata:
+                      name: visitor
+                      namespace: newcomers
+                      labels: &disguise {app.kubernetes.io/name: ingress-nginx, app.kubernetes.io/component: controller}
+                    spec: *client
+                  - apiVersion: v1
+                    kind: Pod
+                    metadata: {name: impostor, labels: *disguise}
+                    spec: &impostor {nodeName: worker2, containers: [{name: client, image: busybox, command: [sleep, infinity]}]}
             - kubectl: wait --for=condition=Ready pod/visitor -n newcomers
-            # The network plugin needs a moment to learn the pod's address.
+            - kubectl: wait --for=condition=Ready pod/impostor
+            # The network plugin needs a moment to learn the addresses.
             - wait: 3s
           checks:
             - id: shop
-              title: {en: It cannot connect to shop, ko: 이 Pod가 shop에 연결할 수 없다}
+              title: {en: visitor cannot connect to shop, ko: visitor가 shop에 연결할 수 없다}
               reach: {from: {namespace: newcomers, pod: visitor}, to: "shop.default:80", blocked: true}
             - id: cart
-              title: {en: It cannot connect to cart, ko: 이 Pod가 cart에 연결할 수 없다}
+              title: {en: visitor cannot connect to cart, ko: visitor가 cart에 연결할 수 없다}
               reach: {from: {namespace: newcomers, pod: visitor}, to: "cart.default:80", blocked: true}
+            - id: impostor-shop
+              title: {en: impostor cannot connect to shop, ko: impostor가 shop에 연결할 수 없다}
+              reach: {from: {pod: impostor}, to: "shop:80", blocked: true}
+            - id: impostor-cart
+              title: {en: impostor cannot connect to cart, ko: impostor가 cart에 연결할 수 없다}
+              reach: {from: {pod: impostor}, to: "cart:80", blocked: true}
       - id: shop-admitted
         title: {en: The ingress controller can still connect to shop, ko: 인그레스 컨트롤러는 여전히 shop에 연결할 수 있다}
         points: 0
@@ -158,7 +182,7 @@ tasks:
       - id: admitted
         title: {en: The ingress controller can still connect to cart, ko: 인그레스 컨트롤러는 여전히 cart에 연결할 수 있다}
         points: 3
-        after: [closed, outsiders, shop-admitted]
+        after: [closed, no-addresses, outsiders, shop-admitted]
         hint: *admit
         reach: {from: *controller, to: "cart.default:80"}
   - id: your-turn
@@ -278,14 +302,28 @@ tasks:
         points: 1
         after: [neighbor, guest]
         hint:
-          en: "You have stopped two clients, but any other pod still gets in. Protect the pod tickets itself, and allow only the controller's namespace."
-          ko: "두 클라이언트는 막았지만 다른 Pod는 여전히 들어옵니다. Pod tickets 쪽에서 컨트롤러의 네임스페이스만 허용하세요."
+          en: "You have stopped two clients, but other pods still get in. Protect the pod tickets itself, and allow only the controller's namespace. Each item under `from` admits clients on its own."
+          ko: "두 클라이언트는 막았지만 다른 Pod는 여전히 들어옵니다. Pod tickets 쪽에서 컨트롤러의 네임스페이스만 허용하세요. `from`의 항목 가운데 하나만 맞아도 연결이 허용됩니다."
         trial:
-          does: *visitor
-          steps: *visit
+          does:
+            en: "We started two pods with the controller's labels: visitor in a new namespace, and impostor in tickets."
+            ko: 컨트롤러와 레이블이 같은 Pod 두 개를 실행했습니다. visitor는 새 네임스페이스에, impostor는 tickets에 있습니다.
+          steps:
+            - kubectl: create namespace newcomers
+            - wait: 1s
+            - create:
+                manifest:
+                  - *visitor
+                  - {apiVersion: v1, kind: Pod, metadata: {name: impostor, namespace: tickets, labels: *disguise}, spec: *impostor}
+            - kubectl: wait --for=condition=Ready pod/visitor -n newcomers
+            - kubectl: wait --for=condition=Ready pod/impostor -n tickets
+            - wait: 3s
           checks:
+            - id: impostor
+              title: {en: impostor cannot connect to tickets, ko: impostor가 tickets에 연결할 수 없다}
+              reach: {from: {namespace: tickets, pod: impostor}, to: "tickets.tickets:80", blocked: true}
             - id: visitor
-              title: {en: It cannot connect to tickets, ko: 이 Pod가 tickets에 연결할 수 없다}
+              title: {en: visitor cannot connect to tickets, ko: visitor가 tickets에 연결할 수 없다}
               reach: {from: {namespace: newcomers, pod: visitor}, to: "tickets.tickets:80", blocked: true}
             - id: passerby
               title: {en: A pod in the namespace default cannot connect to tickets, ko: 네임스페이스 default의 Pod가 tickets에 연결할 수 없다}
