@@ -114,14 +114,14 @@ tasks:
         title: {en: You counted the preempted pods, ko: 선점된 Pod의 수를 셌다}
         points: 2
         after: [stopped]
-        answer: {id: victims, tries: 3, equals: {cel: preempted.size(), objects: {preempted: *preempted}}}
+        answer: {id: victims, tries: 2, equals: {cel: preempted.size(), objects: {preempted: *preempted}}}
       - id: by
         title: {en: You found out which application is on the node, ko: 그 노드에 어느 애플리케이션이 있는지 알아냈다}
         points: 3
         after: [stopped]
         answer:
           id: by
-          tries: 2
+          tries: 1
           # The event contains the UID of the preempting pod.
           oneOf:
             cel: >-
@@ -178,10 +178,11 @@ tasks:
         cel:
           cel: >-
             test.exists(p, p.spec.?priorityClassName.orValue('') == 'patient' && p.spec.priority == 2000 && p.spec.preemptionPolicy == 'Never'
+            && p.metadata.?generateName.orValue('').startsWith('test-') && has(p.metadata.ownerReferences)
             && !has(p.spec.nodeName) && p.status.?conditions.orValue([]).exists(c, c.?reason.orValue('') == 'Unschedulable'))
           objects: {test: {kind: Pod, labelSelector: app=test}}
         says:
-          - {when: test.size() == 0, en: The Deployment test has no pod., ko: Deployment test에 Pod가 없습니다.}
+          - {when: "!test.exists(p, p.metadata.name.startsWith('test-') && has(p.metadata.ownerReferences))", en: The Deployment test has no pod., ko: Deployment test에 Pod가 없습니다.}
           - when: "!test.exists(p, p.spec.?priorityClassName.orValue('') == 'patient')"
             en: The test pod does not have the class patient.
             ko: test의 Pod에 클래스 patient가 지정되어 있지 않습니다.
@@ -340,25 +341,17 @@ tasks:
           - en: One of the four Deployments is gone, or no longer requests 5Gi of memory.
             ko: Deployment 네 개 가운데 없어졌거나 메모리 요청량이 5Gi가 아닌 것이 있습니다.
       - id: outranked
-        title: &outranked {en: Each service could take the place of statistics, ko: 세 서비스 모두 statistics의 자리를 가져올 수 있다}
+        title: {en: statistics has a pod that waits for room, ko: statistics의 Pod가 자리가 나기를 기다린다}
         points: 0
         after: [serving, same-size]
         eventually: 30s
-        cel: &outranks
-          cel: >-
-            services.size() >= 3 && statistics.exists(s, !has(s.spec.nodeName)
-            && services.all(p, has(p.spec.nodeName) && p.spec.priority > s.spec.priority && p.spec.preemptionPolicy != 'Never'))
+        cel:
+          cel: "statistics.exists(s, !has(s.spec.nodeName))"
           objects:
-            services: *services
-            statistics: {kind: Pod, namespace: bank, labelSelector: app=statistics}
-        says: &cannot-preempt
-          - {when: statistics.size() == 0, en: statistics has no pod., ko: statistics에 Pod가 없습니다.}
-          - when: "services.size() < 3"
-            en: One of the three services has no pod.
-            ko: 세 서비스 가운데 Pod가 없는 것이 있습니다.
-          - en: "The pod of ${services.filter(p, p.spec.priority <= statistics[0].spec.priority || p.spec.preemptionPolicy == 'Never')[0].metadata.labels.app} cannot preempt statistics."
-            ko: "${services.filter(p, p.spec.priority <= statistics[0].spec.priority || p.spec.preemptionPolicy == 'Never')[0].metadata.labels.app}의 Pod는 statistics를 선점할 수 없습니다."
-          - {en: statistics is not the pod that waits., ko: 기다리는 Pod가 statistics가 아닙니다.}
+            statistics: &statistics {kind: Pod, namespace: bank, labelSelector: app=statistics}
+        says:
+          - &no-statistics {when: statistics.size() == 0, en: statistics has no pod., ko: statistics에 Pod가 없습니다.}
+          - &not-waiting {en: statistics is not the pod that waits., ko: 기다리는 Pod가 statistics가 아닙니다.}
       - id: yields
         title: {en: "statistics is waiting, and would give way to each of them", ko: "statistics는 기다리고 있고, 다음에도 세 서비스에 자리를 내준다"}
         points: 10
@@ -380,4 +373,21 @@ tasks:
               title: {en: statistics runs while there is room, ko: 자리가 남는 동안 statistics가 실행된다}
               sometime: task
               available: {of: {kind: Deployment, namespace: bank, name: statistics}, atLeast: 1}
-            - {id: gave-way, title: *outranked, eventually: 60s, cel: *outranks, says: *cannot-preempt}
+            - id: gave-way
+              title: {en: Each service can take the place of statistics, ko: 세 서비스 모두 statistics의 자리를 가져올 수 있다}
+              eventually: 60s
+              cel:
+                cel: >-
+                  services.size() >= 3 && statistics.exists(s, !has(s.spec.nodeName)
+                  && services.all(p, has(p.spec.nodeName) && p.spec.priority > s.spec.priority && p.spec.preemptionPolicy != 'Never'))
+                objects: {services: *services, statistics: *statistics}
+              says:
+                - *no-statistics
+                - when: "services.size() < 3"
+                  en: One of the three services has no pod.
+                  ko: 세 서비스 가운데 Pod가 없는 것이 있습니다.
+                - en: "The new pod of ${services.filter(p, p.spec.preemptionPolicy == 'Never')[0].metadata.labels.app} cannot preempt statistics, because its preemption policy is Never."
+                  ko: "${services.filter(p, p.spec.preemptionPolicy == 'Never')[0].metadata.labels.app}의 새 Pod는 선점 정책이 Never라서 statistics를 선점할 수 없습니다."
+                - en: "The new pod of ${services.filter(p, p.spec.priority <= statistics[0].spec.priority)[0].metadata.labels.app} cannot preempt statistics, because its priority is not higher than ${statistics[0].spec.priority}."
+                  ko: "${services.filter(p, p.spec.priority <= statistics[0].spec.priority)[0].metadata.labels.app}의 새 Pod는 우선순위가 ${statistics[0].spec.priority}보다 높지 않아서 statistics를 선점할 수 없습니다."
+                - *not-waiting

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: preemption
-# Makes room by hand. statistics will not run when a node becomes free.
+# Lets a pod without a Deployment stand in for the test, and makes room by hand. statistics will not run when a node becomes free.
 steps:
   - task: default
     create:
@@ -12,9 +12,13 @@ steps:
   - wait: 10s
   - create:
       manifest: {apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: patient}, value: 2000, preemptionPolicy: Never}
-  - patch: {kind: Deployment, name: test, patch: {spec: {template: {spec: {priorityClassName: patient}}}}}
-  - scale: {kind: Deployment, name: test, replicas: 1}
+  - create:
+      manifest:
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: test, labels: {app: test}}
+        spec: {priorityClassName: patient, containers: [{name: program, image: "nginx:1.27", resources: {requests: {cpu: "2"}}}]}
   - task: your-turn
     kubectl: -n bank scale deployment statistics --replicas=0
 answers: {victims: 3, by: search}
-expect: {fails: [your-turn/same-size]}
+expect: {fails: [patient/waits, your-turn/same-size]}
