@@ -71,7 +71,8 @@ tasks:
         answer:
           id: not-ready-after
           tolerance: 1
-          tries: 3
+          # The tolerance covers half of the possible values.
+          tries: 1
           equals:
             cel: "(timestamp(node.status.conditions.filter(c, c.type == 'Ready')[0].lastTransitionTime) - timestamp(lease.spec.renewTime)).getSeconds()"
             objects:

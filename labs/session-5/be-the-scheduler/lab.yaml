@@ -74,7 +74,7 @@ tasks:
         points: 3
         # Released submissions contain no refused requests, so the second Binding cannot be required.
         after: [on-worker3]
-        answer: {id: twice, oneOf: [Conflict, "409", 409 Conflict], tries: 3}
+        answer: {id: twice, oneOf: [Conflict, (Conflict), Error from server (Conflict), "409", 409 Conflict], tries: 3}
   - id: all-pods
     title: {en: Write a scheduler, ko: 스케줄러 작성하기}
     hints:

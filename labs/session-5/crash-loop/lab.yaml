@@ -95,12 +95,16 @@ tasks:
         cel:
           # A sender is recognized by its command, so a Job counts and a debug pod does not.
           cel: >-
-            [pods.filter(p, p.spec.containers.exists(c, (c.?command.orValue([]) + c.?args.orValue([])).join(' ').matches('(?i)echo.*(sent|customers)')))]
+            [pods.filter(p, p.spec.containers.exists(c, (c.?command.orValue([]) + c.?args.orValue([])).join(' ').matches('(?i)echo.*sent.*customers')))]
             .all(senders, senders.exists(p, p.status.phase == 'Succeeded' && p.status.containerStatuses[0].restartCount == 0)
             && senders.all(p, p.spec.restartPolicy != 'Always'))
             && !pods.exists(p, p.metadata.name == 'newsletter' && p.spec.restartPolicy == 'Always')
-          objects: {pods: {kind: Pod}}
+            && schedules.all(s, s.spec.suspend)
+          objects: {pods: {kind: Pod}, schedules: {kind: CronJob}}
         says:
+          - when: "schedules.exists(s, !s.spec.suspend)"
+            en: A CronJob runs its command again and again. The newsletter must be sent only once.
+            ko: CronJob은 명령을 되풀이해서 실행합니다. 뉴스레터는 한 번만 보내야 합니다.
           - when: "pods.exists(p, p.spec.restartPolicy == 'Always' && p.status.containerStatuses[0].restartCount > 0)"
             en: "The kubelet keeps restarting the pod ${pods.filter(p, p.spec.restartPolicy == 'Always' && p.status.containerStatuses[0].restartCount > 0)[0].metadata.name}."
             ko: "kubelet이 Pod ${pods.filter(p, p.spec.restartPolicy == 'Always' && p.status.containerStatuses[0].restartCount > 0)[0].metadata.name}의 컨테이너를 계속 다시 시작합니다."
@@ -184,14 +188,14 @@ tasks:
         cel:
           cel: >-
             tracker != null && tracker.status.?updatedReplicas.orValue(0) > 0 && tracker.spec.template.spec.containers.exists(c,
-            c.image.contains('parcels/tracker') && !has(c.command)
+            c.image in ['parcels/tracker', 'parcels/tracker:latest'] && !has(c.command) && !has(c.args)
             && !quantity(c.resources.?limits.?memory.orValue('1Gi')).isLessThan(quantity('200Mi')))
           objects: {tracker: {kind: Deployment, namespace: parcels, name: tracker}}
         says:
           - {when: tracker == null, en: There is no Deployment tracker., ko: Deployment tracker가 없습니다.}
-          - when: "!tracker.spec.template.spec.containers.exists(c, c.image.contains('parcels/tracker') && !has(c.command))"
-            en: The Deployment tracker has another image or another command.
-            ko: Deployment tracker의 이미지나 명령이 바뀌었습니다.
+          - when: "!tracker.spec.template.spec.containers.exists(c, c.image in ['parcels/tracker', 'parcels/tracker:latest'] && !has(c.command) && !has(c.args))"
+            en: The Deployment tracker has another image, another command or arguments.
+            ko: Deployment tracker의 이미지, 명령 또는 인자가 바뀌었습니다.
           - en: The pod that answers was not created from the Deployment's template as it is now.
             ko: 응답하는 Pod가 지금의 Deployment 템플릿으로 만들어진 것이 아닙니다.
       - id: guarded
@@ -203,10 +207,12 @@ tasks:
           ko: "안전장치를 없애면 다음에 진짜 장애가 나도 알 수 없습니다. 메모리 제한과, 멈춘 것을 10분 안에 알아챌 liveness 프로브는 남겨 두세요."
         cel:
           # The probe must ask the server, and get an answer: one that always fails only postpones the next restart.
+          # A command must not discard the result of its request.
           cel: >-
             pods.size() > 0 && pods.all(p, has(p.metadata.ownerReferences) && p.spec.containers.exists(c,
             quantity(c.resources.?limits.?memory.orValue('8Gi')).isLessThan(quantity('8Gi')) && has(c.livenessProbe) && [c.livenessProbe].all(probe,
-              (has(probe.exec) ? probe.exec.command.exists(word, word.contains('8080'))
+              (has(probe.exec) ? [probe.exec.command.join(' ')].all(line, line.matches('(wget|curl|nc) .*8080')
+                  && !line.matches('8080.*([|][|]|;) *(true|:|exit 0|echo[^;&]*) *$'))
                 : string(has(probe.httpGet) ? probe.httpGet.port : probe.?tcpSocket.?port.orValue(0))
                   in ['8080'] + c.?ports.orValue([]).filter(port, port.containerPort == 8080).map(port, port.?name.orValue('')))
               && probe.?httpGet.?path.orValue('/healthz').endsWith('healthz')
@@ -223,5 +229,5 @@ tasks:
           - when: "pods.exists(p, !has(p.metadata.ownerReferences))"
             en: A tracker pod does not belong to the Deployment.
             ko: Deployment에 속하지 않은 tracker Pod가 있습니다.
-          - en: The liveness probe of tracker does not ask /healthz on port 8080, or needs more than ten minutes to notice a hang.
-            ko: tracker의 liveness 프로브가 8080 포트의 /healthz를 확인하지 않거나, 멈춘 것을 알아채는 데 10분이 넘게 걸립니다.
+          - en: The liveness probe of tracker does not ask /healthz on port 8080, ignores the result, or needs more than ten minutes to notice a hang.
+            ko: tracker의 liveness 프로브가 8080 포트의 /healthz를 확인하지 않거나, 결과를 무시하거나, 멈춘 것을 알아채는 데 10분이 넘게 걸립니다.

@@ -119,7 +119,7 @@ tasks:
         title: {en: You know which worker is filtered out, ko: 필터링에서 탈락한 워커를 안다}
         points: 2
         after: [placed]
-        answer: {id: filtered, equals: "'worker3'", tries: 2}
+        answer: {id: filtered, equals: "'worker3'", tries: 1}
       - id: worker1
         title: {en: You worked out the score of worker1, ko: worker1의 점수를 계산했다}
         points: 3
@@ -286,16 +286,16 @@ tasks:
         cel:
           cel: >-
             ['checkout', 'catalog', 'reviews', 'sessions'].all(app, pods.exists(p, p.metadata.labels.app == app
-            && p.status.phase == 'Running' && has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp)))
+            && has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp)))
           objects:
-            pods: &shop {kind: Pod, namespace: shop, labelSelector: app, fieldSelector: spec.nodeName=worker3}
+            pods: &shop {kind: Pod, namespace: shop, labelSelector: app, fieldSelector: "spec.nodeName=worker3,status.phase=Running"}
         says:
           - en: >-
               These Deployments have no running pod on worker3: ${['checkout', 'catalog', 'reviews', 'sessions'].filter(app, !pods.exists(p,
-              p.metadata.labels.app == app && p.status.phase == 'Running' && has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp))).join(', ')}.
+              p.metadata.labels.app == app && has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp))).join(', ')}.
             ko: >-
               worker3에서 실행 중인 Pod가 없는 Deployment: ${['checkout', 'catalog', 'reviews', 'sessions'].filter(app, !pods.exists(p,
-              p.metadata.labels.app == app && p.status.phase == 'Running' && has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp))).join(', ')}
+              p.metadata.labels.app == app && has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp))).join(', ')}
       - id: covered
         title: {en: "Each of them requests as much as it needs", ko: "각 애플리케이션이 필요한 만큼 요청한다"}
         points: 10
@@ -307,8 +307,8 @@ tasks:
           cel: >-
             [['catalog', '1300m', '2600Mi'], ['reviews', '1000m', '500Mi'], ['sessions', '250m', '2000Mi'],
             ['checkout', '${short}' == 'memory' ? '200m' : '900m', '${short}' == 'cpu' ? '256Mi' : '2Gi']].all(need,
-            pods.exists(p, p.metadata.labels.app == need[0] && !has(p.metadata.deletionTimestamp)
-            && !quantity(p.spec.containers[0].resources.?requests.?cpu.orValue('0')).isLessThan(quantity(need[1]))
+            pods.filter(p, p.metadata.labels.app == need[0] && !has(p.metadata.deletionTimestamp)).all(p,
+            !quantity(p.spec.containers[0].resources.?requests.?cpu.orValue('0')).isLessThan(quantity(need[1]))
             && !quantity(p.spec.containers[0].resources.?requests.?memory.orValue('0')).isLessThan(quantity(need[2]))))
           objects:
             pods: *shop

@@ -104,6 +104,21 @@ tasks:
         en: "If worker4 is uncordoned and search is still pending, ask the scheduler why: labkit explain schedule search"
         ko: "worker4를 열었는데도 search가 기다리고 있다면 스케줄러가 밝힌 이유를 보세요: labkit explain schedule search"
     checks:
+      - &kept
+        id: kept
+        title: {en: You have deleted none of the five pods, ko: Pod 다섯 개를 하나도 지우지 않았다}
+        points: 0
+        hint:
+          en: "The pods ask for the right things. To get them back, run `labkit reset --task`."
+          ko: "Pod들의 요구 사항은 정당합니다. Pod를 되돌리려면 `labkit reset --task`를 실행하세요."
+        unchanged:
+          of:
+            - {kind: Pod, namespace: default, name: search}
+            - {kind: Pod, namespace: default, name: backup}
+            - {kind: Pod, namespace: default, name: shop}
+            - {kind: Pod, namespace: default, name: orders}
+            - {kind: Pod, namespace: default, name: newsletter}
+          except: [{kind: Pod, fields: [spec, metadata.labels]}]
       - id: open
         title: {en: worker4 accepts pods, ko: worker4에 Pod를 배정할 수 있다}
         points: 0
@@ -114,7 +129,7 @@ tasks:
       - id: search
         title: {en: "No pod is waiting for a new server any longer", ko: 새 서버를 기다리는 Pod가 더는 없다}
         points: 3
-        after: [open]
+        after: [kept, open]
         eventually: 30s
         cel:
           cel: >-
@@ -156,21 +171,7 @@ tasks:
         en: "If the taint is gone and backup is still pending, ask the scheduler why: labkit explain schedule backup"
         ko: "테인트를 지웠는데도 backup이 기다리고 있다면 스케줄러가 밝힌 이유를 보세요: labkit explain schedule backup"
     checks:
-      - &kept
-        id: kept
-        title: {en: You have deleted none of the five pods, ko: Pod 다섯 개를 하나도 지우지 않았다}
-        points: 0
-        hint:
-          en: "The pods ask for the right things. To get them back, run `labkit reset --task`."
-          ko: "Pod들의 요구 사항은 정당합니다. Pod를 되돌리려면 `labkit reset --task`를 실행하세요."
-        unchanged:
-          of:
-            - {kind: Pod, namespace: default, name: search}
-            - {kind: Pod, namespace: default, name: backup}
-            - {kind: Pod, namespace: default, name: shop}
-            - {kind: Pod, namespace: default, name: orders}
-            - {kind: Pod, namespace: default, name: newsletter}
-          except: [{kind: Pod, fields: [spec, metadata.labels]}]
+      - *kept
       - id: backup
         title: {en: "backup is running on the kind of node that it asks for", ko: "backup이 자신이 요구한 종류의 노드에서 실행된다"}
         points: 4
@@ -387,14 +388,17 @@ tasks:
           en: "The rules must still hold for the next pod. The Deployment must ask for that node and be allowed on it."
           ko: "다음 Pod에도 규칙이 적용되어야 합니다. Deployment는 그 노드를 요구해야 하고, 그 노드에 들어갈 수 있어야 합니다."
         cel:
-          # The template tolerates the taint, and its node selector or a required affinity leads to the team's node.
+          # The template tolerates the taint, and its node selector and required affinity leave only the team's node.
           cel: >-
             ledger != null && [ledger.spec.template.spec].all(s, !has(s.nodeName)
             && s.?tolerations.orValue([]).exists(t, t.?key.orValue('') in ['', 'dedicated'] && t.?effect.orValue('') in ['', 'NoSchedule']
               && (t.?operator.orValue('') == 'Exists' || t.?value.orValue('') == 'finance'))
-            && [nodes.filter(n, s.?nodeSelector.orValue({}).all(key, n.metadata.labels[?key].orValue('') == s.nodeSelector[key]))
-              .map(n, n.metadata.name)].all(selected, selected == ['${node}']
-              || ('${node}' in selected && s.?affinity.?nodeAffinity.?requiredDuringSchedulingIgnoredDuringExecution.hasValue())))
+            && nodes.filter(n, s.?nodeSelector.orValue({}).all(key, n.metadata.labels[?key].orValue('') == s.nodeSelector[key])
+              && s.?affinity.?nodeAffinity.?requiredDuringSchedulingIgnoredDuringExecution.?nodeSelectorTerms.orValue([{}]).exists(term,
+                term.?matchFields.orValue([]).all(f, (f.operator == 'In') == (n.metadata.name in f.values))
+                && term.?matchExpressions.orValue([]).all(e, (e.operator in ['In', 'Exists'])
+                  == (e.key in n.metadata.labels && (!has(e.values) || n.metadata.labels[e.key] in e.values)))))
+              .map(n, n.metadata.name).filter(name, name.startsWith('worker')) == ['${node}'])
           objects:
             nodes: {kind: Node}
             ledger: {kind: Deployment, namespace: finance, name: ledger}

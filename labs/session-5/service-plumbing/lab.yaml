@@ -166,7 +166,11 @@ tasks:
         points: 4
         after: [was-cut-off, same-pods, shop2]
         eventually: 30s
-        reach: {from: {pod: shop1}, to: "http://cart"}
+        # The name alone could be redirected in /etc/hosts.
+        exec: {in: {pod: shop1}, command: "wget -qO- -T 1 http://cart && wget -qO- -T 1 http://$CART_SERVICE_HOST"}
+        says:
+          - en: shop1 gets no response through the Service cart. `labkit explain packet shop1 cart:80` shows where its requests go.
+            ko: shop1이 Service cart를 통해 응답을 받지 못합니다. 요청이 어디로 가는지는 `labkit explain packet shop1 cart:80`으로 볼 수 있습니다.
   - id: your-turn
     title: {en: "Your turn: follow the packet", ko: "직접 해 보기: 패킷 따라가기"}
     setup:
@@ -218,7 +222,7 @@ tasks:
       ko: "이번에는 kube-proxy가 Service에 적힌 그대로 규칙을 썼습니다. 요청이 모두 실패하면 포트나 셀렉터를, 일부만 실패하면 엔드포인트 가운데 하나를, 한 노드에서만 실패하면 그 노드의 kube-proxy나 Local 트래픽 정책을 의심하세요."
     checks:
       - id: kept
-        title: {en: You have deleted no pod other than those of stock, ko: stock의 Pod가 아닌 Pod는 지우지 않았다}
+        title: {en: You have deleted no pod in warehouse other than those of stock, ko: warehouse에서 stock의 Pod가 아닌 Pod는 지우지 않았다}
         points: 0
         hint:
           en: "The staff need these pods. To get them back, run `labkit reset --task`."

@@ -55,10 +55,15 @@ tasks:
         says:
           - {when: pods.size() == 0, en: No cache pod is running., ko: 실행 중인 cache의 Pod가 없습니다.}
           - {en: A running cache pod has no required rule about the label disk., ko: 레이블 disk에 대한 필수 규칙 없이 실행 중인 cache의 Pod가 있습니다.}
+      - id: replicas
+        title: {en: The Deployment cache has three ready pods, ko: Deployment cache에 준비된 Pod가 세 개 있다}
+        points: 0
+        eventually: 30s
+        available: {of: {kind: Deployment, name: cache}, atLeast: 3}
       - id: apart
         title: {en: The rules put one cache pod on each node with an SSD, ko: 규칙에 따라 SSD 노드마다 cache의 Pod가 하나씩 있다}
         points: 5
-        after: [ssd]
+        after: [ssd, replicas]
         eventually: 30s
         cel:
           # Each pod has a required anti-affinity whose selector matches the pod itself.
@@ -85,9 +90,15 @@ tasks:
       - en: "Without `matchLabelKeys`, the old pods count too, and the result can be uneven. `labkit task --commands` shows the patch."
         ko: "`matchLabelKeys`가 없으면 이전 Pod까지 세므로 결과가 고르지 않을 수 있습니다. `labkit task --commands`로 패치를 볼 수 있습니다."
     checks:
+      - id: replicas
+        title: {en: The Deployment shop has at least six ready pods, ko: Deployment shop에 준비된 Pod가 여섯 개 이상 있다}
+        points: 0
+        eventually: 30s
+        available: {of: {kind: Deployment, name: shop}, atLeast: 6}
       - id: even
         title: {en: A constraint spreads the shop's pods evenly over the zones, ko: 제약 조건에 따라 shop의 Pod가 영역마다 고르게 있다}
         points: 6
+        after: [replicas]
         eventually: 30s
         cel:
           cel: >-

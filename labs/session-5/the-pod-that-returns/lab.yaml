@@ -101,7 +101,7 @@ tasks:
         live: true
         answer:
           id: starts
-          tries: 3
+          tries: 2
           equals:
             cel: "sale != null && has(sale.status.containerStatuses) ? sale.status.containerStatuses[0].restartCount + 1 : started.size() > 0 ? started[0].count : 0"
             objects:

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: crash-loop
-# Uses an initial delay instead of a startup probe, and a generous limit.
+# Uses an initial delay instead of a startup probe, a command as the probe, and a generous limit.
 steps:
   - task: coffee
     create:
@@ -26,5 +26,13 @@ steps:
       kind: Deployment
       namespace: parcels
       name: tracker
-      patch: {spec: {template: {spec: {containers: [{name: tracker, env: [{name: DB_HOST, value: db.parcels}], resources: {limits: {memory: 1Gi}}, livenessProbe: {initialDelaySeconds: 60}}]}}}}
+      patch:
+        spec:
+          template:
+            spec:
+              containers:
+                - name: tracker
+                  env: [{name: DB_HOST, value: db.parcels}]
+                  resources: {limits: {memory: 1Gi}}
+                  livenessProbe: {initialDelaySeconds: 60, httpGet: null, exec: {command: [sh, -c, "wget -qO- localhost:8080/healthz || exit 1"]}}
 answers: {exit-code: 0, sent: 11, longest-pause: 300}
