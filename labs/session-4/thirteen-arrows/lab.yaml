@@ -44,6 +44,21 @@ tasks:
         en: "Does `labkit timeline` show any message from a controller to the scheduler, or from the scheduler to a kubelet?"
         ko: "labkit timeline에 컨트롤러에서 스케줄러로, 또는 스케줄러에서 kubelet으로 바로 가는 줄이 있나요?"
     checks:
+      - id: all-cut
+        title: {en: "You cut all the connections between the components", ko: "컴포넌트 사이의 연결을 모두 끊었다"}
+        points: 0
+        sometime: task
+        # Two components are cut off from each other if a fault names both, on different sides.
+        cel: >-
+          ['controllerManager', 'scheduler'].all(a, ['scheduler', 'worker1|kubelet([^/]|$)', 'worker2|kubelet([^/]|$)'].all(b,
+          a == b || faults.exists(id, faults[id].healedAt == null && faults[id].target.matches(b)
+          && faults[id].target.split('|').exists(side, side.contains(a) && !side.matches(b)))))
+        says:
+          - en: "The controller manager, the scheduler and the kubelets have not all been cut off from each other."
+            ko: "컨트롤러 매니저, 스케줄러, kubelet 사이의 연결이 모두 끊긴 적이 없습니다."
+        hint:
+          en: "Use the partition from the instructions. A `|` separates its sides."
+          ko: "본문의 partition 명령을 쓰세요. 서로 끊을 쪽은 `|`로 나눕니다."
       - id: apart
         title: {en: "A pod was created while the connections were cut", ko: "연결이 끊긴 동안 Pod가 만들어졌다"}
         points: 0
@@ -69,7 +84,7 @@ tasks:
       - id: available
         title: {en: The web Deployment is available, ko: Deployment web이 Available이 된다}
         points: 1
-        after: [apart, nginx]
+        after: [all-cut, apart, nginx]
         eventually: 60s
         condition: {of: {kind: Deployment, name: web}, type: Available}
       - id: arrows
@@ -117,7 +132,7 @@ tasks:
       - id: deaf
         title: {en: "The controller manager is cut off from the API server", ko: "컨트롤러 매니저와 API 서버 사이의 연결이 끊겨 있다"}
         points: 0
-        cel: "faults.exists(id, faults[id].healedAt == null && faults[id].target.contains('apiServer') && faults[id].target.contains('controllerManager'))"
+        cel: "faults.exists(id, faults[id].healedAt == null && faults[id].target.matches('apiServer.*[|].*controllerManager|controllerManager.*[|].*apiServer'))"
         says:
           - en: "No fault cuts the connection between apiServer and controllerManager."
             ko: "apiServer와 controllerManager 사이의 연결을 끊는 장애가 없습니다."
@@ -154,7 +169,7 @@ tasks:
       - id: was-cut
         title: {en: "You cut the connection, as task 2 asked", ko: "과제 2에서 요구한 대로 연결을 끊었다"}
         points: 0
-        cel: "faults.exists(id, faults[id].target.contains('apiServer') && faults[id].target.contains('controllerManager'))"
+        cel: "faults.exists(id, faults[id].target.matches('apiServer.*[|].*controllerManager|controllerManager.*[|].*apiServer'))"
         says:
           - en: "The connection between apiServer and controllerManager has never been cut."
             ko: "apiServer와 controllerManager 사이의 연결이 끊긴 적이 없습니다."
@@ -174,7 +189,7 @@ tasks:
         eventually: 6m
         cel:
           cel: >-
-            !faults.exists(id, faults[id].healedAt == null && faults[id].target.contains('apiServer') && faults[id].target.contains('controllerManager'))
+            !faults.exists(id, faults[id].healedAt == null && faults[id].target.matches('apiServer.*[|].*controllerManager|controllerManager.*[|].*apiServer'))
             && web != null && web.status.observedGeneration == web.metadata.generation
             && web.status.?readyReplicas.orValue(0) >= 3 && pods.size() >= 3
           objects: {web: {kind: Deployment, name: web}, pods: {kind: Pod}}
@@ -182,7 +197,7 @@ tasks:
           - when: "web == null"
             en: "There is no Deployment web."
             ko: "web Deployment가 없습니다."
-          - when: "faults.exists(id, faults[id].healedAt == null && faults[id].target.contains('apiServer') && faults[id].target.contains('controllerManager'))"
+          - when: "faults.exists(id, faults[id].healedAt == null && faults[id].target.matches('apiServer.*[|].*controllerManager|controllerManager.*[|].*apiServer'))"
             en: "The connection between apiServer and controllerManager is still cut."
             ko: "apiServer와 controllerManager 사이의 연결이 아직 끊겨 있습니다."
           - when: "web.status.observedGeneration < web.metadata.generation"
@@ -295,13 +310,15 @@ tasks:
           - en: "cart has ready pods, but one of the components still does not make its change for this Deployment."
             ko: "cart에 준비된 Pod는 있지만, 컴포넌트 하나가 여전히 이 Deployment에 대해 자기 일을 하지 않습니다."
       - id: mail-ready
-        title: {en: "mail has two ready nginx pods", ko: "mail에 준비된 nginx Pod가 두 개 있다"}
+        title: {en: "mail has two ready nginx pods, and the components do all the work", ko: "mail에 준비된 nginx Pod가 두 개 있고, 모든 단계를 컴포넌트가 처리한다"}
         points: 0
         eventually: 30s
         cel:
           cel: >-
             mail != null && mail.status.?readyReplicas.orValue(0) >= 2 && mail.status.?updatedReplicas.orValue(0) >= 2
             && mail.spec.template.spec.containers.exists(c, c.image.contains('nginx'))
+            && !mail.spec.?paused.orValue(false)
+            && mail.spec.template.spec.schedulerName == 'default-scheduler' && !has(mail.spec.template.spec.nodeName)
           objects: {mail: {kind: Deployment, namespace: store, name: mail}}
         says:
           - when: "mail == null"
@@ -310,11 +327,14 @@ tasks:
           - when: "!mail.spec.template.spec.containers.exists(c, c.image.contains('nginx'))"
             en: "mail no longer runs nginx."
             ko: "mail Deployment가 더 이상 nginx를 실행하지 않습니다."
-          - when: "mail.status.?readyReplicas.orValue(0) >= 2"
+          - when: "mail.status.?readyReplicas.orValue(0) < 2"
+            en: "mail has ${mail.status.?readyReplicas.orValue(0)} of 2 pods ready."
+            ko: "mail의 Pod 2개 중 ${mail.status.?readyReplicas.orValue(0)}개가 준비되었습니다."
+          - when: "mail.status.?updatedReplicas.orValue(0) < 2"
             en: "The ready pods of mail are from an earlier version of its template."
             ko: "mail의 준비된 Pod는 예전 템플릿으로 만든 것입니다."
-          - en: "mail has ${mail.status.?readyReplicas.orValue(0)} of 2 pods ready."
-            ko: "mail의 Pod 2개 중 ${mail.status.?readyReplicas.orValue(0)}개가 준비되었습니다."
+          - en: "mail has ready pods, but one of the components does not make its change for this Deployment."
+            ko: "mail에 준비된 Pod는 있지만, 컴포넌트 하나가 이 Deployment에 대해 자기 일을 하지 않습니다."
       - id: mail
         title: {en: "mail can replace its pods", ko: "mail이 Pod를 스스로 다시 만들 수 있다"}
         points: 1

@@ -2,9 +2,10 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: thirteen-arrows
-# Recreates cart, and creates the object that mail refers to.
+# Cuts the connections with two faults, recreates cart, and creates the object that mail refers to.
 steps:
-  - fault: {id: apart, partition: "controllerManager | scheduler | kubelet/worker1 | kubelet/worker2"}
+  - fault: {id: controllers, partition: "controllerManager | scheduler, kubelet/worker1, kubelet/worker2"}
+  - fault: {id: scheduler, partition: "kubelet/worker1 | kubelet/worker2 | scheduler"}
   - create:
       manifest:
         apiVersion: apps/v1
