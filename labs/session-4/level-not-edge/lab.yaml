@@ -138,7 +138,7 @@ tasks:
         after: [four-pods]
         answer:
           id: created
-          tries: 3
+          tries: 2
           # The second value is for a student who has repeated the experiment, or has changed more since.
           oneOf:
             cel: "[4, pods.filter(p, timestamp(p.metadata.creationTimestamp) + duration('1s') > timestamp(lease.spec.acquireTime)).size()]"
@@ -212,7 +212,9 @@ tasks:
             && d.spec.replicas == (d.metadata.name == '${scaled}' ? ${replicas} : 1)
             && d.status.?observedGeneration.orValue(0) == d.metadata.generation
             && d.status.?updatedReplicas.orValue(0) == d.spec.replicas && d.status.replicas == d.spec.replicas).size() == 3
-          objects: {caches: {kind: Deployment, namespace: caches}}
+            && pods.filter(p, p.metadata.?generateName.orValue('').matches('^(carts|prices|sessions)-[a-z0-9]+-$')
+            && !has(p.metadata.deletionTimestamp)).size() <= 2 + ${replicas}
+          objects: {caches: {kind: Deployment, namespace: caches}, pods: {kind: Pod, namespace: caches}}
         says:
           - when: "caches.filter(d, d.metadata.name in ['carts', 'prices', 'sessions']).size() < 3"
             en: "One of the Deployments carts, prices and sessions is gone."
@@ -220,11 +222,14 @@ tasks:
           - when: "caches.exists(d, d.status.?updatedReplicas.orValue(0) != d.spec.replicas || d.status.replicas != d.spec.replicas)"
             en: "A Deployment has an update that is paused or unfinished."
             ko: "업데이트가 일시 중지되었거나 아직 끝나지 않은 Deployment가 있습니다."
-          - en: "A Deployment does not have the number of pods that it had before the script ran."
+          - when: "caches.exists(d, d.spec.replicas != (d.metadata.name == '${scaled}' ? ${replicas} : 1))"
+            en: "A Deployment does not have the number of pods that it had before the script ran."
             ko: "Pod의 수가 스크립트가 실행되기 전과 다른 Deployment가 있습니다."
+          - en: "A pod has left its Deployment, and a new pod has taken its place."
+            ko: "Deployment에서 빠진 Pod가 있고, 새 Pod가 그 자리를 대신했습니다."
         hint:
-          en: "Pausing a Deployment only postpones the damage. If a pod is already lost, run `labkit reset --task`."
-          ko: "Deployment를 일시 중지하면 사고가 미뤄질 뿐입니다. 이미 Pod를 잃었다면 `labkit reset --task`를 실행하세요."
+          en: "Pausing a Deployment only postpones the damage. If a pod is already lost or replaced, run `labkit reset --task`."
+          ko: "Deployment를 일시 중지하면 사고가 미뤄질 뿐입니다. 이미 Pod를 잃었거나 Pod가 교체되었다면 `labkit reset --task`를 실행하세요."
       - id: kept
         title: {en: "No pod was deleted or replaced", ko: "삭제되거나 교체된 Pod가 없다"}
         points: 7
