@@ -168,8 +168,9 @@ tasks:
         after: [returned]
         answer:
           id: deleted
+          tries: 2
           oneOf:
-            cel: "events.map(e, e.message.replace('Deleted pod: ', ''))"
+            cel: "events.map(e, e.message.replace('Deleted pod: ', '')) + events.map(e, e.message.replace('Deleted pod: ', 'default/')) + events.map(e, e.message)"
             objects: {events: {kind: Event, fieldSelector: reason=SuccessfulDelete}}
   - id: cure
     title: {en: Correct the prices, ko: 가격 바로잡기}
@@ -291,7 +292,7 @@ tasks:
         title: {en: "No healthy pod is in quarantine", ko: "격리된 정상 Pod가 없다"}
         points: 0
         cel:
-          cel: "pods.filter(p, p.metadata.name.matches('^checkout-[1-4]$') && p.spec.containers[0].image == 'checkout:7' && !has(p.metadata.ownerReferences)).size() == 0"
+          cel: "pods.filter(p, (p.metadata.name.matches('^checkout-[1-4]$') || has(p.metadata.generateName)) && p.spec.containers[0].image == 'checkout:7' && !has(p.metadata.ownerReferences)).size() == 0"
           objects: {pods: {kind: Pod, namespace: store}}
         says:
           - en: "A pod that does not charge twice has left the ReplicaSet."
