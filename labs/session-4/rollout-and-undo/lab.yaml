@@ -169,12 +169,14 @@ tasks:
         answer:
           id: kept
           tries: 2
-          # The ReplicaSet of nginx:1.72 was created at the moment of the mistake.
-          equals:
+          # The ReplicaSet of nginx:1.72 was created at the moment of the mistake. A student may have deleted it since.
+          oneOf:
             cel: >-
-              pods.filter(p, p.spec.containers[0].image == 'nginx:1.26'
+              [!sets.exists(s, s.spec.template.spec.containers[0].image == 'nginx:1.72') ? 3
+              : pods.filter(p, p.spec.containers[0].image == 'nginx:1.26'
               && timestamp(p.metadata.creationTimestamp) <= timestamp(sets.filter(s,
-              s.spec.template.spec.containers[0].image == 'nginx:1.72')[0].metadata.creationTimestamp)).size()
+              s.spec.template.spec.containers[0].image == 'nginx:1.72')[0].metadata.creationTimestamp)).size()]
+              .map(n, [n, string(n) + '/4', string(n) + ' of 4', string(n) + ' out of 4'])[0]
             objects:
               pods: {kind: Pod, labelSelector: app=web}
               sets: {kind: ReplicaSet, labelSelector: app=web}
@@ -231,6 +233,7 @@ tasks:
             && !quantity(c.?resources.?requests.?cpu.orValue('0')).isLessThan(quantity('1500m')))
             && pods.filter(p, p.spec.containers.exists(c, c.image == 'api:${release}')
             && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')).size() >= 4
+            && pods.all(p, has(p.metadata.deletionTimestamp) || p.spec.containers.all(c, c.image != 'api:v1'))
           objects: {api: {kind: Deployment, namespace: store, name: api}, pods: {kind: Pod, namespace: store}}
         says:
           - when: "api == null"
@@ -245,6 +248,9 @@ tasks:
           - when: "quantity(api.spec.template.spec.containers[0].?resources.?requests.?cpu.orValue('0')).isLessThan(quantity('1500m'))"
             en: "The pods of api request less than their 1500m of CPU."
             ko: "api의 Pod의 CPU 요청량이 원래의 1500m보다 적습니다."
+          - when: "api.status.updatedReplicas == api.status.replicas && api.status.availableReplicas >= 4"
+            en: "Pod ${pods.filter(p, !has(p.metadata.deletionTimestamp) && p.spec.containers.exists(c, c.image == 'api:v1'))[0].metadata.name} still has the old version."
+            ko: "${pods.filter(p, !has(p.metadata.deletionTimestamp) && p.spec.containers.exists(c, c.image == 'api:v1'))[0].metadata.name} Pod가 아직 예전 버전입니다."
           - en: "The update has not finished: ${pods.filter(p, p.spec.containers[0].image == api.spec.template.spec.containers[0].image && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')).size()} of 4 pods are ready with the new version."
             ko: "업데이트가 끝나지 않았습니다. Pod 4개 중 ${pods.filter(p, p.spec.containers[0].image == api.spec.template.spec.containers[0].image && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')).size()}개가 새 버전으로 준비되었습니다."
       - id: no-outage
@@ -253,9 +259,10 @@ tasks:
         after: [updated]
         throughout: task
         # The pods are counted by their image, because they keep serving while their Deployment is orphaned and created again.
+        # A pod that was started by hand has no generateName.
         cel:
           cel: >-
-            pods.filter(p, p.spec.containers.exists(c, c.image.startsWith('api:')) && !has(p.metadata.deletionTimestamp)
+            pods.filter(p, has(p.metadata.generateName) && p.spec.containers.exists(c, c.image.startsWith('api:')) && !has(p.metadata.deletionTimestamp)
             && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')).size() >= 3
           objects: {pods: {kind: Pod, namespace: store}}
         says:
