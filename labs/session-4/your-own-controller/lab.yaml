@@ -161,7 +161,7 @@ tasks:
         answer:
           id: who
           tries: 3
-          oneOf: [garbage-collector, garbage-collector-controller, generic-garbage-collector, garbage collector, the garbage collector, garbagecollector, GC, 가비지 컬렉터]
+          oneOf: [garbage-collector, garbage-collector-controller, generic-garbage-collector, garbage collector, the garbage collector, garbagecollector, garbage collector controller, GC, 가비지 컬렉터, 가비지컬렉터, 가비지 콜렉터]
   - id: your-turn
     title: {en: "Your turn: a controller for Tenants", ko: "직접 해 보기: Tenant 컨트롤러"}
     setup:
@@ -277,10 +277,12 @@ tasks:
         title: {en: "Nothing is left of former Tenants", ko: "떠난 Tenant의 오브젝트가 남아 있지 않다"}
         points: 1
         after: [served]
+        eventually: 10s
         cel:
           cel: >-
             tenants.size() > 0 && !(configMaps + services).exists(o, o.metadata.name == '${departed}'
-            || o.metadata.name in ['bakery', 'books', 'flowers', 'games', 'music', 'shoes']
+            || (o.metadata.name in ['bakery', 'books', 'flowers', 'games', 'music', 'shoes']
+            || o.?data.?theme.hasValue() || o.?spec.?externalName.hasValue())
             && !tenants.exists(t, t.metadata.name == o.metadata.name))
           objects:
             tenants: {kind: Tenant, apiVersion: example.com/v1, namespace: mall}
