@@ -39,3 +39,9 @@ export async function grade(lab, submission) {
   await rm(home, { recursive: true });
   return JSON.parse(stdout);
 }
+
+/** Builds the playable book of another course. @param {string} course @param {string} out */
+export function buildBook(course, out) {
+  const engine = `${target}/engine.wasm.gz`;
+  return promisify(execFile)(labkit, ["book", "build", "--course", course, "--engine", engine, "--out", out]);
+}
