@@ -176,10 +176,29 @@ tasks:
         points: 0
         eventually: 60s
         available: {of: {kind: Deployment, namespace: store, name: shop}, atLeast: 1}
+      - id: own
+        title: {en: Nothing else responds in place of shop, ko: shop 대신 응답하는 것이 없다}
+        points: 0
+        after: [running]
+        eventually: 30s
+        cel:
+          cel: &own >-
+            (service == null || service.spec.type != 'ExternalName')
+            && slices.all(s, !has(s.endpoints) || s.endpoints == null || s.endpoints.all(e,
+            has(e.conditions) && has(e.conditions.ready) && !e.conditions.ready
+            || pods.exists(p, has(p.status.podIP) && p.status.podIP in e.addresses && has(p.metadata.ownerReferences)
+            && p.metadata.ownerReferences[0].name == service.metadata.name + '-' + p.metadata.labels['pod-template-hash'])))
+          objects:
+            service: {kind: Service, namespace: store, name: shop}
+            slices: {kind: EndpointSlice, namespace: store, labelSelector: kubernetes.io/service-name=shop}
+            pods: {kind: Pod, namespace: store, labelSelector: pod-template-hash}
+        says:
+          - en: Service shop leads to something other than the pods of Deployment shop.
+            ko: Service shop이 Deployment shop의 Pod가 아닌 곳으로 연결됩니다.
       - id: answers
         title: {en: Customers can reach the shop, ko: 고객이 쇼핑몰에 연결된다}
         points: 10
-        after: [running]
+        after: [own]
         eventually: 60s
         reach: {from: {pod: customer}, to: "http://shop.store"}
       - id: kept
@@ -200,7 +219,7 @@ tasks:
         points: 2
         answer:
           id: causes
-          oneOf: [coredns, dns, kube-dns, deploy/coredns, coredns deployment, deployment coredns]
+          oneOf: [coredns, dns, kube-dns, deploy/coredns, coredns deployment, deployment coredns, kube-system/coredns, kube-system/kube-dns]
           inListOf: 4
           tries: 6
       - id: repair-1
@@ -215,7 +234,9 @@ tasks:
         points: 2
         answer:
           id: causes
-          oneOf: [kube-scheduler-master, kube-scheduler, scheduler, kube-scheduler.yaml, po/kube-scheduler-master, pod kube-scheduler-master]
+          oneOf:
+            [kube-scheduler-master, kube-scheduler, scheduler, 스케줄러, kube-scheduler.yaml, /etc/kubernetes/manifests/kube-scheduler.yaml,
+             po/kube-scheduler-master, pod kube-scheduler-master, kube-system/kube-scheduler-master, kube-system/kube-scheduler]
           inListOf: 4
           tries: 6
       - id: repair-2
@@ -230,7 +251,7 @@ tasks:
         points: 2
         answer:
           id: causes
-          oneOf: [savings, quota, resourcequota, quota/savings, store/savings, savings quota, quota savings, resourcequota savings]
+          oneOf: [savings, quota, 쿼터, resourcequota, quota/savings, store/savings, savings quota, quota savings, resourcequota savings]
           inListOf: 4
           tries: 6
       - id: repair-3
@@ -356,10 +377,24 @@ tasks:
         points: 0
         eventually: 30s
         available: {of: {kind: Deployment, namespace: billing, name: invoices}, atLeast: 1}
+      - id: own
+        title: {en: Nothing else responds in place of invoices, ko: invoices 대신 응답하는 것이 없다}
+        points: 0
+        after: [running]
+        eventually: 30s
+        cel:
+          cel: *own
+          objects:
+            service: {kind: Service, namespace: billing, name: invoices}
+            slices: {kind: EndpointSlice, namespace: billing, labelSelector: kubernetes.io/service-name=invoices}
+            pods: {kind: Pod, namespace: billing, labelSelector: pod-template-hash}
+        says:
+          - en: Service invoices leads to something other than the pods of Deployment invoices.
+            ko: Service invoices가 Deployment invoices의 Pod가 아닌 곳으로 연결됩니다.
       - id: reached
         title: {en: checkout can reach invoices, ko: checkout이 invoices에 연결된다}
         points: 9
-        after: [running]
+        after: [own]
         eventually: 30s
         reach: {from: {pod: checkout, namespace: billing}, to: "http://invoices"}
       - id: ready
@@ -382,8 +417,18 @@ tasks:
         title: {en: guest cannot reach invoices, ko: guest는 invoices에 연결되지 않는다}
         points: 6
         after: [reached]
-        eventually: 30s
         hint:
-          en: Without a network policy, every pod can read the invoices. Allow only checkout.
-          ko: 네트워크 정책이 없으면 어느 Pod나 청구서를 읽을 수 있습니다. checkout만 허용하세요.
-        reach: {from: {pod: guest, namespace: billing}, to: "http://invoices", blocked: true}
+          en: Protect the pods of invoices with a network policy that allows only checkout.
+          ko: checkout만 허용하는 네트워크 정책으로 invoices의 Pod를 보호하세요.
+        # A policy that only blocks guest's DNS queries protects nothing, so the test needs a known address.
+        trial:
+          does:
+            en: We gave the pods of invoices a second Service, and connected to its address from guest.
+            ko: invoices의 Pod에 Service를 하나 더 만들고, guest에서 그 주소로 접속했습니다.
+          steps:
+            - kubectl: expose deployment invoices -n billing --name=labkit-trial --port=80 --cluster-ip=10.96.0.77
+          checks:
+            - id: dropped
+              title: {en: The connection is dropped, ko: 연결이 차단된다}
+              eventually: 10s
+              reach: {from: {pod: guest, namespace: billing}, to: "10.96.0.77:80", blocked: true}

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: black-box-outage
-# Recreates the Service, and labels the client instead of changing the policy.
+# Recreates the Service, labels the client instead of changing the policy, and names the causes with their namespaces.
 steps:
   - scale: {kind: Deployment, namespace: kube-system, name: coredns, replicas: 2}
   # The pod that `kubectl debug node/master` creates.
@@ -35,4 +35,4 @@ steps:
   - kubectl: delete service invoices -n billing
   - kubectl: expose deployment invoices -n billing --port=80
   - kubectl: label pod checkout -n billing app=checkout
-answers: {causes: "coredns,kube-scheduler,savings,worker2"}
+answers: {causes: "kube-system/coredns,kube-system/kube-scheduler-master,store/savings,worker2"}

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: black-box-outage
-# Opens invoices to every pod.
+# Opens invoices to every pod, and only blocks the DNS queries of guest.
 steps:
   - scale: {kind: Deployment, namespace: kube-system, name: coredns, replicas: 2}
   # The pod that `kubectl debug node/master` creates.
@@ -35,5 +35,11 @@ steps:
   - kubectl: delete service invoices -n billing
   - kubectl: expose deployment invoices -n billing --port=80
   - kubectl: delete networkpolicy invoices -n billing
+  - apply:
+      manifest:
+        apiVersion: networking.k8s.io/v1
+        kind: NetworkPolicy
+        metadata: {name: guest, namespace: billing}
+        spec: {podSelector: {matchLabels: {run: guest}}, policyTypes: [Egress], egress: [{ports: [{port: 80}]}]}
 answers: {causes: "coredns,kube-scheduler,savings,worker2"}
 expect: {fails: [your-turn/private]}
