@@ -68,12 +68,17 @@ tasks:
           does:
             en: We created a Secret, and read it and db directly from etcd.
             ko: Secret을 하나 만들고, 그 Secret과 db를 etcd에서 직접 읽었습니다.
+          mayFail: true
           steps:
             - kubectl: create secret generic labkit-trial --from-literal=password=latte7
             - node:
                 name: master
                 command: [". /root/etcd.env; for name in db labkit-trial; do etcdctl get /registry/secrets/default/$name --print-value-only > /tmp/$name.value; done"]
           checks:
+            - id: created
+              title: {en: The API server stores a new Secret, ko: API 서버가 새 Secret을 저장한다}
+              resource: {of: {kind: Secret, name: labkit-trial}}
+              says: [{en: The API server did not store the new Secret., ko: API 서버가 새 Secret을 저장하지 못했습니다.}]
             - id: new
               title: {en: The new Secret is encrypted, ko: 새 Secret이 암호화되어 있다}
               exec: {in: {node: master}, command: "grep -q '^k8s:enc:' /tmp/labkit-trial.value"}
@@ -117,16 +122,27 @@ tasks:
         after: [saved]
         trial:
           does: {en: We restored etcd from /opt/backup.db., ko: /opt/backup.db로 etcd를 복원했습니다.}
+          mayFail: true
           steps:
-            - node:
+            - node: {name: master, command: [etcdutl snapshot restore /opt/backup.db --data-dir /var/lib/labkit-trial]}
+            # Works with any hostPath, mountPath and --data-dir that the student has set.
+            - &switch
+              node:
                 name: master
                 command:
                   - |
-                    set -e
-                    etcdutl snapshot restore /opt/backup.db --data-dir /var/lib/labkit-trial
-                    sed -i '/path: \/etc\//!s#path: /.*#path: /var/lib/labkit-trial#' /etc/kubernetes/manifests/etcd.yaml
+                    manifest=/etc/kubernetes/manifests/etcd.yaml
+                    mount=$(grep -o 'mountPath: .*' $manifest | grep -o '/[A-Za-z0-9/._-]*' | grep -v '^/etc/' | head -n 1)
+                    sed -i -e '/path: .\?\/etc\//!s#path: .\?/.*#path: /var/lib/labkit-trial#' -e "s#--data-dir=[A-Za-z0-9/._-]*#--data-dir=$mount#" $manifest
             - wait: 20s
           checks:
+            - &valid
+              id: valid
+              title: {en: The file is a snapshot of etcd, ko: 파일이 etcd의 스냅샷이다}
+              exec: {in: {node: master}, command: test -d /var/lib/labkit-trial/member}
+              says:
+                - en: The file is damaged, or is not a snapshot of etcd. Save it again with etcdctl.
+                  ko: 파일이 손상되었거나 etcd의 스냅샷이 아닙니다. etcdctl로 다시 저장하세요.
             - {id: db, title: {en: db has its password, ko: db에 비밀번호가 들어 있다}, eventually: 30s, resource: *db}
   - id: restore
     title: {en: Restore it, ko: 백업 복원하기}
@@ -152,10 +168,17 @@ tasks:
         says:
           - en: etcd does not serve the data of /opt/audit.db.
             ko: etcd가 /opt/audit.db의 데이터를 제공하고 있지 않습니다.
+      - id: marker
+        title: {en: You did not delete the auditor's key, ko: 감사 담당자의 키를 직접 지우지 않았다}
+        points: 0
+        changed: {key: /audit/started, how: deleted, is: 0}
+        says:
+          - en: You deleted /audit/started, so its absence no longer proves a restore. Run `labkit reset --task` to try again.
+            ko: /audit/started를 직접 지웠으므로 이 키가 없어도 복원했다는 증거가 되지 않습니다. `labkit reset --task`로 다시 해 보세요.
       - id: restored
         title: {en: etcd runs from a restored snapshot, ko: etcd가 복원한 스냅샷으로 실행된다}
         points: 2
-        after: [rolled-back]
+        after: [rolled-back, marker]
         eventually: 30s
         cel: "etcd.revision > 1000000000"   # A restore raises the revision by this much.
         says: [{en: etcd still uses its original data directory., ko: etcd가 아직 원래의 데이터 디렉터리를 쓰고 있습니다.}]
@@ -205,6 +228,9 @@ tasks:
               echo '{"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "bank"}, "data": {"token": "bank${token}"}}' | kubectl create -f -
               etcdctl snapshot save /opt/old.db
               start_with "secretbox: {keys: [{name: current, secret: $(head -c 32 /dev/urandom | base64)}]}"
+              # The trial reads the key from here.
+              mkdir -p /var/lib/labkit
+              cat $config | base64 > /var/lib/labkit/baseline
     hints:
       - afterFailed: recovered
         en: "A snapshot brings back the values as they were stored. What does it not bring back?"
@@ -248,16 +274,28 @@ tasks:
         points: 4
         after: [saved]
         trial:
-          does: {en: We restored etcd from /opt/new.db., ko: /opt/new.db로 etcd를 복원했습니다.}
+          does:
+            en: We restored etcd from /opt/new.db, and gave the API server only the key that was named current when this task began.
+            ko: /opt/new.db로 etcd를 복원하고, 이 과제를 시작할 때의 키 current만 API 서버에 주었습니다.
+          mayFail: true
           steps:
+            - node: {name: master, command: [etcdutl snapshot restore /opt/new.db --data-dir /var/lib/labkit-trial]}
+            - *switch
             - node:
                 name: master
                 command:
                   - |
-                    set -e
-                    etcdutl snapshot restore /opt/new.db --data-dir /var/lib/labkit-trial
-                    sed -i '/path: \/etc\//!s#path: /.*#path: /var/lib/labkit-trial#' /etc/kubernetes/manifests/etcd.yaml
+                    config=/etc/kubernetes/pki/labkit-trial.yaml
+                    cat /var/lib/labkit/baseline | base64 -d > $config
+                    sed -i "s#--encryption-provider-config=[A-Za-z0-9/._-]*#--encryption-provider-config=$config#" /etc/kubernetes/manifests/kube-apiserver.yaml
             - wait: 20s
           checks:
-            - {id: bank, title: {en: bank has its token, ko: bank에 토큰이 들어 있다}, eventually: 30s, resource: *bank}
+            - *valid
+            - id: bank
+              title: {en: bank has its token, ko: bank에 토큰이 들어 있다}
+              eventually: 30s
+              resource: *bank
+              says:
+                - en: Secret bank is not in the snapshot with its token, or that key cannot decrypt it.
+                  ko: 스냅샷에 원래 토큰이 든 Secret bank가 없거나, 그 키로 복호화할 수 없습니다.
             - {id: db, title: {en: db has its password, ko: db에 비밀번호가 들어 있다}, eventually: 30s, resource: *db}

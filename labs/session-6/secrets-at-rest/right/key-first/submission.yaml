@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: secrets-at-rest
-# Compacts etcd early, adds the old provider before the restore, and recreates the Secrets instead of updating them.
+# Compacts etcd early, adds the old provider before the restore, changes --data-dir instead of the volume, and recreates the Secrets instead of updating them.
 steps:
   - task: encrypt
     node:
@@ -62,8 +62,8 @@ steps:
       name: master
       command:
         - |
-          etcdutl snapshot restore /opt/old.db --data-dir /var/lib/etcd-old
-          sed -i 's#path: /var/lib/etcd.*#path: /var/lib/etcd-old#' /etc/kubernetes/manifests/etcd.yaml
+          etcdutl snapshot restore /opt/old.db --data-dir /var/lib/etcd-backup/old
+          sed -i 's#--data-dir=.*#--data-dir=/var/lib/etcd/old#' /etc/kubernetes/manifests/etcd.yaml
   - wait: 20s
   - node:
       name: master
