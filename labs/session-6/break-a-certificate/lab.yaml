@@ -106,7 +106,7 @@ tasks:
       - id: reached
         title: {en: You scaled the shop through the API server, ko: API 서버를 통해 shop을 바꿨다}
         points: 3
-        after: [year]
+        after: [renewed]
         cel:
           cel: "shop != null && shop.spec.replicas > 1"
           objects: {shop: {kind: Deployment, name: shop}}
@@ -115,19 +115,18 @@ tasks:
           - {when: "shop != null", en: Deployment shop does not ask for a second pod yet., ko: Deployment shop의 레플리카가 아직 두 개보다 적습니다.}
           - {en: The API server does not return Deployment shop., ko: API 서버에서 Deployment shop을 읽을 수 없습니다.}
       - id: running
-        title: {en: The control plane has started a new pod of the shop, ko: 컨트롤 플레인이 shop의 새 Pod를 실행했다}
+        title: {en: "The control plane works again, and the shop has two pods", ko: 컨트롤 플레인이 다시 동작하고 shop의 Pod가 두 개 실행된다}
         points: 4
-        after: [renewed, reached]
+        after: [reached]
         eventually: 60s
         cel:
           # A component that the API server rejects cannot renew its Lease.
           cel: >-
             [controllers, scheduler].all(l, timestamp(l.spec.renewTime) - timestamp(node.metadata.creationTimestamp) > duration('8760h'))
-            && pods.exists(p, timestamp(p.metadata.creationTimestamp) - timestamp(node.metadata.creationTimestamp) > duration('8760h')
-            && has(p.metadata.ownerReferences) && has(p.status.phase) && p.status.phase == 'Running')
+            && has(shop.status.readyReplicas) && shop.status.readyReplicas > 1
           objects:
             node: {kind: Node, name: worker1}
-            pods: {kind: Pod, labelSelector: app=shop}
+            shop: {kind: Deployment, name: shop}
             controllers: {kind: Lease, namespace: kube-system, name: kube-controller-manager}
             scheduler: {kind: Lease, namespace: kube-system, name: kube-scheduler}
         says:
@@ -137,12 +136,13 @@ tasks:
           - when: "timestamp(scheduler.spec.renewTime) - timestamp(node.metadata.creationTimestamp) <= duration('8760h')"
             en: The scheduler has not worked since its certificate expired.
             ko: 스케줄러가 인증서가 만료된 뒤로 일하지 못하고 있습니다.
-          - en: No pod that Deployment shop created after the year is running yet.
-            ko: 1년이 지난 뒤에 Deployment shop이 만든 Pod 가운데 실행 중인 것이 아직 없습니다.
+          - en: Deployment shop has fewer than two ready pods.
+            ko: Deployment shop의 준비된 Pod가 두 개보다 적습니다.
   - id: your-turn
     title: {en: "Your turn: nothing has expired", ko: "직접 해 보기: 만료된 인증서가 없는데"}
     setup:
-      # Signs one certificate with the wrong CA. The check `others` compares the files with the copy.
+      # Signs one certificate with the wrong CA. The check `others` compares the files with /var/lib/labkit, because
+      # a student may write to the backups.
       - node:
           name: master
           command:
@@ -158,6 +158,10 @@ tasks:
               kubeadm certs renew ${broken}
               for part in crt key; do mv /tmp/ca.$part $ca.$part; done
               cp *admin.conf controller-manager.conf scheduler.conf pki/*-client.crt pki/apiserver.crt pki/etcd/[hps]*.crt /var/backups/certificates/
+              mkdir -p /var/lib/labkit
+              for file in *admin.conf controller-manager.conf scheduler.conf pki/*-client.crt pki/apiserver.crt pki/etcd/[hps]*.crt; do
+                cat $file | base64 > /var/lib/labkit/$(basename $file).baseline
+              done
               mv /tmp/stopped/* manifests/
       - wait: 25s
       # Resets the kubelet's back-off, which would look like a second fault.
@@ -191,10 +195,29 @@ tasks:
             ko: Deployment smoke가 nginx 이미지를 쓰지 않습니다.
           - {when: "smoke != null", en: Deployment smoke has no ready pod., ko: Deployment smoke에 준비된 Pod가 없습니다.}
           - {en: The API server does not respond., ko: API 서버가 응답하지 않습니다.}
+      - id: identities
+        title: {en: Each component uses its own identity, ko: 컴포넌트마다 자신의 신원을 쓴다}
+        points: 0
+        exec:
+          in: {node: master}
+          command: |
+            cd /etc/kubernetes
+            for name in controller-manager scheduler; do
+              grep client-certificate-data $name.conf | awk '{print $2}' | base64 -d > /tmp/$name.crt
+              grep -q -e "--kubeconfig=.*admin.conf" manifests/kube-$name.yaml && echo borrowed
+            done
+            for file in /tmp/controller-manager.crt /tmp/scheduler.crt pki/apiserver-etcd-client.crt pki/apiserver-kubelet-client.crt; do
+              openssl x509 -in $file -noout -subject 2>/dev/null | grep -v -q $(basename $file .crt) && echo borrowed
+            done
+            true
+          output: {excludes: borrowed}
+        says:
+          - en: A component uses a certificate that was issued to somebody else, and so has the wrong permissions. Run `labkit reset --task` to try again.
+            ko: 다른 신원으로 발급된 인증서를 써서 엉뚱한 권한을 가진 컴포넌트가 있습니다. `labkit reset --task`로 다시 해 보세요.
       - id: log
         title: {en: You read a log with kubectl, ko: kubectl로 로그를 읽었다}
         points: 2
-        after: [running]
+        after: [running, identities]
         hint:
           en: If `kubectl logs` fails, ask where the API server gets a container's log from.
           ko: "`kubectl logs`가 실패한다면, API 서버가 컨테이너의 로그를 어디서 가져오는지 생각해 보세요."
@@ -227,7 +250,7 @@ tasks:
           in: {node: master}
           command: >-
             cd /etc/kubernetes; for file in *admin.conf controller-manager.conf scheduler.conf pki/*-client.crt pki/apiserver.crt pki/etcd/[hps]*.crt; do
-            [ "$(cat $file)" = "$(cat /var/backups/certificates/$(basename $file))" ] || basename $file .crt; done
+            [ "$(cat $file | base64)" = "$(cat /var/lib/labkit/$(basename $file).baseline)" ] || basename $file .crt; done
           output: {equals: "${broken}"}
         says:
           - {when: "output.trim() == ''", en: No certificate on master was replaced., ko: master에서 교체된 인증서가 없습니다.}

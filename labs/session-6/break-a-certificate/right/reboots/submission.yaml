@@ -2,9 +2,11 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: break-a-certificate
-# Reboots the machine instead of restarting a container, and writes smoke as YAML with labels of its own.
+# Scales the shop before the year. Reboots the machine instead of restarting a container, and writes smoke as YAML with labels of its own.
 steps:
-  - {task: expire, fastForward: 366d}
+  - {task: expire, kubectl: scale deployment shop --replicas=2}
+  - wait: 10s
+  - fastForward: 366d
   - {task: renew, node: {name: master, command: [kubeadm certs renew all]}}
   - node: {name: master, command: ["crictl stop $(crictl ps -q)"]}
   - fastForward: 1m

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: break-a-certificate
-# Repeats the previous repair without a diagnosis.
+# Repeats the previous repair without a diagnosis, and then updates the backups of the files that were fine.
 steps:
   - {task: expire, fastForward: 366d}
   - {task: renew, node: {name: master, command: [kubeadm certs renew all]}}
@@ -15,5 +15,13 @@ steps:
   - kubectl: create deployment smoke --image=nginx
   - kubectl: rollout status deployment smoke --timeout=60s
   - kubectl: logs deployment/smoke
+  - node:
+      name: master
+      command:
+        - |
+          cd /etc/kubernetes
+          for file in *admin.conf controller-manager.conf scheduler.conf pki/*-client.crt pki/apiserver.crt pki/etcd/[hps]*.crt; do
+            [ $(basename $file .crt) = ${broken} ] || cp $file /var/backups/certificates/
+          done
 answers: {server: apiserver, scheduler: scheduler.conf}
 expect: {fails: [your-turn/others]}

@@ -9,4 +9,4 @@ steps:
   - fastForward: 1m
   - scale: {kind: Deployment, name: shop, replicas: 2}
 answers: {server: apiserver, scheduler: scheduler.conf}
-expect: {fails: [renew/renewed, renew/reached, your-turn/running]}
+expect: {fails: [renew/renewed, your-turn/running]}
