@@ -75,7 +75,8 @@ tasks:
       - id: deleted
         title: {en: You deleted the pod, ko: Pod를 지웠다}
         points: 1
-        requests: {verb: delete, resource: pods, name: web, code: 200}
+        cel: "requests.exists(r, r.verb == 'delete' && r.requestURI.contains('/pods/web') && r.writes.size() > 0 && !r.user.startsWith('system:'))"
+        says: [{en: No request of yours has deleted pod web. A dry run does not count., ko: Pod web을 지운 요청이 없습니다. dry run은 인정되지 않습니다.}]
       - id: request
         title: {en: You found your request in the audit log, ko: 감사 로그에서 자기 요청을 찾았다}
         points: 2
@@ -83,8 +84,9 @@ tasks:
         live: true
         answer:
           id: request
+          penalty: 1
           # A student may have created and deleted the pod once more. A dry run writes nothing.
-          oneOf: "requests.filter(r, r.requestURI.contains('/pods/web') && r.writes.size() > 0 && !r.user.startsWith('system:')).map(r, r.auditID)"
+          oneOf: "requests.filter(r, r.verb == 'delete' && r.requestURI.contains('/pods/web') && r.writes.size() > 0 && !r.user.startsWith('system:')).map(r, r.auditID)"
       - id: revision
         title: {en: You found the revision that it wrote, ko: 그 요청으로 생긴 리비전을 찾았다}
         points: 3
@@ -92,10 +94,11 @@ tasks:
         live: true
         answer:
           id: revision
+          tries: 3
           # A deletion with --force writes two revisions.
           oneOf: >-
-            requests.filter(r, r.requestURI.contains('/pods/web') && r.writes.size() > 0 && !r.user.startsWith('system:')).map(r, r.writes[0].revision)
-            + requests.filter(r, r.requestURI.contains('/pods/web') && r.writes.size() > 0 && !r.user.startsWith('system:')).map(r, r.writes[r.writes.size() - 1].revision)
+            requests.filter(r, r.verb == 'delete' && r.requestURI.contains('/pods/web') && r.writes.size() > 0 && !r.user.startsWith('system:')).map(r, r.writes[0].revision)
+            + requests.filter(r, r.verb == 'delete' && r.requestURI.contains('/pods/web') && r.writes.size() > 0 && !r.user.startsWith('system:')).map(r, r.writes[r.writes.size() - 1].revision)
       - id: remover
         title: {en: You know who removed the pod, ko: 누가 Pod를 없앴는지 안다}
         points: 2
@@ -103,11 +106,12 @@ tasks:
         answer:
           id: remover
           tries: 3
+          penalty: 1
           # With --force, the student's request itself removes the pod.
           oneOf: >-
             (requests.exists(r, r.requestURI.contains('/pods/web') && r.writes.size() > 1 && !r.user.startsWith('system:')) ? ['kubernetes-admin'] : [])
             + (requests.exists(r, r.requestURI.contains('/pods/web') && r.writes.size() == 1 && !r.user.startsWith('system:'))
-            ? ['system:node:worker1', 'node:worker1', 'worker1', 'kubelet', 'kubelet/worker1'] : [])
+            ? ['system:node:worker1', 'node:worker1', 'worker1', 'kubelet', 'kubelet/worker1', 'worker1 kubelet', 'kubelet on worker1', 'worker1의 kubelet'] : [])
       - id: operation
         title: {en: You found the line in the kubelet's log, ko: kubelet의 로그에서 해당하는 줄을 찾았다}
         points: 2
