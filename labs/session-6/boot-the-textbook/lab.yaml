@@ -243,3 +243,4 @@ tasks:
           equals: "['master1', 'master2', 'master3'].filter(name, (name == '${machine}') == ('${cause}' == 'scheduler'))"
           anyOrder: true
           tries: 2
+          penalty: 2   # After the repair, two candidates remain: the machines that were broken, and the others.

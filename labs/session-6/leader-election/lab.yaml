@@ -149,7 +149,7 @@ tasks:
         title: {en: You found the status code that the slower leader received, ko: 둘 중 늦은 쪽이 받은 상태 코드를 찾았다}
         points: 2
         after: [surplus]
-        answer: {id: refused, equals: "409", tries: 3}
+        answer: {id: refused, oneOf: ["409", 409 Conflict, HTTP 409], tries: 3}
   - id: your-turn
     title: {en: "Your turn: nobody takes over", ko: "직접 해 보기: 아무도 넘겨받지 않는다"}
     setup:
