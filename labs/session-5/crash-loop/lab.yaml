@@ -97,10 +97,10 @@ tasks:
           cel: >-
             [pods.filter(p, p.spec.containers.exists(c, (c.?command.orValue([]) + c.?args.orValue([])).join(' ').matches('(?i)echo.*sent.*customers')))]
             .all(senders, senders.exists(p, p.status.phase == 'Succeeded' && p.status.containerStatuses[0].restartCount == 0)
-            && senders.all(p, p.spec.restartPolicy != 'Always'))
+            && senders.filter(p, p.status.phase == 'Succeeded').size() == 1 && senders.all(p, p.spec.restartPolicy != 'Always'))
             && !pods.exists(p, p.metadata.name == 'newsletter' && p.spec.restartPolicy == 'Always')
-            && schedules.all(s, s.spec.suspend)
-          objects: {pods: {kind: Pod}, schedules: {kind: CronJob}}
+            && schedules.all(s, s.spec.suspend) && jobs.all(j, j.spec.?completions.orValue(1) <= 1)
+          objects: {pods: {kind: Pod}, jobs: {kind: Job}, schedules: {kind: CronJob}}
         says:
           - when: "schedules.exists(s, !s.spec.suspend)"
             en: A CronJob runs its command again and again. The newsletter must be sent only once.
@@ -108,6 +108,12 @@ tasks:
           - when: "pods.exists(p, p.spec.restartPolicy == 'Always' && p.status.containerStatuses[0].restartCount > 0)"
             en: "The kubelet keeps restarting the pod ${pods.filter(p, p.spec.restartPolicy == 'Always' && p.status.containerStatuses[0].restartCount > 0)[0].metadata.name}."
             ko: "kubelet이 Pod ${pods.filter(p, p.spec.restartPolicy == 'Always' && p.status.containerStatuses[0].restartCount > 0)[0].metadata.name}의 컨테이너를 계속 다시 시작합니다."
+          - when: "jobs.exists(j, j.spec.?completions.orValue(1) > 1)"
+            en: A Job runs its command more than once. The newsletter must be sent only once.
+            ko: Job이 명령을 여러 번 실행합니다. 뉴스레터는 한 번만 보내야 합니다.
+          - when: "pods.filter(p, p.status.phase == 'Succeeded').size() > 1"
+            en: Several pods are Completed. Keep exactly one, which has run the newsletter's echo command.
+            ko: Completed인 Pod가 여러 개입니다. 뉴스레터의 echo 명령을 실행한 Pod 하나만 남기세요.
           - en: No pod has run the newsletter's echo command once and then stayed Completed.
             ko: 뉴스레터의 echo 명령을 한 번 실행하고 Completed로 남은 Pod가 없습니다.
   - id: your-turn
@@ -202,6 +208,7 @@ tasks:
         title: {en: "It would still be restarted if it hung or leaked memory", ko: "멈추거나 메모리가 새면 여전히 재시작된다"}
         points: 10
         after: [answers, repaired]
+        eventually: 60s
         hint:
           en: "Without its safeguards, the next real failure goes unnoticed. Keep a memory limit, and a liveness probe that would detect a hang within ten minutes."
           ko: "안전장치를 없애면 다음에 진짜 장애가 나도 알 수 없습니다. 메모리 제한과, 멈춘 것을 10분 안에 알아챌 liveness 프로브는 남겨 두세요."
@@ -209,7 +216,8 @@ tasks:
           # The probe must ask the server, and get an answer: one that always fails only postpones the next restart.
           # A command must not discard the result of its request.
           cel: >-
-            pods.size() > 0 && pods.all(p, has(p.metadata.ownerReferences) && p.spec.containers.exists(c,
+            pods.size() > 0 && pods.all(p, has(p.metadata.ownerReferences)
+            && p.status.?containerStatuses.orValue([]).all(c, c.?started.orValue(false)) && p.spec.containers.exists(c,
             quantity(c.resources.?limits.?memory.orValue('8Gi')).isLessThan(quantity('8Gi')) && has(c.livenessProbe) && [c.livenessProbe].all(probe,
               (has(probe.exec) ? [probe.exec.command.join(' ')].all(line, line.matches('(wget|curl|nc) .*8080')
                   && !line.matches('8080.*([|][|]|;) *(true|:|exit 0|echo[^;&]*) *$'))
@@ -229,5 +237,8 @@ tasks:
           - when: "pods.exists(p, !has(p.metadata.ownerReferences))"
             en: A tracker pod does not belong to the Deployment.
             ko: Deployment에 속하지 않은 tracker Pod가 있습니다.
+          - when: "pods.exists(p, p.status.containerStatuses.exists(c, !c.?started.orValue(false)))"
+            en: A container of tracker does not count as started yet. The liveness probe runs only after the startup probe has succeeded.
+            ko: tracker의 컨테이너가 아직 시작된 것으로 처리되지 않았습니다. liveness 프로브는 startup 프로브가 성공한 뒤에야 실행됩니다.
           - en: The liveness probe of tracker does not ask /healthz on port 8080, ignores the result, or needs more than ten minutes to notice a hang.
             ko: tracker의 liveness 프로브가 8080 포트의 /healthz를 확인하지 않거나, 결과를 무시하거나, 멈춘 것을 알아채는 데 10분이 넘게 걸립니다.

@@ -279,10 +279,16 @@ tasks:
             ko: "컨트롤러가 오류로 응답합니다: ${output.split('<title>')[1].split('<')[0]}"
           - {when: "output == ''", en: The request gets no response., ko: 요청에 응답이 없습니다.}
           - {en: The response does not come from the pod tickets., ko: Pod tickets가 보낸 응답이 아닙니다.}
+      - id: service
+        title: {en: The ingress controller can connect to the Service tickets, ko: 인그레스 컨트롤러가 Service tickets에 연결할 수 있다}
+        points: 0
+        after: [open]
+        eventually: 10s
+        reach: {from: *controller, to: "tickets.tickets:80"}
       - id: neighbor
         title: {en: neighbor cannot connect to tickets directly, ko: neighbor가 tickets에 직접 연결할 수 없다}
         points: 2
-        after: [open]
+        after: [service]
         eventually: 10s
         hint:
           en: "The site works, but other pods can bypass the ingress controller. A policy must select the pod tickets, and no policy may allow them."
@@ -291,7 +297,7 @@ tasks:
       - id: guest
         title: {en: guest cannot connect to tickets directly, ko: guest가 tickets에 직접 연결할 수 없다}
         points: 2
-        after: [open]
+        after: [service]
         eventually: 10s
         hint:
           en: "Anyone who creates a pod can give it the controller's labels. Allow only the controller's namespace."

@@ -159,12 +159,12 @@ tasks:
           cel: >-
             ['payments', 'search', 'mail'].all(app, pods.exists(p, p.metadata.labels.app == app && has(p.metadata.ownerReferences)
             && has(p.spec.nodeName) && p.status.phase == 'Running' && p.spec.priority >= 1000))
-            && pods.all(p, p.spec.containers[0].resources.?requests.?cpu.orValue('0') == '2')
+            && pods.all(p, p.spec.containers[0].resources.?requests.orValue({}) == {'cpu': '2'})
           objects: {pods: {kind: Pod, labelSelector: "app in (payments, search, mail, test)"}}
         says:
-          - when: "pods.exists(p, p.spec.containers[0].resources.?requests.?cpu.orValue('0') != '2')"
-            en: A pod no longer requests 2 CPUs.
-            ko: CPU 요청량이 2가 아닌 Pod가 있습니다.
+          - when: "pods.exists(p, p.spec.containers[0].resources.?requests.orValue({}) != {'cpu': '2'})"
+            en: The requests of a pod have changed. Each pod must request 2 CPUs and nothing else.
+            ko: 요청량이 바뀐 Pod가 있습니다. 각 Pod는 CPU 2개만 요청해야 합니다.
           - when: "['payments', 'search', 'mail'].filter(app, !pods.exists(p, p.metadata.labels.app == app && p.status.phase == 'Running' && has(p.metadata.ownerReferences))).size() > 0"
             en: "These applications are not running: ${['payments', 'search', 'mail'].filter(app, !pods.exists(p, p.metadata.labels.app == app && p.status.phase == 'Running' && has(p.metadata.ownerReferences))).join(', ')}."
             ko: "실행되지 않는 애플리케이션: ${['payments', 'search', 'mail'].filter(app, !pods.exists(p, p.metadata.labels.app == app && p.status.phase == 'Running' && has(p.metadata.ownerReferences))).join(', ')}"

@@ -80,7 +80,7 @@ tasks:
         points: 2
         changed: {of: {kind: Pod, namespace: default, name: sale-worker1}, how: deleted, through: api}
       - id: restarted
-        title: {en: You stopped the container, ko: 컨테이너를 멈췄다}
+        title: {en: The events or your answer show a restart of the container, ko: 이벤트나 답에 컨테이너의 재시작이 나타난다}
         points: 0
         eventually: 15s
         hint:
@@ -251,7 +251,7 @@ tasks:
           in: {node: worker2}
           command: >-
             systemctl is-active kubelet && crictl ps | grep receipts
-            && grep -r receipts $(sed -n 's/^staticPodPath://p' /var/lib/kubelet/config.yaml | tr -d '"')
+            && grep -r receipts $(sed -n 's/^staticPodPath://p' /var/lib/kubelet/config.yaml | cut -d'#' -f1 | tr -d "\"'")
         says:
           - {when: "!output.startsWith('active')", en: The kubelet of worker2 is not running., ko: worker2의 kubelet이 실행되고 있지 않습니다.}
           - {when: "!output.contains('receipts')", en: The container of receipts is not running., ko: receipts의 컨테이너가 실행되고 있지 않습니다.}

@@ -195,12 +195,6 @@ tasks:
         says:
           - en: Service shop leads to something other than the pods of Deployment shop.
             ko: Service shop이 Deployment shop의 Pod가 아닌 곳으로 연결됩니다.
-      - id: answers
-        title: {en: Customers can reach the shop, ko: 고객이 쇼핑몰에 연결된다}
-        points: 10
-        after: [own]
-        eventually: 60s
-        reach: {from: {pod: customer}, to: "http://shop.store"}
       - id: kept
         title: {en: Nothing is missing from the cluster, ko: 클러스터에서 없어진 것이 없다}
         points: 0
@@ -213,6 +207,39 @@ tasks:
             - {kind: ResourceQuota, fields: *any}
             - {kind: ConfigMap, fields: *any}
             - {kind: Node, fields: *any}
+      - id: rules
+        title: {en: The shop's constraints still apply, ko: 쇼핑몰의 규칙이 그대로 지켜진다}
+        points: 3
+        after: [own, kept]
+        eventually: 60s
+        cel:
+          cel: >-
+            has(savings.spec.hard) && has(savings.spec.hard.pods) && int(savings.spec.hard.pods) <= 10 && !has(savings.spec.scopes) && !has(savings.spec.scopeSelector)
+            && has(shop.spec.template.spec.nodeSelector) && shop.spec.template.spec.nodeSelector.disk == 'ssd'
+            && !has(shop.spec.template.spec.nodeName) && disks.map(node, node.metadata.name) == ['worker2']
+            && has(shop.status.readyReplicas) && shop.status.readyReplicas >= 2
+          objects:
+            disks: {kind: Node, labelSelector: disk=ssd}
+            savings: {kind: ResourceQuota, namespace: store, name: savings}
+            shop: {kind: Deployment, namespace: store, name: shop}
+        says:
+          - when: "!has(savings.spec.hard) || !has(savings.spec.hard.pods) || int(savings.spec.hard.pods) > 10 || has(savings.spec.scopes) || has(savings.spec.scopeSelector)"
+            en: Quota savings no longer limits the shop to the 10 pods that its annotation asked for.
+            ko: 쿼터 savings가 어노테이션에 적혀 있던 대로 쇼핑몰의 Pod를 10개 이하로 제한하지 않습니다.
+          - when: "disks.map(node, node.metadata.name) != ['worker2']"
+            en: Only worker2 has an SSD, but the labels of the nodes say otherwise.
+            ko: SSD는 worker2에만 있는데 노드의 레이블은 그렇게 되어 있지 않습니다.
+          - when: "!has(shop.status.readyReplicas) || shop.status.readyReplicas < 2"
+            en: Deployment shop has fewer than two ready pods.
+            ko: Deployment shop의 준비된 Pod가 두 개보다 적습니다.
+          - en: Deployment shop no longer asks the scheduler for a node with an SSD.
+            ko: Deployment shop이 더 이상 스케줄러에 SSD가 있는 노드를 요구하지 않습니다.
+      - id: answers
+        title: {en: Customers can reach the shop, ko: 고객이 쇼핑몰에 연결된다}
+        points: 10
+        after: [own, rules]
+        eventually: 60s
+        reach: {from: {pod: customer}, to: "http://shop.store"}
       # A student sees the expected result of a repair only after naming its cause.
       - id: cause-1
         title: {en: You named the first cause, ko: 첫 번째 원인을 밝혔다}
@@ -281,33 +308,6 @@ tasks:
         after: [answers]
         throughout: task
         available: {of: {kind: Deployment, name: blog}, atLeast: 1}
-      - id: rules
-        title: {en: The shop's constraints still apply, ko: 쇼핑몰의 규칙이 그대로 지켜진다}
-        points: 3
-        after: [answers, kept]
-        eventually: 60s
-        cel:
-          cel: >-
-            has(savings.spec.hard) && has(savings.spec.hard.pods) && int(savings.spec.hard.pods) <= 10 && !has(savings.spec.scopes) && !has(savings.spec.scopeSelector)
-            && has(shop.spec.template.spec.nodeSelector) && shop.spec.template.spec.nodeSelector.disk == 'ssd'
-            && !has(shop.spec.template.spec.nodeName) && disks.map(node, node.metadata.name) == ['worker2']
-            && has(shop.status.readyReplicas) && shop.status.readyReplicas >= 2
-          objects:
-            disks: {kind: Node, labelSelector: disk=ssd}
-            savings: {kind: ResourceQuota, namespace: store, name: savings}
-            shop: {kind: Deployment, namespace: store, name: shop}
-        says:
-          - when: "!has(savings.spec.hard) || !has(savings.spec.hard.pods) || int(savings.spec.hard.pods) > 10 || has(savings.spec.scopes) || has(savings.spec.scopeSelector)"
-            en: Quota savings no longer limits the shop to the 10 pods that its annotation asked for.
-            ko: 쿼터 savings가 어노테이션에 적혀 있던 대로 쇼핑몰의 Pod를 10개 이하로 제한하지 않습니다.
-          - when: "disks.map(node, node.metadata.name) != ['worker2']"
-            en: Only worker2 has an SSD, but the labels of the nodes say otherwise.
-            ko: SSD는 worker2에만 있는데 노드의 레이블은 그렇게 되어 있지 않습니다.
-          - when: "!has(shop.status.readyReplicas) || shop.status.readyReplicas < 2"
-            en: Deployment shop has fewer than two ready pods.
-            ko: Deployment shop의 준비된 Pod가 두 개보다 적습니다.
-          - en: Deployment shop no longer asks the scheduler for a node with an SSD.
-            ko: Deployment shop이 더 이상 스케줄러에 SSD가 있는 노드를 요구하지 않습니다.
   - id: your-turn
     title: {en: "Your turn: the second incident", ko: "직접 해 보기: 두 번째 장애"}
     setup:

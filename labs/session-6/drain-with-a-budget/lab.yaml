@@ -52,16 +52,24 @@ tasks:
       - untilPassed: empty
         en: "Give the Deployment a third replica and drain again: run `kubectl scale deployment shop --replicas=3`, and then `kubectl drain worker1`."
         ko: "Deployment의 레플리카를 세 개로 늘리고 다시 드레인하세요: kubectl scale deployment shop --replicas=3 다음에 kubectl drain worker1"
-      - afterFailed: budget
+      - afterFailed: untouched
         en: "The budget belongs to the team that runs the shop. Do not change it. Run `labkit reset --task` to try again."
         ko: "이 PDB는 쇼핑몰 팀의 것입니다. 그대로 두어야 합니다. `labkit reset --task`로 다시 해 보세요."
       - afterFailed: available
         en: "For a moment, fewer than two pods were ready. This cannot be undone, so run `labkit reset --task` to try again. Add a pod before you remove one."
         ko: "준비된 Pod가 잠시 두 개보다 적었습니다. 이미 일어난 일은 되돌릴 수 없으니 `labkit reset --task`로 다시 해 보세요. Pod를 없애기 전에 먼저 하나를 늘리세요."
     checks:
+      - id: untouched
+        title: {en: The budget was never changed, ko: PDB를 한 번도 바꾸지 않았다}
+        points: 0
+        throughout: task
+        unchanged: &shop-budget
+          of: [{kind: PodDisruptionBudget, namespace: default, name: shop}]
+          except: [{kind: PodDisruptionBudget, fields: [metadata.labels]}]
       - id: empty
         title: {en: "worker1 is cordoned, and no pod is left on it", ko: "worker1이 cordon되었고 남은 Pod가 없다"}
         points: 4
+        after: [untouched]
         eventually: 60s
         cel:
           cel: "has(node.spec.unschedulable) && node.spec.unschedulable && pods.size() == 0"
@@ -78,13 +86,10 @@ tasks:
           - en: Node worker1 is not cordoned, so new pods can be scheduled to it.
             ko: 노드 worker1이 cordon되지 않아 새 Pod가 들어올 수 있습니다.
       - id: budget
-        title: {en: The budget was never changed, ko: PDB를 한 번도 바꾸지 않았다}
+        title: {en: The budget still protects the shop after the drain, ko: 드레인한 뒤에도 PDB가 쇼핑몰을 보호한다}
         points: 1
         after: [empty]
-        throughout: task
-        unchanged:
-          of: [{kind: PodDisruptionBudget, namespace: default, name: shop}]
-          except: [{kind: PodDisruptionBudget, fields: [metadata.labels]}]
+        unchanged: *shop-budget
       - id: available
         title: {en: At least two shop pods were ready at all times, ko: 쇼핑몰의 Pod가 늘 두 개 이상 준비되어 있었다}
         points: 5
@@ -183,9 +188,20 @@ tasks:
       en: "ALLOWED DISRUPTIONS does not promise that a drain will finish. Each replacement has to become ready elsewhere, and no pod may match two budgets. Find out why a drain is stuck before you force it: the old pods may be the only ones that can run."
       ko: "ALLOWED DISRUPTIONS가 0이 아니어도 드레인이 끝난다는 보장은 없습니다. 새 Pod가 다른 노드에서 준비되어야 하고, 한 Pod에 PDB가 둘 걸려 있어도 안 됩니다. 멈춘 드레인을 강행하기 전에 이유부터 찾으세요. 실행할 수 있는 Pod가 기존 Pod뿐일 수도 있습니다."
     checks:
+      - id: untouched
+        title: {en: The budget pay was never changed, ko: PDB pay를 한 번도 바꾸지 않았다}
+        points: 0
+        throughout: task
+        hint:
+          en: The budget belongs to another team. Run `labkit reset --task` to try again.
+          ko: 이 PDB는 다른 팀의 것입니다. `labkit reset --task`로 다시 해 보세요.
+        unchanged: &pay-budget
+          of: [{kind: PodDisruptionBudget, namespace: payments, name: pay}]
+          except: [{kind: PodDisruptionBudget, fields: [metadata.labels]}]
       - id: empty
         title: {en: "worker2 is cordoned, and no pod is left on it", ko: "worker2가 cordon되었고 남은 Pod가 없다"}
         points: 2
+        after: [untouched]
         eventually: 30s
         cel:
           cel: "has(node.spec.unschedulable) && node.spec.unschedulable && pods.size() == 0"
@@ -211,13 +227,7 @@ tasks:
           ko: PDB를 우회하면 노드는 비지만, PDB가 막고 있던 장애가 일어납니다. `labkit reset --task`로 다시 해 보세요.
         available: {of: {kind: Deployment, namespace: payments, name: pay}, atLeast: 2}
       - id: budget
-        title: {en: The budget pay was never changed, ko: PDB pay를 한 번도 바꾸지 않았다}
+        title: {en: The budget still protects pay after the drain, ko: 드레인한 뒤에도 PDB가 pay를 보호한다}
         points: 2
         after: [available]
-        throughout: task
-        hint:
-          en: The budget belongs to another team. Run `labkit reset --task` to try again.
-          ko: 이 PDB는 다른 팀의 것입니다. `labkit reset --task`로 다시 해 보세요.
-        unchanged:
-          of: [{kind: PodDisruptionBudget, namespace: payments, name: pay}]
-          except: [{kind: PodDisruptionBudget, fields: [metadata.labels]}]
+        unchanged: *pay-budget

@@ -45,8 +45,3 @@ steps:
     only: {cause: stateful}
     kubectl: -n orders delete pod queue-0 --force
 answers: {evicted-after: 300}
-equivalent:
-  - mutants: [decoy.your-turn]
-    because:
-      en: The probe first force-deletes the old pod, which is a real repair for the StatefulSet.
-      ko: 이 프로브는 예전 Pod부터 강제로 삭제하는데, StatefulSet에서는 그것이 실제 복구 방법입니다.

@@ -25,4 +25,4 @@ steps:
   - kubectl: drain worker2 --timeout=60s
   - kubectl: create poddisruptionbudget pay -n payments --selector=app=pay --min-available=2
 answers: {}
-expect: {fails: [drain/budget, return/spread, your-turn/budget]}
+expect: {fails: [drain/untouched, return/spread, your-turn/untouched]}
