@@ -192,15 +192,15 @@ tasks:
           ko: 파일이나 플래그가 여러 개이면 하나만 적용됩니다. 그것만 남기고, 사본은 매니페스트 디렉터리 밖에 두세요.
         exec:
           in: {node: master}
-          # The number of files, or else the conflicting values of the flag.
+          # The number of files, or `conflict` if the only file repeats the flag.
           command: >-
             cd /etc/kubernetes/manifests; files=$(grep -ls etcd-servers * | wc -l);
-            values=$(grep -hs event-ttl * | sed 's/#.*//' | grep -oE 'event-ttl=[0-9a-z.]+' | sort -u | wc -l);
+            values=$(grep -hs event-ttl * | sed 's/#.*//' | grep -oE 'event-ttl=[0-9a-z.]+' | wc -l);
             if [ $files -eq 1 ] && [ $values -gt 1 ]; then echo conflict; else echo $files; fi
           output: {equals: "1"}
         says:
           - when: "output == 'conflict'"
-            en: The manifest sets --event-ttl more than once, with different values.
-            ko: 매니페스트에 --event-ttl이 서로 다른 값으로 여러 번 나옵니다.
+            en: The manifest sets --event-ttl more than once.
+            ko: 매니페스트에 --event-ttl이 여러 번 나옵니다.
           - en: "${output} files in /etc/kubernetes/manifests define the API server."
             ko: "/etc/kubernetes/manifests에 API 서버를 정의한 파일이 ${output}개 있습니다."

@@ -161,17 +161,23 @@ tasks:
           - en: "A member has not caught up with the leader yet."
             ko: "아직 리더를 따라잡지 못한 멤버가 있습니다."
       - id: original
-        title: {en: No price was deleted or lost and then written again, ko: 지워지거나 사라진 가격을 다시 쓰지 않았다}
+        title: {en: The price of coffee was not deleted or lost and then written again, ko: 지워지거나 사라진 커피 가격을 다시 쓰지 않았다}
         points: 0
         after: [running]
-        hint:
+        hint: &rewritten
           en: "Clients may have read the wrong price, or none, in the meantime. Try again: labkit reset --task"
           ko: "그사이에 클라이언트가 잘못된 가격을 읽었거나 가격을 읽지 못했을 수 있습니다. 다시 해 보세요: labkit reset --task"
-        changed: {prefix: menu/, how: created, is: 0}
+        changed: {key: menu/coffee, how: created, is: 0}
+      - id: original-tea
+        title: {en: The price of tea was not deleted or lost and then written again, ko: 지워지거나 사라진 차 가격을 다시 쓰지 않았다}
+        points: 0
+        after: [original]
+        hint: *rewritten
+        changed: {key: menu/tea, how: created, is: 0}
       - id: discarded
         title: {en: "The script's writes never took effect", ko: 스크립트의 쓰기가 한 번도 적용되지 않았다}
         points: 5
-        after: [original]
+        after: [original, original-tea]
         hint:
           en: "The price has changed. Writing the old one again does not count, because clients may have read the wrong one. Try again: labkit reset --task"
           ko: "가격이 바뀌었습니다. 클라이언트가 이미 잘못된 가격을 읽었을 수 있으므로 예전 가격을 다시 써도 인정되지 않습니다. 다시 해 보세요: labkit reset --task"

@@ -158,8 +158,8 @@ tasks:
           [size(etcd.members), size(etcd.members.filter(m, m.name in ['etcd1', 'etcd2', 'etcd3']
           && m.running && m.role in ['leader', 'follower'] && m.revision == etcd.revision))] == [3, 3]
         says:
-          - en: "The member list has ${size(etcd.members)} entries. Members that run, vote and are up to date: ${size(etcd.members.filter(m, m.running && m.role in ['leader', 'follower'] && m.revision == etcd.revision))}."
-            ko: "멤버 목록에 ${size(etcd.members)}개가 있고, 그중 최신 데이터로 실행 중이면서 투표하는 멤버는 ${size(etcd.members.filter(m, m.running && m.role in ['leader', 'follower'] && m.revision == etcd.revision))}개입니다."
+          - en: "The member list has ${size(etcd.members)} entries. Members that run, vote and are up to date: ${size(etcd.members.filter(m, m.running && m.role in ['leader', 'follower'] && m.revision == etcd.revision))}. Both numbers must be 3."
+            ko: "멤버 목록에 ${size(etcd.members)}개가 있고, 그중 최신 데이터로 실행 중이면서 투표하는 멤버는 ${size(etcd.members.filter(m, m.running && m.role in ['leader', 'follower'] && m.revision == etcd.revision))}개입니다. 둘 다 3개여야 합니다."
       - id: closed
         title: {en: The ticket moved to last-repair in one step, ko: 티켓을 last-repair로 한 번에 옮겼다}
         points: 3

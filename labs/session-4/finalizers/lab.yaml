@@ -72,7 +72,7 @@ tasks:
       - afterFailed: foreground
         en: "Choose the option from the table. If the Deployment is already gone, recreate it: `kubectl create deployment web -n shop --image=shop:1`. If the namespace is also being deleted, run `labkit reset --task`."
         ko: "표에서 알맞은 옵션을 고르세요. Deployment가 이미 사라졌다면 다시 만드세요: `kubectl create deployment web -n shop --image=shop:1`. 네임스페이스까지 지우는 중이라면 `labkit reset --task`를 실행하세요."
-      - afterFailed: pods-first
+      - afterFailed: collected
         en: "The pods take a minute to stop, so advance the clock by 70 seconds. If the Deployment is already gone, recreate it: `kubectl create deployment web -n shop --image=shop:1`. If the namespace is also being deleted, run `labkit reset --task`."
         ko: "Pod가 멈추는 데 1분이 걸리므로 시계를 70초 앞으로 돌리세요. Deployment가 이미 사라졌다면 다시 만드세요: `kubectl create deployment web -n shop --image=shop:1`. 네임스페이스까지 지우는 중이라면 `labkit reset --task`를 실행하세요."
       - afterFailed: waits-for
@@ -93,10 +93,22 @@ tasks:
             ko: "web이 Pod를 기다리지 않고 삭제되었습니다."
           - en: "web has not been deleted with the option that removes its pods first."
             ko: "Pod를 먼저 없애는 옵션으로 web을 지우지 않았습니다."
+      - id: collected
+        title: {en: The garbage collector finished the deletion, ko: 가비지 컬렉터가 삭제를 마무리했다}
+        points: 0
+        after: [foreground]
+        changed: {of: {kind: Deployment, namespace: shop, name: web}, how: deleted, through: component}
+        says:
+          - when: "web != null"
+            objects: {web: {kind: Deployment, namespace: shop, name: web}}
+            en: "web still exists."
+            ko: "web이 아직 남아 있습니다."
+          - en: "You removed web yourself, while the garbage collector was still waiting for its pods."
+            ko: "가비지 컬렉터가 아직 Pod를 기다리고 있는데 web을 직접 없앴습니다."
       - id: pods-first
         title: {en: The pods were deleted before the Deployment, ko: Pod가 Deployment보다 먼저 사라졌다}
         points: 3
-        after: [foreground]
+        after: [foreground, collected]
         trace:
           order:
             - {kind: DELETED, text: pods shop/web}

@@ -129,7 +129,7 @@ tasks:
         title: {en: You counted the pods that kept serving during the failed update, ko: 업데이트가 멈춘 동안 서비스한 Pod의 수를 맞혔다}
         points: 2
         after: [mistyped]
-        answer: {id: serving, oneOf: "[3, '3/4', '3 of 4', '3 out of 4']", tries: 2}
+        answer: {id: serving, oneOf: "[3, '3/4', '3 of 4', '3 out of 4']", tries: 2, penalty: 1}
       - id: back
         title: {en: "The Deployment has returned to nginx:1.26, with four available pods", ko: "Deployment가 nginx:1.26으로 돌아왔고 Pod 네 개가 Available이다"}
         points: 3
@@ -169,6 +169,7 @@ tasks:
         answer:
           id: kept
           tries: 2
+          penalty: 1
           # The ReplicaSet of nginx:1.72 was created at the moment of the mistake. A student may have deleted it since.
           oneOf:
             cel: >-

@@ -71,22 +71,22 @@ tasks:
         eventually: 30s
         exec:
           in: {node: master}
-          command: "ps aux | grep -q -E 'kube-apiserve[r] .*--event-ttl[= ]${hours}h( |$)' && echo in effect || echo not in effect"
+          command: "ps aux | grep 'kube-apiserve[r] ' | grep -oE ' --event-ttl[= ][^ ]+' | tail -n 1 | grep -q -E '[= ]${hours}h$' && echo in effect || echo not in effect"
           output: {equals: in effect}
         says:
-          - en: "The component that stores Events is not running with --event-ttl=${hours}h."
-            ko: "Event를 저장하는 컴포넌트가 --event-ttl=${hours}h 플래그로 실행 중이 아닙니다."
+          - en: "The component that stores Events is not running with --event-ttl=${hours}h. If a flag is repeated, its last value counts."
+            ko: "Event를 저장하는 컴포넌트가 --event-ttl=${hours}h 플래그로 실행 중이 아닙니다. 같은 플래그가 여러 번 나오면 마지막 값이 쓰입니다."
       - id: nodes
         title: {en: Nodes get the required grace period, ko: 노드에 요구한 유예 시간이 적용된다}
         points: 4
         eventually: 30s
         exec:
           in: {node: master}
-          command: "ps aux | grep -q -E 'kube-controller-manage[r] .*--node-monitor-grace-period[= ]${seconds}s( |$)' && echo in effect || echo not in effect"
+          command: "ps aux | grep 'kube-controller-manage[r] ' | grep -oE ' --node-monitor-grace-period[= ][^ ]+' | tail -n 1 | grep -q -E '[= ]${seconds}s$' && echo in effect || echo not in effect"
           output: {equals: in effect}
         says:
-          - en: "The component that monitors the nodes is not running with --node-monitor-grace-period=${seconds}s."
-            ko: "노드를 감시하는 컴포넌트가 --node-monitor-grace-period=${seconds}s 플래그로 실행 중이 아닙니다."
+          - en: "The component that monitors the nodes is not running with --node-monitor-grace-period=${seconds}s. If a flag is repeated, its last value counts."
+            ko: "노드를 감시하는 컴포넌트가 --node-monitor-grace-period=${seconds}s 플래그로 실행 중이 아닙니다. 같은 플래그가 여러 번 나오면 마지막 값이 쓰입니다."
       - id: healthy
         title: {en: All four components are running, ko: 네 컴포넌트가 모두 실행 중이다}
         points: 2
@@ -129,10 +129,20 @@ tasks:
       - en: "labkit stores objects as JSON, so you can pipe `etcdctl get KEY --rev=REVISION --print-value-only` into `kubectl create -f -`. The answer is the Version of the last PUT before the DELETE. End the batch's prefix with a slash."
         ko: "labkit은 오브젝트를 JSON으로 저장하므로 `etcdctl get KEY --rev=REVISION --print-value-only`의 출력을 `kubectl create -f -`에 넘기면 됩니다. 답은 DELETE 직전 PUT의 Version입니다. 배치의 접두사는 슬래시로 끝내세요."
     checks:
+      - id: no-extra-keys
+        title: {en: prices has no extra keys, ko: prices에 불필요한 키가 없다}
+        points: 0
+        cel:
+          cel: "prices == null || prices.?data.orValue({}).all(key, key in ['state', 'coffee', 'tea'])"
+          objects: {prices: {kind: ConfigMap, namespace: task2, name: prices}}
+        says:
+          - en: "The ConfigMap prices has a key that its last approved version did not have."
+            ko: "ConfigMap prices에 마지막으로 승인된 버전에는 없던 키가 있습니다."
       - id: restored
         title: {en: The last approved prices are back, ko: 마지막으로 승인된 가격을 복구했다}
         points: 5
-        resource: {of: {kind: ConfigMap, namespace: task2, name: prices}, object: {data: {state: approved, coffee: "${v2b}0", tea: "${v2c}0", cake: null}}}
+        after: [no-extra-keys]
+        resource: {of: {kind: ConfigMap, namespace: task2, name: prices}, object: {data: {state: approved, coffee: "${v2b}0", tea: "${v2c}0"}}}
       - id: writes
         title: {en: The number of writes to prices before its deletion, ko: 삭제 전까지 prices에 쓴 횟수}
         points: 2
@@ -193,10 +203,27 @@ tasks:
         says:
           - en: "A ClusterRoleBinding, or a RoleBinding outside task3, gives robot access to this resource."
             ko: "ClusterRoleBinding이나 task3 밖의 RoleBinding이 robot에게 이 리소스의 권한을 줍니다."
+      - id: named-objects
+        title: {en: robot has no other verb for single objects, ko: 개별 오브젝트에도 다른 동사는 쓸 수 없다}
+        points: 0
+        after: [lists]
+        cel:
+          cel: >-
+            !(bindings.filter(b, b.metadata.namespace == 'task3') + clusterBindings).exists(b,
+              b.?subjects.orValue([]).exists(s, s.kind == 'ServiceAccount' ? s.name == 'robot' && s.?namespace.orValue('') in ['', 'task3']
+                : s.name in ['system:serviceaccount:task3:robot', 'system:serviceaccounts:task3', 'system:serviceaccounts', 'system:authenticated'])
+              && (b.roleRef.kind == 'Role' ? roles.filter(r, r.metadata.namespace == 'task3') : clusterRoles)
+                .filter(r, r.metadata.name == b.roleRef.name && r.?rules.orValue(null) != null).exists(r, r.rules.exists(rule,
+                  size(rule.?resourceNames.orValue([])) > 0 && rule.?resources.orValue([]).exists(name, name in ['*', '${resource}'])
+                  && rule.verbs.exists(verb, verb != 'list'))))
+          objects: *rbac
+        says:
+          - en: "A rule with resourceNames gives robot another verb for this resource."
+            ko: "resourceNames가 있는 규칙이 robot에게 이 리소스의 다른 동사를 허용합니다."
       - id: one-verb
         title: {en: robot has no other verb for them, ko: 다른 동사는 쓸 수 없다}
         points: 1
-        after: [lists]
+        after: [lists, named-objects]
         can: {as: *robot, verb: "get,watch,create,update,patch,delete,deletecollection", resource: "${resource}", namespace: task3, is: false}
       - id: patches
         title: {en: robot can patch the ConfigMap progress, ko: robot이 ConfigMap progress를 패치할 수 있다}
@@ -223,9 +250,26 @@ tasks:
         says:
           - en: "A ClusterRoleBinding, or a RoleBinding outside task3, allows robot to patch a ConfigMap."
             ko: "ClusterRoleBinding이나 task3 밖의 RoleBinding이 robot에게 ConfigMap을 패치할 권한을 줍니다."
+      - id: named-secrets
+        title: {en: No rule lets robot read a Secret by name, ko: robot에게 특정 Secret의 읽기를 허용하는 규칙이 없다}
+        points: 0
+        cel:
+          cel: >-
+            !(bindings.filter(b, b.metadata.namespace == 'task3') + clusterBindings).exists(b,
+              b.?subjects.orValue([]).exists(s, s.kind == 'ServiceAccount' ? s.name == 'robot' && s.?namespace.orValue('') in ['', 'task3']
+                : s.name in ['system:serviceaccount:task3:robot', 'system:serviceaccounts:task3', 'system:serviceaccounts', 'system:authenticated'])
+              && (b.roleRef.kind == 'Role' ? roles.filter(r, r.metadata.namespace == 'task3') : clusterRoles)
+                .filter(r, r.metadata.name == b.roleRef.name && r.?rules.orValue(null) != null).exists(r, r.rules.exists(rule,
+                  size(rule.?resourceNames.orValue([])) > 0 && rule.?resources.orValue([]).exists(name, name in ['*', 'secrets'])
+                  && rule.verbs.exists(verb, verb in ['*', 'get', 'list', 'watch']))))
+          objects: *rbac
+        says:
+          - en: "A rule with resourceNames allows robot to read a Secret."
+            ko: "resourceNames가 있는 규칙이 robot에게 Secret 읽기를 허용합니다."
       - id: no-secrets
         title: {en: robot cannot read Secrets, ko: robot이 Secret을 읽을 수 없다}
         points: 2
+        after: [named-secrets]
         can: {as: *robot, verb: "get,list,watch", resource: secrets, namespace: task3, is: false}
       - id: ops
         title: {en: The group ops can still read Secrets, ko: 그룹 ops는 여전히 Secret을 읽을 수 있다}

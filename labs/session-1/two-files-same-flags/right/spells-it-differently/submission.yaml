@@ -22,6 +22,6 @@ steps:
   - wait: 20s
   - kubectl: delete pod repair-bot -n kube-system
   - task: your-turn
-    node: {name: master, command: ["sed -i 's/--event-t.*/--event-ttl=24h0m0s/' /etc/kubernetes/manifests/kube-apiserver.yaml"]}
+    node: {name: master, command: ["sed -i -e /event-ttl=30m/d -e 's/--event-t.*/--event-ttl=24h0m0s/' /etc/kubernetes/manifests/kube-apiserver.yaml"]}
   - node: {name: master, command: ["rm -f /etc/kubernetes/manifests/kube-apiserver.yaml.bak"]}
 answers: {services: 10.96.0.0/12, etcd: "https://127.0.0.1:2379", file: manifest, who: review-bot}
