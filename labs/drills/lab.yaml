@@ -366,7 +366,6 @@ tasks:
         title: {en: The customer is unchanged, ko: 고객을 바꾸지 않았다}
         points: 0
         after: [serves]
-        # `unchanged` needs etcd at the start of the task, and some causes stop it.
         resource:
           of: {kind: Deployment, name: customer}
           object:

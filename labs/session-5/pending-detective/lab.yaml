@@ -106,6 +106,8 @@ tasks:
     checks:
       - &kept
         id: kept
+        # The first task of these versions did not state the rule.
+        waivedFor: ["e770d89853b5b859", "af9140b5b61a49e0"]
         title: {en: You have deleted none of the five pods, ko: Pod 다섯 개를 하나도 지우지 않았다}
         points: 0
         hint:

@@ -34,7 +34,7 @@ fn foregone(run: &Run, check: &Check) -> Option<Judgement> {
         CheckResult::one(
             true,
             "",
-            text!("waived: the work was done with a version of the lab that did not record this"),
+            text!("waived: the work was done with a version of the lab that did not check this"),
         )
     } else {
         let (task, title) = check.after.iter().find_map(|name| run.failed_earlier(name))?;
