@@ -179,12 +179,18 @@ tasks:
           en: "A policy sees the namespace of the client and the port of the pod, not the port of the Service."
           ko: "정책은 클라이언트의 네임스페이스와 Pod의 포트를 봅니다. Service의 포트가 아닙니다."
         reach: {from: &controller {namespace: ingress-nginx, labelSelector: app.kubernetes.io/name=ingress-nginx}, to: "shop.default:80"}
+        says:
+          - en: The ingress controller cannot reach the Service shop on port 80.
+            ko: 인그레스 컨트롤러가 Service shop의 80번 포트에 연결할 수 없습니다.
       - id: admitted
         title: {en: The ingress controller can still connect to cart, ko: 인그레스 컨트롤러는 여전히 cart에 연결할 수 있다}
         points: 3
         after: [closed, no-addresses, outsiders, shop-admitted]
         hint: *admit
         reach: {from: *controller, to: "cart.default:80"}
+        says:
+          - en: The ingress controller cannot reach the Service cart on port 80.
+            ko: 인그레스 컨트롤러가 Service cart의 80번 포트에 연결할 수 없습니다.
   - id: your-turn
     title: {en: "Your turn: open the ticket office", ko: "직접 해 보기: 예매 사이트 열기"}
     setup:
@@ -285,6 +291,9 @@ tasks:
         after: [open]
         eventually: 10s
         reach: {from: *controller, to: "tickets.tickets:80"}
+        says:
+          - en: The ingress controller cannot reach the Service tickets on port 80.
+            ko: 인그레스 컨트롤러가 Service tickets의 80번 포트에 연결할 수 없습니다.
       - id: neighbor
         title: {en: neighbor cannot connect to tickets directly, ko: neighbor가 tickets에 직접 연결할 수 없다}
         points: 2

@@ -37,8 +37,8 @@ tasks:
     title: {en: Keep the cache's pods apart, ko: cache의 Pod를 서로 떼어 놓기}
     hints:
       - afterFailed: ssd
-        en: "The rules belong in the pod template, under `spec.template.spec.affinity`."
-        ko: "규칙은 Pod 템플릿의 `spec.template.spec.affinity`에 넣습니다."
+        en: "The rules belong under `affinity` in the pod template of the Deployment."
+        ko: "규칙은 Deployment의 Pod 템플릿에 있는 `affinity`에 넣습니다."
       - en: "`labkit task --commands` shows the patch. If a wrong rule has blocked the rollout, scale cache to 0 and back to 3 after you correct it."
         ko: "`labkit task --commands`로 패치를 볼 수 있습니다. 잘못된 규칙 때문에 롤아웃이 멈췄다면 규칙을 고친 뒤 cache를 0개로 줄였다가 3개로 늘리세요."
     checks:
@@ -85,8 +85,8 @@ tasks:
     title: {en: Spread the shop over the zones, ko: shop을 여러 영역에 분산하기}
     hints:
       - afterFailed: even
-        en: "The constraint belongs in the pod template, under `spec.template.spec.topologySpreadConstraints`."
-        ko: "제약 조건은 Pod 템플릿의 `spec.template.spec.topologySpreadConstraints`에 넣습니다."
+        en: "The constraint belongs under `topologySpreadConstraints` in the pod template of the Deployment."
+        ko: "제약 조건은 Deployment의 Pod 템플릿에 있는 `topologySpreadConstraints`에 넣습니다."
       - en: "Without `matchLabelKeys`, the old pods count too, and the result can be uneven. `labkit task --commands` shows the patch."
         ko: "`matchLabelKeys`가 없으면 이전 Pod까지 세므로 결과가 고르지 않을 수 있습니다. `labkit task --commands`로 패치를 볼 수 있습니다."
     checks:

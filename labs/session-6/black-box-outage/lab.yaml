@@ -423,8 +423,8 @@ tasks:
         # A policy that only blocks guest's DNS queries protects nothing, so the test needs a known address.
         trial:
           does:
-            en: We gave the pods of invoices a second Service, and connected to its address from guest.
-            ko: invoices의 Pod에 Service를 하나 더 만들고, guest에서 그 주소로 접속했습니다.
+            en: We gave the pods of invoices a second Service, and tried to connect to its address from the pod guest, which must be running.
+            ko: invoices의 Pod에 Service를 하나 더 만들고, 실행 중이어야 하는 Pod guest에서 그 주소로 접속해 보았습니다.
           steps:
             - kubectl: expose deployment invoices -n billing --name=labkit-trial --port=80 --cluster-ip=10.96.0.77
           checks:

@@ -1,6 +1,6 @@
 //! Reads all writes to a key since it was last created, one revision at a time.
 
-use labkit_cluster::etcd::RangeRequest;
+use labkit_cluster::etcd::{EtcdError, RangeRequest};
 use serde_json::{Value, json};
 
 use super::Run;
@@ -19,7 +19,12 @@ impl Run {
         let mut revision = 0;
         while writes.len() < WRITES_MAX {
             let request = RangeRequest { revision, ..RangeRequest::key(key.to_owned()) };
-            let found = client.range(request).await.map_err(|error| text!("history of {key}: {error}"))?;
+            let found = client.range(request).await.map_err(|error| match error {
+                EtcdError::Compacted => {
+                    text!("the history of {key} has been compacted, so labkit cannot check it")
+                }
+                error => text!("history of {key}: {error}"),
+            })?;
             let Some(kv) = found.kvs.first() else { break };
             let text = String::from_utf8_lossy(&kv.value);
             let value = serde_json::from_str(&text).unwrap_or_else(|_| Value::from(text.into_owned()));
