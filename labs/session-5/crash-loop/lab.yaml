@@ -208,7 +208,6 @@ tasks:
         title: {en: "It would still be restarted if it hung or leaked memory", ko: "멈추거나 메모리가 새면 여전히 재시작된다"}
         points: 10
         after: [answers, repaired]
-        eventually: 60s
         hint:
           en: "Without its safeguards, the next real failure goes unnoticed. Keep a memory limit, and a liveness probe that would detect a hang within ten minutes."
           ko: "안전장치를 없애면 다음에 진짜 장애가 나도 알 수 없습니다. 메모리 제한과, 멈춘 것을 10분 안에 알아챌 liveness 프로브는 남겨 두세요."
