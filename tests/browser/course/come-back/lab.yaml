@@ -1,25 +1,25 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Lab
-metadata: {name: come-back}
-title: {en: A pod that comes back, ko: 돌아오는 Pod}
+metadata: { name: come-back }
+title: { en: A pod that comes back, ko: 돌아오는 Pod }
 minutes: 5
-cluster: {etcd: {members: 1}, apiServer: {}, controllerManager: {}, scheduler: {}, nodes: {count: 2}}
-submission: {allow: [kubectl, create, wait, fastForward]}
+cluster: { etcd: { members: 1 }, apiServer: {}, controllerManager: {}, scheduler: {}, nodes: { count: 2 } }
+submission: { allow: [kubectl, create, wait, fastForward] }
 tasks:
   - id: run
     checks:
       - id: running
-        title: {en: A pod of web is running, ko: web의 Pod가 실행 중이다}
+        title: { en: A pod of web is running, ko: web의 Pod가 실행 중이다 }
         points: 1
-        count: {of: {kind: Pod, labelSelector: app=web, fieldSelector: status.phase=Running}, atLeast: 1}
+        count: { of: { kind: Pod, labelSelector: app=web, fieldSelector: status.phase=Running }, atLeast: 1 }
       - id: returns
-        title: {en: A deleted pod comes back, ko: 삭제한 Pod가 돌아온다}
+        title: { en: A deleted pod comes back, ko: 삭제한 Pod가 돌아온다 }
         points: 4
         after: [running]
         trial:
-          does: {en: We deleted the pods of web., ko: web의 Pod를 삭제했습니다.}
-          steps: [{delete: {kind: Pod, labelSelector: app=web}}, {wait: 10s}]
+          does: { en: We deleted the pods of web., ko: web의 Pod를 삭제했습니다. }
+          steps: [{ delete: { kind: Pod, labelSelector: app=web } }, { wait: 10s }]
           checks:
             - id: back
-              title: {en: There is a new pod, ko: 새 Pod가 있다}
-              count: {of: {kind: Pod, labelSelector: app=web}, atLeast: 1}
+              title: { en: There is a new pod, ko: 새 Pod가 있다 }
+              count: { of: { kind: Pod, labelSelector: app=web }, atLeast: 1 }
