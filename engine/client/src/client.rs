@@ -156,7 +156,7 @@ impl Client {
         self.with_link(|link| link.user = Arc::new(user))
     }
 
-    /// Returns a client whose requests appear in the trace as those of a user who impersonates the client's own.
+    /// Returns a client whose requests appear in the trace under the name of the impersonating user.
     pub fn impersonated_by(&self, user: &str) -> Client {
         self.with_link(|link| link.impersonator = Some(user.into()))
     }

@@ -47,7 +47,7 @@ pub(crate) struct Link {
     /// Name of the client's component in the trace.
     pub from: Arc<str>,
     pub user: Arc<UserInfo>,
-    /// The user whom the trace names, if that user impersonates `user`.
+    /// The user who impersonates `user`, if any. The trace shows this name.
     pub impersonator: Option<Arc<str>>,
     pub user_agent: Arc<str>,
     pub address: RemoteAddress,

@@ -64,7 +64,7 @@ pub(crate) struct ControlPlane {
     data_directories: data_directories::DataDirectories,
 }
 
-/// What a copy of the cluster needs, so that its containers take over the components as they are.
+/// The settings with which the containers of a copy take over its components without a restart.
 #[derive(Debug, Clone)]
 pub(crate) struct ControlPlaneImage {
     settings: BTreeMap<Target, Settings>,

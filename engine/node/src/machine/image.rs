@@ -1,4 +1,4 @@
-//! What a machine keeps without power: its files and its container images. A machine in another world can start from it.
+//! The disk of a machine: its files and its container images. A machine in another world can start from it.
 
 use std::collections::BTreeMap;
 

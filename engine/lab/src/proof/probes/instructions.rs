@@ -1,4 +1,4 @@
-//! What a student is told or can look up. Anything else in the solution is its author's choice, which a check must not
+//! The instructions that a student can read. Anything else in the solution is its author's choice, which a check must not
 //! demand. Folded commands and hints are a part of the solution.
 
 use serde_json::json;

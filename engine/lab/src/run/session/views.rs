@@ -1,4 +1,4 @@
-//! What a student sees of the history of a live lab: see [`crate::run::hidden_setup`].
+//! The history of a live lab as a student sees it: see [`crate::run::hidden_setup`].
 
 use std::collections::BTreeSet;
 

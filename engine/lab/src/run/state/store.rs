@@ -1,4 +1,4 @@
-//! What checks see of etcd without sending a request: the stored objects, and the writes of the current task with their
+//! A view of etcd for checks, which sends no request: the stored objects, and the writes of the current task with their
 //! authors. It works while the API server is down.
 
 use std::collections::BTreeMap;

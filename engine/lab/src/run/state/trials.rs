@@ -12,7 +12,7 @@ use crate::run::verbs::CheckResult;
 /// The longest time for which a live lab puts off a failed trial, although the cluster has changed by itself.
 const PAUSE_MAX: Duration = Duration::from_secs(900);
 
-/// What a trial starts from.
+/// The initial state of a trial.
 #[derive(Debug)]
 pub(crate) struct TrialStart {
     pub image: ClusterImage,

@@ -26,7 +26,7 @@ pub(super) use objects::{is_condition, is_event};
 pub(super) const FACTS_MAX: usize = 4;
 const BROKEN_MAX: usize = 2;
 
-/// What the sentences of one check depend on.
+/// The context for the sentences of one check.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Words<'a> {
     pub secrets: &'a Secrets,
