@@ -122,7 +122,7 @@ impl CheckVerb for ChangedCheck {
         })
     }
 
-    fn is_final_once_failed(&self) -> bool {
+    fn is_prohibition(&self) -> bool {
         self.is == Some(0) || self.at_most.is_some() && self.at_least.is_none()
     }
 

@@ -171,10 +171,10 @@ pub(crate) enum Timing {
 }
 
 impl Check {
-    /// Whether a failed check passes as soon as the state is right. A wrong answer or a violated `throughout` check
-    /// stays failed.
+    /// Whether a failed check is shown as work that remains to be done. A wrong answer, a violated `throughout` check
+    /// and a forbidden change are shown as failed.
     pub fn can_still_pass(&self) -> bool {
-        self.answer.is_none() && self.timing() != Timing::Throughout && !self.verb().1.is_final_once_failed()
+        self.answer.is_none() && self.timing() != Timing::Throughout && !self.verb().1.is_prohibition()
     }
 
     /// The ids in `after` that belong to the check's own task.

@@ -67,6 +67,10 @@ impl CheckVerb for UnchangedCheck {
         })
     }
 
+    fn is_prohibition(&self) -> bool {
+        true
+    }
+
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         validator.api_server(at);
         for (field, selections) in [("of", &self.of), ("except", &self.except)] {

@@ -111,8 +111,8 @@ pub(crate) trait CheckVerb: Send + Sync {
         false
     }
 
-    /// Whether nothing can repair a failure, because the check forbids a deed.
-    fn is_final_once_failed(&self) -> bool {
+    /// Whether the check forbids something. A failure is then a mistake, not work that remains to be done.
+    fn is_prohibition(&self) -> bool {
         false
     }
 
