@@ -2,6 +2,7 @@
 
 import { t } from "../book/messages.js";
 import { fetchEdition } from "./edition.js";
+import { LIMIT_SECONDS, Watchdog } from "./watchdog.js";
 
 /**
  * @typedef {"download" | "unsupported" | "crash" | "stopped"} CloseReason
@@ -45,7 +46,8 @@ export function prepare() {
  * @param {object} handlers
  * @param {(message: any) => void} handlers.onMessage
  * @param {(progress: Progress) => void} handlers.onProgress Called only while the module is downloaded.
- * @param {(closed: {reason: CloseReason, message: string}) => void} handlers.onClose Not called after `close`.
+ * @param {(closed: {reason: CloseReason, message: string, source?: string}) => void} handlers.onClose Not called after
+ *   `close`. `source` is the id of the program's source that has hung or crashed the worker.
  * @returns {{send: (message: object) => void, close: () => void}}
  */
 export function connect({ onMessage, onProgress, onClose }) {
@@ -55,12 +57,22 @@ export function connect({ onMessage, onProgress, onClose }) {
   const close = () => {
     worker?.terminate();
     worker = undefined;
+    watchdog.stop();
   };
+  const watchdog = new Watchdog(() => {
+    close();
+    const message = t("Your program computed for {seconds} seconds without a pause, so it was stopped.", {
+      seconds: LIMIT_SECONDS,
+    });
+    onClose({ reason: "crash", message, source: watchdog.source });
+  });
   /** @type {(reason: CloseReason, detail?: string) => void} */
   const end = (reason, detail) => {
     close();
-    const explanation = EXPLANATIONS[reason];
-    onClose({ reason, message: detail ? `${explanation} (${detail})` : explanation });
+    // Deep recursion in a program can overflow the browser's own stack.
+    const { source } = watchdog;
+    const explanation = source ? t("The lab crashed while your program was running.") : EXPLANATIONS[reason];
+    onClose({ reason, message: detail ? `${explanation} (${detail})` : explanation, source });
   };
   if (!worker) queueMicrotask(() => end("unsupported"));
   // An error without a message means that a script of the worker did not load.
@@ -71,6 +83,7 @@ export function connect({ onMessage, onProgress, onClose }) {
     if (data.closed) end(data.closed.reason, data.closed.detail);
     if (data.message) {
       const message = JSON.parse(data.message);
+      if (message.type === "running") return watchdog.note(message.source);
       // Without storage, the book still works online.
       if (message.type === "started") import("./offline.js").then(({ storeBook }) => storeBook()).catch(() => {});
       onMessage(message);

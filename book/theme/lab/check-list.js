@@ -2,7 +2,7 @@
 
 import { localized, localizedValues, t } from "../book/messages.js";
 import { element } from "../book/page.js";
-import { button, icon, prose } from "./controls.js";
+import { button, icon, prose, proseWithLines } from "./controls.js";
 
 /** @import { CheckView, Question, TaskView } from "./protocol" */
 
@@ -123,6 +123,6 @@ function explanation(check) {
   return element(
     "dl",
     {},
-    ...shown.flatMap(([label, text]) => [element("dt", {}, label), element("dd", {}, ...prose(text))]),
+    ...shown.flatMap(([label, text]) => [element("dt", {}, label), element("dd", {}, ...proseWithLines(text))]),
   );
 }

@@ -16,6 +16,8 @@ export type Ask = <V extends Verb>(request: { verb: V } & Requests[V]) => Promis
 export type Halt = {
   reason: "stopped" | "failed" | "rejected" | "download" | "unsupported" | "crash" | "disconnected" | "taken";
   message: string;
+  /** The id of the program's source that was running when the lab hung or crashed. */
+  source?: string;
 };
 
 /** The lab's messages, and the changes of the connection. */

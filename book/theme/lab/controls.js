@@ -91,6 +91,15 @@ export function prose(text) {
     });
 }
 
+/**
+ * Like `prose`, but keeps the lines after the first as they are, because they may quote a program's source.
+ * @param {string} text
+ */
+export function proseWithLines(text) {
+  const [first, ...rest] = text.trim().split("\n");
+  return [...prose(first), rest.length > 0 ? element("samp", { class: "lab-lines" }, rest.join("\n")) : ""];
+}
+
 /** @param {string} name @param {string} text */
 export function download(name, text) {
   const href = URL.createObjectURL(new Blob([text], { type: "application/octet-stream" }));

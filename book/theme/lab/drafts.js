@@ -6,18 +6,22 @@ import { store, stored } from "../book/page.js";
 import { keyOf } from "./storage.js";
 
 /** @import { Notices } from "./notices.js" */
+/** @import { LoadedProgram } from "./protocol" */
 /** @import { Session } from "./session.js" */
 
 const DELAY_MS = 400;
 
 /**
- * A held draft is written only if its editor is interrupted. It is then a rescued one.
- * @typedef {{ text: string, isHeld?: boolean, isRescued?: boolean }} Draft
+ * A held draft is written only if its editor is interrupted. It is then a rescued one. A draft that waits is
+ * written only by a call of `write`.
+ * @typedef {{ text: string, isHeld?: boolean, isRescued?: boolean, waits?: boolean }} Draft
  */
 
 export class Drafts {
   /** Called when a draft has been changed or written. */
   onChange = () => {};
+  /** Called when the lab has tried to load a draft. @type {(path: string, text: string, program: LoadedProgram) => void} */
+  onLoad = () => {};
   #session;
   #notices;
   #key;
@@ -49,7 +53,7 @@ export class Drafts {
     this.#drafts.set(path, draft);
     this.onChange();
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.write(), DELAY_MS);
+    this.#timer = setTimeout(() => (draft.waits ? this.#store() : this.write()), DELAY_MS);
   }
 
   /** @param {string} path */
@@ -70,7 +74,8 @@ export class Drafts {
     this.#store();
     for (const [path, draft] of [...this.#drafts].filter(([, { isHeld }]) => !isHeld)) {
       await this.#notices.attempt(async () => {
-        await this.#session.request({ verb: "writeFile", path, text: draft.text });
+        const program = await this.#session.request({ verb: "writeFile", path, text: draft.text });
+        if (program) this.onLoad(path, draft.text, program);
         if (this.#drafts.get(path) !== draft) return;
         this.delete(path);
         if (draft.isRescued) this.#reportRescue(path);

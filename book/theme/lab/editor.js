@@ -1,4 +1,4 @@
-// The text editor: CodeMirror, set up for manifests. Its colors are in workbench.css.
+// The text editor: CodeMirror, set up for manifests and programs. Its colors are in workbench.css.
 
 import { t } from "../book/messages.js";
 import * as cm from "./vendor/codemirror.js";
@@ -18,6 +18,18 @@ const PHRASES = {
   close: t("close"),
 };
 
+/** @param {string} file */
+export const isScript = (file) => file.endsWith(".js");
+
+/** @param {string} file */
+function languageOf(file) {
+  if (isScript(file) || file.endsWith(".d.ts")) {
+    const dialect = isScript(file) ? "" : "ts";
+    return [cm.javascriptLanguage.configure({ dialect }), cm.bracketMatching(), cm.indentOnInput()];
+  }
+  return /\.(ya?ml|json|conf)$|config$/.test(file) ? cm.yaml() : [];
+}
+
 /**
  * Creates an editor. Tab indents, and Escape followed by Tab moves the focus.
  * @param {{ file: string, text: string, onChange(text: string): void, onSave(): void }} options
@@ -33,7 +45,7 @@ export function createEditor({ file, text, onChange, onSave }) {
     cm.highlightSpecialChars(),
     cm.history(),
     cm.search({ top: true }),
-    /\.(ya?ml|json|conf)$|config$/.test(file) ? cm.yaml() : [],
+    languageOf(file),
     cm.syntaxHighlighting(cm.classHighlighter),
     cm.keymap.of([
       { key: "Mod-s", run },

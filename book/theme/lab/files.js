@@ -1,23 +1,35 @@
-// The tab with the files of the workstation's home folder. Changes are saved as the reader types.
+// The tab with the files of the workstation's home folder. Changes are saved as the reader types. Saving a
+// program runs it, so a script is saved only on request, or when the reader leaves the editor.
 
-import { t } from "../book/messages.js";
+import { localized, t } from "../book/messages.js";
 import { element } from "../book/page.js";
-import { button, messageOf, openDialog } from "./controls.js";
-import { createEditor } from "./editor.js";
+import { button, messageOf, openDialog, proseWithLines } from "./controls.js";
+import { createEditor, isScript } from "./editor.js";
 
 /** @import { Drafts } from "./drafts.js" */
 /** @import { Notices } from "./notices.js" */
+/** @import { LoadedProgram } from "./protocol" */
 /** @import { Session } from "./session.js" */
 
 export class Files {
   title = t("Files");
   icon = /** @type {const} */ ("file");
+  /** Names the open file in the tab, if the lab has a program. */
+  subtitle = element("span", { class: "name subtitle" });
   #session;
   #notices;
   #drafts;
   #list = element("select", { "aria-label": t("File") });
   #status = element("span", { class: "path" });
   #content = element("div", { class: "lab-editor-content" });
+  #saveButton = button("", () => this.#save(), "small primary");
+  #outcome = element("div", { class: "lab-outcome", role: "status" });
+  /** The files of the lab's programs. @type {string[]} */
+  #programs = [];
+  /** The text that was loaded last, and the result, by file. @type {Map<string, { text: string, program: LoadedProgram }>} */
+  #loads = new Map();
+  /** @type {HTMLElement | undefined} */
+  #reminder;
   /** @type {{ path: string, editor: ReturnType<typeof createEditor> } | undefined} */
   #open;
 
@@ -27,13 +39,23 @@ export class Files {
     this.#notices = notices;
     this.#drafts = drafts;
     const create = button(t("New file"), () => this.#askForName(), "small quiet", "plus");
-    const bar = element("div", { class: "lab-editor-bar" }, this.#list, this.#status, create);
-    this.element = element("div", { class: "lab-editor" }, bar, this.#content);
+    const bar = element("div", { class: "lab-editor-bar" }, this.#list, this.#status, create, this.#saveButton);
+    this.element = element("div", { class: "lab-editor" }, bar, this.#content, this.#outcome);
+    Object.assign(this.#saveButton, { title: "Ctrl+S", hidden: true });
+    // The editor keeps the focus, because losing it would save a second time.
+    this.#saveButton.addEventListener("mousedown", (event) => event.preventDefault());
     this.#list.addEventListener("change", () => this.#show(this.#list.value));
     // The reader's next command must find the text in the file.
     this.#content.addEventListener("focusout", () => drafts.write());
     drafts.onChange = () => this.#showStatus();
-    session.on("started", () => this.setVisible(!this.element.hidden));
+    drafts.onLoad = (path, text, program) => this.#noteLoad(path, text, program);
+    session.on("started", ({ programs }) => {
+      this.#programs = programs.map((name) => `${name}.js`);
+      this.#loads.clear();
+      this.#showOutcome();
+      this.#showStatus();
+      this.setVisible(!this.element.hidden);
+    });
   }
 
   focus() {
@@ -42,10 +64,12 @@ export class Files {
 
   /** Reads the files again, because commands may have changed them. @param {boolean} isVisible */
   setVisible(isVisible) {
-    if (isVisible) this.#notices.attempt(() => this.#refresh(this.#list.value));
+    if (!isVisible) return;
+    this.#reminder?.remove();
+    this.#notices.attempt(() => this.#refresh(this.#list.value || this.#programs[0]));
   }
 
-  /** @param {string} wanted */
+  /** @param {string | undefined} wanted */
   async #refresh(wanted) {
     const paths = (await this.#session.request({ verb: "listFiles" })).map(({ path }) => path);
     this.#list.replaceChildren(...paths.map((path) => new Option(path, path, false, path === wanted)));
@@ -59,16 +83,43 @@ export class Files {
     try {
       const read = await this.#session.request({ verb: "readFile", path });
       const text = this.#drafts.get(path) ?? read;
+      if (this.#loads.get(path)?.text !== read) this.#loads.delete(path);
       const isShown = this.#open?.path === path && this.#open.editor.state.doc.toString() === text;
       if (isShown || path !== this.#list.value) return;
-      const onChange = (/** @type {string} */ text) => this.#drafts.set(path, { text });
-      const editor = createEditor({ file: path, text, onChange, onSave: () => this.#drafts.write() });
+      const onChange = (/** @type {string} */ text) => this.#drafts.set(path, { text, waits: isScript(path) });
+      const editor = createEditor({ file: path, text, onChange, onSave: () => this.#save() });
       const hadFocus = this.#open?.editor.hasFocus;
       this.#replace(editor.dom, { path, editor });
       if (hadFocus) editor.focus();
     } catch (error) {
       this.#showMessage(messageOf(error));
     }
+  }
+
+  /** Also writes an unchanged script, so that its program starts. */
+  #save() {
+    const open = this.#open;
+    if (open && isScript(open.path)) this.#drafts.set(open.path, { text: open.editor.state.doc.toString() });
+    this.#drafts.write();
+  }
+
+  /** @param {string} path @param {string} text @param {LoadedProgram} program */
+  #noteLoad(path, text, program) {
+    this.#loads.set(path, { text, program });
+    this.#showOutcome();
+    this.#reminder?.remove();
+    // The reader may have saved the file by leaving it.
+    if (program.error && !(this.#open?.path === path && this.element.contains(document.activeElement))) {
+      const reminder = t("`{path}` was saved, but not loaded. The Files tab shows the error.", { path });
+      this.#reminder = this.#notices.show(reminder, { kind: "warning" });
+    }
+  }
+
+  #showOutcome() {
+    const program = this.#loads.get(this.#open?.path ?? "")?.program;
+    this.#outcome.replaceChildren(...(program ? describe(program) : []));
+    // The keyboard must be able to scroll a long error.
+    this.#outcome.tabIndex = program ? 0 : -1;
   }
 
   /** @param {string} text */
@@ -81,12 +132,17 @@ export class Files {
     this.#open?.editor.destroy();
     this.#open = open;
     this.#content.replaceChildren(content);
+    this.#showOutcome();
     this.#showStatus();
   }
 
   #showStatus() {
     const isSaved = this.#open && this.#drafts.get(this.#open.path) === undefined;
     this.#status.textContent = isSaved ? t("Saved") : this.#open ? t("Not saved yet") : "";
+    const path = this.#open?.path;
+    this.subtitle.textContent = this.#programs.length > 0 ? (path ?? this.#programs[0]) : "";
+    this.#saveButton.hidden = !path || !isScript(path);
+    this.#saveButton.textContent = path && this.#programs.includes(path) ? t("Save and run") : t("Save");
   }
 
   #askForName() {
@@ -117,4 +173,16 @@ export class Files {
     await this.#refresh(path);
     this.focus();
   }
+}
+
+/** @param {LoadedProgram} program */
+function describe({ name, error, warnings }) {
+  const verdict = error
+    ? element("p", { class: "failed" }, t("This version of {name} was not loaded.", { name }))
+    : element("p", { class: "running" }, t("{name} is running.", { name }));
+  return [
+    verdict,
+    error ? element("samp", { class: "lab-lines" }, localized(error)) : "",
+    ...warnings.map((warning) => element("p", { class: "warning" }, ...proseWithLines(localized(warning)))),
+  ];
 }

@@ -137,7 +137,7 @@ export type Results = {
   objects: Objects;
   listFiles: Array<FileView>;
   readFile: string;
-  writeFile: null;
+  writeFile: LoadedProgram | null;
   node: null;
   page: null;
   snapshot: unknown;
@@ -157,6 +157,8 @@ export type FromPage = {
   student?: string | null;
   /** The work that the page has stored. A host with its own storage ignores it. */
   work?: string | null;
+  /** The ids of the sources that have hung a worker. They are texts, because JavaScript would round the numbers. */
+  forbidden?: Array<string>;
 } | { type: "request"; id: number; request: unknown } | { type: "open"; terminal: number; columns: number; rows: number } | { type: "input"; terminal: number; text: string } | { type: "resize"; terminal: number; columns: number; rows: number } | { type: "ack"; terminal: number } | { type: "close"; terminal: number } | { type: "edited"; id: number; text?: string | null };
 
 export type CheckResults = {
@@ -438,6 +440,9 @@ export type ObjectRow = { namespace: string | null; name: string; cells: Array<u
 /** A file in the workstation's home folder. */
 export type FileView = { path: string; size: number };
 
+/** The result of loading a program. */
+export type LoadedProgram = { name: string; error: Text | null; warnings: Array<Text> };
+
 export type ToPage = {
   type: "started";
   lab: string;
@@ -446,6 +451,8 @@ export type ToPage = {
   /** Number of the current task, from 1. */
   task: number;
   notes: Array<string>;
+  /** The names of the programs that the lab declares. */
+  programs: Array<string>;
 } | { type: "restarting" } | {
   type: "stopped";
   error?: ErrorReply | null;

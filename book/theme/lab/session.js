@@ -2,6 +2,7 @@
 // crashes. All other parts of the page listen to its events.
 
 import { language, t } from "../book/messages.js";
+import { ForbiddenSources } from "./forbidden.js";
 import { SavedWork } from "./storage.js";
 import { rememberStudent, studentId } from "./student.js";
 
@@ -30,6 +31,9 @@ export class Session {
   #connection;
   #hasStarted = false;
   #crashedAtMs = -Infinity;
+  #forbidden;
+  /** Why a program has caused the restart that is under way. */
+  #restartReason = "";
   #events = new EventTarget();
   #lastId = 0;
   /** @type {Map<number, { resolve(value: unknown): void, reject(error: Error): void, onProgress?(progress: Progress): void }>} */
@@ -40,6 +44,7 @@ export class Session {
     this.lab = lab;
     this.#host = host;
     this.#notices = notices;
+    this.#forbidden = new ForbiddenSources(lab);
     this.work =
       (host.isNative && lab) || container
         ? null
@@ -70,8 +75,8 @@ export class Session {
       onProgress: (bytes) => this.#emit({ type: "connecting", ...bytes }),
       onClose: (halt) => this.#recover(halt),
     });
-    const student = studentId(this.#host);
-    this.#connection.send({ type: "start", lab: this.lab, language, student, work: this.work?.text });
+    const [student, forbidden] = [studentId(this.#host), this.#forbidden.list()];
+    this.#connection.send({ type: "start", lab: this.lab, language, student, work: this.work?.text, forbidden });
   }
 
   /** @param {FromPage} message */
@@ -103,6 +108,9 @@ export class Session {
       case "started":
         this.isRunning = this.#hasStarted = true;
         for (const note of message.notes) this.#notices.show(note);
+        // The notes may have displaced it.
+        if (this.#restartReason) this.#notices.show(this.#restartReason, { kind: "warning" });
+        this.#restartReason = "";
         break;
       case "restarting":
         this.#interrupt();
@@ -171,6 +179,17 @@ export class Session {
 
   /** @param {Halt} halt */
   #recover(halt) {
+    // A replay can contain several such sources. Each restart forbids another one, so the restarts end.
+    if (halt.source && this.#forbidden.add(halt.source)) {
+      const advice = t(
+        "The lab restarts from your saved work, without this version of the program. Look for an endless loop, deep recursion or a huge value, and save the file again.",
+      );
+      this.#restartReason = `${halt.message}\n${advice}`;
+      this.#interrupt();
+      this.#notices.show(this.#restartReason, { kind: "warning" });
+      this.connect();
+      return;
+    }
     if (!this.#hasStarted || performance.now() - this.#crashedAtMs < CRASH_INTERVAL_MS) {
       this.#halt(halt);
       return;

@@ -3,7 +3,7 @@
 import { localized, t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { checkList } from "./check-list.js";
-import { button, messageOf, openDialog, prose } from "./controls.js";
+import { button, messageOf, openDialog, prose, proseWithLines } from "./controls.js";
 
 /** @import { CheckView, TrialView } from "./protocol" */
 /** @import { Session } from "./session.js" */
@@ -44,7 +44,7 @@ export async function showTrial(session, { id, title }) {
 
 /** @param {TrialView} trial */
 function describe({ id, does, steps, checks, problem, bugs }) {
-  const failure = (/** @type {string} */ text) => element("p", { class: "bug" }, ...prose(text));
+  const failure = (/** @type {string} */ text) => element("p", { class: "bug" }, ...proseWithLines(text));
   const rows = steps.map(({ command, error, localizedError }) =>
     element("div", {}, element("code", {}, command), error ? failure(localized(localizedError) || error) : ""),
   );

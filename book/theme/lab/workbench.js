@@ -53,7 +53,8 @@ class Workbench {
     this.#session = session;
     this.#terminals = terminals;
     const drafts = new Drafts(session, notices);
-    tabs.add(new Files(session, notices, drafts));
+    const files = new Files(session, notices, drafts);
+    tabs.add(files).append(files.subtitle);
     tabs.add(picturePane(session, notices));
     serveEdits(session, tabs, drafts);
     watchStorage(session, notices);

@@ -92,7 +92,17 @@ const MESSAGES = {
   pause: t("The process stops responding, but its connections stay open."),
   partition: t("No message passes between these groups."),
   powerOff: t("The machine stops, with its kubelet and its containers."),
+  api: t("Requests of the component to the API server fail or are delayed."),
+  staleCache: t("Watch events reach the component late, so its cache is out of date."),
   Exit: t("The member cannot continue and exits."),
+};
+
+/** @type {Record<string, string>} By the first word of an event inside a program. */
+const PROGRAM_EVENTS = {
+  Call: t("labkit calls a function of the program."),
+  Log: t("The program writes a line to its log."),
+  Error: t("The program has failed with an error."),
+  Fault: t("A fault hits the program."),
 };
 
 /** @type {Partial<Record<Frame["kind"], string>>} */
@@ -138,9 +148,11 @@ export function stateOf(id, { state, role, term, status }) {
  * Returns a sentence about a message.
  * @param {Frame} frame
  */
-export function explain({ kind, text = "", error }) {
+export function explain({ kind, from = "", to = "", text = "", error }) {
   if (error || kind === "failure") return error ?? OTHER_FRAMES.failure ?? "";
   const [verb, path = ""] = text.split(" ");
+  if (kind === "event" && kindOf(from) === "program") return PROGRAM_EVENTS[verb] ?? "";
+  if (kind === "request" && kindOf(to) === "program") return t("Asks the webhook whether to admit a request.");
   const [resource, name, subresource] = path.split("/");
   const isHttp = /^(POST|PUT|PATCH|DELETE|GET)$/.test(verb);
   if (isHttp && (resource === "" || resource.endsWith(":"))) return "";

@@ -20,7 +20,7 @@ export const AGENT_ROWS = [
 ];
 export const AGENTS = AGENT_ROWS.flat();
 
-const PROGRAMS = ["apiServer", "controllerManager", "scheduler", "cloudControllerManager", "cloud"];
+const PROGRAMS = ["apiServer", "controllerManager", "scheduler", "program", "cloudControllerManager", "cloud"];
 const KINDS = [...PROGRAMS, "node", ...AGENTS, "pod", "fault", "more"];
 
 /** Further clients appear only in the captions. */

@@ -16,6 +16,7 @@ const DESCRIPTIONS = {
     "Runs the controllers. Each one compares the desired state with the actual state and corrects the difference.",
   ),
   scheduler: t("Chooses a node for each Pod that has none."),
+  program: t("A program in JavaScript that runs as a part of the control plane."),
   cloudControllerManager: t(
     "The cloud controller manager. It initializes nodes, and creates routes and load balancers in the cloud.",
   ),

@@ -87,7 +87,7 @@ function placeRing(layout) {
 function placeWidePlane(layout) {
   const { width, boxes, roster } = layout;
   const { client, etcd, apiServer, controllerManager, scheduler, cloudControllerManager, cloud } = roster.ids;
-  const programs = [...cloudControllerManager, ...controllerManager, ...scheduler];
+  const programs = [...cloudControllerManager, ...controllerManager, ...scheduler, ...roster.ids.program];
   const [programHeight, programPitch] = programs.length > 3 ? [44, 50] : [54, 70];
   const height = Math.max(programs.length * programPitch + 36, Math.max(etcd.length, apiServer.length) * 64 + 50);
   const [top, side] = [92, Math.max(182, width * 0.225)];
@@ -113,7 +113,7 @@ function placeWidePlane(layout) {
 }
 
 /**
- * Puts the controller managers and the schedulers below the API servers. Their links run down the middle.
+ * Puts the controller managers, schedulers and programs below the API servers. Their links run down the middle.
  * @param {Layout} layout
  */
 function placeNarrowPlane(layout) {
@@ -124,10 +124,12 @@ function placeNarrowPlane(layout) {
   const y = top + 30 + upper / 2;
   boxes.set("apiServer", placeLine(layout, apiServer, { x: 104, y, width: 184, height: 48 }, [0, 56]));
   boxes.set("etcd", placeLine(layout, etcd, { x: 287, y, width: 106, height: 48 }, [0, 56]));
-  const lower = Math.max(controllerManager.length, scheduler.length) * 54;
+  const [left, right] = [[...controllerManager], [...scheduler]];
+  for (const id of roster.ids.program) (left.length <= right.length ? left : right).push(id);
+  const lower = Math.max(left.length, right.length) * 54;
   const program = { y: y + upper / 2 + 20 + lower / 2, width: 152, height: 48 };
-  placeLine(layout, controllerManager, { ...program, x: 88 }, [0, 54]);
-  placeLine(layout, scheduler, { ...program, x: NARROW - 88 }, [0, 54]);
+  placeLine(layout, left, { ...program, x: 88 }, [0, 54]);
+  placeLine(layout, right, { ...program, x: NARROW - 88 }, [0, 54]);
   const height = 38 + upper + (lower > 0 ? 20 + lower : 0) + cloud.length * 54;
   boxes.set("plane", { x: NARROW / 2, y: top + height / 2, width: NARROW - 8, height });
   placeLine(layout, cloudControllerManager, { ...program, x: 88, y: top + height - 35 }, [0, 0]);
@@ -215,7 +217,14 @@ export function linksOf({ roster: { ids, etcdClients }, shape }) {
   const peers = ids.etcd.flatMap((member, index) => ids.etcd.slice(index + 1).map((other) => [member, other]));
   if (shape === "ring") return peers;
   const clients = ids.client.map((id) => [id, etcdClients.includes(id) ? "etcd" : "apiServer"]);
-  const others = [...ids.controllerManager, ...ids.scheduler, ...ids.cloudControllerManager, ...ids.etcd, ...ids.node];
+  const others = [
+    ids.controllerManager,
+    ids.scheduler,
+    ids.program,
+    ids.cloudControllerManager,
+    ids.etcd,
+    ids.node,
+  ].flat();
   const clouds = ids.cloud.flatMap((cloud) => ids.cloudControllerManager.map((id) => [id, cloud]));
   return [...peers, ...clients, ...clouds, ...others.map((id) => [id, "apiServer"])];
 }

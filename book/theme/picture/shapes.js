@@ -16,6 +16,7 @@ const ICONS = {
   etcd: "M4 6c0-4 16-4 16 0s-16 4-16 0v12c0 4 16 4 16 0V6M4 12c0 4 16 4 16 0",
   controllerManager: "M20 11a8 8 0 00-14.5-3.5M5 3v5h5M4 13a8 8 0 0014.5 3.5M19 21v-5h-5",
   scheduler: "M3 12h6c4 0 3-6 7-6h5M9 12c4 0 3 6 7 6h5M18 3l3 3-3 3M18 15l3 3-3 3",
+  program: "M8 7l-5 5 5 5M16 7l5 5-5 5M13.5 5l-3 14",
   cloudControllerManager: CLOUD,
   cloud: CLOUD,
   pod: "M12 2.5l8.5 4.7v9.6L12 21.5l-8.5-4.7V7.2zM3.5 7.2L12 12l8.5-4.8M12 12v9.5",

@@ -199,7 +199,8 @@ fn components(lab: &Lab, language: Language) -> Vec<String> {
         cluster.scheduler.as_ref().map(|schedulers| times("scheduler", schedulers.replicas.into())),
         cluster.nodes.as_ref().map(|nodes| times("nodes", nodes.count)),
     ];
-    booted.into_iter().flatten().collect()
+    let programs = cluster.programs.keys().map(|name| format!("{} {name}", component("program", language)));
+    booted.into_iter().flatten().chain(programs).collect()
 }
 
 fn task_page(task: &Task, language: Language) -> TaskPage {

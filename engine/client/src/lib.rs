@@ -3,6 +3,7 @@
 //! - [`service`]: [`Transport`], an HTTP service without a socket, and the [`Body`] of its responses.
 //! - [`client`]: [`Client`], requests with dynamic [`labkit_api::Object`]s, and [`Error`].
 //! - [`typed`]: [`Api`], the same requests with k8s-openapi's types.
+//! - [`discovery`]: finds custom resources.
 //! - [`watch`]: [`WatchStream`], the events of a watch request.
 //! - [`session`]: [`Pipe`] and [`Session`], the messages of an upgraded connection.
 //! - [`link`]: sends requests over a simulated link to one of the running API servers.
@@ -21,6 +22,7 @@
 
 pub mod client;
 mod decoded;
+pub mod discovery;
 pub mod events;
 pub mod host_ports;
 pub mod informer;
@@ -45,7 +47,10 @@ pub use host_ports::HostPort;
 pub use informer::{Change, Changes, IndexBy, Informer, Store};
 pub use lazy_token::{AcceptsLazyToken, LazyToken};
 pub use leader_election::{Elector, LeaderElection};
-pub use link::{ApiServers, CONNECTION_REFUSED, Caller, FullRequest, HttpRequest, HttpResponse};
+pub use link::{
+    ApiServers, CONNECTION_REFUSED, Caller, Disturbance, FullRequest, HttpRequest, HttpResponse,
+    RequestFaults,
+};
 pub use metrics::{Metric, MetricKind, Metrics, Observations};
 pub use queue::WorkQueue;
 pub use service::{Body, Chunk, ReadInServer, RemoteAddress, Request, Response, Transport, WatchEventInfo};

@@ -13,7 +13,7 @@ use futures::future::BoxFuture;
 use futures::stream::{FuturesOrdered, poll_fn};
 use futures::{Stream, StreamExt};
 use http::{Method, StatusCode};
-use labkit_api::UserInfo;
+use labkit_api::{Status, UserInfo};
 use labkit_sim::{Component, Payload, RecordId, World, caused_by};
 use serde_json::{Value, json};
 use tokio::sync::{SetOnce, oneshot};
@@ -38,6 +38,29 @@ pub const CONNECTION_REFUSED: &str = "connect: connection refused";
 pub trait ApiServers: Debug + Send + Sync {
     /// Returns a running server, or the reason why there is no connection.
     fn pick(&self) -> Result<(Component, Transport), String>;
+
+    /// Returns the faults of the links to the servers, if any are active.
+    fn faults(&self) -> Option<Arc<dyn RequestFaults>> {
+        None
+    }
+}
+
+/// Faults that single out requests and watch events. `from` is the name of the client's component.
+pub trait RequestFaults: Send + Sync {
+    fn disturb(&self, from: &str, request: &Request) -> Option<Disturbance>;
+
+    /// Returns how late the events of a resource, such as `deployments.apps`, arrive.
+    fn watch_delay(&self, from: &str, resource: &str) -> Duration;
+}
+
+/// What a fault does to a request.
+pub enum Disturbance {
+    /// The request is sent after this has ended.
+    Before(BoxFuture<'static, ()>),
+    /// The request gets this response, and has no effect.
+    Refuse(Box<Status>),
+    /// The server handles the request. Then this runs, and the connection breaks.
+    LoseReply(BoxFuture<'static, ()>),
 }
 
 /// The client's end of a link to the API server.
@@ -264,7 +287,15 @@ impl Link {
     }
 
     async fn exchange(self: &Arc<Self>, mut request: Request) -> Result<Response, Error> {
+        let (mut refusal, mut loss) = (None, None);
+        match self.servers.faults().and_then(|faults| faults.disturb(&self.from, &request)) {
+            None => {}
+            Some(Disturbance::Before(wait)) => wait.await,
+            Some(Disturbance::Refuse(status)) => refusal = Some(status),
+            Some(Disturbance::LoseReply(after)) => loss = Some(after),
+        }
         let (server, transport) = self.servers.pick().map_err(Error::Unreachable)?;
+        let transport = refusal.map_or(transport, refusing);
         // A request with a caller has its own credentials.
         if request.extensions().get::<Caller>().is_none() {
             request.extensions_mut().insert((*self.user).clone());
@@ -292,6 +323,10 @@ impl Link {
         let _connection = Connection(handled.await);
         let broken = || Error::Unreachable(format!("read {}: connection reset by peer", server.name()));
         let response = answered.await.map_err(|_| broken())?;
+        if let Some(after) = loss {
+            after.await;
+            return Err(broken());
+        }
         self.answered(&server, &sent, id, response.status()).await.map_err(refused)?;
         Ok(self.deliver_stream(&server, response))
     }
@@ -320,7 +355,14 @@ impl Link {
             Body::Stream(chunks) => {
                 let delivered = in_flight(chunks, move |chunk| {
                     let (link, server) = (link.clone(), server.clone());
-                    async move { tokio::time::timeout(PING_TIMEOUT, link.deliver(&server, chunk)).await.ok() }
+                    let delay = link.servers.faults().zip(chunk.note.as_ref());
+                    let delay = delay.map(|(faults, note)| faults.watch_delay(&link.from, &note.resource));
+                    async move {
+                        if let Some(delay) = delay.filter(|delay| !delay.is_zero()) {
+                            Box::pin(tokio::time::sleep(delay)).await;
+                        }
+                        tokio::time::timeout(PING_TIMEOUT, link.deliver(&server, chunk)).await.ok()
+                    }
                 });
                 Body::Stream(Box::pin(delivered.take_while(|chunk| ready(chunk.is_some())).filter_map(ready)))
             }
@@ -339,6 +381,16 @@ impl Link {
         };
         Chunk { cause, ..chunk }
     }
+}
+
+/// Returns a server that answers every request with this error.
+fn refusing(status: Box<Status>) -> Transport {
+    Transport::new(tower::service_fn(move |_| {
+        let response = http::Response::builder()
+            .status(status.code)
+            .header(http::header::CONTENT_TYPE, "application/json");
+        ready(Ok(response.body(crate::client::encoded(&status).into()).expect("the code is valid")))
+    }))
 }
 
 /// Delivers items in order, with several in flight at once. A slow link therefore delays each item by the same time,

@@ -7,10 +7,12 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::future::join_all;
 use labkit_api::UserInfo;
-use labkit_client::{ApiServers, CONNECTION_REFUSED, Transport};
+use labkit_client::{ApiServers, CONNECTION_REFUSED, RequestFaults, Transport};
 use labkit_sim::Component;
 use tokio::sync::oneshot;
 use tower::ServiceExt;
+
+use crate::faults::api::ApiFaults;
 
 /// HAProxy's defaults: a check every two seconds. Three failures in a row mark a server as down, two successes as up.
 const CHECK_PERIOD: Duration = Duration::from_secs(2);
@@ -23,6 +25,7 @@ const CHECK_PATH: &str = "/readyz?exclude=etcd&exclude=etcd-readiness";
 #[derive(Debug, Clone, Default)]
 pub struct Balancer {
     inner: Arc<Mutex<Inner>>,
+    pub(crate) faults: Arc<ApiFaults>,
 }
 
 #[derive(Default)]
@@ -148,5 +151,9 @@ impl ApiServers for Balancer {
         let (index, picked) = (*index, picked.clone());
         inner.last = index;
         Ok(picked)
+    }
+
+    fn faults(&self) -> Option<Arc<dyn RequestFaults>> {
+        (!self.faults.is_empty()).then(|| self.faults.clone() as _)
     }
 }

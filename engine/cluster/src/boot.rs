@@ -148,6 +148,12 @@ impl Cluster {
             if spec.cloud.is_none() && spec.network.as_ref().is_some_and(|network| network.load_balancers) {
                 cluster.start_load_balancers();
             }
+            for (name, program) in &image.programs {
+                cluster.start_program(name, program.clone()).await;
+            }
+            for target in cluster.program_targets().iter().filter(|target| image.down.contains(target)) {
+                process::end(&cluster, target).await;
+            }
             let deadline = Instant::now() + COPY_READY_MAX;
             while cluster.ready_pods() < image.ready_pods && Instant::now() < deadline {
                 tokio::time::sleep(COPY_SETTLES).await;
@@ -185,6 +191,8 @@ impl Cluster {
             requests: RequestReports::default(),
             control_plane,
             pod_stores: PodStores::default(),
+            programs: Default::default(),
+            supervisor: OnceLock::new(),
             cloud: cloud::create(spec),
             booted,
             state_changes: Mutex::default(),

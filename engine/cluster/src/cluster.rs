@@ -10,9 +10,10 @@ use labkit_client::Client;
 use labkit_etcd::Etcd;
 use labkit_node::Machine;
 use labkit_pki::{Authority, Leaf, LeafSpec, kubeconfig};
+use labkit_programs::Programs;
 use labkit_scheduler::{Decision, Decisions};
 use labkit_shell::Files;
-use labkit_sim::{ComponentState, SignedDuration, World};
+use labkit_sim::{Component, ComponentState, SignedDuration, World};
 use serde::{Deserialize, Serialize};
 
 use crate::balancer::Balancer;
@@ -93,6 +94,8 @@ pub(crate) struct Inner {
     pub requests: RequestReports,
     pub control_plane: ControlPlane,
     pub pod_stores: PodStores,
+    pub programs: Programs,
+    pub supervisor: OnceLock<Component>,
     pub cloud: Option<labkit_network::cloud::Cloud>,
     /// The kubeconfig of `kubectl` on this computer, if there are certificates to check.
     pub kubectl: Option<Caller>,
@@ -205,7 +208,7 @@ impl Cluster {
         let members = self.inner.etcd.as_ref().map_or_else(Vec::new, Etcd::members);
         let members = members.into_iter().map(|member| Target::Etcd(member.name));
         let others = self.inner.booted.iter().filter(|target| !matches!(target, Target::Etcd(_)));
-        members.chain(others.cloned()).collect()
+        members.chain(others.cloned()).chain(self.program_targets()).collect()
     }
 
     /// Whether the component's process is running or paused.
@@ -240,7 +243,7 @@ impl Cluster {
     }
 }
 
-fn administrator() -> UserInfo {
+pub(crate) fn administrator() -> UserInfo {
     UserInfo::new("kubernetes-admin", &["kubeadm:cluster-admins", "system:masters"])
 }
 

@@ -10,6 +10,7 @@ use jiff::Timestamp;
 use labkit_etcd::{KeyValue, StoreImage};
 use labkit_network::cloud::CloudState;
 use labkit_node::MachineImage;
+use labkit_programs::Program;
 use labkit_sim::ComponentState;
 use serde_json::{Value, json};
 
@@ -31,6 +32,7 @@ const PODS: &str = "/registry/pods/";
 pub struct ClusterImage {
     pub spec: ClusterSpec,
     pub machines: BTreeMap<String, MachineImage>,
+    pub(crate) programs: BTreeMap<String, Program>,
     pub(crate) date: Timestamp,
     pub(crate) store: StoreImage,
     /// The certificate and the key of the CA.
@@ -69,6 +71,7 @@ impl Cluster {
                 .iter()
                 .map(|(name, machine)| (name.clone(), machine.disk_image()))
                 .collect(),
+            programs: inner.programs.all(),
             date: inner.world.clock().now(),
             store,
             authority: (inner.authority.cert_pem().to_owned(), inner.authority.key_pem()),
@@ -87,6 +90,7 @@ impl Cluster {
         }
         self.inner.machines.values().for_each(|machine| machine.files_hash().hash(&mut hasher));
         self.down().iter().for_each(|target| target.to_string().hash(&mut hasher));
+        self.programs().all().values().for_each(|program| program.source.hash(&mut hasher));
         self.etcd().leader().is_some().hash(&mut hasher);
         hasher.finish()
     }

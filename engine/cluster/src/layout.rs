@@ -198,7 +198,7 @@ pub(crate) fn node_of(spec: &ClusterSpec, target: &Target) -> Option<String> {
         Target::Kubelet(node) | Target::KubeProxy(node) | Target::Plugin(_, node) | Target::Node(node) => {
             return Some(node.clone());
         }
-        Target::CloudControllerManager | Target::Cloud => return None,
+        Target::CloudControllerManager | Target::Cloud | Target::Program { .. } => return None,
     };
     control_plane_nodes(spec).into_iter().nth(index)
 }

@@ -8,8 +8,9 @@
 //! - [`process`]: starts and stops single components. `states`: the log of their states.
 //! - `kubelet_ports`: connections from an API server to a kubelet, for logs, sessions and ports. `pod_network`:
 //!   connections from and to pods. `connections`: messages between containers.
-//! - `programs`: the list of the programs that need the cluster, such as CoreDNS and `kubectl`.
+//! - `container_programs`: the list of the programs that need the cluster, such as CoreDNS and `kubectl`.
 //!   `api_connection`: the connection from such a program to an API server. `pod_stores`: etcd in pods.
+//! - `loaded_programs`: students' programs as components.
 //! - `node_plugins`: the workers' runtimes and plugins as components.
 //! - `policy_agent`: starts the processes that enforce network policies.
 //! - `metrics_server`: creates the objects of the metrics server for `metricsServer: {}`.
@@ -36,6 +37,7 @@ mod boot;
 mod cloud;
 pub mod cluster;
 mod connections;
+mod container_programs;
 mod control_plane;
 mod dns;
 mod explain;
@@ -45,6 +47,7 @@ mod ingress;
 mod kubeconfig;
 mod kubelet_ports;
 mod layout;
+mod loaded_programs;
 mod metrics_server;
 mod node_plugins;
 #[cfg(feature = "edge")]
@@ -54,7 +57,6 @@ mod pod_stores;
 mod policy_agent;
 mod preview;
 pub mod process;
-mod programs;
 #[cfg(feature = "edge")]
 pub mod serve;
 pub mod slow_motion;
@@ -66,14 +68,14 @@ pub mod upstream_flags;
 mod workstation;
 
 pub use cluster::{BootError, Cluster, ComponentInfo, LocalNodePort};
+pub use container_programs::etcdctl::RealSleep;
 pub use control_plane::flag_files::{names_a_file, with_referenced_files};
 pub use explain::{ExplainError, PacketOutcome, PacketReport};
-pub use faults::{Fault, FaultError, InjectedFault};
+pub use faults::{Fault, FaultError, InjectedFault, WriteEffect, WriteFault};
 pub use image::ClusterImage;
 pub use kubeconfig::renew_kubeconfig;
 pub use kubelet_ports::SessionObserver;
 pub use preview::{CommandOutput, PreviewError, PreviewHost, Unreachable};
-pub use programs::etcdctl::RealSleep;
 #[cfg(feature = "edge")]
 pub use serve::{ServeError, ServeOptions, ServedEndpoints};
 pub use slow_motion::{RaftMember, RaftMessage, RaftStep, RaftView, SlowMotionError};
@@ -92,5 +94,6 @@ pub use labkit_client as client;
 pub use labkit_etcd as etcd;
 pub use labkit_network as network;
 pub use labkit_node as node;
+pub use labkit_programs as programs;
 pub use labkit_scheduler as scheduler;
 pub use labkit_shell as shell;

@@ -15,10 +15,10 @@ use labkit_sim::ComponentState;
 use tokio::sync::oneshot;
 
 use crate::cluster::{Cluster, Inner};
+use crate::container_programs::{self, Placement};
 use crate::control_plane;
 use crate::control_plane::processes::{self, CONTROLLER_MANAGER_PORT, SCHEDULER_PORT};
 use crate::process;
-use crate::programs::{self, Placement};
 use crate::target::Target;
 
 /// Timeout of a connection attempt, like that of the API server's Go transport.
@@ -97,6 +97,14 @@ impl Backends for PodNetwork {
         Box::pin(async move { presented.await? })
     }
 
+    fn request_to_program(
+        &self,
+        host: &str,
+        request: &Request,
+    ) -> Option<BoxFuture<'static, Result<Response, String>>> {
+        Cluster { inner: self.cluster.upgrade()? }.call_webhook(host, request)
+    }
+
     fn healthz(&self, component: &str) -> BoxFuture<'static, Result<(), String>> {
         let is_scheduler = component == "scheduler";
         let port = if is_scheduler { SCHEDULER_PORT } else { CONTROLLER_MANAGER_PORT };
@@ -135,7 +143,10 @@ impl ClusterAccess for PodNetwork {
     }
 
     fn program(&self, name: &str, node: &str, container: Option<ContainerInfo>) -> Option<Arc<dyn Program>> {
-        programs::create(name, Placement { inner: self.cluster.upgrade()?, node: node.to_owned(), container })
+        container_programs::create(
+            name,
+            Placement { inner: self.cluster.upgrade()?, node: node.to_owned(), container },
+        )
     }
 
     fn locate(&self, component: &str) -> ComponentLocation {

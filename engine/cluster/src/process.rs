@@ -30,7 +30,7 @@ pub(crate) async fn start(cluster: &Cluster, target: &Target) -> Result<(), Boot
 }
 
 async fn start_process(cluster: &Cluster, target: &Target) -> Result<(), BootError> {
-    if cluster.inner.spec.control_plane.is_some() {
+    if cluster.inner.spec.control_plane.is_some() && !matches!(target, Target::Program { .. }) {
         let read = cluster.inner.control_plane.certificates.read(&cluster.inner, target);
         // A kubelet starts without certificates, too: its static pods do not need the API server.
         if !matches!(target, Target::Kubelet(_)) {
@@ -75,7 +75,12 @@ async fn start_process(cluster: &Cluster, target: &Target) -> Result<(), BootErr
             let user = UserInfo::new("system:kube-scheduler", &[]);
             let client = cluster.client_of(target, user).with_address(layout::address(*index).into());
             let client = cluster.inner.control_plane.with_metrics(target, client);
-            component.spawn(labkit_scheduler::run(client, config, cluster.inner.decisions.clone()));
+            component.spawn(labkit_scheduler::run(
+                client,
+                config,
+                cluster.inner.decisions.clone(),
+                Some(Arc::new(cluster.programs().clone())),
+            ));
             Ok(())
         }
         Target::CloudControllerManager => {
@@ -112,6 +117,10 @@ async fn start_process(cluster: &Cluster, target: &Target) -> Result<(), BootErr
         }
         Target::Plugin(..) => {
             new_component(&cluster.inner.world, target);
+            Ok(())
+        }
+        Target::Program { name, .. } => {
+            cluster.run_replica(name, target, new_component(&cluster.inner.world, target));
             Ok(())
         }
         Target::Node(node) => {
@@ -161,7 +170,8 @@ pub(crate) async fn end(cluster: &Cluster, target: &Target) {
         | Target::Cloud
         | Target::Kubelet(_)
         | Target::KubeProxy(_)
-        | Target::Plugin(..) => {
+        | Target::Plugin(..)
+        | Target::Program { .. } => {
             end_component(cluster, target).await;
         }
     }

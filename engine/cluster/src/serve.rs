@@ -162,7 +162,8 @@ impl Cluster {
                     | Target::Kubelet(_)
                     | Target::KubeProxy(_)
                     | Target::Plugin(..)
-                    | Target::Node(_) => {}
+                    | Target::Node(_)
+                    | Target::Program { .. } => {}
                 }
             }
             let serving = self.serving();

@@ -24,6 +24,11 @@ pub enum Target {
     Plugin(Plugin, String),
     /// The machine of a node. Its kubelet and containers stop when its power is cut.
     Node(String),
+    /// A replica of a student's program, such as `program/websites` or `program/ledger-1`.
+    Program {
+        name: String,
+        component: String,
+    },
 }
 
 impl fmt::Display for Target {
@@ -39,6 +44,7 @@ impl fmt::Display for Target {
             Target::KubeProxy(node) => write!(f, "kubeProxy/{node}"),
             Target::Plugin(plugin, node) => f.write_str(&plugin.component(node)),
             Target::Node(node) => write!(f, "node/{node}"),
+            Target::Program { component, .. } => f.write_str(component),
         }
     }
 }

@@ -71,6 +71,8 @@ fn text(kind: &str, fields: &Value) -> String {
     } else if let (Some(resource), Some(name)) = (field("resource"), field("name")) {
         let (namespace, slash) = field("namespace").map_or(("", ""), |namespace| (namespace, "/"));
         text.extend([" ", resource, " ", namespace, slash, name]);
+    } else if let Some(note) = field("text") {
+        text.extend([" ", note]);
     } else {
         for (name, value) in fields.as_object().into_iter().flatten() {
             match value {

@@ -20,9 +20,9 @@ use labkit_shell::{
 use crate::api_connection::{ApiConnection, Origin};
 use crate::cluster::Cluster;
 use crate::connections::API_SERVER_PORT;
+use crate::container_programs::etcdctl::{self, RealSleep};
 use crate::kubeconfig::renew_kubeconfig;
 use crate::layout::OUTSIDE_ADDRESS;
-use crate::programs::etcdctl::{self, RealSleep};
 
 impl Cluster {
     /// Starts a workstation with kubectl and etcdctl, and writes their configuration.

@@ -23,7 +23,9 @@ pub use files::load::{
     LabFolder, LabOutline, LoadedCourse, Page, PolicyFile, SessionPages, load_course, load_lab,
     load_lab_by_name, load_lab_names, load_outline, load_pages, load_submission,
 };
-pub use files::load::{add_lab_to_course, drill_files, load_drills, load_images, parse_answer, parse_lab};
+pub use files::load::{
+    add_lab_to_course, decode_source, drill_files, load_drills, load_images, parse_answer, parse_lab,
+};
 pub use files::mode::Mode;
 pub use files::schema::{schema_text, schemas};
 pub use files::source::{FILE_BYTES_MAX, Files, MemoryFiles};
@@ -31,6 +33,7 @@ pub use files::submission::{Equivalent, Expect, Played, PlayedTask, Submission};
 pub use files::translations;
 pub use files::variants::{starting_seed, student_seed};
 pub use files::{drills, kubeadm, page, policy, schema};
+pub use labkit_cluster::programs;
 pub use labkit_text::{self as text, Language, Text, text};
 pub use proof::executor;
 pub use proof::lint::{LintOptions, LintResult, Pasted, Survivor, lint_lab, lint_with, lint_without_mutants};

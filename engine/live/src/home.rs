@@ -36,9 +36,11 @@ struct HomeFile {
 }
 
 impl HomeFiles {
-    /// Copies the files up to the limit, smallest first. The warning names a file that is left out.
-    pub(crate) fn of(files: &Files) -> (HomeFiles, Option<Text>) {
+    /// Copies the files up to the limit, smallest first. The warning names a file that is left out. The `starters` are
+    /// not copied while they are unchanged.
+    pub(crate) fn of(files: &Files, starters: &BTreeMap<String, String>) -> (HomeFiles, Option<Text>) {
         let mut found = list(files);
+        found.retain(|(name, _)| !is_unchanged(files, starters, name));
         found.sort_by_key(|(_, size)| *size);
         let (mut saved, mut total, mut left_out) = (BTreeMap::new(), 0, None);
         for (name, size) in found {
@@ -72,14 +74,15 @@ impl HomeFiles {
         self
     }
 
-    /// Writes the files without overwriting any. If `NAME` exists with another content, writes `NAME.restored`.
-    pub(crate) fn restore(&self, files: &Files, now: Timestamp) {
+    /// Writes the files, and overwrites only unchanged `starters`. If `NAME` exists with another content, writes
+    /// `NAME.restored`.
+    pub(crate) fn restore(&self, files: &Files, starters: &BTreeMap<String, String>, now: Timestamp) {
         for (name, HomeFile { mode, base64 }) in &self.0 {
             let (path, Ok(bytes)) = (absolute(HOME, name), STANDARD.decode(base64)) else { continue };
             let path = match files.read(&path) {
                 Ok(present) if present == bytes || is_hidden(name) => continue,
-                Ok(_) => format!("{path}.restored"),
-                Err(_) => path,
+                Ok(_) if !is_unchanged(files, starters, name) => format!("{path}.restored"),
+                _ => path,
             };
             // The journal still has the file if the workstation's disk is full.
             if write(files, &path, &bytes, now).is_ok() {
@@ -87,6 +90,23 @@ impl HomeFiles {
             }
         }
     }
+}
+
+/// Writes the files that the home folder has from the start, unless the student has own ones with their names.
+pub(crate) fn write_missing(files: &Files, starters: &BTreeMap<String, String>, now: Timestamp) {
+    for (name, text) in starters {
+        let path = absolute(HOME, name);
+        if files.is_directory(&path).is_none() {
+            // The student may have filled the disk before a reset.
+            let _ = write(files, &path, text.as_bytes(), now);
+        }
+    }
+}
+
+/// Whether a file is one of the `starters`, and still has their content.
+fn is_unchanged(files: &Files, starters: &BTreeMap<String, String>, name: &str) -> bool {
+    let has = |text: &String| files.read(&absolute(HOME, name)).is_ok_and(|bytes| bytes == text.as_bytes());
+    starters.get(name).is_some_and(has)
 }
 
 /// Returns the path and the size of each file in the home folder and below it, sorted. Links are not followed.

@@ -8,6 +8,7 @@
 //! - [`LiveLab`]: executes the requests. Its [`Host`] stores the journal and the points, and its [`Machine`] measures
 //!   real time.
 //! - [`journal`]: the format of saved work, with the files of `home`. [`readme`]: a lab's page as plain text.
+//! - `programs`: the names and the files of the student's programs.
 //! - [`paste()`]: the points that a page gives away, for `labkit lint`.
 //! - [`layout`]: wrapping, columns and durations. [`Failure`]: errors and exit codes.
 //!
@@ -25,6 +26,7 @@ mod lab;
 pub mod layout;
 pub mod page;
 mod paste;
+mod programs;
 pub mod protocol;
 pub mod readme;
 mod screen;

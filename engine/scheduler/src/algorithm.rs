@@ -26,7 +26,7 @@ pub(crate) struct Outcome {
 /// Selects the best node. The search starts at the node with the index `start`, so that all nodes of a large cluster get
 /// their turn. `pick` chooses one of several nodes with the same highest score: it gets their number and returns an index.
 pub(crate) fn decide(
-    plugins: &Plugins,
+    plugins: &Plugins<'_>,
     pod: &PodInfo,
     cluster: &Cluster<'_>,
     start: usize,

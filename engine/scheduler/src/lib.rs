@@ -7,6 +7,7 @@
 //! - `cache`: nodes and their pods, including assumed pods, whose binding has not finished.
 //! - `objects`: the other objects that plugins read, such as services and namespaces.
 //! - `framework`: the plugin traits. `plugins`: the list of plugins, one file or folder each.
+//! - `extension`: [`Extension`], a plugin that a student has written.
 //! - `algorithm`: one scheduling decision, without I/O: filter, score, normalize, weight, select. `filters`: its first part.
 //! - `preemption`: makes room for a pod that fits no node. `nominations`: the pods that wait for such a node.
 //! - `binding`: binds a pod to the chosen node, after its volumes.
@@ -23,6 +24,7 @@ mod cache;
 pub mod config;
 pub mod decisions;
 mod diagnosis;
+mod extension;
 mod failure;
 mod filters;
 mod framework;
@@ -42,5 +44,6 @@ mod testing;
 
 pub use config::SchedulerConfig;
 pub use decisions::{Decision, Decisions, FilteredBy, NodeResult, PluginScore};
+pub use extension::Extension;
 pub use profile::Profile;
 pub use scheduler::run;

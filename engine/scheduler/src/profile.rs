@@ -28,10 +28,11 @@ pub struct Profile {
 }
 
 /// The plugins that decide about a pod.
-pub(crate) struct Plugins {
-    pub filters: Vec<&'static dyn FilterPlugin>,
+#[derive(Clone)]
+pub(crate) struct Plugins<'a> {
+    pub filters: Vec<&'a dyn FilterPlugin>,
     /// With their weights.
-    pub scores: Vec<(&'static dyn ScorePlugin, i64)>,
+    pub scores: Vec<(&'a dyn ScorePlugin, i64)>,
     pub preempts: bool,
     /// The share of the nodes that must be feasible to end the search. With 0, it depends on their number.
     pub percentage_of_nodes_to_score: usize,
@@ -51,7 +52,7 @@ impl Profile {
     }
 
     /// Returns the enabled plugins.
-    pub(crate) fn plugins(&self) -> Plugins {
+    pub(crate) fn plugins(&self) -> Plugins<'static> {
         let is_enabled = |plugin: &&dyn FilterPlugin| !self.disabled_filters.contains(plugin.name());
         Plugins {
             filters: FILTERS.iter().copied().filter(is_enabled).collect(),

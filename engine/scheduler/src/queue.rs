@@ -244,7 +244,8 @@ impl QueuedPod {
 
 fn is_worth_requeuing(queued: &QueuedPod, event: &ClusterEvent) -> bool {
     let rejecting = FILTERS.iter().filter(|plugin| queued.rejected_by.contains(plugin.name()));
-    rejecting.into_iter().any(|plugin| plugin.queueing_hint(&queued.info, event))
+    queued.rejected_by.contains(crate::extension::NAME)
+        || rejecting.into_iter().any(|plugin| plugin.queueing_hint(&queued.info, event))
 }
 
 #[cfg(test)]

@@ -22,6 +22,7 @@ use crate::binding::bind;
 use crate::cache::{Cache, PodInfo, key_of};
 use crate::config::SchedulerConfig;
 use crate::decisions::{Decisions, StoredDecision};
+use crate::extension::{self, Extension, ExtensionPlugin};
 use crate::failure::{Failure, Nomination};
 use crate::framework::{Cluster, ClusterEvent};
 use crate::metrics::{self, Attempt};
@@ -34,7 +35,12 @@ use crate::queue::{Queue, QueuedPod};
 
 /// Runs a scheduler in the caller's component. Never returns. Upstream's process exits when it loses its lease. This
 /// one discards its state and takes part in the election again, like a restarted process.
-pub fn run(client: Client, config: SchedulerConfig, decisions: Decisions) -> BoxFuture<'static, ()> {
+pub fn run(
+    client: Client,
+    config: SchedulerConfig,
+    decisions: Decisions,
+    extension: Option<Arc<dyn Extension>>,
+) -> BoxFuture<'static, ()> {
     Box::pin(async move {
         metrics::register(client.metrics());
         let alive = "status.phase!=Succeeded,status.phase!=Failed".to_owned();
@@ -51,7 +57,8 @@ pub fn run(client: Client, config: SchedulerConfig, decisions: Decisions) -> Box
         };
         let lead = async || {
             objects.synced().await;
-            let scheduler = Scheduler::new(client.clone(), &config, decisions.clone(), stores.clone());
+            let scheduler =
+                Scheduler::new(client.clone(), &config, decisions.clone(), stores.clone(), extension.clone());
             scheduler.run(pods.subscribe(), nodes.subscribe(), objects.subscribe()).await;
         };
         if !config.leader_elect {
@@ -81,6 +88,7 @@ struct Scheduler {
     client: Client,
     /// By `schedulerName`.
     profiles: BTreeMap<String, ActiveProfile>,
+    extension: Option<ExtensionPlugin>,
     decisions: Decisions,
     /// The informers' caches. The pod is read again before it returns to the queue.
     stores: VolumeStores,
@@ -95,7 +103,7 @@ struct Scheduler {
 }
 
 struct ActiveProfile {
-    plugins: Plugins,
+    plugins: Plugins<'static>,
     /// Events name the profile as their source.
     recorder: EventRecorder,
 }
@@ -126,6 +134,7 @@ impl Scheduler {
         config: &SchedulerConfig,
         decisions: Decisions,
         stores: VolumeStores,
+        extension: Option<Arc<dyn Extension>>,
     ) -> Scheduler {
         let (failed, failures) = mpsc::unbounded_channel();
         let active = |profile: &Profile| {
@@ -137,6 +146,7 @@ impl Scheduler {
             profiles: config.profiles.iter().map(active).collect(),
             queue: Queue::new(client.metrics()),
             client,
+            extension: extension.map(ExtensionPlugin),
             decisions,
             stores,
             cache: Cache::default(),
@@ -149,6 +159,7 @@ impl Scheduler {
     }
 
     async fn run(mut self, mut pods: Changes<Pod>, mut nodes: Changes<Node>, mut changes: ObjectChanges) {
+        let mut extension_changes = self.extension.as_ref().map(|extension| extension.0.changes());
         loop {
             let deadline = self.queue.deadline();
             let has_active = self.queue.has_active();
@@ -159,6 +170,10 @@ impl Scheduler {
                 }
                 Some(change) = nodes.recv() => self.node_changed(change),
                 Some(change) = pods.recv() => self.pod_changed(change),
+                Some(()) = async { extension_changes.as_mut()?.changed().await.ok() } => {
+                    let event = ClusterEvent::ObjectChanged { kind: extension::NAME, key: ObjectKey::default() };
+                    self.queue.handle_event(&event, None, Instant::now());
+                }
                 Some(failed) = self.failures.recv() => self.binding_failed(failed),
                 () = tokio::time::sleep_until(deadline.unwrap_or_else(Instant::now)), if deadline.is_some() => {
                     self.queue.flush(Instant::now());
@@ -277,6 +292,8 @@ impl Scheduler {
 
     fn decide(&self, pod: &PodInfo, attempt: &mut Attempt) -> (Outcome, Next) {
         let plugins = &self.own_profile(&pod.pod).plugins;
+        let extended = self.extension.as_ref().and_then(|extension| extension.added_to(plugins));
+        let plugins = extended.as_ref().unwrap_or(plugins);
         let cluster = Cluster {
             nodes: self.cache.nodes(),
             totals: &self.cache.totals,

@@ -37,7 +37,7 @@ pub(crate) fn node(name: &str, overrides: Value) -> Node {
 }
 
 /// Returns the plugins of the default profile.
-pub(crate) fn plugins() -> Plugins {
+pub(crate) fn plugins() -> Plugins<'static> {
     Profile::new("default-scheduler").plugins()
 }
 

@@ -21,10 +21,15 @@ pub(crate) fn load(name: &str, packed: Option<&str>) -> Result<LabFolder, Failur
         Failure::usage(text!("this book cannot run {name} in the browser"))
             .next(format!("labkit shell {name}"))
     })?;
-    let PackedLab { folder, files } = serde_json::from_str(packed).expect("the book contains a lab's files");
-    let decode = |(path, content)| (path, BASE64_STANDARD.decode(content).expect("the files are in Base64"));
+    let (folder, files) = unpack(packed);
     // All drills share the files of their catalogue.
     let folder = if folder == labkit_lab::drills::FOLDER { name } else { &folder };
-    let files = MemoryFiles(files.into_iter().map(decode).collect());
     install_catalogues(&files).and_then(|()| load_lab(&files, folder)).map_err(Failure::diagnostics)
+}
+
+/// Returns the folder of a packed lab, and its files.
+pub(crate) fn unpack(packed: &str) -> (String, MemoryFiles) {
+    let PackedLab { folder, files } = serde_json::from_str(packed).expect("the book contains a lab's files");
+    let decode = |(path, content)| (path, BASE64_STANDARD.decode(content).expect("the files are in Base64"));
+    (folder, MemoryFiles(files.into_iter().map(decode).collect()))
 }

@@ -5,6 +5,7 @@
 //!
 //! - `running`: the lab, which advances by the real time between two turns.
 //! - `machine`: real time and grading for the lab.
+//! - `output`: the messages to the page and to its watchdog.
 //! - `files`: loads a lab from the file that `labkit book build` writes.
 //!
 //! Invariants: an instance runs one lab. The crate is empty for other targets.
@@ -13,11 +14,12 @@
 
 mod files;
 mod machine;
+mod output;
 mod running;
 
 use std::cell::RefCell;
 
-use labkit_lab::{GradeOptions, Language, grade};
+use labkit_lab::{GradeOptions, Language, grade, load_submission};
 use labkit_live::page::{self, Start};
 
 use crate::running::RunningLab;
@@ -51,17 +53,24 @@ pub extern "C" fn turn() -> i32 {
 }
 
 /// Writes the report of `labkit run --solution --format json`, so that tests can compare both. The input is a lab's files.
+/// A second line names a folder among them, which is then graded as with `--submission`.
 #[unsafe(no_mangle)]
 pub extern "C" fn grade_solution(seed: u32) {
-    let lab = files::load("", Some(&input()[0])).expect("the lab is valid");
+    let input = input();
+    let lab = files::load("", Some(&input[0])).expect("the lab is valid");
+    let folder = input.get(1).map(String::as_str);
+    let submission = folder.map(|folder| {
+        load_submission(&files::unpack(&input[0]).1, folder, &lab.lab).expect("the submission is valid")
+    });
     let options = GradeOptions {
         seed: seed.into(),
-        trusted: true,
-        submission: "solution".to_owned(),
-        student: None,
-        reveal_answers: true,
+        trusted: folder.is_none(),
+        submission: folder.and_then(|folder| folder.rsplit('/').next()).unwrap_or("solution").to_owned(),
+        reveal_answers: folder.is_none(),
+        ..GradeOptions::default()
     };
-    println!("{}", grade(&lab, &lab.solution, &options).to_json().trim_end());
+    let report = grade(&lab, submission.as_ref().unwrap_or(&lab.solution), &options);
+    println!("{}", report.to_json().trim_end());
 }
 
 fn input() -> Vec<String> {

@@ -12,6 +12,7 @@ use labkit_sim::Stepped;
 use tokio::sync::{mpsc, oneshot};
 
 use crate::machine::Worker;
+use crate::output;
 
 /// The most time that passes in one turn. After a longer pause, for example in a sleeping tab, the lab continues where it
 /// was.
@@ -28,7 +29,6 @@ const BUSY_MAX: Duration = Duration::from_millis(50);
 pub(crate) struct RunningLab {
     worker: Arc<Worker>,
     to_lab: mpsc::UnboundedSender<String>,
-    from_lab: mpsc::UnboundedReceiver<String>,
     world: Option<LabWorld>,
     /// The uptime up to which the lab has advanced.
     advanced: Duration,
@@ -58,11 +58,12 @@ impl RunningLab {
     /// Returns `None` if the lab cannot start. The page has then been told why.
     pub(crate) fn new(start: Start, lab: LabFolder) -> Option<RunningLab> {
         let (channel, to_lab, from_lab) = Channel::open();
+        output::connect(from_lab, &start.forbidden);
         let worker = Arc::new(Worker::new());
         let world = Standalone::new(start, lab, worker.clone(), channel).map(LabWorld::new);
         let now = worker.uptime();
-        let mut running = RunningLab { worker, to_lab, from_lab, world, advanced: now, last_message: now };
-        running.flush();
+        let running = RunningLab { worker, to_lab, world, advanced: now, last_message: now };
+        output::flush();
         running.world.is_some().then_some(running)
     }
 
@@ -95,17 +96,11 @@ impl RunningLab {
         let world = self.world.as_mut()?;
         let is_skipping = world.stepped.step(by);
         let ended = world.next.try_recv();
-        self.flush();
+        output::flush();
         let Ok(next) = ended else { return Some(self.worker.run_gradings() || is_skipping) };
         // The old world is freed first, because the memory of a module never shrinks.
         self.world = None;
         self.world = Some(LabWorld::new(next?));
         Some(true)
-    }
-
-    fn flush(&mut self) {
-        while let Ok(message) = self.from_lab.try_recv() {
-            println!("{message}");
-        }
     }
 }

@@ -22,6 +22,15 @@ pub trait Backends: Send + Sync + Debug {
     /// Connects to a port of a pod with TLS. Returns the certificates that the server presents, as PEM.
     fn certificates(&self, address: IpAddr, port: u16) -> BoxFuture<'static, Result<Vec<u8>, String>>;
 
+    /// Sends a request to the student's program that has this host name. Returns `None` for other hosts.
+    fn request_to_program(
+        &self,
+        _host: &str,
+        _request: &Request,
+    ) -> Option<BoxFuture<'static, Result<Response, String>>> {
+        None
+    }
+
     /// Returns the health of `scheduler` or `controller-manager`. Errors have Go's text.
     fn healthz(&self, component: &str) -> BoxFuture<'static, Result<(), String>>;
 }

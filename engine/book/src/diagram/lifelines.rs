@@ -113,7 +113,7 @@ fn box_width(lines: &[String]) -> f64 {
 /// The class that gives a component the same colour as in the picture of the cluster.
 fn hue(name: &str) -> &str {
     match name.split_once('/') {
-        Some((kind @ ("apiServer" | "controllerManager" | "scheduler" | "kubelet"), _)) => kind,
+        Some((kind @ ("apiServer" | "controllerManager" | "scheduler" | "program" | "kubelet"), _)) => kind,
         None if name.starts_with("etcd") && name != "etcdctl" => "etcd",
         _ => "",
     }

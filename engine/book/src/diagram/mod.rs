@@ -78,6 +78,7 @@ pub(crate) fn component(kind: &str, language: Language) -> String {
         "controllerManager" => text!("controller manager"),
         "scheduler" => text!("scheduler"),
         "cloudControllerManager" => text!("cloud controller manager"),
+        "program" => text!("program", context = "component"),
         "cloud" => text!("cloud"),
         "nodes" => text!("worker node"),
         other => other.into(),

@@ -201,13 +201,14 @@ fn column(name: &str) -> String {
     name.strip_prefix("node/").map_or_else(|| name.to_owned(), |machine| format!("kubelet/{machine}"))
 }
 
-/// Returns the ends of all messages, in the order clients, API servers, etcd, controllers, schedulers, nodes.
+/// Returns the ends of all messages, in the order clients, API servers, etcd, controllers, schedulers, programs, nodes.
 fn participants(picture: &Picture, language: Language) -> Vec<(String, Vec<String>)> {
-    const ORDER: [&str; 12] = [
+    const ORDER: [&str; 13] = [
         "apiServer/",
         "etcd",
         "controllerManager/",
         "scheduler/",
+        "program/",
         "cloudControllerManager/",
         "cloud/",
         "kubelet/",

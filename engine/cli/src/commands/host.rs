@@ -1,6 +1,7 @@
 //! This computer as the host of the commands in [`labkit_live::commands`].
 
-use std::fs;
+use std::fs::{self, File};
+use std::io::{ErrorKind, Read};
 use std::path::{Path, PathBuf};
 
 use labkit_live::arguments::LabSelector;
@@ -11,7 +12,7 @@ use labkit_live::{Client, Failure, Screen};
 
 use super::new::schema;
 use crate::control::{Connection, select_lab};
-use crate::files::{cannot_write, create_parent, write_atomically};
+use crate::files::{cannot_read, cannot_write, create_parent, write_atomically};
 use crate::journal::Journals;
 use crate::progress;
 use crate::unfinished::describe_end;
@@ -30,6 +31,19 @@ impl CommandHost for ThisComputer<'_> {
     fn store(&self, selector: &LabSelector) -> Result<Box<dyn Store + '_>, Failure> {
         let lab = select_lab(selector)?;
         Ok(Box::new(Disk { journals: lab.journals()?, lab: lab.name }))
+    }
+
+    fn read_file(&self, file: &Path, bytes_max: usize) -> Result<Option<Vec<u8>>, Failure> {
+        let mut bytes = Vec::new();
+        match File::open(file).and_then(|opened| opened.take(bytes_max as u64 + 1).read_to_end(&mut bytes)) {
+            Ok(_) => Ok(Some(bytes)),
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+            Err(error) => Err(cannot_read(file, &error)),
+        }
+    }
+
+    fn write_file(&self, file: &Path, text: &str) -> Result<(), Failure> {
+        write(file, text, 0o666)
     }
 
     fn best_scores(&self, status: &Status) -> Option<Scores> {

@@ -158,6 +158,7 @@ impl GradedSubmission {
             student: student.map(str::to_owned),
             // start/ contains open questions. Their answers must not be revealed.
             reveal_answers: self.name == "solution" && !self.is_students,
+            live_seeds_only: false,
         };
         let replay = |options: &GradeOptions| {
             if with_history {

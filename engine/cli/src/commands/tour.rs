@@ -39,6 +39,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &TourArguments) -> Outco
         trusted: true,
         submission: "tour".to_owned(),
         reveal_answers: true,
+        live_seeds_only: false,
         student: None,
     };
     let report = grade(&lab, &lab.start, &options);

@@ -208,6 +208,7 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
     });
     let spec = ClusterSpec {
         kubeadm: None,
+        programs: Default::default(),
         etcd: Some(EtcdSpec { members: arguments.etcd.unwrap_or(kubeadm.etcd.members), ..kubeadm.etcd }),
         api_server: Some(ApiServerSpec {
             flags,

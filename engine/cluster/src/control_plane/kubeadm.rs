@@ -18,8 +18,8 @@ use super::certificates::{Expiration, Renewal, expirations, renew, renewable};
 use super::manifests::NAMESPACE;
 use crate::add_on;
 use crate::cluster::Cluster;
+use crate::container_programs::Placement;
 use crate::layout::{has_authorization_mode, kubernetes_service_range, pod_range};
-use crate::programs::Placement;
 use crate::spec::ClusterSpec;
 
 const CONFIG: &str = "kubeadm-config";

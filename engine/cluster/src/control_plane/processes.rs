@@ -15,9 +15,9 @@ use labkit_shell::{Call, CommandResult, Port, PortKind, Program, flag_value};
 
 use super::{Settings, flag_files, manifests, ports};
 use crate::cluster::{Cluster, Inner};
+use crate::container_programs::Placement;
 use crate::layout::{SystemComponent, target_of};
 use crate::process;
-use crate::programs::Placement;
 use crate::spec::Flags;
 use crate::target::Target;
 use crate::upstream_flags;

@@ -1,6 +1,7 @@
 //! Fault injection, one file per fault. A fault acts on links, components, disks and machines. The components contain
 //! no code for it.
 
+pub(crate) mod api;
 mod certificate;
 mod clock;
 mod disk;
@@ -19,6 +20,8 @@ use labkit_node::Machine;
 use labkit_sim::{Disk, RuleId};
 use labkit_text::{Text, text};
 use tokio::task::JoinHandle;
+
+pub use api::{WriteEffect, WriteFault};
 
 use crate::cluster::{BootError, Cluster};
 use crate::control_plane::SavedFile;
@@ -44,6 +47,10 @@ pub enum Fault {
     Delay { link: String, by: Duration },
     /// Drops messages between the groups with this probability.
     Drop { link: String, probability: f64 },
+    /// Disturbs writes of a component to the API server.
+    Api(WriteFault),
+    /// Delays the watch events of one resource, or of all, on their way to a component.
+    StaleCache { target: String, resource: Option<String>, by: Duration },
     /// Delays each sync of an etcd member's disk.
     SlowDisk { target: String, by: Duration },
     /// Makes all writes to an etcd member's disk fail for lack of space, or fills a machine's disk to 95 %.
@@ -130,6 +137,7 @@ enum Remedy {
     StartAfter(Target, JoinHandle<()>),
     Resume(Target),
     RemoveRules(Vec<RuleId>),
+    RemoveApiFault(u64),
     FastDisk(Disk),
     FreeDisk(Disk),
     FreeMachineDisk(Machine),
@@ -161,6 +169,10 @@ impl Cluster {
                 Fault::Partition(link) => link::inject_partition(self, link)?,
                 Fault::Delay { link, by } => link::inject_delay(self, link, *by)?,
                 Fault::Drop { link, probability } => link::inject_drop(self, link, *probability)?,
+                Fault::Api(fault) => api::inject_writes(self, fault)?,
+                Fault::StaleCache { target, resource, by } => {
+                    api::inject_stale_cache(self, target, resource.clone(), *by)?
+                }
                 Fault::SlowDisk { target, by } => disk::inject_slow(self, target, *by)?,
                 Fault::FullDisk(target) => disk::inject_full(self, target)?,
                 Fault::FullMemory(target) => memory::inject_full(self, target)?,
@@ -298,6 +310,7 @@ impl InjectedFault {
                         cluster.world().network().remove(rule);
                     }
                 }
+                Remedy::RemoveApiFault(id) => cluster.inner.balancer.faults.remove(id),
                 Remedy::FastDisk(disk) => disk.set_sync_delay(Duration::ZERO),
                 Remedy::FreeDisk(disk) => disk.set_full(false),
                 Remedy::FreeMachineDisk(machine) => machine.set_disk_full(false),

@@ -59,6 +59,9 @@ pub struct ClusterSpec {
     /// Container images in addition to the built-in ones.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub images: BTreeMap<String, labkit_images::Image>,
+    /// The programs that students write in JavaScript, by name. A program runs once it is loaded.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub programs: BTreeMap<String, labkit_programs::ProgramSpec>,
 }
 
 /// `etcd: {members: 3}`

@@ -31,6 +31,19 @@ impl ClusterSpec {
     pub fn problems(&self) -> Vec<SpecProblem> {
         let mut problems = Vec::new();
         let mut report = |pointer: &str, message: Text| problems.push(SpecProblem::new(pointer, message));
+        for (name, program) in &self.programs {
+            let is_plugin = program.role == labkit_programs::Role::SchedulerPlugin;
+            let missing = match (&self.api_server, &self.scheduler) {
+                (None, _) => Some("apiServer"),
+                (_, None) if is_plugin => Some("scheduler"),
+                _ => None,
+            };
+            let missing =
+                missing.map(|component| text!("this program needs `{component}: {{}}` in the cluster"));
+            if let Some(problem) = program.problem(name).or(missing) {
+                report(&format!("/programs/{name}"), problem);
+            }
+        }
         match &self.etcd {
             None => report("", text!("a cluster needs etcd: add `etcd: {{members: 1}}`")),
             Some(etcd) => {

@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::io;
 
+use crate::text::{Text, text};
+
 /// Maximum size of a file of a lab or a submission.
 pub const FILE_BYTES_MAX: usize = 8 << 20;
 
@@ -41,6 +43,20 @@ impl Files for MemoryFiles {
 /// Joins two path parts. The first may be empty.
 pub(crate) fn join(folder: &str, name: &str) -> String {
     if folder.is_empty() { name.to_owned() } else { format!("{folder}/{name}") }
+}
+
+/// Reads a file of the lab's folder.
+pub(crate) fn read_within(files: &dyn Files, folder: &str, file: &str) -> Result<Vec<u8>, Text> {
+    if file.starts_with('/') || file.split('/').any(|part| part == "..") {
+        return Err(text!("`{file}` is outside the lab's folder"));
+    }
+    let bytes = files
+        .read(&join(folder, file))
+        .map_err(|error| text!("cannot read `{file}`: {error}", error = Text::of_io_error(&error)))?;
+    if bytes.len() > 1 << 20 {
+        return Err(text!("`{file}` is larger than 1 MiB"));
+    }
+    Ok(bytes)
 }
 
 /// Whether a file does not exist. Other errors are reported when it is read.

@@ -11,7 +11,7 @@ use crate::files::lab::ApiVersion;
 use crate::files::mode::Mode;
 use crate::files::variants::{starting_seed, template_values};
 use crate::results::report::Tries;
-use crate::run::steps::Step;
+use crate::run::steps::{ProgramStep, Step};
 use crate::syntax::duration::LabDuration;
 use crate::syntax::template::{Pass, substitute};
 use crate::text::Text;
@@ -173,6 +173,9 @@ impl Submission {
         filled.steps.retain(|step| step.applies_to(variants));
         for step in filled.steps.iter_mut().filter(|_| !values.is_empty()) {
             step.only.clear();
+            if step.program.is_some() {
+                continue;
+            }
             let mut value = serde_json::to_value(&*step).expect("a step is plain data");
             substitute(&mut value, &values, Pass::First);
             // If a value has the wrong type, the template stays, and the step fails with its name.
@@ -181,6 +184,17 @@ impl Submission {
             }
         }
         filled
+    }
+
+    /// Creates a submission that only loads a program.
+    pub fn of_program(lab: &str, name: &str, source: String) -> Submission {
+        let program = ProgramStep { name: Some(name.to_owned()), file: None, source: Some(source) };
+        Submission { steps: vec![Step { program: Some(program), ..Step::default() }], ..Submission::new(lab) }
+    }
+
+    /// The versions of programs that the submission loads, in order.
+    pub fn programs(&self) -> impl Iterator<Item = &ProgramStep> {
+        self.steps.iter().filter_map(|step| step.program.as_ref())
     }
 
     /// Formats the submission as YAML, as `labkit submit` writes it.

@@ -51,6 +51,8 @@ pub struct GradeOptions {
     pub student: Option<String>,
     /// The report includes the correct answers.
     pub reveal_answers: bool,
+    /// The trials of programs leave out the seeds that grading adds. A live lab checks its own recording in this way.
+    pub live_seeds_only: bool,
 }
 
 /// Options for one of the course's own submissions. Only the lab's author sees the report.
@@ -262,6 +264,9 @@ async fn play(
         }
     };
     let run = Run::new(cluster, options.trusted, options.reveal_answers, until);
+    if !options.live_seeds_only {
+        run.trials.add_grading_seeds();
+    }
     let played = tokio::time::timeout(RUN_MAX, replay(&run, &lab, submission, &mut report)).await;
     if played.is_err() {
         report.bugs.push(format!("the run exceeded {RUN_MAX:?} of virtual time"));

@@ -2,7 +2,7 @@
 //! they act on. `play` drives them over time, and `verdicts` turns the results into points. `grade` replays a
 //! submission in virtual time. `session` is a live lab, which `export` records as a submission. `hidden_setup`
 //! keeps the puzzles of open tasks out of what a student sees of either. `trial` runs steps and checks in a second
-//! cluster.
+//! cluster, and `program_cases` generates the faults for the trial of a program.
 
 pub mod checks;
 pub(crate) mod clients;
@@ -11,6 +11,7 @@ pub mod faults;
 pub mod grade;
 pub(crate) mod hidden_setup;
 pub(crate) mod play;
+pub(crate) mod program_cases;
 pub mod session;
 pub(crate) mod state;
 pub mod steps;

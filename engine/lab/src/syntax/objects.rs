@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use labkit_api::{GroupVersionKind, Object, ObjectList, Resource};
+use labkit_cluster::client::discovery;
 use labkit_cluster::client::{Client, Decode, Error, ListParams};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -218,45 +219,16 @@ pub(crate) async fn discover_plural(
     find_served(client, &versions, |entry| entry["name"] == plural).await
 }
 
-/// Returns the first resource in these API versions that matches, as listed by the API server's discovery.
 async fn find_served(
     client: &Client,
     versions: &[String],
-    is_meant: impl Fn(&Value) -> bool,
+    is_meant: impl Fn(&Value) -> bool + Sync,
 ) -> Result<Option<Resource>, String> {
-    for version in versions.iter().filter(|version| version.contains('/')) {
-        let list = get_discovery(client, &format!("/apis/{version}")).await?;
-        let whole = |entry: &&Value| !entry["name"].as_str().unwrap_or_default().contains('/');
-        let mut entries = list["resources"].as_array().into_iter().flatten().filter(whole);
-        if let Some(entry) = entries.find(|entry| is_meant(entry)) {
-            let text = |field: &str| entry[field].as_str().unwrap_or_default().to_owned();
-            let scope = if entry["namespaced"] == true {
-                labkit_api::Scope::Namespaced
-            } else {
-                labkit_api::Scope::Cluster
-            };
-            let gvk = GroupVersionKind::parse(version, &text("kind"));
-            return Ok(Some(Resource { gvk, plural: text("name"), scope }));
-        }
-    }
-    Ok(None)
+    discovery::find(client, versions, &is_meant).await.map_err(|error| error.to_string())
 }
 
-/// Preferred version of each API group that is not built in.
 async fn custom_versions(client: &Client) -> Result<Vec<String>, String> {
-    let groups = get_discovery(client, "/apis").await?;
-    let names = groups["groups"].as_array().into_iter().flatten();
-    let preferred = names.filter_map(|group| group["preferredVersion"]["groupVersion"].as_str());
-    Ok(preferred.filter(|version| !is_built_in(version)).map(str::to_owned).collect())
-}
-
-/// Reads a discovery document. Returns null if the path is not served.
-async fn get_discovery(client: &Client, path: &str) -> Result<Value, String> {
-    let (code, body) = client.raw(http::Method::GET, path, None).await.map_err(|error| error.to_string())?;
-    if code != 200 {
-        return Ok(Value::Null);
-    }
-    serde_json::from_slice(&body).map_err(|error| format!("{path}: {error}"))
+    discovery::custom_versions(client, labkit_cluster::resources()).await.map_err(|error| error.to_string())
 }
 
 /// Whether the group of an API version contains built-in kinds.

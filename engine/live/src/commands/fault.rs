@@ -1,8 +1,9 @@
 //! `labkit fault`: injects faults, heals them, and lists them.
 
-use clap::{Args, Subcommand};
+use clap::{Args, Subcommand, ValueEnum};
 use labkit_lab::duration::{LabDuration, Offset};
 use labkit_lab::{Text, text};
+use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::status::{hides_faults, print_components, print_faults};
@@ -88,6 +89,37 @@ pub enum Injection {
         /// The probability that a message is dropped, from 0 to 1 (for example, 0.3).
         probability: f64,
     },
+    /// Make a component's writes to the API server fail or wait.
+    Api {
+        /// What happens at a write.
+        #[arg(value_enum)]
+        effect: ApiEffect,
+        /// A client of the API server, such as program/websites, controllerManager, scheduler or kubelet/worker1.
+        target: String,
+        /// Affect only this resource, such as pods [default: all resources].
+        #[arg(long)]
+        resource: Option<String>,
+        /// Affect only the Nth write from now on.
+        #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
+        write: Option<u32>,
+        /// The probability that a write is affected, from 0 to 1 [default: 1].
+        #[arg(long, value_name = "P")]
+        probability: Option<f64>,
+        /// The length of a delay or a pause [default: 5s for delay, 30s for pause].
+        #[arg(long, value_name = "DURATION")]
+        by: Option<String>,
+    },
+    /// Delay a component's watch events, so that its cache is out of date.
+    StaleCache {
+        /// A client of the API server, such as program/websites, controllerManager, scheduler or kubelet/worker1.
+        target: String,
+        /// The delay to add, such as 200ms or 1s.
+        #[arg(value_name = "DURATION")]
+        by: String,
+        /// Affect only this resource, such as pods [default: all resources].
+        #[arg(long)]
+        resource: Option<String>,
+    },
     /// Delay every disk sync on an etcd member.
     SlowDisk {
         /// The target etcd member, such as etcd/leader or etcd/etcd1.
@@ -141,6 +173,22 @@ pub enum Injection {
     },
 }
 
+// The aliases are the spellings of lab files.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum ApiEffect {
+    Crash,
+    #[value(alias = "lostReply")]
+    LostReply,
+    Conflict,
+    #[value(alias = "serverError")]
+    ServerError,
+    #[value(alias = "tooManyRequests")]
+    TooManyRequests,
+    Pause,
+    Delay,
+}
+
 impl Injection {
     /// Returns the fault in the form of a lab file.
     pub(crate) fn to_json(&self) -> Result<Value, Failure> {
@@ -155,6 +203,22 @@ impl Injection {
             Injection::Delay { link, by: text } => json!({ "delay": {"link": link, "by": by(text)?} }),
             Injection::Drop { link, probability } => {
                 json!({ "drop": {"link": link, "probability": probability} })
+            }
+            // JSON would turn NaN into null, which means every write.
+            Injection::Api { probability: Some(value), .. } if !(0.0..=1.0).contains(value) => {
+                return Err(Failure::usage(text!("a probability is from 0 to 1, not {value}")));
+            }
+            Injection::Api { effect, target, resource, write, probability, by: text } => {
+                let by = text.as_deref().map(by).transpose()?;
+                let fields = json!({
+                    "target": target, "effect": effect, "resource": resource, "write": write,
+                    "probability": probability, "by": by,
+                });
+                json!({ "api": without_nulls(fields) })
+            }
+            Injection::StaleCache { target, by: text, resource } => {
+                let fields = json!({"target": target, "by": by(text)?, "resource": resource});
+                json!({ "staleCache": without_nulls(fields) })
             }
             Injection::SlowDisk { target, by: text } => {
                 json!({ "slowDisk": {"target": target, "by": by(text)?} })
@@ -172,6 +236,13 @@ impl Injection {
             Injection::WrongNames { certificate } => json!({ "wrongNames": certificate }),
         })
     }
+}
+
+fn without_nulls(mut object: Value) -> Value {
+    if let Some(fields) = object.as_object_mut() {
+        fields.retain(|_, value| !value.is_null());
+    }
+    object
 }
 
 /// Injects or heals a fault, or stops or starts a component.

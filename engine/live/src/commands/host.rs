@@ -24,6 +24,13 @@ pub trait CommandHost: Sync {
     /// Opens the files of the same lab as [`CommandHost::lab`].
     fn store(&self, selector: &LabSelector) -> Result<Box<dyn Store + '_>, Failure>;
 
+    /// Reads a file of the student, or returns `None` if it does not exist. Of a file that is larger than `bytes_max`, it
+    /// may return only the first `bytes_max + 1` bytes. A relative path starts at the command's working directory.
+    fn read_file(&self, file: &Path, bytes_max: usize) -> Result<Option<Vec<u8>>, Failure>;
+
+    /// Writes a file that the student will edit or read.
+    fn write_file(&self, file: &Path, text: &str) -> Result<(), Failure>;
+
     /// Returns the student's scores in a lab and its course.
     fn best_scores(&self, _: &Status) -> Option<Scores> {
         None

@@ -9,11 +9,14 @@ pub mod explain;
 pub mod fault;
 pub mod hint;
 mod host;
+pub mod load;
+pub mod logs;
 pub mod next;
 pub mod node;
 pub mod raft;
 pub mod reset;
 pub mod restore;
+pub mod skeleton;
 pub mod snapshot;
 pub mod status;
 pub mod student;
@@ -65,6 +68,24 @@ pub enum LabCommand {
     /// Some tasks ask about your observations. If no ID is given, the questions are listed.
     #[command(after_help = examples(&["labkit answer", "labkit answer leader etcd2"]))]
     Answer(answer::AnswerArguments),
+    /// Write the file that your program starts from.
+    ///
+    /// Writes PROGRAM.js to the current folder, and labkit.d.ts, from which editors complete the API. A PROGRAM.js that
+    /// you have changed is never overwritten. In a cluster without tasks, the skeleton is a small working controller.
+    #[command(after_help = examples(&["labkit skeleton", "labkit skeleton websites --print"]))]
+    Skeleton(skeleton::SkeletonArguments),
+    /// Start or replace your program in the cluster.
+    ///
+    /// A program is a controller, a scheduler, a scheduler plugin or an admission webhook in JavaScript. If the file has
+    /// an error, the previous version keeps running. In a lab's page, saving PROGRAM.js in the list of files also loads it.
+    #[command(after_help = examples(&["labkit load", "labkit load websites.js", "labkit load second-try.js --name websites"]))]
+    Load(load::LoadArguments),
+    /// Show the log of your program.
+    ///
+    /// Shows the program's errors and the output of console.log, with the lab's time. The lab keeps the last 1,000
+    /// entries. For the log of a pod, use `kubectl logs`.
+    #[command(after_help = examples(&["labkit logs", "labkit logs websites --tail 20", "labkit logs -f"]))]
+    Logs(logs::LogsArguments),
     /// Inject or heal a fault.
     ///
     /// If no verb is given, lists the faults and the available targets. TARGET is a name such as etcd/etcd1, scheduler,
@@ -76,6 +97,8 @@ pub enum LabCommand {
         "labkit fault kill etcd/leader",
         "labkit fault partition \"etcd1 | etcd2, etcd3\"",
         "labkit fault delay \"etcd1 | etcd2\" 200ms",
+        "labkit fault api lost-reply program/websites --write 2",
+        "labkit fault stale-cache controllerManager 5s --resource pods",
         "labkit fault stop scheduler",
         "labkit fault heal",
     ]))]
@@ -128,6 +151,7 @@ pub enum LabCommand {
         "labkit trial",
         "labkit trial --list",
         "labkit trial drain --component worker1",
+        "labkit trial crashes --seed 7",
     ]))]
     Trial(trial::TrialArguments),
     /// Explain a decision made in the running lab.
@@ -223,6 +247,11 @@ pub async fn run(screen: &Screen, command: LabCommand, host: &dyn CommandHost) -
                 Some(id) => answer::run(screen, lab, &id, &words).await,
                 None => answer::list(screen, lab).await,
             }
+        }
+        LabCommand::Skeleton(arguments) => skeleton::run(screen, host, &arguments).await,
+        LabCommand::Load(arguments) => load::run(screen, host, &arguments).await,
+        LabCommand::Logs(arguments) => {
+            logs::run(screen, &*host.cluster(&arguments.selector), &arguments).await
         }
         LabCommand::Fault(arguments) => {
             let cluster = &*host.cluster(&arguments.selector);

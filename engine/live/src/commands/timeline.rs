@@ -220,7 +220,11 @@ fn print_line(screen: &Screen, at_ms: u64, line: &Line<'_>, columns: usize) {
 }
 
 fn message(screen: &Screen, time: &str, entry: &TimelineEntry, columns: usize) {
-    let room = |used: usize| if screen.is_terminal { screen.width.saturating_sub(used) } else { usize::MAX };
+    // What a program has logged is printed in full, because no other command shows the log of a trial.
+    let is_log =
+        entry.from.starts_with("program/") && matches!(entry.kind.as_str(), "Log" | "Error" | "Fault");
+    let is_cut = screen.is_terminal && !is_log;
+    let room = |used: usize| if is_cut { screen.width.saturating_sub(used) } else { usize::MAX };
     let ends = if entry.from == entry.to {
         entry.from.clone()
     } else if screen.width >= WIDE_MIN {
@@ -228,7 +232,7 @@ fn message(screen: &Screen, time: &str, entry: &TimelineEntry, columns: usize) {
     } else {
         format!("{} → {}", entry.from, entry.to)
     };
-    let style = if is_refusal(entry) { Style::Red } else { Style::Dim };
+    let style = if is_refusal(entry) || (is_log && entry.kind != "Log") { Style::Red } else { Style::Dim };
     if screen.width < WIDE_MIN {
         screen.print(format!("{time} {}", truncate(&ends, room(10))));
         screen.print(format!("    {}", screen.paint(style, truncate(&entry.text, room(4)))));

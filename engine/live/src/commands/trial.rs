@@ -17,8 +17,11 @@ pub struct TrialArguments {
     #[arg(value_name = "NAME")]
     pub trial: Option<String>,
     /// List the trials of the tasks that you have begun.
-    #[arg(long, conflicts_with_all = ["trial", "object", "component", "limit"])]
+    #[arg(long, conflicts_with_all = ["trial", "object", "seed", "component", "limit"])]
     pub list: bool,
+    /// Run the trial of a program with the random faults of this seed.
+    #[arg(long, value_name = "N", requires = "trial")]
+    pub seed: Option<u64>,
     /// Show only messages about this object, such as pod/web. Use key/NAME for an etcd key.
     #[arg(long, value_name = "KIND/NAME")]
     pub object: Option<String>,
@@ -37,8 +40,13 @@ pub async fn run(screen: &Screen, lab: &dyn Client, arguments: &TrialArguments) 
     let filter = MessageFilter::parse(screen, object.as_deref(), component.as_deref(), *limit)?;
     let is_summary = !screen.json && limit.is_none() && filter.query == Query::default();
     let query = (!is_summary).then(|| filter.query.clone());
-    let request =
-        requests::Trial { id: arguments.trial.clone(), list: arguments.list, query, picture: false };
+    let request = requests::Trial {
+        id: arguments.trial.clone(),
+        list: arguments.list,
+        query,
+        picture: false,
+        seed: arguments.seed,
+    };
     let mut reply = lab.ask(request).await?;
     let left_out = reply.opened.as_mut().map_or(0, |opened| filter.cut(&mut opened.timeline));
     let has_bugs = reply.opened.as_ref().is_some_and(|opened| !opened.bugs.is_empty());
@@ -119,12 +127,17 @@ fn print_timeline(
         screen.print_prose(text!("No messages of this trial match."));
         return;
     }
-    let TrialView { steps, faults, timeline, left_out: gaps, .. } = trial;
+    let TrialView { steps, faults, timeline, left_out: gaps, is_program, .. } = trial;
     let report = Report { steps, faults, timeline, left_out: gaps, ..Report::default() };
     print_messages(screen, &report, filter, left_out);
     if is_summary {
-        let next =
-            text!("This is a summary. For more, add --object pod/web, --component scheduler or --limit 200.");
+        let next = if is_program {
+            text!(
+                "These are the requests and the log of your program. To see the other components too, add --limit 200."
+            )
+        } else {
+            text!("This is a summary. For more, add --object pod/web, --component scheduler or --limit 200.")
+        };
         screen.print("");
         screen.print_prose(screen.paint(Style::Dim, &next));
     }

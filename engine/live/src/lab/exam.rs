@@ -24,7 +24,6 @@ impl LiveLab {
 
 /// Rejects the requests that an exam does not allow.
 pub(super) fn permit(live: &LiveLab, request: &Request) -> Result<(), Failure> {
-    let is_over = || live.exam().is_some_and(|exam| exam.seconds_left == 0);
     match request {
         Request::Hint(_) if !live.session.mode().gives_hints() => {
             Err(Failure::usage(text!("an exam has no hints"))
@@ -34,12 +33,18 @@ pub(super) fn permit(live: &LiveLab, request: &Request) -> Result<(), Failure> {
             Err(Failure::usage(text!("an exam shows no trials"))
                 .next(text!("labkit task shows the current task")))
         }
-        _ if request.has(Property::NeedsExamTime) && is_over() => {
-            Err(Failure::failed(text!("the time for this exam is up"))
-                .next(text!("to submit the work that you did in time, run labkit submit")))
-        }
+        _ if request.has(Property::NeedsExamTime) => require_time(live),
         _ => Ok(()),
     }
+}
+
+/// Fails if the lab is an exam whose time is up.
+pub(super) fn require_time(live: &LiveLab) -> Result<(), Failure> {
+    if live.exam().is_some_and(|exam| exam.seconds_left == 0) {
+        return Err(Failure::failed(text!("the time for this exam is up"))
+            .next(text!("to submit the work that you did in time, run labkit submit")));
+    }
+    Ok(())
 }
 
 /// Returns a warning if the student has used further verbs that the exam does not allow. Without checks, nothing else

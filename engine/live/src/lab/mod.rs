@@ -8,6 +8,7 @@ mod faults;
 mod files;
 mod inspection;
 mod options;
+mod programs;
 mod replay;
 mod reset;
 mod saving;
@@ -32,8 +33,10 @@ use labkit_sim::{Clock, watch};
 use serde_json::Value;
 
 use crate::failure::Failure;
+use crate::home;
 use crate::host::Host;
 use crate::journal::grading_digest;
+use crate::programs::starter_files;
 use crate::protocol::{Client, Property, Reply, Request};
 
 pub use ending::Ending;
@@ -87,7 +90,9 @@ impl LiveLab {
     pub const RECORDS_WITHOUT_TASKS: usize = 20_000;
 
     pub fn new(session: Session, options: LiveOptions, host: impl Host + 'static) -> LiveLab {
-        let files = options.disk.files(session.cluster().world().clock().now());
+        let now = session.cluster().world().clock().now();
+        let files = options.disk.files(now);
+        home::write_missing(&files, &starter_files(&options.lab), now);
         LiveLab {
             host: Arc::new(host),
             state: Mutex::default(),

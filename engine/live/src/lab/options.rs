@@ -9,6 +9,7 @@ use labkit_sim::watch;
 
 use crate::failure::Failure;
 use crate::journal::Work;
+use crate::programs::starter_files;
 
 /// The running lab and its student. A host keeps them when the lab restarts.
 #[derive(Debug, Clone)]
@@ -75,7 +76,7 @@ impl LiveOptions {
     /// Takes over the files of saved work, and its student if none is named yet. Returns its snapshot.
     pub fn adopt(&self, work: Work, now: Timestamp) -> Snapshot {
         self.default_student(work.student);
-        work.files.restore(&self.disk.files(now), now);
+        work.files.restore(&self.disk.files(now), &starter_files(&self.lab), now);
         work.snapshot
     }
 

@@ -57,7 +57,11 @@ async fn grade_text(live: &LiveLab, text: &str, seed: u64) -> Result<Report, Fai
     })?;
     live.host
         .machine()
-        .grade(live.options.lab.clone(), submission, GradeOptions { seed, ..GradeOptions::default() })
+        .grade(
+            live.options.lab.clone(),
+            submission,
+            GradeOptions { seed, live_seeds_only: true, ..GradeOptions::default() },
+        )
         .await
 }
 

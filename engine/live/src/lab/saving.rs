@@ -7,6 +7,7 @@ use labkit_lab::{Text, text};
 use super::{LiveLab, checks};
 use crate::home::HomeFiles;
 use crate::journal::{EndReason, Journal, JournalHeader};
+use crate::programs::starter_files;
 
 impl LiveLab {
     pub(super) fn has_unsaved_work(&self) -> bool {
@@ -44,7 +45,7 @@ impl LiveLab {
 
     /// Returns the work so far. Its header names the lab, not its folder.
     fn journal(&self, end: Option<EndReason>) -> Journal {
-        let (files, warning) = HomeFiles::of(&self.files);
+        let (files, warning) = HomeFiles::of(&self.files, &starter_files(&self.options.lab));
         let reported = std::mem::replace(&mut self.state().files_warning, warning.clone());
         if let Some(warning) = warning.filter(|warning| Some(warning) != reported.as_ref()) {
             self.session.warn(warning);

@@ -11,6 +11,16 @@ const WITHOUT_TARGET: [&str; 5] = ["id", "partition", "expireCertificate", "swap
 
 /// Fails if the target does not exist. Other errors are left to the cluster.
 pub(super) fn check(cluster: &Cluster, target: &str) -> Result<(), Failure> {
+    if let Some(name) = target.strip_prefix("program/") {
+        // Faults of the API accept the name of a program for all of its replicas.
+        if cluster.programs().source(name).is_some() {
+            return Ok(());
+        }
+        if cluster.spec().programs.contains_key(name) {
+            let failure = Failure::usage(text!("program/{name} is not loaded"));
+            return Err(failure.next(format!("labkit load {name}.js")));
+        }
+    }
     match cluster.resolve(target) {
         Err(FaultError::UnknownTarget { known, .. }) => Err(unknown(target, &known)),
         Err(FaultError::NoLeader(kind)) => {

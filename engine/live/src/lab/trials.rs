@@ -51,6 +51,12 @@ pub(super) async fn open(live: &LiveLab, request: &requests::Trial) -> Result<Tr
 
 async fn repeat(live: &LiveLab, found: &Found<'_>, request: &requests::Trial) -> Result<TrialView, Failure> {
     let Found { task, view, check, trial } = *found;
+    let is_program = trial.program.is_some();
+    if request.seed.is_some() && !is_program {
+        let failure =
+            Failure::usage(text!("the trial `{id}` has no seeds, because it tests no program", id = view.id));
+        return Err(failure.next(format!("labkit trial {}", view.id)));
+    }
     if view.verdict == Verdict::Skipped {
         let awaited = task.checks.iter().filter(|it| check.after.contains(&it.id) && !it.verdict.is_good());
         let titles = Vec::from_iter(awaited.map(|it| it.title.map(|title| format!("“{title}”"))));
@@ -59,8 +65,11 @@ async fn repeat(live: &LiveLab, found: &Found<'_>, request: &requests::Trial) ->
         return Err(failure.next(text!("labkit check shows your progress")));
     }
     // The trial has its own clock, so it also runs while the lab is paused.
-    let OpenedTrial { report, problem, picture } =
-        live.session.trial(check, trial, request.query.clone()).await.map_err(Failure::failed)?;
+    let OpenedTrial { report, problem, picture, does } = live
+        .session
+        .trial(check, trial, request.query.clone(), request.seed)
+        .await
+        .map_err(Failure::failed)?;
     let has_open_question = task.checks.iter().any(|it| it.question.is_some() && !it.verdict.is_good());
     let final_view = |(check, report): (&Check, &CheckReport)| CheckView {
         can_still_pass: false,
@@ -70,8 +79,9 @@ async fn repeat(live: &LiveLab, found: &Found<'_>, request: &requests::Trial) ->
     Ok(TrialView {
         id: view.id.clone(),
         title: view.title.clone(),
-        does: trial.does.clone(),
-        is_fresh: trial.on == Some(Ground::Fresh),
+        does,
+        is_fresh: is_program || trial.on == Some(Ground::Fresh),
+        is_program,
         checks,
         problem,
         steps: report.steps,

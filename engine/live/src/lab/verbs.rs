@@ -9,8 +9,8 @@ use labkit_lab::{hidden_setup_notice, text};
 use serde_json::Value;
 
 use super::{
-    Events, LiveLab, checks, dashboard, exam, faults, files, inspection, replay, student, submit, tasks,
-    trials,
+    Events, LiveLab, checks, dashboard, exam, faults, files, inspection, programs, replay, student, submit,
+    tasks, trials,
 };
 use crate::commands::clock::not_paused;
 use crate::failure::Failure;
@@ -43,6 +43,9 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
         Request::Answer(it) => it.reply(checks::answer(live, &it.id, it.value.clone()).await?),
         Request::Student(it) => it.reply(student::enter(live, it.id.as_deref(), events).await?),
         Request::Submit(it) => it.reply(submit::submit(live).await?),
+        Request::Programs(it) => it.reply(programs::list(live)),
+        Request::Load(it) => it.reply(programs::load(live, it).await?),
+        Request::Logs(it) => it.reply(programs::log(live, it)?),
         Request::Fault(it) => it.reply(faults::inject(live, it.fault.clone()).await?),
         Request::Faults(it) => {
             it.reply(Faults { faults: faults::faults(live), components: faults::components(live) })
@@ -81,7 +84,10 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
         Request::Objects(it) => it.reply(live.with_host_timeout(dashboard::read(session, it)).await??),
         Request::ListFiles(it) => it.reply(files::list(live)),
         Request::ReadFile(it) => it.reply(files::read(live, &it.path)?),
-        Request::WriteFile(it) => files::write(live, &it.path, &it.text).map(|done| it.reply(done))?,
+        Request::WriteFile(it) => {
+            files::write(live, &it.path, &it.text)?;
+            it.reply(programs::load_saved(live, &it.path, &it.text).await)
+        }
         Request::Snapshot(it) => it.reply(session.snapshot(live.options.lab.digest())),
         Request::Export(it) => it.reply(live.export()),
         Request::Node(_)

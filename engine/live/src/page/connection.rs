@@ -36,6 +36,7 @@ pub fn serve<'a>(
             has_tasks: lab.session().mode().has_tasks(),
             task: lab.task_number(),
             notes: notes.iter().map(|note| note.for_language(language).to_owned()).collect(),
+            programs: lab.session().lab().cluster.programs.keys().cloned().collect(),
         });
         let mut student = lab.options().student.subscribe();
         let mut connection = Connection { lab, outbox, edits: Edits::default(), terminals: BTreeMap::new() };
@@ -132,8 +133,14 @@ async fn execute(lab: &LiveLab, request: Value, events: &(dyn Fn(Reply) + Sync))
     if request.has(Property::NotForPages) {
         return Err(refusal());
     }
-    match lab.plan_ending(&request, &|_| Err(refusal())).await? {
-        Some(ending) => Ok(Answer::Ends(ending)),
-        None => lab.execute(request, events).await.map(Answer::Done),
+    if let Some(ending) = lab.plan_ending(&request, &|_| Err(refusal())).await? {
+        return Ok(Answer::Ends(ending));
     }
+    let writes_file = matches!(request, Request::WriteFile(_));
+    let result = lab.execute(request, events).await?;
+    // The page drops its draft when it gets the reply, and a program may hang before the next save in the background.
+    if writes_file && let Err(warning) = lab.save(None).await {
+        lab.session().warn(warning);
+    }
+    Ok(Answer::Done(result))
 }

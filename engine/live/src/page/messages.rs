@@ -19,6 +19,9 @@ pub struct Start {
     pub student: Option<String>,
     /// The work that the page has stored. A host with its own storage ignores it.
     pub work: Option<String>,
+    /// The ids of the sources that have hung a worker. They are texts, because JavaScript would round the numbers.
+    #[serde(default)]
+    pub forbidden: Vec<String>,
 }
 
 impl Start {
@@ -93,6 +96,8 @@ pub(super) enum ToPage {
         /// Number of the current task, from 1.
         task: usize,
         notes: Vec<String>,
+        /// The names of the programs that the lab declares.
+        programs: Vec<String>,
     },
     Restarting,
     Stopped {

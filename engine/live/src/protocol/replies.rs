@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use jiff::Timestamp;
 use labkit_cluster::TimelineEntry;
 use labkit_lab::report::Translations;
 use labkit_lab::{FaultReport, Language, StepReport, Text, TimelineGap, Verdict};
@@ -301,6 +302,9 @@ pub struct TrialView {
     pub does: Text,
     /// Whether the trial ran in a new cluster instead of a copy.
     pub is_fresh: bool,
+    /// Whether it is the trial of a program. The summary of its timeline has the program's own messages and log.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_program: bool,
     pub steps: Vec<StepReport>,
     pub checks: Vec<CheckView>,
     /// The reason why `checks` is empty.
@@ -474,6 +478,48 @@ pub struct ObjectRow {
 pub struct FileView {
     pub path: String,
     pub size: usize,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Programs {
+    pub has_tasks: bool,
+    /// The programs that the lab declares. Without tasks, those that are loaded.
+    pub names: Vec<String>,
+    /// The sources to start from, by program.
+    pub skeletons: BTreeMap<String, String>,
+}
+
+/// The result of loading a program. Its texts can have several lines that quote the source.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct ProgramLoad {
+    pub name: String,
+    /// Why the source was not loaded. An earlier version keeps running.
+    pub error: Option<Text>,
+    pub warnings: Vec<Text>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ProgramLog {
+    pub name: String,
+    pub is_loaded: bool,
+    /// Oldest first.
+    pub lines: Vec<LogLineView>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct LogLineView {
+    /// Counts the entries of a program, from 1.
+    pub number: u64,
+    /// Date in the lab.
+    pub date: Timestamp,
+    /// Set if the program has several replicas.
+    pub replica: Option<String>,
+    pub is_error: bool,
+    pub text: Text,
 }
 
 /// A lab that is ready to be used.

@@ -97,6 +97,9 @@ requests! {
         /// Include the picture.
         #[serde(default)]
         picture: bool,
+        /// For the trial of a program: open the run with the random faults of this seed.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        seed: Option<u64>,
     } -> replies::Trials, NeedsTasks;
     "hint": Hint {} -> replies::Hints, NeedsTasks;
     /// Ends the current task as it is and begins the next one.
@@ -107,6 +110,15 @@ requests! {
     /// Returns the student's ID, after changing it if one is given.
     "student": Student { id: Option<String> } -> replies::StudentView, NeedsTasks;
     "submit": Submit {} -> replies::ExportedSubmission, NeedsTasks, ShowsWarnings;
+
+    // Programs
+
+    "programs": Programs {} -> replies::Programs;
+    /// Starts or replaces a program. Without a name, the name of the file selects it.
+    "load": Load { name: Option<String>, file: String, source: String }
+        -> replies::ProgramLoad, NeedsExamTime, ShowsWarnings;
+    /// Returns the log of the program with this name, or of the only one, after the entry with this number.
+    "logs": Logs { name: Option<String>, after: u64 } -> replies::ProgramLog, DefersSaving;
 
     // Faults
 
@@ -161,7 +173,8 @@ requests! {
 
     "listFiles": ListFiles {} -> Vec<replies::FileView>, DefersSaving;
     "readFile": ReadFile { path: String } -> String, DefersSaving;
-    "writeFile": WriteFile { path: String, text: String } -> (), DefersSaving;
+    /// Saves a file. If it is the changed source of a program, also loads it.
+    "writeFile": WriteFile { path: String, text: String } -> Option<replies::ProgramLoad>, DefersSaving;
 
     // Streams, which the daemon serves
 

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
 use labkit_cluster::node::HOME;
-use labkit_cluster::shell::Call;
+use labkit_cluster::shell::{Call, FileError};
 use labkit_lab::text;
 use serde_json::{Value, json};
 
@@ -48,6 +48,17 @@ impl CommandHost for Invocation<'_> {
 
     fn store(&self, selector: &LabSelector) -> Result<Box<dyn Store + '_>, Failure> {
         Ok(Box::new(self.select(selector)?))
+    }
+
+    fn read_file(&self, file: &Path, _: usize) -> Result<Option<Vec<u8>>, Failure> {
+        match self.call.files().read(&self.path(file)) {
+            Err(FileError::NotFound) => Ok(None),
+            read => read.map(Some).map_err(|error| home::cannot_read(&file.to_string_lossy(), error)),
+        }
+    }
+
+    fn write_file(&self, file: &Path, text: &str) -> Result<(), Failure> {
+        self.write_private(file, text)
     }
 }
 

@@ -128,7 +128,18 @@ impl Program for Labkit {
                 );
             }
             ("node", 1) => words.extend(cluster.node_names().into_iter().map(str::to_owned)),
-            (_, 2) if before[0] == "fault" => words.extend(cluster.targets().iter().map(ToString::to_string)),
+            ("logs" | "skeleton", 1) => {
+                words.extend(cluster.spec().programs.keys().cloned().chain(cluster.programs().names()));
+                words.sort();
+                words.dedup();
+            }
+            ("api", 2) => {
+                let effects = command.get_positionals().flat_map(|argument| argument.get_possible_values());
+                words.extend(effects.map(|effect| effect.get_name().to_owned()));
+            }
+            ("api", 3) | (_, 2) if before[0] == "fault" => {
+                words.extend(cluster.targets().iter().map(ToString::to_string))
+            }
             _ => {}
         }
         Box::pin(async { words })

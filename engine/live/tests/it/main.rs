@@ -8,6 +8,7 @@ mod hidden_setup;
 mod no_io;
 mod page;
 mod picture;
+mod programs;
 mod protocol;
 mod released;
 mod replay;

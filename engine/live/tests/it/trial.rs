@@ -45,6 +45,7 @@ fn a_trial_opens_once_it_has_run() {
         student.check(trial(student, "trial"), Passed, &["later labkit trial spare"]).await;
         student.check(trial(student, "trial spare"), Failed, &["has not run", "The key exists"]).await;
         student.check(trial(student, "trial key"), Usage, &["no trial `key`"]).await;
+        student.check(trial(student, "trial spare --seed 2"), Usage, &["has no seeds"]).await;
 
         student.put("a", b"x").await;
         student.check(check::run(&student.screen, &student.lab), Failed, &["labkit trial spare"]).await;
@@ -63,7 +64,13 @@ fn a_trial_opens_once_it_has_run() {
 fn a_trial_opens_the_same_run_each_time_and_keeps_its_variants_out_of_the_steps() {
     play(LAB, None, async |student| {
         student.put("a", b"x").await;
-        let request = requests::Trial { id: None, list: false, query: Some(Query::default()), picture: true };
+        let request = requests::Trial {
+            id: None,
+            list: false,
+            query: Some(Query::default()),
+            picture: true,
+            seed: None,
+        };
         let opened = student.send(request.clone()).await["opened"].take();
         student.send(requests::Clock { forward_ms: 5_000 }).await;
         assert_eq!(student.send(request).await["opened"], opened);

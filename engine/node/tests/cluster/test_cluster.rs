@@ -55,7 +55,7 @@ impl TestCluster {
         let user = UserInfo::new("system:kube-scheduler", &[]);
         let (component, client) = self.component("scheduler/0", user, "kube-scheduler");
         let config = SchedulerConfig { leader_elect: false, ..SchedulerConfig::default() };
-        component.spawn(labkit_scheduler::run(client, config, self.state.decisions.clone()));
+        component.spawn(labkit_scheduler::run(client, config, self.state.decisions.clone(), None));
     }
 
     fn add_machine(&self, number: u8, images: &BTreeMap<String, Image>) {

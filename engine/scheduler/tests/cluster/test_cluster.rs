@@ -24,7 +24,7 @@ impl TestCluster {
     pub fn scheduler(&self, index: u8, config: SchedulerConfig) -> Component {
         let user = UserInfo::new("system:kube-scheduler", &[]);
         let (component, client) = self.component(&format!("scheduler/{index}"), user, "kube-scheduler");
-        component.spawn(labkit_scheduler::run(client, config, self.state.clone()));
+        component.spawn(labkit_scheduler::run(client, config, self.state.clone(), None));
         component
     }
 

@@ -19,6 +19,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
+use labkit_client::{Body, Response};
 use labkit_kinds::validation::client_config::ClientConfig;
 use serde_json::Value;
 
@@ -33,6 +34,16 @@ pub(crate) const RESPONSE_BYTES_MAX: usize = 32 << 20;
 pub(crate) struct WebhookResponse {
     pub code: u16,
     pub body: Bytes,
+}
+
+impl WebhookResponse {
+    fn of(response: Response) -> Result<WebhookResponse, String> {
+        let code = response.status().as_u16();
+        match response.into_body().into_full() {
+            Body::Full(body) => Ok(WebhookResponse { code, body }),
+            _ => Err("EOF".to_owned()),
+        }
+    }
 }
 
 /// Sends a review to a webhook and returns its response. Errors have client-go's text.

@@ -70,6 +70,9 @@ impl OutgoingRequest<'_> {
             return service::send(registry, service, &service.host(), self.ca_bundle, request).await;
         }
         let host = request.uri().host().unwrap_or_default().to_owned();
+        if let Some(response) = registry.backends.request_to_program(&host, &request) {
+            return WebhookResponse::of(response.await?);
+        }
         let port = request.uri().port_u16().unwrap_or(443);
         match service::with_cluster_ip(registry, &host, port).await {
             Some(service) => service::send(registry, &service, &host, self.ca_bundle, request).await,

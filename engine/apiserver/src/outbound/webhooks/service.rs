@@ -3,7 +3,7 @@
 
 use std::net::IpAddr;
 
-use labkit_client::{Body, Request};
+use labkit_client::Request;
 use labkit_kinds::groups::core::services;
 use labkit_kinds::validation::client_config::ServiceReference;
 
@@ -51,10 +51,5 @@ pub(super) async fn send(
     let presented = backends.certificates(address, port).await.map_err(of_service)?;
     let now = registry.world.clock().now();
     certificates::verify(&certificates::parse(&presented), ca_bundle, host, now)?;
-    let response = backends.request(address, port, request).await.map_err(of_service)?;
-    let code = response.status().as_u16();
-    match response.into_body().into_full() {
-        Body::Full(body) => Ok(WebhookResponse { code, body }),
-        _ => Err("EOF".to_owned()),
-    }
+    WebhookResponse::of(backends.request(address, port, request).await.map_err(of_service)?)
 }

@@ -193,6 +193,7 @@ fn graded(screen: &Screen, course: &OpenCourse) -> Vec<ReferenceRun> {
             trusted: true,
             submission: "solution".to_owned(),
             reveal_answers: true,
+            live_seeds_only: false,
             student: None,
         };
         let (report, excerpt) = grade_with_excerpt(lab, &lab.solution, &options);

@@ -1,12 +1,14 @@
-//! Chooses the files of a lab that students need: its pages, `start/`, and the files that these or the setup refer to.
-//! Any other file is left out, because it may be an old solution or a student's submission.
+//! Chooses the files of a lab that students need: its pages, `start/`, the files that these or the setup refer to, and
+//! its own programs and skeletons. Any other file is left out, because it may be an old solution or a student's
+//! submission.
 
 use std::collections::BTreeMap;
 use std::path::Path;
 
 use labkit_lab::page::{Link, Page, Reader, within};
-use labkit_lab::{Files, LabFolder};
+use labkit_lab::{Files, LabFolder, parse_lab};
 use labkit_live::Failure;
+use serde_json::Value;
 
 use crate::files::cannot_read;
 
@@ -42,6 +44,9 @@ pub fn collect(
     // Comments in lab.yaml are not for students, so only its steps count as references.
     let mut texts =
         vec![serde_json::to_string(&Vec::from_iter(lab.lab.setup_steps())).expect("steps are plain data")];
+    // A loaded step has its source instead of its file, so the names come from the document.
+    let definition = own.get("lab.yaml").and_then(|text| parse_lab(text));
+    texts.extend(definition.iter().flat_map(program_files));
     texts.extend(own.iter().filter(|(name, _)| name.ends_with(".md")).map(|(_, page)| page.clone()));
     let mut files: BTreeMap<String, Vec<u8>> =
         own.into_iter().map(|(name, text)| (path_of(&name), text.into_bytes())).collect();
@@ -94,6 +99,18 @@ pub fn resolve_links(
             }
         }
         files.insert(path, page.into_bytes());
+    }
+}
+
+/// Returns the skeletons and the files of the `program` steps in a part of `lab.yaml`.
+fn program_files(value: &Value) -> Vec<String> {
+    match value {
+        Value::Array(items) => items.iter().flat_map(program_files).collect(),
+        Value::Object(fields) => {
+            let own = [&value["skeleton"], &value["program"]["file"]].into_iter().filter_map(Value::as_str);
+            own.map(str::to_owned).chain(fields.values().flat_map(program_files)).collect()
+        }
+        _ => Vec::new(),
     }
 }
 
@@ -150,6 +167,13 @@ fn outermost_unused(files: &BTreeMap<String, Vec<u8>>, lab_folder: &str, name: &
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn skeletons_and_the_files_of_program_steps_are_needed() {
+        let lab = "cluster: {programs: {a: {skeleton: a.js}}}\n\
+            tasks: [{checks: [{trial: {program: a, setup: [{program: {name: b, file: b.js}}]}}]}]";
+        assert_eq!(program_files(&parse_lab(lab).unwrap()), ["a.js", "b.js"]);
+    }
 
     #[test]
     fn a_file_is_mentioned_by_its_path_or_its_folder() {

@@ -76,7 +76,8 @@ impl Credentials {
             | Target::Cloud
             | Target::KubeProxy(_)
             | Target::Plugin(..)
-            | Target::Node(_) => none,
+            | Target::Node(_)
+            | Target::Program { .. } => none,
         })
     }
 

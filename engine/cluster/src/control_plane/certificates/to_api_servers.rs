@@ -44,6 +44,10 @@ impl Caller {
 }
 
 impl ApiServers for SecuredServers {
+    fn faults(&self) -> Option<std::sync::Arc<dyn labkit_client::RequestFaults>> {
+        self.cluster.upgrade()?.balancer.faults()
+    }
+
     fn pick(&self) -> Result<(Component, Transport), String> {
         let inner = self.cluster.upgrade().ok_or(CONNECTION_REFUSED)?;
         let certificates = &inner.control_plane.certificates;

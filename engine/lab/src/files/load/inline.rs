@@ -2,8 +2,9 @@
 
 use serde_json::Value;
 
+use super::programs::read_source;
 use super::scalars::step_lists;
-use crate::files::source::{Files, join};
+use crate::files::source::{Files, join, read_within};
 use crate::run::steps::{Manifest, Step};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::document::{Document, PROBLEMS_MAX, Part, decode, parse_manifest};
@@ -24,6 +25,18 @@ pub(super) fn embed_files(
     for list in step_lists(&value) {
         let steps = value.pointer_mut(&list).and_then(Value::as_array_mut);
         for (index, step) in steps.into_iter().flatten().enumerate() {
+            if let Some(program) = step.get_mut("program").and_then(Value::as_object_mut)
+                && let Some(Value::String(file)) = program.shift_remove("file")
+            {
+                match read_source(files, folder, &file) {
+                    Ok(source) => drop(program.insert("source".to_owned(), source.into())),
+                    Err(problem) => problems.push(document.problem(
+                        &format!("{list}/{index}/program/file"),
+                        Part::Value,
+                        problem,
+                    )),
+                }
+            }
             for verb in Step::VERBS {
                 let pointer = format!("{list}/{index}/{verb}");
                 if let Some(value) = step.get_mut(verb).filter(|value| is_manifest(value)) {
@@ -73,7 +86,7 @@ fn embed_file(
     if let Some(file) = step["file"].as_str().map(str::to_owned) {
         at = format!("{pointer}/file");
         let read =
-            read_file(files, folder, &file).map_err(|message| document.problem(&at, Part::Value, message));
+            read_within(files, folder, &file).map_err(|message| document.problem(&at, Part::Value, message));
         match read.and_then(|bytes| parse_objects(&join(folder, &file), &bytes)) {
             Ok(objects) if objects.len() > OBJECTS_MAX => return objects.len(),
             Ok(objects) => step["manifest"] = Value::Array(objects),
@@ -97,20 +110,6 @@ fn embed_file(
         Ok(items) => items.len(),
         Err(error) => refuse(&at, error),
     }
-}
-
-/// Reads a file of the lab's folder.
-fn read_file(files: &dyn Files, folder: &str, file: &str) -> Result<Vec<u8>, Text> {
-    if file.starts_with('/') || file.split('/').any(|part| part == "..") {
-        return Err(text!("`{file}` is outside the lab's folder"));
-    }
-    let bytes = files
-        .read(&join(folder, file))
-        .map_err(|error| text!("cannot read `{file}`: {error}", error = Text::of_io_error(&error)))?;
-    if bytes.len() > 1 << 20 {
-        return Err(text!("`{file}` is larger than 1 MiB"));
-    }
-    Ok(bytes)
 }
 
 /// Parses the objects of a manifest file. Problems are reported at their position in this file, not at the step.

@@ -9,6 +9,7 @@ mod instructions;
 mod names;
 mod pages;
 mod policy;
+mod programs;
 mod reader;
 mod readme;
 mod references;
@@ -40,6 +41,7 @@ pub use images::load_images;
 pub(crate) use pages::CHAPTERS;
 pub use pages::{Page, load_pages};
 pub use policy::PolicyFile;
+pub use programs::decode_source;
 use reader::{FileKind, LoadedFile};
 pub use scalars::{parse_answer, parse_lab};
 use submissions::CourseSubmissions;
@@ -54,6 +56,8 @@ pub struct LabFolder {
     pub lab: Lab,
     /// README text by language.
     pub readme: BTreeMap<Language, String>,
+    /// The sources from which students start, by the names of the programs.
+    pub skeletons: BTreeMap<String, String>,
     /// Empty if the lab has no `start/`.
     pub start: Submission,
     /// Empty in the copy for students.
@@ -135,6 +139,7 @@ impl LabFolder {
             dir: PathBuf::new(),
             lab,
             readme: BTreeMap::new(),
+            skeletons: BTreeMap::new(),
             start: Submission::new(name),
             solution: Submission::new(name),
             is_students_copy: false,
@@ -175,7 +180,9 @@ impl LabFolder {
             for (index, check) in task.checks.iter_mut().enumerate() {
                 let own = &written["checks"][index];
                 let titles = [&self.document["title"], &written["title"], &own["title"]];
-                check.trial.iter_mut().for_each(|trial| trial.steps.retain(|step| step.applies_to(&values)));
+                for steps in check.trial.iter_mut().flat_map(|trial| [&mut trial.setup, &mut trial.steps]) {
+                    steps.retain(|step| step.applies_to(&values));
+                }
                 check.secrets = Secrets::of(own, &titles, &values);
             }
         }
@@ -382,6 +389,7 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
     problems.extend(of_files);
     let (readme, of_readme) = readme::load(files, folder, &loaded.typed);
     problems.extend(of_readme);
+    let skeletons = programs::skeletons(files, folder, (&loaded.document, &loaded.typed), &mut problems);
     let low = variants::samples(&loaded.typed.variants).remove(0);
     let lab: Lab = serde_json::from_value(with_variants(&document, &low))
         .expect("the lab was valid before its files were embedded");
@@ -392,7 +400,19 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
         submissions::load_own(files, folder, &lab);
     document["metadata"]["name"] = Value::from(loaded.typed.metadata.name.clone());
     let dir = PathBuf::from(folder);
-    Ok(LabFolder { dir, lab, readme, start, solution, is_students_copy, right, wrong, invalid, document })
+    Ok(LabFolder {
+        dir,
+        lab,
+        readme,
+        skeletons,
+        start,
+        solution,
+        is_students_copy,
+        right,
+        wrong,
+        invalid,
+        document,
+    })
 }
 
 fn read_first_sample(files: &dyn Files, path: &str) -> Result<LoadedFile<Lab>, Vec<Diagnostic>> {

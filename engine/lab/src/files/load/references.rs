@@ -145,6 +145,11 @@ impl Validator<'_> {
         for problem in lab.cluster.problems() {
             self.report(&format!("/cluster{}", problem.pointer), problem.message);
         }
+        for (name, program) in &lab.cluster.programs {
+            for kind in program.cached_kinds() {
+                self.kind(&format!("/cluster/programs/{}", escaped(name)), kind, None);
+            }
+        }
         for (index, verb) in lab.submission.allow.iter().enumerate() {
             self.one_of(&format!("/submission/allow/{index}"), &text!("verb"), verb, Step::VERBS);
         }
@@ -195,7 +200,7 @@ impl Validator<'_> {
         crate::syntax::template::expressions(value, "", &mut found);
         // A check validates the expressions in its sentences.
         found.retain(|(pointer, _)| match Vec::from_iter(pointer.split('/'))[..] {
-            [.., "checks", _, "says", _] => false,
+            [.., "checks", _, "says", _] | [.., "program", "source"] => false,
             [.., "checks", _, "says", _, field] => field == "when",
             _ => true,
         });
@@ -204,7 +209,7 @@ impl Validator<'_> {
                 Vec::from_iter(pointer.split('/'))[..],
                 [_, "setup", ..]
                     | [_, "tasks", _, "setup", ..]
-                    | [_, "tasks", _, "checks", _, "trial", "steps", ..]
+                    | [_, "tasks", _, "checks", _, "trial", "setup" | "steps", ..]
             );
             if self.names.variants.contains(&expression) || (expression == "n" && in_setup) {
                 continue;
@@ -347,6 +352,24 @@ impl Validator<'_> {
             }
             self.one_of(&format!("{at}/files/{index}/node"), &text!("node"), &file.node, &self.node_names());
         }
+        if let Some(name) = &trial.program {
+            self.one_of(&format!("{at}/program"), &text!("program"), name, &self.programs.clone());
+            if trial.on == Some(Ground::Copy) || !trial.files.is_empty() {
+                self.report(
+                    &format!("{at}/program"),
+                    text!("the trial of a program gets only its source; remove `on` and `files`"),
+                );
+            }
+            if !lab.submission.allow.iter().any(|verb| verb == "program") {
+                self.report(
+                    &format!("{at}/program"),
+                    text!("students cannot submit a program; add `program` to `submission.allow`"),
+                );
+            }
+        } else if trial.quiet || !trial.faults.is_empty() {
+            self.report(&at, text!("`faults` and `quiet` need `program`"));
+        }
+        self.steps(&format!("{at}/setup"), &trial.setup, lab, false);
         self.steps(&format!("{at}/steps"), &trial.steps, lab, false);
         self.task(&at, &Task { checks: trial.checks.clone(), ..Task::default() }, lab);
     }

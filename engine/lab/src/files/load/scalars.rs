@@ -45,7 +45,9 @@ pub(super) fn step_lists(file: &Value) -> Vec<String> {
     for task in indexes(&file["tasks"]) {
         lists.push(format!("/tasks/{task}/setup"));
         let checks = indexes(&file["tasks"][task]["checks"]);
-        lists.extend(checks.map(|check| format!("/tasks/{task}/checks/{check}/trial/steps")));
+        for check in checks {
+            lists.extend(["setup", "steps"].map(|list| format!("/tasks/{task}/checks/{check}/trial/{list}")));
+        }
     }
     for field in ["right", "wrong"] {
         let named = file[field].as_object().into_iter().flatten();

@@ -115,8 +115,9 @@ fn template_problems(loaded: &LoadedFile<Submission>, with_files: &Value, lab: &
     let mut found = Vec::new();
     template::expressions(with_files, "", &mut found);
     let names = known_names(lab);
-    found.retain(|(_, expression)| {
-        !names.variants.iter().any(|name| template_names(name).contains(expression))
+    found.retain(|(pointer, expression)| {
+        !pointer.ends_with("/program/source")
+            && !names.variants.iter().any(|name| template_names(name).contains(expression))
     });
     let submitted: Vec<String> =
         loaded.typed.steps.iter().filter_map(|step| Some(step.fault.as_ref()?.id.clone())).collect();

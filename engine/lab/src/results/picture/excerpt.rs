@@ -9,7 +9,7 @@ use labkit_sim::{Record, RecordId};
 
 use super::label::cut;
 use super::scene::Scene;
-use super::{Frame, FrameKind, Part, Writes};
+use super::{Frame, FrameKind, Part, Writes, is_program};
 use crate::results::report::{FaultReport, Report, StepReport, is_commit_update};
 use crate::results::store_history::StoreHistory;
 use crate::run::clients::GRADER;
@@ -167,7 +167,7 @@ impl Extractor {
         let is_hidden = record.payload.is_routine()
             || &*record.from == GRADER
             || &*record.to == GRADER
-            || record.cause.is_some_and(|cause| self.hidden.contains(&cause)) && !is_election(record)
+            || record.cause.is_some_and(|cause| self.hidden.contains(&cause)) && !is_notable(record)
             || is_commit_update(record)
             || loads.contains(&*record.from) && !self.takes_load_write(millis(record.at));
         if is_hidden {
@@ -209,8 +209,13 @@ impl Excerpt {
     }
 }
 
-fn is_election(record: &Record) -> bool {
-    matches!(record.payload.kind(), "PreVote" | "Vote" | "BecomeLeader")
+/// Whether a record is shown even if its cause is hidden: an election, or a program's fault, error or log line.
+fn is_notable(record: &Record) -> bool {
+    match record.payload.kind() {
+        "PreVote" | "Vote" | "BecomeLeader" => true,
+        "Fault" | "Error" | "Log" => is_program(&record.from),
+        _ => false,
+    }
 }
 
 /// Returns a frame for each injection and each healing that is not in `known`, and adds them to it.

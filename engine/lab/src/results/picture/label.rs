@@ -7,6 +7,8 @@ use labkit_cluster::TimelineEntry;
 use regex::Regex;
 use serde_json::Value;
 
+use super::is_program;
+
 /// Maximum length of a text in a frame, in characters.
 const TEXT_MAX: usize = 120;
 
@@ -44,6 +46,10 @@ pub(super) fn cut(text: &str) -> String {
 fn long_label(message: &TimelineEntry) -> String {
     let field = |name: &str| message.fields.get(name).and_then(Value::as_str).filter(|text| !text.is_empty());
     let kind = &message.kind;
+    if is_program(&message.from) && message.from == message.to {
+        let details = ["function", "key", "text"].into_iter().filter_map(|name| field(name)?.lines().next());
+        return details.fold(kind.clone(), |label, detail| format!("{label} {detail}"));
+    }
     if let Some(target) = field("target") {
         return match field("method") {
             Some(method) if kind == "HTTP" => format!("{method} {target}"),
@@ -130,5 +136,15 @@ mod tests {
             json!({"resource": "pods", "name": "web"}),
             "ADDED pods/web",
         );
+    }
+
+    #[test]
+    fn an_event_of_a_program_shows_its_call_or_its_first_line() {
+        let label_of = |kind: &str, fields: Value| {
+            let message = crate::results::picture::summary::message(1, "program/a", "program/a", kind);
+            label(&TimelineEntry { fields, ..message })
+        };
+        assert_eq!(label_of("Call", json!({"function": "reconcile", "key": "a/b"})), "Call reconcile a/b");
+        assert_eq!(label_of("Error", json!({"text": "not a function\n3 | x()"})), "Error not a function");
     }
 }

@@ -141,6 +141,11 @@ fn is_plugin(name: &str) -> bool {
     name.split_once('/').is_some_and(|(kind, _)| labkit_cluster::node::Plugin::parse(kind).is_some())
 }
 
+/// Whether a name in the trace belongs to a replica of a student's program.
+fn is_program(name: &str) -> bool {
+    name.starts_with("program/")
+}
+
 /// Whether a name in the trace belongs to an etcd member.
 fn is_etcd(name: &str) -> bool {
     name.strip_prefix("etcd").is_some_and(|number| number.starts_with(|c: char| c.is_ascii_digit()))

@@ -2,10 +2,10 @@
 //!
 //! | tier | messages |
 //! |---|---|
-//! | 0 | the writes of clients and their errors; events inside etcd members |
-//! | 1 | the writes of components; votes; containers that start or end |
-//! | 2 | the watch events that caused these; the reads of clients; the status of pods; calls to a node's plugins; replication, if etcd runs alone |
-//! | 3 | the status of other objects; requests between pods |
+//! | 0 | the writes of clients and their errors; events inside etcd members; the faults of programs |
+//! | 1 | the writes of components; votes; containers that start or end; the errors of programs |
+//! | 2 | the watch events that caused these; the reads of clients; the status of pods; calls to a node's plugins; replication, if etcd runs alone; the logs of programs; the responses of webhook programs |
+//! | 3 | the status of other objects; requests between pods; the calls of a program's functions, and its reads of single objects |
 //! | 4 | the API server's writes to etcd; the preparation of containers |
 //! | 5 | all other requests, responses and watch events |
 //! | 6 | the boot, Events, and labkit's own requests |
@@ -16,7 +16,7 @@ use labkit_cluster::TimelineEntry;
 use labkit_sim::RecordId;
 
 use super::summary::kind_of;
-use super::{FrameKind, is_etcd, is_plugin};
+use super::{FrameKind, is_etcd, is_plugin, is_program};
 
 /// The last tier that pictures and diagrams show.
 pub(super) const PICTURED: u8 = 4;
@@ -32,6 +32,14 @@ pub(super) fn tiers(messages: &[&TimelineEntry], start: RecordId, has_api: bool)
         let is_about_events = message.text.contains("/events") || message.text.contains(" events ");
         let cause = message.cause.and_then(|cause| tiers.get(&cause).copied());
         let tier = match kind_of(message) {
+            FrameKind::Event if message.id > start && is_program(&message.from) => {
+                match message.kind.as_str() {
+                    "Fault" => 0,
+                    "Error" => 1,
+                    "Log" => 2,
+                    _ => 3,
+                }
+            }
             _ if message.id <= start || is_internal || is_about_events => LAST,
             kind if has_api && (is_etcd(&message.from) || is_etcd(&message.to)) => {
                 behind_api_server(message, kind, cause)
@@ -77,9 +85,11 @@ fn of_request(message: &TimelineEntry) -> u8 {
         // Discovery and OpenAPI.
         "GET" if resource.starts_with("/api") || resource.starts_with("/openapi") => DETAIL,
         "GET" | "Range" | "Watch" if by_client => 2,
+        "GET" if is_program(&message.from) && resource.contains('/') => 3,
         "LeaseKeepAlive" | "LeaseTimeToLive" => 3,
         "GET" | "Range" | "Watch" | "ReadIndex" | "Status" | "MemberList" => DETAIL,
         _ if by_client => 0,
+        _ if is_program(&message.from) => 1,
         // The controllers fill the system's namespaces shortly after the boot.
         "POST" if is_system && ["serviceaccounts", "configmaps"].contains(&resource.as_str()) => LAST,
         "AppendEntries" | "Propose" | "InstallSnapshot" => 2,
@@ -101,7 +111,9 @@ fn of_request(message: &TimelineEntry) -> u8 {
 fn of_response(message: &TimelineEntry, kind: FrameKind) -> u8 {
     match kind {
         FrameKind::Failure if is_client(&message.to) => 0,
-        _ if is_client(&message.to) || is_etcd(&message.to) || is_plugin(&message.from) => 2,
+        FrameKind::Failure if is_program(&message.to) => 1,
+        _ if is_client(&message.to) || is_etcd(&message.to) => 2,
+        _ if is_plugin(&message.from) || is_program(&message.from) => 2,
         _ => DETAIL,
     }
 }
@@ -120,6 +132,7 @@ pub(super) fn is_client(name: &str) -> bool {
     ];
     !(is_etcd(name)
         || is_plugin(name)
+        || is_program(name)
         || name == "cluster"
         || name == "lab"
         || COMPONENTS.iter().any(|kind| name.starts_with(kind)))
@@ -145,6 +158,11 @@ mod tests {
             ("kubectl", "apiServer/0", "GET /apis", None, 5),
             ("cri/worker1", "cni/worker1", "ADD", None, 2),
             ("cni/worker1", "cri/worker1", "ADDResponse", None, 2),
+            ("program/sites", "apiServer/0", "PUT /api/v1/pods/web/status", None, 1),
+            ("program/sites", "apiServer/0", "GET /api/v1/pods", None, 5),
+            ("program/sites-0", "program/sites-0", "Fault", None, 0),
+            ("program/sites", "program/sites", "Error no events yet", None, 1),
+            ("program/sites", "program/sites", "Call", None, 3),
         ];
         let messages = (1..).zip(cases).map(|(id, (from, to, text, cause, _))| {
             let mut entry = TimelineEntry { cause, ..message(id, from, to, text) };

@@ -35,7 +35,7 @@ pub struct During {
 const HOLD: &str = "hold";
 
 /// The first parts of the names of components.
-const COMPONENTS: [&str; 13] = [
+const COMPONENTS: [&str; 14] = [
     "etcd",
     "apiServer",
     "controllerManager",
@@ -49,6 +49,7 @@ const COMPONENTS: [&str; 13] = [
     "csi",
     "cri",
     "devicePlugin",
+    "program",
 ];
 
 impl During {

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Check;
 use crate::files::variants::Secrets;
+use crate::run::program_cases::ProgramFault;
 use crate::run::state::Run;
 use crate::run::steps::Step;
 use crate::run::trial;
@@ -27,6 +28,18 @@ pub struct TrialCheck {
     /// The files of the student's nodes that a fresh cluster gets.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub files: Vec<NodeFile>,
+    /// The program that the trial tests. Each run then has a new cluster, which gets only the program's source.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub program: Option<String>,
+    /// Steps that prepare the cluster. The student does not see them, and a program starts after them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub setup: Vec<Step>,
+    /// The faults that the program must withstand. The trial is repeated for each moment at which each of them can happen.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub faults: Vec<ProgramFault>,
+    /// After the checks, the program is restarted, and must send no write for a minute.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub quiet: bool,
     /// The steps. They can inject faults, and use the student's answers as ${answers.ID}.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub steps: Vec<Step>,
@@ -58,6 +71,12 @@ pub struct NodeFile {
     /// The absolute path.
     #[schemars(regex(pattern = "^/"))]
     pub path: String,
+}
+
+impl TrialCheck {
+    pub fn is_fresh(&self) -> bool {
+        self.on == Some(Ground::Fresh) || self.program.is_some()
+    }
 }
 
 impl CheckVerb for TrialCheck {

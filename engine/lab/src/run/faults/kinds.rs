@@ -1,7 +1,7 @@
 //! The value of each kind of fault in a lab file, and the [`Fault`] that it stands for.
 
 use jiff::SignedDuration;
-use labkit_cluster::Fault;
+use labkit_cluster::{Fault, WriteEffect, WriteFault};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -56,6 +56,56 @@ pub struct Drop {
 impl FaultVerb for Drop {
     fn fault(&self) -> Fault {
         Fault::Drop { link: self.link.clone(), probability: self.probability }
+    }
+}
+
+/// `api: {target: controllerManager, effect: serverError, resource: pods, probability: 0.5}`
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct Api {
+    /// The component that writes, such as controllerManager, kubelet/worker1 or program/websites.
+    pub target: String,
+    /// What happens to a write.
+    pub effect: WriteEffect,
+    /// Only writes to this resource, such as pods. By default, the events and leases of built-in components are spared.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub resource: Option<String>,
+    /// Only this write, counted from 1 since the fault was injected.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1))]
+    pub write: Option<u32>,
+    /// The probability that a write is affected, from 0 to 1. The default is 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 0.0, max = 1.0))]
+    pub probability: Option<f64>,
+    /// The duration of a delay or a pause.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub by: Option<LabDuration>,
+}
+
+impl FaultVerb for Api {
+    fn fault(&self) -> Fault {
+        let Api { target, effect, resource, write, probability, by } = self.clone();
+        Fault::Api(WriteFault { target, effect, resource, number: write, probability, by: by.map(|by| by.0) })
+    }
+}
+
+/// `staleCache: {target: scheduler, by: 5s}`
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct StaleCache {
+    /// The component that watches, such as scheduler or program/websites.
+    pub target: String,
+    /// How late the events arrive.
+    pub by: LabDuration,
+    /// Only the events of this resource, such as pods.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub resource: Option<String>,
+}
+
+impl FaultVerb for StaleCache {
+    fn fault(&self) -> Fault {
+        Fault::StaleCache { target: self.target.clone(), resource: self.resource.clone(), by: self.by.0 }
     }
 }
 

@@ -46,6 +46,10 @@ verbs! {
         "delay" delay: kinds::Delay,
         /// Drops messages between the groups with a given probability.
         "drop" drop: kinds::Drop,
+        /// Disturbs the writes of a component to the API server: with errors, lost responses, delays or a crash.
+        "api" api: kinds::Api,
+        /// Delays the events of a component's watches, so that it works with an outdated cache.
+        "staleCache" stale_cache: kinds::StaleCache,
         /// Slows down every disk sync of an etcd member.
         "slowDisk" slow_disk: kinds::SlowDisk,
         /// Fills an etcd member's disk, or fills a machine's disk to 95% so that its kubelet evicts pods.

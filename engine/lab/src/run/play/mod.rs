@@ -4,7 +4,7 @@ mod setup;
 mod steps;
 mod timing;
 
-pub(crate) use setup::{run_setup, run_task_setup};
+pub(crate) use setup::{run_setup, run_task_setup, run_unlisted};
 pub(crate) use steps::{StepProgress, perform, run_step};
 pub(crate) use timing::{
     Judgement, LIVE_READ_INTERVAL, Watch, begin_checks, evaluate_once, judge, judgement, watch,

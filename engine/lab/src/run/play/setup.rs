@@ -48,7 +48,8 @@ pub(crate) async fn run_task_setup(run: &Arc<Run>, lab: &Lab, index: usize) -> O
     .await
 }
 
-async fn run_unlisted(run: &Arc<Run>, step: &Step) -> Result<(), Text> {
+/// Runs a step that the report does not list.
+pub(crate) async fn run_unlisted(run: &Arc<Run>, step: &Step) -> Result<(), Text> {
     match perform(run, &with_templates_evaluated(run, step).await?, None).await {
         StepProgress::Done(Err(failure)) => Err(failure.error),
         _ => Ok(()),

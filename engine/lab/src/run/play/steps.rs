@@ -130,7 +130,7 @@ fn panicked(_: JoinError) -> StepResult {
 /// Evaluates the templates of a step. `${n}` is left for the load generator.
 pub(super) async fn with_templates_evaluated(run: &Run, step: &Step) -> Result<Step, Text> {
     let mut value = serde_json::to_value(step).expect("a step is plain data");
-    if !template::contains_template(&value) && value.get("answer").is_none() {
+    if step.program.is_some() || (!template::contains_template(&value) && step.answer.is_none()) {
         // Skip deserialization, which would compile all expressions again.
         return Ok(step.clone());
     }

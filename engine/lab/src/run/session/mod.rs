@@ -39,9 +39,9 @@ use crate::run::faults::FaultSpec;
 use crate::run::hidden_setup::SetupPolicy;
 use crate::run::play::{Watch, run_setup};
 use crate::run::state::Run;
-use crate::run::steps::{Heal, Raft, Start, Step, Stop};
+use crate::run::steps::{Heal, ProgramStep, Raft, Start, Step, Stop};
 use crate::syntax::duration::SkippedTime;
-use crate::text::Text;
+use crate::text::{Text, text};
 use effort::Effort;
 use picture::LivePicture;
 pub use picture::NewFrames;
@@ -276,6 +276,25 @@ impl Session {
         let outcome = self.run_step(Step { fault: Some(spec), ..Step::default() }).await;
         // A refused step is not recorded, so the report must not have its fault either.
         outcome.inspect_err(|_| self.inner.run.forget_failed_fault(&id))
+    }
+
+    /// Starts a program, or replaces its running version. Returns warnings about the source.
+    pub fn load_program<'a>(
+        &'a self,
+        name: &'a str,
+        source: String,
+    ) -> BoxFuture<'a, Result<Vec<Text>, Text>> {
+        Box::pin(async move {
+            if self.mode().has_tasks() && !self.lab().cluster.programs.contains_key(name) {
+                return Err(text!("this lab has no program {name}"));
+            }
+            self.wait_for_setup().await;
+            let (at, after) = self.moment();
+            let program = ProgramStep { name: Some(name.to_owned()), file: None, source: Some(source) };
+            let warnings = program.load(&self.inner.run).await?;
+            self.inner.recorder.record_step(at, after, Step { program: Some(program), ..Step::default() });
+            Ok(warnings)
+        })
     }
 
     /// Heals a fault.

@@ -5,20 +5,25 @@ use std::collections::BTreeSet;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use labkit_cluster::TimelineEntry;
+use labkit_cluster::timeline::timeline_of;
+use labkit_sim::Record;
 
 use super::Session;
 use crate::files::variants::Secrets;
 use crate::results::picture::{Extractor, MessageGroup, Picture, Selection, Sources, is_pictured_key};
 use crate::results::query::Query;
-use crate::results::report::{Report, TaskReport, timeline_excerpt};
+use crate::results::report::{Report, TaskReport, TimelineGap, timeline_excerpt};
 use crate::results::store_history::{self, READ_TIMEOUT};
 use crate::run::checks::{Check, TrialCheck};
 use crate::run::state::Run;
-use crate::run::trial::{Outcome, carry_out, last_start, stopped_unexpectedly};
+use crate::run::trial::{Outcome, carry_out, last_start, start_with_seed, stopped_unexpectedly};
 use crate::text::Text;
 
 /// Maximum number of lines in the summary of a timeline.
 const SUMMARY_LINES_MAX: usize = 50;
+
+/// Maximum number of lines in the timeline of a program.
+const PROGRAM_LINES_MAX: usize = 120;
 
 /// Maximum number of frames for messages.
 const FRAMES_MAX: usize = 150;
@@ -28,6 +33,8 @@ const FRAMES_MAX: usize = 150;
 pub struct OpenedTrial {
     /// The steps, faults, messages and bugs, and one task with the trial's checks.
     pub report: Report,
+    /// What the steps and the generated faults have done.
+    pub does: Text,
     /// The reason why the checks have no verdicts.
     pub problem: Option<Text>,
     pub picture: Picture,
@@ -35,17 +42,23 @@ pub struct OpenedTrial {
 
 impl Session {
     /// Repeats the last run of `trial`, which belongs to `check`. The report has the messages that match `query`, or a
-    /// summary if there is none.
+    /// summary if there is none. `seed` selects another run of a program's trial.
     pub fn trial<'a>(
         &'a self,
         check: &'a Check,
         trial: &'a TrialCheck,
         query: Option<Query>,
+        seed: Option<u64>,
     ) -> BoxFuture<'a, Result<OpenedTrial, Text>> {
         Box::pin(async move {
             let (run, hides_states) = (&self.inner.run, self.lab().hides_faults);
-            let finish = move |_: TrialCheck, outcome: Outcome| open(outcome, query, hides_states).boxed();
-            let start = last_start(run, trial)?;
+            let finish = move |trial: TrialCheck, outcome: Outcome| {
+                open(outcome, query.map_or_else(|| View::of(&trial), View::Matching), hides_states).boxed()
+            };
+            let start = match seed {
+                Some(seed) => start_with_seed(run, trial, &check.secrets, seed).await?,
+                None => last_start(run, trial)?,
+            };
             let opened = carry_out(run, start, trial, &check.secrets, finish).await;
             let mut opened = opened.ok_or_else(stopped_unexpectedly)?;
             opened.count_from_first_step();
@@ -55,20 +68,34 @@ impl Session {
     }
 }
 
-async fn open(outcome: Outcome, query: Option<Query>, hides_states: bool) -> OpenedTrial {
-    let mut opened = OpenedTrial::default();
+/// The messages that a timeline shows.
+enum View {
+    Summary,
+    /// What the programs have done.
+    Programs,
+    Matching(Query),
+}
+
+impl View {
+    fn of(trial: &TrialCheck) -> View {
+        if trial.program.is_some() { View::Programs } else { View::Summary }
+    }
+}
+
+async fn open(outcome: Outcome, view: View, hides_states: bool) -> OpenedTrial {
+    let mut opened = OpenedTrial { does: outcome.does, ..OpenedTrial::default() };
     match outcome.checks {
         Ok(checks) => opened.report.tasks.push(TaskReport { id: String::new(), title: None, checks }),
         Err(why) => opened.problem = Some(why),
     }
     if let Some(run) = outcome.run {
-        opened.picture = read_run(&run, &mut opened.report, query, hides_states).await;
+        opened.picture = read_run(&run, &mut opened.report, view, hides_states).await;
     }
     opened
 }
 
 /// Completes the report with what has happened since the boot, and returns the picture of it.
-async fn read_run(run: &Run, report: &mut Report, query: Option<Query>, hides_states: bool) -> Picture {
+async fn read_run(run: &Run, report: &mut Report, view: View, hides_states: bool) -> Picture {
     let (world, start, loads, hidden) = (run.cluster.world(), run.booted(), run.load_ids(), BTreeSet::new());
     (report.steps, report.faults, report.bugs) = (run.steps(), run.fault_reports(), world.bugs());
     let (trace, states) = (world.trace().records(), run.cluster.state_changes(0));
@@ -84,13 +111,46 @@ async fn read_run(run: &Run, report: &mut Report, query: Option<Query>, hides_st
     };
     let excerpt = Extractor::live(hides_states).read(sources, &BTreeSet::new());
     let records = &trace[trace.partition_point(|record| record.id <= start)..];
-    let (timeline, gaps) = match query {
-        None => (excerpt.summary(SUMMARY_LINES_MAX).groups.iter().map(line_of).collect(), Vec::new()),
-        Some(query) if query == Query::default() => timeline_excerpt(records, &loads, report),
-        Some(query) => (query.select(records, &loads, &report.faults, &hidden), Vec::new()),
+    let (timeline, gaps) = match view {
+        View::Programs => program_timeline(records),
+        View::Summary => {
+            (excerpt.summary(SUMMARY_LINES_MAX).groups.iter().map(line_of).collect(), Vec::new())
+        }
+        View::Matching(query) if query == Query::default() => timeline_excerpt(records, &loads, report),
+        View::Matching(query) => (query.select(records, &loads, &report.faults, &hidden), Vec::new()),
     };
     (report.timeline, report.left_out) = (timeline, gaps);
     excerpt.picture(&Selection::default(), FRAMES_MAX).unwrap_or_default()
+}
+
+/// Returns the calls, log lines, faults and writes of programs, and the errors that they have got. A call that has done
+/// nothing is left out.
+fn program_timeline(records: &[Record]) -> (Vec<TimelineEntry>, Vec<TimelineGap>) {
+    let of_programs = records
+        .iter()
+        .filter(|record| [&record.from, &record.to].iter().any(|name| name.starts_with("program/")));
+    let mut lines = timeline_of(of_programs);
+    lines.retain(|line| match line.fields["code"].as_u64() {
+        Some(code) => code >= 400,
+        None => line.from.starts_with("program/") && line.kind != "GET",
+    });
+    let causes: BTreeSet<u64> = lines.iter().filter_map(|line| line.cause).collect();
+    lines.retain(|line| line.kind != "Call" || causes.contains(&line.id));
+    lines.iter_mut().for_each(|line| line.noise = false);
+    let half = PROGRAM_LINES_MAX / 2;
+    let middle = if lines.len() > PROGRAM_LINES_MAX { half..lines.len() - half } else { 0..0 };
+    let after = lines.get(half - 1).map_or(0, |line| line.id);
+    let left_out = Vec::from_iter(lines.drain(middle));
+    let gap = left_out.first().zip(left_out.last());
+    (
+        lines,
+        Vec::from_iter(gap.map(|(first, last)| TimelineGap {
+            from_ms: first.at_ms,
+            to_ms: last.at_ms,
+            count: left_out.len(),
+            after,
+        })),
+    )
 }
 
 fn line_of(group: &MessageGroup<'_>) -> TimelineEntry {

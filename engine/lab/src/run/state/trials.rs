@@ -4,19 +4,29 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
-use labkit_cluster::ClusterImage;
+use labkit_cluster::programs::Program;
+use labkit_cluster::{ClusterImage, ClusterSpec};
 use serde_json::Value;
 
+use crate::run::program_cases::{Case, GRADING_SEEDS, LIVE_SEEDS};
 use crate::run::verbs::CheckResult;
+use crate::text::Text;
 
 /// The longest time for which a live lab puts off a failed trial, although the cluster has changed by itself.
 const PAUSE_MAX: Duration = Duration::from_secs(900);
 
 /// The initial state of a trial.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) struct TrialStart {
-    pub image: ClusterImage,
+    pub origin: Origin,
     pub answers: BTreeMap<String, Value>,
+}
+
+/// What a trial gets from the student.
+#[derive(Debug, Clone)]
+pub(crate) enum Origin {
+    Cluster(Box<ClusterImage>),
+    Program { spec: Box<ClusterSpec>, name: String, program: Program, case: Case },
 }
 
 #[derive(Debug, Clone)]
@@ -36,6 +46,9 @@ struct State {
     runs: BTreeMap<String, TrialRun>,
     /// In a live lab: the number of the student's actions, and the time at which it last rose.
     actions: Option<(u64, Duration)>,
+    is_grading: bool,
+    /// Why the last source of each program did not load.
+    rejections: BTreeMap<String, Text>,
 }
 
 impl Trials {
@@ -49,6 +62,23 @@ impl Trials {
 
     pub fn forget(&self, trial: &str) {
         self.locked().runs.remove(trial);
+    }
+
+    pub fn add_grading_seeds(&self) {
+        self.locked().is_grading = true;
+    }
+
+    /// The number of random runs in the trial of a program.
+    pub fn seeds(&self) -> u64 {
+        if self.locked().is_grading { GRADING_SEEDS } else { LIVE_SEEDS }
+    }
+
+    pub fn note_rejection(&self, program: &str, error: &Text) {
+        self.locked().rejections.insert(program.to_owned(), error.clone());
+    }
+
+    pub fn rejection(&self, program: &str) -> Option<Text> {
+        self.locked().rejections.get(program).cloned()
     }
 
     /// Notes how many actions the student has taken. With `None`, no trial is put off.

@@ -18,6 +18,7 @@ mod lock_and_elect;
 mod manifest;
 mod node;
 mod patch;
+mod program;
 mod raft;
 mod replace;
 mod request;
@@ -55,6 +56,7 @@ pub use manifest::Manifest;
 pub(crate) use manifest::documents;
 pub use node::NodeCommand;
 pub use patch::{Patch, PatchType};
+pub use program::ProgramStep;
 pub use raft::Raft;
 pub use replace::Replace;
 pub(crate) use request::{CURRENT, STALE};
@@ -114,6 +116,8 @@ verbs! {
         "etcdctl" etcdctl: etcdctl::Etcdctl,
         /// Runs a command on a node, like `labkit node`. `labkit submit` writes these steps.
         "node" node: node::NodeCommand,
+        /// Starts a program, or replaces its running version, like `labkit load`.
+        "program" program: ProgramStep,
         /// Injects a fault.
         "fault" fault: FaultSpec,
         /// Heals the fault with this id, for example by starting a killed process again.

@@ -25,6 +25,8 @@ pub(crate) struct Validator<'a> {
     authorizes: bool,
     /// Names of the components that write to the API, such as `scheduler/0`.
     pub writers: Vec<String>,
+    /// Names of the declared programs.
+    pub programs: Vec<String>,
     /// Custom resources defined by the lab or the submission.
     custom: CustomKinds,
     pub problems: Vec<Diagnostic>,
@@ -47,6 +49,7 @@ impl<'a> Validator<'a> {
             has_dns: cluster.network.as_ref().is_some_and(|network| network.dns),
             authorizes: authorizes(cluster),
             writers: writers(cluster),
+            programs: cluster.programs.keys().cloned().collect(),
             custom,
             problems: Vec::new(),
         }
@@ -192,7 +195,8 @@ fn writers(cluster: &ClusterSpec) -> Vec<String> {
     let managers = (0..managers).map(|index| format!("controllerManager/{index}"));
     let schedulers = (0..schedulers).map(|index| format!("scheduler/{index}"));
     let cloud = cluster.cloud.iter().map(|_| "cloudControllerManager/0".to_owned());
-    managers.chain(schedulers).chain(cloud).chain(kubelets).collect()
+    let programs = cluster.programs.iter().flat_map(|(name, program)| program.components(name));
+    managers.chain(schedulers).chain(cloud).chain(kubelets).chain(programs).collect()
 }
 
 /// Message for two fields that cannot be used together.

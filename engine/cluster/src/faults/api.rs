@@ -1,0 +1,297 @@
+//! `api` and `staleCache`: faults that hit single writes of a component, or delay the events of its watches.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, Weak};
+use std::time::Duration;
+
+use futures::FutureExt;
+use futures::future::BoxFuture;
+use http::Method;
+use labkit_api::Status;
+use labkit_api::resource_path::{self, ResourcePath};
+use labkit_client::{Disturbance, Request, RequestFaults};
+use labkit_programs::Note;
+use labkit_sim::Rng;
+use labkit_text::{Text, text};
+use rand::Rng as _;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::{FaultError, Remedy};
+use crate::cluster::{Cluster, Inner};
+use crate::process;
+use crate::target::Target;
+
+const RESTART_AFTER: Duration = Duration::from_secs(1);
+const DELAY: Duration = Duration::from_secs(5);
+const PAUSE: Duration = Duration::from_secs(30);
+
+/// What happens to a write.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum WriteEffect {
+    /// The write is stored. The component is killed before it gets the response, and restarts after a second.
+    Crash,
+    /// The write is stored, but the connection breaks before the response arrives.
+    LostReply,
+    /// Somebody else annotates the object first, so that an update fails with 409. Other writes are not affected.
+    Conflict,
+    /// The write is refused with 500.
+    ServerError,
+    /// The write is refused with 429.
+    TooManyRequests,
+    /// The component is paused just before it sends the write, by default for 30 seconds.
+    Pause,
+    /// The write is sent late, by default after 5 seconds.
+    Delay,
+}
+
+/// Selects writes of a component, and says what happens to them.
+#[derive(Debug, Clone, PartialEq)]
+pub struct WriteFault {
+    pub target: String,
+    pub effect: WriteEffect,
+    /// A plural name. Without it, all resources, except for the Events and Leases of built-in components.
+    pub resource: Option<String>,
+    /// Only this one of the selected writes, counted from 1.
+    pub number: Option<u32>,
+    pub probability: Option<f64>,
+    pub by: Option<Duration>,
+}
+
+/// The active faults of a cluster.
+#[derive(Debug, Default)]
+pub(crate) struct ApiFaults(Mutex<State>);
+
+#[derive(Debug, Default)]
+struct State {
+    last_id: u64,
+    rules: BTreeMap<u64, Rule>,
+    /// A sentence for each numbered write that was hit.
+    hits: Vec<Text>,
+}
+
+#[derive(Debug)]
+struct Rule {
+    targets: Vec<Target>,
+    action: Action,
+}
+
+#[derive(Debug)]
+enum Action {
+    Writes { fault: WriteFault, seen: u32, rng: Box<Rng>, cluster: Weak<Inner> },
+    Events { resource: Option<String>, by: Duration },
+}
+
+pub(super) fn inject_writes(cluster: &Cluster, fault: &WriteFault) -> Result<(String, Remedy), FaultError> {
+    if let Some(wrong) = fault.probability.filter(|probability| !(0.0..=1.0).contains(probability)) {
+        return Err(FaultError::BadProbability(wrong));
+    }
+    let rng = Box::new(cluster.world().draw("api fault").rng);
+    let action =
+        Action::Writes { fault: fault.clone(), seen: 0, rng, cluster: Arc::downgrade(&cluster.inner) };
+    add(cluster, "api", &fault.target, action)
+}
+
+pub(super) fn inject_stale_cache(
+    cluster: &Cluster,
+    target: &str,
+    resource: Option<String>,
+    by: Duration,
+) -> Result<(String, Remedy), FaultError> {
+    add(cluster, "staleCache", target, Action::Events { resource, by })
+}
+
+/// The name of a program stands for all of its replicas.
+fn add(
+    cluster: &Cluster,
+    verb: &'static str,
+    name: &str,
+    action: Action,
+) -> Result<(String, Remedy), FaultError> {
+    let replicas = name.strip_prefix("program/").map(|program| cluster.replicas_of(program));
+    let (name, targets) = match replicas.filter(|replicas| !replicas.is_empty()) {
+        Some(replicas) => (name.to_owned(), replicas),
+        None => match cluster.resolve(name)? {
+            target @ (Target::Etcd(_)
+            | Target::ApiServer(_)
+            | Target::Cloud
+            | Target::Plugin(..)
+            | Target::Node(_)) => {
+                let wants =
+                    text!("a client of the API server, such as controllerManager, a kubelet or a program");
+                return Err(FaultError::WrongKind { verb, wants, target });
+            }
+            target => (target.to_string(), vec![target]),
+        },
+    };
+    let mut state = cluster.inner.balancer.faults.locked();
+    let id = state.last_id + 1;
+    state.last_id = id;
+    state.rules.insert(id, Rule { targets, action });
+    Ok((name, Remedy::RemoveApiFault(id)))
+}
+
+impl Cluster {
+    /// Says what the faults for numbered writes have done so far, in order.
+    pub fn disturbed_writes(&self) -> Vec<Text> {
+        self.inner.balancer.faults.locked().hits.clone()
+    }
+}
+
+impl ApiFaults {
+    pub fn is_empty(&self) -> bool {
+        self.locked().rules.is_empty()
+    }
+
+    pub(super) fn remove(&self, id: u64) {
+        self.locked().rules.remove(&id);
+    }
+
+    fn locked(&self) -> MutexGuard<'_, State> {
+        self.0.lock().expect("no panic happens under this lock")
+    }
+}
+
+impl RequestFaults for ApiFaults {
+    fn disturb(&self, from: &str, request: &Request) -> Option<Disturbance> {
+        let segments = Vec::from_iter(resource_path::segments(request.uri().path()));
+        let path = ResourcePath::parse(&segments).filter(|_| request.method() != Method::GET)?;
+        let State { rules, hits, .. } = &mut *self.locked();
+        let mut hit = None;
+        // Every rule counts the write, also if an earlier one has hit it.
+        for Rule { targets, action } in rules.values_mut() {
+            let Action::Writes { fault, seen, rng, cluster } = action else { continue };
+            let Some(target) = targets.iter().find(|target| target.component() == from) else { continue };
+            let is_routine =
+                ["events", "leases"].contains(&path.resource) && !matches!(target, Target::Program { .. });
+            if fault.resource.as_ref().map_or(is_routine, |own| !is_resource(own, path.resource)) {
+                continue;
+            }
+            *seen += 1;
+            if fault.number.is_none_or(|number| number == *seen)
+                && (fault.effect != WriteEffect::Conflict || request.method() == Method::PUT)
+                && fault.probability.is_none_or(|probability| rng.gen_bool(probability))
+            {
+                hit.get_or_insert((fault.clone(), *seen, target.clone(), cluster.clone()));
+            }
+        }
+        let (fault, number, target, cluster) = hit?;
+        let (cluster, sentence) = (
+            Cluster { inner: cluster.upgrade()? },
+            sentence(&fault, number, &target, &describe(request, &path)),
+        );
+        cluster.world().trace().record(from, from, Note { kind: "Fault", text: sentence.en.clone() });
+        hits.extend(fault.number.map(|_| sentence));
+        Some(disturbance(cluster, target, &fault, request.uri().path()))
+    }
+
+    fn watch_delay(&self, from: &str, resource: &str) -> Duration {
+        let of_rule = |rule: &Rule| match &rule.action {
+            Action::Events { resource: own, by }
+                if rule.targets.iter().any(|target| target.component() == from)
+                    && own.as_ref().is_none_or(|own| is_resource(own, resource)) =>
+            {
+                *by
+            }
+            _ => Duration::ZERO,
+        };
+        self.locked().rules.values().map(of_rule).sum()
+    }
+}
+
+/// Compares plural names, with or without their groups.
+fn is_resource(one: &str, other: &str) -> bool {
+    one.split('.').next() == other.split('.').next()
+}
+
+fn disturbance(cluster: Cluster, target: Target, fault: &WriteFault, path: &str) -> Disturbance {
+    let refuse = |status| Disturbance::Refuse(Box::new(status));
+    match fault.effect {
+        WriteEffect::Crash => Disturbance::LoseReply(crash(cluster, target)),
+        WriteEffect::LostReply => Disturbance::LoseReply(std::future::ready(()).boxed()),
+        WriteEffect::Conflict => {
+            Disturbance::Before(edit(cluster, path.trim_end_matches("/status").to_owned()).boxed())
+        }
+        WriteEffect::ServerError => refuse(Status::internal("etcdserver: leader changed")),
+        WriteEffect::TooManyRequests => {
+            refuse(Status::failure(429, "TooManyRequests", "Too many requests, please try again later."))
+        }
+        WriteEffect::Pause => Disturbance::Before(pause(cluster, target, fault.by.unwrap_or(PAUSE)).boxed()),
+        WriteEffect::Delay => Disturbance::Before(tokio::time::sleep(fault.by.unwrap_or(DELAY)).boxed()),
+    }
+}
+
+fn crash(cluster: Cluster, target: Target) -> BoxFuture<'static, ()> {
+    Box::pin(async move {
+        cluster.supervisor().clone().spawn(async move {
+            process::end(&cluster, &target).await;
+            tokio::time::sleep(RESTART_AFTER).await;
+            // Somebody else may have started it, and a component without its certificates stays down.
+            let _ = cluster.start(&target.to_string()).await;
+        });
+        std::future::pending().await
+    })
+}
+
+async fn pause(cluster: Cluster, target: Target, span: Duration) {
+    let Some(component) = cluster.world().find(&target.component()) else { return };
+    component.pause();
+    cluster.log_state(&target);
+    cluster.supervisor().clone().spawn(async move {
+        tokio::time::sleep(span).await;
+        component.resume();
+        cluster.log_state(&target);
+    });
+    // A paused component is not polled again.
+    tokio::task::yield_now().await;
+}
+
+/// A mere 409 would be unfair: after a real conflict, a controller can rely on the event of the other write.
+async fn edit(cluster: Cluster, path: String) {
+    let Some(client) = cluster.client(cluster.supervisor().name()) else { return };
+    let patch = json!({"metadata": {"annotations": {"labkit.dev/edited": cluster.world().trace().last_id().to_string()}}});
+    // If the object is gone, the update fails by itself.
+    let _ =
+        client.raw_with_content_type(Method::PATCH, &path, Some(patch), "application/merge-patch+json").await;
+}
+
+/// Describes a write as a program would call it: `create Secret shop`, `updateStatus Website shop`.
+fn describe(request: &Request, path: &ResourcePath<'_>) -> String {
+    let body: Value = serde_json::from_slice(request.body()).unwrap_or_default();
+    let verb = path.verb(request.method().as_str(), false).map_or("write", |verb| verb.as_str());
+    let kind = body["kind"].as_str().filter(|_| matches!(verb, "create" | "update")).unwrap_or(path.resource);
+    let name = Some(path.name).filter(|name| !name.is_empty()).or(body["metadata"]["name"].as_str());
+    let status = if path.subresource == "status" { "Status" } else { "" };
+    let words = format!("{verb}{status} {kind} {}", name.unwrap_or_default());
+    words.trim_end().chars().filter(|letter| !letter.is_control()).take(100).collect()
+}
+
+fn sentence(fault: &WriteFault, number: u32, target: &Target, write: &str) -> Text {
+    let target = target.to_string();
+    let (who, seconds) =
+        (target.trim_start_matches("program/"), |default| fault.by.unwrap_or(default).as_secs());
+    match fault.effect {
+        WriteEffect::Crash => text!("{who} crashed after write {number} ({write})."),
+        WriteEffect::LostReply => {
+            text!("Write {number} ({write}) reached the API server, but its response was lost.")
+        }
+        WriteEffect::Conflict => {
+            text!("Somebody else changed the object just before write {number} ({write}).")
+        }
+        WriteEffect::ServerError => text!("Write {number} ({write}) was refused with {code}.", code = 500),
+        WriteEffect::TooManyRequests => {
+            text!("Write {number} ({write}) was refused with {code}.", code = 429)
+        }
+        WriteEffect::Pause => {
+            text!(
+                "{who} was paused for {seconds} seconds just before write {number} ({write}).",
+                seconds = seconds(PAUSE)
+            )
+        }
+        WriteEffect::Delay => {
+            text!("Write {number} ({write}) was delayed by {seconds} seconds.", seconds = seconds(DELAY))
+        }
+    }
+}

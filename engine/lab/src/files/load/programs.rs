@@ -1,0 +1,46 @@
+//! Reads the sources of programs: the files of `program` steps, and the skeletons.
+
+use std::collections::BTreeMap;
+
+use labkit_cluster::programs::{SOURCE_BYTES_MAX, too_large};
+
+use crate::files::lab::Lab;
+use crate::files::source::{Files, read_within};
+use crate::syntax::diagnostic::Diagnostic;
+use crate::syntax::document::{Document, Part, decode};
+use crate::text::Text;
+
+/// Decodes a source, and converts its line endings to `\n`.
+pub fn decode_source(path: &str, bytes: &[u8]) -> Result<String, Text> {
+    // UTF-16 takes twice the space.
+    if bytes.len() > 2 * SOURCE_BYTES_MAX {
+        return Err(too_large());
+    }
+    let source = decode(path, bytes)
+        .map_err(|problem| Text::joined([problem.message].iter().chain(&problem.help), "; "))?;
+    if source.len() > SOURCE_BYTES_MAX { Err(too_large()) } else { Ok(source) }
+}
+
+pub(super) fn read_source(files: &dyn Files, folder: &str, file: &str) -> Result<String, Text> {
+    decode_source(file, &read_within(files, folder, file)?)
+}
+
+/// Returns the skeletons by the names of their programs.
+pub(super) fn skeletons(
+    files: &dyn Files,
+    folder: &str,
+    (document, lab): (&Document, &Lab),
+    problems: &mut Vec<Diagnostic>,
+) -> BTreeMap<String, String> {
+    let skeletons = lab.cluster.programs.iter().filter_map(|(name, program)| {
+        let source = read_source(files, folder, program.skeleton.as_ref()?).map_err(|problem| {
+            problems.push(document.problem(
+                &format!("/cluster/programs/{name}/skeleton"),
+                Part::Value,
+                problem,
+            ));
+        });
+        Some((name.clone(), source.ok()?))
+    });
+    skeletons.collect()
+}

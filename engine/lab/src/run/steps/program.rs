@@ -1,0 +1,62 @@
+//! `program`: starts a program, or replaces its running version.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::run::state::Run;
+use crate::run::verbs::{StepContext, StepResult, StepVerb, Validator};
+use crate::text::{Text, text};
+
+/// `program: {file: websites.js}`
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[schemars(extend("x-one-of-fields" = {"what": "program", "fields": ["file", "source"]}))]
+pub struct ProgramStep {
+    /// The program's name in cluster.programs. It can be left out if there is only one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// The file with the source, relative to this file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub file: Option<String>,
+    /// The source in JavaScript. labkit evaluates no templates in it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub source: Option<String>,
+}
+
+impl ProgramStep {
+    /// Returns warnings about the source.
+    pub(crate) async fn load(&self, run: &Run) -> Result<Vec<Text>, Text> {
+        let name =
+            self.name.as_ref().or(run.cluster.spec().programs.keys().next()).map_or("", String::as_str);
+        let loaded = run.cluster.load_program(name, self.source.as_deref().unwrap_or_default().into()).await;
+        run.notify();
+        loaded.inspect_err(|error| run.trials.note_rejection(name, error))
+    }
+}
+
+impl StepVerb for ProgramStep {
+    fn run<'a>(&'a self, run: &'a Arc<Run>, _: StepContext<'a>) -> BoxFuture<'a, StepResult> {
+        Box::pin(async move { Ok(Text::joined(&self.load(run).await?, "\n").en) })
+    }
+
+    fn command(&self) -> String {
+        self.name.as_ref().map_or_else(|| "labkit load".to_owned(), |name| format!("labkit load {name}.js"))
+    }
+
+    fn validate(&self, at: &str, _: StepContext<'_>, validator: &mut Validator<'_>) {
+        let programs = validator.programs.clone();
+        match &self.name {
+            _ if programs.is_empty() => {
+                validator.report(at, text!("this lab declares no program in `cluster.programs`"))
+            }
+            Some(name) => validator.one_of(&format!("{at}/name"), &text!("program"), name, &programs),
+            None if programs.len() > 1 => {
+                validator.report(at, text!("this lab has several programs; add `name`"))
+            }
+            None => {}
+        }
+    }
+}

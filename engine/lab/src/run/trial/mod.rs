@@ -1,0 +1,248 @@
+//! Carries out a trial: boots a second cluster in another world, runs the trial's steps there, and evaluates its checks.
+//! The student's cluster is only read, without a message.
+
+mod program;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::FutureExt;
+use labkit_cluster::Cluster;
+use labkit_sim::World;
+use labkit_sim::seed::fnv1a;
+use serde_json::json;
+
+use crate::files::lab::Task;
+use crate::files::variants::Secrets;
+use crate::results::report::{CheckReport, Verdict};
+use crate::run::checks::{Check, NodeFile, TrialCheck};
+use crate::run::play::{begin_checks, run_step, run_unlisted};
+use crate::run::program_cases::Case;
+use crate::run::state::Run;
+use crate::run::state::trials::{Origin, TrialRun, TrialStart};
+use crate::run::verbs::CheckResult;
+use crate::run::verdicts::{judge_at_end, verdicts};
+use crate::text::{Text, text};
+use program::Tested;
+pub(crate) use program::start_with_seed;
+
+/// The longest time for the steps and checks of a trial, in its own world.
+const MINUTES_MAX: u64 = 10;
+
+/// How often a trial that has passed is repeated, if a live cluster has changed in the meantime.
+const RUNS_MAX: usize = 3;
+
+/// The end of a trial.
+pub(crate) struct Outcome {
+    /// The trial's cluster, unless it did not boot.
+    pub run: Option<Arc<Run>>,
+    /// The verdicts of the trial's checks, or the reason why there are none.
+    pub checks: Result<Vec<CheckReport>, Text>,
+    /// What the steps and the generated faults have done.
+    pub does: Text,
+}
+
+/// Returns the verdict of a trial for the cluster as it is now.
+pub(crate) async fn evaluate(run: &Arc<Run>, trial: &TrialCheck, secrets: &Secrets) -> CheckResult {
+    let key = key_of(trial);
+    let mut last = run.trials.last(&key);
+    for _ in 0..RUNS_MAX {
+        let fingerprint = || {
+            let of_cluster = match &trial.program {
+                Some(name) => {
+                    run.cluster.programs().source(name).map_or(0, |source| fnv1a(source.as_bytes()))
+                }
+                None => run.cluster.fingerprint(),
+            };
+            of_cluster ^ fnv1a(json!(run.answers()).to_string().as_bytes())
+        };
+        if last
+            .as_ref()
+            .is_some_and(|last| run.trials.is_put_off(last, run.now()) || last.fingerprint == fingerprint())
+        {
+            break;
+        }
+        let (fingerprint, at) = (fingerprint(), run.now());
+        let start = match start(run, trial) {
+            Ok(start) => start,
+            Err(why) => {
+                run.trials.forget(&key);
+                return CheckResult::one(false, Text::default(), why);
+            }
+        };
+        let (start, result) = if trial.program.is_some() {
+            program::evaluate(run, &start, trial, secrets).await
+        } else {
+            let finish = |trial: TrialCheck, outcome| async move { result_of(&trial, outcome) }.boxed();
+            let result = carry_out(run, start.clone(), trial, secrets, finish).await;
+            (start, result.unwrap_or_else(|| CheckResult::failed(Text::default(), stopped_unexpectedly())))
+        };
+        let has_passed = result.holds();
+        last = Some(TrialRun { start, fingerprint, result, at });
+        if !has_passed {
+            break;
+        }
+    }
+    let last = last.expect("the trial has run");
+    run.trials.add(key, last.clone());
+    last.result
+}
+
+/// Returns the start of the trial's last run, or else the cluster as it is now.
+pub(crate) fn last_start(run: &Run, trial: &TrialCheck) -> Result<Arc<TrialStart>, Text> {
+    run.trials.last(&key_of(trial)).map_or_else(|| start(run, trial), |last| Ok(last.start))
+}
+
+/// Runs a trial, and then `finish` in its world. The same start gives the same run. Returns `None` after a panic.
+pub(crate) async fn carry_out<T: Send + 'static>(
+    run: &Run,
+    start: Arc<TrialStart>,
+    trial: &TrialCheck,
+    secrets: &Secrets,
+    finish: impl FnOnce(TrialCheck, Outcome) -> futures::future::BoxFuture<'static, T> + Send + 'static,
+) -> Option<T> {
+    let (world, mut trial) = (run.cluster.world(), trial.clone());
+    trial.checks.iter_mut().for_each(|check| (check.secrets, check.is_in_trial) = (secrets.clone(), true));
+    let seed = match &start.origin {
+        // With the same seed, the copy would generate the names and uids that its objects already have.
+        Origin::Cluster(_) => world.seed().derive("trial").0,
+        // A program has the same verdict for every student and in every run.
+        Origin::Program { case, .. } => case.seed,
+    };
+    let body = |world| {
+        async move {
+            let outcome = play(&world, &start, &trial).await;
+            finish(trial, outcome).await
+        }
+        .boxed()
+    };
+    world.aside(seed, body).await
+}
+
+pub(crate) fn stopped_unexpectedly() -> Text {
+    text!("the trial stopped unexpectedly")
+}
+
+fn key_of(trial: &TrialCheck) -> String {
+    json!(trial).to_string()
+}
+
+fn start(run: &Run, trial: &TrialCheck) -> Result<Arc<TrialStart>, Text> {
+    if let Some(name) = &trial.program {
+        return program::start(run, name, Case::default());
+    }
+    let no_quorum = || text!("etcd has no leader, so labkit cannot copy your cluster for the trial");
+    let origin = Origin::Cluster(Box::new(run.cluster.image().ok_or_else(no_quorum)?));
+    Ok(Arc::new(TrialStart { origin, answers: run.answers() }))
+}
+
+async fn play(world: &World, start: &TrialStart, trial: &TrialCheck) -> Outcome {
+    let cluster = match boot(world, &start.origin, trial).await {
+        Ok(cluster) => cluster,
+        Err(why) => return Outcome { run: None, checks: Err(why), does: trial.does.clone() },
+    };
+    let run = Run::new(cluster, true, false, Duration::MAX);
+    world.trace().keep_bodies();
+    start.answers.iter().for_each(|(id, answer)| run.answer(id, answer.clone()));
+    let events: Vec<_> = trial.checks.iter().flat_map(Check::events).collect();
+    if !events.is_empty() {
+        run.keep_events(events);
+    }
+    let tested = match &start.origin {
+        Origin::Cluster(_) => None,
+        Origin::Program { name, program, case, .. } => Some(Tested { run: &run, name, program, case }),
+    };
+    let limit = Duration::from_secs(MINUTES_MAX * 60);
+    let checks = tokio::time::timeout(limit, steps_and_checks(&run, trial, tested.as_ref())).await;
+    let too_long =
+        |_| Err(text!("the trial had not ended after {MINUTES_MAX} minutes, so labkit stopped it"));
+    // If labkit has stopped the program, that explains everything else.
+    let end = tested.as_ref().and_then(|tested| run.cluster.programs().end(tested.name));
+    let checks = end.map_or_else(|| checks.unwrap_or_else(too_long), Err);
+    let happened = tested.map(|tested| tested.happened(trial)).unwrap_or_default();
+    Outcome { run: Some(run), checks, does: Text::joined([&trial.does].into_iter().chain(&happened), " ") }
+}
+
+async fn boot(world: &World, origin: &Origin, trial: &TrialCheck) -> Result<Cluster, Text> {
+    let boot = async |spec| Cluster::boot(world, spec).await.map_err(|error| Text::plain(error.to_string()));
+    let image = match origin {
+        Origin::Program { spec, .. } => return boot(spec).await,
+        Origin::Cluster(image) if !trial.is_fresh() => return Ok(Cluster::boot_copy(world, image).await),
+        Origin::Cluster(image) => image,
+    };
+    let cluster = boot(&image.spec).await?;
+    for NodeFile { node, path } in &trial.files {
+        let copied = cluster.machine(node).map(|machine| machine.copy_from(&image.machines[node], path));
+        if copied != Some(Ok(())) {
+            return Err(text!("the node {node} has no file {path}"));
+        }
+    }
+    Ok(cluster)
+}
+
+async fn steps_and_checks(
+    run: &Arc<Run>,
+    trial: &TrialCheck,
+    tested: Option<&Tested<'_>>,
+) -> Result<Vec<CheckReport>, Text> {
+    for step in &trial.setup {
+        let verb = step.verb().0;
+        run_unlisted(run, step)
+            .await
+            .map_err(|error| text!("the setup of the trial failed: {verb}: {error}"))?;
+    }
+    let task = Task { checks: trial.checks.clone(), ..Task::default() };
+    run.begin_task();
+    let watches = begin_checks(run, &task, Duration::MAX);
+    if let Some(tested) = tested {
+        tested.start().await?;
+    }
+    for (index, step) in trial.steps.iter().enumerate() {
+        if let Some(tested) = tested {
+            tested.before_step(index).await;
+        }
+        if let (Err(error), false) = (run_step(run, step, true, None).await, trial.may_fail) {
+            return Err(text!(
+                "`{step}` did not work: {error}",
+                step = step.command().lines().next().unwrap_or_default().to_owned()
+            ));
+        }
+    }
+    if let Some(tested) = tested {
+        tested.settle().await;
+    }
+    let checks = verdicts(&task, judge_at_end(run, &task, &watches).await);
+    let has_passed = checks.iter().all(|check| check.verdict.is_good());
+    if let Some(tested) = tested.filter(|tested| trial.quiet && has_passed && *tested.case == Case::default())
+    {
+        tested.stay_quiet().await?;
+    }
+    Ok(checks)
+}
+
+/// Says what was done and what followed.
+fn result_of(trial: &TrialCheck, Outcome { run, checks, does }: Outcome) -> CheckResult {
+    let bug = run.as_ref().and_then(|run| run.cluster.world().bugs().pop());
+    let done = |followed: Text| match trial.is_fresh() {
+        true => text!("a trial in a new cluster: {does} Result: {followed}"),
+        false => text!("a trial in a copy of your cluster: {does} Result: {followed}"),
+    };
+    let secrets = &trial.checks[0].secrets;
+    let programs = run.as_ref().map(|run| run.cluster.programs()).zip(trial.program.as_ref());
+    let last_error = programs
+        .filter(|(programs, name)| programs.end(name).is_none())
+        .and_then(|(programs, name)| programs.last_error(name));
+    let last_error = last_error.map(|error| {
+        text!("The program's last error: {error}", error = error.map(|error| secrets.found(error)))
+    });
+    let failed = |title, followed| {
+        CheckResult::one(false, title, Text::joined([&done(followed)].into_iter().chain(&last_error), "\n"))
+    };
+    let result = match checks.map(|checks| checks.into_iter().find(|check| check.verdict == Verdict::Failed))
+    {
+        Ok(None) => CheckResult::one(true, Text::default(), done(text!("everything went as expected"))),
+        Ok(Some(check)) => failed(check.title.clone(), check.actual_text()),
+        Err(why) => failed(Text::default(), why.map(|why| secrets.found(why))),
+    };
+    CheckResult { error: bug.map(Text::plain), ..result }
+}

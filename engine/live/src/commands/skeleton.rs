@@ -1,0 +1,70 @@
+//! `labkit skeleton`: writes the file that a program starts from, and the types for editors.
+
+use std::path::Path;
+
+use clap::Args;
+use labkit_lab::programs::TYPES;
+use labkit_lab::text;
+use serde_json::json;
+
+use super::CommandHost;
+use crate::arguments::LabSelector;
+use crate::failure::{Exit, Failure, Outcome};
+use crate::programs::{EXAMPLE, TYPES_FILE, example, file_of, new_name};
+use crate::protocol::replies::Programs;
+use crate::protocol::requests;
+use crate::screen::Screen;
+
+#[derive(Debug, Args)]
+pub struct SkeletonArguments {
+    /// The name of the program [default: the lab's only program].
+    pub program: Option<String>,
+    /// Print the skeleton instead of writing files.
+    #[arg(long)]
+    pub print: bool,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
+
+pub async fn run(screen: &Screen, host: &dyn CommandHost, arguments: &SkeletonArguments) -> Outcome {
+    let lab = &*host.cluster(&arguments.selector);
+    let (name, source) = select(&lab.ask(requests::Programs {}).await?, arguments.program.as_deref())?;
+    let file = file_of(&name);
+    let is_written = !arguments.print && write(host, Path::new(&file), &source)?;
+    if screen.json {
+        screen.print_json(&json!({"name": name, "file": file, "written": is_written, "source": source}));
+    } else if arguments.print {
+        screen.print(&source);
+    } else if is_written {
+        screen.print_prose(text!("Wrote {file}, and {TYPES_FILE} for your editor. Next: labkit load {file}"));
+    } else {
+        screen.print_prose(text!(
+            "Kept your own {file}. To see the skeleton, run labkit skeleton {name} --print"
+        ));
+    }
+    Ok(Exit::Passed)
+}
+
+/// Returns the name of the program and its skeleton.
+fn select(programs: &Programs, wanted: Option<&str>) -> Result<(String, String), Failure> {
+    if !programs.has_tasks {
+        let name = new_name(wanted.unwrap_or(EXAMPLE))?;
+        let source = example(&name);
+        return Ok((name, source));
+    }
+    let name = programs.select(wanted)?;
+    match programs.skeletons.get(&name) {
+        Some(source) => Ok((name, source.clone())),
+        None => Err(Failure::usage(text!("the program {name} has no skeleton"))
+            .next(text!("labkit task shows the current task"))),
+    }
+}
+
+/// Writes the types and the skeleton. Returns false if the file exists with another content, which is kept.
+fn write(host: &dyn CommandHost, file: &Path, source: &str) -> Result<bool, Failure> {
+    host.write_file(Path::new(TYPES_FILE), TYPES)?;
+    match host.read_file(file, source.len())? {
+        Some(present) => Ok(present == source.as_bytes()),
+        None => host.write_file(file, source).map(|()| true),
+    }
+}

@@ -1,0 +1,191 @@
+//! Turns a program's errors into messages with the student's own line, and recognizes the usual slips of people who
+//! know Python or Go.
+
+use std::sync::LazyLock;
+
+use labkit_text::{Text, text};
+use regex::Regex;
+use serde::Deserialize;
+
+use crate::limits;
+
+/// The name of the program's source in stack traces.
+pub(crate) const FILE: &str = "program.js";
+
+/// Maximum number of characters of a source line in a message.
+const EXCERPT_LENGTH_MAX: usize = 120;
+
+const WARNINGS_MAX: usize = 5;
+
+/// An exception.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Thrown {
+    /// Such as `TypeError: not a function`.
+    pub text: String,
+    pub stack: String,
+    #[serde(default)]
+    pub is_of_request: bool,
+}
+
+/// Returns the error with its line, and on further lines that line of the source and advice.
+pub(crate) fn explain(error: &Thrown, source: &str) -> Text {
+    if let Some(limit) = limits::of_error(&error.text) {
+        return at_line(limit, error, source);
+    }
+    let message = Text::plain(printable(&error.text));
+    match line_of(error, source) {
+        Some((number, _)) if error.is_of_request => text!("line {number}: {message}"),
+        line => {
+            let advice = advice(&error.text, line.map_or("", |(_, line)| line));
+            Text::joined([at_line(message, error, source)].iter().chain(&advice), "\n")
+        }
+    }
+}
+
+/// Adds the place of an error to a message.
+pub(crate) fn at_line(message: Text, error: &Thrown, source: &str) -> Text {
+    match line_of(error, source) {
+        Some((number, line)) => with_excerpt(&message, number, line),
+        None => message,
+    }
+}
+
+fn with_excerpt(message: &Text, number: usize, line: &str) -> Text {
+    let line: String = line.trim().chars().take(EXCERPT_LENGTH_MAX).collect();
+    let excerpt = Text::plain(format!("  {number} | {}", printable(&line)));
+    Text::joined([&text!("line {number}: {message}"), &excerpt], "\n")
+}
+
+/// Returns the innermost line of the source in the stack trace, with its number.
+fn line_of<'a>(error: &Thrown, source: &'a str) -> Option<(usize, &'a str)> {
+    let (_, place) = error.stack.split_once(&format!("{FILE}:"))?;
+    let number: usize = place.split(|letter: char| !letter.is_ascii_digit()).next()?.parse().ok()?;
+    // A missing bracket is noticed after the last line.
+    (1..).zip(source.trim_end().lines()).take(number).last()
+}
+
+fn advice(error: &str, line: &str) -> Option<Text> {
+    const NAMES: [(&str, &str); 11] = [
+        ("None", "null"),
+        ("nil", "null"),
+        ("True", "true"),
+        ("False", "false"),
+        ("len", "list.length"),
+        ("print", "console.log(...)"),
+        ("fmt", "console.log(...)"),
+        ("str", "String(...)"),
+        ("append", "list.push(item)"),
+        ("setTimeout", "await sleep(seconds)"),
+        ("Buffer", "btoa(text)"),
+    ];
+    const METHODS: [(&str, &str); 6] = [
+        (".append(", "list.push(item)"),
+        (".remove(", "list.filter(...)"),
+        (".contains(", "list.includes(item)"),
+        (".items(", "Object.entries(object)"),
+        (".startswith(", "text.startsWith(...)"),
+        (".endswith(", "text.endsWith(...)"),
+    ];
+    let name = NAMES.iter().find(|(name, _)| error == format!("ReferenceError: {name} is not defined"));
+    let method = METHODS.iter().find(|(name, _)| error.ends_with("not a function") && line.contains(name));
+    let has = |parts: &[&str]| parts.iter().any(|part| error.contains(part));
+    Some(if let Some((_, spelling)) = name.or(method) {
+        text!("In JavaScript, write {spelling}.")
+    } else if has(&["is not awaited"]) {
+        text!(
+            "Every function of api returns a promise. Write await before the call, and (await ...) before a field."
+        )
+    } else if has(&["has returned before"]) {
+        text!(
+            "Write await before each call of an async function. forEach does not wait for its function, so use \
+             for (const item of list)."
+        )
+    } else if has(&["is read-only", "is not extensible", "could not delete property"])
+        && !line.contains("const ")
+    {
+        text!("Objects from the cache are read-only. Change a copy: const copy = structuredClone(object).")
+    } else if has(&["of undefined", "to undefined"]) {
+        text!(
+            "The API server leaves out empty fields. Read them with ?. and ??, as in object.status?.ready ?? 0."
+        )
+    } else if has(&["of null"]) {
+        text!("api.get returns null if the object does not exist, for example after its deletion.")
+    } else if error.starts_with("SyntaxError") && line.trim_start().starts_with("import ") {
+        text!("A program is one file, and imports nothing.")
+    } else if error.starts_with("SyntaxError") && line.contains("await ") {
+        text!("Only a function that is declared with async can use await.")
+    } else {
+        return None;
+    })
+}
+
+/// Finds mistakes that cause no error, and so cannot be noticed while the program runs.
+pub(crate) fn warnings(source: &str) -> Vec<Text> {
+    const OBJECTS: &str = "spec|data|labels|annotations|metadata|template|selector|matchLabels";
+    const LISTS: &str = "finalizers|containers|ownerReferences|conditions|taints|tolerations";
+    static COMPARISON: LazyLock<Regex> = LazyLock::new(|| {
+        let field = format!(r"\.({OBJECTS}|{LISTS})");
+        let pattern = format!(r"[!=]==?\s*[\[{{]|{field}\s*[!=]==?\s*[\w?.]+{field}\s*($|[^\w?.\[])");
+        Regex::new(&pattern).expect("the pattern is valid")
+    });
+    static MEMBERSHIP: LazyLock<Regex> = LazyLock::new(|| {
+        Regex::new(&format!(r"\sin\s+\(?[\w?.]+\.({LISTS})\s*($|[^\w?.\[]|\?\?)"))
+            .expect("the pattern is valid")
+    });
+    let of_line = |(number, line): (usize, &str)| {
+        let code = line.split("//").next().filter(|code| !code.trim_start().starts_with(['*', '/']))?;
+        let message = if COMPARISON.is_match(code) {
+            text!("== and != compare the identity of objects and lists, not their content. Use equal(a, b).")
+        } else if MEMBERSHIP.is_match(code) {
+            text!(
+                "With a list, `in` refers to its indexes. Use list.includes(item), or for (const item of list)."
+            )
+        } else {
+            return None;
+        };
+        Some(with_excerpt(&message, number, line))
+    };
+    (1..).zip(source.lines()).filter_map(of_line).take(WARNINGS_MAX).collect()
+}
+
+/// A program is a script, but people write `export` out of habit.
+pub(crate) fn without_exports(source: &str) -> String {
+    let line = |line| {
+        ["export default ", "export "].iter().find_map(|word| str::strip_prefix(line, word)).unwrap_or(line)
+    };
+    Vec::from_iter(source.lines().map(line)).join("\n").replace('\0', " ")
+}
+
+/// The message for a value of the wrong type, such as a number for a name.
+pub(crate) fn bad_argument(error: &serde_json::Error) -> String {
+    error.to_string().split(" at line ").next().unwrap_or_default().to_owned()
+}
+
+/// Shortens a program's text, and removes the characters that would control a terminal.
+pub(crate) fn printable(text: &str) -> String {
+    const LENGTH_MAX: usize = 2000;
+    let shown = |letter: char| if letter.is_control() && letter != '\n' { ' ' } else { letter };
+    let rest = text.chars().nth(LENGTH_MAX).map(|_| '…');
+    text.chars().take(LENGTH_MAX).map(shown).chain(rest).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn comparisons_of_objects_and_searches_in_lists_get_a_warning() {
+        let wrong =
+            ["a.spec == b.spec", "if (a.data !== b?.data) {", "x === []", "if (F in a.metadata.finalizers)"];
+        let right = [
+            "a.spec.replicas !== b.spec.replicas",
+            "a.data === undefined",
+            "'app' in pod.metadata.labels",
+            "a.labels[key] === b.labels[key]",
+            "// a.spec == b.spec",
+        ];
+        assert_eq!(wrong.map(|line| warnings(line).len()), [1; 4]);
+        assert_eq!(right.map(|line| warnings(line).len()), [0; 5]);
+    }
+}

@@ -1,0 +1,86 @@
+//! The log of a program, and the trace records of what happens within it.
+
+use std::collections::VecDeque;
+use std::sync::{Arc, Mutex, MutexGuard};
+
+use jiff::Timestamp;
+use labkit_sim::{Component, Payload};
+use labkit_text::Text;
+use serde_json::{Value, json};
+
+const LINES_MAX: usize = 1000;
+
+/// An entry of a program's log. Its text may have several lines, but no other control characters.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LogLine {
+    /// Counts the entries of the program, from 1.
+    pub number: u64,
+    pub date: Timestamp,
+    pub replica: String,
+    pub is_error: bool,
+    pub text: Text,
+}
+
+/// The trace record of an event within a component: `Call`, `Log`, `Error` or `Fault`.
+#[derive(Debug, Clone)]
+pub struct Note {
+    pub kind: &'static str,
+    pub text: String,
+}
+
+impl Payload for Note {
+    fn kind(&self) -> &str {
+        self.kind
+    }
+
+    fn fields(&self) -> Value {
+        json!({"text": self.text})
+    }
+}
+
+/// The log of all replicas and versions of a program. Clones share it.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Log(Arc<Mutex<Entries>>);
+
+#[derive(Debug, Default)]
+pub(crate) struct Entries {
+    pub lines: VecDeque<LogLine>,
+    /// The last error of the current version.
+    pub last_error: Option<Text>,
+    /// Why the current version was stopped.
+    pub end: Option<Text>,
+}
+
+impl Log {
+    pub fn print(&self, replica: &Component, text: String) {
+        self.add(replica, false, Text::plain(text));
+    }
+
+    /// An error that repeats after each back-off is logged once.
+    pub fn error(&self, replica: &Component, text: Text) {
+        if self.locked().last_error.replace(text.clone()).as_ref() != Some(&text) {
+            self.add(replica, true, text);
+        }
+    }
+
+    fn add(&self, replica: &Component, is_error: bool, text: Text) {
+        let (world, name) = (replica.world(), replica.name());
+        let first_line = text.en.lines().next().unwrap_or_default().to_owned();
+        world.trace().record(
+            name,
+            name,
+            Note { kind: if is_error { "Error" } else { "Log" }, text: first_line },
+        );
+        let lines = &mut self.locked().lines;
+        let number = lines.back().map_or(1, |last| last.number + 1);
+        if lines.len() == LINES_MAX {
+            lines.pop_front();
+        }
+        let replica = name.trim_start_matches("program/").to_owned();
+        lines.push_back(LogLine { number, date: world.clock().now(), replica, is_error, text });
+    }
+
+    pub fn locked(&self) -> MutexGuard<'_, Entries> {
+        self.0.lock().expect("no panic happens under this lock")
+    }
+}

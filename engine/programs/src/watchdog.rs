@@ -1,0 +1,94 @@
+//! Ends a program that hangs. The engine counts steps, but one call of a built-in function can take minutes.
+//!
+//! Natively, JavaScript runs on a second thread while the simulation waits, and a thread that does not return is
+//! abandoned. A browser has to end the whole worker, so its page does that, with [`on_enter`] and [`forbid`].
+
+use std::collections::BTreeSet;
+use std::sync::{Mutex, MutexGuard, OnceLock};
+
+/// The ids of the sources that have hung in this process.
+static FORBIDDEN: Mutex<BTreeSet<u64>> = Mutex::new(BTreeSet::new());
+
+static ON_ENTER: OnceLock<fn(u64)> = OnceLock::new();
+static ON_LEAVE: OnceLock<fn()> = OnceLock::new();
+
+/// From now on, the source with this id fails at once, as if it had hung.
+pub fn forbid(id: u64) {
+    forbidden().insert(id);
+}
+
+/// Sets a function that gets the id of the source whenever JavaScript begins to run.
+pub fn on_enter(hook: fn(u64)) {
+    ON_ENTER.get_or_init(|| hook);
+}
+
+/// Sets a function that is called whenever JavaScript has returned.
+pub fn on_leave(hook: fn()) {
+    ON_LEAVE.get_or_init(|| hook);
+}
+
+fn forbidden() -> MutexGuard<'static, BTreeSet<u64>> {
+    FORBIDDEN.lock().expect("no panic happens under this lock")
+}
+
+/// Runs JavaScript of a source. Returns `None` if it hangs.
+pub(crate) fn guard<T: Send + 'static>(id: u64, work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
+    if forbidden().contains(&id) {
+        return None;
+    }
+    ON_ENTER.get().inspect(|hook| hook(id));
+    #[cfg(target_family = "wasm")]
+    let output = Some(work());
+    #[cfg(not(target_family = "wasm"))]
+    let output = native::run(work);
+    ON_LEAVE.get().inspect(|hook| hook());
+    if output.is_none() {
+        forbid(id);
+    }
+    output
+}
+
+/// Called on behalf of a program that ignores its interruption. Natively, it never returns, and uses no processor.
+pub(crate) fn give_up() {
+    #[cfg(not(target_family = "wasm"))]
+    loop {
+        std::thread::park();
+    }
+}
+
+#[cfg(not(target_family = "wasm"))]
+mod native {
+    use std::cell::Cell;
+    use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
+    use std::time::Duration;
+
+    use crate::limits::{HANG_SECONDS, STACK_BYTES};
+
+    type Job = Box<dyn FnOnce() + Send>;
+
+    thread_local!(static THREAD: Cell<Option<Sender<Job>>> = const { Cell::new(None) });
+
+    pub(super) fn run<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
+        let (thread, (sender, output)) = (THREAD.take().unwrap_or_else(spawn), channel());
+        thread.send(Box::new(move || drop(sender.send(work())))).expect("the thread waits for jobs");
+        // With one long timeout, a computer that was suspended meanwhile would blame the program.
+        for _ in 0..HANG_SECONDS {
+            match output.recv_timeout(Duration::from_secs(1)) {
+                Ok(output) => {
+                    THREAD.set(Some(thread));
+                    return Some(output);
+                }
+                Err(RecvTimeoutError::Timeout) => {}
+                Err(RecvTimeoutError::Disconnected) => panic!("the thread for JavaScript has panicked"),
+            }
+        }
+        None
+    }
+
+    fn spawn() -> Sender<Job> {
+        let (sender, jobs) = channel::<Job>();
+        let thread = std::thread::Builder::new().name("javascript".to_owned()).stack_size(4 * STACK_BYTES);
+        thread.spawn(move || jobs.into_iter().for_each(|job| job())).expect("the host can start a thread");
+        sender
+    }
+}

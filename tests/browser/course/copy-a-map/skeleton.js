@@ -1,0 +1,3 @@
+async function reconcile(key, api) {
+  // Copy the ConfigMap here.
+}
