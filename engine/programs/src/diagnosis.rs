@@ -89,6 +89,10 @@ fn advice(error: &str, line: &str) -> Option<Text> {
     ];
     let name = NAMES.iter().find(|(name, _)| error == format!("ReferenceError: {name} is not defined"));
     let method = METHODS.iter().find(|(name, _)| error.ends_with("not a function") && line.contains(name));
+    let is_constant = error
+        .split('\'')
+        .nth(1)
+        .is_some_and(|name| !line.contains(&format!(".{name}")) && !line.contains(['[', '(']));
     let has = |parts: &[&str]| parts.iter().any(|part| error.contains(part));
     Some(if let Some((_, spelling)) = name.or(method) {
         text!("In JavaScript, write {spelling}.")
@@ -101,9 +105,7 @@ fn advice(error: &str, line: &str) -> Option<Text> {
             "Write await before each call of an async function. forEach does not wait for its function, so use \
              for (const item of list)."
         )
-    } else if has(&["is read-only", "is not extensible", "could not delete property"])
-        && !line.contains("const ")
-    {
+    } else if has(&["is read-only", "is not extensible", "could not delete property"]) && !is_constant {
         text!("Objects from the cache are read-only. Change a copy: const copy = structuredClone(object).")
     } else if has(&["of undefined", "to undefined"]) {
         text!(

@@ -150,6 +150,13 @@ impl Walkthrough {
 
     /// Solves the tasks for which the page has no commands.
     fn take_turn(&self) {
+        let files = std::fs::read_dir(&self.solution).unwrap().map(|entry| entry.unwrap().path());
+        if let Some(program) = files.into_iter().find(|file| file.extension().is_some_and(|it| it == "js")) {
+            let source = std::fs::read_to_string(program).unwrap();
+            let script = format!("cat > mine.js <<'END'\n{source}END\nlabkit load mine.js");
+            CommandOutput::of(self.shell(&script).output().unwrap()).exits_with(0);
+            return;
+        }
         self.wait_until(|live| {
             live["tasks"]
                 .as_array()
@@ -344,4 +351,4 @@ macro_rules! test_sessions {
     };
 }
 
-test_sessions!(session_1 session_2 session_3 session_4 session_5 session_6 session_7);
+test_sessions!(session_1 session_2 session_3 session_4 session_5 session_6 session_7 session_8);

@@ -14,6 +14,7 @@ mod lint;
 mod live;
 mod nodes;
 mod picture;
+mod programs;
 mod raft;
 mod random_play;
 mod released;
@@ -81,7 +82,7 @@ fn labs() -> Vec<LabFolder> {
 /// Creates a lab from its cluster, setup, tasks and solution, all in YAML.
 fn lab_from_yaml(cluster: &str, setup: &str, tasks: &str, steps: &str) -> LabFolder {
     let head = "apiVersion: labkit.dev/v1alpha1\n";
-    let verbs = "apply, create, replace, patch, delete, scale, kubectl, etcdctl, node, fault, heal, stop, start, wait, fastForward, raft, answer";
+    let verbs = "apply, create, replace, patch, delete, scale, kubectl, etcdctl, node, fault, heal, stop, start, wait, fastForward, raft, program, answer";
     let lab = format!(
         "{head}kind: Lab\nmetadata: {{name: made}}\ntitle: {{en: Made, ko: 만든 실습}}\nminutes: 1\n\
          cluster: {cluster}\nsubmission: {{allow: [{verbs}]}}\nsetup:{setup}\ntasks:{tasks}\n"
