@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use labkit_grader::SubmissionFiles;
+use labkit_grader::{SubmissionFiles, find_sources};
 use labkit_lab::drills::{self, Catalogue};
 use labkit_lab::translations::install_catalogues;
 use labkit_lab::{
@@ -380,6 +380,11 @@ pub fn submission(screen: &Screen, path: &Path, found: &SelectedLab) -> Result<S
         let message = text!("there is no folder {shown}");
         return Err(Failure::usage(message).next(submission_help()));
     };
+    if let Some(sources) = find_sources(&whole, &[], &found.folder) {
+        let (submission, notes) = sources.map_err(|problem| Failure::usage(text!("{shown}: {problem}")))?;
+        notes.iter().for_each(|note| screen.print_error(note));
+        return Ok(submission);
+    }
     let is_archive = whole.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("zip"));
     let files = if whole.is_dir() || is_archive {
         SubmissionFiles::find(&whole, found.folder.name())

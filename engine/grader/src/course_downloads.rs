@@ -17,6 +17,7 @@ use crate::download::{Download, Upload};
 use crate::gradebook::KnownLab;
 use crate::roster::Roster;
 use crate::submission_files::names::{readable, student_of_file};
+use crate::submission_files::sources::programs_at;
 
 /// The downloads of a course.
 #[derive(Debug, Default)]
@@ -198,9 +199,13 @@ fn content(entry: &Upload, labs: &[KnownLab], roster: &Roster) -> Content {
     // `labkit submit` writes `submission.yaml`, by default in a folder named after the lab.
     let is_own_work = |upload: &Upload| {
         let name = &upload.source.name;
-        name.eq_ignore_ascii_case("submission") || labs.iter().any(|lab| lab.name == *name)
+        name.eq_ignore_ascii_case("submission")
+            || labs.iter().any(|lab| lab.name == *name || lab.programs.contains(name))
     };
-    let with_submissions = download.uploads.iter().filter(|upload| !upload.survey().is_empty());
+    let with_submissions = download
+        .uploads
+        .iter()
+        .filter(|upload| !upload.survey().is_empty() || !labs_in(upload, labs).is_empty());
     if is_from_platform(&download) {
         Content::Class(download)
     } else if download.uploads.iter().any(is_own_work)
@@ -214,13 +219,16 @@ fn content(entry: &Upload, labs: &[KnownLab], roster: &Roster) -> Content {
     }
 }
 
-/// Returns the labs that a student's submissions name. For a damaged file, the name of its folder decides.
+/// Returns the labs that a student's submissions name. For a damaged file, the name of its folder decides. A source
+/// file is for the labs that have a program of its name.
 fn labs_in<'a>(upload: &Upload, labs: &'a [KnownLab]) -> BTreeSet<&'a str> {
     let find = |name: &str| labs.iter().find(|lab| lab.name == name).map(|lab| lab.name.as_str());
     let outlines = upload.survey().into_iter();
-    outlines
-        .filter_map(|outline| outline.lab.as_deref().and_then(find).or_else(|| find(&outline.folder)))
-        .collect()
+    let named = outlines
+        .filter_map(|outline| outline.lab.as_deref().and_then(find).or_else(|| find(&outline.folder)));
+    let programs = programs_at(&upload.path, &upload.beside, labs.iter().flat_map(|lab| &lab.programs));
+    let with_source = labs.iter().filter(|lab| lab.programs.iter().any(|name| programs.contains(&name)));
+    named.chain(with_source.map(|lab| lab.name.as_str())).collect()
 }
 
 #[cfg(test)]
@@ -239,6 +247,7 @@ mod tests {
             name: name.to_owned(),
             number: number.to_owned(),
             points_max: 1,
+            programs: vec![format!("{name}-controller")],
         };
         let labs = [("dns", "1.1"), ("web", "1.2")].map(lab);
         let course = CourseDownloads::open(dir.path(), &labs, &Roster::default()).unwrap();
@@ -284,6 +293,12 @@ mod tests {
         ];
         let course = check(&files, &["dns:kim", "dns:lee", "web:kim", "web:ko"]);
         assert!(course.warnings[0].en.starts_with("park was skipped"), "{course:?}");
+    }
+
+    #[test]
+    fn a_source_file_belongs_to_the_lab_that_has_its_program() {
+        check(&["a/kim_701_1_web-controller-1.js=", "a/lee_702_2_mine.js="], &["web:kim", "web:lee"]);
+        check(&["kim/dns-controller.js=", "kim/web-controller.js="], &["dns:kim", "web:kim"]);
     }
 
     #[test]

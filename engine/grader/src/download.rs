@@ -11,12 +11,15 @@ use crate::gradescope_export::{METADATA, METADATA_MAX, Metadata};
 use crate::roster::Student;
 use crate::submission_files::file_tree::{Entry, EntryKind, FileTree};
 use crate::submission_files::names::{PlatformName, readable, student_of_file};
+use crate::submission_files::sources::is_source;
 use crate::submission_files::survey::{Outline, survey};
-use crate::submission_files::{UNSUPPORTED_ARCHIVES, has_submissions, is_submission, is_submission_file};
+use crate::submission_files::{
+    UNSUPPORTED_ARCHIVES, has_submissions, is_in_several_folders, is_submission, is_submission_file,
+};
 
 /// Endings of files that count as submissions without a folder. The archive formats in `UNSUPPORTED_ARCHIVES` count,
 /// too; their reports name the problem.
-const SUBMISSION_ENDINGS: [&str; 5] = [".yaml", ".yml", ".yaml.txt", ".yml.txt", ".zip"];
+const SUBMISSION_ENDINGS: [&str; 6] = [".yaml", ".yml", ".yaml.txt", ".yml.txt", ".js", ".zip"];
 
 /// The content of a download.
 #[derive(Debug, Default)]
@@ -170,12 +173,15 @@ impl Folder {
         let has_owner =
             |entry: &Entry| entry.name == METADATA || PlatformName::of_file(&readable(&entry.name)).is_some();
         let is_own = |entry: &&Entry| {
-            let is_archive = entry.name.to_string_lossy().to_lowercase().ends_with(".zip");
+            let name = entry.name.to_string_lossy().to_lowercase();
             entry.kind == EntryKind::File
-                && (is_archive || is_submission_file(&self.tree, &at.join(&entry.name)))
+                && (name.ends_with(".zip")
+                    || is_source(&name)
+                    || is_submission_file(&self.tree, &at.join(&entry.name)))
         };
         Ok(entries.iter().any(has_owner)
             || has_submissions(&self.tree, at)?
+            || is_in_several_folders(&self.tree, at, is_source)?
             || entries.iter().filter(is_own).take(2).count() > 1)
     }
 

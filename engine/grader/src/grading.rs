@@ -106,7 +106,9 @@ impl<'a> Grading<'a> {
 
 /// If the class took an exam, marks the submissions that do not come from its handout.
 fn warn_about_practice(submissions: &mut [GradedSubmission]) {
-    let is_exam = |graded: &GradedSubmission| graded.work.as_ref().map(|work| work.exam.is_some());
+    let is_exam = |graded: &GradedSubmission| {
+        graded.work.as_ref().filter(|work| !work.is_only_source).map(|work| work.exam.is_some())
+    };
     if !submissions.iter().any(|graded| is_exam(graded) == Some(true)) {
         return;
     }

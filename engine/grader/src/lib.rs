@@ -2,17 +2,17 @@
 //! resources.
 //!
 //! - [`SubmissionFiles`]: finds a submission in a folder or an archive. [`Download`]: lists those of a class.
-//!   [`CourseDownloads`]: sorts many downloads by lab.
+//!   [`CourseDownloads`]: sorts many downloads by lab. [`find_sources`]: finds programs without a `submission.yaml`.
 //! - [`Roster`]: reads the list of students. [`Class`]: finds the student of each submission.
 //! - [`Assignment`]: chooses the variants that a submission is graded with.
 //! - [`Grading`]: grades them and collects the results. [`Results`]: stores the reports, and finds those of an earlier run.
 //! - [`Gradebook`]: the grades of a course, after the [`Rules`] of its policy. `html`: the same as a report to read.
-//! - [`Pool`]: runs the worker processes. [`Sandbox`]: runs the scripts of submissions.
+//! - [`Pool`]: runs the worker processes. [`Sandbox`]: runs the scripts and programs of submissions.
 //! - [`worker`]: the code in a worker process; `protocol`: its messages; [`Limits`]: its resource limits.
 //!
 //! Invariants: a submission that crashes its process affects no other submission. The grade is what a fresh process
 //! returns: if a process crashes that has graded other submissions before, the submission is graded again in a new
-//! process. This crate prints nothing for the user.
+//! process. A process that runs a student's program grades no other submission. This crate prints nothing for the user.
 
 mod class;
 mod course_downloads;
@@ -39,10 +39,11 @@ pub use gradebook::{
 };
 pub use grading::{Event, Grading, Outdated};
 pub use limits::Limits;
-pub use pool::{Pool, StartError};
+pub use pool::{Isolation, Pool, StartError};
 pub use results::{Merge, Results, ResultsOptions};
 pub use roster::{Enrollment, Roster, Student};
 pub use sandbox::Sandbox;
 pub use submission_files::SubmissionFiles;
 pub use submission_files::names::readable;
+pub use submission_files::sources::{find_sources, student_programs};
 pub use variants::Assignment;

@@ -1,5 +1,5 @@
 //! Resource limits of a worker process. The process sets them before it reads the first request. A submission cannot
-//! raise them, because it is data and never executed here.
+//! raise them, because its steps are data, and its programs cannot make system calls.
 
 use std::io;
 

@@ -1,4 +1,5 @@
-//! A pool of worker processes. Each grades one submission after another. A process that dies is replaced.
+//! A pool of worker processes. Each grades one submission after another. A process that dies is replaced. A
+//! submission with a program is only read by such a worker, and then replayed by a new one in a sandbox.
 
 use std::ffi::OsString;
 use std::io::{BufRead, BufReader, Read, Write};
@@ -16,15 +17,20 @@ use nix::sys::signal::Signal;
 
 use crate::class::StudentSubmission;
 use crate::limits::Limits;
-use crate::protocol::{ANSWER_MAX, Answer, GradeRequest, Replay};
-use crate::sandbox::{Sandbox, ScriptResult};
+use crate::protocol::{ANSWER_MAX, Answer, GradeRequest, Replay, WithProgram};
+use crate::sandbox::{Sandbox, ScriptResult, has_extra_processes};
 
 /// How often to check for an interruption while waiting.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Timeout for a worker to start and read the lab.
 const START_TIMEOUT: Duration = Duration::from_secs(60);
+/// The steps of a submission take at most eight hours.
+const HALF_HOURS_MAX: u32 = 16;
 /// Number of bytes that are kept of a worker's stderr.
 const STDERR_MAX: usize = 4096;
+/// A worker gets no other environment variables. mimalloc must not commit the memory that it only reserves, because
+/// RLIMIT_DATA counts it.
+const VARIABLES: [(&str, &str); 2] = [("MIMALLOC_ARENA_EAGER_COMMIT", "0"), ("RUST_BACKTRACE", "0")];
 
 /// The result for one submission.
 #[derive(Debug)]
@@ -39,12 +45,24 @@ pub enum GradeResult {
 #[derive(Debug)]
 pub struct StartError(pub Text);
 
+/// How submissions with a program are graded.
+#[derive(Debug)]
+pub enum Isolation {
+    Sandbox(Sandbox),
+    /// In a process of its own, which has the rights of the user.
+    Process,
+    /// They are refused for this reason.
+    Unavailable(Text),
+}
+
 /// The options for worker processes.
 #[derive(Debug)]
 pub struct Pool {
     /// A program that runs a [`crate::worker::Worker`] with `limits`, and its arguments.
     pub program: PathBuf,
     pub arguments: Vec<OsString>,
+    /// The further arguments that select the lab outside a sandbox.
+    pub lab: Vec<OsString>,
     pub limits: Limits,
     /// Number of submissions that are graded at the same time.
     pub jobs: usize,
@@ -60,6 +78,7 @@ pub struct Pool {
     pub full_reports: bool,
     /// Without a sandbox, submissions with a script are refused.
     pub sandbox: Option<Sandbox>,
+    pub isolation: Isolation,
 }
 
 impl Pool {
@@ -110,7 +129,7 @@ impl Pool {
         loop {
             let mut own = match worker.take().filter(|worker| worker.graded < self.renewed_after) {
                 Some(own) => own,
-                None => match Worker::start(self, interrupted, refused)? {
+                None => match Worker::start(self, None, interrupted, refused)? {
                     Some(own) => own,
                     None => return Ok(None),
                 },
@@ -123,13 +142,9 @@ impl Pool {
                 full_report: self.full_reports,
                 replay_only: self.replay_only,
                 played: played.clone(),
+                loaded: None,
             };
-            let (mut limits, mut timeout) = (self.limits, self.answer_timeout);
-            let mut reply = own.ask(&request, timeout, interrupted);
-            if let WorkerReply::Answer(Answer::Long(factor)) = reply {
-                (limits, timeout) = (limits.with_time_multiplied(factor), timeout.saturating_mul(factor));
-                reply = own.receive(timeout, interrupted);
-            }
+            let (reply, factor) = self.ask(&mut own, &request, interrupted);
             let exit = match reply {
                 WorkerReply::Answer(Answer::Script(script)) if played.is_none() => {
                     *worker = Some(own);
@@ -145,26 +160,83 @@ impl Pool {
                     }
                     continue;
                 }
+                WorkerReply::Answer(Answer::Program(found)) => {
+                    own.graded += 1;
+                    *worker = Some(own);
+                    return self.grade_alone(request, *found, problems, interrupted, refused);
+                }
                 WorkerReply::Answer(answer) => {
                     own.graded += 1;
                     *worker = Some(own);
                     return Ok(Some(self.to_result(answer, problems)));
                 }
                 WorkerReply::Interrupted => return Ok(None),
-                WorkerReply::TimedOut => {
-                    let seconds = timeout.as_secs();
-                    let message = text!("no response within {seconds} s");
-                    return Ok(Some(self.failed(Outcome::OverLimit, &message)));
-                }
+                WorkerReply::TimedOut => return Ok(Some(self.timed_out(factor))),
                 WorkerReply::Exited => own.end(),
             };
-            let (outcome, message) = Self::explain(&exit, limits);
-            let used_up_its_time = exit.status.signal() == Some(Signal::SIGXCPU as i32);
+            let (outcome, message) = Self::explain(&exit, self.limits.with_time_multiplied(factor));
+            let used_up_its_time = exit.signal() == Some(Signal::SIGXCPU as i32);
             if own.graded == 0 || used_up_its_time {
                 return Ok(Some(self.failed(outcome, &message)));
             }
             // Grade it again in a new process: an earlier submission may have caused the crash.
         }
+    }
+
+    /// Replays a submission with a program in a new process, which grades no other. Returns `None` when interrupted.
+    fn grade_alone(
+        &self,
+        request: GradeRequest,
+        found: WithProgram,
+        mut notes: Vec<String>,
+        interrupted: &AtomicBool,
+        refused: &dyn Fn(&[String]),
+    ) -> Result<Option<GradeResult>, StartError> {
+        let sandbox = match &self.isolation {
+            Isolation::Sandbox(sandbox) => Some(sandbox),
+            Isolation::Process => None,
+            Isolation::Unavailable(why) => return Ok(Some(self.failed(Outcome::Refused, why))),
+        };
+        let Some(mut worker) = Worker::start(self, sandbox, interrupted, refused)? else { return Ok(None) };
+        let request = GradeRequest { played: None, loaded: Some(found.submission), ..request };
+        let (reply, factor) = self.ask(&mut worker, &request, interrupted);
+        notes.extend(found.notes);
+        Ok(Some(match reply {
+            WorkerReply::Answer(Answer::Report(mut replay)) => {
+                // The name selects the files of the report. A program that escapes the engine must not choose it.
+                replay.report.submission = request.student;
+                replay.work.fingerprint = found.fingerprint;
+                self.to_result(Answer::Report(replay), notes)
+            }
+            WorkerReply::Answer(answer) => self.to_result(answer, notes),
+            WorkerReply::Interrupted => return Ok(None),
+            WorkerReply::TimedOut => self.timed_out(factor),
+            WorkerReply::Exited => {
+                let (outcome, why) = Self::explain(&worker.end(), self.limits.with_time_multiplied(factor));
+                self.failed(outcome, &why)
+            }
+        }))
+    }
+
+    /// Returns a worker's reply, and the factor by which the submission's time limit is multiplied.
+    fn ask(
+        &self,
+        worker: &mut Worker,
+        request: &GradeRequest,
+        interrupted: &AtomicBool,
+    ) -> (WorkerReply, u32) {
+        match worker.ask(request, self.answer_timeout, interrupted) {
+            WorkerReply::Answer(Answer::Long(factor)) => {
+                let factor = factor.min(HALF_HOURS_MAX);
+                (worker.receive(self.answer_timeout.saturating_mul(factor), interrupted), factor)
+            }
+            reply => (reply, 1),
+        }
+    }
+
+    fn timed_out(&self, factor: u32) -> GradeResult {
+        let seconds = self.answer_timeout.saturating_mul(factor).as_secs();
+        self.failed(Outcome::OverLimit, &text!("no response within {seconds} s"))
     }
 
     /// Runs a submission's script, if scripts are allowed. Returns `None` when interrupted.
@@ -189,7 +261,7 @@ impl Pool {
         let says = |text: &str| exit.stderr_tail.contains(text);
         let Limits { cpu_seconds: seconds, memory_mib: mib } = limits;
         let over = |message: Text| (Outcome::OverLimit, message);
-        match exit.status.signal() {
+        match exit.signal() {
             Some(signal) if signal == Signal::SIGXCPU as i32 => {
                 over(text!("the submission used more than {seconds} s of CPU time"))
             }
@@ -222,7 +294,7 @@ impl Pool {
                 GradeResult::Failed(Outcome::Refused, problems.into_iter().chain(of_it).collect())
             }
             Answer::Panicked(message) => GradeResult::Failed(Outcome::EngineBug, vec![message]),
-            Answer::Ready(_) | Answer::Long(_) | Answer::Script(_) => {
+            Answer::Ready(_) | Answer::Long(_) | Answer::Script(_) | Answer::Program(_) => {
                 let message = text!("the grading process sent an unexpected response");
                 self.failed(Outcome::EngineBug, &message)
             }
@@ -237,12 +309,13 @@ struct Worker {
     /// Returns the end of stderr once it is closed.
     stderr_tail: Option<JoinHandle<Vec<u8>>>,
     graded: usize,
+    is_sandboxed: bool,
 }
 
 /// The response to a request.
 enum WorkerReply {
     Answer(Answer),
-    /// The process has ended, or has closed a pipe.
+    /// The process has ended, has closed a pipe, or must be killed.
     Exited,
     TimedOut,
     Interrupted,
@@ -253,22 +326,34 @@ struct WorkerExit {
     stderr_tail: String,
 }
 
+impl WorkerExit {
+    /// The signal that ended the worker. bubblewrap reports it as an exit code, like a shell.
+    fn signal(&self) -> Option<i32> {
+        self.status.signal().or(self.status.code().filter(|code| *code > 128).map(|code| code - 128))
+    }
+}
+
 impl Worker {
     /// Starts a process and waits until it has read the lab. Returns `None` when interrupted.
     #[expect(clippy::disallowed_methods, reason = "this process runs no simulation")]
     fn start(
         pool: &Pool,
+        sandbox: Option<&Sandbox>,
         interrupted: &AtomicBool,
         refused: &dyn Fn(&[String]),
     ) -> Result<Option<Worker>, StartError> {
-        let mut command = Command::new(&pool.program);
-        command.args(&pool.arguments);
+        let failed = |error: std::io::Error| StartError(Text::of_io_error(&error));
+        let mut command = match sandbox {
+            Some(sandbox) => sandbox.worker(&pool.arguments, &VARIABLES).map_err(failed)?,
+            None => {
+                let mut command = Command::new(&pool.program);
+                command.args(&pool.arguments).args(&pool.lab).env_clear().envs(VARIABLES);
+                command
+            }
+        };
         // A process group of its own, so that Ctrl-C reaches only the grader.
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).process_group(0);
-        // The worker gets no other environment variables. mimalloc must not commit the memory that it only reserves,
-        // because RLIMIT_DATA counts it.
-        command.env_clear().env("MIMALLOC_ARENA_EAGER_COMMIT", "0").env("RUST_BACKTRACE", "0");
-        let mut child = command.spawn().map_err(|error| StartError(Text::of_io_error(&error)))?;
+        let mut child = command.spawn().map_err(failed)?;
         let stdout = child.stdout.take().expect("it is piped");
         let mut stderr = child.stderr.take().expect("it is piped");
         let (sender, answers) = sync_channel(1);
@@ -291,7 +376,7 @@ impl Worker {
             }
             tail
         }));
-        let mut worker = Worker { child, answers, stderr_tail, graded: 0 };
+        let mut worker = Worker { child, answers, stderr_tail, graded: 0, is_sandboxed: sandbox.is_some() };
         match worker.receive(START_TIMEOUT, interrupted) {
             WorkerReply::Answer(Answer::Ready(limits)) => {
                 if !limits.is_empty() {
@@ -335,6 +420,10 @@ impl Worker {
                     return WorkerReply::Interrupted;
                 }
                 Err(RecvTimeoutError::Timeout) => waited += POLL_INTERVAL,
+            }
+            // The kernel's limits apply to each process alone.
+            if self.is_sandboxed && has_extra_processes(&self.child) {
+                return WorkerReply::Exited;
             }
             if waited >= answer_timeout {
                 return WorkerReply::TimedOut;

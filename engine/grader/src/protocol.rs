@@ -4,6 +4,7 @@
 use std::ffi::OsString;
 
 use labkit_lab::Report;
+use labkit_lab::copies::Fingerprint;
 use labkit_lab::report::Work;
 use serde::{Deserialize, Serialize};
 
@@ -28,6 +29,20 @@ pub struct GradeRequest {
     /// The submission that the script has produced. It is graded instead of the script.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub played: Option<String>,
+    /// The submission of [`WithProgram`]. The worker reads no file, and runs the submission's programs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub loaded: Option<String>,
+}
+
+/// A valid submission that has a program. It needs a process of its own.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct WithProgram {
+    /// The submission as JSON, with the content of its files.
+    pub submission: String,
+    /// Notes for the student about the submitted files.
+    pub notes: Vec<String>,
+    /// The process in the sandbox cannot compute this, because it lacks the lab's solution.
+    pub fingerprint: Fingerprint,
 }
 
 /// The result of replaying a submission.
@@ -55,6 +70,7 @@ pub enum Answer {
     Absent(String),
     /// The submission is this script. It must be run first.
     Script(String),
+    Program(Box<WithProgram>),
     /// The submission is invalid, with the problems and their positions.
     Refused(Vec<String>),
     /// The worker panicked.

@@ -15,9 +15,10 @@ use labkit_lab::{
 
 use crate::html::player;
 use crate::limits::{self, Limits};
-use crate::protocol::{Answer, GradeRequest, Replay};
+use crate::protocol::{Answer, GradeRequest, Replay, WithProgram};
 use crate::submission_files::SubmissionFiles;
 use crate::submission_files::names::readable;
+use crate::submission_files::sources::find_sources;
 use crate::submission_files::survey::{Outline, survey};
 use crate::variants::Claim;
 
@@ -62,20 +63,17 @@ impl Worker {
 }
 
 fn answer(lab: &LabFolder, mut request: GradeRequest, limits: Limits, language: Language) -> Answer {
-    let folder = PathBuf::from(OsString::from_vec(std::mem::take(&mut request.folder)));
-    let refused = |problems: Vec<String>| match only_other_labs(&survey(&folder, &request.beside), lab.name())
-    {
-        Some(why) => Answer::Absent(why.for_language(language).to_owned()),
-        None => Answer::Refused(problems),
+    if let Some(loaded) = request.loaded.take() {
+        return match serde_json::from_str::<Submission>(&loaded) {
+            Ok(submission) => Answer::Report(Box::new(replay(lab, &submission, request, limits))),
+            Err(error) => Answer::Refused(vec![error.to_string()]),
+        };
+    }
+    let (mut submission, notes) = match read(lab, &request, language) {
+        Ok(found) => found,
+        Err(answer) => return answer,
     };
-    let files = match SubmissionFiles::find_with(&folder, &request.beside, lab.name()) {
-        Ok(files) => files,
-        Err(message) => return refused(vec![message.for_language(language).to_owned()]),
-    };
-    let mut submission = match load_submission(&files, "", &lab.lab) {
-        Ok(submission) => submission,
-        Err(problems) => return refused(list_problems(&files.with_found_paths(problems), language)),
-    };
+    let notes: Vec<String> = notes.iter().map(|note| note.in_language(language)).collect();
     let is_script = submission.script.is_some();
     if let Some(script) = submission.script.take() {
         let Some(played) = request.played.take() else { return Answer::Script(script) };
@@ -93,32 +91,63 @@ fn answer(lab: &LabFolder, mut request: GradeRequest, limits: Limits, language: 
     if request.replay_only {
         submission.observed.clear();
     }
+    if submission.programs().next().is_some() {
+        let work = (!is_script).then(|| summarize_work(lab, &submission, &Report::default()));
+        let fingerprint = work.unwrap_or_default().fingerprint;
+        let submission = serde_json::to_string(&submission).expect("a submission is plain data");
+        return Answer::Program(Box::new(WithProgram { submission, notes, fingerprint }));
+    }
+    let mut replayed = Replay { notes, ..replay(lab, &submission, request, limits) };
+    if is_script {
+        // The run took place on this machine, so it does not identify the student.
+        replayed.work.fingerprint = Fingerprint::default();
+    }
+    Answer::Report(Box::new(replayed))
+}
+
+/// Returns the submission with the notes about its files, or else the answer.
+fn read(
+    lab: &LabFolder,
+    request: &GradeRequest,
+    language: Language,
+) -> Result<(Submission, Vec<Text>), Answer> {
+    let (folder, beside) = (PathBuf::from(OsString::from_vec(request.folder.clone())), &request.beside);
+    if let Some(found) = find_sources(&folder, beside, lab) {
+        return found.map_err(|problem| Answer::Refused(vec![problem.in_language(language)]));
+    }
+    let refused = |problems: Vec<String>| match only_other_labs(&survey(&folder, beside), lab.name()) {
+        Some(why) => Answer::Absent(why.in_language(language)),
+        None => Answer::Refused(problems),
+    };
+    let files = SubmissionFiles::find_with(&folder, beside, lab.name())
+        .map_err(|problem| refused(vec![problem.in_language(language)]))?;
+    let submission = load_submission(&files, "", &lab.lab)
+        .map_err(|problems| refused(list_problems(&files.with_found_paths(problems), language)))?;
+    Ok((submission, files.notes))
+}
+
+fn replay(lab: &LabFolder, submission: &Submission, request: GradeRequest, limits: Limits) -> Replay {
     let half_hours = submission.half_hours();
     let limits = limits.with_time_multiplied(half_hours);
     if half_hours > 1 {
         // A closed pipe is reported when the next answer is sent.
         let _ = send(&Answer::Long(half_hours)).and(limits::allow_cpu_seconds(limits.cpu_seconds));
     }
-    let notes = files.notes.iter().map(|note| note.for_language(language).to_owned()).collect();
     let options = GradeOptions { submission: request.student, ..GradeOptions::default() };
-    let (mut report, excerpt) = request.assignment.grade(lab, &submission, options, |options| {
+    let (mut report, excerpt) = request.assignment.grade(lab, submission, options, |options| {
         // Each replay has the full time.
         let _ = limits::allow_cpu_seconds(limits.cpu_seconds);
-        grade_with_excerpt(lab, &submission, options)
+        grade_with_excerpt(lab, submission, options)
     });
     let picture = player::pack(&excerpt);
-    let mut work = summarize_work(lab, &submission, &report);
-    if is_script {
-        // The run took place on this machine, so it does not identify the student.
-        work.fingerprint = Fingerprint::default();
-    }
-    let claim = Claim::of(lab, &submission);
+    let work = summarize_work(lab, submission, &report);
+    let claim = Claim::of(lab, submission);
     let points_as_played =
-        claim.as_ref().and_then(|claim| points_as_played(lab, &submission, claim.seed, &mut report, limits));
+        claim.as_ref().and_then(|claim| points_as_played(lab, submission, claim.seed, &mut report, limits));
     if !request.full_report {
         report.abridge();
     }
-    Answer::Report(Box::new(Replay { report, notes, claim, points_as_played, work, picture }))
+    Replay { report, notes: Vec::new(), claim, points_as_played, work, picture }
 }
 
 /// Replays a submission with the variants that the student worked on, if they differ. If that earns more points, adds a

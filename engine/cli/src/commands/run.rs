@@ -25,7 +25,8 @@ pub struct RunArguments {
     /// Grade the reference solution.
     #[arg(long, conflicts_with = "submission")]
     pub solution: bool,
-    /// Grade the submission in this folder, which must contain submission.yaml.
+    /// Grade this submission: a folder with submission.yaml, or a program's .js file. Programs run without a sandbox, so
+    /// use `labkit grade` for other people's work.
     #[arg(long, value_name = "DIR")]
     pub submission: Option<PathBuf>,
     /// Seed for the variants and for any random choices that the submission does not record [default: the seed of the
@@ -120,6 +121,11 @@ impl GradedSubmission {
             if submission.script.is_some() {
                 let message = text!("this submission is a script, which `labkit run` does not run");
                 return Err(Failure::usage(message).next("labkit grade LAB DIR --allow-scripts"));
+            }
+            if arguments.student.is_some() && submission.programs().next().is_some() {
+                screen.warn(text!(
+                    "`labkit run` runs programs without a sandbox; use `labkit grade` for other people's work"
+                ));
             }
             let name = folder.file_name().map(|name| name.to_string_lossy().into_owned());
             return Ok(GradedSubmission {

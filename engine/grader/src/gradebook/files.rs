@@ -54,6 +54,7 @@ impl StoredGradebook {
             name: lab.name.clone(),
             number: String::new(),
             points_max: lab.points_max,
+            programs: Vec::new(),
         })
     }
 

@@ -17,6 +17,8 @@ pub struct KnownLab {
     /// Its number in the course, such as `2.4`. Empty for a lab outside the course.
     pub number: String,
     pub points_max: u32,
+    /// The names of the programs that students write.
+    pub programs: Vec<String>,
 }
 
 impl KnownLab {

@@ -18,7 +18,8 @@ fn roster() -> Roster {
 
 fn rules(policy: &str) -> Result<Rules, Vec<Diagnostic>> {
     let files = MemoryFiles([("grading.yaml".to_owned(), format!("{HEAD}{policy}").into_bytes())].into());
-    let labs = [KnownLab { name: "web".to_owned(), number: "1.1".to_owned(), points_max: 10 }];
+    let labs =
+        [KnownLab { name: "web".to_owned(), number: "1.1".to_owned(), points_max: 10, programs: Vec::new() }];
     Rules::resolve(&PolicyFile::load(&files, "grading.yaml")?, &labs, &roster())
 }
 

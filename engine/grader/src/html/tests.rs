@@ -30,6 +30,7 @@ fn graded(student: &str, seed: u64, wrong: &[&str], steps: &[&str]) -> GradedSub
         hints: [("put".to_owned(), 3)].into(),
         tries: [("count".to_owned(), tries)].into(),
         exam: None,
+        is_only_source: false,
         fingerprint: serde_json::from_value(json!({"seed": seed})).unwrap(),
     };
     let graded = json!({

@@ -22,6 +22,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::class::{StudentSubmission, add_class_ids};
+use crate::submission_files::sources::student_programs;
 use crate::variants::Claim;
 pub use earlier::Merge;
 use lab_folder::ResultsFolder;
@@ -54,6 +55,8 @@ pub struct Results {
     lab_folder: ResultsFolder,
     options: ResultsOptions,
     made_with: MadeWith,
+    /// Whether a submission may have been refused only because there was no sandbox for its program.
+    has_programs: bool,
     /// Digests of the submissions before grading, by path.
     digests: BTreeMap<PathBuf, String>,
 }
@@ -140,7 +143,8 @@ impl Results {
         };
         let digests =
             content::digests(submissions.iter().map(|own| (own.folder.as_path(), own.beside.as_slice())));
-        let results = Results { lab_folder, options, made_with, digests };
+        let has_programs = !student_programs(lab).is_empty();
+        let results = Results { lab_folder, options, made_with, has_programs, digests };
         results.separate_namesakes(submissions);
         // A straggler's classmates are in the summary of the earlier runs.
         let earlier = results.earlier_summary().into_iter().flat_map(|summary| summary.submissions);
@@ -215,7 +219,7 @@ impl Results {
         if made_with != self.made_with || !is_same_student || !has_same_variants {
             return EarlierGrade::InputsChanged;
         }
-        if !matches!(graded.outcome, Outcome::Graded | Outcome::Refused) {
+        if graded.outcome != Outcome::Graded && (graded.outcome != Outcome::Refused || self.has_programs) {
             return EarlierGrade::NotGraded;
         }
         // The earlier run may have been without the Gradescope format.

@@ -6,10 +6,14 @@
 //! A script's output reaches the student's report. So the sandbox has only a copy of the files that the student has
 //! anyway, and none of the instructor's folders.
 //!
+//! A submission with a program is replayed by a worker in the same kind of sandbox, because the JavaScript engine is
+//! written in C. That worker has a copy of the lab without the solutions.
+//!
 //! [`usage`]: measures the resources that all processes of a sandbox use.
 
 mod usage;
 
+use std::ffi::OsString;
 use std::fs;
 use std::io::{self, Read, Write};
 use std::os::unix::process::CommandExt;
@@ -33,6 +37,9 @@ const SUBMISSION_MAX: u64 = labkit_lab::FILE_BYTES_MAX as u64;
 
 /// Maximum number of processes in a sandbox. A script and its lab normally need about ten.
 const PROCESSES_MAX: usize = 256;
+
+/// The processes in the sandbox of a worker: two of bubblewrap, and the worker.
+const WORKER_PROCESSES_MAX: usize = 3;
 
 /// Memory for the lab and the clients, in MiB, in addition to the script's limit.
 const LAB_MEMORY_MIB: u64 = 256;
@@ -82,12 +89,12 @@ enum SandboxExit {
     LimitExceeded(Text),
 }
 
-/// The options for running scripts.
+/// The options for running scripts or programs.
 #[derive(Debug)]
 pub struct Sandbox {
     /// The labkit executable.
     program: PathBuf,
-    /// Argument for `labkit start`.
+    /// The path of the lab in the sandbox.
     lab: String,
     /// The files and folders of the script's working directory.
     handout: TempDir,
@@ -115,10 +122,20 @@ const ISOLATION: [&str; 15] = [
     "--new-session",
 ];
 
-fn system_mounts() -> Vec<&'static str> {
-    let bound = SYSTEM_FOLDERS.iter().flat_map(|folder| ["--ro-bind-try", folder, folder]);
-    let devices = ["--dev", "/dev", "--size", SHM_SIZE, "--tmpfs", "/dev/shm", "--remount-ro", "/dev"];
-    bound.chain(["--clearenv", "--proc", "/proc"]).chain(devices).collect()
+/// Returns the command for an isolated sandbox that has only the system's folders.
+fn bubblewrap() -> Command {
+    let mut command = Command::new("bwrap");
+    // The sandbox can read the environment of bubblewrap itself in /proc.
+    command.env_clear().envs(std::env::var_os("PATH").map(|path| ("PATH", path)));
+    command.args(ISOLATION).args(SYSTEM_FOLDERS.iter().flat_map(|folder| ["--ro-bind-try", folder, folder]));
+    command.args(["--clearenv", "--proc", "/proc"]);
+    command.args(["--dev", "/dev", "--size", SHM_SIZE, "--tmpfs", "/dev/shm", "--remount-ro", "/dev"]);
+    command
+}
+
+/// Whether the sandbox of a worker has more processes than the worker and bubblewrap need.
+pub(crate) fn has_extra_processes(sandbox: &Child) -> bool {
+    Usage::of_tree(sandbox.id(), WORKER_PROCESSES_MAX).processes > WORKER_PROCESSES_MAX
 }
 
 fn write_copy(files: &MemoryFiles) -> io::Result<TempDir> {
@@ -149,7 +166,7 @@ impl Sandbox {
         private: &[&Path],
         limits: Limits,
     ) -> Result<Sandbox, Text> {
-        let tried = Command::new("bwrap").args(ISOLATION).args(system_mounts()).args(["--", "true"]).output();
+        let tried = bubblewrap().args(["--", "true"]).output();
         let tried = tried.map_err(|error| Text::of_io_error(&error))?;
         if !tried.status.success() {
             let why = String::from_utf8_lossy(&tried.stderr).trim().to_owned();
@@ -251,16 +268,13 @@ impl Sandbox {
         Duration::from_secs(self.limits.cpu_seconds.saturating_mul(4))
     }
 
-    fn start(&self, script: &str, student: &str) -> io::Result<(Child, NamedTempFile)> {
-        let mut file = NamedTempFile::new()?;
-        file.write_all(script.as_bytes())?;
-        let mut command = Command::new("bwrap");
-        command.args(ISOLATION).args(system_mounts());
+    /// Returns the command for a sandbox with labkit and the lab.
+    fn command(&self) -> io::Result<Command> {
+        let mut command = bubblewrap();
         // /tmp is kept in memory, so it may use at most half of the limit.
         let files = (self.limits.memory_mib << 20) / 2;
         command.args(["--size", &files.to_string(), "--tmpfs", "/tmp"]);
         command.arg("--ro-bind").arg(&self.program).arg(LABKIT);
-        command.arg("--ro-bind").arg(file.path()).arg("/opt/labkit/script");
         command.args(["--dir", "/tmp/work"]);
         for entry in fs::read_dir(&self.handout)? {
             let entry = entry?;
@@ -273,6 +287,25 @@ impl Sandbox {
                 command.args(["--ro-bind", "/dev/null"]).arg(path);
             }
         }
+        Ok(command)
+    }
+
+    /// Returns the command that runs labkit with these arguments, followed by the lab.
+    pub(crate) fn worker(&self, arguments: &[OsString], variables: &[(&str, &str)]) -> io::Result<Command> {
+        let mut command = self.command()?;
+        command.args(["--remount-ro", "/", "--remount-ro", "/tmp", "--chdir", "/tmp/work"]);
+        for &(name, value) in variables {
+            command.args(["--setenv", name, value]);
+        }
+        command.args(["--", LABKIT]).args(arguments).arg(&self.lab);
+        Ok(command)
+    }
+
+    fn start(&self, script: &str, student: &str) -> io::Result<(Child, NamedTempFile)> {
+        let mut file = NamedTempFile::new()?;
+        file.write_all(script.as_bytes())?;
+        let mut command = self.command()?;
+        command.arg("--ro-bind").arg(file.path()).arg("/opt/labkit/script");
         command.args(["--remount-ro", "/"]);
         for (name, value) in [
             ("HOME", "/tmp/home"),

@@ -4,12 +4,14 @@
 //! - [`names`]: matches file names that programs have changed, and finds the student in them.
 //! - [`file_tree`]: a folder on disk or in an archive; [`archive`]: a ZIP file.
 //! - [`survey`]: lists the labs that a student's files are for.
+//! - [`sources`]: finds programs that are submitted as plain source files.
 //!
 //! Invariants: an error names the files that were found instead. Nothing is unpacked to the disk.
 
 mod archive;
 pub mod file_tree;
 pub mod names;
+pub mod sources;
 pub mod survey;
 
 use std::cell::Cell;
@@ -195,11 +197,20 @@ fn own_submission(entries: &[Entry]) -> Option<&Entry> {
 
 /// Whether more than one subfolder contains a submission.
 pub fn has_submissions(tree: &FileTree, folder: &Path) -> io::Result<bool> {
+    is_in_several_folders(tree, folder, |name| match_name(SUBMISSION, name).is_some())
+}
+
+/// Whether more than one subfolder contains a file with such a name.
+pub fn is_in_several_folders(
+    tree: &FileTree,
+    folder: &Path,
+    is_wanted: fn(&str) -> bool,
+) -> io::Result<bool> {
     let entries = tree.entries(folder)?;
     let has_one = |entry: &&Entry| {
         // Errors are reported when the folder is graded.
         let files = walk(tree, &folder.join(&entry.name)).unwrap_or_default();
-        files.iter().any(|file| match_name(SUBMISSION, file.name()).is_some())
+        files.iter().any(|file| is_wanted(file.name()))
     };
     let folders = entries.iter().filter(|entry| entry.kind == EntryKind::Folder).take(FOLDERS_SEARCHED_MAX);
     Ok(folders.filter(has_one).take(2).count() > 1)

@@ -61,6 +61,9 @@ pub struct GradeArguments {
     /// Run submitted scripts in a sandbox without network access. Requires bubblewrap.
     #[arg(long, conflicts_with = "on")]
     pub allow_scripts: bool,
+    /// Run submitted programs without a sandbox. Use this only in a container or on a machine that holds nothing of value.
+    #[arg(long)]
+    pub unsandboxed_programs: bool,
     /// Ignore self-reported observations from the student's own run, and grade only the replayed run.
     #[arg(long)]
     pub replay_only: bool,

@@ -107,6 +107,12 @@ pub fn no_sandbox(why: &Text) -> Failure {
     .next(text!("on Linux, install it (Debian: apt-get install bubblewrap) and allow it to create namespaces. Otherwise, omit --allow-scripts"))
 }
 
+pub fn no_sandbox_for_programs(why: &Text) -> Text {
+    text!(
+        "programs are not graded without a sandbox, and bubblewrap (bwrap) does not work: {why}. The submission is not at fault. Install bubblewrap on Linux and grade again, or pass --unsandboxed-programs"
+    )
+}
+
 pub fn no_worker(why: &Text) -> Failure {
     Failure::failed(text!("a grading process did not start: {why}"))
         .next(text!("increase the memory limit: labkit grade ... --memory 512"))

@@ -5,7 +5,9 @@ use std::fs::File;
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
-use labkit_grader::{Class, CourseDownloads, Download, KnownLab, Roster, Rules, StoredGradebook, readable};
+use labkit_grader::{
+    Class, CourseDownloads, Download, KnownLab, Roster, Rules, StoredGradebook, readable, student_programs,
+};
 use labkit_lab::{LabFolder, MemoryFiles, PolicyFile, Text, text};
 use labkit_live::{Failure, Screen};
 
@@ -47,6 +49,7 @@ impl Inputs {
             name: lab.name().to_owned(),
             number: number.to_owned(),
             points_max: lab.lab.points_max(),
+            programs: student_programs(lab),
         };
         inputs.known_labs = course.iter().flat_map(|course| course.labs()).map(known).collect();
         inputs.course_title =

@@ -118,7 +118,11 @@ fn shared_words(
     path: fn(&Input<'_>) -> String,
 ) -> Vec<String> {
     let inputs = inputs.iter().flat_map(|input| [input.flag.to_owned(), path(input)]);
-    let flags = [(arguments.replay_only, "--replay-only"), (arguments.full_reports, "--full-reports")];
+    let flags = [
+        (arguments.replay_only, "--replay-only"),
+        (arguments.full_reports, "--full-reports"),
+        (arguments.unsandboxed_programs, "--unsandboxed-programs"),
+    ];
     let flags = flags.into_iter().filter(|(is_set, _)| *is_set).map(|(_, flag)| flag.to_owned());
     let words = ["grade"].into_iter().chain(lab).map(str::to_owned).chain(inputs).chain(flags);
     words.filter(|word| !word.is_empty()).collect()

@@ -16,7 +16,7 @@ use labkit_live::{Failure, Screen};
 use super::arguments::{GradeArguments, GradeFormat};
 use super::failures::no_worker;
 use super::inputs::Inputs;
-use super::scripts::sandbox;
+use super::sandboxes;
 use crate::arguments::Global;
 use crate::files::{cannot_write, executable};
 use crate::progress_bar::Progress;
@@ -186,13 +186,14 @@ fn pool(
 ) -> Result<Pool, Failure> {
     let (program, lab) = (executable()?, arguments.lab.as_deref().unwrap_or(folder.name()));
     let limits = Limits { cpu_seconds: arguments.time_limit, memory_mib: arguments.memory };
-    let sandbox = arguments.allow_scripts.then(|| sandbox(global, arguments, folder, limits));
+    let sandbox = arguments.allow_scripts.then(|| sandboxes::for_scripts(global, arguments, folder, limits));
     let (memory, seconds) =
         (format!("--memory={}", arguments.memory), format!("--time-limit={}", arguments.time_limit));
-    let words = ["--lang", screen.language.code(), "grade-worker", lab, &memory, &seconds];
+    let words = ["--lang", screen.language.code(), "grade-worker", &memory, &seconds];
     let course_flag = global.course.iter().flat_map(|course| ["--course".into(), course.into()]);
     Ok(Pool {
-        arguments: words.into_iter().map(OsString::from).chain(course_flag).collect(),
+        arguments: words.into_iter().map(OsString::from).collect(),
+        lab: [OsString::from(lab)].into_iter().chain(course_flag).collect(),
         program,
         limits,
         jobs: arguments
@@ -207,6 +208,7 @@ fn pool(
         replay_only: arguments.replay_only,
         full_reports: arguments.full_reports,
         sandbox: sandbox.transpose()?,
+        isolation: sandboxes::for_programs(screen, global, arguments, folder, limits)?,
     })
 }
 

@@ -7,7 +7,7 @@ mod gradebook;
 mod inputs;
 mod kubernetes;
 mod lab;
-mod scripts;
+mod sandboxes;
 mod summary;
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};

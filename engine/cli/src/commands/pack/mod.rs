@@ -40,8 +40,7 @@ pub struct PackArguments {
 /// What a copy of a lab contains. No copy has the solutions.
 #[derive(Debug, Clone, Copy)]
 pub enum Handout {
-    /// The original `lab.yaml`, for a book that shows the answers anyway.
-    #[cfg(feature = "book")]
+    /// The original `lab.yaml`, for the grader and for a book that shows the answers anyway.
     WithAnswers,
     /// The checks, with obfuscated answers.
     Practice,
@@ -108,9 +107,9 @@ pub fn pack_lab(
     Ok(files)
 }
 
-/// Returns a lab's folder as students get it, without the rest of its course.
-pub fn practice_copy(source: &dyn Files, lab: &LabFolder) -> Result<MemoryFiles, Failure> {
-    let mut files = of_lab(source, lab, Handout::Practice)?.files;
+/// Returns a copy of a lab's folder, without the rest of its course.
+pub fn copy_of_lab(source: &dyn Files, lab: &LabFolder, handout: Handout) -> Result<MemoryFiles, Failure> {
+    let mut files = of_lab(source, lab, handout)?.files;
     contents::resolve_links(source, lab, &[Path::new("")], &mut files);
     let files = MemoryFiles(files);
     require_loadable(&files, &[lab])?;

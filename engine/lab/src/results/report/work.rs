@@ -25,6 +25,9 @@ pub struct Work {
     pub tries: BTreeMap<String, Tries>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub exam: Option<ExamAttempt>,
+    /// Whether the submission has only programs, and no live run.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_only_source: bool,
     pub fingerprint: Fingerprint,
 }
 

@@ -35,6 +35,9 @@ pub fn summarize_work(lab: &LabFolder, submission: &Submission, report: &Report)
         hints: hints.map(|(task, count)| (task.clone(), *count)).collect(),
         tries: lab.lab.answer_ids().into_iter().filter_map(|id| tries(lab, submission, report, id)).collect(),
         exam: played.and_then(|played| played.exam),
+        is_only_source: played.is_none()
+            && !submission.steps.is_empty()
+            && submission.steps.iter().all(|step| step.program.is_some()),
         fingerprint: fingerprint::of(lab, submission, report),
     }
 }

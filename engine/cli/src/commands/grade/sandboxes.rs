@@ -1,0 +1,83 @@
+//! Prepares the sandboxes for submitted scripts and programs. Each gets a copy of the lab without the solutions.
+
+use std::path::Path;
+
+use labkit_grader::{Isolation, Limits, Sandbox, student_programs};
+use labkit_lab::translations::catalogues;
+use labkit_lab::{LabFolder, MemoryFiles, Text, text};
+use labkit_live::{Failure, Screen};
+
+use super::arguments::GradeArguments;
+use super::failures::{no_sandbox, no_sandbox_for_programs};
+use crate::arguments::Global;
+use crate::commands::pack::{Handout, copy_of_lab};
+use crate::course;
+use crate::files::executable;
+
+/// A script gets the lab as `labkit pack --student` writes it.
+pub fn for_scripts(
+    global: &Global,
+    arguments: &GradeArguments,
+    lab: &LabFolder,
+    limits: Limits,
+) -> Result<Sandbox, Failure> {
+    sandbox(global, arguments, lab, Handout::Practice, limits)?.map_err(|why| no_sandbox(&why))
+}
+
+/// Decides how programs are run. If they cannot be, warns about it: the other submissions are still graded.
+pub fn for_programs(
+    screen: &Screen,
+    global: &Global,
+    arguments: &GradeArguments,
+    lab: &LabFolder,
+    limits: Limits,
+) -> Result<Isolation, Failure> {
+    if student_programs(lab).is_empty() {
+        return Ok(Isolation::Unavailable(text!("this lab accepts no programs")));
+    }
+    if arguments.unsandboxed_programs {
+        return Ok(Isolation::Process);
+    }
+    Ok(match sandbox(global, arguments, lab, Handout::WithAnswers, limits)? {
+        Ok(sandbox) => Isolation::Sandbox(sandbox),
+        Err(why) => {
+            let problem = no_sandbox_for_programs(&why);
+            screen.warn(problem.clone());
+            Isolation::Unavailable(problem)
+        }
+    })
+}
+
+/// Returns the sandbox for a lab, or why bubblewrap does not work. A lab of the course is below `labs/`, and any other
+/// is in its own folder.
+fn sandbox(
+    global: &Global,
+    arguments: &GradeArguments,
+    lab: &LabFolder,
+    handout: Handout,
+    limits: Limits,
+) -> Result<Result<Sandbox, Text>, Failure> {
+    let course = course::folder(global)?;
+    let own = arguments.lab.as_deref().and_then(course::as_path).and_then(|path| path.canonicalize().ok());
+    let (root, prefix) = match &own {
+        Some(own) => (own.parent(), ""),
+        None => (course.as_deref(), "labs/"),
+    };
+    let mut files = copy_of_lab(course::files(root).as_ref(), lab, handout)?.0;
+    if matches!(handout, Handout::WithAnswers) {
+        // The report is written in the sandbox, so it needs the course's translations. labkit looks for them beside
+        // a course.yaml.
+        let folder = own.as_deref().and_then(course::course_above).or_else(|| course.clone());
+        let source = course::files(folder.as_deref());
+        let paths = catalogues(source.as_ref()).into_iter().map(|(_, path)| path);
+        files.extend(paths.filter_map(|path| source.read(&path).ok().map(|bytes| (path, bytes))));
+        files.insert("course.yaml".to_owned(), Vec::new());
+    }
+    let files =
+        MemoryFiles(files.into_iter().map(|(path, bytes)| (format!("{prefix}{path}"), bytes)).collect());
+    let named =
+        [&course, &own, &arguments.policy, &arguments.out].into_iter().flatten().chain(&arguments.roster);
+    let private: Vec<&Path> = named.map(|path| path.as_path()).chain([arguments.submissions()]).collect();
+    let start = format!("./{prefix}{}", lab.dir.display());
+    Ok(Sandbox::new(&executable()?, &start, &files, &private, limits))
+}

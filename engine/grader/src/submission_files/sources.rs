@@ -1,0 +1,189 @@
+//! Finds programs that a student has submitted as plain source files, without a `submission.yaml`.
+
+use std::ffi::OsString;
+use std::path::Path;
+use std::rc::Rc;
+
+use labkit_lab::{LabFolder, Submission, Text, decode_source, text};
+
+use super::file_tree::FileTree;
+use super::names::match_name;
+use super::survey::survey;
+use super::{
+    ARCHIVE_DEPTH_MAX, ARCHIVES_MAX, FILES_READ_MAX, FoundFile, display_path, is_archive, join, list_files,
+    list_paths, unreadable, walk,
+};
+
+/// Number of bytes that are read from a file. This exceeds the limit of a source in any encoding.
+const READ_MAX: u64 = 1 << 20;
+
+/// A source file. Its path begins with the archives that contain it.
+type Located = (Rc<FileTree>, FoundFile);
+
+/// A source file with its text.
+struct Source {
+    file: FoundFile,
+    text: Result<String, Text>,
+}
+
+/// Returns the names of the programs that students write. If some of a lab's programs have a skeleton, the others are a
+/// part of its setup.
+pub fn student_programs(lab: &LabFolder) -> Vec<String> {
+    if !lab.lab.submission.allow.iter().any(|verb| verb == "program") {
+        return Vec::new();
+    }
+    let names = lab.lab.cluster.programs.keys();
+    names.filter(|name| lab.skeletons.is_empty() || lab.skeletons.contains_key(*name)).cloned().collect()
+}
+
+/// Makes a submission of the source files at a path, and returns it with notes for the student. Returns `None` if there
+/// is no source file for the lab, or if there is a `submission.yaml` for it.
+pub fn find_sources(
+    path: &Path,
+    beside: &[OsString],
+    lab: &LabFolder,
+) -> Option<Result<(Submission, Vec<Text>), Text>> {
+    let programs = student_programs(lab);
+    if programs.is_empty() {
+        return None;
+    }
+    let outlines = survey(path, beside);
+    if outlines.iter().any(|outline| outline.lab.as_deref().is_none_or(|own| own == lab.name())) {
+        return None;
+    }
+    let is_named = |file: &FoundFile| programs.iter().any(|name| is_file_of(name, file));
+    // Beside the submission of another lab, a file with another name is probably for that lab.
+    let takes_any_name = programs.len() == 1 && outlines.is_empty();
+    let mut files = list(path, beside);
+    if !outlines.is_empty() {
+        files.retain(|(_, file)| is_named(file));
+    }
+    files.sort_by_key(|(_, file)| !is_named(file));
+    let sources: Vec<Source> = files.into_iter().take(FILES_READ_MAX).map(read).collect();
+    (!sources.is_empty()).then(|| assemble(lab, &programs, &sources, takes_any_name))
+}
+
+/// Returns those of the programs that have a file of their name at a path.
+pub fn programs_at<'a>(
+    path: &Path,
+    beside: &[OsString],
+    programs: impl Iterator<Item = &'a String>,
+) -> Vec<&'a String> {
+    let mut programs: Vec<&String> = programs.collect();
+    let files = if programs.is_empty() { Vec::new() } else { list(path, beside) };
+    programs.retain(|name| files.iter().any(|(_, file)| is_file_of(name, file)));
+    programs
+}
+
+pub fn is_source(name: &str) -> bool {
+    name.to_lowercase().ends_with(".js")
+}
+
+fn is_file_of(program: &str, file: &FoundFile) -> bool {
+    match_name(&format!("{program}.js"), file.name()).is_some()
+}
+
+/// Lists the source files at a path, including those in archives. Folders and archives that cannot be read are skipped.
+fn list(path: &Path, beside: &[OsString]) -> Vec<Located> {
+    let mut found = Vec::new();
+    if let Ok((tree, files, _)) = list_files(path, beside) {
+        collect(&Rc::new(tree), &files, "", ARCHIVE_DEPTH_MAX, &mut found);
+    }
+    found
+}
+
+fn collect(tree: &Rc<FileTree>, files: &[FoundFile], outer: &str, depth: usize, found: &mut Vec<Located>) {
+    for file in files.iter().filter(|file| is_source(file.name()) && !file.path.contains("node_modules/")) {
+        found.push((Rc::clone(tree), FoundFile { path: join(outer, &file.path), at: file.at.clone() }));
+    }
+    for file in files.iter().filter(|file| depth > 0 && is_archive(file)).take(ARCHIVES_MAX) {
+        if let Ok(archive) = tree.archive(&file.at) {
+            let inner = walk(&archive, Path::new("")).unwrap_or_default();
+            collect(&Rc::new(archive), &inner, &join(outer, &file.path), depth - 1, found);
+        }
+    }
+}
+
+fn read((tree, file): Located) -> Source {
+    let name = display_path(&file.path);
+    let bytes = tree.read(&file.at, READ_MAX).map_err(|error| unreadable(&error));
+    let text =
+        bytes.and_then(|bytes| decode_source(&name, &bytes)).map_err(|problem| text!("{name}: {problem}"));
+    Source { file, text }
+}
+
+fn assemble(
+    lab: &LabFolder,
+    programs: &[String],
+    sources: &[Source],
+    takes_any_name: bool,
+) -> Result<(Submission, Vec<Text>), Text> {
+    let (mut submission, mut notes) = (Submission::new(lab.name()), Vec::new());
+    for name in programs {
+        let Some(chosen) = choose(name, lab.skeletons.get(name), sources, takes_any_name, &mut notes)? else {
+            let names = list_paths(sources.iter().map(|source| &source.file));
+            notes.push(text!("there is no {name}.js; found {names}"));
+            continue;
+        };
+        submission.steps.extend(Submission::of_program(lab.name(), name, chosen.text.clone()?).steps);
+    }
+    if submission.steps.is_empty() { Err(Text::joined(&notes, "\n")) } else { Ok((submission, notes)) }
+}
+
+/// Chooses the file of a program. A file that differs from the skeleton comes first, and then one with the program's name.
+fn choose<'a>(
+    name: &str,
+    skeleton: Option<&String>,
+    sources: &'a [Source],
+    takes_any_name: bool,
+    notes: &mut Vec<Text>,
+) -> Result<Option<&'a Source>, Text> {
+    let is_changed = |source: &Source| !source.text.as_ref().is_ok_and(|text| Some(text) == skeleton);
+    let rank = |source: &Source| (is_changed(source), is_file_of(name, &source.file));
+    let mut candidates: Vec<&Source> =
+        sources.iter().filter(|source| takes_any_name || is_file_of(name, &source.file)).collect();
+    let best = candidates.iter().map(|source| rank(source)).max();
+    candidates.retain(|source| Some(rank(source)) == best);
+    let wanted = format!("{name}.js");
+    let Some(&chosen) = candidates.iter().max_by_key(|source| match_name(&wanted, source.file.name())) else {
+        return Ok(None);
+    };
+    for other in candidates.iter().filter(|other| other.text != chosen.text) {
+        if !is_file_of(name, &chosen.file) || other.file.folder() != chosen.file.folder() {
+            let names = list_paths(candidates.iter().map(|source| &source.file));
+            return Err(text!("several files could be the program: {names}; submit only one, as {name}.js"));
+        }
+        let (chosen, other) = (display_path(chosen.file.name()), display_path(other.file.name()));
+        notes.push(text!("{chosen} was graded; {other} in the same folder has different content"));
+    }
+    Ok(Some(chosen))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// `PATH=TEXT` is a file. The result is the path of the chosen file, or a part of the error.
+    #[track_caller]
+    fn check(files: &[&str], expected: &str) {
+        let source = |file: &&str| {
+            let (path, text) = file.split_once('=').unwrap();
+            Source { file: FoundFile { path: path.to_owned(), at: path.into() }, text: Ok(text.to_owned()) }
+        };
+        let sources: Vec<Source> = files.iter().map(source).collect();
+        match choose("web", Some(&"skeleton".to_owned()), &sources, true, &mut Vec::new()) {
+            Ok(chosen) => assert_eq!(chosen.unwrap().file.path, expected),
+            Err(problem) => assert!(problem.en.contains(&format!(": {expected};")), "{}", problem.en),
+        }
+    }
+
+    #[test]
+    fn the_students_own_work_is_chosen_and_doubt_is_an_error() {
+        check(&["notes.js=a", "Web (1).js=b"], "Web (1).js");
+        check(&["web.js=a", "web-1.js=b"], "web-1.js");
+        check(&["handout/web.js=skeleton", "homework.js=a"], "homework.js");
+        check(&["web.js=skeleton"], "web.js");
+        check(&["a.js=a", "b.js=b"], "a.js, b.js");
+        check(&["new/web.js=a", "old/web.js=b"], "new/web.js, old/web.js");
+    }
+}
