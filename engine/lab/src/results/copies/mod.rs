@@ -1,11 +1,12 @@
 //! Finds submissions that come from the same live run, or from the reference solution.
 //!
 //! Equal steps are no evidence, because students paste the same commands. The evidence is the randomness of a live run,
-//! which a copy inherits: its seed, its generated IDs and the times of its steps.
+//! which a copy inherits: its seed, its generated IDs and the times of its steps. Programs are compared by their code.
 //!
 //! Invariants: a finding changes no points. Each submission is compared with a bounded number of others, which are
 //! found by sorting.
 
+mod sources;
 #[cfg(test)]
 mod tests;
 mod times;
@@ -16,6 +17,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::text::{Text, text};
 
+pub(crate) use sources::Passages;
 pub(crate) use times::{StepTime, Times};
 
 /// Randomness of a UUID, and of the five characters at the end of a pod's name, in bits.
@@ -37,6 +39,8 @@ pub struct Fingerprint {
     pub(crate) is_solution: bool,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_seed_removed: bool,
+    #[serde(skip_serializing_if = "Passages::is_empty")]
+    pub(crate) passages: Passages,
 }
 
 /// Submissions that an instructor should look at, and the reasons.
@@ -64,6 +68,10 @@ pub enum Evidence {
     SameId {
         id: String,
     },
+    /// The programs share this much of the shorter one's own code.
+    SimilarSource {
+        percent: usize,
+    },
     /// Each of the submissions has the steps of the reference solution, or its seed.
     Solution,
     /// Each of the submissions has recorded steps, but no `played`.
@@ -78,7 +86,12 @@ pub fn find(class: &[(&str, &Fingerprint)]) -> Vec<Finding> {
     let prints: Vec<&Fingerprint> = class.iter().map(|(_, print)| *print).collect();
     let bits_min = bits_min(prints.len());
     let mut found: BTreeMap<Vec<usize>, Vec<Evidence>> = BTreeMap::new();
-    for links in [same_seed(&prints), times::links(&prints, bits_min), same_ids(&prints, bits_min)] {
+    for links in [
+        same_seed(&prints),
+        times::links(&prints, bits_min),
+        same_ids(&prints, bits_min),
+        sources::links(&prints),
+    ] {
         for (members, evidence) in groups(prints.len(), links) {
             found.entry(members).or_default().push(evidence);
         }
@@ -167,6 +180,9 @@ impl Evidence {
                 "the same timing: {intervals} intervals between steps differ by the constant factor {factor}"
             ),
             Evidence::SameId { id } => text!("the same generated ID: {id}"),
+            Evidence::SimilarSource { percent } => text!(
+                "similar programs: {percent}% of their own code is the same, apart from names, comments and layout"
+            ),
             Evidence::Solution => {
                 text!("the same content as the reference solution, and no run of the student's own")
             }

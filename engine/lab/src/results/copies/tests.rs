@@ -65,6 +65,45 @@ fn copies_of_one_run_are_a_single_finding() {
     assert_eq!((found.len(), found[0].students.len(), &found[0].evidence[..]), (1, 40, &evidence[..]));
 }
 
+const SKELETON: &str =
+    "async function reconcile(key, api) {\n  const site = await api.get('Website', key);\n";
+
+/// The skeleton, followed by random statements that use `variable`.
+fn program(seed: u64, lines: usize, variable: &str) -> String {
+    let mut random = Seed(seed).stream("program");
+    let line = |_| {
+        let [field, other, limit] = [0; 3].map(|_| random.gen_range(0..50u32));
+        format!(
+            "  if ({variable}.spec.f{field} === {limit}) await api.patch({variable}, {{f{other}: 'x'}});\n"
+        )
+    };
+    format!("{SKELETON}{}}}", (0..lines).map(line).collect::<String>())
+}
+
+fn with_source(source: &str) -> Fingerprint {
+    Fingerprint { passages: Passages::of(&[source], &[SKELETON]), ..Fingerprint::default() }
+}
+
+#[test]
+fn a_disguised_program_is_found_in_a_large_class() {
+    let mut class: Vec<Fingerprint> = (0..200).map(|n| with_source(&program(n, 16, "site"))).collect();
+    let disguised = program(7, 17, "w").replace(";\n", " // it's mine\n\n").replace("'x'", "\"x\",");
+    class.push(with_source(&disguised.replace("===", "/* equal */ ==")));
+    let found = findings(&class);
+    assert_eq!(found.len(), 1, "{found:?}");
+    assert_eq!(found[0].students, ["7", "200"]);
+    assert!(matches!(found[0].evidence[..], [Evidence::SimilarSource { percent: 90.. }]), "{found:?}");
+}
+
+#[test]
+fn equal_programs_are_reported_unless_they_are_short_or_given() {
+    let (short, long) = (program(1, 3, "site"), program(1, 12, "site"));
+    assert_eq!(findings(&vec![with_source(&short); 2]), []);
+    let given = Fingerprint { passages: Passages::of(&[&long], &[&long]), ..Fingerprint::default() };
+    assert_eq!(findings(&vec![given; 2]), []);
+    assert_eq!(findings(&vec![with_source(&long); 40])[0].students.len(), 40);
+}
+
 #[test]
 fn an_id_counts_only_if_one_of_the_runs_has_generated_it() {
     let count = |id: &str, own: &[bool], others: usize| {

@@ -7,8 +7,9 @@ use regex::Regex;
 use serde_json::json;
 
 use crate::files::load::LabFolder;
+use crate::files::page::Page;
 use crate::files::submission::Submission;
-use crate::results::copies::{Fingerprint, StepTime, Times};
+use crate::results::copies::{Fingerprint, Passages, StepTime, Times};
 use crate::results::report::Report;
 use crate::run::steps::Step;
 use crate::syntax::cel::Condition;
@@ -48,7 +49,30 @@ pub(super) fn of(lab: &LabFolder, submission: &Submission, report: &Report) -> F
             || (!is_own_run && contains_solution(lab, submission)),
         is_seed_removed: submission.played.is_none() && has_recorded_steps && times.is_measured(),
         times,
+        passages: passages(lab, submission),
     }
+}
+
+/// Returns the last source of each program.
+fn last_sources(submission: &Submission) -> Vec<&str> {
+    let named =
+        submission.programs().filter_map(|step| Some((step.name.as_deref(), step.source.as_deref()?)));
+    let mut last = BTreeMap::new();
+    last.extend(named);
+    last.into_values().collect()
+}
+
+/// Returns the passages of the programs, except those that the lab gives to every student.
+fn passages(lab: &LabFolder, submission: &Submission) -> Passages {
+    let own = last_sources(submission);
+    if own.is_empty() {
+        return Passages::default();
+    }
+    let pages: Vec<_> = lab.readme.values().map(|page| Page::parse(page)).collect();
+    let mut given = last_sources(&lab.start);
+    given.extend(lab.skeletons.values().map(String::as_str));
+    given.extend(pages.iter().flat_map(|page| page.fenced_code()).map(|(_, code)| code));
+    Passages::of(&own, &given)
 }
 
 fn time_of(step: &Step) -> Option<StepTime<'_>> {
@@ -77,12 +101,12 @@ fn ids(lab: &LabFolder, submission: &Submission, report: &Report, has_run: bool)
     let own = found_in(json!([submission.steps, accepted]).to_string());
     let mut all = &own | &found_in(json!(submission.answers).to_string());
     if !all.is_empty() {
-        all = &all - &found_in(json!([lab.lab, lab.start, lab.readme]).to_string());
+        all = &all - &found_in(json!([lab.lab, lab.start, lab.readme, lab.skeletons]).to_string());
     }
     all.into_iter().take(IDS_MAX).map(|id| (id.clone(), has_run && own.contains(&id))).collect()
 }
 
-/// Whether a submission has two thirds of the solution's steps, or an answer that only works in a solution.
+/// Whether a submission has two thirds of the solution's steps, its program, or an answer that only works in a solution.
 fn contains_solution(lab: &LabFolder, submission: &Submission) -> bool {
     let of_solution = &actions(&lab.solution) - &actions(&lab.start);
     let shared = of_solution.intersection(&actions(submission)).count();
@@ -92,7 +116,11 @@ fn contains_solution(lab: &LabFolder, submission: &Submission) -> bool {
             && lab.solution.answers.get(id) == Some(answer)
             && lab.start.answers.get(id) != Some(answer)
     });
-    has_expression || (shared > 0 && shared * 3 >= of_solution.len() * 2)
+    let sources = last_sources(submission);
+    let is_given = |source: &str| lab.skeletons.values().any(|skeleton| skeleton == source);
+    let has_program =
+        last_sources(&lab.solution).into_iter().any(|own| sources.contains(&own) && !is_given(own));
+    has_expression || has_program || (shared > 0 && shared * 3 >= of_solution.len() * 2)
 }
 
 /// Returns the verbs of the steps with their arguments, without waits, file names and the order of fields.
