@@ -1,9 +1,10 @@
 //! `labkit record`: saves the work in a running lab as its solution, or as a right or a wrong one.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use labkit_lab::{MemoryFiles, Recorded, Text, load_submission, record, text};
+use labkit_lab::{Lab, MemoryFiles, Recorded, Submission, Text, load_submission, record, text};
 use labkit_live::arguments::LabSelector;
 use labkit_live::commands::submit;
 use labkit_live::layout::steps_and_answers;
@@ -65,9 +66,32 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
         warnings.iter().for_each(|warning| screen.print_prose(screen.paint(Style::Yellow, warning)));
     }
     check_points(&recorded, arguments.wrong.is_some())?;
-    write_submission(&path, &recorded.submission.to_yaml())?;
+    let mut submission = recorded.submission.clone();
+    for (file, source) in extract_sources(&mut submission, &lab.lab) {
+        write_submission(&path.with_file_name(file), &source)?;
+    }
+    write_submission(&path, &submission.to_yaml())?;
     print(screen, &path, &recorded, &warnings);
     Ok(Exit::Passed)
+}
+
+/// Replaces the sources of programs with file names, and returns the files. The last version of a program is NAME.js,
+/// and a different one of an earlier task is NAME.TASK.js.
+fn extract_sources(submission: &mut Submission, lab: &Lab) -> BTreeMap<String, String> {
+    let mut files: BTreeMap<String, String> = BTreeMap::new();
+    for step in submission.steps.iter_mut().rev() {
+        let Some(program) = &mut step.program else { continue };
+        let Some(source) = program.source.take() else { continue };
+        let name = program.name.as_ref().or(lab.cluster.programs.keys().next());
+        let name = name.map_or("program", String::as_str);
+        let mut file = format!("{name}.js");
+        if files.get(&file).is_some_and(|later| *later != source) {
+            file = format!("{name}.{}.js", step.task.as_deref().unwrap_or("earlier"));
+        }
+        files.insert(file.clone(), source);
+        program.file = Some(file);
+    }
+    files
 }
 
 /// Finds the folder of a lab: the current one, one in it, or that in the course.

@@ -34,6 +34,7 @@ mod own_kubectl;
 mod pack;
 mod playground;
 mod port_forward;
+mod program_submissions;
 mod raft;
 mod readmes;
 mod record;

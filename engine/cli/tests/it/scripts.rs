@@ -77,7 +77,7 @@ fn missing_bubblewrap_is_reported_before_grading() {
 }
 
 /// Whether bubblewrap works on this machine.
-fn has_bubblewrap() -> bool {
+pub fn has_bubblewrap() -> bool {
     if !(has("bwrap") && has("kubectl") && has("etcdctl")) {
         return false;
     }

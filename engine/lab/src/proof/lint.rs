@@ -148,6 +148,7 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
         })
     };
     grade_own(lab, &stage(text!("submissions", context = "stage of lint")), &mut result);
+    check_skeletons(lab, &mut result);
     // Mutants and probes are only useful if the solution itself is correct.
     if !result.problems.is_empty() {
         return result;
@@ -229,6 +230,24 @@ fn grade_own(lab: &LabFolder, executor: Executor<'_>, result: &mut LintResult) {
     result.problems.extend(idle.iter().flat_map(|idle| passing_on_empty_cluster(lab, idle)));
     result.problems.extend(problems.into_iter().flatten());
     result.problems.extend(idle.as_ref().and_then(too_many_idle_points));
+}
+
+/// Reports a skeleton that does not load, or that needs no work.
+fn check_skeletons(lab: &LabFolder, result: &mut LintResult) {
+    for (name, source) in &lab.skeletons {
+        let report =
+            grade(lab, &Submission::of_program(lab.name(), name, source.clone()), &trusted("skeleton", 1));
+        result.runs += 1;
+        let error = report
+            .steps
+            .iter()
+            .find_map(|step| step.localized_error.clone().or_else(|| step.error.clone().map(Text::plain)));
+        if let Some(error) = error {
+            result.problems.push(text!("the skeleton of {name} does not load: {error}"));
+        } else if report.points >= report.points_max {
+            result.problems.push(text!("the skeleton of {name} gets full marks"));
+        }
+    }
 }
 
 /// Returns the first seed for each value that a step names in `only`.

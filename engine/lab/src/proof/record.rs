@@ -1,7 +1,7 @@
 //! Turns the work in a live lab into one of the lab's own submissions. The result should hold for every seed, so it keeps
 //! as little of the live run as possible, and refers to variants instead of their values. Grading decides what is needed.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_sim::Seed;
 use serde_json::{Value, json};
@@ -79,7 +79,7 @@ fn exact(live: &Submission) -> Submission {
         ..Played::default()
     });
     let own = Submission { played, observed: live.observed.clone(), ..Submission::new(&live.lab) };
-    let mut work = json!({"steps": live.steps, "answers": live.answers});
+    let mut work = json!({"steps": with_last_programs(&live.steps), "answers": live.answers});
     for (pointer, _) in scalars(&work, "") {
         // In the course's own submissions, `${` would start a template.
         if let Some(Value::String(text)) = work.pointer_mut(&pointer) {
@@ -87,6 +87,17 @@ fn exact(live: &Submission) -> Submission {
         }
     }
     with_work(&own, work).expect("only texts have changed")
+}
+
+/// Removes the versions of a program that a later one in the same task replaces.
+fn with_last_programs(steps: &[Step]) -> Vec<&Step> {
+    let mut seen = BTreeSet::new();
+    let is_kept = |step: &&Step| {
+        step.program.as_ref().is_none_or(|program| seen.insert((step.task.clone(), program.name.clone())))
+    };
+    let mut kept: Vec<&Step> = steps.iter().rev().filter(is_kept).collect();
+    kept.reverse();
+    kept
 }
 
 /// Returns seeds whose variants differ from those of `seed` and from each other, the most different first.
@@ -146,10 +157,12 @@ fn template(value: &Value, variants: &BTreeMap<String, Value>) -> Option<String>
     Some(variants.iter().fold(text.clone(), replace)).filter(|new| value.is_string() && *new != text)
 }
 
-/// Returns all values that are neither lists nor maps, with their JSON pointers.
+/// Returns all values that are neither lists nor maps, with their JSON pointers. Programs are left out, because they have
+/// no templates.
 fn scalars(value: &Value, pointer: &str) -> Vec<(String, Value)> {
     let inside = |key: String, value: &Value| scalars(value, &format!("{pointer}/{key}"));
     match value {
+        Value::Object(_) if pointer.matches('/').count() == 3 && pointer.ends_with("/program") => Vec::new(),
         Value::Object(fields) => {
             fields.iter().flat_map(|(name, field)| inside(escaped(name), field)).collect()
         }

@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use include_dir::{Dir, include_dir};
+use labkit_lab::programs::TYPES;
 use labkit_lab::{Language, Text, add_lab_to_course, load_course, text};
 use labkit_live::help::examples;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
@@ -17,13 +18,14 @@ use serde_json::json;
 
 use super::schema::nearest;
 use crate::course::course_above;
-use crate::files::{FolderFiles, cannot_read, write_atomically};
+use crate::files::{FolderFiles, cannot_read, write_atomically, write_file};
 use template::{TemplateValues, write};
 
 pub use course::course;
 pub use translation::translation;
 
 static LAB: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/new-lab");
+static PROGRAM_LAB: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/new-program-lab");
 
 /// Maximum length of a lab's or a course's name. The name is used in Kubernetes labels, which have this limit.
 const NAME_MAX: usize = 63;
@@ -38,6 +40,7 @@ pub enum NewCommand {
     #[command(after_help = examples(&[
         "labkit new lab lease-expires",
         "labkit new lab lease-expires --dir labs/session-2",
+        "labkit new lab my-controller --program",
     ]))]
     Lab(NewLabArguments),
     /// Create a course that contains one example lab.
@@ -66,6 +69,9 @@ pub struct NewLabArguments {
     /// Parent folder for the new lab [default: the current folder].
     #[arg(long, value_name = "DIR")]
     pub dir: Option<PathBuf>,
+    /// Create a lab in which students write a controller.
+    #[arg(long)]
+    pub program: bool,
 }
 
 pub fn lab(screen: &Screen, arguments: &NewLabArguments) -> Outcome {
@@ -79,7 +85,12 @@ pub fn lab(screen: &Screen, arguments: &NewLabArguments) -> Outcome {
         languages: &languages(course.as_deref()),
         schemas: &nearest(&whole),
     };
-    let written = write(&LAB, &folder, &values)?;
+    let mut written = write(if arguments.program { &PROGRAM_LAB } else { &LAB }, &folder, &values)?;
+    if arguments.program {
+        let types = folder.join("labkit.d.ts");
+        write_file(&types, TYPES)?;
+        written.push(types);
+    }
     let lab = folder.canonicalize().map_err(|error| cannot_read(&folder, &error))?;
     let in_course = course_above(&lab)
         .and_then(|course| Some((course.join("course.yaml"), lab.strip_prefix(course).ok()?)));

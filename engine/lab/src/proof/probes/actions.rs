@@ -49,9 +49,9 @@ pub(super) fn acts_on_cluster(step: &Step) -> bool {
     matches!(step.verb().0, "etcdctl" | "fault" | "heal" | "stop" | "start" | "raft") && !only_reads(step)
 }
 
-/// Whether a step runs a command on a node or in a container. It may act, or only look.
+/// Whether a step loads a program, or runs a command on a node or in a container. It may act, or only look.
 pub(super) fn runs_program(step: &Step) -> bool {
-    step.node.is_some() || step.exec.is_some()
+    step.program.is_some() || step.node.is_some() || step.exec.is_some()
 }
 
 pub(super) fn waits_or_answers(step: &Step) -> bool {

@@ -40,7 +40,8 @@ fn judge(subject: &Subject<'_>, probe: &str, action: &Text, outcome: &Outcome) -
 /// Gives the answers, and skips the work.
 fn answers_suffice(subject: &Subject<'_>) -> bool {
     let has_question = subject.task.checks.iter().any(|check| check.answer.is_some());
-    if !has_question || !subject.steps.iter().any(|step| writes_to_api(step) || acts_on_cluster(step)) {
+    let is_work = |step: &Step| writes_to_api(step) || acts_on_cluster(step) || step.program.is_some();
+    if !has_question || !subject.steps.iter().any(is_work) {
         return false;
     }
     subject.count_probe();

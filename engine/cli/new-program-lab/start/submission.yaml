@@ -1,0 +1,5 @@
+@@SCHEMA:submission@@
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: @@NAME@@
+steps: []

@@ -1,0 +1,80 @@
+//! Tests the instructor's commands with the lab of `labkit new lab --program`.
+
+use serde_json::Value;
+
+use crate::class::row;
+use crate::home::{CommandOutput, Home};
+use crate::scripts::has_bubblewrap;
+
+/// Returns a home with the lab `keys`, and the source of its solution.
+fn with_lab() -> (Home, String) {
+    let home = Home::new();
+    home.run(&["new", "lab", "keys", "--program"]).exits_with(0);
+    let solution = home.read("keys/solution/passwords.js");
+    (home, solution)
+}
+
+fn grades(ran: CommandOutput) -> Value {
+    serde_json::from_str(&ran.out).unwrap_or_else(|error| panic!("{error}: {ran:?}"))
+}
+
+#[test]
+fn a_new_lab_with_a_program_passes_lint() {
+    let (home, _) = with_lab();
+    home.run(&["lint", "./keys", "--quick", "--seeds", "1"]).exits_with(0);
+}
+
+#[test]
+fn a_handout_has_the_skeleton_but_no_other_source() {
+    let home = Home::new();
+    home.run(&["new", "course", "course"]).exits_with(0);
+    home.run_in("course", &["new", "lab", "keys", "--program"]).exits_with(0);
+    home.write("course/keys/draft.js", "// the answer");
+    // Only lab.yaml names the skeleton.
+    home.write("course/keys/skeleton.js", home.read("course/keys/passwords.js"));
+    let lab = home.read("course/keys/lab.yaml").replace("skeleton: passwords.js", "skeleton: skeleton.js");
+    home.write("course/keys/lab.yaml", lab);
+    home.run_in("course", &["pack", "keys", "--exam", "--out", "../exam"]).exits_with(0);
+    let has = |file: &str| home.path().join("exam/labs/keys").join(file).exists();
+    assert_eq!(["skeleton.js", "labkit.d.ts", "draft.js", "solution"].map(has), [true, true, false, false]);
+}
+
+#[test]
+fn a_program_needs_a_sandbox_or_the_flag() {
+    let (home, _) = with_lab();
+    home.write("class/kim.js", home.read("keys/passwords.js"));
+    let words = ["grade", "./keys", "class", "--out", "grades", "--resume", "--format", "json"];
+    let class = grades(home.run_with("PATH", "/nowhere", &words).err_has(&["bubblewrap"]));
+    let problem = row(&class, "kim")["problems"][0].as_str().unwrap();
+    assert!(problem.contains("--unsandboxed-programs"), "{class}");
+    let words = [&words[..], &["--unsandboxed-programs"]].concat();
+    assert_eq!(row(&grades(home.run_with("PATH", "/nowhere", &words)), "kim")["outcome"], "graded");
+}
+
+#[test]
+fn source_files_are_graded_in_the_sandbox() {
+    if !has_bubblewrap() {
+        return;
+    }
+    let (home, solution) = with_lab();
+    let own = format!("// mine\n{solution}");
+    home.write("class/kim_701_1_homework.js", &own);
+    home.write("class/kim_701_2_labkit.d.ts", home.read("keys/labkit.d.ts"));
+    home.write("class/loops.js", "async function reconcile() { for (;;) {} }");
+    home.write("class/twice/a.js", &own);
+    home.write("class/twice/b.js", "");
+    home.write("class/yaml/passwords.js", &own);
+    home.write(
+        "class/yaml/submission.yaml",
+        "apiVersion: labkit.dev/v1alpha1\nkind: Submission\nlab: keys\n",
+    );
+    let class = grades(home.run(&["grade", "./keys", "class", "--format", "json"]).exits_with(0));
+    for (student, outcome, points) in
+        [("kim", "graded", 10), ("loops", "graded", 0), ("twice", "refused", 0), ("yaml", "graded", 0)]
+    {
+        let row = row(&class, student);
+        assert_eq!((&row["outcome"], &row["points"]), (&outcome.into(), &points.into()), "{row}");
+    }
+    assert!(row(&class, "kim").get("warnings").is_none() && class["copies"][0].is_null(), "{class}");
+    home.run(&["run", "./keys", "--submission", "class/twice"]).exits_with(2).err_has(&["a.js, b.js"]);
+}
