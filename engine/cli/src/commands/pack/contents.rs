@@ -1,5 +1,6 @@
-//! Chooses the files of a lab that students need: its pages, `start/`, and the files that these or `lab.yaml` refer to.
-//! Any other file is left out, because it may be an old solution or a student's submission.
+//! Chooses the files of a lab that students need: its pages, `start/`, the files that these or the setup refer to, and
+//! its own programs and skeletons. Any other file is left out, because it may be an old solution or a student's
+//! submission.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -40,10 +41,12 @@ pub fn collect(
             list_files(source, &folder, name, &mut unused);
         }
     }
-    // Comments in lab.yaml are not for students, so only its setup and the files that it names count as references.
+    // Comments in lab.yaml are not for students, so only its steps count as references.
     let mut texts =
         vec![serde_json::to_string(&Vec::from_iter(lab.lab.setup_steps())).expect("steps are plain data")];
-    own.get("lab.yaml").and_then(|text| parse_lab(text)).iter().for_each(|lab| named_files(lab, &mut texts));
+    // A loaded step has its source instead of its file, so the names come from the document.
+    let definition = own.get("lab.yaml").and_then(|text| parse_lab(text));
+    texts.extend(definition.iter().flat_map(named_files));
     texts.extend(own.iter().filter(|(name, _)| name.ends_with(".md")).map(|(_, page)| page.clone()));
     let mut files: BTreeMap<String, Vec<u8>> =
         own.into_iter().map(|(name, text)| (path_of(&name), text.into_bytes())).collect();
@@ -68,20 +71,6 @@ pub fn collect(
         unused.iter().map(|name| outermost_unused(&files, &folder, name)).collect();
     left_out.dedup();
     Ok(Contents { files, left_out })
-}
-
-/// Adds the skeletons and the files of all steps, including those of trials.
-fn named_files(value: &Value, found: &mut Vec<String>) {
-    match value {
-        Value::Object(fields) => {
-            let names = ["file", "skeleton"].into_iter().filter_map(|field| fields.get(field)?.as_str());
-            // An absolute path is a file of a node.
-            found.extend(names.filter(|name| !name.starts_with('/')).map(str::to_owned));
-            fields.values().for_each(|field| named_files(field, found));
-        }
-        Value::Array(items) => items.iter().for_each(|item| named_files(item, found)),
-        _ => {}
-    }
 }
 
 /// Resolves the links of a lab's pages that lead to files outside the handout. A file outside the labs, such as a shared
@@ -110,6 +99,20 @@ pub fn resolve_links(
             }
         }
         files.insert(path, page.into_bytes());
+    }
+}
+
+/// Returns the skeletons and the files of all steps, including those of trials, in a part of `lab.yaml`.
+fn named_files(value: &Value) -> Vec<String> {
+    match value {
+        Value::Array(items) => items.iter().flat_map(named_files).collect(),
+        Value::Object(fields) => {
+            let own = [&value["skeleton"], &value["file"]].into_iter().filter_map(Value::as_str);
+            // An absolute path is a file of a node.
+            let own = own.filter(|name| !name.starts_with('/'));
+            own.map(str::to_owned).chain(fields.values().flat_map(named_files)).collect()
+        }
+        _ => Vec::new(),
     }
 }
 
@@ -166,6 +169,13 @@ fn outermost_unused(files: &BTreeMap<String, Vec<u8>>, lab_folder: &str, name: &
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn skeletons_and_the_files_of_steps_are_needed() {
+        let lab = "cluster: {programs: {a: {skeleton: a.js}}}\n\
+            tasks: [{checks: [{trial: {program: a, setup: [{program: {name: b, file: b.js}}, {apply: {file: c.yaml}}]}}]}]";
+        assert_eq!(named_files(&parse_lab(lab).unwrap()), ["a.js", "b.js", "c.yaml"]);
+    }
 
     #[test]
     fn a_file_is_mentioned_by_its_path_or_its_folder() {
