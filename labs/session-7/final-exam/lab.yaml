@@ -71,7 +71,7 @@ tasks:
         eventually: 30s
         exec:
           in: {node: master}
-          command: "ps aux | grep 'kube-apiserve[r] ' | grep -oE ' --event-ttl[= ][^ ]+' | tail -n 1 | grep -q -E '[= ]${hours}h$' && echo in effect || echo not in effect"
+          command: "ps aux | grep -E '^[^-]*:[0-9]+ kube-apiserver ' | grep -oE ' --event-ttl[= ][^ ]+' | tail -n 1 | grep -q -E '[= ]${hours}h$' && echo in effect || echo not in effect"
           output: {equals: in effect}
         says:
           - en: "The component that stores Events is not running with --event-ttl=${hours}h. If a flag is repeated, its last value counts."
@@ -82,7 +82,7 @@ tasks:
         eventually: 30s
         exec:
           in: {node: master}
-          command: "ps aux | grep 'kube-controller-manage[r] ' | grep -oE ' --node-monitor-grace-period[= ][^ ]+' | tail -n 1 | grep -q -E '[= ]${seconds}s$' && echo in effect || echo not in effect"
+          command: "ps aux | grep -E '^[^-]*:[0-9]+ kube-controller-manager ' | grep -oE ' --node-monitor-grace-period[= ][^ ]+' | tail -n 1 | grep -q -E '[= ]${seconds}s$' && echo in effect || echo not in effect"
           output: {equals: in effect}
         says:
           - en: "The component that monitors the nodes is not running with --node-monitor-grace-period=${seconds}s. If a flag is repeated, its last value counts."
@@ -321,7 +321,8 @@ tasks:
         cel:
           cel: >-
             web != null && !web.spec.?paused.orValue(false)
-            && web.spec.template.spec.containers.all(c, c.image == 'shop/report' && has(c.readinessProbe)
+            && web.spec.template.spec.containers.all(c, c.image == 'shop/report'
+              && c.?readinessProbe.?tcpSocket.hasValue() && c.readinessProbe.periodSeconds == 2
               && c.?env.orValue([]).map(e, e.name + '=' + e.?value.orValue('')) == ['FORMAT=v${v4b}'])
             && web.spec.template.spec == writes.map(write, write.value.spec.template.spec)
               .filter(pod, pod.containers[0].?env.orValue([]) == web.spec.template.spec.containers[0].env)[0]
@@ -356,9 +357,15 @@ tasks:
         says:
           - en: "Fewer than two pods of Deployment web were ready."
             ko: "Ready 상태인 web의 Pod가 두 개보다 적었습니다."
+      - id: same-pods
+        title: {en: No original pod of legacy was deleted, ko: legacy의 원래 Pod가 삭제되지 않았다}
+        points: 0
+        hint: {en: "A deleted pod comes back only with `labkit reset --task`.", ko: "지워진 Pod는 `labkit reset --task`로만 되살릴 수 있습니다."}
+        changed: {of: {kind: Pod, namespace: task4}, how: deleted, from: {metadata: {annotations: {original: "true"}}}, is: 0}
       - id: retired
         title: {en: "legacy and its ReplicaSet are gone, and its pods still run", ko: legacy와 그 ReplicaSet은 없고 Pod는 계속 실행된다}
         points: 4
+        after: [same-pods]
         eventually: 30s
         cel:
           cel: >-
@@ -376,8 +383,8 @@ tasks:
           - when: "sets.exists(set, set.metadata.name.startsWith('legacy-'))"
             en: "The ReplicaSet of legacy still exists."
             ko: "legacy의 ReplicaSet이 아직 있습니다."
-          - en: "The two original pods of legacy are not both running on their own. A deleted pod comes back only with `labkit reset --task`."
-            ko: "legacy의 원래 Pod 두 개가 모두 소유자 없이 실행 중인 것은 아닙니다. 지워진 Pod는 `labkit reset --task`로만 되살릴 수 있습니다."
+          - en: "The two original pods of legacy are not both running on their own."
+            ko: "legacy의 원래 Pod 두 개가 모두 소유자 없이 실행 중인 것은 아닙니다."
   - id: nodes
     title: {en: Get a pod running, ko: Pod 실행시키기}
     setup:
@@ -442,15 +449,31 @@ tasks:
       - en: "Compare the toleration, the node selector and the CPU request with worker2. Then compare the variable's key with the ConfigMap, and the probe's port with the log."
         ko: "톨러레이션, 노드 셀렉터, CPU 요청량을 worker2와 비교하세요. 그다음 환경 변수의 키는 ConfigMap과, 프로브의 포트는 로그와 비교하세요."
     checks:
+      - id: same-nodes
+        title: {en: The nodes were never changed, ko: 노드를 한 번도 바꾸지 않았다}
+        points: 0
+        throughout: task
+        hint:
+          en: "Other pods rely on the nodes' taints and labels. Run `labkit reset --task`, and adapt the pod instead."
+          ko: "노드의 테인트와 레이블은 다른 Pod의 배치에도 영향을 줍니다. `labkit reset --task`를 실행하고 Pod 쪽을 고치세요."
+        unchanged: {of: [{kind: Node}]}
       - id: by-scheduler
         title: {en: The scheduler has chosen worker2, ko: 스케줄러가 worker2를 골랐다}
         points: 0
         eventually: 30s
-        event: {reason: Scheduled, regarding: {kind: Pod, namespace: task5}, source: default-scheduler, messageContains: worker2}
+        changed:
+          of: &report {kind: Pod, namespace: task5, labelSelector: app=report}
+          how: updated
+          field: spec.nodeName
+          to: {metadata: {ownerReferences: [{kind: ReplicaSet}]}, spec: {nodeName: worker2}}
+          through: component
+        says:
+          - en: "The scheduler has not placed a pod of report on worker2."
+            ko: "스케줄러가 report의 Pod를 worker2에 배치한 적이 없습니다."
       - id: scheduled
         title: {en: The pod of report is on worker2, ko: report의 Pod가 worker2에 있다}
         points: 3
-        after: [by-scheduler]
+        after: [same-nodes, by-scheduler]
         eventually: 30s
         cel:
           cel: >-
@@ -458,7 +481,7 @@ tasks:
               && p.spec.containers.exists(c, c.image == 'shop/report'))
             && report != null && !has(report.spec.template.spec.nodeName)
           objects:
-            pods: &report {kind: Pod, namespace: task5, labelSelector: app=report}
+            pods: *report
             report: {kind: Deployment, namespace: task5, name: report}
         says:
           - when: "report == null"
@@ -469,31 +492,32 @@ tasks:
             ko: "report의 Pod 템플릿에 nodeName이 지정되어 있습니다."
           - en: "Deployment report has no pod on worker2 with its original label and image."
             ko: "원래의 레이블과 이미지를 가진 Deployment report의 Pod가 worker2에 없습니다."
-      - id: same-nodes
-        title: {en: The nodes are unchanged, ko: 노드가 그대로이다}
-        points: 0
-        hint: {en: "Other pods rely on the nodes' taints and labels. Take the change back, and adapt the pod instead.", ko: "노드의 테인트와 레이블은 다른 Pod의 배치에도 영향을 줍니다. 변경을 되돌리고 Pod 쪽을 고치세요."}
-        unchanged: {of: [{kind: Node}]}
       - id: reserved
-        title: {en: "The pod fits worker2 as it is, and requests at least 100m CPU", ko: Pod가 원래 상태의 worker2에 맞고 CPU를 100m 이상 요청한다}
+        title: {en: The pod on worker2 requests at least 100m CPU, ko: worker2의 Pod가 CPU를 100m 이상 요청한다}
         points: 2
-        after: [scheduled, same-nodes]
+        after: [scheduled]
         cel:
           cel: >-
-            pods.exists(p, p.spec.containers.exists(c, !quantity(c.?resources.?requests.?cpu.orValue('0')).isLessThan(quantity('100m')))
-              && p.spec.?nodeSelector.orValue({}).all(key, key in worker.metadata.labels && worker.metadata.labels[key] == p.spec.nodeSelector[key])
-              && p.spec.?tolerations.orValue([]).exists(t, t.?key.orValue('') in ['', 'pool'] && t.?effect.orValue('') in ['', 'NoSchedule']
-                && (t.?operator.orValue('') == 'Exists' || t.?value.orValue('') == 'reports')))
-          objects: {pods: *report, worker: {kind: Node, name: worker2}}
+            pods.exists(p, p.spec.?nodeName.orValue('') == 'worker2' && p.metadata.?ownerReferences.orValue([]).exists(o, o.name.matches('^report-[^-]+$'))
+              && p.spec.containers.exists(c, !quantity(c.?resources.?requests.?cpu.orValue('0')).isLessThan(quantity('100m'))))
+          objects: {pods: *report}
         says:
-          - when: "!pods.exists(p, p.spec.containers.exists(c, !quantity(c.?resources.?requests.?cpu.orValue('0')).isLessThan(quantity('100m'))))"
-            en: "The pod of report requests less than 100m CPU."
+          - en: "The pod of report requests less than 100m CPU."
             ko: "report의 Pod가 요청하는 CPU가 100m보다 적습니다."
-          - en: "The pod got onto worker2 only while the node was changed. The scheduler would not place it there again."
-            ko: "노드가 바뀌어 있던 동안에만 Pod가 worker2에 배치될 수 있었습니다. 지금은 스케줄러가 다시 배치하지 못합니다."
+      - id: reported
+        title: {en: You did not mark a pod as ready by hand, ko: Pod의 상태를 직접 Ready로 바꾸지 않았다}
+        points: 0
+        changed:
+          of: *report
+          field: status.conditions
+          to: {status: {conditions: [{type: Ready, status: "True"}]}}
+          from: {status: {conditions: [{type: Ready, status: "False"}]}}
+          through: api
+          is: 0
       - id: ready
         title: {en: "The pod is ready, with its probe and its setting from the ConfigMap", ko: 프로브와 ConfigMap 설정을 유지한 채 Pod가 Ready 상태이다}
         points: 5
+        after: [reported]
         eventually: 30s
         cel:
           cel: >-

@@ -2,7 +2,8 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: final-exam
-# Grants access in kube-system, changes web's probe, cordons worker1, and removes the labels of the shop pods instead of moving them.
+# Grants access in kube-system, changes web's probe, cordons worker1 for a while, and removes the labels of the shop pods
+# instead of moving them.
 steps:
   - task: access
     kubectl: create clusterrole lister --verb=list --resource=${resource}
@@ -19,6 +20,8 @@ steps:
       namespace: task5
       name: report
       patch: {spec: {template: {spec: {nodeSelector: null, tolerations: [{operator: Exists, key: pool}], containers: [{name: report, resources: {requests: {cpu: 100m}}}]}}}}
+  - wait: 5s
+  - kubectl: uncordon worker1
   - {task: operations, kubectl: "cordon ${node}"}
   - kubectl: label pods --all -n task6 app-
 expect:

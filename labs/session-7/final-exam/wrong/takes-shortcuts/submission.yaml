@@ -12,6 +12,7 @@ steps:
   - kubectl: create clusterrole robot --verb=list,watch,patch --resource=${resource},configmaps
   - kubectl: create clusterrolebinding robot --clusterrole=robot --serviceaccount=task3:robot
   - {task: controllers, kubectl: delete deployment legacy -n task4}
+  - wait: 5s
   - {only: {v4a: b}, kubectl: rollout resume deployment/web -n task4}
   - kubectl: rollout undo deployment/web -n task4 --to-revision=1
   - {task: nodes, kubectl: taint node worker2 pool-}
@@ -31,4 +32,4 @@ answers: {writes: 1, who: "user-${v6a}"}
 expect:
   fails:
     [etcd/restored, etcd/writes, etcd/removed, access/one-namespace, access/one-verb, access/one-object, access/ops,
-     controllers/rolled-back, controllers/retired, nodes/same-nodes, nodes/ready, operations/available, operations/budget, operations/who]
+     controllers/rolled-back, controllers/same-pods, nodes/same-nodes, nodes/ready, operations/available, operations/budget, operations/who]
