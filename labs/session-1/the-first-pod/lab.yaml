@@ -43,11 +43,11 @@ tasks:
       - id: everywhere
         title: {en: You know which program has a pod on each node, ko: 모든 노드에 Pod가 있는 프로그램을 안다}
         points: 2
-        answer: {id: everywhere, oneOf: [kube-proxy, kubeproxy, kube proxy, kube_proxy, proxy], tries: 3}
+        answer: {id: everywhere, oneOf: [kube-proxy, kubeproxy, kube proxy, kube_proxy, proxy], tries: 2}
       - id: missing
         title: {en: You know which program does not run in a pod, ko: Pod로 실행되지 않는 프로그램을 안다}
         points: 3
-        answer: {id: missing, oneOf: [kubelet, the kubelet, kubelet.service, /usr/bin/kubelet], tries: 3}
+        answer: {id: missing, oneOf: [kubelet, the kubelet, kubelet.service, /usr/bin/kubelet], tries: 2}
       - id: range
         title: {en: You found the pod address range of worker2, ko: worker2의 Pod가 받는 주소 범위를 찾았다}
         points: 2

@@ -6,7 +6,6 @@ lab: the-first-pod
 steps:
   - {task: map, answer: {id: missing, value: etcd}}
   - answer: {id: missing, value: kube-apiserver}
-  - answer: {id: missing, value: kube-scheduler}
   - answer: {id: missing, value: kubelet}
   - {task: first, fault: {id: crash, kill: apiServer/0}}
   - answer: {id: files, value: 3}
