@@ -70,7 +70,7 @@ tasks:
         title: {en: You know the order of the first writes, ko: 처음 쓴 순서를 안다}
         points: 5
         after: [flow]
-        answer: {id: order, oneOf: [[kubectl, scheduler, kubelet], [kubectl, kube-scheduler, kubelet]], tries: 2}
+        answer: {id: order, oneOf: [[kubectl, scheduler, kubelet], [kubectl, kube-scheduler, kubelet]], tries: 2, penalty: 3}
       - id: bound
         title: {en: You found the revision at which the pod got its node, ko: 노드가 정해진 리비전을 찾았다}
         points: 5
