@@ -81,13 +81,17 @@ tasks:
         points: 2
         answer:
           id: etcd
-          oneOf: ["https://127.0.0.1:2379", "127.0.0.1:2379", 127.0.0.1, "localhost:2379", "https://localhost:2379", "--etcd-servers=https://127.0.0.1:2379"]
+          oneOf:
+            ["https://127.0.0.1:2379", "https://127.0.0.1:2379/", "127.0.0.1:2379", 127.0.0.1, "localhost:2379", "https://localhost:2379",
+             "--etcd-servers=https://127.0.0.1:2379", "etcd-servers=https://127.0.0.1:2379"]
       - id: file
         title: {en: You know which file is in use, ko: 어느 파일이 쓰이는지 안다}
         points: 2
         answer:
           id: file
-          oneOf: [manifest, manifests, the manifest, manifest file, 매니페스트, kube-apiserver.yaml, /etc/kubernetes/manifests/kube-apiserver.yaml]
+          oneOf:
+            [manifest, manifests, the manifest, manifest file, the manifest file, 매니페스트, 매니페스트 파일,
+             kube-apiserver.yaml, /etc/kubernetes/manifests/kube-apiserver.yaml]
           tries: 1
   - id: flag
     title: {en: Find the program, ko: 프로그램 찾기}
