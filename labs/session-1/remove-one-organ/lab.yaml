@@ -207,7 +207,7 @@ tasks:
         eventually: 2m
         resource:
           of: {kind: Deployment, name: whole}
-          object: {spec: {replicas: 3}, status: {readyReplicas: 3}}
+          object: {spec: {replicas: 3, template: {spec: {nodeName: null}}}, status: {readyReplicas: 3}}
       - id: resumed
         title: {en: The Deployments of the first three experiments are running, ko: 처음 세 실험의 Deployment가 실행된다}
         points: 4
@@ -261,7 +261,8 @@ tasks:
         title: {en: You changed only the number of replicas of frozen, ko: frozen에서 레플리카 수만 바꿨다}
         points: 0
         unchanged:
-          of: [{kind: Deployment, name: frozen, namespace: default, fields: [spec.template.spec, spec.selector, spec.paused, spec.strategy]}]
+          of: [{kind: Deployment, name: frozen, namespace: default, fields: [spec]}]
+          except: [{kind: Deployment, name: frozen, fields: [spec.replicas, metadata.uid]}]
       - id: untouched
         title: {en: You did not create or edit its pods by hand, ko: Pod를 직접 만들거나 고치지 않았다}
         points: 0
@@ -269,15 +270,26 @@ tasks:
           en: To start this task over, run `labkit reset --task`.
           ko: 이 과제를 다시 하려면 `labkit reset --task`를 실행하세요.
         changed:
-          of: {kind: Pod, labelSelector: app=frozen, fields: [spec.nodeName, status.phase]}
+          of: {kind: Pod, labelSelector: app=frozen, fields: [metadata.labels, spec.nodeName, status.phase]}
           # A deletion has no object after the write, so it is allowed.
           to: {kind: Pod}
           through: api
           is: 0
+      - id: own-pods
+        title: {en: All its pods come from the original template, ko: 모든 Pod가 원래 템플릿으로 만들어졌다}
+        points: 0
+        cel:
+          cel: >-
+            pods.all(p, p.metadata.?generateName.orValue('').matches('^frozen-[^-]+-$') && p.spec.schedulerName == 'default-scheduler'
+              && !has(p.spec.schedulingGates))
+          objects: {pods: {kind: Pod, labelSelector: app=frozen}}
+        says:
+          - en: A pod with the label app=frozen belongs to another workload, or is kept away from the scheduler.
+            ko: 레이블이 app=frozen인 Pod 가운데 다른 워크로드의 것이거나 스케줄러가 다루지 않도록 설정된 것이 있습니다.
       - id: running
         title: {en: The right number of pods are running, ko: 실행 중인 Pod의 수가 맞다}
         points: 2
-        after: [scaled-only, untouched]
+        after: [scaled-only, untouched, own-pods]
         count: {of: {kind: Pod, labelSelector: app=frozen, fieldSelector: status.phase=Running}, is: "${running}"}
         says:
           - objects: {pods: {kind: Pod, labelSelector: app=frozen, fieldSelector: status.phase=Running}}

@@ -14,6 +14,7 @@ steps:
   - {task: whole-again, kubectl: create deployment whole --image=nginx --replicas=0}
   - patch: {kind: Deployment, name: whole, patch: {spec: {replicas: 3, template: {spec: {nodeName: worker1}}}}}
   - {task: your-turn, kubectl: run frozen --image=nginx --labels=app=frozen}
+  - patch: {kind: Deployment, name: frozen, patch: {spec: {minReadySeconds: 5}}}
 answers:
   without-controller-manager: deployment
   without-scheduler: pending
@@ -29,4 +30,6 @@ expect:
     - no-etcd/stopped
     - whole-again/scheduled
     - whole-again/resumed
+    - your-turn/scaled-only
     - your-turn/untouched
+    - your-turn/own-pods
