@@ -52,7 +52,7 @@ tasks:
       - id: stopped
         title: {en: You know which program rejected the first command, ko: 첫 번째 명령을 누가 막았는지 안다}
         points: 4
-        answer: {id: stopped, oneOf: [shell, the shell, bash, zsh, sh, dash, fish, 셸, 쉘], tries: 2}
+        answer: {id: stopped, oneOf: [shell, the shell, bash, zsh, sh, dash, fish, 셸, 쉘], tries: 2, penalty: 2}
   - id: kubectl
     title: {en: List the keys, ko: 키 나열하기}
     hints:
@@ -100,6 +100,7 @@ tasks:
           id: changes
           equals: {cel: lease.spec.leaseTransitions, objects: {lease: {kind: Lease, namespace: kube-system, name: kube-scheduler}}}
           tries: 2
+          penalty: 2
   - id: silence
     title: {en: Read a service in etcd, ko: etcd에서 Service 읽기}
     hints:
