@@ -103,10 +103,17 @@ tasks:
         says:
           - en: In this task, nobody has asked the cloud to delete the instance worker2.
             ko: 이 과제에서 클라우드에 인스턴스 worker2의 삭제를 요청한 적이 없습니다.
+      - id: left-alone
+        title: {en: You did not delete the Node object yourself, ko: Node 오브젝트를 직접 지우지 않았다}
+        points: 0
+        hint:
+          en: The cluster has nothing to find out about a Node that is already gone. To start over, run `labkit reset --task`.
+          ko: 이미 없어진 Node에 대해서는 클러스터가 알아낼 것이 없습니다. 다시 하려면 `labkit reset --task`를 실행하세요.
+        changed: {of: {kind: Node, name: worker2}, how: deleted, through: api, is: 0}
       - id: noticed
         title: {en: The Node worker2 has disappeared, ko: Node worker2가 사라졌다}
         points: 0
-        after: [deleted]
+        after: [deleted, left-alone]
         eventually: 30s
         resource: {of: {kind: Node, name: worker2}, absent: true}
       - id: call
