@@ -110,8 +110,8 @@ tasks:
     title: {en: Take the network plugin away, ko: 네트워크 플러그인 빼 보기}
     hints:
       - afterFailed: stopped
-        en: "Stop the plugin, wait ten seconds, and then scale both Deployments."
-        ko: "플러그인을 멈추고 10초 기다린 뒤 두 Deployment를 스케일하세요."
+        en: "Stop the plugin, wait ten seconds, and then scale both Deployments. If they have pods already, delete these to get new ones."
+        ko: "플러그인을 멈추고 10초 기다린 뒤 두 Deployment를 스케일하세요. 이미 Pod가 있다면 지워서 새로 만드세요."
       - afterFailed: waited
         en: "The kubelet must notice that the plugin is gone before the pod arrives. With the plugin stopped, wait ten seconds, and delete the pod of web to get a new one."
         ko: "Pod가 생기기 전에 플러그인이 없어진 것을 kubelet이 알아야 합니다. 플러그인을 멈춘 채 10초 기다린 뒤 web의 Pod를 지워서 새로 만드세요."
@@ -120,22 +120,27 @@ tasks:
         ko: "`kubectl get pods -o wide`의 IP 열을 `kubectl get nodes -o wide`와 비교해 보세요."
     checks:
       - id: stopped
-        title: {en: Both Deployments had a replica while the network plugin was stopped, ko: 네트워크 플러그인이 멈춘 동안 두 Deployment에 레플리카가 있었다}
+        title: {en: agent got a pod while the network plugin was stopped, ko: 네트워크 플러그인이 멈춘 동안 agent의 Pod가 생겼다}
         points: 0
-        sometime: task
-        while: {down: cni/worker1}
-        cel:
-          cel: "web.spec.replicas > 0 && agent.spec.replicas > 0"
-          objects: {web: {kind: Deployment, name: web}, agent: {kind: Deployment, name: agent}}
+        changed: {of: {kind: Pod, labelSelector: app=agent}, how: created, while: {down: cni/worker1}}
         says:
-          - {when: "web.spec.replicas == 0", en: Deployment web asks for no replicas., ko: Deployment web의 레플리카가 0개입니다.}
-          - {when: "agent.spec.replicas == 0", en: Deployment agent asks for no replicas., ko: Deployment agent의 레플리카가 0개입니다.}
-          - en: The network plugin of worker1 has been running ever since web and agent both got a replica.
-            ko: web과 agent에 모두 레플리카가 생긴 뒤로 worker1의 네트워크 플러그인이 계속 실행 중이었습니다.
+          - en: No pod of agent was created while the network plugin of worker1 was stopped.
+            ko: worker1의 네트워크 플러그인이 멈춘 동안 생긴 agent의 Pod가 없습니다.
+      - id: web-too
+        title: {en: web got a pod while the network plugin was stopped, ko: 네트워크 플러그인이 멈춘 동안 web의 Pod가 생겼다}
+        points: 0
+        after: [stopped]
+        hint:
+          en: With the plugin stopped, scale web to one replica. If it has a pod already, delete that pod to get a new one.
+          ko: 플러그인을 멈춘 채 web의 레플리카를 1개로 늘리세요. 이미 Pod가 있다면 지워서 새로 만드세요.
+        changed: {of: {kind: Pod, labelSelector: app=web}, how: created, while: {down: cni/worker1}}
+        says:
+          - en: No pod of web was created while the network plugin of worker1 was stopped.
+            ko: worker1의 네트워크 플러그인이 멈춘 동안 생긴 web의 Pod가 없습니다.
       - id: waited
         title: {en: A pod had to wait for the network plugin, ko: Pod가 네트워크 플러그인을 기다렸다}
         points: 2
-        after: [stopped]
+        after: [web-too]
         eventually: 30s
         event: {reason: NetworkNotReady}
         says:
@@ -221,10 +226,13 @@ tasks:
         cel:
           cel: >-
             ['worker1', 'worker2'].all(node, pods.exists(p, p.status.phase == 'Running' && p.spec.nodeName == node
-              && p.status.podIP != p.status.hostIP && p.spec.volumes.exists(v, has(v.csi))))
+              && p.status.podIP != p.status.hostIP
+              && p.spec.volumes.exists(v, has(v.csi) && p.spec.containers.exists(c, c.?volumeMounts.orValue([]).exists(m, m.name == v.name)))))
           objects: {pods: {kind: Pod, labelSelector: app=recorder}}
         says:
-          - when: "pods.exists(p, has(p.spec.hostNetwork) || !p.spec.volumes.exists(v, has(v.csi)))"
+          - when: >-
+              pods.exists(p, has(p.spec.hostNetwork)
+                || !p.spec.volumes.exists(v, has(v.csi) && p.spec.containers.exists(c, c.?volumeMounts.orValue([]).exists(m, m.name == v.name))))
             en: A pod of recorder uses the host network or lacks its CSI volume. That avoids the failure, but the node stays broken.
             ko: 호스트 네트워크를 쓰거나 CSI 볼륨이 없는 recorder의 Pod가 있습니다. 장애를 피해 갈 뿐, 노드는 여전히 고장 난 상태입니다.
           - en: "No pod of recorder is running on ${['worker1', 'worker2'].filter(node, !pods.exists(p, p.status.phase == 'Running' && p.spec.nodeName == node))}."
