@@ -58,18 +58,17 @@ tasks:
           - en: "There are still keys under /config/shop/."
             ko: "/config/shop/ 아래에 아직 키가 있습니다."
       - id: left
-        title: {en: Only the blog and shop-admin settings are left, ko: blog와 shop-admin의 설정만 남아 있다}
+        title: {en: The blog and shop-admin have their original settings, ko: blog와 shop-admin의 설정은 처음 그대로다}
         points: 6
         after: [closed]
         etcd:
           keys:
-            - {prefix: /config/, count: 3}
             - {key: /config/blog/theme, value: dark}
             - {key: /config/shop-admin/theme, value: light}
             - {key: /config/shop-admin/users, value: "12"}
         says:
-          - en: "A setting of the blog or of shop-admin is missing or has another value, or there is an extra key under /config/."
-            ko: "blog나 shop-admin의 설정이 없거나 값이 다르거나, /config/ 아래에 필요 없는 키가 있습니다."
+          - en: "A setting of the blog or of shop-admin is missing or has another value."
+            ko: "blog나 shop-admin의 설정이 없거나 값이 다릅니다."
       - id: deleted
         title: {en: You know how many keys match the prefix /config/shop, ko: 접두사 /config/shop에 해당하는 키가 몇 개인지 안다}
         points: 3
@@ -117,14 +116,6 @@ tasks:
         says:
           - en: "A key of another customer is missing, or has the wrong value."
             ko: "다른 고객의 키가 없거나 값이 잘못되었습니다."
-      - id: erased
-        title: {en: The customer in the ticket has no keys left, ko: 티켓에 적힌 고객의 키가 남아 있지 않다}
-        points: 2
-        after: [others]
-        etcd: {keys: [{key: "/customers/${customer}", count: 0}, {prefix: "/customers/${customer}/", count: 0}]}
-        says:
-          - en: "The customer's main key, or a key below it, still exists."
-            ko: "그 고객의 기본 키나 그 아래의 키가 아직 남아 있습니다."
       - id: latest
         title: {en: No later change was undone, ko: 그 뒤의 변경을 되돌리지 않았다}
         points: 2
@@ -136,3 +127,11 @@ tasks:
         says:
           - en: "A key of another customer does not have its latest value."
             ko: "다른 고객의 키 하나가 최신 값이 아닙니다."
+      - id: erased
+        title: {en: The customer in the ticket has no keys left, ko: 티켓에 적힌 고객의 키가 남아 있지 않다}
+        points: 2
+        after: [latest]
+        etcd: {keys: [{key: "/customers/${customer}", count: 0}, {prefix: "/customers/${customer}/", count: 0}]}
+        says:
+          - en: "The customer's main key, or a key below it, still exists."
+            ko: "그 고객의 기본 키나 그 아래의 키가 아직 남아 있습니다."

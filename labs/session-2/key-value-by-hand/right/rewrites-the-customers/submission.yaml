@@ -2,10 +2,11 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: key-value-by-hand
-# Removes key1 again. Later deletes all customers, and writes the latest values of those that stay.
+# Removes key1 again, and tests the prefix with a key of its own. Later deletes all customers, and writes the latest values of those that stay.
 steps:
   - etcdctl: put key1 value1
   - etcdctl: del key1
+  - etcdctl: put /config/shopping test
   - etcdctl: get --prefix /config/shop --keys-only
   - etcdctl: del --prefix /config/shop/
   - {task: your-turn, etcdctl: del --prefix /customers/}
