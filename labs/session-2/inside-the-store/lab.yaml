@@ -106,19 +106,29 @@ tasks:
             ko: "RoleBinding jane이 사용자 jane에게 Role secret-reader를 부여하지 않습니다."
           - en: "The RoleBinding jane exists, but etcdctl did not write it in this form during this task."
             ko: "RoleBinding jane은 있지만, 이 과제에서 etcdctl로 쓴 내용이 아닙니다."
-      - id: jane-reads
-        title: {en: Jane has the same permission as Mary, ko: Jane에게 Mary와 같은 권한이 있다}
-        points: 4
+      - id: only-jane
+        title: {en: The RoleBinding names nobody but Jane, ko: RoleBinding에는 Jane만 들어 있다}
+        points: 0
         after: [stored]
-        can: {as: jane, verb: get, resource: secrets, name: db}
+        cel:
+          cel: "jane != null && has(jane.subjects) && jane.subjects.all(s, s.name == 'jane')"
+          objects: {jane: {kind: RoleBinding, name: jane}}
+        says:
+          - en: "The RoleBinding jane is gone, or its subjects are not just Jane."
+            ko: "RoleBinding jane이 없거나, subjects가 Jane 한 명이 아닙니다."
       - id: no-request
         title: {en: All other roles and bindings are as they were, ko: 다른 Role과 바인딩은 모두 그대로다}
         points: 1
-        after: [jane-reads]
+        after: [only-jane]
         unchanged:
           of: [{kind: Role}, {kind: RoleBinding}, {kind: ClusterRole}, {kind: ClusterRoleBinding}]
           except: [{kind: RoleBinding, name: jane, namespace: default}]
           nothingAdded: true
+      - id: jane-reads
+        title: {en: Jane has the same permission as Mary, ko: Jane에게 Mary와 같은 권한이 있다}
+        points: 4
+        after: [no-request]
+        can: {as: jane, verb: get, resource: secrets, name: db}
   - id: your-turn
     title: {en: "Your turn: find the back door", ko: "직접 해 보기: 백도어 찾기"}
     setup:
@@ -184,6 +194,8 @@ tasks:
             - {kind: Secret, name: bank, namespace: billing}
             - {kind: ClusterRole}
             - {kind: ClusterRoleBinding, labelSelector: kubernetes.io/bootstrapping}
+            - {kind: Role, labelSelector: kubernetes.io/bootstrapping}
+            - {kind: RoleBinding, labelSelector: kubernetes.io/bootstrapping}
           except: [{kind: Secret, name: bank, namespace: billing, fields: [data]}]
       - id: closed
         title: {en: The user support cannot read the Secret, ko: 사용자 support는 Secret을 읽을 수 없다}
@@ -213,17 +225,22 @@ tasks:
         says:
           - en: "A binding gives support more than reading ConfigMaps in billing, or payments more than reading Secrets there. Groups and other namespaces count, too."
             ko: "support에게 billing의 ConfigMap 읽기 외의 권한을, 또는 payments에게 billing의 Secret 읽기 외의 권한을 주는 바인딩이 있습니다. 그룹과 다른 네임스페이스도 확인하세요."
-      - id: payments
-        title: {en: The user payments can still read it, ko: 사용자 payments는 여전히 읽을 수 있다}
-        points: 2
+      - id: configmaps
+        title: {en: The user support can still read ConfigMaps, ko: 사용자 support는 여전히 ConfigMap을 읽을 수 있다}
+        points: 0
         after: [no-more]
         hint: &too-much
           en: You also removed a permission that is needed. Grant it again, or run `labkit reset --task`.
           ko: 필요한 권한까지 없앴습니다. 그 권한을 다시 부여하거나 `labkit reset --task`를 실행하세요.
+        can: {as: support, verb: get, resource: configmaps, namespace: billing}
+      - id: payments
+        title: {en: The user payments can still read it, ko: 사용자 payments는 여전히 읽을 수 있다}
+        points: 2
+        after: [configmaps]
+        hint: *too-much
         can: {as: payments, verb: get, resource: secrets, namespace: billing, name: bank}
       - id: support
-        title: {en: The user support can still read ConfigMaps, ko: 사용자 support는 여전히 ConfigMap을 읽을 수 있다}
+        title: {en: The user support cannot change ConfigMaps, ko: 사용자 support는 ConfigMap을 바꿀 수 없다}
         points: 2
         after: [payments]
-        hint: *too-much
-        can: {as: support, verb: get, resource: configmaps, namespace: billing}
+        can: {as: support, verb: "create,update,patch,delete", resource: configmaps, namespace: billing, is: false}

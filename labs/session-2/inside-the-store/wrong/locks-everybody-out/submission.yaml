@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: inside-the-store
-# Closes the back door by removing all permissions.
+# Also binds a group. Later closes the back door by removing all permissions of support.
 steps:
   - {task: read, as: jane, request: {method: GET, path: /api/v1/namespaces/default/secrets/db}}
   - etcdctl: get /registry/secrets/default/db
@@ -11,7 +11,7 @@ steps:
       put /registry/rolebindings/default/jane
       '{"apiVersion":"rbac.authorization.k8s.io/v1","kind":"RoleBinding",
       "metadata":{"name":"jane","namespace":"default"},
-      "subjects":[{"apiGroup":"rbac.authorization.k8s.io","kind":"User","name":"jane"}],
+      "subjects":[{"apiGroup":"rbac.authorization.k8s.io","kind":"User","name":"jane"},{"kind":"Group","name":"developers"}],
       "roleRef":{"apiGroup":"rbac.authorization.k8s.io","kind":"Role","name":"secret-reader"}}'
   - {as: jane, request: {method: GET, path: /api/v1/namespaces/default/secrets/db}}
   - {task: your-turn, etcdctl: get /registry/ --prefix --keys-only --sort-by=MODIFY --order=DESCEND --limit=10}
@@ -20,6 +20,7 @@ steps:
   - {only: {backdoor: binding}, answer: {id: forged-key, value: "/registry/clusterrolebindings/system:metrics-${suffix}"}}
   - etcdctl: del /registry/clusterrolebindings/system:metrics-${suffix}
   - kubectl: -n billing delete rolebindings --all
+  - kubectl: -n billing create rolebinding bank --role=payments-${suffix} --user=payments
   - wait: 1s
 answers: {node-key: /registry/minions/worker1, password: blue-whale-42}
-expect: {fails: [your-turn/payments]}
+expect: {fails: [write/only-jane, your-turn/configmaps]}
