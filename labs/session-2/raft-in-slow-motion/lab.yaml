@@ -193,4 +193,5 @@ tasks:
       - id: entries
         title: {en: "You counted the script's entries", ko: 스크립트가 쓴 항목의 수를 맞혔다}
         points: 4
+        after: [discarded]
         answer: {id: entries, equals: "${badWrites} + 0", tries: 3}

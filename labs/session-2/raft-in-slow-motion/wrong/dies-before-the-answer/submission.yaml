@@ -10,4 +10,4 @@ steps:
   - start: etcd/etcd3
   - raft: release
 answers: {message: AppendEntriesResponse, applied: 1, leader: etcd2}
-expect: {fails: [crash/held, your-turn/running, your-turn/entries]}
+expect: {fails: [crash/held, your-turn/running]}

@@ -9,4 +9,4 @@ steps:
   - raft: release
   - etcdctl: "move-leader ${etcd.members[1].id}"
 answers: {message: AppendEntriesResponse, applied: 1, leader: etcd2}
-expect: {fails: [crash/killed, your-turn/running, your-turn/entries]}
+expect: {fails: [crash/killed, your-turn/running]}

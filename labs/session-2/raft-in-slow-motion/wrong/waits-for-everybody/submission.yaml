@@ -11,4 +11,4 @@ steps:
   - start: etcd/etcd3
   - raft: release
 answers: {message: AppendEntries, applied: 2, leader: etcd3}
-expect: {fails: [crash/message, crash/applied, crash/leader, your-turn/running, your-turn/entries]}
+expect: {fails: [crash/message, crash/applied, crash/leader, your-turn/running]}
