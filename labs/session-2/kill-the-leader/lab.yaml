@@ -55,10 +55,22 @@ tasks:
             ko: "지금 리더는 ${etcd.leader.name}이고, 아직 죽은 리더가 없습니다."
           - en: "No leader has been killed so far."
             ko: "아직 죽은 리더가 없습니다."
+      - id: majority
+        title: {en: The other two members kept running, ko: 나머지 두 멤버는 계속 실행 중이었다}
+        points: 0
+        after: [crashed]
+        throughout: task
+        hint:
+          en: "Kill only the leader. Try again: labkit reset --task"
+          ko: "리더 하나만 죽이세요. 다시 해 보세요: labkit reset --task"
+        cel: "size(etcd.members.filter(m, m.running)) >= 2"
+        says:
+          - en: "Fewer than two members were running."
+            ko: "실행 중인 멤버가 둘이 되지 않았습니다."
       - id: term-grew
         title: {en: A new term has begun, ko: 새 TERM이 시작되었다}
         points: 1
-        after: [crashed]
+        after: [majority]
         eventually: 10s
         etcd: {leader: true, termGrew: true}
       - id: no-write-lost

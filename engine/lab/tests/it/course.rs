@@ -35,7 +35,7 @@ fn a_report_is_available_in_every_format_and_language() {
         unanswered.expected
     );
     assert!(report.to_markdown(Language::En).contains("| You named the new leader | ✗ failed | 0/2 |"));
-    assert!(report.to_junit().contains("tests=\"7\" failures=\"3\""));
+    assert!(report.to_junit().contains("tests=\"8\" failures=\"3\""));
     let korean = report.to_text(Language::Ko, 80);
     assert!(korean.contains("실제: 답이 없습니다") && korean.contains("실패"), "{korean}");
 }

@@ -6,10 +6,12 @@ steps:
   - fault: {id: crash, kill: etcd/leader}
   - wait: 5s
   - fault: {id: second, kill: etcd/leader}
-  - wait: 10s
+  - wait: 1s
+  - start: "etcd/${faults.second.name}"
+  - wait: 5s
 answers:
-  leader: "${faults.second.name}"
+  leader: "${etcd.leader.name}"
   term: "${etcd.term}"
   outage: "${load.writer.outageMs}ms"
-# One of three members is not a majority, so there is no leader, and all other checks depend on a leader.
-expect: {fails: [survive/term-grew, your-turn/down]}
+# One of three members is not a majority. Restarting the second member does not undo that.
+expect: {fails: [survive/majority, your-turn/down]}
