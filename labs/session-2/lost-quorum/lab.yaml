@@ -88,23 +88,25 @@ tasks:
           - en: "Still without the latest write: ${etcd.members.filter(m, m.revision < etcd.revision).map(m, m.name).join(', ')}."
             ko: "아직 최신 쓰기가 없는 멤버: ${etcd.members.filter(m, m.revision < etcd.revision).map(m, m.name).join(', ')}."
       - id: asked
-        title: {en: You read from the isolated member with --consistency=s, ko: 고립된 멤버에서 --consistency=s로 읽었다}
+        title: {en: You read color from the isolated member with --consistency=s, ko: 고립된 멤버에서 color를 --consistency=s로 읽었다}
         points: 0
         after: [cut]
         waivedFor: *not-recorded
-        trace: {order: [{to: etcd3, kind: Range, fields: {serializable: true}}], while: {fault: partition}}
+        trace: {order: [{to: etcd3, kind: Range, fields: {key: color, serializable: true}}], while: {fault: partition}}
         says:
-          - en: "etcd3 has received no read with --consistency=s while it was cut off."
-            ko: "etcd3은 고립된 동안 --consistency=s를 붙인 읽기를 받지 않았습니다."
+          - en: "etcd3 has received no read of the key color with --consistency=s while it was cut off."
+            ko: "etcd3은 고립된 동안 --consistency=s를 붙인 키 color 읽기를 받지 않았습니다."
       - id: stale
         title: {en: You know which value the isolated member had, ko: 고립된 멤버가 가진 값을 안다}
         points: 3
-        after: [majority, asked]
+        after: [refused, together, asked]
         # A student may have written other colors before the partition.
         answer:
           id: stale
           oneOf:
-            cel: "['white', '흰색', '하얀색'] + color.filter(write, write.value != 'green').map(write, write.value)"
+            cel: >-
+              ['white', '흰색', '하얀색'] + color.filter(write,
+              color.all(other, other.value != 'green' || other.revision > write.revision)).map(write, write.value)
             history: {color: color}
           tries: 1
   - id: slow

@@ -2,11 +2,12 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: lost-quorum
-# Sends nothing to etcd3, and repeats a payment that was stored.
+# Neither writes nor reads color on etcd3, and repeats a payment that was stored.
 steps:
   - {task: partition, fault: {id: cut, partition: "etcd3 | etcd1, etcd2"}}
   - wait: 5s
   - etcdctl: put color green
+  - etcdctl: get nothing --endpoints=etcd3 --consistency=s
   - heal: cut
   - {task: slow, raft: hold}
   - etcdctl: put color blue
