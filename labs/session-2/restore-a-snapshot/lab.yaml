@@ -89,15 +89,18 @@ tasks:
   - id: recover
     title: {en: Bring the shop back, ko: 가게 되살리기}
     hints:
-      - afterFailed: created
+      - afterFailed: namespace
         en: "Is the second etcd running? `ETCDCTL_ENDPOINTS=http://127.0.0.1:2379 etcdctl get / --prefix --keys-only` lists the keys in the backup."
         ko: "두 번째 etcd가 실행 중인가요? ETCDCTL_ENDPOINTS=http://127.0.0.1:2379 etcdctl get / --prefix --keys-only로 백업에 있는 키를 볼 수 있습니다."
-      - afterFailed: created
-        en: "Create the namespace first, then the Deployment: their keys are /registry/namespaces/shop and /registry/deployments/shop/web."
-        ko: "네임스페이스를 먼저 만들고 그다음 Deployment를 만드세요. 키는 /registry/namespaces/shop과 /registry/deployments/shop/web입니다."
-      - afterFailed: created
+      - afterFailed: namespace
+        en: "Create the namespace first. Its key is /registry/namespaces/shop."
+        ko: "네임스페이스를 먼저 만드세요. 키는 /registry/namespaces/shop입니다."
+      - afterFailed: namespace
         en: 'If you get the error `data-dir "old" exists`, the directory is left over from an earlier attempt. Remove it, or choose another name.'
         ko: 'data-dir "old" exists라고 나오면 전에 만든 디렉터리가 남아 있는 것입니다. 지우거나 다른 이름을 쓰세요.'
+      - afterFailed: created
+        en: "The Deployment's key is /registry/deployments/shop/web."
+        ko: "Deployment의 키는 /registry/deployments/shop/web입니다."
       - afterFailed: service
         en: "No controller creates a Service for you. Its key is /registry/services/specs/shop/web."
         ko: "Service를 대신 만들어 주는 컨트롤러는 없습니다. 키는 /registry/services/specs/shop/web입니다."
@@ -109,10 +112,15 @@ tasks:
         ko: "kubectl -n shop get configmap prices -o yaml"
     checks:
       # The original shop does not count, so it must have been deleted first.
+      - id: namespace
+        title: {en: You recreated the shop namespace, ko: 네임스페이스 shop을 다시 만들었다}
+        points: 0
+        after: [accident/saved]
+        changed: {of: {kind: Namespace, name: shop}, how: created}
       - id: created
         title: {en: You recreated the web Deployment, ko: Deployment web을 다시 만들었다}
         points: 1
-        after: [accident/saved]
+        after: [namespace]
         changed: {of: {kind: Deployment, name: web, namespace: shop}, how: created}
       - id: own-replica-set
         title: {en: You left the ReplicaSet to its controller, ko: ReplicaSet은 컨트롤러가 만들게 두었다}
@@ -128,10 +136,16 @@ tasks:
         after: [created]
         hint: *derived
         changed: {of: {kind: Pod, namespace: shop, labelSelector: app=web}, how: created, through: api, is: 0}
+      - id: not-copied
+        title: {en: You did not write the controllers' objects directly to etcd, ko: 컨트롤러가 만드는 오브젝트를 etcd에 직접 쓰지 않았다}
+        points: 0
+        after: [created]
+        hint: *derived
+        changed: {prefix: /registry/, how: created, to: {metadata: {ownerReferences: [{controller: true}]}}, through: etcd, is: 0}
       - id: web
-        title: {en: "The Deployment matches the original, and both pods are ready", ko: "예전과 같고, Pod 두 개가 모두 준비되었다"}
+        title: {en: "The Deployment has the original image, and both pods are ready", ko: "이미지가 예전과 같고, Pod 두 개가 모두 준비되었다"}
         points: 4
-        after: [own-replica-set, own-pods]
+        after: [own-replica-set, own-pods, not-copied]
         eventually: 60s
         resource:
           of: {kind: Deployment, name: web, namespace: shop}
@@ -141,14 +155,14 @@ tasks:
       - id: service
         title: {en: The web Service is back, ko: Service web이 돌아왔다}
         points: 2
-        after: [created]
+        after: [own-replica-set, own-pods, not-copied]
         resource:
           of: {kind: Service, name: web, namespace: shop}
           object: {spec: {type: ClusterIP, selector: {app: web}, ports: [{port: 80, targetPort: 80}]}}
       - id: prices
         title: {en: The prices ConfigMap is back as it is in the backup, ko: ConfigMap prices가 백업에 있는 그대로 돌아왔다}
         points: 2
-        after: [created]
+        after: [own-replica-set, own-pods, not-copied]
         # A student may repeat the lost change afterwards.
         sometime: task
         cel:
