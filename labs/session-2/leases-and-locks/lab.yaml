@@ -84,12 +84,33 @@ tasks:
             ko: "락이 a에서 b로 넘어가기 전에 보고서에 b를 썼습니다."
           - en: "Machine b has not written the report yet."
             ko: "b가 아직 보고서를 쓰지 않았습니다."
+      - id: held
+        title: {en: Machine b released the lock only after it had written, ko: b는 보고서를 쓴 뒤에 락을 풀었다}
+        points: 0
+        after: [in-turn]
+        hint:
+          en: Let `etcdctl lock nightly` run the command that writes `b`. It releases the lock when the command ends.
+          ko: "`b`를 쓰는 명령을 `etcdctl lock nightly`로 실행하세요. 명령이 끝나면 락이 풀립니다."
+        trace:
+          order:
+            - {kind: LeaseGrant}
+            - {kind: LeaseGrant}
+            - {kind: Txn, text: key=nightly/}
+            - {kind: Put, fields: {key: report}}
+            - {kind: DeleteRange, text: key=nightly}
+        says:
+          - en: "Machine b still has the lock, or did not write the report between acquiring and releasing it."
+            ko: "b가 아직 락을 잡고 있거나, 락을 잡고 있는 동안 보고서를 쓰지 않았습니다."
       - id: report
         title: {en: "Machine b has written the report, and ten seconds have passed", ko: b가 보고서를 썼고 10초가 지났다}
         points: 4
-        after: [in-turn]
-        eventually: 30s
-        changed: {key: report, from: {value: b}, to: {value: a}}
+        after: [held]
+        sometime: task
+        cel:
+          cel: >-
+            report.exists(b, b.value == 'b' && b.revision - b.version >= 4
+            && report.exists(a, a.value == 'a' && a.revision > b.revision))
+          history: {report: report}
         says:
           - en: "Machine a has not resumed since b wrote the report."
             ko: "b가 보고서를 쓴 뒤로 a가 다시 움직이지 않았습니다."
@@ -117,7 +138,7 @@ tasks:
       - {id: d, etcdctl: lock invoices --ttl=60}
       - wait: 2m
     hints:
-      - afterFailed: queue
+      - afterFailed: dead
         en: "Deleting every key does not count, because the living clients would lose their places. What does a living client keep doing that a dead one does not?"
         ko: "키를 모두 지우면 살아 있는 클라이언트도 순서를 잃으므로 인정되지 않습니다. 살아 있는 클라이언트는 계속하지만 죽은 클라이언트는 하지 못하는 일이 무엇일까요?"
       - en: "Each key under invoices/ ends with a lease ID. Run `etcdctl lease timetolive --keys ID` for each, and again a minute later. Which leases were renewed?"
@@ -135,22 +156,21 @@ tasks:
           en: "A new key does not give a client its old place back. Try again: labkit reset --task"
           ko: "키를 새로 만들어도 클라이언트의 예전 순서는 돌아오지 않습니다. 다시 해 보세요: labkit reset --task"
         changed: {prefix: invoices/, how: created, is: 0}
-      - id: queue
-        title: {en: "The queue has all living clients, and no dead ones", ko: 대기열에 살아 있는 클라이언트만 빠짐없이 남아 있다}
-        points: 5
+      - id: dead
+        title: {en: No dead client is in the queue, ko: 대기열에 죽은 클라이언트가 없다}
+        points: 0
         after: [places]
         etcd:
           keys:
             - {key: "invoices/${holder}d9b3c51e07a4", count: 0}
             - {key: "invoices/${waiter}c9b3c51e08f2", count: 0}
-            - {prefix: invoices/, count: 2}
         says:
-          - en: "The key of a dead client is still in the queue, or the key of a living client is missing."
-            ko: "죽은 클라이언트의 키가 대기열에 남아 있거나, 살아 있는 클라이언트의 키가 없습니다."
+          - en: "The key of a dead client is still in the queue."
+            ko: "죽은 클라이언트의 키가 아직 대기열에 있습니다."
       - id: report-kept
         title: {en: The nightly report was not deleted, ko: 야간 보고서를 지우지 않았다}
         points: 0
-        after: [queue]
+        after: [dead]
         hint:
           en: "Delete only keys under invoices/. Try again: labkit reset --task"
           ko: "invoices/ 아래의 키만 지우세요. 다시 해 보세요: labkit reset --task"
@@ -166,3 +186,14 @@ tasks:
         says:
           - en: "A key outside the queue is gone, or has a different value."
             ko: "대기열 밖의 키 하나가 사라졌거나 값이 달라졌습니다."
+      - id: queue
+        title: {en: All living clients have kept their places, ko: 살아 있는 클라이언트는 모두 순서를 유지했다}
+        points: 5
+        after: [unharmed]
+        hint:
+          en: "Delete only the keys whose leases are not being renewed. Try again: labkit reset --task"
+          ko: "리스가 갱신되지 않는 키만 지우세요. 다시 해 보세요: labkit reset --task"
+        etcd: {keys: [{prefix: invoices/, count: 2}]}
+        says:
+          - en: "The key of a living client is missing."
+            ko: "살아 있는 클라이언트의 키가 없습니다."

@@ -14,4 +14,4 @@ steps:
   - stop: etcdctl/b
   - etcdctl: put report a
 answers: {ttl: 60, event: EXPIRE}
-expect: {fails: [hang/ttl, hang/event, your-turn/queue]}
+expect: {fails: [hang/ttl, hang/event, your-turn/dead]}

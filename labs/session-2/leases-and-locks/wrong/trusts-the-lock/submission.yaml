@@ -13,4 +13,4 @@ steps:
   - etcdctl: put report b
   - stop: etcdctl/b
 answers: {ttl: 10, event: DELETE}
-expect: {fails: [hang/report, your-turn/queue]}
+expect: {fails: [hang/report, your-turn/dead]}
