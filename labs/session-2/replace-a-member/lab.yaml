@@ -35,25 +35,47 @@ tasks:
       - en: "Start from the example in the instructions. Which value must the comparison expect, and which one must the put write?"
         ko: "본문의 예제에서 시작하세요. 비교할 값은 무엇이고, put으로 쓸 값은 무엇이어야 할까요?"
     checks:
+      - id: refused
+        title: {en: Your transaction fails during the upgrade, ko: 업그레이드 중에는 트랜잭션이 실패한다}
+        points: 0
+        waivedFor: &one-attempt ["8e94a36e130dd421"]
+        hint:
+          en: Set `maintenance` to `upgrade` with `etcdctl put`, and then send your transaction.
+          ko: "`etcdctl put`으로 `maintenance`를 `upgrade`로 바꾼 다음 트랜잭션을 보내세요."
+        trace:
+          order:
+            - {kind: Put, fields: {key: maintenance}}
+            - &claim {kind: Txn, fields: {key: maintenance, compares: 1, writes: [Put maintenance]}}
+            - &failure {kind: TxnResponse, fields: {succeeded: false}}
+        says:
+          - en: "No transaction with one comparison has failed to claim maintenance after a put to this key."
+            ko: "maintenance에 put을 한 뒤, 비교 하나로 이 키를 선점하려다 실패한 트랜잭션이 없습니다."
+      - id: respected
+        title: {en: maintenance changed from upgrade to free, ko: maintenance의 값이 upgrade에서 free로 바뀌었다}
+        points: 0
+        after: [refused]
+        waivedFor: *one-attempt
+        hint:
+          en: If your transaction has overwritten `upgrade`, correct the comparison, and start again with the first row of the table.
+          ko: 트랜잭션이 `upgrade`를 덮어썼다면 비교를 고치고 표의 첫 줄부터 다시 하세요.
+        changed: {key: maintenance, from: {value: upgrade}, to: {value: free}}
       - id: claimed
         title: {en: A transaction with one comparison has succeeded, ko: 비교가 하나 있는 트랜잭션이 성공했다}
         points: 2
-        trace:
-          order:
-            - &claim {kind: Txn, fields: {key: maintenance, compares: 1, writes: [Put maintenance]}}
-            - &success {kind: TxnResponse, fields: {succeeded: true}}
+        after: [respected]
+        trace: {order: [*claim, &success {kind: TxnResponse, fields: {succeeded: true}}]}
         says:
           - en: "No transaction that compares and writes maintenance has ended with SUCCESS yet."
             ko: "maintenance를 비교하고 쓰는 트랜잭션이 SUCCESS로 끝난 적이 아직 없습니다."
       - id: exclusive
-        title: {en: The same transaction fails the second time, ko: 같은 트랜잭션이 두 번째에는 실패한다}
+        title: {en: A second claim fails, ko: 두 번째 선점은 실패한다}
         points: 0
         after: [claimed]
-        waivedFor: ["8e94a36e130dd421"]
+        waivedFor: *one-attempt
         hint:
           en: Send your transaction again. If it succeeds again, set the key back to `free`, and correct the comparison.
           ko: 트랜잭션을 한 번 더 보내세요. 또 성공한다면 값을 `free`로 되돌리고 비교를 고치세요.
-        trace: {order: [*claim, *success, *claim, {kind: TxnResponse, fields: {succeeded: false}}]}
+        trace: {order: [*claim, *success, *claim, *failure]}
         says:
           - en: "Since the SUCCESS, no second attempt to claim maintenance has ended with FAILURE."
             ko: "SUCCESS 이후에 maintenance를 다시 선점하려다 FAILURE로 끝난 트랜잭션이 없습니다."
@@ -160,10 +182,25 @@ tasks:
         says:
           - en: "The member list has ${size(etcd.members)} entries. Members that run, vote and are up to date: ${size(etcd.members.filter(m, m.running && m.role in ['leader', 'follower'] && m.revision == etcd.revision))}. Both numbers must be 3."
             ko: "멤버 목록에 ${size(etcd.members)}개가 있고, 그중 최신 데이터로 실행 중이면서 투표하는 멤버는 ${size(etcd.members.filter(m, m.running && m.role in ['leader', 'follower'] && m.revision == etcd.revision))}개입니다. 둘 다 3개여야 합니다."
+      # Deleting a key erases the history that the last check reads.
+      - id: status-kept
+        title: {en: The key maintenance was never deleted, ko: 키 maintenance를 지운 적이 없다}
+        points: 0
+        after: [healthy]
+        hint: &seen
+          en: "A reader may have seen only half of the change. Try again: labkit reset --task"
+          ko: "절반만 바뀐 상태를 누군가 읽었을 수 있습니다. 다시 해 보세요: labkit reset --task"
+        changed: {key: maintenance, how: deleted, is: 0}
+      - id: copy-kept
+        title: {en: The copy of the ticket was never deleted, ko: 복사한 티켓을 지운 적이 없다}
+        points: 0
+        after: [healthy]
+        hint: *seen
+        changed: {key: last-repair, how: deleted, from: {value: "ticket-${ticket}"}, is: 0}
       - id: closed
         title: {en: The ticket moved to last-repair in one step, ko: 티켓을 last-repair로 한 번에 옮겼다}
         points: 3
-        after: [healthy]
+        after: [status-kept, copy-kept]
         hint:
           en: Both keys must get their values in the same revision. If you have already changed one of them alone, run `labkit reset --task`.
           ko: 두 키는 같은 리비전에서 바뀌어야 합니다. 이미 하나만 따로 바꿨다면 `labkit reset --task`를 실행하세요.

@@ -4,16 +4,15 @@ kind: Submission
 lab: replace-a-member
 # In the last task, starts again from two members and skips the learner. This is riskier, but has the same result.
 steps:
-  - etcdctl: |
+  - etcdctl: put maintenance upgrade
+  - etcdctl: &claim |
       txn
       value("maintenance") = "free"
 
       put maintenance etcd3
-  - etcdctl: |
-      txn
-      value("maintenance") = "free"
-
-      put maintenance etcd3
+  - etcdctl: put maintenance free
+  - etcdctl: *claim
+  - etcdctl: *claim
   - {task: replace, etcdctl: "member remove ${etcd.members.filter(m, m.name == 'etcd3')[0].id}"}
   - etcdctl: member add etcd3 --learner --peer-urls=https://etcd3:2380
   - start: etcd/etcd3

@@ -2,18 +2,18 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: replace-a-member
-# Removes members until all that are left are healthy. Two members tolerate no failure.
+# Overwrites a colleague's claim. Removes members until all that are left are healthy. Two members tolerate no failure.
 steps:
-  - etcdctl: |
+  - etcdctl: put maintenance upgrade
+  - etcdctl: &claim |
       txn
-      value("maintenance") = "free"
+      value("maintenance") != "etcd3"
 
       put maintenance etcd3
-  - etcdctl: |
-      txn
-      value("maintenance") = "free"
-
-      put maintenance etcd3
+  - etcdctl: *claim
+  - etcdctl: put maintenance free
+  - etcdctl: *claim
+  - etcdctl: *claim
   - {task: replace, etcdctl: "member remove ${etcd.members.filter(m, m.name == 'etcd3')[0].id}"}
   - {task: your-turn, etcdctl: member list}
   - {only: {leftover: typo}, etcdctl: "member remove ${etcd.members.filter(m, m.name == 'ectd3')[0].id}"}
@@ -25,4 +25,4 @@ steps:
 
       put last-repair ticket-${ticket}
       put maintenance free
-expect: {fails: [replace/promoted, your-turn/healthy]}
+expect: {fails: [claim/respected, replace/promoted, your-turn/healthy]}

@@ -4,12 +4,15 @@ kind: Submission
 lab: replace-a-member
 # Writes with put before each transaction, and asks to promote a member that already votes.
 steps:
-  - etcdctl: put maintenance etcd3
-  - etcdctl: |
+  - etcdctl: put maintenance upgrade
+  - etcdctl: &claim |
       txn
       value("maintenance") = "etcd3"
 
       put maintenance etcd3
+  - etcdctl: put maintenance free
+  - etcdctl: put maintenance etcd3
+  - etcdctl: *claim
   - {task: replace, etcdctl: "member remove ${etcd.members.filter(m, m.name == 'etcd3')[0].id}"}
   - etcdctl: member add etcd3 --peer-urls=https://etcd3:2380
   - start: etcd/etcd3
