@@ -81,11 +81,12 @@ tasks:
         title: {en: kubectl apply removed the replicas field, ko: kubectl apply가 replicas 필드를 지웠다}
         points: 3
         after: [scaled]
-        # One write took the line out of the copy and reset the replicas. Replacing the copy and scaling down takes two.
+        # One write took the line out of the copy and reset the replicas. Replacing the copy and scaling down takes two,
+        # and kubectl replace leaves no copy.
         cel:
           cel: >-
             web.exists(write, write.value.spec.replicas == 1
-              && !write.value.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('').contains('replicas')
+              && !write.value.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('replicas').contains('replicas')
               && web.exists(before, before.version == write.version - 1 && before.value.spec.replicas > 1
                 && before.value.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('').contains('replicas')))
           history: {web: /registry/deployments/default/web}
@@ -117,7 +118,9 @@ tasks:
         title: {en: "The Deployment has six replicas, and the copy no longer has the line", ko: "Deployment의 레플리카가 여섯 개이고 사본에는 그 줄이 없다"}
         points: 2
         cel:
-          cel: "web.spec.replicas == 6 && !web.metadata.annotations['kubectl.kubernetes.io/last-applied-configuration'].contains('replicas')"
+          cel: >-
+            web.spec.replicas == 6 && [web.metadata.annotations['kubectl.kubernetes.io/last-applied-configuration']].all(copy,
+              copy.contains('containers') && !copy.contains('replicas'))
           objects: {web: {kind: Deployment, name: web}}
         says:
           - when: "web == null"
@@ -126,9 +129,9 @@ tasks:
           - when: "web.spec.replicas != 6"
             en: "The number of replicas of web is ${web.spec.replicas}."
             ko: "Deployment web의 레플리카는 ${web.spec.replicas}개입니다."
-          - when: "web.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('') == ''"
-            en: "Deployment web has no copy of a last applied configuration."
-            ko: "Deployment web에 마지막으로 적용한 내용의 사본이 없습니다."
+          - when: "!web.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('').contains('containers')"
+            en: "Deployment web has no copy of its manifest."
+            ko: "Deployment web에 매니페스트의 사본이 없습니다."
           - en: "The copy still has the replicas line."
             ko: "사본에 아직 replicas 줄이 있습니다."
       - id: kept
@@ -248,7 +251,7 @@ tasks:
           of: &cart {kind: Deployment, name: cart}
           object: {spec: {paused: null, template: {spec: {containers: [{name: cart, image: "nginx:1.28"}]}}}}
       - id: applied
-        title: {en: You applied the new file, ko: 새 파일을 적용했다}
+        title: {en: kubectl apply manages the cart with the new file, ko: kubectl apply가 새 파일로 cart를 관리한다}
         points: 0
         after: [released]
         # Server-side apply keeps its record in managedFields instead of the copy.
@@ -260,19 +263,6 @@ tasks:
         says:
           - en: "The configuration that was last applied to the cart is not the new release."
             ko: "cart에 마지막으로 적용한 내용이 새 버전이 아닙니다."
-      - id: exact
-        title: {en: The environment is that of the file, ko: 환경 변수가 파일과 같다}
-        points: 3
-        after: [applied]
-        cel:
-          cel: "cart.spec.template.spec.containers.all(c, c.name == 'cart' && c.env == [{'name': 'CURRENCY', 'value': 'KRW'}] && !has(c.envFrom))"
-          objects: {cart: *cart}
-        says:
-          - when: "cart.spec.template.spec.containers.size() > 1"
-            en: "The cart has a container that the file does not have."
-            ko: "cart에 파일에 없는 컨테이너가 있습니다."
-          - en: "The environment variables of Deployment cart differ from those in cart.yaml."
-            ko: "Deployment cart의 환경 변수가 cart.yaml과 다릅니다."
       - id: steady
         title: {en: The cart was never scaled down, ko: cart의 레플리카가 한 번도 줄지 않았다}
         points: 4
@@ -304,3 +294,16 @@ tasks:
         says:
           - en: "The configuration that was last applied to the cart sets the number of replicas."
             ko: "cart에 마지막으로 적용한 내용에 레플리카 수가 들어 있습니다."
+      - id: exact
+        title: {en: The environment is that of the file, ko: 환경 변수가 파일과 같다}
+        points: 3
+        after: [steady, handed-over]
+        cel:
+          cel: "cart.spec.template.spec.containers.all(c, c.name == 'cart' && c.env == [{'name': 'CURRENCY', 'value': 'KRW'}] && !has(c.envFrom))"
+          objects: {cart: *cart}
+        says:
+          - when: "cart.spec.template.spec.containers.size() > 1"
+            en: "The cart has a container that the file does not have."
+            ko: "cart에 파일에 없는 컨테이너가 있습니다."
+          - en: "The environment variables of Deployment cart differ from those in cart.yaml."
+            ko: "Deployment cart의 환경 변수가 cart.yaml과 다릅니다."

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: apply-twice
-# Scales down by hand, recreates web instead of handing it over, and releases the cart while its rollout is paused.
+# Scales down by hand and with kubectl replace, recreates web instead of handing it over, and releases the cart while its rollout is paused.
 steps:
   - kubectl: scale deployment web --replicas=6
   - kubectl: |
@@ -10,6 +10,14 @@ steps:
       {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web"}, "spec": {"selector": {"matchLabels": {"app": "web"}},
         "template": {"metadata": {"labels": {"app": "web"}}, "spec": {"containers": [{"name": "web", "image": "nginx:1.27"}]}}}}
   - kubectl: scale deployment web --replicas=1
+  - kubectl: |
+      apply -f -
+      {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web"}, "spec": {"replicas": 6, "selector": {"matchLabels": {"app": "web"}},
+        "template": {"metadata": {"labels": {"app": "web"}}, "spec": {"containers": [{"name": "web", "image": "nginx:1.27"}]}}}}
+  - kubectl: |
+      replace -f -
+      {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web"}, "spec": {"selector": {"matchLabels": {"app": "web"}},
+        "template": {"metadata": {"labels": {"app": "web"}}, "spec": {"containers": [{"name": "web", "image": "nginx:1.27"}]}}}}
   - {task: hand-over, kubectl: delete deployment web}
   - kubectl: create deployment web --image=nginx:1.27 --replicas=6
   - kubectl: |
