@@ -62,9 +62,6 @@ tasks:
       - afterFailed: refused
         en: "Make both copies before you send either of them back. If A2 is already sold, set it to `free` again, make two new copies, and send Ann's followed by Ben's."
         ko: "사본 두 개를 모두 만든 뒤에 하나씩 되돌려 보내야 합니다. A2가 이미 팔렸다면 `free`로 되돌리고 사본 두 개를 새로 만들어 Ann의 것, Ben의 것 순서로 보내세요."
-      - afterFailed: refused
-        en: "If Ben's write was rejected before you had sold A1 twice, just send his copy again."
-        ko: "A1을 두 번 팔기 전에 Ben이 거부당했다면 Ben의 사본만 다시 보내면 됩니다."
       - afterFailed: event
         en: "Answer with the word after \"type\" in the output of the watch. The watch must start at the resourceVersion from ben.yaml. Without a version, it reports every object as new."
         ko: "watch 출력에서 \"type\" 뒤에 나온 단어를 답하세요. watch는 ben.yaml의 resourceVersion부터 시작해야 합니다. 버전이 없으면 모든 오브젝트가 새것으로 나옵니다."
@@ -76,15 +73,29 @@ tasks:
         title: {en: A write with an outdated version was rejected, ko: 오래된 버전으로 보낸 쓰기가 거부되었다}
         points: 4
         requests: {verb: update, resource: configmaps, name: seats, code: 409}
+      - id: beaten
+        title: {en: Another write had changed the map before that, ko: 그보다 먼저 다른 쓰기가 좌석표를 바꾸었다}
+        points: 0
+        after: [refused]
+        hint:
+          en: "Set A2 to `free`, and make two new copies. Send Ann's, and then Ben's."
+          ko: "A2를 `free`로 되돌리고 사본 두 개를 새로 만드세요. Ann의 것과 Ben의 것을 차례로 보내세요."
+        trace:
+          order:
+            - {kind: Txn, fields: {writes: [Put /registry/configmaps/default/seats]}}
+            - {kind: 409 Conflict, fields: {method: PUT}}
+        says:
+          - en: "In this task, no sale came before the copy that was rejected."
+            ko: "이 과제에서 사본이 거부되기 전에 팔린 좌석이 없습니다."
       - id: event
         title: {en: You know the type of the change that Ben missed, ko: Ben이 놓친 변경의 type을 맞혔다}
         points: 3
-        after: [refused]
+        after: [beaten]
         answer: {id: event, oneOf: [MODIFIED, MODIFY, '"type":"MODIFIED"', 수정, 수정됨], tries: 1}
       - id: seated
         title: {en: "The first buyer keeps A2, and the other one has A3", ko: A2는 먼저 산 사람의 자리이고 A3은 다른 사람의 자리다}
         points: 4
-        after: [refused]
+        after: [beaten]
         cel:
           cel: >-
             [seats.data.A2, seats.data.A3] in [['ann', 'ben'], ['ben', 'ann']]

@@ -35,8 +35,3 @@ steps:
         data: {A1: ben, A2: ann, A3: ben}
   - {task: your-turn, patch: {kind: ConfigMap, name: gala, patch: {data: {B4: "t${lost}"}}}}
 answers: {event: MODIFIED, ticket: "t${lost}"}
-equivalent:
-  - mutants: [without-step-3]
-    because:
-      en: Ben's last write sends the whole map, which includes Ann's name.
-      ko: Ben의 마지막 쓰기는 좌석표 전체를 보내며, 그 안에 Ann의 이름도 있습니다.
