@@ -95,10 +95,20 @@ tasks:
         ko: "Pod 하나의 URL은 Pod 전체의 URL 뒤에 /web을 붙인 것입니다. 메서드는 curl의 `-X` 옵션으로 정합니다. web이 이미 없다면 다시 만든 뒤 curl로 지우세요."
     checks:
       - id: labelled
-        title: {en: The shop pod has the label tier=front, ko: Pod shop에 tier=front 레이블이 있다}
+        title: {en: kubectl added the label tier=front to the shop pod, ko: kubectl로 Pod shop에 tier=front 레이블을 붙였다}
         points: 1
         sometime: task
-        resource: {of: {kind: Pod, name: shop}, object: {metadata: {labels: {tier: front}}}}
+        cel:
+          cel: >-
+            shop.metadata.labels.tier == 'front'
+            && shop.metadata.managedFields.exists(m, m.manager != 'curl' && m.fieldsV1[?'f:metadata'][?'f:labels'][?'f:tier'].hasValue())
+          objects: {shop: {kind: Pod, name: shop, managedFields: true}}
+        says:
+          - {when: "shop == null", en: There is no pod shop., ko: Pod shop이 없습니다.}
+          - when: "shop.metadata.labels.tier == 'front'"
+            en: "The label came from curl. Remove it with `kubectl label pod shop tier-`, and add it with kubectl."
+            ko: "curl로 붙인 레이블입니다. `kubectl label pod shop tier-`로 지운 뒤 kubectl로 다시 붙이세요."
+          - {en: The pod shop does not have the label tier=front., ko: Pod shop에 tier=front 레이블이 없습니다.}
       - id: method
         title: {en: You know which method changed the pod, ko: 레이블을 바꾼 메서드를 맞혔다}
         points: 2
@@ -165,21 +175,21 @@ tasks:
         says:
           - en: "No request from curl has changed the text of the sign door to open."
             ko: "curl로 보낸 요청이 간판 door의 문구를 open으로 바꾼 적이 없습니다."
-      - id: open
-        title: {en: The sign says open, ko: 간판의 문구가 open이다}
-        points: 6
-        after: [sent]
-        resource:
-          of: &door {kind: Sign, apiVersion: "shop.example/${version}", name: door, namespace: storefront}
-          object: {spec: {text: open}}
       - id: kept
         title: {en: The rest of the sign is unchanged, ko: 간판의 나머지 내용은 그대로다}
         points: 3
-        after: [open]
+        after: [sent]
         hint:
           en: "A PUT removes the fields that you leave out. Restore `closesAt: ${closes}`."
           ko: "PUT에서 빠뜨린 필드는 지워집니다. `closesAt: ${closes}` 필드를 되살리세요."
-        resource: {of: *door, object: {spec: {closesAt: "${closes}"}}}
+        resource:
+          of: &door {kind: Sign, apiVersion: "shop.example/${version}", name: door, namespace: storefront}
+          object: {spec: {closesAt: "${closes}"}}
         says:
           - en: "The sign no longer has its original closing time."
             ko: "간판에 원래 있던 폐점 시각이 없어졌거나 바뀌었습니다."
+      - id: open
+        title: {en: The sign says open, ko: 간판의 문구가 open이다}
+        points: 6
+        after: [kept]
+        resource: {of: *door, object: {spec: {text: open}}}

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: rest-by-curl
-# Uses curl only for requests that do not matter, and names its field manager curl.
+# Uses curl only for requests that do not matter or that kubectl should send, and names its field manager curl.
 steps:
   - {as: "system:anonymous", request: {method: POST, path: /api/v1/namespaces/default/pods, body: &empty {metadata: {name: web}}}}
   - request: {method: POST, path: /api/v1/namespaces/default/pods, body: *empty}
@@ -13,10 +13,11 @@ steps:
       userAgent: curl
       body: {metadata: {name: other}, spec: {containers: [{name: other, image: nginx}]}}
   - kubectl: run shop --image=nginx
-  - {task: kubectl, kubectl: label pod shop tier=front}
+  - task: kubectl
+    request: {method: PATCH, path: /api/v1/namespaces/default/pods/shop, userAgent: curl, type: merge, body: {metadata: {labels: {tier: front}}}}
   - request: {method: DELETE, path: "/api/v1/namespaces/default/pods/web?dryRun=All", userAgent: curl}
   - kubectl: delete pod web
   - task: your-turn
     kubectl: patch sign door -n storefront --field-manager=curl --type=merge -p '{"spec":{"text":"open"}}'
 answers: {order: [403, 422, 409], method: PATCH}
-expect: {fails: [create/anonymous, create/invalid, create/taken, create/sent, kubectl/sent, your-turn/sent]}
+expect: {fails: [create/anonymous, create/invalid, create/taken, create/sent, kubectl/labelled, kubectl/sent, your-turn/sent]}
