@@ -94,32 +94,24 @@ tasks:
       - afterFailed: deploys
         en: "A role alone has no effect. A role binding grants it to a user: `kubectl get rolebindings -o wide`"
         ko: "Role만으로는 아무 효과가 없습니다. RoleBinding이 있어야 누군가의 권한이 됩니다: `kubectl get rolebindings -o wide`"
-      - afterFailed: no-delete
-        en: "`delete` and `*` must not be among the verbs of her role."
-        ko: "Jane의 Role에 적힌 verb 가운데 `delete`와 `*`가 없어야 합니다."
       - afterFailed: deletes-nothing
+        en: "A group in her certificate can give her permissions, too. `kubectl --user=jane auth whoami` lists her groups."
+        ko: "인증서에 적힌 그룹을 통해서도 권한이 생깁니다. Jane의 그룹은 `kubectl --user=jane auth whoami`에 나옵니다."
+      - afterFailed: jane-only
         en: "`kubectl auth can-i --list --as=jane` lists her permissions. A ClusterRoleBinding applies to every namespace."
         ko: "Jane의 권한은 `kubectl auth can-i --list --as=jane`에 나옵니다. ClusterRoleBinding은 모든 네임스페이스에 적용됩니다."
       - afterFailed: reads
         en: "A binding names a service account differently from a user. See `kubectl create rolebinding --help`."
         ko: "바인딩에 서비스 어카운트를 적는 방법은 사용자와 다릅니다. `kubectl create rolebinding --help`를 보세요."
-      - afterFailed: writes-nothing
+      - afterFailed: bot-only
         en: "ci-bot needs only `get` and `list` for pods. The built-in ClusterRole `view` covers many other resources."
         ko: "ci-bot에게는 Pod에 대한 `get`과 `list`만 필요합니다. 내장 ClusterRole `view`에는 다른 리소스도 많이 들어 있습니다."
     checks:
-      - id: no-delete
-        title: {en: Jane may not delete Deployments, ko: Jane이 Deployment를 지울 수는 없다}
+      - id: jane-only
+        title: {en: Jane has no other permission, ko: Jane에게 다른 권한은 없다}
         points: 0
-        can: {as: jane, verb: delete, resource: deployments.apps, is: false}
-      - id: deploys
-        title: {en: Jane may create and view Deployments, ko: Jane이 Deployment를 만들고 볼 수 있다}
-        points: 2
-        after: [no-delete]
-        can: {as: jane, verb: "create,get,list", resource: deployments.apps}
-      - id: deletes-nothing
-        title: {en: She has no other permission, ko: Jane에게 다른 권한은 없다}
-        points: 2
-        after: [deploys]
+        # The text of these versions did not list the permissions.
+        waivedFor: &unlisted ["70867ed62b8e8e18", "3a6508a8cb59aed7"]
         # The student may have put any group into her certificate. Every cluster grants a few system roles to all users.
         cel:
           cel: >-
@@ -137,19 +129,20 @@ tasks:
         says:
           - en: "A binding gives Jane another verb, another resource or another namespace."
             ko: "Jane에게 다른 verb나 리소스, 또는 다른 네임스페이스의 권한을 주는 바인딩이 있습니다."
-      - id: no-write
-        title: {en: ci-bot may not change pods, ko: ci-bot이 Pod를 바꿀 수는 없다}
-        points: 0
-        can: {as: "system:serviceaccount:default:ci-bot", verb: "create,update,patch,delete", resource: pods, is: false}
-      - id: reads
-        title: {en: ci-bot may view pods, ko: ci-bot이 Pod를 볼 수 있다}
+      - id: deploys
+        title: {en: Jane may create and view Deployments, ko: Jane이 Deployment를 만들고 볼 수 있다}
         points: 2
-        after: [no-write]
-        can: {as: "system:serviceaccount:default:ci-bot", verb: "get,list", resource: pods}
-      - id: writes-nothing
-        title: {en: It has no other permission, ko: ci-bot에게 다른 권한은 없다}
-        points: 1
-        after: [reads]
+        after: [jane-only]
+        can: {as: jane, verb: "create,get,list", resource: deployments.apps}
+      - id: deletes-nothing
+        title: {en: She may not delete them, ko: Jane이 Deployment를 지울 수는 없다}
+        points: 2
+        after: [deploys]
+        can: {as: jane, verb: delete, resource: deployments.apps, is: false}
+      - id: bot-only
+        title: {en: ci-bot has no other permission, ko: ci-bot에게 다른 권한은 없다}
+        points: 0
+        waivedFor: *unlisted
         cel:
           cel: >-
             (bindings + clusterBindings).filter(b, !b.roleRef.name.matches('^system:.*(basic-user|discovery|info-viewer)$') && b.?subjects.orValue([]).exists(s,
@@ -163,6 +156,16 @@ tasks:
         says:
           - en: "A binding gives ci-bot another verb, another resource or another namespace."
             ko: "ci-bot에게 다른 verb나 리소스, 또는 다른 네임스페이스의 권한을 주는 바인딩이 있습니다."
+      - id: reads
+        title: {en: ci-bot may view pods, ko: ci-bot이 Pod를 볼 수 있다}
+        points: 2
+        after: [bot-only]
+        can: {as: "system:serviceaccount:default:ci-bot", verb: "get,list", resource: pods}
+      - id: writes-nothing
+        title: {en: It may not change them, ko: ci-bot이 Pod를 바꿀 수는 없다}
+        points: 1
+        after: [reads]
+        can: {as: "system:serviceaccount:default:ci-bot", verb: "create,update,patch,delete", resource: pods, is: false}
   - id: admit
     title: {en: "Is the object acceptable?", ko: 받아도 되는가?}
     hints:
@@ -284,19 +287,10 @@ tasks:
       en: "Both requests got a 403, from different gates. RBAC stores a role or binding that refers to nothing, so test each one with `kubectl auth can-i`. Admission rejected the pod and not the Deployment, so its error went to the ReplicaSet controller instead of to you."
       ko: "두 요청 모두 403을 받았지만 관문은 달랐습니다. RBAC는 없는 대상을 가리키는 Role이나 바인딩도 저장하므로 `kubectl auth can-i`로 확인해야 합니다. 어드미션이 거부한 것은 Deployment가 아니라 Pod여서, 오류는 여러분이 아닌 ReplicaSet 컨트롤러가 받았습니다."
     checks:
-      - id: patches
-        title: {en: release-bot may get and patch the Deployment, ko: release-bot이 Deployment를 get하고 patch할 수 있다}
-        points: 2
-        can: {as: &bot "system:serviceaccount:billing:release-bot", verb: "get,patch", resource: deployments.apps, name: invoices, namespace: billing}
-      - id: alone
-        title: {en: Other service accounts may not, ko: 다른 서비스 어카운트는 할 수 없다}
-        points: 0
-        after: [patches]
-        can: {as: "system:serviceaccount:billing:default", verb: "get,patch", resource: deployments.apps, name: invoices, namespace: billing, is: false}
-      - id: no-more
+      - id: bot-only
         title: {en: The bot has no other permission, ko: 봇에게 다른 권한은 없다}
-        points: 3
-        after: [alone]
+        points: 0
+        waivedFor: *unlisted
         hint: &broad
           en: "A broad grant ends the error, but whoever steals the token gets it, too. Grant only what the bot needs."
           ko: "권한을 넓게 주면 오류는 사라지지만, 토큰을 훔친 사람도 그 권한을 얻습니다. 필요한 만큼만 주세요."
@@ -313,10 +307,25 @@ tasks:
         says:
           - en: "A binding gives release-bot another verb, another resource or another namespace."
             ko: "release-bot에게 다른 verb나 리소스, 또는 다른 네임스페이스의 권한을 주는 바인딩이 있습니다."
+      - id: alone
+        title: {en: Other service accounts have no access to the Deployment, ko: 다른 서비스 어카운트에는 Deployment의 권한이 없다}
+        points: 0
+        can: {as: "system:serviceaccount:billing:default", verb: "get,patch", resource: deployments.apps, name: invoices, namespace: billing, is: false}
+      - id: patches
+        title: {en: release-bot may get and patch the Deployment, ko: release-bot이 Deployment를 get하고 patch할 수 있다}
+        points: 2
+        after: [bot-only, alone]
+        can: {as: &bot "system:serviceaccount:billing:release-bot", verb: "get,patch", resource: deployments.apps, name: invoices, namespace: billing}
+      - id: no-more
+        title: {en: It may not create or delete Deployments, ko: Deployment를 만들거나 지울 수는 없다}
+        points: 3
+        after: [patches]
+        hint: *broad
+        can: {as: *bot, verb: "create,delete", resource: deployments.apps, namespace: billing, is: false}
       - id: nowhere-else
         title: {en: It may not patch Deployments in other namespaces, ko: 다른 네임스페이스의 Deployment는 patch할 수 없다}
         points: 2
-        after: [alone]
+        after: [patches]
         hint: *broad
         can: {as: *bot, verb: patch, resource: deployments.apps, is: false}
       - id: rules

@@ -101,4 +101,4 @@ steps:
               image: nginx
               securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
 answers: {stranger: "system:anonymous"}
-expect: {fails: [authorize/no-delete, authorize/no-write, your-turn/patches, your-turn/admitted]}
+expect: {fails: [authorize/jane-only, authorize/bot-only, your-turn/patches, your-turn/admitted]}

@@ -18,5 +18,5 @@ steps:
   - kubectl: label pods --all -n billing app=invoices --overwrite
 expect:
   fails:
-    [identify/certificate, identify/account, identify/stranger, authorize/deletes-nothing, authorize/writes-nothing, admit/bound,
-     admit/restricted, your-turn/no-more, your-turn/admitted]
+    [identify/certificate, identify/account, identify/stranger, authorize/jane-only, authorize/bot-only, admit/bound,
+     admit/restricted, your-turn/bot-only, your-turn/admitted]

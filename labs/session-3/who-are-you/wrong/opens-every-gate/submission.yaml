@@ -105,4 +105,4 @@ steps:
   - kubectl: label namespace billing pod-security.kubernetes.io/enforce-
   - kubectl: delete resourcequota budget -n billing
 answers: {stranger: "system:anonymous"}
-expect: {fails: [your-turn/no-more, your-turn/nowhere-else, your-turn/rules]}
+expect: {fails: [your-turn/bot-only, your-turn/rules]}
