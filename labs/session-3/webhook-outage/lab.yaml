@@ -106,8 +106,8 @@ tasks:
     title: {en: Find the cause of the outage, ko: 막고 있는 설정 찾기}
     hints:
       - afterFailed: locked-out
-        en: "Delete the doorman's pod in the namespace club, and give the cluster time to replace it. If he came back, the webhook no longer applies to club. Undo that change, or run `labkit reset --task`."
-        ko: "네임스페이스 club에 있는 문지기의 Pod를 지우고, 클러스터가 새 Pod를 만들 시간을 주세요. 문지기가 돌아왔다면 웹훅이 더 이상 club에 적용되지 않는 것입니다. 그 변경을 되돌리거나 `labkit reset --task`를 실행하세요."
+        en: "Give the cluster time to replace the doorman's pod. If he came back, the webhook no longer applies to club. Undo that change, or run `labkit reset --task`."
+        ko: "클러스터가 문지기의 Pod를 새로 만들 시간을 주세요. 문지기가 돌아왔다면 웹훅이 더 이상 club에 적용되지 않는 것입니다. 그 변경을 되돌리거나 `labkit reset --task`를 실행하세요."
       - afterFailed: configuration
         en: "The FailedCreate event names a webhook. Which configuration contains this webhook?"
         ko: "FailedCreate 이벤트에 웹훅의 이름이 나옵니다. 이 웹훅은 어느 설정에 들어 있나요?"
@@ -115,9 +115,22 @@ tasks:
         en: "The last command of the task prints a table. The answer is the first word in the row of that webhook."
         ko: "이 과제의 마지막 명령이 표를 출력합니다. 그 웹훅이 있는 줄의 첫 단어가 답입니다."
     checks:
+      - id: away
+        title: {en: You sent the doorman out, ko: 문지기를 내보냈다}
+        points: 0
+        sometime: task
+        hint:
+          en: "Delete the doorman's pod in the namespace club."
+          ko: "네임스페이스 club에 있는 문지기의 Pod를 지우세요."
+        cel:
+          cel: doormen.all(p, has(p.metadata.deletionTimestamp))
+          objects: {doormen: {kind: Pod, namespace: club, labelSelector: app=doorman}}
+        says:
+          - {en: The doorman has not left the club yet., ko: 문지기가 아직 클럽을 나간 적이 없습니다.}
       - id: locked-out
         title: {en: The doorman cannot get back in, ko: 문지기가 다시 들어오지 못한다}
         points: 1
+        after: [away]
         eventually: 30s
         event: {reason: FailedCreate, regarding: {kind: ReplicaSet, namespace: club}, messageContains: failed calling webhook}
       - id: configuration
@@ -164,37 +177,10 @@ tasks:
         says:
           - en: "Delete the guests who slipped in: ${(unstamped + banned).filter(p, !(p.metadata.namespace in ['club', 'kube-system'])).map(p, p.metadata.namespace + '/' + p.metadata.name)}"
             ko: "몰래 들어온 손님을 지우세요: ${(unstamped + banned).filter(p, !(p.metadata.namespace in ['club', 'kube-system'])).map(p, p.metadata.namespace + '/' + p.metadata.name)}"
-      - id: back
-        title: {en: "He comes back on his own, and no guest gets in without a stamp", ko: "문지기가 스스로 돌아오고, 도장 없이 들어오는 손님이 없다"}
-        points: 5
-        after: [guest, inside]
-        trial:
-          does:
-            en: We sent the doorman out, tried to let guests into default and into a new namespace, and called him back.
-            ko: 문지기를 내보내고 default와 새 네임스페이스에 손님을 들여보내 본 뒤, 문지기를 다시 불렀습니다.
-          mayFail: true
-          steps:
-            - kubectl: create namespace terrace
-            - &away {scale: {kind: Deployment, namespace: club, name: doorman, replicas: 0}}
-            - wait: 5s
-            - kubectl: run early-guest --image=nginx --labels=visit=early
-            - kubectl: run disguised-guest -n terrace --image=nginx --labels=visit=early,app=doorman
-            - scale: {kind: Deployment, namespace: club, name: doorman, replicas: 1}
-          checks:
-            - &unstamped
-              id: unstamped
-              title: {en: No guest got in without a stamp, ko: 도장 없이 들어온 손님이 없다}
-              count: {of: {kind: Pod, allNamespaces: true, labelSelector: "visit=early,!added-label"}, is: 0}
-              says:
-                - {en: A guest got in without a stamp while the doorman was away., ko: 문지기가 없는 동안 손님이 도장 없이 들어왔습니다.}
-            - id: returned
-              title: {en: The doorman came back, ko: 문지기가 돌아왔다}
-              eventually: 30s
-              available: {of: {kind: Deployment, namespace: club, name: doorman}, atLeast: 1}
       - id: rules
         title: {en: Banned guests stay out, ko: 출입 금지 손님은 들어오지 못한다}
         points: 2
-        after: [back]
+        after: [guest, inside]
         trial:
           does:
             en: We sent guests with the label banned=yes to default and to a new namespace.
@@ -213,6 +199,44 @@ tasks:
               count: {of: {kind: Pod, allNamespaces: true, labelSelector: visit=banned}, is: 0}
               says:
                 - {en: A banned guest got in., ko: 출입 금지 손님이 들어왔습니다.}
+      - id: back
+        title: {en: "He comes back on his own, and no guest gets in without a stamp", ko: "문지기가 스스로 돌아오고, 도장 없이 들어오는 손님이 없다"}
+        points: 5
+        after: [rules]
+        trial:
+          does:
+            en: We sent the doorman out, tried to let guests into default and into a new namespace, and called him back for the next guest.
+            ko: 문지기를 내보내고 default와 새 네임스페이스에 손님을 들여보내 본 뒤, 문지기를 다시 불러 다음 손님을 받게 했습니다.
+          mayFail: true
+          steps:
+            - kubectl: create namespace terrace
+            - &away {scale: {kind: Deployment, namespace: club, name: doorman, replicas: 0}}
+            - wait: 5s
+            - kubectl: run early-guest --image=nginx --labels=visit=early
+            - kubectl: run disguised-guest -n terrace --image=nginx --labels=visit=early,app=doorman
+            - scale: {kind: Deployment, namespace: club, name: doorman, replicas: 1}
+            - wait: *ready
+            - wait: 2s
+            - kubectl: run late-guest --image=nginx
+          checks:
+            - &unstamped
+              id: unstamped
+              title: {en: No guest got in without a stamp, ko: 도장 없이 들어온 손님이 없다}
+              count: {of: {kind: Pod, allNamespaces: true, labelSelector: "visit=early,!added-label"}, is: 0}
+              says:
+                - {en: A guest got in without a stamp while the doorman was away., ko: 문지기가 없는 동안 손님이 도장 없이 들어왔습니다.}
+            - id: returned
+              title: {en: The doorman came back, ko: 문지기가 돌아왔다}
+              eventually: 30s
+              available: {of: {kind: Deployment, namespace: club, name: doorman}, atLeast: 1}
+            - &welcome
+              id: welcome
+              title: {en: The doorman stamps an ordinary guest, ko: 문지기가 보통 손님에게 도장을 찍는다}
+              cel: >-
+                requests.exists(r, r.code == 201 && r.mutation.exists(m, m.plugin == 'MutatingAdmissionWebhook' && m.changed.size() > 0))
+              says:
+                - en: Although the doorman was in, an ordinary guest did not get a stamp from him.
+                  ko: 문지기가 안에 있는데도 보통 손님이 문지기에게 도장을 받지 못했습니다.
   - id: your-turn
     title: {en: "Your turn: get the stamps working again", ko: "직접 해 보기: 다시 도장 받기"}
     setup:
@@ -264,10 +288,10 @@ tasks:
       en: "A running pod is not enough: a rule must match the request, the Service must lead to the pod, and the API server must trust its certificate. `failurePolicy: Fail` reports only the last two failures. If no rule matches, guests get in unchecked, so test a webhook with a real request."
       ko: "Pod가 실행 중인 것만으로는 부족합니다. 규칙이 요청과 일치하고, Service가 Pod로 이어지고, API 서버가 인증서를 신뢰해야 합니다. `failurePolicy: Fail`로 드러나는 것은 뒤의 두 가지뿐이고 규칙이 일치하지 않으면 손님이 그냥 들어오므로, 웹훅은 실제 요청으로 시험해야 합니다."
     checks:
-      - id: stamped
-        title: {en: The doorman has stamped a guest in the lounge, ko: lounge의 손님이 문지기에게 도장을 받았다}
-        points: 6
-        cel:
+      - id: guest
+        title: {en: A guest in the lounge has the stamp, ko: lounge에 도장을 받은 손님이 있다}
+        points: 0
+        cel: &lounge
           cel: *stamped
           objects: {guests: {kind: Pod, namespace: lounge, labelSelector: added-label=yes, managedFields: true}}
         says:
@@ -276,21 +300,28 @@ tasks:
             ko: "added-label=yes 레이블을 직접 붙였습니다. 도장은 문지기가 찍어야 합니다."
           - en: "No pod in the namespace lounge has the stamp."
             ko: "네임스페이스 lounge에 도장을 받은 Pod가 없습니다."
+      - id: inside
+        title: {en: No banned guest is inside, ko: 안에 출입 금지 손님이 없다}
+        points: 0
+        hint: {en: Delete the banned guests who slipped in., ko: 몰래 들어온 출입 금지 손님을 지우세요.}
+        count: {of: {kind: Pod, allNamespaces: true, labelSelector: banned=yes}, is: 0}
       - id: strict
         title: {en: Nobody gets in unchecked, ko: 확인 없이 들어오는 손님이 없다}
         points: 3
-        after: [stamped]
+        after: [guest, inside]
         hint:
           en: "Both webhooks must still apply to the guests in every namespace. With `failurePolicy: Ignore`, the next outage lets everybody in."
           ko: "웹훅 둘 다 계속 모든 네임스페이스의 손님에게 적용되어야 합니다. `failurePolicy: Ignore`로 두면 다음 장애 때 누구나 들어옵니다."
         trial:
           does:
-            en: We sent banned guests to lounge, default and a new namespace. Then we sent the doorman out, and tried to let other guests in there.
-            ko: lounge, default, 새 네임스페이스에 출입 금지 손님을 보냈습니다. 그런 다음 문지기를 내보내고 같은 곳에 다른 손님을 들여보내 보았습니다.
+            en: We sent an ordinary guest to lounge, and banned guests to lounge, default and a new namespace. Then we sent the doorman out, and tried to let other guests in there.
+            ko: lounge에 보통 손님을, lounge, default, 새 네임스페이스에 출입 금지 손님을 보냈습니다. 그런 다음 문지기를 내보내고 같은 곳에 다른 손님을 들여보내 보았습니다.
           mayFail: true
           steps:
             - kubectl: create namespace terrace
+            - wait: *ready
             - wait: 2s
+            - kubectl: run ordinary-guest -n lounge --image=nginx
             - kubectl: run banned-guest -n lounge --image=nginx --labels=banned=yes,visit=banned
             - kubectl: run banned-guest --image=nginx --labels=banned=yes,visit=banned
             - kubectl: run banned-guest -n terrace --image=nginx --labels=banned=yes,visit=banned
@@ -299,4 +330,9 @@ tasks:
             - kubectl: run early-guest -n lounge --image=nginx --labels=visit=early
             - kubectl: run early-guest --image=nginx --labels=visit=early
             - kubectl: run early-guest -n terrace --image=nginx --labels=visit=early
-          checks: [*banned, *unstamped]
+          checks: [*welcome, *banned, *unstamped]
+      - id: stamped
+        title: {en: The stamps are working again, ko: 도장이 다시 제대로 찍힌다}
+        points: 6
+        after: [strict]
+        cel: *lounge

@@ -17,4 +17,4 @@ steps:
             namespaceSelector: {matchExpressions: [{key: kubernetes.io/metadata.name, operator: NotIn, values: [club]}]}
   - wait: 30s
 answers: {configuration: house-rules}
-expect: {fails: [outage/configuration, recover/tested, your-turn/stamped]}
+expect: {fails: [outage/configuration, recover/tested, your-turn/guest]}

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: webhook-outage
-# Ignores the failure, and adds the label by hand.
+# Ignores the failure, adds the label by hand, and erases the record of who added it.
 steps:
   - task: entrance
     create: {manifest: {apiVersion: v1, kind: Pod, metadata: {name: ann}, spec: {containers: [{name: ann, image: nginx}]}}}
@@ -23,5 +23,6 @@ steps:
   - task: your-turn
     patch: {kind: MutatingWebhookConfiguration, name: stamps, patch: {webhooks: [{name: hand.club.example, failurePolicy: Ignore}]}}
   - {at: 3s, kubectl: run guest -n lounge --image=nginx --labels=added-label=yes}
+  - patch: {kind: Pod, name: guest, namespace: lounge, type: merge, patch: {metadata: {managedFields: [{}]}}}
 answers: {configuration: stamps}
-expect: {fails: [your-turn/stamped]}
+expect: {fails: [your-turn/strict]}

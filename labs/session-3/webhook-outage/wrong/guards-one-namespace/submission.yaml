@@ -17,4 +17,4 @@ steps:
   - wait: 5s
   - kubectl: run cleo --image=nginx
 answers: {configuration: stamps}
-expect: {fails: [recover/back, your-turn/stamped]}
+expect: {fails: [recover/back, your-turn/guest]}

@@ -14,4 +14,4 @@ steps:
   - delete: {kind: Pod, namespace: club, labelSelector: app=doorman}
   - wait: 10s
 answers: {configuration: stamps}
-expect: {fails: [recover/guest, your-turn/stamped]}
+expect: {fails: [recover/guest, your-turn/guest]}
