@@ -102,10 +102,27 @@ tasks:
           - {when: "output.contains('stopped')", en: The API server is not running., ko: API 서버가 실행 중이 아닙니다.}
           - en: The running API server lacks an OIDC flag, or has one that does not fit the token.
             ko: 실행 중인 API 서버에 OIDC 플래그가 빠졌거나, 토큰과 맞지 않는 플래그가 있습니다.
+      - id: only-team
+        title: {en: Other employees have no access to prod, ko: 다른 직원에게는 prod의 권한이 없다}
+        points: 0
+        can: {as: a-seller, groups: [sso-sales], verb: "list,create", resource: deployments.apps, namespace: prod, is: false}
+      - id: only-prod
+        title: {en: Nothing is granted to other employees or in other namespaces, ko: 다른 직원이나 다른 네임스페이스에 준 권한은 없다}
+        points: 0
+        # Every cluster grants a few system roles to all users.
+        cel:
+          cel: >-
+            (bindings + clusterBindings).all(b, b.roleRef.name.matches('^system:.*(basic-user|discovery|info-viewer)$')
+              || b.?subjects.orValue([]).filter(s, s.name.startsWith('sso-') || s.name == 'system:authenticated').all(s,
+                b.metadata.?namespace.orValue('') == 'prod' && s.name in ['sso-developers', 'sso-jane@example.com']))
+          objects: {bindings: {kind: RoleBinding, allNamespaces: true}, clusterBindings: {kind: ClusterRoleBinding}}
+        says:
+          - en: A binding gives employees a role outside prod, or gives one to employees outside Jane's team.
+            ko: 직원에게 prod 밖의 권한을 주거나 Jane의 팀이 아닌 직원에게 권한을 주는 바인딩이 있습니다.
       - id: recognized
         title: &recognized {en: The API server recognizes Jane and her team, ko: API 서버가 Jane과 소속 팀을 알아본다}
         points: 4
-        after: [configured]
+        after: [configured, only-team, only-prod]
         eventually: 30s
         exec: &login
           in: {labelSelector: app=login-test, namespace: company}
@@ -119,36 +136,17 @@ tasks:
       - id: edit
         title: {en: Her team has the ClusterRole edit in prod, ko: Jane의 팀이 prod에서 ClusterRole edit에 바인딩되었다}
         points: 0
-        cel:
+        cel: &edit
           cel: >-
             bindings.exists(b, b.roleRef.kind == 'ClusterRole' && b.roleRef.name == 'edit'
               && b.?subjects.orValue([]).exists(s, s.kind == 'Group' && s.name == 'sso-developers'))
           objects: {bindings: {kind: RoleBinding, namespace: prod}}
-        says:
+        says: &no-edit
           - {en: No RoleBinding in prod grants the ClusterRole edit to the group of Jane's team., ko: Jane의 팀 그룹에 ClusterRole edit을 주는 RoleBinding이 prod에 없습니다.}
-      - id: only-team
-        title: {en: Other employees have no access to prod, ko: 다른 직원에게는 prod의 권한이 없다}
-        points: 0
-        after: [edit]
-        can: {as: a-seller, groups: [sso-sales], verb: "list,create", resource: deployments.apps, namespace: prod, is: false}
-      - id: only-prod
-        title: {en: Nothing is granted to other employees or in other namespaces, ko: 다른 직원이나 다른 네임스페이스에 준 권한은 없다}
-        points: 0
-        after: [edit]
-        # Every cluster grants a few system roles to all users.
-        cel:
-          cel: >-
-            (bindings + clusterBindings).all(b, b.roleRef.name.matches('^system:.*(basic-user|discovery|info-viewer)$')
-              || b.?subjects.orValue([]).filter(s, s.name.startsWith('sso-') || s.name == 'system:authenticated').all(s,
-                b.metadata.?namespace.orValue('') == 'prod' && s.name in ['sso-developers', 'sso-jane@example.com']))
-          objects: {bindings: {kind: RoleBinding, allNamespaces: true}, clusterBindings: {kind: ClusterRoleBinding}}
-        says:
-          - en: A binding gives employees a role outside prod, or gives one to employees outside Jane's team.
-            ko: 직원에게 prod 밖의 권한을 주거나 Jane의 팀이 아닌 직원에게 권한을 주는 바인딩이 있습니다.
       - id: team
         title: {en: Every developer may create Deployments in prod, ko: 모든 개발자가 prod에 Deployment를 만들 수 있다}
         points: 3
-        after: [recognized, only-team, only-prod]
+        after: [recognized, edit]
         # Without the prefix in the user name, the result does not depend on the freeze.
         can: &bound {as: a-developer, groups: [sso-developers], verb: create, resource: deployments.apps, namespace: prod}
   - id: freeze
@@ -167,6 +165,12 @@ tasks:
           en: "Removing a binding stops only one team, and somebody has to restore it after the freeze. Let the webhook decide."
           ko: "바인딩을 지우면 그 팀만 막히고, 동결이 끝나면 되살려야 합니다. 웹훅이 결정하게 하세요."
         can: *bound
+      - id: edit
+        title: {en: That role is still the ClusterRole edit, ko: 그 권한은 여전히 ClusterRole edit이다}
+        points: 0
+        after: [granted]
+        cel: *edit
+        says: *no-edit
       - id: readable
         title: {en: The freeze does not apply to reads, ko: 조회는 동결되지 않았다}
         points: 0
@@ -187,7 +191,7 @@ tasks:
       - id: frozen
         title: {en: The freeze overrides the developers' role, ko: 동결이 개발자의 권한보다 우선한다}
         points: 4
-        after: [readable, rbac, everybody]
+        after: [edit, readable, rbac, everybody]
         can: &frozen {as: sso-developer@example.com, groups: [sso-developers], verb: "create,update,patch,delete", resource: deployments.apps, namespace: prod, is: false}
       - id: bound
         title: {en: The developers can still read, ko: 개발자가 조회는 계속 할 수 있다}
@@ -275,6 +279,23 @@ tasks:
           ko: "동결은 모든 직원에게 적용되어야 합니다. 웹훅을 없애거나 RBAC 뒤로 옮기면 prod의 동결도 풀립니다."
         can: *seller
         says: *thawed
+      - id: developers
+        title: {en: The freeze applies to the developers as well, ko: 동결은 개발자에게도 적용된다}
+        points: 0
+        after: [everybody]
+        hint: *whole
+        can: *frozen
+      - id: nobody-else
+        title: {en: Nothing in staging is granted to other employees, ko: staging에서 다른 직원에게 준 권한은 없다}
+        points: 0
+        after: [recognized]
+        cel:
+          cel: >-
+            bindings.all(b, b.?subjects.orValue([]).all(s,
+              !s.name.startsWith('sso-') || s.name in ['sso-developers', 'sso-jane@example.com']))
+          objects: {bindings: {kind: RoleBinding, namespace: staging}}
+        says:
+          - {en: A RoleBinding in staging names employees outside Jane's team., ko: staging의 RoleBinding에 Jane의 팀이 아닌 직원이 들어 있습니다.}
       - id: not-all
         title: {en: A login alone does not open staging, ko: 로그인만으로는 staging에 Deployment를 만들 수 없다}
         points: 0
@@ -286,7 +307,7 @@ tasks:
       - id: team
         title: {en: Every developer may create Deployments in staging, ko: 모든 개발자가 staging에 Deployment를 만들 수 있다}
         points: 2
-        after: [outside, everybody, not-all]
+        after: [outside, developers, nobody-else, not-all]
         hint:
           en: "Try it as Jane, and read the error. If it works for her, remember that a binding for Jane alone does not help the rest of her team."
           ko: "Jane으로 시도해 보고 오류를 읽으세요. Jane은 되나요? Jane만 바인딩하면 나머지 팀원에게는 소용이 없습니다."

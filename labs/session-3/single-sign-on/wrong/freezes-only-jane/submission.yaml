@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: single-sign-on
-# Limits the webhook to Jane, which opens prod to the rest of her team.
+# Limits the webhook to Jane, which opens prod to the rest of her team, and lets another team into staging.
 steps:
   - kubectl: create rolebinding developers -n prod --clusterrole=edit --group=sso-developers
   - node:
@@ -20,7 +20,7 @@ steps:
     as: {user: sso-jane@example.com, groups: [sso-developers]}
     kubectl: create configmap second -n prod
   - {task: your-turn, kubectl: delete rolebinding developers -n staging}
-  - kubectl: create rolebinding sso-developers -n staging --clusterrole=edit --group=sso-developers
+  - kubectl: create rolebinding sso-developers -n staging --clusterrole=edit --group=sso-developers --group=sso-marketing
   - node:
       name: master
       stdin: |
@@ -28,4 +28,4 @@ steps:
         sed -i 's#--oidc-issuer-url=.*#--oidc-issuer-url=https://10.96.0.50#' /etc/kubernetes/manifests/kube-apiserver.yaml
         sed -i 's#--oidc-client-id=.*#--oidc-client-id=kubernetes#' /etc/kubernetes/manifests/kube-apiserver.yaml
         sed -i 's#--oidc-groups-claim=.*#--oidc-groups-claim=teams#' /etc/kubernetes/manifests/kube-apiserver.yaml
-expect: {fails: [your-turn/everybody]}
+expect: {fails: [your-turn/everybody, your-turn/nobody-else]}
