@@ -75,7 +75,7 @@ tasks:
       - id: deleted
         title: {en: You deleted the pod, ko: Pod를 지웠다}
         points: 1
-        cel: "requests.exists(r, r.verb == 'delete' && r.requestURI.contains('/pods/web') && r.writes.size() > 0 && !r.user.startsWith('system:'))"
+        cel: "requests.exists(r, r.verb == 'delete' && r.writes.exists(w, w.key == '/registry/pods/default/web') && !r.user.startsWith('system:'))"
         says: [{en: No request of yours has deleted pod web. A dry run does not count., ko: Pod web을 지운 요청이 없습니다. dry run은 인정되지 않습니다.}]
       - id: request
         title: {en: You found your request in the audit log, ko: 감사 로그에서 자기 요청을 찾았다}
@@ -150,8 +150,8 @@ tasks:
       - id: culprit
         title: {en: You found the job that deleted ledger, ko: ledger를 지운 작업을 찾았다}
         points: 3
-        # The audit log names only five jobs.
-        answer: {id: culprit, oneOf: "['job-${culprit}', '${culprit}']", tries: 2}
+        # The audit log names only five jobs, and its codes and URIs rule out all but two.
+        answer: {id: culprit, oneOf: "['job-${culprit}', '${culprit}']", tries: 2, penalty: 2}
       - id: back
         title: {en: ledger is running with its last batch, ko: ledger가 마지막 BATCH 값으로 실행되고 있다}
         points: 4
