@@ -108,10 +108,17 @@ tasks:
               sets.filter(s, s.metadata.name.startsWith('web-'))
               .map(s, (timestamp(s.metadata.creationTimestamp) - timestamp(web.metadata.creationTimestamp)).getSeconds()).min()
             objects: *web
+      - id: own-pods
+        title: {en: Only controllers create the pods of a ReplicaSet, ko: ReplicaSet의 Pod는 컨트롤러만 만든다}
+        points: 0
+        changed: {of: {kind: Pod, namespace: default, labelSelector: pod-template-hash}, how: created, through: api, is: 0}
+        says:
+          - en: You created a pod with the labels of a ReplicaSet. To try again, run `labkit reset --task`.
+            ko: ReplicaSet의 레이블이 붙은 Pod를 직접 만들었습니다. `labkit reset --task`로 다시 해 보세요.
       - id: surplus
         title: {en: Two leaders created more pods than needed, ko: 두 리더가 Pod를 필요한 것보다 많이 만들었다}
         points: 3
-        after: [taken-over]
+        after: [taken-over, own-pods]
         sometime: task
         cel:
           # Pods were deleted as soon as they were created, although nobody scaled down.
@@ -212,21 +219,28 @@ tasks:
         points: 6
         always: 20s
         cel:
-          # The node's Lease, which is renewed every 10 seconds, serves as a clock.
+          # The node's Lease, which is renewed every 10 seconds, serves as a clock. The pods show that the leaders are real.
           cel: >-
             [controllers, scheduler].all(l, l != null && has(l.spec.holderIdentity) && l.spec.holderIdentity.startsWith('master')
             && timestamp(node.spec.renewTime) - timestamp(l.spec.renewTime) < duration('5s')
             && timestamp(l.spec.renewTime) - timestamp(node.spec.renewTime) < duration('14s'))
+            && timestamp(node.spec.renewTime) - timestamp(other.spec.renewTime) < duration('15s')
+            && orders.exists(p, has(p.metadata.ownerReferences) && has(p.spec.nodeName))
           objects:
             controllers: {kind: Lease, namespace: kube-system, name: kube-controller-manager}
             scheduler: {kind: Lease, namespace: kube-system, name: kube-scheduler}
             node: {kind: Lease, namespace: kube-node-lease, name: worker1}
+            other: {kind: Lease, namespace: kube-node-lease, name: worker2}
+            orders: {kind: Pod, namespace: orders}
         says:
           - when: "[controllers, scheduler].all(l, timestamp(l.spec.renewTime) - timestamp(node.spec.renewTime) >= duration('12s'))"
             en: Node worker1 has stopped reporting. It has to stay in service.
             ko: 노드 worker1이 상태를 보고하지 않습니다. 이 노드는 계속 동작해야 합니다.
-          - en: A component of the control plane has no leader that keeps renewing its Lease.
-            ko: 컨트롤 플레인에 Lease를 계속 갱신하는 리더가 없는 컴포넌트가 있습니다.
+          - when: "timestamp(node.spec.renewTime) - timestamp(other.spec.renewTime) >= duration('15s')"
+            en: Node worker2 has stopped reporting. It has to stay in service.
+            ko: 노드 worker2가 상태를 보고하지 않습니다. 이 노드는 계속 동작해야 합니다.
+          - en: A component of the control plane has no lasting leader, or the leaders have not created and placed the pods of orders.
+            ko: 컨트롤 플레인에 리더가 유지되지 않는 컴포넌트가 있거나, 리더가 아직 orders의 Pod를 만들어 배치하지 않았습니다.
       - id: running
         title: {en: The pods of orders are running, ko: orders의 Pod가 실행되고 있다}
         points: 3

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: leader-election
-# Scales only after the old leader has given up.
+# Scales only after the old leader has given up. Later removes the cause, but also powers off a worker.
 steps:
   - fault: {id: frozen, pause: controllerManager/leader}
   - create:
@@ -20,6 +20,11 @@ steps:
   - heal: frozen
   - fastForward: 15s
   - scale: {kind: Deployment, name: web, replicas: 4}
+  - {task: your-turn, kubectl: delete validatingadmissionpolicy migration --ignore-not-found}
+  - kubectl: delete pod migration -n kube-system --ignore-not-found
+  - kubectl: delete lease ${lease} -n kube-system
+  - fault: {id: worker, powerOff: node/worker2}
+  - fastForward: 20s
 answers:
   seconds:
     cel: "(timestamp(sets[0].metadata.creationTimestamp) - timestamp(web.metadata.creationTimestamp)).getSeconds()"
