@@ -85,8 +85,8 @@ tasks:
               says: [{en: The API server stored the new Secret in plaintext., ko: API 서버가 새 Secret을 평문으로 저장했습니다.}]
             - id: exists
               title: {en: The API server can read db, ko: API 서버가 db를 읽을 수 있다}
-              resource: {of: {kind: Secret, name: db}}
-              says: [{en: Secret db is missing or unreadable., ko: Secret db가 없거나 읽을 수 없습니다.}]
+              resource: &db {of: {kind: Secret, name: db}, object: {data: {password: ZXNwcmVzc285}}}
+              says: [{en: "Secret db is missing or unreadable, or has another password.", ko: "Secret db가 없거나, 읽을 수 없거나, 비밀번호가 바뀌었습니다."}]
             - id: old
               title: {en: db is encrypted, ko: db가 암호화되어 있다}
               exec: {in: {node: master}, command: "grep -q '^k8s:enc:' /tmp/db.value"}
@@ -96,7 +96,7 @@ tasks:
         points: 1
         after: [encrypted]
         eventually: 30s
-        resource: &db {of: {kind: Secret, name: db}, object: {data: {password: ZXNwcmVzc285}}}
+        resource: *db
   - id: backup
     title: {en: Take a backup without the password, ko: 비밀번호가 드러나지 않는 백업 만들기}
     hints:
