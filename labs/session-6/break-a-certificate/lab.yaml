@@ -91,15 +91,21 @@ tasks:
         exec: *year
         says: *young
       - id: renewed
-        title: {en: The API server and etcd have valid certificates, ko: API 서버와 etcd의 인증서가 유효하다}
+        title: {en: The certificates of the control plane are valid, ko: 컨트롤 플레인의 인증서가 유효하다}
         points: 0
         after: [year]
         exec:
           in: {node: master}
-          command: >-
-            cd /etc/kubernetes/pki; for file in apiserver*.crt etcd/server.crt; do
-            openssl x509 -in $file -noout -checkend 0 >/dev/null 2>&1 || echo $file; done
-          output: {excludes: .crt}
+          command: |
+            cd /etc/kubernetes
+            for file in admin.conf controller-manager.conf scheduler.conf; do
+              grep client-certificate-data $file | awk '{print $2}' | base64 -d > /tmp/$file
+              openssl x509 -in /tmp/$file -noout -checkend 0 >/dev/null 2>&1 || echo $file
+            done
+            for file in pki/apiserver*.crt pki/etcd/*.crt; do
+              openssl x509 -in $file -noout -checkend 0 >/dev/null 2>&1 || echo $file
+            done
+          output: {excludes: .}
         says:
           - en: "These certificates on master have expired: ${output.trim().split('\\n').join(', ')}."
             ko: "master에서 다음 인증서가 만료된 상태입니다: ${output.trim().split('\\n').join(', ')}"
@@ -141,7 +147,7 @@ tasks:
   - id: your-turn
     title: {en: "Your turn: nothing has expired", ko: "직접 해 보기: 만료된 인증서가 없는데"}
     setup:
-      # Signs one certificate with the wrong CA. The check `others` compares the files with /var/lib/labkit, because
+      # Signs one certificate with the wrong CA. The check `only` compares the files with /var/lib/labkit, because
       # a student may write to the backups.
       - node:
           name: master
@@ -179,22 +185,23 @@ tasks:
       en: "The script issued ${broken} with the wrong CA. A certificate needs valid dates and an issuer that the other side trusts, and `kubeadm certs check-expiration` checks only the dates. Each connection has its own client certificate, so the step that fails tells you which one to replace."
       ko: "스크립트가 ${broken} 인증서를 엉뚱한 CA로 발급했습니다. 인증서는 기간이 유효해야 하고 상대가 발급자를 신뢰해야 하는데, `kubeadm certs check-expiration`은 기간만 확인합니다. 연결마다 클라이언트 인증서가 따로 있으므로, 막힌 단계를 보면 교체할 인증서를 알 수 있습니다."
     checks:
-      - id: running
-        title: {en: The Deployment smoke is running nginx, ko: Deployment smoke가 nginx를 실행하고 있다}
-        points: 1
-        eventually: 30s
-        cel:
-          cel: >-
-            smoke != null && smoke.spec.template.spec.containers.exists(c, c.image.contains('nginx'))
-            && has(smoke.status.readyReplicas) && smoke.status.readyReplicas > 0
-          objects: {smoke: {kind: Deployment, name: smoke}}
+      - id: only
+        title: {en: No working certificate was replaced, ko: 정상인 인증서는 교체하지 않았다}
+        points: 0
+        hint:
+          en: Renewing other certificates does not tell you what was broken. Copy them back from /var/backups/certificates, or run `labkit reset --task`.
+          ko: 다른 인증서까지 갱신하면 무엇이 고장이었는지 알 수 없습니다. /var/backups/certificates에서 되돌리거나 `labkit reset --task`를 실행하세요.
+        exec:
+          in: {node: master}
+          command: >-
+            cd /etc/kubernetes; for file in *admin.conf controller-manager.conf scheduler.conf pki/*-client.crt pki/apiserver.crt pki/etcd/[hps]*.crt; do
+            [ $(basename $file .crt) = ${broken} ] || [ "$(cat $file | base64)" = "$(cat /var/lib/labkit/$(basename $file).baseline)" ] || echo $file; done
+          output: {excludes: .}
         says:
-          - {when: "smoke == null", en: There is no Deployment smoke., ko: Deployment smoke가 없습니다.}
-          - when: "!smoke.spec.template.spec.containers.exists(c, c.image.contains('nginx'))"
-            en: Deployment smoke does not use the image nginx.
-            ko: Deployment smoke가 nginx 이미지를 쓰지 않습니다.
-          - {when: "smoke != null", en: Deployment smoke has no ready pod., ko: Deployment smoke에 준비된 Pod가 없습니다.}
-          - {en: The API server does not respond., ko: API 서버가 응답하지 않습니다.}
+          - when: "output.trim().contains('\\n')"
+            en: "You replaced ${output.trim().split('\\n').size()} certificates that were not broken."
+            ko: "문제가 없던 인증서를 ${output.trim().split('\\n').size()}개 교체했습니다."
+          - {en: You replaced a certificate that was not broken., ko: 문제가 없던 인증서를 교체했습니다.}
       - id: identities
         title: {en: Each component uses its own identity, ko: 컴포넌트마다 자신의 신원을 쓴다}
         points: 0
@@ -214,13 +221,45 @@ tasks:
         says:
           - en: A component uses a certificate that was issued to somebody else, and so has the wrong permissions. Run `labkit reset --task` to try again.
             ko: 다른 신원으로 발급된 인증서를 써서 엉뚱한 권한을 가진 컴포넌트가 있습니다. `labkit reset --task`로 다시 해 보세요.
-      - id: log
-        title: {en: You read a log with kubectl, ko: kubectl로 로그를 읽었다}
-        points: 2
-        after: [running, identities]
+      - id: running
+        title: {en: The Deployment smoke is running nginx, ko: Deployment smoke가 nginx를 실행하고 있다}
+        points: 1
+        after: [only, identities]
+        eventually: 30s
+        cel:
+          cel: >-
+            smoke != null && smoke.spec.template.spec.containers.exists(c, c.image.contains('nginx'))
+            && has(smoke.status.readyReplicas) && smoke.status.readyReplicas > 0
+          objects: {smoke: {kind: Deployment, name: smoke}}
+        says:
+          - {when: "smoke == null", en: There is no Deployment smoke., ko: Deployment smoke가 없습니다.}
+          - when: "!smoke.spec.template.spec.containers.exists(c, c.image.contains('nginx'))"
+            en: Deployment smoke does not use the image nginx.
+            ko: Deployment smoke가 nginx 이미지를 쓰지 않습니다.
+          - {when: "smoke != null", en: Deployment smoke has no ready pod., ko: Deployment smoke에 준비된 Pod가 없습니다.}
+          - {en: The API server does not respond., ko: API 서버가 응답하지 않습니다.}
+      - id: others
+        title: {en: You replaced only the broken certificate, ko: 문제가 있는 인증서만 교체했다}
+        points: 4
+        after: [running]
         hint:
           en: If `kubectl logs` fails, ask where the API server gets a container's log from.
           ko: "`kubectl logs`가 실패한다면, API 서버가 컨테이너의 로그를 어디서 가져오는지 생각해 보세요."
+        exec:
+          in: {node: master}
+          command: |
+            cd /etc/kubernetes
+            case ${broken} in
+              *.conf) grep client-certificate-data ${broken} | awk '{print $2}' | base64 -d ;;
+              *) cat pki/${broken}.crt ;;
+            esac > /tmp/new.crt
+            openssl x509 -in /tmp/new.crt -noout -issuer
+          output: {matches: kubernetes|etcd-ca}
+        says: [{en: A certificate on master is still broken., ko: master에 아직 잘못된 인증서가 있습니다.}]
+      - id: log
+        title: {en: You read a log with kubectl, ko: kubectl로 로그를 읽었다}
+        points: 2
+        after: [others]
         requests: {verb: get, resource: pods/log, namespace: default, code: 200}
       - id: paths
         title: {en: The test involved every component, ko: 테스트가 모든 컴포넌트를 거쳤다}
@@ -239,22 +278,3 @@ tasks:
         says:
           - en: No pod of smoke was created by the controller manager, placed by the scheduler, and then started by the kubelet.
             ko: smoke의 Pod 가운데 컨트롤러 매니저가 만들고 스케줄러가 배치한 뒤 kubelet이 시작한 것이 없습니다.
-      - id: others
-        title: {en: You replaced only the broken certificate, ko: 문제가 있는 인증서만 교체했다}
-        points: 4
-        after: [paths]
-        hint:
-          en: Renewing other certificates does not tell you what was broken. Run `labkit reset --task` to try again.
-          ko: 다른 인증서까지 갱신하면 무엇이 고장이었는지 알 수 없습니다. `labkit reset --task`로 다시 해 보세요.
-        exec:
-          in: {node: master}
-          command: >-
-            cd /etc/kubernetes; for file in *admin.conf controller-manager.conf scheduler.conf pki/*-client.crt pki/apiserver.crt pki/etcd/[hps]*.crt; do
-            [ "$(cat $file | base64)" = "$(cat /var/lib/labkit/$(basename $file).baseline)" ] || basename $file .crt; done
-          output: {equals: "${broken}"}
-        says:
-          - {when: "output.trim() == ''", en: No certificate on master was replaced., ko: master에서 교체된 인증서가 없습니다.}
-          - when: "output.trim().contains('\\n')"
-            en: "You replaced ${output.trim().split('\\n').size()} certificates."
-            ko: "인증서를 ${output.trim().split('\\n').size()}개 교체했습니다."
-          - {en: The certificate that you replaced was not broken., ko: 교체한 인증서에는 문제가 없었습니다.}

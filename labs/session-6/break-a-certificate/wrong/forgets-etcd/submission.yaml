@@ -2,13 +2,13 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: break-a-certificate
-# Renews only the certificates that cause an error today. The next restart of etcd ends in an outage.
+# Renews only the certificates on the way of a request, and forgets etcd's peer and health check certificates.
 steps:
   - {task: expire, fastForward: 366d}
   - task: renew
     node:
       name: master
-      command: ["for name in apiserver controller-manager.conf scheduler.conf; do kubeadm certs renew $name; done; crictl stop $(crictl ps -q --name 'controller|scheduler')"]
+      command: ["for name in apiserver apiserver-etcd-client apiserver-kubelet-client etcd-server controller-manager.conf scheduler.conf; do kubeadm certs renew $name; done; crictl stop $(crictl ps -q --name 'controller|scheduler')"]
   - fastForward: 1m
   - scale: {kind: Deployment, name: shop, replicas: 2}
 answers: {server: apiserver, scheduler: scheduler.conf}

@@ -24,4 +24,4 @@ steps:
             [ $(basename $file .crt) = ${broken} ] || cp $file /var/backups/certificates/
           done
 answers: {server: apiserver, scheduler: scheduler.conf}
-expect: {fails: [your-turn/others]}
+expect: {fails: [your-turn/only]}

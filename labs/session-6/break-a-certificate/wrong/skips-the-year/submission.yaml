@@ -12,4 +12,4 @@ steps:
   - kubectl: rollout status deployment smoke --timeout=60s
   - kubectl: logs deployment/smoke
 answers: {server: apiserver, scheduler: scheduler.conf}
-expect: {fails: [expire/year, renew/year, your-turn/others]}
+expect: {fails: [expire/year, renew/year, your-turn/only]}
