@@ -164,7 +164,7 @@ tasks:
       - untilPassed: repair-4
         en: "Run `labkit fault start kubelet/worker2`, and then `labkit clock +20s`."
         ko: "labkit fault start kubelet/worker2 다음에 labkit clock +20s를 실행하세요."
-      - afterFailed: blog
+      - afterFailed: online
         en: "The blog was down for a moment. This cannot be undone, so run `labkit reset --task` to try again."
         ko: "블로그가 잠시 멈췄습니다. 이미 일어난 일은 되돌릴 수 없으니 `labkit reset --task`로 다시 해 보세요."
       - afterFailed: kept
@@ -207,17 +207,15 @@ tasks:
             - {kind: ResourceQuota, fields: *any}
             - {kind: ConfigMap, fields: *any}
             - {kind: Node, fields: *any}
-      - id: rules
+      - id: limits
         title: {en: The shop's constraints still apply, ko: 쇼핑몰의 규칙이 그대로 지켜진다}
-        points: 3
-        after: [own, kept]
-        eventually: 60s
+        points: 0
+        after: [kept]
         cel:
           cel: >-
             has(savings.spec.hard) && has(savings.spec.hard.pods) && int(savings.spec.hard.pods) <= 10 && !has(savings.spec.scopes) && !has(savings.spec.scopeSelector)
-            && has(shop.spec.template.spec.nodeSelector) && shop.spec.template.spec.nodeSelector.disk == 'ssd'
+            && shop.spec.replicas >= 2 && has(shop.spec.template.spec.nodeSelector) && shop.spec.template.spec.nodeSelector.disk == 'ssd'
             && !has(shop.spec.template.spec.nodeName) && disks.map(node, node.metadata.name) == ['worker2']
-            && has(shop.status.readyReplicas) && shop.status.readyReplicas >= 2
           objects:
             disks: {kind: Node, labelSelector: disk=ssd}
             savings: {kind: ResourceQuota, namespace: store, name: savings}
@@ -229,15 +227,41 @@ tasks:
           - when: "disks.map(node, node.metadata.name) != ['worker2']"
             en: Only worker2 has an SSD, but the labels of the nodes say otherwise.
             ko: SSD는 worker2에만 있는데 노드의 레이블은 그렇게 되어 있지 않습니다.
-          - when: "!has(shop.status.readyReplicas) || shop.status.readyReplicas < 2"
+          - when: "shop.spec.replicas < 2"
+            en: Deployment shop asks for fewer than two pods.
+            ko: Deployment shop의 레플리카가 두 개보다 적습니다.
+          - when: "shop != null"
+            en: Deployment shop no longer asks the scheduler for a node with an SSD.
+            ko: Deployment shop이 더 이상 스케줄러에 SSD가 있는 노드를 요구하지 않습니다.
+      - id: online
+        title: {en: The blog never goes down, ko: 블로그가 멈추지 않는다}
+        points: 0
+        throughout: task
+        available: &blog {of: {kind: Deployment, name: blog}, atLeast: 1}
+      - id: rules
+        title: {en: "The shop has two ready pods, without a workaround", ko: 우회하지 않고 쇼핑몰의 Pod 두 개가 준비되었다}
+        points: 3
+        after: [own, limits, online]
+        eventually: 60s
+        cel:
+          cel: >-
+            shop.status.?readyReplicas.orValue(0) >= 2 && dns.status.?readyReplicas.orValue(0) >= 1 && int(savings.spec.hard.pods) >= 2
+            && schedulers.exists(p, p.status.?containerStatuses.orValue([]).exists(c, has(c.state.running)))
+          objects:
+            dns: {kind: Deployment, namespace: kube-system, name: coredns}
+            schedulers: {kind: Pod, namespace: kube-system, labelSelector: component=kube-scheduler}
+            savings: {kind: ResourceQuota, namespace: store, name: savings}
+            shop: {kind: Deployment, namespace: store, name: shop}
+        says:
+          - when: "shop.status.?readyReplicas.orValue(0) < 2"
             en: Deployment shop has fewer than two ready pods.
             ko: Deployment shop의 준비된 Pod가 두 개보다 적습니다.
-          - en: Deployment shop no longer asks the scheduler for a node with an SSD.
-            ko: Deployment shop이 더 이상 스케줄러에 SSD가 있는 노드를 요구하지 않습니다.
+          - en: The shop's pods are ready, but one of the four causes is still there.
+            ko: 쇼핑몰의 Pod는 준비되었지만 네 원인 가운데 아직 남아 있는 것이 있습니다.
       - id: answers
         title: {en: Customers can reach the shop, ko: 고객이 쇼핑몰에 연결된다}
         points: 10
-        after: [own, rules]
+        after: [rules]
         eventually: 60s
         reach: {from: {pod: customer}, to: "http://shop.store"}
       # A student sees the expected result of a repair only after naming its cause.
@@ -252,7 +276,7 @@ tasks:
       - id: repair-1
         title: {en: You fixed the first cause, ko: 첫 번째 원인을 없앴다}
         points: 3
-        after: [cause-1]
+        after: [cause-1, limits, online]
         eventually: 60s
         reach: {from: {node: worker1}, to: "10.96.0.10:53"}   # the Service kube-dns
         says: [{en: No pod of CoreDNS answers queries., ko: 질의에 응답하는 CoreDNS Pod가 없습니다.}]
@@ -269,7 +293,7 @@ tasks:
       - id: repair-2
         title: {en: You fixed the second cause, ko: 두 번째 원인을 없앴다}
         points: 3
-        after: [cause-2]
+        after: [cause-2, limits, online]
         eventually: 60s
         reach: {from: {node: master}, to: "127.0.0.1:10259"}   # the scheduler's port
         says: [{en: The scheduler on master is not running., ko: master의 스케줄러가 실행 중이 아닙니다.}]
@@ -284,9 +308,18 @@ tasks:
       - id: repair-3
         title: {en: You fixed the third cause, ko: 세 번째 원인을 없앴다}
         points: 3
-        after: [cause-3, kept]
+        after: [cause-3, limits, online]
         eventually: 60s
-        count: {of: {kind: Pod, namespace: store, labelSelector: app=shop}, atLeast: 1}
+        cel:
+          cel: "int(savings.spec.hard.pods) >= 2 && pods.size() > 0"
+          objects:
+            savings: {kind: ResourceQuota, namespace: store, name: savings}
+            pods: {kind: Pod, namespace: store, labelSelector: app=shop}
+        says:
+          - when: "int(savings.spec.hard.pods) < 2"
+            en: Quota savings leaves no room for the shop's two pods.
+            ko: 쿼터 savings에 쇼핑몰의 Pod 두 개가 들어갈 여유가 없습니다.
+          - {en: No pod of the shop has been created yet., ko: 쇼핑몰의 Pod가 아직 만들어지지 않았습니다.}
       - id: cause-4
         title: {en: You named the fourth cause, ko: 네 번째 원인을 밝혔다}
         points: 2
@@ -298,7 +331,7 @@ tasks:
       - id: repair-4
         title: {en: You fixed the fourth cause, ko: 네 번째 원인을 없앴다}
         points: 3
-        after: [cause-4]
+        after: [cause-4, limits, online]
         eventually: 60s
         exec: {in: {node: worker2}, command: systemctl is-active kubelet}
         says: [{en: The kubelet on worker2 is not running., ko: worker2의 kubelet이 실행 중이 아닙니다.}]
@@ -306,8 +339,7 @@ tasks:
         title: {en: The blog stayed online the whole time, ko: 블로그가 한 번도 멈추지 않았다}
         points: 2
         after: [answers]
-        throughout: task
-        available: {of: {kind: Deployment, name: blog}, atLeast: 1}
+        available: *blog
   - id: your-turn
     title: {en: "Your turn: the second incident", ko: "직접 해 보기: 두 번째 장애"}
     setup:
@@ -391,32 +423,31 @@ tasks:
         says:
           - en: Service invoices leads to something other than the pods of Deployment invoices.
             ko: Service invoices가 Deployment invoices의 Pod가 아닌 곳으로 연결됩니다.
-      - id: reached
-        title: {en: checkout can reach invoices, ko: checkout이 invoices에 연결된다}
-        points: 9
-        after: [own]
-        eventually: 30s
-        reach: {from: {pod: checkout, namespace: billing}, to: "http://invoices"}
-      - id: ready
-        title: {en: invoices has pods that pass their readiness probe, ko: invoices의 Pod가 readiness 프로브를 통과한다}
-        points: 4
-        after: [reached]
-        eventually: 30s
+      - id: probe
+        title: {en: invoices has a readiness probe, ko: invoices에 readiness 프로브가 있다}
+        points: 0
+        after: [running]
         cel:
-          cel: >-
-            invoices.spec.template.spec.containers.exists(c, has(c.readinessProbe)) && has(invoices.status.updatedReplicas)
-            && invoices.status.updatedReplicas == invoices.status.replicas && has(invoices.status.readyReplicas)
+          cel: "invoices.spec.template.spec.containers.exists(c, has(c.readinessProbe))"
           objects: {invoices: {kind: Deployment, namespace: billing, name: invoices}}
         says:
-          - when: "!invoices.spec.template.spec.containers.exists(c, has(c.readinessProbe))"
-            en: Deployment invoices has no readiness probe. Without one, a pod receives requests even when it cannot serve them.
+          - en: Deployment invoices has no readiness probe. Without one, a pod receives requests even when it cannot serve them.
             ko: Deployment invoices에 readiness 프로브가 없습니다. 프로브가 없으면 응답할 수 없는 Pod에도 요청이 갑니다.
-          - en: The latest pods of Deployment invoices are not all ready yet.
-            ko: Deployment invoices의 최신 Pod 가운데 아직 준비되지 않은 것이 있습니다.
-      - id: private
-        title: {en: guest cannot reach invoices, ko: guest는 invoices에 연결되지 않는다}
-        points: 6
-        after: [reached]
+      - id: service
+        title: {en: checkout uses the Service, ko: checkout이 Service를 거친다}
+        points: 0
+        after: [running]
+        eventually: 30s
+        exec: {in: {pod: checkout, namespace: billing}, command: cat /etc/hosts, output: {excludes: invoices}}
+        says:
+          - when: "output.contains('invoices')"
+            en: An entry in /etc/hosts of checkout bypasses the Service invoices.
+            ko: checkout의 /etc/hosts에 있는 항목이 Service invoices를 우회합니다.
+          - {en: The pod checkout is not running., ko: Pod checkout이 실행 중이 아닙니다.}
+      - id: closed
+        title: {en: guest cannot reach invoices by address, ko: guest는 주소로 invoices에 연결되지 않는다}
+        points: 0
+        after: [own]
         hint:
           en: Protect the pods of invoices with a network policy that allows only checkout.
           ko: checkout만 허용하는 네트워크 정책으로 invoices의 Pod를 보호하세요.
@@ -432,3 +463,26 @@ tasks:
               title: {en: The connection is dropped, ko: 연결이 차단된다}
               eventually: 10s
               reach: {from: {pod: guest, namespace: billing}, to: "10.96.0.77:80", blocked: true}
+      - id: reached
+        title: {en: checkout can reach invoices, ko: checkout이 invoices에 연결된다}
+        points: 9
+        after: [probe, service, closed]
+        eventually: 30s
+        reach: {from: {pod: checkout, namespace: billing}, to: "http://invoices"}
+      - id: ready
+        title: {en: invoices has pods that pass their readiness probe, ko: invoices의 Pod가 readiness 프로브를 통과한다}
+        points: 4
+        after: [reached]
+        eventually: 30s
+        cel:
+          cel: "invoices.status.?updatedReplicas.orValue(0) == invoices.status.replicas && has(invoices.status.readyReplicas)"
+          objects: {invoices: {kind: Deployment, namespace: billing, name: invoices}}
+        says:
+          - en: The latest pods of Deployment invoices are not all ready yet.
+            ko: Deployment invoices의 최신 Pod 가운데 아직 준비되지 않은 것이 있습니다.
+      - id: private
+        title: {en: guest cannot reach invoices by name either, ko: guest는 이름으로도 invoices에 연결되지 않는다}
+        points: 6
+        after: [reached]
+        eventually: 30s
+        reach: {from: {pod: guest, namespace: billing}, to: "http://invoices", blocked: true}

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: black-box-outage
-# Opens invoices to every pod, and only blocks the DNS queries of guest.
+# Takes the blog down for a moment. Opens invoices to every pod, and only blocks the DNS queries of guest.
 steps:
   - scale: {kind: Deployment, namespace: kube-system, name: coredns, replicas: 2}
   # The pod that `kubectl debug node/master` creates.
@@ -23,6 +23,7 @@ steps:
           volumes: [{name: host-root, hostPath: {path: /}}]
   - patch: {kind: ResourceQuota, namespace: store, name: savings, patch: {spec: {hard: {pods: "10"}}}}
   - start: kubelet/worker2
+  - delete: {kind: Pod, labelSelector: app=blog}
   - {task: your-turn, only: {pods: account}, kubectl: create serviceaccount invoices -n billing}
   - task: your-turn
     only: {pods: scheduler}
@@ -42,4 +43,4 @@ steps:
         metadata: {name: guest, namespace: billing}
         spec: {podSelector: {matchLabels: {run: guest}}, policyTypes: [Egress], egress: [{ports: [{port: 80}]}]}
 answers: {causes: "coredns,kube-scheduler,savings,worker2"}
-expect: {fails: [your-turn/private]}
+expect: {fails: [repair/online, your-turn/closed]}

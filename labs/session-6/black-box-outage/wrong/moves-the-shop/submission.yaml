@@ -23,4 +23,4 @@ steps:
   - patch: {kind: ResourceQuota, namespace: store, name: savings, patch: {spec: {hard: {pods: "10"}}}}
   - patch: {kind: Deployment, namespace: store, name: shop, patch: {spec: {template: {spec: {nodeSelector: null}}}}}
 answers: {causes: "coredns,kube-scheduler,savings,shop"}
-expect: {fails: [repair/cause-4, repair/rules, your-turn/running]}
+expect: {fails: [repair/cause-4, repair/limits, your-turn/running]}
