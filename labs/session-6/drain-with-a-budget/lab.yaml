@@ -55,7 +55,7 @@ tasks:
       - afterFailed: untouched
         en: "The budget belongs to the team that runs the shop. Do not change it. Run `labkit reset --task` to try again."
         ko: "이 PDB는 쇼핑몰 팀의 것입니다. 그대로 두어야 합니다. `labkit reset --task`로 다시 해 보세요."
-      - afterFailed: available
+      - afterFailed: up
         en: "For a moment, fewer than two pods were ready. This cannot be undone, so run `labkit reset --task` to try again. Add a pod before you remove one."
         ko: "준비된 Pod가 잠시 두 개보다 적었습니다. 이미 일어난 일은 되돌릴 수 없으니 `labkit reset --task`로 다시 해 보세요. Pod를 없애기 전에 먼저 하나를 늘리세요."
     checks:
@@ -66,10 +66,15 @@ tasks:
         unchanged: &shop-budget
           of: [{kind: PodDisruptionBudget, namespace: default, name: shop}]
           except: [{kind: PodDisruptionBudget, fields: [metadata.labels]}]
+      - id: up
+        title: {en: At least two shop pods were ready at all times, ko: 쇼핑몰의 Pod가 늘 두 개 이상 준비되어 있었다}
+        points: 0
+        throughout: task
+        available: &available {of: {kind: Deployment, name: shop}, atLeast: 2}
       - id: empty
         title: {en: "worker1 is cordoned, and no pod is left on it", ko: "worker1이 cordon되었고 남은 Pod가 없다"}
         points: 4
-        after: [untouched]
+        after: [untouched, up]
         eventually: 60s
         cel:
           cel: "has(node.spec.unschedulable) && node.spec.unschedulable && pods.size() == 0"
@@ -91,11 +96,10 @@ tasks:
         after: [empty]
         unchanged: *shop-budget
       - id: available
-        title: {en: At least two shop pods were ready at all times, ko: 쇼핑몰의 Pod가 늘 두 개 이상 준비되어 있었다}
+        title: {en: The shop got through the drain without an outage, ko: 쇼핑몰이 중단 없이 드레인을 마쳤다}
         points: 5
         after: [empty]
-        throughout: task
-        available: &available {of: {kind: Deployment, name: shop}, atLeast: 2}
+        available: *available
   - id: return
     title: {en: Put worker1 back into service, ko: worker1을 다시 서비스에 넣기}
     hints:
@@ -105,13 +109,30 @@ tasks:
       - afterFailed: spread
         en: "Scale the Deployment up by one. When the new pod is ready on worker1, scale the Deployment down to 2."
         ko: "Deployment의 레플리카를 하나 늘리세요. worker1에 새 Pod가 준비되면 2개로 줄이세요."
-      - afterFailed: available
+      - afterFailed: up
         en: "For a moment, fewer than two pods were ready. This cannot be undone, so run `labkit reset --task` to try again."
         ko: "준비된 Pod가 잠시 두 개보다 적었습니다. 이미 일어난 일은 되돌릴 수 없으니 `labkit reset --task`로 다시 해 보세요."
     checks:
+      - id: up
+        title: {en: At least two shop pods were ready at all times, ko: 쇼핑몰의 Pod가 늘 두 개 이상 준비되어 있었다}
+        points: 0
+        throughout: task
+        available: *available
+      - id: uncordoned
+        title: {en: You uncordoned worker1, ko: worker1의 cordon을 풀었다}
+        points: 0
+        changed: {of: {kind: Node, name: worker1}, field: spec.unschedulable, from: {spec: {unschedulable: true}}}
+        says:
+          - when: "has(node.spec.unschedulable) && node.spec.unschedulable"
+            objects: {node: {kind: Node, name: worker1}}
+            en: Node worker1 is still cordoned.
+            ko: 노드 worker1이 아직 cordon되어 있습니다.
+          - en: Node worker1 was not out of service when this task began. Drain it first.
+            ko: 이 과제를 시작할 때 노드 worker1은 서비스에서 빠져 있지 않았습니다. 먼저 드레인하세요.
       - id: spread
         title: {en: "worker1 is back in service, and each worker runs one pod of the shop", ko: "worker1이 다시 Pod를 받고, 워커마다 쇼핑몰의 Pod가 하나씩 있다"}
         points: 3
+        after: [up, uncordoned]
         eventually: 60s
         cel:
           # The lab also starts in this state. So the pod on worker1 has to be younger than the Deployment.
@@ -140,10 +161,9 @@ tasks:
           - en: Node worker1 was never emptied. It still runs its original pod.
             ko: 노드 worker1을 비운 적이 없습니다. 처음의 Pod가 그대로 실행 중입니다.
       - id: available
-        title: {en: At least two shop pods were ready at all times, ko: 쇼핑몰의 Pod가 늘 두 개 이상 준비되어 있었다}
+        title: {en: The shop got through the move without an outage, ko: 쇼핑몰이 중단 없이 Pod를 옮겼다}
         points: 2
         after: [spread]
-        throughout: task
         available: *available
   - id: your-turn
     title: {en: "Your turn: drain worker2", ko: "직접 해 보기: worker2 비우기"}
@@ -198,10 +218,18 @@ tasks:
         unchanged: &pay-budget
           of: [{kind: PodDisruptionBudget, namespace: payments, name: pay}]
           except: [{kind: PodDisruptionBudget, fields: [metadata.labels]}]
+      - id: up
+        title: {en: At least two pods of pay were ready at all times, ko: pay의 Pod가 늘 두 개 이상 준비되어 있었다}
+        points: 0
+        throughout: task
+        hint:
+          en: Bypassing the budget empties the node, but causes the outage that the budget prevented. Run `labkit reset --task` to try again.
+          ko: PDB를 우회하면 노드는 비지만, PDB가 막고 있던 장애가 일어납니다. `labkit reset --task`로 다시 해 보세요.
+        available: &pay {of: {kind: Deployment, namespace: payments, name: pay}, atLeast: 2}
       - id: empty
         title: {en: "worker2 is cordoned, and no pod is left on it", ko: "worker2가 cordon되었고 남은 Pod가 없다"}
         points: 2
-        after: [untouched]
+        after: [untouched, up]
         eventually: 30s
         cel:
           cel: "has(node.spec.unschedulable) && node.spec.unschedulable && pods.size() == 0"
@@ -218,14 +246,10 @@ tasks:
           - en: Node worker2 is not cordoned, so new pods can be scheduled to it.
             ko: 노드 worker2가 cordon되지 않아 새 Pod가 들어올 수 있습니다.
       - id: available
-        title: {en: At least two pods of pay were ready at all times, ko: pay의 Pod가 늘 두 개 이상 준비되어 있었다}
+        title: {en: pay got through the drain without an outage, ko: pay가 중단 없이 드레인을 마쳤다}
         points: 5
         after: [empty]
-        throughout: task
-        hint:
-          en: Bypassing the budget empties the node, but causes the outage that the budget prevented. Run `labkit reset --task` to try again.
-          ko: PDB를 우회하면 노드는 비지만, PDB가 막고 있던 장애가 일어납니다. `labkit reset --task`로 다시 해 보세요.
-        available: {of: {kind: Deployment, namespace: payments, name: pay}, atLeast: 2}
+        available: *pay
       - id: budget
         title: {en: The budget still protects pay after the drain, ko: 드레인한 뒤에도 PDB가 pay를 보호한다}
         points: 2

@@ -13,4 +13,4 @@ steps:
   - wait: 10s
   - scale: {kind: Deployment, name: shop, replicas: 2}
 answers: {}
-expect: {fails: [drain/untouched, your-turn/empty]}
+expect: {fails: [drain/untouched, drain/up, your-turn/empty]}

@@ -10,4 +10,4 @@ steps:
   - {task: return, patch: {kind: Node, name: worker1, patch: {spec: {unschedulable: false}}}}
   - wait: 10m
 answers: {}
-expect: {fails: [drain/available, return/spread, your-turn/empty]}
+expect: {fails: [drain/up, return/spread, your-turn/empty]}

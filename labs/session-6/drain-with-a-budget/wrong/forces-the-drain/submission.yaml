@@ -16,4 +16,4 @@ steps:
   - scale: {kind: Deployment, name: shop, replicas: 2}
   - {task: your-turn, kubectl: drain worker2 --disable-eviction}
 answers: {}
-expect: {fails: [your-turn/available]}
+expect: {fails: [your-turn/up]}
