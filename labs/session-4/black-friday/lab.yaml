@@ -63,24 +63,39 @@ tasks:
         en: "`kubectl run` creates a pod, and `--labels` sets its labels. If the controller was faster than you, run `labkit reset --task queue`: you have more than four minutes after the first shop opens."
         ko: "Pod는 `kubectl run`으로 만들고 레이블은 `--labels`로 붙입니다. 컨트롤러가 더 빨랐다면 `labkit reset --task queue`를 실행하세요. 첫 쇼핑몰이 열린 뒤로 4분 넘게 여유가 있습니다."
     checks:
+      - id: working
+        title: {en: "The controller is working through its queue", ko: "컨트롤러가 큐를 처리하고 있다"}
+        points: 0
+        eventually: 20s
+        cel:
+          cel: "shops.exists(p, has(p.metadata.ownerReferences))"
+          objects: {shops: {kind: Pod, labelSelector: app!=toys}}
+        says:
+          - en: "The controller has not reached any shop yet. Start the controller manager, as in task 1."
+            ko: "컨트롤러가 아직 어느 쇼핑몰도 처리하지 않았습니다. 과제 1처럼 컨트롤러 매니저를 시작하세요."
       - id: served
         title: {en: "A matching pod of yours runs before the controller has reached toys", ko: "컨트롤러가 toys에 이르기 전에, 직접 만든 알맞은 Pod가 실행된다"}
         points: 4
+        after: [working]
         eventually: 20s
-        # The controller manager manages the spec of the pods that it has created, but not of those that it has adopted.
+        # The controller manager manages the spec of the pods that it has created, but not of those that it has adopted. The events
+        # also show a pod that was deleted since. The first of them is from before midnight.
         cel:
           cel: >-
-            !toys.exists(p, p.metadata.?managedFields.orValue([]).exists(m, m.manager == 'kube-controller-manager' && 'f:spec' in m.fieldsV1))
+            created.size() <= 1
+            && !toys.exists(p, p.metadata.?managedFields.orValue([]).exists(m, m.manager == 'kube-controller-manager' && 'f:spec' in m.fieldsV1))
             && toys.exists(p, p.status.phase == 'Running' && p.metadata.labels[?'pod-template-hash'].orValue('') == '5557bf46bc'
             && p.spec.containers.exists(c, c.image.endsWith('nginx:1.27')))
-          objects: {toys: {kind: Pod, labelSelector: app=toys, managedFields: true}}
+          objects:
+            toys: {kind: Pod, labelSelector: app=toys, managedFields: true}
+            created: &created {kind: Event, fieldSelector: "reason=SuccessfulCreate,involvedObject.name=toys-5557bf46bc"}
         says:
+          - when: "created.size() > 1 || toys.exists(p, p.metadata.?managedFields.orValue([]).exists(m, m.manager == 'kube-controller-manager' && 'f:spec' in m.fieldsV1))"
+            en: "The controller has already created a pod for toys."
+            ko: "컨트롤러가 이미 toys의 Pod를 만들었습니다."
           - when: "toys.size() == 0"
             en: "No pod has the label app=toys."
             ko: "app=toys 레이블이 붙은 Pod가 없습니다."
-          - when: "toys.exists(p, p.metadata.?managedFields.orValue([]).exists(m, m.manager == 'kube-controller-manager' && 'f:spec' in m.fieldsV1))"
-            en: "The controller has already created a pod for toys."
-            ko: "컨트롤러가 이미 toys의 Pod를 만들었습니다."
           - when: "!toys.exists(p, p.metadata.labels[?'pod-template-hash'].orValue('') == '5557bf46bc')"
             en: "Pod ${toys[0].metadata.name} has only a part of the labels in the ReplicaSet's selector."
             ko: "Pod ${toys[0].metadata.name}에는 ReplicaSet의 셀렉터에 있는 레이블 중 일부만 있습니다."
@@ -107,8 +122,8 @@ tasks:
         points: 1
         eventually: 60s
         cel:
-          cel: "pods.exists(p, p.status.phase == 'Running' && has(p.metadata.ownerReferences))"
-          objects: {pods: {kind: Pod, labelSelector: app=shop-40}}
+          cel: "pods.exists(p, p.status.phase == 'Running' && p.metadata.managedFields.exists(m, m.manager == 'kube-controller-manager'))"
+          objects: {pods: {kind: Pod, labelSelector: app=shop-40, managedFields: true}}
         says:
           - en: "The ReplicaSet of shop-40 has no running pod yet."
             ko: "shop-40의 ReplicaSet에 실행 중인 Pod가 아직 없습니다."
@@ -139,7 +154,7 @@ tasks:
           # The first pod was created before midnight.
           equals:
             cel: "created.size() - 1"
-            objects: {created: {kind: Event, fieldSelector: "reason=SuccessfulCreate,involvedObject.name=toys-5557bf46bc"}}
+            objects: {created: *created}
   - id: your-turn
     title: {en: "Your turn: stand in for another controller", ko: "직접 해 보기: 다른 컨트롤러 대신하기"}
     setup:
