@@ -61,6 +61,19 @@ tasks:
         en: A new object has generation 1. Each change to its spec adds one. Answer with a number.
         ko: 새 오브젝트의 generation은 1이고, spec이 바뀔 때마다 1씩 커집니다. 답은 숫자로 쓰세요.
     checks:
+      - id: spared
+        title: {en: "You left the pod on worker3 alone", ko: "worker3의 Pod는 지우지 않았다"}
+        points: 0
+        changed:
+          of: {kind: Pod, namespace: default, labelSelector: app=web}
+          how: deleted
+          from: {spec: {nodeName: worker3}}
+          through: api
+          while: {down: controllerManager}
+          is: 0
+        hint:
+          en: "To try again, run `labkit reset --task`."
+          ko: "다시 하려면 `labkit reset --task`를 실행하세요."
       - id: seven
         title: {en: "You scaled to 7 while the controller manager was stopped", ko: "컨트롤러 매니저가 멈춘 동안 레플리카를 7개로 바꾸었다"}
         points: 0
@@ -82,7 +95,7 @@ tasks:
       - id: three-changes
         title: {en: "You scaled to 5 while it was stopped", ko: "멈춘 동안 레플리카를 5개로 바꾸었다"}
         points: 1
-        after: [two]
+        after: [two, spared]
         changed: {of: {kind: Deployment, name: web}, field: spec.replicas, to: {spec: {replicas: 5}}, while: {down: controllerManager}}
         says:
           - en: "web has not been scaled to 5 replicas while the controller manager was stopped."
@@ -106,29 +119,17 @@ tasks:
         says:
           - en: "The controller manager was running between your changes, or the last change was not to 5 replicas."
             ko: "변경하는 도중에 컨트롤러 매니저가 실행되었거나, 마지막으로 바꾼 값이 5가 아닙니다."
-      - id: spared
-        title: {en: "You left the pod on worker3 alone", ko: "worker3의 Pod는 지우지 않았다"}
-        points: 0
-        changed:
-          of: {kind: Pod, namespace: default, labelSelector: app=web}
-          how: deleted
-          from: {spec: {nodeName: worker3}}
-          through: api
-          while: {down: controllerManager}
-          is: 0
-        hint:
-          en: "To try again, run `labkit reset --task`."
-          ko: "다시 하려면 `labkit reset --task`를 실행하세요."
       - id: four-pods
         title: {en: "While it was stopped, you deleted the pods on the other workers", ko: "멈춰 있는 동안 다른 워커의 Pod를 지웠다"}
         points: 3
-        after: [caught-up, spared]
+        after: [caught-up]
         sometime: task
         cel:
           cel: >-
             web != null && web.metadata.generation - web.status.observedGeneration >= 2
-            && pods.all(p, p.spec.?nodeName.orValue('') == 'worker3' || has(p.metadata.deletionTimestamp))
-          objects: {web: {kind: Deployment, name: web}, pods: {kind: Pod, labelSelector: app=web}}
+            && pods.all(p, !p.metadata.?generateName.orValue('').startsWith('web-')
+            || p.spec.?nodeName.orValue('') == 'worker3' || has(p.metadata.deletionTimestamp))
+          objects: {web: {kind: Deployment, name: web}, pods: {kind: Pod}}
         says:
           - en: "While the controller manager was stopped, web always had a pod on worker1 or worker2."
             ko: "컨트롤러 매니저가 멈춰 있는 동안 worker1이나 worker2에 web의 Pod가 줄곧 남아 있었습니다."
@@ -201,10 +202,19 @@ tasks:
         hint:
           en: "Start the controller manager last. It needs 20 seconds before it acts."
           ko: "컨트롤러 매니저는 마지막에 시작하세요. 일을 시작하기까지 20초쯤 걸립니다."
+      - id: same
+        title: {en: "No pod was deleted or replaced", ko: "삭제되거나 교체된 Pod가 없다"}
+        points: 0
+        unchanged: &pods
+          of: [{kind: Pod, namespace: caches}]
+          except: [{kind: Pod, fields: [metadata.labels, metadata.ownerReferences, spec.ephemeralContainers]}]
+        hint:
+          en: "A new pod has none of the old data. To try again, run `labkit reset --task`."
+          ko: "새 Pod에는 예전 데이터가 없습니다. 다시 하려면 `labkit reset --task`를 실행하세요."
       - id: settled
         title: {en: "Each Deployment has as many pods as before, and no update is pending", ko: "Deployment마다 Pod의 수가 전과 같고, 밀린 업데이트가 없다"}
         points: 3
-        after: [back]
+        after: [back, same]
         eventually: 40s
         cel:
           cel: >-
@@ -231,12 +241,7 @@ tasks:
           en: "Pausing a Deployment only postpones the damage. If a pod is already lost or replaced, run `labkit reset --task`."
           ko: "Deployment를 일시 중지하면 사고가 미뤄질 뿐입니다. 이미 Pod를 잃었거나 Pod가 교체되었다면 `labkit reset --task`를 실행하세요."
       - id: kept
-        title: {en: "No pod was deleted or replaced", ko: "삭제되거나 교체된 Pod가 없다"}
+        title: {en: "The original pods have survived the controller manager's return", ko: "컨트롤러 매니저가 돌아온 뒤에도 원래의 Pod가 남아 있다"}
         points: 7
         after: [settled]
-        unchanged:
-          of: [{kind: Pod, namespace: caches}]
-          except: [{kind: Pod, fields: [metadata.labels, metadata.ownerReferences, spec.ephemeralContainers]}]
-        hint:
-          en: "A new pod has none of the old data. To try again, run `labkit reset --task`."
-          ko: "새 Pod에는 예전 데이터가 없습니다. 다시 하려면 `labkit reset --task`를 실행하세요."
+        unchanged: *pods

@@ -17,4 +17,4 @@ steps:
   - kubectl: run carts -n caches --image=redis:7.2 --labels=app=carts,pod-template-hash=565b6f65c6
   - start: controllerManager
 answers: {created: 4, resized: 1}
-expect: {fails: [catch-up/spared, your-turn/kept]}
+expect: {fails: [catch-up/spared, your-turn/same]}
