@@ -182,6 +182,20 @@ tasks:
         en: "You no longer need web-2, and the ReplicaSet replaces any pod that is missing."
         ko: "이제 web-2는 필요 없고, ReplicaSet은 모자란 Pod를 새로 만듭니다."
     checks:
+      - id: sick
+        title: {en: "web-2 had returned to the shop", ko: "web-2가 쇼핑몰로 돌아와 있었다"}
+        points: 0
+        sometime: task
+        # The event stands for the return if web-2 was deleted in the previous task.
+        cel:
+          cel: "pods.exists(p, p.metadata.name == 'web-2') || events.size() > 0"
+          objects: {pods: {kind: Pod, labelSelector: app=web}, events: {kind: Event, fieldSelector: reason=SuccessfulDelete}}
+        says:
+          - en: "web-2 was not put back into service, so there is nothing to correct."
+            ko: "web-2가 다시 서비스에 들어간 적이 없어서 바로잡을 것이 없습니다."
+        hint:
+          en: "Give web-2 the label app=web, as in task 2. If you have deleted it, run `labkit reset --task isolate`."
+          ko: "과제 2처럼 web-2에 app=web 레이블을 붙이세요. 이미 지웠다면 `labkit reset --task isolate`를 실행하세요."
       - id: not-by-hand
         title: {en: "You created no pod for the shop yourself", ko: "쇼핑몰의 Pod를 직접 만들지 않았다"}
         points: 0
@@ -192,15 +206,19 @@ tasks:
       - id: cured
         title: {en: "Three pods are running, all with the 2026 prices", ko: "Pod 세 개가 모두 2026년 가격으로 실행된다"}
         points: 3
-        after: [not-by-hand]
+        after: [sick, not-by-hand]
         eventually: 60s
         cel:
-          cel: "pods.size() >= 3 && pods.all(p, p.status.phase == 'Running' && p.spec.containers[0].image == 'shop:2026')"
+          cel: >-
+            pods.size() >= 3 && pods.all(p, p.status.phase == 'Running' && p.spec.containers[0].image == 'shop:2026'
+            && (has(p.metadata.generateName) || p.metadata.name.matches('^web-[123]$')))
           objects: {pods: {kind: Pod, labelSelector: app=web}}
         says:
           - when: "pods.filter(p, p.spec.containers[0].image != 'shop:2026').size() > 0"
             en: "Pod ${pods.filter(p, p.spec.containers[0].image != 'shop:2026')[0].metadata.name} has the image ${pods.filter(p, p.spec.containers[0].image != 'shop:2026')[0].spec.containers[0].image}."
             ko: "Pod ${pods.filter(p, p.spec.containers[0].image != 'shop:2026')[0].metadata.name}의 이미지는 ${pods.filter(p, p.spec.containers[0].image != 'shop:2026')[0].spec.containers[0].image}입니다."
+          - en: "Pod ${pods.filter(p, !has(p.metadata.generateName) && !p.metadata.name.matches('^web-[123]$'))[0].metadata.name} was created by hand."
+            ko: "${pods.filter(p, !has(p.metadata.generateName) && !p.metadata.name.matches('^web-[123]$'))[0].metadata.name} Pod는 직접 만든 것입니다."
           - en: "The shop has ${pods.filter(p, p.status.phase == 'Running').size()} of 3 pods running."
             ko: "쇼핑몰의 Pod 3개 중 ${pods.filter(p, p.status.phase == 'Running').size()}개가 실행 중입니다."
   - id: your-turn
@@ -329,9 +347,9 @@ tasks:
         cel:
           cel: >-
             services.filter(s, s.metadata.name in ['web', 'mobile'] && has(s.subsets) && has(s.subsets[0].addresses)
-            && s.subsets[0].addresses.size() >= 4
+            && s.subsets[0].addresses.filter(a, pods.exists(p, p.metadata.name == a.targetRef.name && p.spec.containers[0].image == 'checkout:7')).size() >= 4
             && s.subsets[0].addresses.all(a, a.targetRef.name != 'checkout-${sick}')).size() == 2
-          objects: {services: {kind: Endpoints, namespace: store}}
+          objects: {services: {kind: Endpoints, namespace: store}, pods: {kind: Pod, namespace: store}}
         says:
           - when: "services.exists(s, s.metadata.name == 'web' && s.subsets[0].addresses.exists(a, a.targetRef.name == sick.metadata.name))"
             objects: {sick: {kind: Pod, namespace: store, name: "checkout-${sick}"}}
@@ -341,8 +359,8 @@ tasks:
             objects: {sick: {kind: Pod, namespace: store, name: "checkout-${sick}"}}
             en: "The Service mobile still sends customers to the faulty pod."
             ko: "mobile Service가 아직 손님을 문제의 Pod로 보냅니다."
-          - en: "The Service web or mobile reaches fewer than four pods."
-            ko: "web 또는 mobile Service가 연결하는 Pod가 네 개보다 적습니다."
+          - en: "The Service web or mobile reaches fewer than four healthy checkout pods."
+            ko: "web 또는 mobile Service가 연결하는 정상 checkout Pod가 네 개보다 적습니다."
       - id: monitored
         title: {en: "metrics reaches all five pods", ko: "metrics가 Pod 다섯 개 모두로 연결된다"}
         points: 5
