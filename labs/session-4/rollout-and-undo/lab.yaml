@@ -59,10 +59,15 @@ tasks:
       - afterFailed: deadline
         en: "A Deployment has ten minutes to make progress. Advance the clock past that deadline with `labkit clock`."
         ko: "Deployment가 진척을 보여야 하는 시간은 10분입니다. `labkit clock`으로 시계를 그 뒤까지 돌리세요."
-      - afterFailed: available
+      - afterFailed: up
         en: "The update alone does not cause this. Run `labkit reset --task`, and change only the image."
         ko: "업데이트만 해서는 이렇게 되지 않습니다. `labkit reset --task`를 실행하고 이미지만 바꾸세요."
     checks:
+      - id: up
+        title: {en: Enough pods were available at all times, ko: Available인 Pod가 줄곧 충분했다}
+        points: 0
+        throughout: task
+        available: &enough {of: {kind: Deployment, name: web}, atLeast: 3}
       - id: typo
         title: {en: "You set the image to nginx:1.72", ko: "이미지를 nginx:1.72로 바꾸었다"}
         points: 1
@@ -78,7 +83,7 @@ tasks:
       - id: deadline
         title: {en: The update has missed its deadline, ko: 업데이트가 기한을 넘겼다}
         points: 3
-        after: [typo]
+        after: [typo, up]
         changed:
           of: {kind: Deployment, name: web}
           from: {status: {conditions: [{type: Progressing, status: "True"}]}}
@@ -88,11 +93,10 @@ tasks:
           - en: "The Deployment controller has not yet reported that the update of web is overdue."
             ko: "Deployment 컨트롤러가 web의 업데이트가 기한을 넘겼다고 아직 보고하지 않았습니다."
       - id: available
-        title: {en: Enough pods were available at all times, ko: Available인 Pod가 줄곧 충분했다}
+        title: {en: The stuck update has caused no outage, ko: 업데이트가 멈춰도 서비스는 끊기지 않았다}
         points: 2
         after: [deadline]
-        throughout: task
-        available: {of: {kind: Deployment, name: web}, atLeast: 3}
+        available: *enough
   - id: undo
     title: {en: "Understand the update, and undo it", ko: 이해하고 되돌리기}
     hints:
@@ -105,7 +109,7 @@ tasks:
       - afterFailed: back
         en: "If there were other updates in between, find the revision with nginx:1.26 in the history, and select it with `--to-revision`. If you deleted the Deployment, its history is gone, too: run `labkit reset --task`."
         ko: "중간에 다른 업데이트도 했다면 이력에서 nginx:1.26인 리비전을 찾아 `--to-revision`으로 지정하세요. Deployment를 지웠다면 이력도 함께 사라졌으니 `labkit reset --task`를 실행하세요."
-      - afterFailed: available
+      - afterFailed: up
         en: "The undo alone does not cause this. Run `labkit reset --task`, and leave the pods alone."
         ko: "되돌리기만 해서는 이렇게 되지 않습니다. `labkit reset --task`를 실행하고 Pod는 그대로 두세요."
       - afterFailed: kept
@@ -130,10 +134,15 @@ tasks:
         points: 2
         after: [mistyped]
         answer: {id: serving, oneOf: "[3, '3/4', '3 of 4', '3 out of 4']", tries: 2, penalty: 1}
+      - id: up
+        title: {en: Enough pods were available at all times, ko: Available인 Pod가 줄곧 충분했다}
+        points: 0
+        throughout: task
+        available: *enough
       - id: back
         title: {en: "The Deployment has returned to nginx:1.26, with four available pods", ko: "Deployment가 nginx:1.26으로 돌아왔고 Pod 네 개가 Available이다"}
         points: 3
-        after: [mistyped]
+        after: [mistyped, up]
         eventually: 60s
         # The mistake was revision 2, so the rollback is a later revision.
         cel:
@@ -157,11 +166,10 @@ tasks:
           - en: "The rollback has not finished: ${web.status.?availableReplicas.orValue(0)} of 4 pods are available."
             ko: "롤백이 끝나지 않았습니다. Pod 4개 중 ${web.status.?availableReplicas.orValue(0)}개가 Available입니다."
       - id: available
-        title: {en: Enough pods were available at all times, ko: Available인 Pod가 줄곧 충분했다}
+        title: {en: The rollback has caused no outage, ko: 롤백하는 동안 서비스가 끊기지 않았다}
         points: 2
         after: [back]
-        throughout: task
-        available: {of: {kind: Deployment, name: web}, atLeast: 3}
+        available: *enough
       - id: kept
         title: {en: You counted the pods that were running the whole time, ko: 처음부터 계속 실행된 Pod의 수를 맞혔다}
         points: 2
@@ -221,9 +229,28 @@ tasks:
       en: "With maxUnavailable at 0, an update needs room for an extra pod. In a full cluster, the new pod and the old ones wait for each other. Allowing exactly one unavailable pod ended the deadlock, and also limited the damage when the new version did not become ready."
       ko: "maxUnavailable이 0이면 업데이트에 Pod 하나만큼의 여유가 필요합니다. 클러스터가 꽉 차 있으면 새 Pod와 예전 Pod가 서로를 기다립니다. 딱 하나만 빠지도록 허용하자 교착이 풀렸고, 새 버전이 준비되지 않았을 때의 피해도 하나로 그쳤습니다."
     checks:
+      - id: up
+        title: {en: "At most one pod was unavailable at any time", ko: "동시에 빠진 Pod는 많아야 하나였다"}
+        points: 0
+        throughout: task
+        # The pods are counted by their name and image, because they keep serving while their Deployment is orphaned and created again.
+        # A pod that was started by hand has no generateName.
+        cel:
+          cel: >-
+            pods.filter(p, p.metadata.?generateName.orValue('').matches('^api-[a-z0-9]+-$')
+            && p.spec.containers.exists(c, c.image.startsWith('api:')) && !has(p.metadata.deletionTimestamp)
+            && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')).size() >= 3
+          objects: {pods: {kind: Pod, namespace: store}}
+        says:
+          - en: "Fewer than three pods of api were ready."
+            ko: "api의 준비된 Pod가 세 개보다 적었습니다."
+        hint:
+          en: "To try again, run `labkit reset --task`."
+          ko: "다시 하려면 `labkit reset --task`를 실행하세요."
       - id: updated
         title: {en: "Four pods of the new version are available, with their safeguards", ko: "안전장치를 유지한 새 버전의 Pod 네 개가 Available이다"}
         points: 6
+        after: [up]
         eventually: 60s
         cel:
           cel: >-
@@ -255,20 +282,7 @@ tasks:
           - en: "The update has not finished: ${pods.filter(p, p.spec.containers[0].image == api.spec.template.spec.containers[0].image && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')).size()} of 4 pods are ready with the new version."
             ko: "업데이트가 끝나지 않았습니다. Pod 4개 중 ${pods.filter(p, p.spec.containers[0].image == api.spec.template.spec.containers[0].image && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')).size()}개가 새 버전으로 준비되었습니다."
       - id: no-outage
-        title: {en: "At most one pod was unavailable at any time", ko: "동시에 빠진 Pod는 많아야 하나였다"}
+        title: {en: "The update has finished without an outage", ko: "서비스를 끊지 않고 업데이트를 마쳤다"}
         points: 4
         after: [updated]
-        throughout: task
-        # The pods are counted by their image, because they keep serving while their Deployment is orphaned and created again.
-        # A pod that was started by hand has no generateName.
-        cel:
-          cel: >-
-            pods.filter(p, has(p.metadata.generateName) && p.spec.containers.exists(c, c.image.startsWith('api:')) && !has(p.metadata.deletionTimestamp)
-            && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')).size() >= 3
-          objects: {pods: {kind: Pod, namespace: store}}
-        says:
-          - en: "Fewer than three pods of api were ready."
-            ko: "api의 준비된 Pod가 세 개보다 적었습니다."
-        hint:
-          en: "To try again, run `labkit reset --task`."
-          ko: "다시 하려면 `labkit reset --task`를 실행하세요."
+        available: {of: {kind: Deployment, namespace: store, name: api}, atLeast: 4}

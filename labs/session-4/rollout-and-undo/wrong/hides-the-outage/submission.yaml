@@ -5,7 +5,7 @@ lab: rollout-and-undo
 # Answers without a failed update. Then stops all old pods of api, while other pods keep up the count.
 steps:
   - task: your-turn
-    kubectl: create deployment filler -n store --image=nginx:1.26 --replicas=3
+    kubectl: create deployment filler -n store --image=api:v1 --replicas=3
   - kubectl: run spare-1 -n store --image=api:v1
   - kubectl: run spare-2 -n store --image=api:v1
   - kubectl: run spare-3 -n store --image=api:v1
@@ -20,4 +20,4 @@ steps:
   - wait: 40s
   - kubectl: delete pods spare-1 spare-2 spare-3 -n store
 answers: {serving: 3, kept: 3}
-expect: {fails: [stuck/typo, undo/mistyped, your-turn/no-outage]}
+expect: {fails: [stuck/typo, undo/mistyped, your-turn/up]}
