@@ -64,9 +64,28 @@ tasks:
       - en: "`labkit task --commands` shows the command. If an autoscaler with other values exists, delete it first."
         ko: "명령은 `labkit task --commands`에 나옵니다. 값이 다른 오토스케일러가 이미 있다면 먼저 지우세요."
     checks:
+      - id: specified
+        title: {en: "web has an autoscaler with 2 to 10 replicas and a target of 60% CPU", ko: "web에 레플리카 2~10개, 목표 CPU 60%인 오토스케일러가 있다"}
+        points: 0
+        cel:
+          cel: >-
+            autoscalers.exists(a, a.spec.scaleTargetRef.name == 'web' && a.spec.minReplicas == 2 && a.spec.maxReplicas == 10
+            && a.spec.metrics.exists(m, ['resource', 'containerResource'].exists(key,
+            key in m && m[key].name == 'cpu' && m[key].target.?averageUtilization.orValue(0) == 60)))
+          objects: {autoscalers: {kind: HorizontalPodAutoscaler, apiVersion: autoscaling/v2}}
+        says:
+          - when: "autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web').size() == 0"
+            en: "web has no autoscaler."
+            ko: "web에 오토스케일러가 없습니다."
+          - when: "autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web').all(a, a.spec.minReplicas != 2 || a.spec.maxReplicas != 10)"
+            en: "The autoscaler allows ${autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web')[0].spec.minReplicas} to ${autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web')[0].spec.maxReplicas} replicas."
+            ko: "오토스케일러의 레플리카 범위는 ${autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web')[0].spec.minReplicas}~${autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web')[0].spec.maxReplicas}개입니다."
+          - en: "The target of the autoscaler is not a CPU utilization of 60%."
+            ko: "오토스케일러의 목표가 CPU 사용률 60%가 아닙니다."
       - id: chain
         title: {en: "The autoscaler has scaled web, and the other controllers have followed", ko: "오토스케일러가 web을 늘렸고 다른 컨트롤러들이 뒤따랐다"}
         points: 3
+        after: [specified]
         eventually: 60s
         trace:
           order:
@@ -79,10 +98,6 @@ tasks:
             - {to: controllerManager/0, kind: MODIFIED, text: pods default/web}
             - {from: controllerManager/0, kind: PUT, text: /endpointslices/web}
         says:
-          - when: "!autoscalers.exists(a, a.spec.scaleTargetRef.name == 'web')"
-            objects: {autoscalers: {kind: HorizontalPodAutoscaler, apiVersion: autoscaling/v2}}
-            en: "web has no autoscaler."
-            ko: "web에 오토스케일러가 없습니다."
           - when: "web.spec.replicas > 2"
             objects: {web: {kind: Deployment, name: web}}
             en: "web has ${web.spec.replicas} replicas, but the autoscaler has not added any during this task. If they were there before, scale web back to 2."
@@ -90,28 +105,17 @@ tasks:
           - en: "The autoscaler has not added a pod to web yet."
             ko: "오토스케일러가 아직 web의 Pod를 늘리지 않았습니다."
       - id: on-target
-        title: {en: "The utilization is near 60%, with 2 to 10 replicas allowed", ko: "레플리카 범위가 2~10개이고 사용률이 60% 안팎이다"}
+        title: {en: "The utilization is near 60%", ko: "사용률이 60% 안팎이다"}
         points: 3
         after: [chain]
         eventually: 90s
         cel:
           cel: >-
-            autoscalers.exists(a, a.spec.scaleTargetRef.name == 'web' && a.spec.minReplicas == 2 && a.spec.maxReplicas == 10
-            && a.spec.metrics.exists(m, ['resource', 'containerResource'].exists(key,
-            key in m && m[key].name == 'cpu' && m[key].target.?averageUtilization.orValue(0) == 60))
+            autoscalers.exists(a, a.spec.scaleTargetRef.name == 'web'
             && a.?status.?currentMetrics.orValue([]).exists(m, ['resource', 'containerResource'].exists(key,
             key in m && m[key].name == 'cpu' && m[key].current.?averageUtilization.orValue(100) <= 66)))
           objects: {autoscalers: {kind: HorizontalPodAutoscaler, apiVersion: autoscaling/v2}}
         says:
-          - when: "autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web').size() == 0"
-            en: "web has no autoscaler."
-            ko: "web에 오토스케일러가 없습니다."
-          - when: "autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web').all(a, a.spec.minReplicas != 2 || a.spec.maxReplicas != 10)"
-            en: "The autoscaler allows ${autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web')[0].spec.minReplicas} to ${autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web')[0].spec.maxReplicas} replicas."
-            ko: "오토스케일러의 레플리카 범위는 ${autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web')[0].spec.minReplicas}~${autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web')[0].spec.maxReplicas}개입니다."
-          - when: "!autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web').exists(a, a.spec.metrics.exists(m, ['resource', 'containerResource'].exists(key, key in m && m[key].name == 'cpu' && m[key].target.?averageUtilization.orValue(0) == 60)))"
-            en: "The target of the autoscaler is not a CPU utilization of 60%."
-            ko: "오토스케일러의 목표가 CPU 사용률 60%가 아닙니다."
           - en: "The autoscaler has not yet measured a utilization near 60%. It needs about two minutes."
             ko: "오토스케일러가 측정한 사용률이 아직 60% 안팎이 아닙니다. 2분쯤 걸립니다."
   - id: monitor
@@ -184,6 +188,26 @@ tasks:
       en: "An autoscaler that cannot get its workload, any usage, or the requests that its metric needs leaves the replicas as they are. The cause can be as small as a wrong name, a metrics Service without endpoints, or one container without a CPU request. The pods look healthy, so nobody notices until the load rises. Alert on the conditions AbleToScale and ScalingActive."
       ko: "오토스케일러는 대상 워크로드나 사용량, 또는 메트릭 계산에 필요한 요청량을 얻지 못하면 레플리카 수를 그대로 둡니다. 잘못 적은 이름, 엔드포인트가 없는 메트릭 Service, CPU 요청량이 없는 컨테이너 하나처럼 작은 원인으로도 그렇게 됩니다. Pod는 멀쩡해 보이므로 부하가 늘 때까지 아무도 모릅니다. AbleToScale과 ScalingActive 컨디션에 알람을 걸어 두세요."
     checks:
+      - id: kept
+        title: {en: "checkout keeps its target and both containers", ko: "checkout의 목표와 컨테이너 두 개가 그대로이다"}
+        points: 0
+        cel:
+          cel: >-
+            checkout != null && ['shop:sale', 'log-agent:1'].all(image, checkout.spec.template.spec.containers.exists(c, c.image == image))
+            && autoscalers.all(a, a.spec.scaleTargetRef.name != 'checkout' || a.spec.metrics.exists(m, ['resource', 'containerResource'].exists(key,
+            key in m && m[key].name == 'cpu' && m[key].target.?averageUtilization.orValue(0) == 60)))
+          objects: &store
+            checkout: {kind: Deployment, namespace: store, name: checkout}
+            autoscalers: {kind: HorizontalPodAutoscaler, apiVersion: autoscaling/v2, namespace: store}
+        says:
+          - when: "checkout == null"
+            en: "There is no Deployment checkout."
+            ko: "checkout Deployment가 없습니다."
+          - when: "!['shop:sale', 'log-agent:1'].all(image, checkout.spec.template.spec.containers.exists(c, c.image == image))"
+            en: "A container of checkout was removed, or has another image."
+            ko: "checkout의 컨테이너가 없어졌거나 이미지가 바뀌었습니다."
+          - en: "The target of the autoscaler is not a CPU utilization of 60%."
+            ko: "오토스케일러의 목표가 CPU 사용률 60%가 아닙니다."
       - id: measures
         title: {en: "An autoscaler in store has measured the load", ko: "store의 오토스케일러가 부하를 측정했다"}
         points: 0
@@ -201,21 +225,17 @@ tasks:
       - id: scaled
         title: {en: "checkout has several pods, and a working autoscaler", ko: "checkout의 Pod가 여러 개이고 오토스케일러가 동작한다"}
         points: 6
-        after: [measures]
+        after: [kept, measures]
         eventually: 60s
         cel:
           cel: >-
             checkout != null && checkout.status.?readyReplicas.orValue(0) > 1
             && autoscalers.exists(a, a.spec.scaleTargetRef.kind == 'Deployment' && a.spec.scaleTargetRef.name == 'checkout'
             && a.spec.minReplicas < a.spec.maxReplicas
+            && a.?status.?currentMetrics.orValue([]).exists(m, ['resource', 'containerResource'].exists(key, key in m && m[key].name == 'cpu'))
             && a.?status.?conditions.orValue([]).exists(c, c.type == 'ScalingActive' && c.status == 'True'))
-          objects:
-            checkout: {kind: Deployment, namespace: store, name: checkout}
-            autoscalers: {kind: HorizontalPodAutoscaler, apiVersion: autoscaling/v2, namespace: store}
+          objects: *store
         says:
-          - when: "checkout == null"
-            en: "There is no Deployment checkout."
-            ko: "checkout Deployment가 없습니다."
           - when: "!autoscalers.exists(a, a.spec.scaleTargetRef.kind == 'Deployment' && a.spec.scaleTargetRef.name == 'checkout')"
             en: "No autoscaler manages the Deployment checkout."
             ko: "Deployment checkout을 관리하는 오토스케일러가 없습니다."
@@ -228,27 +248,16 @@ tasks:
           - en: "The autoscaler of checkout cannot work out a number of replicas at the moment."
             ko: "checkout의 오토스케일러가 지금은 레플리카 수를 계산하지 못합니다."
       - id: relieved
-        title: {en: "The utilization is down to the target of 60%, with both containers", ko: "컨테이너 둘을 유지한 채 사용률을 목표인 60%까지 낮췄다"}
+        title: {en: "The utilization is down to the target of 60%", ko: "사용률을 목표인 60%까지 낮췄다"}
         points: 4
         after: [scaled]
         eventually: 2m
         cel:
           cel: >-
-            checkout != null && ['shop:sale', 'log-agent:1'].all(image, checkout.spec.template.spec.containers.exists(c, c.image == image))
-            && autoscalers.exists(a, a.spec.scaleTargetRef.kind == 'Deployment' && a.spec.scaleTargetRef.name == 'checkout'
-            && a.spec.metrics.exists(m, ['resource', 'containerResource'].exists(key,
-            key in m && m[key].name == 'cpu' && m[key].target.?averageUtilization.orValue(0) == 60))
+            autoscalers.exists(a, a.spec.scaleTargetRef.kind == 'Deployment' && a.spec.scaleTargetRef.name == 'checkout'
             && a.?status.?currentMetrics.orValue([]).exists(m, ['resource', 'containerResource'].exists(key,
             key in m && m[key].name == 'cpu' && m[key].current.?averageUtilization.orValue(100) <= 66)))
-          objects:
-            checkout: {kind: Deployment, namespace: store, name: checkout}
-            autoscalers: {kind: HorizontalPodAutoscaler, apiVersion: autoscaling/v2, namespace: store}
+          objects: *store
         says:
-          - when: "!['shop:sale', 'log-agent:1'].all(image, checkout.spec.template.spec.containers.exists(c, c.image == image))"
-            en: "A container of checkout was removed, or has another image."
-            ko: "checkout의 컨테이너가 없어졌거나 이미지가 바뀌었습니다."
-          - when: "!autoscalers.exists(a, a.spec.scaleTargetRef.kind == 'Deployment' && a.spec.scaleTargetRef.name == 'checkout' && a.spec.metrics.exists(m, ['resource', 'containerResource'].exists(key, key in m && m[key].name == 'cpu' && m[key].target.?averageUtilization.orValue(0) == 60)))"
-            en: "The target of the autoscaler is not a CPU utilization of 60%."
-            ko: "오토스케일러의 목표가 CPU 사용률 60%가 아닙니다."
           - en: "The autoscaler has not yet measured a utilization near 60%. It needs about two minutes."
             ko: "오토스케일러가 측정한 사용률이 아직 60% 안팎이 아닙니다. 2분쯤 걸립니다."

@@ -18,4 +18,4 @@ steps:
   - kubectl: patch hpa checkout -n store --type=json -p '[{"op":"replace","path":"/spec/metrics/0/resource/target/averageUtilization","value":400}]'
   - kubectl: scale deployment checkout -n store --replicas=6
 answers: {utilization: 168, rejected: "${rejected}"}
-expect: {fails: [your-turn/relieved]}
+expect: {fails: [your-turn/kept]}
