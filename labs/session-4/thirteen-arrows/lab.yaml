@@ -60,12 +60,12 @@ tasks:
           en: "Use the partition from the instructions. A `|` separates its sides."
           ko: "본문의 partition 명령을 쓰세요. 서로 끊을 쪽은 `|`로 나눕니다."
       - id: apart
-        title: {en: "A pod was created while the connections were cut", ko: "연결이 끊긴 동안 Pod가 만들어졌다"}
+        title: {en: "You created web while the connections were cut", ko: "연결이 끊긴 동안 web을 만들었다"}
         points: 0
-        changed: {of: {kind: Pod, namespace: default}, how: created, through: component, while: {fault: partition, on: scheduler}}
+        changed: {of: {kind: Deployment, namespace: default, name: web}, how: created, while: {fault: partition, on: scheduler}}
         says:
-          - en: "No controller has created a pod while the components were cut off from each other."
-            ko: "컴포넌트 사이의 연결이 끊긴 동안 컨트롤러가 만든 Pod가 없습니다."
+          - en: "The Deployment web was not created while the components were cut off from each other."
+            ko: "컴포넌트 사이의 연결이 끊긴 동안 Deployment web을 만든 적이 없습니다."
         hint:
           en: "Cut the connections before you create the Deployment. If it already exists, delete it and create it again."
           ko: "연결을 먼저 끊고 Deployment를 만드세요. 이미 만들었다면 지우고 다시 만드세요."
@@ -292,7 +292,7 @@ tasks:
         eventually: 30s
         cel:
           cel: >-
-            cart != null && cart.status.?readyReplicas.orValue(0) >= 2
+            cart != null && cart.status.?readyReplicas.orValue(0) >= 2 && cart.status.?updatedReplicas.orValue(0) >= 2
             && cart.spec.template.spec.containers.exists(c, c.image.contains('nginx'))
             && !cart.spec.?paused.orValue(false)
             && cart.spec.template.spec.schedulerName == 'default-scheduler' && !has(cart.spec.template.spec.nodeName)
@@ -307,6 +307,9 @@ tasks:
           - when: "cart.status.?readyReplicas.orValue(0) < 2"
             en: "cart has ${cart.status.?readyReplicas.orValue(0)} of 2 pods ready."
             ko: "cart의 Pod 2개 중 ${cart.status.?readyReplicas.orValue(0)}개가 준비되었습니다."
+          - when: "cart.status.?updatedReplicas.orValue(0) < 2"
+            en: "The ready pods of cart are from an earlier version of its template."
+            ko: "cart의 준비된 Pod는 예전 템플릿으로 만든 것입니다."
           - en: "cart has ready pods, but one of the components still does not make its change for this Deployment."
             ko: "cart에 준비된 Pod는 있지만, 컴포넌트 하나가 여전히 이 Deployment에 대해 자기 일을 하지 않습니다."
       - id: mail-ready
