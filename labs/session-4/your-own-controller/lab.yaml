@@ -163,7 +163,7 @@ tasks:
           tries: 3
           oneOf: [garbage-collector, garbage-collector-controller, generic-garbage-collector, garbage collector, the garbage collector, garbagecollector, garbage collector controller, GC, 가비지 컬렉터, 가비지컬렉터, 가비지 콜렉터]
   - id: your-turn
-    title: {en: "Your turn: a controller for Tenants", ko: "직접 해 보기: Tenant 컨트롤러"}
+    title: {en: "Your turn: play the controller for Tenants", ko: "직접 해 보기: Tenant의 컨트롤러가 되어 보기"}
     setup:
       - apply: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: mall}}}
       - apply:
