@@ -111,15 +111,15 @@ tasks:
         eventually: 30s
         cel:
           # The event outlives the pod.
-          cel: "scheduled.exists(e, e.involvedObject.name.startsWith('web-'))"
-          objects: {scheduled: {kind: Event, fieldSelector: reason=Scheduled}}
+          cel: "scheduled.exists(e, sets.exists(s, e.involvedObject.name.startsWith(s.metadata.name + '-')))"
+          objects: {scheduled: {kind: Event, fieldSelector: reason=Scheduled}, sets: {kind: ReplicaSet, labelSelector: app=web}}
         says:
           - {en: The scheduler has not placed a pod of the Deployment web., ko: 스케줄러가 Deployment web의 Pod를 배정한 적이 없습니다.}
       - id: filtered
         title: {en: You know which worker is filtered out, ko: 필터링에서 탈락한 워커를 안다}
         points: 2
         after: [placed]
-        answer: {id: filtered, equals: "'worker3'", tries: 1}
+        answer: {id: filtered, oneOf: [worker3, node/worker3, worker 3], tries: 1}
       - id: worker1
         title: {en: You worked out the score of worker1, ko: worker1의 점수를 계산했다}
         points: 3
@@ -165,7 +165,8 @@ tasks:
         eventually: 60s
         cel:
           cel: >-
-            video.exists(p, !quantity(p.spec.containers[0].resources.?requests.?cpu.orValue('0')).isLessThan(quantity('3900m')))
+            video.exists(p, has(p.metadata.ownerReferences)
+            && !quantity(p.spec.containers[0].resources.?requests.?cpu.orValue('0')).isLessThan(quantity('3900m')))
             && web.exists(p, p.spec.nodeName == 'worker2' && has(p.metadata.ownerReferences)) && web.all(p, p.spec.nodeName != 'worker1')
           objects:
             video: {kind: Pod, labelSelector: app=video, fieldSelector: "status.phase=Running,spec.nodeName=worker1"}
@@ -177,7 +178,7 @@ tasks:
           - when: "!web.exists(p, p.spec.nodeName == 'worker2' && has(p.metadata.ownerReferences))"
             en: The Deployment web has no running pod on worker2.
             ko: worker2에서 실행 중인 Deployment web의 Pod가 없습니다.
-          - {en: No pod of video with the new request is running on worker1., ko: 새 요청량이 적용된 video의 Pod가 worker1에서 실행되고 있지 않습니다.}
+          - {en: No pod of the Deployment video with the new request is running on worker1., ko: 새 요청량이 적용된 Deployment video의 Pod가 worker1에서 실행되고 있지 않습니다.}
   - id: your-turn
     title: {en: "Your turn: make room without a new node", ko: "직접 해 보기: 노드를 늘리지 않고 자리 만들기"}
     setup:
