@@ -136,7 +136,7 @@ tasks:
         cel:
           cel: >-
             pod != null && pod.status.phase == 'Running' && scheduled.exists(e, e.involvedObject.uid == pod.metadata.uid)
-            && pod.spec.containers[0].resources.?requests.?cpu.orValue('0') == '3'
+            && pod.spec.containers[0].resources.?requests.?cpu.orValue('0') == '3' && pod.spec.nodeName == 'worker4'
           objects: {pod: {kind: Pod, name: search}, scheduled: &scheduled {kind: Event, fieldSelector: reason=Scheduled}}
         says:
           - &missing
@@ -154,6 +154,9 @@ tasks:
           - when: "pod.spec.containers[0].resources.?requests.?cpu.orValue('0') != '3'"
             en: search no longer requests 3 CPUs. Run `labkit reset --task` to get the original pod back.
             ko: search의 CPU 요청량이 3이 아닙니다. `labkit reset --task`로 원래 Pod를 되돌리세요.
+          - when: "pod.spec.nodeName != 'worker4'"
+            en: "search is on ${pod.spec.nodeName}, because you made room there. Run `labkit reset --task` to try again."
+            ko: "${pod.spec.nodeName}에 자리를 만들어서 search가 그 노드에 배정되었습니다. `labkit reset --task`로 다시 시작하세요."
           - &starting
             en: "The pod ${pod.metadata.name} has a node, but is not running."
             ko: "Pod ${pod.metadata.name}에 노드는 배정되었지만 아직 실행되지 않습니다."
@@ -233,8 +236,8 @@ tasks:
         cel:
           cel: >-
             pod != null && pod.status.phase == 'Running' && scheduled.exists(e, e.involvedObject.uid == pod.metadata.uid)
-            && has(pod.spec.nodeSelector) && pod.spec.nodeName == 'worker2'
-          objects: {pod: {kind: Pod, name: shop}, scheduled: *scheduled}
+            && has(pod.spec.nodeSelector) && pod.spec.nodeName == 'worker2' && ssd.map(n, n.metadata.name) == ['worker2']
+          objects: {pod: {kind: Pod, name: shop}, scheduled: *scheduled, ssd: {kind: Node, labelSelector: disk=ssd}}
         says:
           - *missing
           - *waiting
@@ -243,6 +246,9 @@ tasks:
             en: "shop is on ${pod.spec.nodeName}, which has another kind of disk, whatever its label says. A pod never moves, so run `labkit reset --task`."
             ko: "shop이 배정된 ${pod.spec.nodeName}에는 레이블과 상관없이 필요한 디스크가 없습니다. Pod는 옮겨 가지 않으므로 `labkit reset --task`로 다시 시작하세요."
           - {when: "!has(pod.spec.nodeSelector)", en: shop no longer asks for a kind of disk., ko: shop에 디스크 종류를 요구하는 노드 셀렉터가 없습니다.}
+          - when: "ssd.map(n, n.metadata.name) != ['worker2']"
+            en: "worker2 has the only SSD, so it must be the only node with the label disk=ssd. Nodes with that label: ${ssd.size()}."
+            ko: "SSD는 worker2에만 있으므로 레이블 disk=ssd도 worker2에만 있어야 합니다. 이 레이블이 있는 노드는 ${ssd.size()}개입니다."
           - *starting
       - id: orders
         title: {en: "orders is running with all that it asks for", ko: orders가 요구한 것을 모두 갖추고 실행된다}
@@ -392,7 +398,8 @@ tasks:
         cel:
           # The template tolerates the taint, and its node selector and required affinity leave only the team's node.
           cel: >-
-            ledger != null && [ledger.spec.template.spec].all(s, !has(s.nodeName)
+            ledger != null && ledger.status.?updatedReplicas.orValue(0) == ledger.status.?replicas.orValue(0)
+            && [ledger.spec.template.spec].all(s, !has(s.nodeName) && s.schedulerName == 'default-scheduler' && !has(s.schedulingGates)
             && s.?tolerations.orValue([]).exists(t, t.?key.orValue('') in ['', 'dedicated'] && t.?effect.orValue('') in ['', 'NoSchedule']
               && (t.?operator.orValue('') == 'Exists' || t.?value.orValue('') == 'finance'))
             && nodes.filter(n, s.?nodeSelector.orValue({}).all(key, n.metadata.labels[?key].orValue('') == s.nodeSelector[key])
@@ -409,5 +416,8 @@ tasks:
           - when: has(ledger.spec.template.spec.nodeName)
             en: The pod template of ledger names a node, which bypasses the scheduler.
             ko: ledger의 Pod 템플릿에 노드 이름이 적혀 있어서 스케줄러를 거치지 않습니다.
+          - when: "ledger.status.?updatedReplicas.orValue(0) != ledger.status.replicas"
+            en: ledger still has a pod from an earlier template, so its rollout has not finished.
+            ko: 이전 템플릿으로 만든 ledger의 Pod가 남아 있어서 롤아웃이 끝나지 않았습니다.
           - en: The next pod of ledger could stay pending, or land on another node.
             ko: ledger의 다음 Pod는 Pending으로 남거나 다른 노드에 배정될 수 있습니다.
