@@ -38,11 +38,11 @@ tasks:
     title: {en: Assign one pod by hand, ko: Pod 하나를 직접 배정하기}
     hints:
       - afterFailed: on-worker3
-        en: "Fill in the Binding from the instructions, and send it with `kubectl create -f`. If all four jobs are already bound to other nodes, run `labkit reset --task`."
-        ko: "본문의 Binding에 이름을 채워 `kubectl create -f`로 보내세요. job 네 개가 이미 모두 다른 노드에 있다면 `labkit reset --task`로 다시 시작하세요."
+        en: "Fill in the Binding from the instructions, and send it with `kubectl create -f`. If you have bound a job to worker2, or several to other nodes, run `labkit reset --task`."
+        ko: "본문의 Binding에 이름을 채워 `kubectl create -f`로 보내세요. job을 worker2에 바인딩했거나 여러 개를 다른 노드에 바인딩했다면 `labkit reset --task`로 다시 시작하세요."
       - afterFailed: on-worker3
-        en: "If job-1 is already bound to another node, send the first Binding from the instructions with the name of an unbound job."
-        ko: "job-1이 이미 다른 노드에 배정되었다면, 본문의 첫 번째 Binding에 아직 노드가 없는 job의 이름을 넣어 보내세요."
+        en: "If job-1 is already bound to worker1, send the first Binding from the instructions with the name of an unbound job."
+        ko: "job-1이 이미 worker1에 배정되었다면, 본문의 첫 번째 Binding에 아직 노드가 없는 job의 이름을 넣어 보내세요."
       - afterFailed: twice
         en: "The answer is the single word in parentheses after 'Error from server'."
         ko: "'Error from server' 뒤의 괄호 안에 있는 한 단어가 답입니다."
@@ -93,12 +93,12 @@ tasks:
           ko: "되돌릴 수 없는 변경입니다. `labkit reset --task`로 다시 시작하세요."
         unchanged: {of: [*jobs], except: [{kind: Pod, fields: [spec, metadata.labels]}]}
       - id: not-worker2
-        title: {en: You have bound no job to worker2, ko: worker2에는 job을 바인딩하지 않았다}
+        title: {en: No job is on worker2, ko: worker2에 job이 없다}
         points: 0
-        hint: *again
-        changed: {of: *jobs, how: updated, field: spec.nodeName, to: {spec: {nodeName: worker2}}, is: 0}
+        count: {of: {kind: Pod, labelSelector: app=job, fieldSelector: spec.nodeName=worker2}, is: 0}
         says:
-          - {en: You bound a job to worker2 instead of worker1., ko: job을 worker1이 아니라 worker2에 바인딩했습니다.}
+          - en: A job is bound to worker2. Run `labkit reset --task` for the task in which you bound it.
+            ko: worker2에 바인딩된 job이 있습니다. 그 job을 바인딩한 과제를 `labkit reset --task`로 다시 시작하세요.
       - id: not-worker3
         title: {en: You have bound no further job to worker3, ko: worker3에는 job을 더 바인딩하지 않았다}
         points: 0
@@ -112,16 +112,18 @@ tasks:
         after: [same-jobs, not-worker2, not-worker3]
         eventually: 30s
         cel:
+          # The node of a pod has a field manager only if the pod was created with it.
           cel: >-
             ['job-1', 'job-2', 'job-3', 'job-4'].all(name, running.exists(p, p.metadata.name == name && p.spec.schedulerName == 'mine'))
-            && running.exists(p, p.spec.nodeName == 'worker1')
-          objects: {running: {kind: Pod, labelSelector: app=job, fieldSelector: status.phase=Running}}
+            && running.filter(p, p.spec.nodeName == 'worker1').size() >= 2
+            && running.all(p, !p.metadata.managedFields.exists(m, 'f:nodeName' in m.fieldsV1[?'f:spec'].orValue({})))
+          objects: {running: {kind: Pod, labelSelector: app=job, fieldSelector: status.phase=Running, managedFields: true}}
         says:
           - when: "running.size() < 4"
             en: "These jobs are not running: ${['job-1', 'job-2', 'job-3', 'job-4'].filter(name, !running.exists(p, p.metadata.name == name)).join(', ')}."
             ko: "실행되지 않는 job: ${['job-1', 'job-2', 'job-3', 'job-4'].filter(name, !running.exists(p, p.metadata.name == name)).join(', ')}"
-          - en: The original jobs have not been bound to worker1. Run `labkit reset --task 1` to try again.
-            ko: 원래의 job이 worker1에 바인딩되지 않았습니다. `labkit reset --task 1`로 다시 시작하세요.
+          - en: Fewer than two jobs are on worker1, or a job got its node without a Binding. Run `labkit reset --task 1` to try again.
+            ko: worker1의 job이 두 개 미만이거나, Binding 없이 노드가 정해진 job이 있습니다. `labkit reset --task 1`로 다시 시작하세요.
   - id: your-turn
     title: {en: "Your turn: schedule the night shift", ko: "직접 해 보기: 야간 작업 배정하기"}
     setup:
