@@ -100,12 +100,15 @@ tasks:
         after: [class]
         eventually: 30s
         cel:
-          cel: "preempted.exists(e, e.involvedObject.name.startsWith('payments-')) && scheduled.exists(e, e.involvedObject.name.startsWith('test-'))"
+          cel: >-
+            preempted.exists(e, e.involvedObject.name.startsWith('payments-'))
+            && scheduled.exists(e, sets.exists(s, e.involvedObject.name.startsWith(s.metadata.name + '-')))
           objects:
+            sets: {kind: ReplicaSet, labelSelector: app=test}
             preempted: &preempted {kind: Event, fieldSelector: reason=Preempted}
             scheduled: &scheduled {kind: Event, fieldSelector: reason=Scheduled}
         says:
-          - when: "!scheduled.exists(e, e.involvedObject.name.startsWith('test-'))"
+          - when: "!scheduled.exists(e, sets.exists(s, e.involvedObject.name.startsWith(s.metadata.name + '-')))"
             en: No pod of the Deployment test has been given a node.
             ko: Deployment test의 Pod가 노드에 배정된 적이 없습니다.
           - en: test has a node, but the pods have not settled as expected. If this lasts, run `labkit reset --task`.
@@ -159,12 +162,14 @@ tasks:
           cel: >-
             ['payments', 'search', 'mail'].all(app, pods.exists(p, p.metadata.labels.app == app && has(p.metadata.ownerReferences)
             && has(p.spec.nodeName) && p.status.phase == 'Running' && p.spec.priority >= 1000))
-            && pods.all(p, p.spec.containers[0].resources.?requests.orValue({}) == {'cpu': '2'})
-          objects: {pods: {kind: Pod, labelSelector: "app in (payments, search, mail, test)"}}
+            && (pods + deployments.map(d, d.spec.template)).all(p, p.spec.containers[0].resources.?requests.orValue({}) == {'cpu': '2'})
+          objects:
+            pods: {kind: Pod, labelSelector: &four "app in (payments, search, mail, test)"}
+            deployments: {kind: Deployment, labelSelector: *four}
         says:
-          - when: "pods.exists(p, p.spec.containers[0].resources.?requests.orValue({}) != {'cpu': '2'})"
-            en: The requests of a pod have changed. Each pod must request 2 CPUs and nothing else.
-            ko: 요청량이 바뀐 Pod가 있습니다. 각 Pod는 CPU 2개만 요청해야 합니다.
+          - when: "(pods + deployments.map(d, d.spec.template)).exists(p, p.spec.containers[0].resources.?requests.orValue({}) != {'cpu': '2'})"
+            en: The requests of an application have changed. Each pod must request 2 CPUs and nothing else.
+            ko: 요청량이 바뀐 애플리케이션이 있습니다. 각 Pod는 CPU 2개만 요청해야 합니다.
           - when: "['payments', 'search', 'mail'].filter(app, !pods.exists(p, p.metadata.labels.app == app && p.status.phase == 'Running' && has(p.metadata.ownerReferences))).size() > 0"
             en: "These applications are not running: ${['payments', 'search', 'mail'].filter(app, !pods.exists(p, p.metadata.labels.app == app && p.status.phase == 'Running' && has(p.metadata.ownerReferences))).join(', ')}."
             ko: "실행되지 않는 애플리케이션: ${['payments', 'search', 'mail'].filter(app, !pods.exists(p, p.metadata.labels.app == app && p.status.phase == 'Running' && has(p.metadata.ownerReferences))).join(', ')}"
@@ -332,25 +337,31 @@ tasks:
         cel:
           cel: >-
             ['login', 'accounts', 'transfers', 'statistics'].all(name, deployments.exists(d, d.metadata.name == name && d.spec.replicas == 1
+            && d.spec.template.spec.containers.size() == 1 && d.spec.template.spec.containers[0].resources.?requests.orValue({}).size() == 1
             && quantity(d.spec.template.spec.containers[0].resources.?requests.?memory.orValue('0')) == quantity('5Gi')))
           objects: {deployments: {kind: Deployment, namespace: bank}}
         says:
           - when: "deployments.exists(d, d.spec.replicas != 1)"
             en: "The Deployment ${deployments.filter(d, d.spec.replicas != 1)[0].metadata.name} no longer has exactly one replica."
             ko: "Deployment ${deployments.filter(d, d.spec.replicas != 1)[0].metadata.name}의 레플리카가 하나가 아닙니다."
-          - en: One of the four Deployments is gone, or no longer requests 5Gi of memory.
-            ko: Deployment 네 개 가운데 없어졌거나 메모리 요청량이 5Gi가 아닌 것이 있습니다.
+          - en: One of the four Deployments is gone, or no longer requests 5Gi of memory and nothing else.
+            ko: Deployment 네 개 가운데 없어졌거나 요청량이 원래의 메모리 5Gi와 다른 것이 있습니다.
       - id: outranked
-        title: {en: statistics has a pod that waits for room, ko: statistics의 Pod가 자리가 나기를 기다린다}
+        title: {en: statistics has a pod that waits for room on any node, ko: statistics의 Pod가 어느 노드든 자리가 나기를 기다린다}
         points: 0
         after: [serving, same-size]
         eventually: 30s
         cel:
-          cel: "statistics.exists(s, !has(s.spec.nodeName))"
+          cel: >-
+            statistics.exists(s, !has(s.spec.nodeName) && !has(s.spec.nodeSelector)
+            && !s.spec.?affinity.?nodeAffinity.?requiredDuringSchedulingIgnoredDuringExecution.hasValue())
           objects:
             statistics: &statistics {kind: Pod, namespace: bank, labelSelector: app=statistics}
         says:
           - &no-statistics {when: statistics.size() == 0, en: statistics has no pod., ko: statistics에 Pod가 없습니다.}
+          - when: "statistics.exists(s, !has(s.spec.nodeName))"
+            en: statistics has a node selector or a required node affinity, so it may wait while another node has room.
+            ko: statistics에 노드 셀렉터나 필수 노드 어피니티가 있어서, 다른 노드에 자리가 있어도 기다릴 수 있습니다.
           - &not-waiting {en: statistics is not the pod that waits., ko: 기다리는 Pod가 statistics가 아닙니다.}
       - id: yields
         title: {en: "statistics is waiting, and would give way to each of them", ko: "statistics는 기다리고 있고, 다음에도 세 서비스에 자리를 내준다"}
