@@ -58,8 +58,8 @@ tasks:
             en: "newsletter has the restart policy ${pod.spec.restartPolicy}, which is not the default. Delete the pod, and create it again."
             ko: "newsletter의 재시작 정책(${pod.spec.restartPolicy})이 기본값이 아닙니다. Pod를 지우고 다시 만드세요."
           - when: "pod.status.containerStatuses[0].lastState.terminated.exitCode != 0"
-            en: newsletter does not run the command from the instructions. Delete the pod, and create it again.
-            ko: newsletter가 본문과 다른 명령을 실행합니다. Pod를 지우고 다시 만드세요.
+            en: The command of newsletter fails. Delete the pod, and create it again.
+            ko: newsletter의 명령이 실패합니다. Pod를 지우고 다시 만드세요.
           - en: newsletter has not been running its command for half an hour yet.
             ko: newsletter가 명령을 실행한 지 아직 30분이 되지 않았습니다.
       - id: exit-code
@@ -97,9 +97,9 @@ tasks:
           cel: >-
             [pods.filter(p, p.spec.containers.exists(c, (c.?command.orValue([]) + c.?args.orValue([])).join(' ').matches('(?i)echo.*sent.*customers')))]
             .all(senders, senders.exists(p, p.status.phase == 'Succeeded' && p.status.containerStatuses[0].restartCount == 0)
-            && senders.filter(p, p.status.phase == 'Succeeded').size() == 1 && senders.all(p, p.spec.restartPolicy != 'Always'))
+            && senders.filter(p, p.status.phase != 'Failed').size() == 1 && senders.all(p, p.spec.restartPolicy != 'Always'))
             && !pods.exists(p, p.metadata.name == 'newsletter' && p.spec.restartPolicy == 'Always')
-            && schedules.all(s, s.spec.suspend) && jobs.all(j, j.spec.?completions.orValue(1) <= 1)
+            && schedules.all(s, s.spec.suspend) && jobs.all(j, j.spec.?completions.orValue(j.spec.parallelism) <= 1)
           objects: {pods: {kind: Pod}, jobs: {kind: Job}, schedules: {kind: CronJob}}
         says:
           - when: "schedules.exists(s, !s.spec.suspend)"
@@ -108,14 +108,14 @@ tasks:
           - when: "pods.exists(p, p.spec.restartPolicy == 'Always' && p.status.containerStatuses[0].restartCount > 0)"
             en: "The kubelet keeps restarting the pod ${pods.filter(p, p.spec.restartPolicy == 'Always' && p.status.containerStatuses[0].restartCount > 0)[0].metadata.name}."
             ko: "kubelet이 Pod ${pods.filter(p, p.spec.restartPolicy == 'Always' && p.status.containerStatuses[0].restartCount > 0)[0].metadata.name}의 컨테이너를 계속 다시 시작합니다."
-          - when: "jobs.exists(j, j.spec.?completions.orValue(1) > 1)"
+          - when: "jobs.exists(j, j.spec.?completions.orValue(j.spec.parallelism) > 1)"
             en: A Job runs its command more than once. The newsletter must be sent only once.
             ko: Job이 명령을 여러 번 실행합니다. 뉴스레터는 한 번만 보내야 합니다.
           - when: "pods.filter(p, p.status.phase == 'Succeeded').size() > 1"
             en: Several pods are Completed. Keep exactly one, which has run the newsletter's echo command.
             ko: Completed인 Pod가 여러 개입니다. 뉴스레터의 echo 명령을 실행한 Pod 하나만 남기세요.
-          - en: No pod has run the newsletter's echo command once and then stayed Completed.
-            ko: 뉴스레터의 echo 명령을 한 번 실행하고 Completed로 남은 Pod가 없습니다.
+          - en: Exactly one pod must have the newsletter's echo command, and stay Completed after one run.
+            ko: 뉴스레터의 echo 명령이 있는 Pod는 정확히 하나여야 하고, 한 번 실행된 뒤 Completed로 남아야 합니다.
   - id: your-turn
     title: {en: "Your turn: same status, another cause", ko: "직접 해 보기: 같은 상태, 다른 원인"}
     setup:
@@ -216,14 +216,16 @@ tasks:
           # A command must not discard the result of its request.
           cel: >-
             pods.size() > 0 && pods.all(p, has(p.metadata.ownerReferences)
-            && p.status.?containerStatuses.orValue([]).all(c, c.?started.orValue(false)) && p.spec.containers.exists(c,
-            quantity(c.resources.?limits.?memory.orValue('8Gi')).isLessThan(quantity('8Gi')) && has(c.livenessProbe) && [c.livenessProbe].all(probe,
-              (has(probe.exec) ? [probe.exec.command.join(' ')].all(line, line.matches('(wget|curl|nc) .*8080')
+            && p.status.?containerStatuses.orValue([]).all(c, c.?started.orValue(false)) && p.spec.containers.exists(c, c.image.startsWith('parcels/tracker')
+            && quantity(c.resources.?limits.?memory.orValue('8Gi')).isLessThan(quantity('8Gi')) && has(c.livenessProbe) && [c.livenessProbe].all(probe,
+              (has(probe.exec) ? [probe.exec.command.join(' ')].all(line, line.matches('wget .*8080/healthz|(curl|nc) .*8080')
                   && !line.matches('8080.*([|][|]|;) *(true|:|exit 0|echo[^;&]*) *$'))
                 : string(has(probe.httpGet) ? probe.httpGet.port : probe.?tcpSocket.?port.orValue(0))
                   in ['8080'] + c.?ports.orValue([]).filter(port, port.containerPort == 8080).map(port, port.?name.orValue('')))
-              && probe.?httpGet.?path.orValue('/healthz').endsWith('healthz')
-              && probe.?initialDelaySeconds.orValue(0) + [probe.periodSeconds, probe.timeoutSeconds].max() * probe.failureThreshold <= 600)))
+              && probe.?httpGet.?path.orValue('healthz') in ['healthz', '/healthz'] && probe.?httpGet.?scheme.orValue('HTTP') == 'HTTP'
+              && probe.?terminationGracePeriodSeconds.orValue(p.spec.terminationGracePeriodSeconds) < 600)
+            && [c.livenessProbe, c.?startupProbe.orValue(c.livenessProbe)].all(probe,
+              probe.?initialDelaySeconds.orValue(0) + [probe.periodSeconds, probe.timeoutSeconds].max() * probe.failureThreshold <= 600)))
           objects:
             pods: {kind: Pod, namespace: parcels, labelSelector: app=tracker}
         says:
@@ -239,5 +241,10 @@ tasks:
           - when: "pods.exists(p, p.status.containerStatuses.exists(c, !c.?started.orValue(false)))"
             en: A container of tracker does not count as started yet. The liveness probe runs only after the startup probe has succeeded.
             ko: tracker의 컨테이너가 아직 시작된 것으로 처리되지 않았습니다. liveness 프로브는 startup 프로브가 성공한 뒤에야 실행됩니다.
+          - when: >-
+              pods.exists(p, p.spec.containers.filter(c, has(c.startupProbe)).map(c, c.startupProbe).exists(probe,
+              probe.?initialDelaySeconds.orValue(0) + probe.periodSeconds * probe.failureThreshold > 600))
+            en: The startup probe would wait more than ten minutes for a tracker that hangs while it starts.
+            ko: tracker가 시작하는 도중에 멈추면 startup 프로브가 10분 넘게 기다립니다.
           - en: The liveness probe of tracker does not ask /healthz on port 8080, ignores the result, or needs more than ten minutes to notice a hang.
             ko: tracker의 liveness 프로브가 8080 포트의 /healthz를 확인하지 않거나, 결과를 무시하거나, 멈춘 것을 알아채는 데 10분이 넘게 걸립니다.
