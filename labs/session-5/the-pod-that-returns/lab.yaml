@@ -129,10 +129,13 @@ tasks:
         points: 1
         sometime: task
         cel:
-          cel: "pods.exists(p, p.spec.?volumes.orValue([]).exists(v, has(v.hostPath)))"
+          cel: >-
+            pods.exists(p, p.status.phase != 'Pending' && p.spec.?volumes.orValue([]).exists(v, has(v.hostPath)
+            && '/etc/kubernetes/manifests/half-price.yaml'.startsWith(v.hostPath.path)
+            && (p.spec.containers + p.spec.?initContainers.orValue([])).exists(c, c.?volumeMounts.orValue([]).exists(m, m.name == v.name))))
           objects: {pods: {kind: Pod, allNamespaces: true, fieldSelector: spec.nodeName=worker1}}
         says:
-          - {en: No pod on worker1 has mounted the node's files., ko: worker1에서 노드의 파일을 마운트한 Pod가 없습니다.}
+          - {en: No pod that mounts the kubelet's manifests has run on worker1., ko: kubelet의 매니페스트를 마운트한 Pod가 worker1에서 실행된 적이 없습니다.}
       - id: stopped
         title: &stopped {en: worker1 does not run the sale, ko: worker1에서 할인 Pod가 실행되지 않는다}
         points: 0
@@ -229,16 +232,22 @@ tasks:
         says: &still-accepted
           - {when: "output != ''", en: The container runtime of worker2 still has the coupon pod., ko: worker2의 컨테이너 런타임에 coupon Pod가 아직 있습니다.}
       - id: ended
-        title: {en: The coupon pod does not come back, ko: coupon Pod가 다시 시작되지 않는다}
+        title: {en: Only the coupon pod is gone for good, ko: coupon Pod만 완전히 없어졌다}
         points: 2
         after: [stopped]
         hint:
-          en: "The kubelet still finds a manifest of the pod."
-          ko: "kubelet이 아직 이 Pod의 매니페스트를 읽고 있습니다."
+          en: "The kubelet must find a manifest of receipts, and none of coupon. If you have deleted too much, run `labkit reset --task`."
+          ko: "kubelet이 읽는 곳에 receipts의 매니페스트는 있고 coupon의 매니페스트는 없어야 합니다. 다른 것까지 지웠다면 `labkit reset --task`를 실행하세요."
         trial:
           does: {en: We restarted the kubelet of worker2., ko: worker2의 kubelet을 재시작했습니다.}
           steps: [{node: {name: worker2, command: [systemctl restart kubelet]}}, {wait: 25s}]
-          checks: [{id: still-stopped, title: *coupon-stopped, exec: *no-coupon, says: *still-accepted}]
+          checks:
+            - {id: still-stopped, title: *coupon-stopped, exec: *no-coupon, says: *still-accepted}
+            - id: receipts
+              title: {en: receipts is running, ko: receipts가 실행된다}
+              eventually: 30s
+              exec: {in: {node: worker2}, command: crictl ps | grep receipts-worker2}
+              says: [{en: The container of receipts is not running., ko: receipts의 컨테이너가 실행되고 있지 않습니다.}]
       - id: unharmed
         title: {en: "The node works, and receipts is still running", ko: "노드가 정상이고 receipts는 계속 실행된다"}
         points: 6
