@@ -51,9 +51,17 @@ tasks:
         en: "Count from the last heartbeat, not from the power failure. `kubectl -n kube-node-lease get lease worker2 -o yaml` shows it as renewTime."
         ko: "전원이 꺼진 때가 아니라 마지막 하트비트부터 셉니다. kubectl -n kube-node-lease get lease worker2 -o yaml의 renewTime을 보세요."
     checks:
+      - id: noticed
+        title: {en: You have not edited the status of worker2, ko: worker2의 status를 직접 고치지 않았다}
+        points: 0
+        changed: {of: {kind: Node, name: worker2}, how: updated, field: status.conditions, through: api, is: 0}
+        says:
+          - en: The control plane must notice the failure by itself. Run `labkit reset --task` to try again.
+            ko: 장애는 컨트롤 플레인이 스스로 알아채야 합니다. `labkit reset --task`로 다시 시작하세요.
       - id: not-ready
         title: {en: worker2 is powered off and NotReady, ko: 전원이 꺼진 worker2가 NotReady가 된다}
         points: 2
+        after: [noticed]
         sometime: task
         while: {down: node/worker2}
         condition: {of: {kind: Node, name: worker2}, type: Ready, status: Unknown, reason: NodeStatusUnknown}
@@ -257,7 +265,9 @@ tasks:
           cel: >-
             pods.exists(p, p.status.phase == 'Running' && !has(p.metadata.deletionTimestamp) && has(p.metadata.ownerReferences)
             && p.metadata.name.matches('${cause}' == 'stateful' ? '^queue-0$' : '^queue-[a-z0-9]+-[a-z0-9]+$'))
+            && old.all(p, has(p.metadata.deletionTimestamp))
           objects:
+            old: {kind: Pod, namespace: orders, labelSelector: app=queue, fieldSelector: spec.nodeName=worker2}
             pods: &queue {kind: Pod, namespace: orders, labelSelector: app=queue, fieldSelector: "spec.nodeName!=worker2"}
         says:
           - when: "pods.exists(p, p.status.phase == 'Running' && !has(p.metadata.deletionTimestamp))"
@@ -275,8 +285,9 @@ tasks:
         # The taint follows the last heartbeat after 40 to 45 seconds. The first toleration that matches it counts.
         cel:
           cel: >-
-            pods.exists(p, has(p.spec.nodeName) && has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp)
-            && [p.spec.tolerations.filter(t, t.?key.orValue('') in ['', 'node.kubernetes.io/unreachable']
+            pods.exists(p, p.status.phase == 'Running')
+            && pods.filter(p, has(p.spec.nodeName) && has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp))
+            .all(p, [p.spec.tolerations.filter(t, t.?key.orValue('') in ['', 'node.kubernetes.io/unreachable']
             && t.?effect.orValue('') in ['', 'NoExecute'] && t.?value.orValue('') == '')[0].?tolerationSeconds.orValue(0)]
             .all(seconds, seconds + 45 <= ${deadline} && seconds + 40 >= ${deadline} - 20))
           objects:
