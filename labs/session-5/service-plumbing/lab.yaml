@@ -100,10 +100,14 @@ tasks:
         says:
           - en: No cart pod has been replaced while kube-proxy on worker1 was down.
             ko: worker1의 kube-proxy가 멈춘 동안 교체된 cart의 Pod가 없습니다.
+      - id: running
+        title: {en: cart has a ready pod, ko: cart에 준비된 Pod가 있다}
+        points: 0
+        available: {of: {kind: Deployment, name: cart}}
       - id: cut-off
         title: {en: You saw what that does to the shops, ko: 쇼핑몰에 어떤 일이 생기는지 확인했다}
         points: 4
-        after: [replaced]
+        after: [replaced, running]
         eventually: 20s
         cel: &cut-off
           # If cart had no pods, the message would be "Connection refused". One or two timeouts are normal while cart restarts.
@@ -261,3 +265,14 @@ tasks:
               title: {en: stock answers scanner2, ko: stock이 scanner2에 응답한다}
               eventually: 10s
               reach: {from: {namespace: warehouse, pod: scanner2}, to: "http://stock", body: {contains: in stock}}
+            - id: released
+              title: {en: The Service stock leads only to the new release, ko: Service stock이 새로 배포한 Pod로만 이어진다}
+              eventually: 10s
+              cel:
+                cel: >-
+                  stock != null && has(stock.subsets) && stock.subsets.all(s, s.?addresses.orValue([]).all(address, pods.exists(p,
+                  p.status.?podIP.orValue('') == address.ip && p.spec.containers[0].?env.orValue([]).exists(e, e.name == 'NEXT_RELEASE'))))
+                objects: {stock: {kind: Endpoints, namespace: warehouse, name: stock}, pods: {kind: Pod, namespace: warehouse}}
+              says:
+                - en: The Service stock leads somewhere other than to the pods of the Deployment stock.
+                  ko: Service stock이 Deployment stock의 Pod가 아닌 곳으로 이어집니다.
