@@ -48,13 +48,16 @@ tasks:
         eventually: 30s
         cel:
           cel: >-
-            pods.size() > 0 && pods.all(p, p.spec.?nodeSelector.?disk.orValue('') == 'ssd'
+            pods.size() > 0 && (pods + [cache.spec.template]).all(p, p.spec.?nodeSelector.?disk.orValue('') == 'ssd'
             || p.spec.?affinity.?nodeAffinity.?requiredDuringSchedulingIgnoredDuringExecution.?nodeSelectorTerms.orValue([{}])
-              .all(term, term.?matchExpressions.orValue([]).exists(e, e.key == 'disk')))
-          objects: {pods: &cache {kind: Pod, labelSelector: app=cache, fieldSelector: status.phase=Running}}
+              .all(term, term.?matchExpressions.orValue([]).exists(e, e.key == 'disk' && e.operator == 'In' && e.values == ['ssd'])))
+          objects: &cache
+            pods: {kind: Pod, labelSelector: app=cache, fieldSelector: status.phase=Running}
+            cache: {kind: Deployment, name: cache}
         says:
           - {when: pods.size() == 0, en: No cache pod is running., ko: 실행 중인 cache의 Pod가 없습니다.}
-          - {en: A running cache pod has no required rule about the label disk., ko: 레이블 disk에 대한 필수 규칙 없이 실행 중인 cache의 Pod가 있습니다.}
+          - en: The pod template of cache, or one of its running pods, does not require the label disk=ssd.
+            ko: cache의 Pod 템플릿이나 실행 중인 Pod가 레이블 disk=ssd를 요구하지 않습니다.
       - id: replicas
         title: {en: The Deployment cache has three ready pods, ko: Deployment cache에 준비된 Pod가 세 개 있다}
         points: 0
@@ -66,21 +69,24 @@ tasks:
         after: [ssd, replicas]
         eventually: 30s
         cel:
-          # Each pod has a required anti-affinity whose selector matches the pod itself.
+          # The template and each pod have a required anti-affinity that selects every pod of cache.
           cel: >-
-            pods.map(p, p.spec.nodeName).sort() == ['worker2', 'worker3', 'worker4']
-            && pods.all(p, p.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([])
+            pods.map(p, p.spec.nodeName).sort() == ['worker2', 'worker3', 'worker4'] && (pods + [cache.spec.template]).all(p,
+            p.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([])
               .exists(r, r.topologyKey in ['kubernetes.io/hostname', 'topology.kubernetes.io/zone'] && has(r.labelSelector)
+              && !('pod-template-hash' in r.?matchLabelKeys.orValue([])) && !has(r.mismatchLabelKeys)
+              && ('default' in r.?namespaces.orValue(has(r.namespaceSelector) ? [] : ['default'])
+                || has(r.namespaceSelector) && r.namespaceSelector in [{}, {'matchLabels': {'kubernetes.io/metadata.name': 'default'}}])
               && r.labelSelector.?matchLabels.orValue({}).all(k, p.metadata.labels[?k].orValue('') == r.labelSelector.matchLabels[k])
               && r.labelSelector.?matchExpressions.orValue([]).all(e, (e.operator in ['In', 'Exists'])
                 == (e.key in p.metadata.labels && (!has(e.values) || p.metadata.labels[e.key] in e.values)))))
-          objects: {pods: *cache}
+          objects: *cache
         says:
           - when: "pods.map(p, p.spec.nodeName).sort() != ['worker2', 'worker3', 'worker4']"
             en: "The cache's pods are running on ${pods.map(p, p.spec.nodeName).sort().join(', ')}."
             ko: "cache의 Pod가 실행 중인 노드: ${pods.map(p, p.spec.nodeName).sort().join(', ')}"
-          - en: The pods are apart, but no required anti-affinity keeps them apart.
-            ko: Pod가 서로 떨어져 있지만, 이를 강제하는 필수 안티 어피니티가 없습니다.
+          - en: The pods are apart, but no required anti-affinity keeps all pods of cache apart, old and new.
+            ko: Pod가 서로 떨어져 있지만, 이전 Pod와 새 Pod를 모두 떼어 놓는 필수 안티 어피니티가 없습니다.
   - id: zones
     title: {en: Spread the shop over the zones, ko: shop을 여러 영역에 분산하기}
     hints:
@@ -104,21 +110,27 @@ tasks:
           cel: >-
             [[['worker1', 'worker2'], ['worker3'], ['worker4']].map(zone, pods.filter(p, p.spec.nodeName in zone).size())]
               .all(counts, counts.min() >= 2 && counts.max() - counts.min() <= 1)
-            && pods.all(p, !has(p.metadata.deletionTimestamp) && p.spec.?topologySpreadConstraints.orValue([])
+            && (pods + [shop.spec.template]).all(p, !has(p.metadata.deletionTimestamp) && p.spec.?topologySpreadConstraints.orValue([])
               .exists(r, r.topologyKey == 'topology.kubernetes.io/zone' && r.maxSkew == 1 && r.whenUnsatisfiable == 'DoNotSchedule' && has(r.labelSelector)
-              && r.labelSelector.?matchLabels.orValue({}).all(k, p.metadata.labels[?k].orValue('') == r.labelSelector.matchLabels[k])
-              && r.labelSelector.?matchExpressions.orValue([]).all(e, (e.operator in ['In', 'Exists'])
-                == (e.key in p.metadata.labels && (!has(e.values) || p.metadata.labels[e.key] in e.values)))))
-          objects: {pods: {kind: Pod, labelSelector: app=shop, fieldSelector: status.phase=Running}}
+              && [p.metadata.labels, {'app': 'cache'}].map(labels,
+                r.labelSelector.?matchLabels.orValue({}).all(k, labels[?k].orValue('') == r.labelSelector.matchLabels[k])
+                && r.labelSelector.?matchExpressions.orValue([]).all(e, (e.operator in ['In', 'Exists'])
+                  == (e.key in labels && (!has(e.values) || labels[e.key] in e.values)))) == [true, false]))
+          objects:
+            pods: {kind: Pod, labelSelector: app=shop, fieldSelector: status.phase=Running}
+            shop: {kind: Deployment, name: shop}
         says:
           - when: "pods.exists(p, !has(p.spec.topologySpreadConstraints))"
             en: A running shop pod has no topology spread constraint.
             ko: 토폴로지 분배 제약 조건 없이 실행 중인 shop의 Pod가 있습니다.
+          - when: "!has(shop.spec.template.spec.topologySpreadConstraints)"
+            en: The pod template of shop has no topology spread constraint.
+            ko: shop의 Pod 템플릿에 토폴로지 분배 제약 조건이 없습니다.
           - when: "pods.exists(p, !p.spec.topologySpreadConstraints.exists(r, r.topologyKey == 'topology.kubernetes.io/zone' && r.maxSkew == 1 && r.whenUnsatisfiable == 'DoNotSchedule'))"
             en: The constraint of a shop pod is not about zones, or does not have maxSkew 1 and DoNotSchedule.
             ko: shop의 Pod에 있는 제약 조건이 영역 단위가 아니거나, maxSkew 1과 DoNotSchedule이 아닙니다.
-          - en: "The zones a, b and c have ${pods.filter(p, p.spec.nodeName in ['worker1', 'worker2']).size()}, ${pods.filter(p, p.spec.nodeName in ['worker3']).size()} and ${pods.filter(p, p.spec.nodeName in ['worker4']).size()} running shop pods. Each needs at least two, and the constraint must select them."
-            ko: "영역 a, b, c에서 실행 중인 shop의 Pod는 ${pods.filter(p, p.spec.nodeName in ['worker1', 'worker2']).size()}개, ${pods.filter(p, p.spec.nodeName in ['worker3']).size()}개, ${pods.filter(p, p.spec.nodeName in ['worker4']).size()}개입니다. 영역마다 두 개 이상이어야 하고, 제약 조건이 이 Pod들을 선택해야 합니다."
+          - en: "The zones a, b and c have ${pods.filter(p, p.spec.nodeName in ['worker1', 'worker2']).size()}, ${pods.filter(p, p.spec.nodeName in ['worker3']).size()} and ${pods.filter(p, p.spec.nodeName in ['worker4']).size()} running shop pods. Each needs at least two, and the constraint must select them and no other pods."
+            ko: "영역 a, b, c에서 실행 중인 shop의 Pod는 ${pods.filter(p, p.spec.nodeName in ['worker1', 'worker2']).size()}개, ${pods.filter(p, p.spec.nodeName in ['worker3']).size()}개, ${pods.filter(p, p.spec.nodeName in ['worker4']).size()}개입니다. 영역마다 두 개 이상이어야 하고, 제약 조건이 이 Pod들만 선택해야 합니다."
   - id: your-turn
     title: {en: "Your turn: finish the rollout", ko: "직접 해 보기: 멈춘 롤아웃 끝내기"}
     setup:
@@ -212,11 +224,21 @@ tasks:
         ko: "쓸 수 있는 노드를 이전 Pod가 모두 차지했다면 하나가 먼저 비켜야 합니다. `maxUnavailable`을 보세요. ledger가 걸림돌이라면 안티 어피니티의 셀렉터를 보세요. 비어 있는 영역 c 때문이라면 `kubectl explain pod.spec.topologySpreadConstraints.nodeTaintsPolicy`를 읽어 보세요."
     checks:
       - id: not-worker4
-        title: {en: No checkout pod is on worker4, ko: worker4에 checkout의 Pod가 없다}
+        title: {en: checkout neither uses worker4 nor tolerates its taint, ko: checkout이 worker4를 쓰지 않고 그 테인트를 견디지도 않는다}
         points: 0
-        count: {of: {kind: Pod, namespace: pay, labelSelector: app=checkout, fieldSelector: spec.nodeName=worker4}, is: 0}
+        hint:
+          en: "worker4 can be switched off at any moment."
+          ko: "worker4는 언제 꺼질지 모릅니다."
+        cel:
+          cel: >-
+            pods.size() == 0 && (checkout == null || !checkout.spec.template.spec.?tolerations.orValue([])
+            .exists(t, t.?key.orValue('') in ['', 'maintenance'] && t.?effect.orValue('') in ['', 'NoSchedule']))
+          objects:
+            pods: &on-worker4 {kind: Pod, namespace: pay, labelSelector: app=checkout, fieldSelector: spec.nodeName=worker4}
+            checkout: &deployment {kind: Deployment, namespace: pay, name: checkout}
         says:
-          - {en: "A checkout pod is on worker4, which is closed for maintenance.", ko: 점검 중인 worker4에 checkout의 Pod가 있습니다.}
+          - {when: pods.size() > 0, en: "A checkout pod is on worker4, which is closed for maintenance.", ko: 점검 중인 worker4에 checkout의 Pod가 있습니다.}
+          - {en: A toleration allows the pods of checkout on worker4., ko: 톨러레이션 때문에 checkout의 Pod가 worker4에 배정될 수 있습니다.}
       - id: others
         title: {en: The nodes and ledger are as you found them, ko: 노드와 ledger를 바꾸지 않았다}
         points: 0
@@ -224,10 +246,52 @@ tasks:
           en: "The nodes and ledger are not yours to change. Undo your change, or run `labkit reset --task`."
           ko: "노드와 ledger는 다른 사람이 관리합니다. 바꾼 것을 되돌리거나 `labkit reset --task`를 실행하세요."
         unchanged: {of: [{kind: Node}, {kind: Pod, namespace: pay, name: ledger}]}
+      - id: anti-affinity
+        title: {en: The scheduler still enforces the anti-affinity, ko: 스케줄러가 안티 어피니티를 여전히 강제한다}
+        points: 0
+        hint:
+          en: "Keep a required anti-affinity for nodes. It must select the checkout pods of every release, in the namespace pay."
+          ko: "노드 단위의 필수 안티 어피니티를 유지하세요. 네임스페이스 pay에 있는 checkout의 Pod를 리비전에 상관없이 모두 선택해야 합니다."
+        cel:
+          cel: >-
+            checkout != null && [checkout.spec.template].all(p, p.spec.schedulerName == 'default-scheduler'
+            && p.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([])
+              .exists(r, r.topologyKey == 'kubernetes.io/hostname' && has(r.labelSelector)
+              && !('pod-template-hash' in r.?matchLabelKeys.orValue([])) && !has(r.mismatchLabelKeys)
+              && ('pay' in r.?namespaces.orValue(has(r.namespaceSelector) ? [] : ['pay'])
+                || has(r.namespaceSelector) && r.namespaceSelector in [{}, {'matchLabels': {'kubernetes.io/metadata.name': 'pay'}}])
+              && r.labelSelector.?matchLabels.orValue({}).all(k, p.metadata.labels[?k].orValue('') == r.labelSelector.matchLabels[k])
+              && r.labelSelector.?matchExpressions.orValue([]).all(e, (e.operator in ['In', 'Exists'])
+                == (e.key in p.metadata.labels && (!has(e.values) || p.metadata.labels[e.key] in e.values)))))
+          objects: {checkout: *deployment}
+        says:
+          - &missing {when: checkout == null, en: There is no Deployment checkout., ko: Deployment checkout이 없습니다.}
+          - en: Two checkout pods could share a node, at least during a rollout.
+            ko: 적어도 롤아웃 중에는 checkout의 Pod 두 개가 한 노드에 배정될 수 있습니다.
+      - id: spread
+        title: {en: The scheduler still enforces the topology spread, ko: 스케줄러가 토폴로지 분배를 여전히 강제한다}
+        points: 0
+        hint:
+          en: "Keep a constraint for zones with maxSkew 1 and DoNotSchedule. It must select the checkout pods and no others."
+          ko: "maxSkew가 1이고 DoNotSchedule인 영역 단위의 제약 조건을 유지하세요. checkout의 Pod만 선택해야 합니다."
+        cel:
+          # The selector matches the labels of checkout, and not those of ledger.
+          cel: >-
+            checkout != null && checkout.spec.template.spec.?topologySpreadConstraints.orValue([])
+            .exists(r, r.topologyKey == 'topology.kubernetes.io/zone' && r.maxSkew == 1 && r.whenUnsatisfiable == 'DoNotSchedule' && has(r.labelSelector)
+              && [checkout.spec.template.metadata.labels, {'app': 'ledger', 'team': 'pay'}].map(labels,
+                r.labelSelector.?matchLabels.orValue({}).all(k, labels[?k].orValue('') == r.labelSelector.matchLabels[k])
+                && r.labelSelector.?matchExpressions.orValue([]).all(e, (e.operator in ['In', 'Exists'])
+                  == (e.key in labels && (!has(e.values) || labels[e.key] in e.values)))) == [true, false])
+          objects: {checkout: *deployment}
+        says:
+          - *missing
+          - en: No constraint limits the difference between the zones to one checkout pod.
+            ko: 영역 간 checkout의 Pod 수 차이를 1 이하로 강제하는 제약 조건이 없습니다.
       - id: released
         title: {en: "checkout runs three pods, all with nginx:1.28", ko: "checkout의 Pod 세 개가 모두 nginx:1.28로 실행된다"}
         points: 2
-        after: [not-worker4, others]
+        after: [not-worker4, others, anti-affinity, spread]
         eventually: 30s
         cel:
           cel: >-
@@ -235,67 +299,20 @@ tasks:
             && checkout != null && checkout.status.?updatedReplicas.orValue(0) == 3 && checkout.spec.template.spec.containers[0].image == 'nginx:1.28'
           objects:
             pods: &checkout {kind: Pod, namespace: pay, labelSelector: app=checkout}
-            checkout: {kind: Deployment, namespace: pay, name: checkout}
+            checkout: *deployment
         says:
           - when: "pods.exists(p, !has(p.spec.nodeName))"
             en: "The pod ${pods.filter(p, !has(p.spec.nodeName))[0].metadata.name} has no node."
             ko: "Pod ${pods.filter(p, !has(p.spec.nodeName))[0].metadata.name}에 노드가 배정되지 않았습니다."
-          - {when: checkout == null, en: There is no Deployment checkout., ko: Deployment checkout이 없습니다.}
           - when: "checkout.spec.template.spec.containers[0].image != 'nginx:1.28'"
             en: "The Deployment checkout has the image ${checkout.spec.template.spec.containers[0].image}."
             ko: "Deployment checkout의 이미지는 ${checkout.spec.template.spec.containers[0].image}입니다."
           - en: "checkout has ${pods.size()} pods, of which ${checkout.status.?updatedReplicas.orValue(0)} come from its present template. Not all may be running yet."
             ko: "checkout의 Pod는 ${pods.size()}개이고, 그중 ${checkout.status.?updatedReplicas.orValue(0)}개가 지금의 템플릿으로 만들어졌습니다. 아직 시작되지 않은 Pod가 있을 수 있습니다."
-      - id: untouched
-        title: {en: checkout does not tolerate the maintenance of worker4, ko: checkout이 worker4의 점검 테인트를 견디지 않는다}
-        points: 2
-        after: [released]
-        hint:
-          en: "worker4 can be switched off at any moment."
-          ko: "worker4는 언제 꺼질지 모릅니다."
-        cel:
-          cel: >-
-            pods.all(p, !p.spec.tolerations.exists(t, t.?key.orValue('') in ['', 'maintenance'] && t.?effect.orValue('') in ['', 'NoSchedule']))
-          objects: {pods: *checkout}
-        says:
-          - {en: A toleration allows the pods of checkout on worker4., ko: 톨러레이션 때문에 checkout의 Pod가 worker4에 배정될 수 있습니다.}
-      - id: rules
-        title: {en: The scheduler still enforces both rules, ko: 스케줄러가 두 규칙을 여전히 강제한다}
-        points: 2
-        after: [untouched]
-        hint:
-          en: "Without the rules, the next pod may land anywhere. Keep a required anti-affinity for nodes, and a constraint for zones with maxSkew 1 and DoNotSchedule. Both must select checkout's pods."
-          ko: "규칙이 없으면 다음 Pod는 어디에든 배치될 수 있습니다. 노드 단위의 필수 안티 어피니티와, maxSkew가 1이고 DoNotSchedule인 영역 단위의 제약 조건을 유지하세요. 둘 다 checkout의 Pod를 선택해야 합니다."
-        cel:
-          # Each pod has a rule of both types whose selector matches the pod itself.
-          cel: >-
-            pods.size() > 0 && pods.all(p, [
-              p.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([])
-                .filter(r, r.topologyKey == 'kubernetes.io/hostname' && !('pod-template-hash' in r.?matchLabelKeys.orValue([]))
-                  && 'pay' in r.?namespaces.orValue(['pay'])),
-              p.spec.?topologySpreadConstraints.orValue([])
-                .filter(r, r.topologyKey == 'topology.kubernetes.io/zone' && r.maxSkew == 1 && r.whenUnsatisfiable == 'DoNotSchedule')
-            ].all(rules, rules.exists(r, has(r.labelSelector)
-              && r.labelSelector.?matchLabels.orValue({}).all(k, p.metadata.labels[?k].orValue('') == r.labelSelector.matchLabels[k])
-              && r.labelSelector.?matchExpressions.orValue([]).all(e, (e.operator in ['In', 'Exists'])
-                == (e.key in p.metadata.labels && (!has(e.values) || p.metadata.labels[e.key] in e.values))))))
-          objects: {pods: *checkout}
-        says:
-          - when: >-
-              pods.exists(p, p.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([])
-              .all(r, r.topologyKey != 'kubernetes.io/hostname' || has(r.matchLabelKeys)))
-            en: Two checkout pods could share a node, at least during a rollout.
-            ko: 적어도 롤아웃 중에는 checkout의 Pod 두 개가 한 노드에 배정될 수 있습니다.
-          - when: >-
-              pods.exists(p, !p.spec.?topologySpreadConstraints.orValue([])
-              .exists(r, r.topologyKey == 'topology.kubernetes.io/zone' && r.maxSkew == 1 && r.whenUnsatisfiable == 'DoNotSchedule'))
-            en: No constraint limits the difference between the zones to one pod.
-            ko: 영역 간 Pod 수 차이를 1 이하로 강제하는 제약 조건이 없습니다.
-          - {en: One of the rules does not select the pods of checkout., ko: 두 규칙 가운데 checkout의 Pod를 선택하지 않는 것이 있습니다.}
       - id: repeatable
         title: {en: The next rollout can finish, ko: 다음 롤아웃도 끝까지 진행될 수 있다}
         points: 2
-        after: [rules]
+        after: [released]
         hint:
           en: "Removing the old pods by hand helps only once. Where will the pods of the next rollout run?"
           ko: "이전 Pod를 직접 없애면 이번만 해결됩니다. 다음 롤아웃의 Pod는 어느 노드에서 실행될까요?"
@@ -316,3 +333,18 @@ tasks:
               says:
                 - {when: "pods.exists(p, !has(p.spec.nodeName))", en: A new pod finds no node., ko: 새 Pod가 들어갈 노드가 없습니다.}
                 - {en: The old pods have not all been replaced., ko: 이전 Pod가 모두 교체되지는 않았습니다.}
+      - id: untouched
+        title: {en: The repair does not need worker4, ko: worker4 없이 해결했다}
+        points: 2
+        after: [repeatable]
+        count: {of: *on-worker4, is: 0}
+      - id: rules
+        title: {en: Each checkout pod has a node of its own, ko: checkout의 Pod가 저마다 다른 노드에 있다}
+        points: 2
+        after: [repeatable]
+        cel:
+          cel: "pods.map(p, p.spec.?nodeName.orValue('')).sort() == ['worker1', 'worker2', 'worker3']"
+          objects: {pods: *checkout}
+        says:
+          - en: "The checkout pods are on ${pods.map(p, p.spec.?nodeName.orValue('-')).sort().join(', ')}."
+            ko: "checkout의 Pod가 있는 노드: ${pods.map(p, p.spec.?nodeName.orValue('-')).sort().join(', ')}"

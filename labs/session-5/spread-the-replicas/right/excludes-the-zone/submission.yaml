@@ -16,7 +16,7 @@ steps:
               affinity:
                 podAntiAffinity:
                   requiredDuringSchedulingIgnoredDuringExecution:
-                    - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: cache}}}
+                    - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: cache}}, namespaceSelector: {}}
   - task: zones
     patch:
       kind: Deployment
@@ -49,4 +49,5 @@ steps:
                 podAntiAffinity:
                   requiredDuringSchedulingIgnoredDuringExecution:
                     - topologyKey: kubernetes.io/hostname
+                      namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: pay}}
                       labelSelector: {matchExpressions: [{key: app, operator: In, values: [checkout]}]}

@@ -46,4 +46,4 @@ steps:
                 podAntiAffinity:
                   requiredDuringSchedulingIgnoredDuringExecution:
                     - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: checkout}}, matchLabelKeys: [pod-template-hash]}
-expect: {fails: [apart/apart, zones/even, your-turn/rules]}
+expect: {fails: [apart/apart, zones/even, your-turn/anti-affinity]}
