@@ -75,14 +75,28 @@ tasks:
   - id: ingress
     title: {en: Route by host and path, ko: 호스트와 경로로 라우팅하기}
     hints:
-      - afterFailed: routed
+      - afterFailed: prefixes
         en: "`kubectl create ingress --help` has examples. A path that ends with `*` gets the type Prefix."
         ko: "`kubectl create ingress --help`에 예제가 있습니다. 경로 끝에 `*`를 붙이면 Prefix 타입이 됩니다."
       - *commands
     checks:
+      - id: prefixes
+        title: {en: An Ingress routes the prefixes / and /cart to their Services, ko: Ingress가 접두사 /와 /cart를 각 Service로 보낸다}
+        points: 0
+        cel:
+          cel: >-
+            [['shop', '', '/'], ['cart', '/cart', '/cart/']].all(route, ingresses.exists(i, i.spec.?rules.orValue([]).exists(rule,
+            rule.?http.?paths.orValue([]).exists(p, p.pathType != 'Exact' && p.?path.orValue('') in [route[1], route[2]]
+            && p.backend.?service.?name.orValue('') == route[0]))))
+          objects: {ingresses: {kind: Ingress}}
+        says:
+          - {when: ingresses.size() == 0, en: There is no Ingress in the namespace default., ko: 네임스페이스 default에 Ingress가 없습니다.}
+          - en: One of the two routes is missing, leads to another Service, or has the path type Exact.
+            ko: 두 규칙 가운데 빠졌거나, 다른 Service로 가거나, 경로 타입이 Exact인 것이 있습니다.
       - id: routed
         title: {en: "On shop.example, /cart leads to cart and all other paths to shop", ko: "shop.example에서 /cart는 cart로, 나머지 경로는 shop으로 간다"}
         points: 4
+        after: [prefixes]
         eventually: 10s
         exec:
           in: {node: worker1}
@@ -111,25 +125,37 @@ tasks:
         points: 0
         eventually: 10s
         reach: {from: {pod: stranger}, to: "shop:80", blocked: true}
-      - id: closed
-        title: {en: stranger cannot connect to cart, ko: stranger가 cart에 연결할 수 없다}
-        points: 2
-        after: [shop-closed]
-        eventually: 10s
-        reach: {from: {pod: stranger}, to: "cart:80", blocked: true}
       - id: no-addresses
-        title: {en: No policy admits clients by their address, ko: 주소로 클라이언트를 허용하는 정책이 없다}
+        title: &only-controller {en: The policies admit no other namespace and no range of addresses, ko: 정책이 다른 네임스페이스나 주소 범위를 허용하지 않는다}
         points: 0
+        after: [shop-closed]
         cel:
-          cel: "policies.all(p, p.spec.?ingress.orValue([]).all(rule, rule.?from.orValue([]).all(peer, !has(peer.ipBlock))))"
-          objects: {policies: {kind: NetworkPolicy, namespace: default}}
+          # Policies select each server, and none of their namespace selectors matches another namespace.
+          cel: &guarded >-
+            pods.filter(pod, pod.spec.containers[0].image == 'shop/web').map(pod, pod.metadata.?labels.orValue({})).map(labels, policies.filter(p,
+              'Ingress' in p.spec.policyTypes && p.spec.?podSelector.?matchLabels.orValue({}).all(k, labels[?k].orValue('') == p.spec.podSelector.matchLabels[k])
+              && p.spec.?podSelector.?matchExpressions.orValue([]).all(e, (e.operator in ['In', 'Exists'])
+                == (e.key in labels && (!has(e.values) || labels[e.key] in e.values)))))
+            .all(own, own.size() > 0 && own.all(p, p.spec.?ingress.orValue([]).all(rule, has(rule.from) && rule.from.all(peer, !has(peer.ipBlock)
+              && (!has(peer.namespaceSelector) || !namespaces.map(n, n.metadata.labels).exists(labels,
+                peer.namespaceSelector.?matchLabels.orValue({}).all(k, labels[?k].orValue('') == peer.namespaceSelector.matchLabels[k])
+                && peer.namespaceSelector.?matchExpressions.orValue([]).all(e, (e.operator in ['In', 'Exists'])
+                  == (e.key in labels && (!has(e.values) || labels[e.key] in e.values)))))))))
+          objects:
+            pods: {kind: Pod}
+            policies: {kind: NetworkPolicy}
+            namespaces: &other-namespaces {kind: Namespace, labelSelector: "kubernetes.io/metadata.name!=ingress-nginx"}
         says:
-          - en: A policy has an ipBlock. The policy in the instructions admits only the namespace ingress-nginx.
-            ko: ipBlock이 있는 정책이 있습니다. 본문의 정책은 네임스페이스 ingress-nginx만 허용합니다.
+          - &by-address
+            when: "policies.exists(p, p.spec.?ingress.orValue([]).exists(rule, rule.?from.orValue([]).exists(peer, has(peer.ipBlock))))"
+            en: A policy has an ipBlock. An address does not show which namespace a client is in.
+            ko: ipBlock이 있는 정책이 있습니다. 주소로는 클라이언트가 어느 네임스페이스에 있는지 알 수 없습니다.
+          - en: No policy selects shop and cart for ingress, or a policy admits a namespace other than ingress-nginx.
+            ko: shop과 cart를 선택하는 ingress 정책이 없거나, ingress-nginx가 아닌 네임스페이스를 허용하는 정책이 있습니다.
       - id: outsiders
         title: {en: Other pods cannot connect either, ko: 그 밖의 Pod도 연결할 수 없다}
         points: 0
-        after: [closed]
+        after: [no-addresses]
         hint:
           en: "The policy must protect shop and cart themselves, and allow only the controller's namespace. Each item under `from` admits clients on its own."
           ko: "정책은 shop과 cart 쪽에서 컨트롤러의 네임스페이스만 허용해야 합니다. `from`의 항목 가운데 하나만 맞아도 연결이 허용됩니다."
@@ -174,7 +200,7 @@ tasks:
       - id: shop-admitted
         title: {en: The ingress controller can still connect to shop, ko: 인그레스 컨트롤러는 여전히 shop에 연결할 수 있다}
         points: 0
-        after: [closed]
+        after: [shop-closed]
         hint: &admit
           en: "A policy sees the namespace of the client and the port of the pod, not the port of the Service."
           ko: "정책은 클라이언트의 네임스페이스와 Pod의 포트를 봅니다. Service의 포트가 아닙니다."
@@ -182,10 +208,16 @@ tasks:
         says:
           - en: The ingress controller cannot reach the Service shop on port 80.
             ko: 인그레스 컨트롤러가 Service shop의 80번 포트에 연결할 수 없습니다.
+      - id: closed
+        title: {en: stranger cannot connect to cart, ko: stranger가 cart에 연결할 수 없다}
+        points: 2
+        after: [outsiders, shop-admitted]
+        eventually: 10s
+        reach: {from: {pod: stranger}, to: "cart:80", blocked: true}
       - id: admitted
         title: {en: The ingress controller can still connect to cart, ko: 인그레스 컨트롤러는 여전히 cart에 연결할 수 있다}
         points: 3
-        after: [closed, no-addresses, outsiders, shop-admitted]
+        after: [closed]
         hint: *admit
         reach: {from: *controller, to: "cart.default:80"}
         says:
@@ -270,10 +302,37 @@ tasks:
         says:
           - {when: tickets == null, en: There is no Service tickets., ko: Service tickets가 없습니다.}
           - {en: "The Service tickets has the port ${tickets.spec.ports[0].port}.", ko: "Service tickets의 포트는 ${tickets.spec.ports[0].port}입니다."}
+      - id: backend
+        title: {en: The Ingress leads to the Service tickets, ko: Ingress가 Service tickets로 이어진다}
+        points: 0
+        cel:
+          cel: >-
+            [ingresses.map(i, i.spec.?rules.orValue([])).flatten().filter(rule, rule.?host.orValue('') == 'tickets.example')].all(rules,
+            rules.size() > 0 && rules.all(rule, rule.?http.?paths.orValue([{}]).all(p, p.?backend.?service.?name.orValue('') == 'tickets')))
+          objects: {ingresses: {kind: Ingress, allNamespaces: true}}
+        says:
+          - en: No Ingress has a rule for tickets.example, or such a rule does not lead to the Service tickets.
+            ko: tickets.example의 규칙이 있는 Ingress가 없거나, 그 규칙이 Service tickets로 이어지지 않습니다.
+      - id: guarded
+        title: *only-controller
+        points: 0
+        hint:
+          en: "Anyone who creates a pod can give it the controller's labels. Protect the pod tickets itself, and allow only the controller's namespace."
+          ko: "Pod를 만드는 사람은 누구나 컨트롤러와 같은 레이블을 붙일 수 있습니다. Pod tickets 쪽에서 컨트롤러의 네임스페이스만 허용하세요."
+        cel:
+          cel: *guarded
+          objects:
+            pods: {kind: Pod, namespace: tickets}
+            policies: {kind: NetworkPolicy, namespace: tickets}
+            namespaces: *other-namespaces
+        says:
+          - *by-address
+          - en: No policy selects the pod tickets for ingress, or a policy admits a namespace other than ingress-nginx.
+            ko: Pod tickets를 선택하는 ingress 정책이 없거나, ingress-nginx가 아닌 네임스페이스를 허용하는 정책이 있습니다.
       - id: open
         title: {en: Customers reach tickets.example, ko: 고객이 tickets.example에 접속할 수 있다}
         points: 3
-        after: [port]
+        after: [port, backend, guarded]
         eventually: 10s
         exec:
           in: {node: worker1}
@@ -294,31 +353,13 @@ tasks:
         says:
           - en: The ingress controller cannot reach the Service tickets on port 80.
             ko: 인그레스 컨트롤러가 Service tickets의 80번 포트에 연결할 수 없습니다.
-      - id: neighbor
-        title: {en: neighbor cannot connect to tickets directly, ko: neighbor가 tickets에 직접 연결할 수 없다}
-        points: 2
-        after: [service]
-        eventually: 10s
-        hint:
-          en: "The site works, but other pods can bypass the ingress controller. A policy must select the pod tickets, and no policy may allow them."
-          ko: "사이트는 열렸지만 다른 Pod가 인그레스 컨트롤러를 우회할 수 있습니다. Pod tickets를 선택하는 정책이 있어야 하고, 어느 정책도 다른 Pod를 허용하면 안 됩니다."
-        reach: {from: {namespace: tickets, pod: neighbor}, to: "tickets.tickets:80", blocked: true}
-      - id: guest
-        title: {en: guest cannot connect to tickets directly, ko: guest가 tickets에 직접 연결할 수 없다}
-        points: 2
-        after: [service]
-        eventually: 10s
-        hint:
-          en: "Anyone who creates a pod can give it the controller's labels. Allow only the controller's namespace."
-          ko: "Pod를 만드는 사람은 누구나 컨트롤러와 같은 레이블을 붙일 수 있습니다. 컨트롤러의 네임스페이스만 허용하세요."
-        reach: {from: {namespace: guests, pod: guest}, to: "tickets.tickets:80", blocked: true}
       - id: others
-        title: {en: Other pods cannot connect directly either, ko: 그 밖의 Pod도 직접 연결할 수 없다}
+        title: {en: The controller's labels do not let a pod in, ko: 컨트롤러의 레이블을 붙인 Pod도 직접 연결할 수 없다}
         points: 1
-        after: [neighbor, guest]
+        after: [service]
         hint:
-          en: "You have stopped two clients, but other pods still get in. Protect the pod tickets itself, and allow only the controller's namespace. Each item under `from` admits clients on its own."
-          ko: "두 클라이언트는 막았지만 다른 Pod는 여전히 들어옵니다. Pod tickets 쪽에서 컨트롤러의 네임스페이스만 허용하세요. `from`의 항목 가운데 하나만 맞아도 연결이 허용됩니다."
+          en: "Each policy, and each item under `from`, admits clients on its own. Remove those that allow anything but the controller's namespace."
+          ko: "어느 정책이든 `from`의 항목 하나만 맞으면 연결이 허용됩니다. 컨트롤러의 네임스페이스 말고 다른 것을 허용하는 항목은 지우세요."
         trial:
           does:
             en: "We started two pods with the controller's labels: visitor in a new namespace, and impostor in tickets."
@@ -343,3 +384,18 @@ tasks:
             - id: passerby
               title: {en: A pod in the namespace default cannot connect to tickets, ko: 네임스페이스 default의 Pod가 tickets에 연결할 수 없다}
               reach: {from: {pod: passerby}, to: "tickets.tickets:80", blocked: true}
+      - id: neighbor
+        title: {en: neighbor cannot connect to tickets directly, ko: neighbor가 tickets에 직접 연결할 수 없다}
+        points: 2
+        after: [others]
+        eventually: 10s
+        hint:
+          en: "The site works, but other pods can bypass the ingress controller. A policy must select the pod tickets, and no policy may allow them."
+          ko: "사이트는 열렸지만 다른 Pod가 인그레스 컨트롤러를 우회할 수 있습니다. Pod tickets를 선택하는 정책이 있어야 하고, 어느 정책도 다른 Pod를 허용하면 안 됩니다."
+        reach: {from: {namespace: tickets, pod: neighbor}, to: "tickets.tickets:80", blocked: true}
+      - id: guest
+        title: {en: guest cannot connect to tickets directly, ko: guest가 tickets에 직접 연결할 수 없다}
+        points: 2
+        after: [others]
+        eventually: 10s
+        reach: {from: {namespace: guests, pod: guest}, to: "tickets.tickets:80", blocked: true}

@@ -21,6 +21,7 @@ steps:
   - {task: your-turn, kubectl: "delete service,ingress tickets -n tickets"}
   - kubectl: expose pod tickets -n tickets --port=80 --target-port=8080
   - kubectl: create ingress tickets -n tickets --rule='tickets.example/*=tickets:80'
+  - patch: {kind: NetworkPolicy, namespace: tickets, name: tickets, patch: {spec: {ingress: null}}}
   - wait: 2s
   - create:
       manifest:

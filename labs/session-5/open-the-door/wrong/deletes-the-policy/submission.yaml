@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: open-the-door
-# Opens the site to every pod.
+# Opens the site to every pod, through a second Service.
 steps:
   - {task: node-port, patch: {kind: Service, name: shop, patch: {spec: {type: NodePort, ports: [{port: 80, nodePort: 30080}]}}}}
   - task: ingress
@@ -19,8 +19,9 @@ steps:
           ingress: [{from: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: ingress-nginx}}}], ports: [{port: 8080}]}]
   - {task: your-turn, kubectl: "delete service,ingress tickets -n tickets"}
   - kubectl: expose pod tickets -n tickets --port=80 --target-port=8080
-  - kubectl: create ingress tickets -n tickets --rule='tickets.example/*=tickets:80'
+  - kubectl: expose pod tickets -n tickets --name=door --port=80 --target-port=8080
+  - kubectl: create ingress tickets -n tickets --rule='tickets.example/*=door:80'
   - wait: 2s
   - kubectl: delete networkpolicy tickets -n tickets
   - wait: 2s
-expect: {fails: [your-turn/neighbor, your-turn/guest]}
+expect: {fails: [your-turn/backend, your-turn/guarded]}
