@@ -47,8 +47,7 @@ fn long_label(message: &TimelineEntry) -> String {
     let field = |name: &str| message.fields.get(name).and_then(Value::as_str).filter(|text| !text.is_empty());
     let kind = &message.kind;
     if is_program(&message.from) && message.from == message.to {
-        let details = ["function", "key", "text"].into_iter().filter_map(|name| field(name)?.lines().next());
-        return details.fold(kind.clone(), |label, detail| format!("{label} {detail}"));
+        return format!("{kind} {}", field("text").and_then(|text| text.lines().next()).unwrap_or_default());
     }
     if let Some(target) = field("target") {
         return match field("method") {
@@ -144,7 +143,7 @@ mod tests {
             let message = crate::results::picture::summary::message(1, "program/a", "program/a", kind);
             label(&TimelineEntry { fields, ..message })
         };
-        assert_eq!(label_of("Call", json!({"function": "reconcile", "key": "a/b"})), "Call reconcile a/b");
+        assert_eq!(label_of("Call", json!({"text": "reconcile a/b"})), "Call reconcile a/b");
         assert_eq!(label_of("Error", json!({"text": "not a function\n3 | x()"})), "Error not a function");
     }
 }
