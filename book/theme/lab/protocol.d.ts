@@ -21,6 +21,8 @@ export type Requests = {
     query?: unknown;
     /** Include the picture. */
     picture?: boolean;
+    /** For the trial of a program: open the run with the random faults of this seed. */
+    seed?: number | null;
   };
   hint: {};
   /** Ends the current task as it is and begins the next one. */
@@ -30,6 +32,11 @@ export type Requests = {
   /** Returns the student's ID, after changing it if one is given. */
   student: { id?: string | null };
   submit: {};
+  programs: {};
+  /** Starts or replaces a program. Without a name, the name of the file selects it. */
+  load: { name?: string | null; file: string; source: string };
+  /** Returns the log of the program with this name, or of the only one, after the entry with this number. */
+  logs: { name?: string | null; after: number };
   /** Injects a fault, written as in a lab file: `{"kill": "etcd/leader"}`. */
   fault: { fault: unknown };
   faults: {};
@@ -70,6 +77,7 @@ export type Requests = {
   objects: { resource: string; namespace?: string | null; name?: string | null };
   listFiles: {};
   readFile: { path: string };
+  /** Saves a file. If it is the changed source of a program, also loads it. */
   writeFile: { path: string; text: string };
   /** Starts a session on a node. The rest of the connection belongs to it. */
   node: {
@@ -116,6 +124,9 @@ export type Results = {
   answer: boolean | null;
   student: StudentView;
   submit: ExportedSubmission;
+  programs: unknown;
+  load: ProgramLoad;
+  logs: unknown;
   fault: AffectedTargets;
   faults: unknown;
   heal: AffectedTargets;
@@ -137,7 +148,7 @@ export type Results = {
   objects: Objects;
   listFiles: Array<FileView>;
   readFile: string;
-  writeFile: LoadedProgram | null;
+  writeFile: ProgramLoad | null;
   node: null;
   page: null;
   snapshot: unknown;
@@ -294,6 +305,8 @@ export type TrialView = {
   does: Text;
   /** Whether the trial ran in a new cluster instead of a copy. */
   isFresh: boolean;
+  /** Whether it is the trial of a program. The summary of its timeline has the program's own messages and log. */
+  isProgram?: boolean;
   steps: Array<StepReport>;
   checks: Array<CheckView>;
   /** The reason why `checks` is empty. */
@@ -409,6 +422,14 @@ export type ExportedSubmission = {
   unanswered?: Array<string>;
 };
 
+/** The result of loading a program. Its texts can have several lines that quote the source. */
+export type ProgramLoad = {
+  name: string;
+  /** Why the source was not loaded. An earlier version keeps running. */
+  error: Text | null;
+  warnings: Array<Text>;
+};
+
 export type AffectedTargets = {
   /** The fault's id, which `labkit fault heal` takes. */
   id: string | null;
@@ -439,9 +460,6 @@ export type ObjectRow = { namespace: string | null; name: string; cells: Array<u
 
 /** A file in the workstation's home folder. */
 export type FileView = { path: string; size: number };
-
-/** The result of loading a program. */
-export type LoadedProgram = { name: string; error: Text | null; warnings: Array<Text> };
 
 export type ToPage = {
   type: "started";

@@ -98,9 +98,13 @@ impl Process {
         error
     }
 
-    /// Waits until the program cannot go on, and returns the reason.
-    pub async fn ended(&self) -> Text {
-        self.end.wait().await.clone()
+    /// Returns why the program cannot go on.
+    pub fn end(&self) -> Option<Text> {
+        self.end.get().cloned()
+    }
+
+    pub async fn wait_for_end(&self) {
+        self.end.wait().await;
     }
 
     fn begin(self: &Arc<Self>, function: &str, values: Value) -> oneshot::Receiver<Returned> {

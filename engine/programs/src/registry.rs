@@ -119,12 +119,15 @@ impl Programs {
                 let cache = Cache::start(&connection, &spec.cached_kinds(), &replica, &log).await;
                 let process = Process::start(replica.clone(), source.clone(), connection, cache, log.clone());
                 programs.add_process(&name, &process);
-                tokio::select! {
+                let has_returned = tokio::select! {
                     biased;
-                    reason = process.ended() => break reason,
-                    returned = serve(&process, &name, &spec) => if returned.is_ok() {
-                        return log.print(&replica, "main has returned".to_owned());
-                    },
+                    () = process.wait_for_end() => false,
+                    returned = serve(&process, &name, &spec) => returned.is_ok(),
+                };
+                if let Some(reason) = process.end() {
+                    break reason;
+                } else if has_returned {
+                    return log.print(&replica, "main has returned".to_owned());
                 }
                 drop(process);
                 tokio::time::sleep(RESTART_PAUSE).await;
