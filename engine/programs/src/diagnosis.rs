@@ -34,35 +34,46 @@ pub(crate) fn explain(error: &Thrown, source: &str) -> Text {
         return at_line(limit, error, source);
     }
     let message = Text::plain(printable(&error.text));
-    match line_of(error, source) {
-        Some((number, _)) if error.is_of_request => text!("line {number}: {message}"),
-        line => {
-            let advice = advice(&error.text, line.map_or("", |(_, line)| line));
-            Text::joined([at_line(message, error, source)].iter().chain(&advice), "\n")
-        }
+    if error.is_of_request
+        && let Some(place) = place(error, source)
+    {
+        return text!("{place}: {message}");
     }
+    let advice = advice(&error.text, lines(error, source).next().map_or("", |(_, line)| line));
+    Text::joined([at_line(message, error, source)].iter().chain(&advice), "\n")
 }
 
 /// Adds the place of an error to a message.
 pub(crate) fn at_line(message: Text, error: &Thrown, source: &str) -> Text {
-    match line_of(error, source) {
-        Some((number, line)) => with_excerpt(&message, number, line),
+    match place(error, source).zip(lines(error, source).next()) {
+        Some((place, line)) => with_excerpt(&place, &message, line),
         None => message,
     }
 }
 
-fn with_excerpt(message: &Text, number: usize, line: &str) -> Text {
+fn with_excerpt(place: &Text, message: &Text, (number, line): (usize, &str)) -> Text {
     let line: String = line.trim().chars().take(EXCERPT_LENGTH_MAX).collect();
     let excerpt = Text::plain(format!("  {number} | {}", printable(&line)));
-    Text::joined([&text!("line {number}: {message}"), &excerpt], "\n")
+    Text::joined([&text!("{place}: {message}"), &excerpt], "\n")
 }
 
-/// Returns the innermost line of the source in the stack trace, with its number.
-fn line_of<'a>(error: &Thrown, source: &'a str) -> Option<(usize, &'a str)> {
-    let (_, place) = error.stack.split_once(&format!("{FILE}:"))?;
-    let number: usize = place.split(|letter: char| !letter.is_ascii_digit()).next()?.parse().ok()?;
-    // A missing bracket is noticed after the last line.
-    (1..).zip(source.trim_end().lines()).take(number).last()
+fn place(error: &Thrown, source: &str) -> Option<Text> {
+    let mut numbers = lines(error, source).map(|(number, _)| number);
+    let number = numbers.next()?;
+    Some(match numbers.find(|caller| *caller != number) {
+        Some(caller) => text!("line {number}, called from line {caller}"),
+        None => text!("line {number}"),
+    })
+}
+
+/// Returns the lines of the source in the stack trace with their numbers, innermost first.
+fn lines<'a>(error: &Thrown, source: &'a str) -> impl Iterator<Item = (usize, &'a str)> {
+    error.stack.split(FILE).skip(1).filter_map(|place| {
+        let number: usize =
+            place.strip_prefix(':')?.split(|letter: char| !letter.is_ascii_digit()).next()?.parse().ok()?;
+        // A missing bracket is noticed after the last line.
+        (1..).zip(source.trim_end().lines()).take(number).last()
+    })
 }
 
 fn advice(error: &str, line: &str) -> Option<Text> {
@@ -146,7 +157,7 @@ pub(crate) fn warnings(source: &str) -> Vec<Text> {
         } else {
             return None;
         };
-        Some(with_excerpt(&message, number, line))
+        Some(with_excerpt(&text!("line {number}"), &message, (number, line)))
     };
     (1..).zip(source.lines()).filter_map(of_line).take(WARNINGS_MAX).collect()
 }

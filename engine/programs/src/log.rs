@@ -21,7 +21,7 @@ pub struct LogLine {
     pub text: Text,
 }
 
-/// The trace record of an event within a component: `Call`, `Log`, `Error` or `Fault`.
+/// The trace record of an event within a component: `Call`, `Return`, `Log`, `Error` or `Fault`.
 #[derive(Debug, Clone)]
 pub struct Note {
     pub kind: &'static str,

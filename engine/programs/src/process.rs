@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
-use labkit_sim::{Component, caused_by};
+use labkit_sim::{Component, RecordId, caused_by};
 use labkit_text::{Text, text};
 use rand::RngCore;
 use serde_json::{Value, json};
@@ -74,10 +74,15 @@ impl Process {
 
     /// Calls a function, and notes that in the trace. `subject` says what the call is about. An error is logged.
     pub async fn call(self: &Arc<Self>, function: &str, subject: &str, values: Value) -> Returned {
-        let (name, text) = (self.replica.name(), format!("{function} {subject}").trim_end().to_owned());
-        let record = self.replica.world().trace().record(name, name, Note { kind: "Call", text });
+        let record = self.note("Call", format!("{function} {subject}").trim_end());
         let returned = caused_by(Some(record), async { self.begin(function, values).await }).await;
         returned.unwrap_or_else(|_| Err(text!("the program has stopped")))
+    }
+
+    /// Records an event of the program in the trace.
+    pub fn note(&self, kind: &'static str, text: &str) -> RecordId {
+        let name = self.replica.name();
+        self.replica.world().trace().record(name, name, Note { kind, text: diagnosis::printable(text) })
     }
 
     /// Calls a function that must not wait for anything.

@@ -25,6 +25,7 @@ pub(crate) async fn review(process: Arc<Process>, review: Value) -> Result<Value
     let words = [&request["operation"], &request["kind"]["kind"], &request["name"]];
     let subject = Vec::from_iter(words.iter().filter_map(|word| word.as_str())).join(" ");
     let returned = process.call("admit", &subject, json!([request])).await?;
+    process.note("Return", &returned.to_string());
     let Verdict { allowed, message, warnings, patch } = serde_json::from_value(returned).map_err(|error| {
         let error = printable(&error.to_string());
         process.error(text!("admit must return {{ allowed, message, warnings, patch }}, of which only allowed is required: {error}"))

@@ -178,10 +178,8 @@ impl RequestFaults for ApiFaults {
             }
         }
         let (fault, number, target, cluster) = hit?;
-        let (cluster, sentence) = (
-            Cluster { inner: cluster.upgrade()? },
-            sentence(&fault, number, &target, &describe(request, &path)),
-        );
+        let cluster = Cluster { inner: cluster.upgrade()? };
+        let sentence = sentence(&fault, number, &target, &describe(&cluster, request, &path));
         cluster.world().trace().record(from, from, Note { kind: "Fault", text: sentence.en.clone() });
         hits.extend(fault.number.map(|_| sentence));
         Some(disturbance(cluster, target, &fault, request.uri().path()))
@@ -257,15 +255,32 @@ async fn edit(cluster: Cluster, path: String) {
         client.raw_with_content_type(Method::PATCH, &path, Some(patch), "application/merge-patch+json").await;
 }
 
-/// Describes a write as a program would call it: `create Secret shop`, `updateStatus Website shop`.
-fn describe(request: &Request, path: &ResourcePath<'_>) -> String {
+/// Describes a write as a program would call it: `create Secret shop`, `updateStatus Website shop`, `bind Pod web`.
+fn describe(cluster: &Cluster, request: &Request, path: &ResourcePath<'_>) -> String {
     let body: Value = serde_json::from_slice(request.body()).unwrap_or_default();
-    let verb = path.verb(request.method().as_str(), false).map_or("write", |verb| verb.as_str());
-    let kind = body["kind"].as_str().filter(|_| matches!(verb, "create" | "update")).unwrap_or(path.resource);
     let name = Some(path.name).filter(|name| !name.is_empty()).or(body["metadata"]["name"].as_str());
-    let status = if path.subresource == "status" { "Status" } else { "" };
+    let verb = path.verb(request.method().as_str(), false).map_or("write", |verb| verb.as_str());
+    let (verb, status) = match path.subresource {
+        "binding" => ("bind", ""),
+        "status" => (verb, "Status"),
+        _ => (verb, ""),
+    };
+    let kind = kind_of(cluster, path).unwrap_or_else(|| path.resource.to_owned());
     let words = format!("{verb}{status} {kind} {}", name.unwrap_or_default());
     words.trim_end().chars().filter(|letter| !letter.is_control()).take(100).collect()
+}
+
+fn kind_of(cluster: &Cluster, ResourcePath { group, resource, .. }: &ResourcePath<'_>) -> Option<String> {
+    let mut built_in = labkit_apiserver::resources().iter();
+    built_in
+        .find(|own| own.plural == *resource && own.gvk.group == *group)
+        .map(|own| own.gvk.kind.clone())
+        .or_else(|| {
+            let key = format!("/registry/apiextensions.k8s.io/customresourcedefinitions/{resource}.{group}");
+            let definition: Value =
+                serde_json::from_slice(&cluster.inner.etcd.as_ref()?.peek(&key)?.first()?.value).ok()?;
+            definition["spec"]["names"]["kind"].as_str().map(str::to_owned)
+        })
 }
 
 fn sentence(fault: &WriteFault, number: u32, target: &Target, write: &str) -> Text {

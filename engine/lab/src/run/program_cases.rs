@@ -65,13 +65,17 @@ pub(crate) struct Case {
 }
 
 impl Baseline {
-    /// Returns a case for each single mishap, and then one for each seed from 1 to `seeds`.
+    /// Returns a case for each single mishap, and then one for each seed from 1 to `seeds` that gives a new combination.
     pub fn cases(&self, faults: &[ProgramFault], seeds: u64) -> Vec<Case> {
         let mishaps = faults.iter().flat_map(|fault| self.mishaps(*fault));
-        let single = mishaps.map(|mishap| Case { seed: 0, mishaps: vec![mishap] });
-        single
-            .chain((1..=seeds).filter(|_| !faults.is_empty()).map(|seed| self.random_case(faults, seed)))
-            .collect()
+        let mut cases = Vec::from_iter(mishaps.map(|mishap| Case { seed: 0, mishaps: vec![mishap] }));
+        for case in (1..=seeds).map(|seed| self.random_case(faults, seed)) {
+            let repeats = |other: &Case| case.mishaps.iter().all(|mishap| other.mishaps.contains(mishap));
+            if case.mishaps.len() > 1 && !cases.iter().any(repeats) {
+                cases.push(case);
+            }
+        }
+        cases
     }
 
     pub fn random_case(&self, faults: &[ProgramFault], seed: u64) -> Case {

@@ -201,7 +201,7 @@ fn a_trial_names_the_moment_at_which_a_program_fails() {
     check_trial(
         "faults: [lostReply]",
         remembers_later,
-        "response was lost. Result: there are 2 Secrets: a-8stl4, a-vptlz\nThe program's last error: line 4: NoResponse",
+        "response was lost. Result: there are 2 Secrets: a-8stl4, a-vptlz\nThe program's last error: line 4, called from line 7: NoResponse",
     );
     check_trial("faults: [conflict]", remembers_later, "just before write 2 (update ConfigMap a)");
     let trusts_the_cache = "if (!exists) await create({ generateName: 'a-' }); if (!map.data) await mark();";

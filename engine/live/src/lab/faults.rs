@@ -62,12 +62,27 @@ pub(super) async fn stop(live: &LiveLab, target: &str) -> Result<AffectedTargets
     if !target.starts_with("load/") {
         targets::check(live.session.cluster(), target)?;
     }
-    affected(live.session.stop(target).await)
+    match hidden_repetition(live, target, false) {
+        Some(affected) => Ok(affected),
+        None => affected(live.session.stop(target).await),
+    }
 }
 
 pub(super) async fn start(live: &LiveLab, target: &str) -> Result<AffectedTargets, Failure> {
     targets::check(live.session.cluster(), target)?;
-    affected(live.session.start_component(target).await)
+    match hidden_repetition(live, target, true) {
+        Some(affected) => Ok(affected),
+        None => affected(live.session.start_component(target).await),
+    }
+}
+
+/// If the lab hides its faults, an error for a component that already is in the wanted state would give them away. So
+/// that succeeds, as it does with `systemctl`.
+fn hidden_repetition(live: &LiveLab, target: &str, is_wanted_up: bool) -> Option<AffectedTargets> {
+    let cluster = live.session.cluster();
+    let target = cluster.resolve(target).ok().filter(|_| live.session.lab().hides_faults)?;
+    let is_up = cluster.components().iter().any(|info| info.target == target && info.state != State::Killed);
+    (is_up == is_wanted_up).then(|| AffectedTargets { id: None, targets: vec![target.to_string()] })
 }
 
 fn affected(outcome: Result<String, Text>) -> Result<AffectedTargets, Failure> {

@@ -112,6 +112,15 @@ pub(crate) async fn perform(run: &Arc<Run>, step: &Step, timeout: Option<Duratio
 }
 
 impl StepReport {
+    /// Returns the command. If that does not name its objects, a comment with its output follows.
+    pub(crate) fn with_objects(&self) -> String {
+        if self.command.ends_with("-f -") && !self.output.is_empty() {
+            format!("{} # {}", self.command, Vec::from_iter(self.output.lines()).join(", "))
+        } else {
+            self.command.clone()
+        }
+    }
+
     pub(crate) fn set_outcome(&mut self, outcome: StepResult) {
         let (output, error) = match outcome {
             Ok(output) => (output, None),

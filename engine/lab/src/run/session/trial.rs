@@ -17,6 +17,7 @@ use crate::results::store_history::{self, READ_TIMEOUT};
 use crate::run::checks::{Check, TrialCheck};
 use crate::run::state::Run;
 use crate::run::trial::{Outcome, carry_out, last_start, start_with_seed, stopped_unexpectedly};
+use crate::syntax::duration::millis;
 use crate::text::Text;
 
 /// Maximum number of lines in the summary of a timeline.
@@ -28,7 +29,7 @@ const PROGRAM_LINES_MAX: usize = 120;
 /// Maximum number of frames for messages.
 const FRAMES_MAX: usize = 150;
 
-/// The run of a trial. Its times count from the first step.
+/// The run of a trial. Its times count from the first step, or from the start of its program.
 #[derive(Debug, Default)]
 pub struct OpenedTrial {
     /// The steps, faults, messages and bugs, and one task with the trial's checks.
@@ -61,7 +62,6 @@ impl Session {
             };
             let opened = carry_out(run, start, trial, &check.secrets, finish).await;
             let mut opened = opened.ok_or_else(stopped_unexpectedly)?;
-            opened.count_from_first_step();
             opened.mask(&check.secrets);
             Ok(opened)
         })
@@ -90,7 +90,11 @@ async fn open(outcome: Outcome, view: View, hides_states: bool) -> OpenedTrial {
     }
     if let Some(run) = outcome.run {
         opened.picture = read_run(&run, &mut opened.report, view, hides_states).await;
+        opened.count_from(millis(run.task_start().at));
     }
+    // The condition of a wait is CEL, which is not for students.
+    opened.report.steps.retain(|step| !step.command.starts_with("# wait until"));
+    opened.report.steps.iter_mut().for_each(|step| step.command = step.with_objects());
     opened
 }
 
@@ -124,7 +128,7 @@ async fn read_run(run: &Run, report: &mut Report, view: View, hides_states: bool
 }
 
 /// Returns the calls, log lines, faults and writes of programs, and the errors that they have got. A call that has done
-/// nothing is left out.
+/// nothing is left out, except for those of a webhook.
 fn program_timeline(records: &[Record]) -> (Vec<TimelineEntry>, Vec<TimelineGap>) {
     let of_programs = records
         .iter()
@@ -135,7 +139,9 @@ fn program_timeline(records: &[Record]) -> (Vec<TimelineEntry>, Vec<TimelineGap>
         None => line.from.starts_with("program/") && line.kind != "GET",
     });
     let causes: BTreeSet<u64> = lines.iter().filter_map(|line| line.cause).collect();
-    lines.retain(|line| line.kind != "Call" || causes.contains(&line.id));
+    lines.retain(|line| {
+        line.kind != "Call" || line.text.starts_with("Call admit") || causes.contains(&line.id)
+    });
     lines.iter_mut().for_each(|line| line.noise = false);
     let half = PROGRAM_LINES_MAX / 2;
     let middle = if lines.len() > PROGRAM_LINES_MAX { half..lines.len() - half } else { 0..0 };
@@ -162,11 +168,10 @@ fn line_of(group: &MessageGroup<'_>) -> TimelineEntry {
 }
 
 impl OpenedTrial {
-    /// The sentences of the checks count from the first step, too.
-    fn count_from_first_step(&mut self) {
+    /// Lets the times count from the start of the trial's task, as those in the sentences of its checks do.
+    fn count_from(&mut self, start_ms: u64) {
         let Report { steps, faults, timeline, left_out, .. } = &mut self.report;
-        let first = steps.first().map(|step| step.at_ms).or(timeline.first().map(|entry| entry.at_ms));
-        let shift = |at_ms: &mut u64| *at_ms = at_ms.saturating_sub(first.unwrap_or_default());
+        let shift = |at_ms: &mut u64| *at_ms = at_ms.saturating_sub(start_ms);
         steps.iter_mut().map(|step| &mut step.at_ms).for_each(shift);
         timeline.iter_mut().map(|entry| &mut entry.at_ms).for_each(shift);
         left_out.iter_mut().flat_map(|gap| [&mut gap.from_ms, &mut gap.to_ms]).for_each(shift);

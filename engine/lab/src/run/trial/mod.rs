@@ -159,7 +159,7 @@ async fn play(world: &World, start: &TrialStart, trial: &TrialCheck) -> Outcome 
     // If labkit has stopped the program, that explains everything else.
     let end = tested.as_ref().and_then(|tested| run.cluster.programs().end(tested.name));
     let checks = end.map_or_else(|| checks.unwrap_or_else(too_long), Err);
-    let happened = tested.map(|tested| tested.happened(trial)).unwrap_or_default();
+    let happened = tested.map(|tested| tested.happened()).unwrap_or_default();
     Outcome { run: Some(run), checks, does: Text::joined([&trial.does].into_iter().chain(&happened), " ") }
 }
 

@@ -247,7 +247,7 @@ impl Tested<'_> {
     }
 
     /// Says which faults this run has had.
-    pub fn happened(&self, trial: &TrialCheck) -> Vec<Text> {
+    pub fn happened(&self) -> Vec<Text> {
         let name = self.name;
         let lasting = self.case.mishaps.iter().filter_map(|mishap| match mishap {
             Mishap::Write { .. } => None,
@@ -255,7 +255,8 @@ impl Tested<'_> {
                 Some(text!("The cache of {name} got the changes of {resource} {STALE_SECONDS} seconds late."))
             }
             Mishap::Downtime { step } => {
-                let step = trial.steps[*step].command().lines().next().unwrap_or_default().to_owned();
+                let step =
+                    self.run.steps().get(*step)?.with_objects().lines().next().unwrap_or_default().to_owned();
                 Some(text!("{name} was down for {DOWN_SECONDS} seconds, from just before `{step}`."))
             }
         });

@@ -64,11 +64,14 @@ pub(super) fn normalized(text: &str) -> String {
 /// Nouns that may follow a name, as in `the DELETE event`.
 const NOUNS_AFTER: [&str; 6] = [" event", " message", " member", " 이벤트", " 메시지", " 멤버"];
 
-/// Whether an answer is this name. The kind may precede it, as in `etcd/etcd2` and `pod/web`, or follow it.
+/// Whether an answer is this name. An article or the kind may precede it, as in `etcd/etcd2` and `pod/web`, or follow it.
 pub(super) fn matches_name(right: &str, answer: &str) -> bool {
     let (right, answer) = (normalized(right), normalized(answer));
-    if NOUNS_AFTER.iter().any(|noun| answer.strip_suffix(noun) == Some(&right)) {
-        return !right.is_empty();
+    let bare = answer.strip_prefix("the ").unwrap_or(&answer);
+    if !right.is_empty()
+        && NOUNS_AFTER.iter().chain(&[""]).any(|noun| bare.strip_suffix(noun) == Some(&right))
+    {
+        return true;
     }
     let is_kind = |word: &str| {
         let word = word.split('.').next().unwrap_or_default();
