@@ -1,0 +1,299 @@
+# yaml-language-server: $schema=../../../schemas/lab.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Lab
+metadata: {name: clean-up-outside, number: "8.2"}
+title: {en: Clean up outside the cluster, ko: 클러스터 밖의 자원 정리하기}
+minutes: 60
+objectives:
+  - en: You can create a resource outside the cluster exactly once, even if your controller crashes.
+    ko: 컨트롤러가 도중에 죽더라도 클러스터 밖의 자원을 정확히 한 번만 만들 수 있습니다.
+  - en: You can add and remove a finalizer in an order that never leaks the resource.
+    ko: 자원이 새지 않는 순서로 파이널라이저를 추가하고 제거할 수 있습니다.
+  - en: You can keep a controller from touching what belongs to other controllers or to an earlier object.
+    ko: 다른 컨트롤러나 예전 오브젝트의 것을 건드리지 않는 컨트롤러를 작성할 수 있습니다.
+cluster:
+  etcd: {members: 1}
+  apiServer: {}
+  programs:
+    databases: {role: controller, for: Database, skeleton: databases.js}
+submission:
+  allow: [program, apply, create, replace, delete, patch, request, kubectl, fault, heal, stop, start, wait, fastForward]
+setup: &setup
+  - create: {file: kinds.yaml}
+  - create:
+      manifest: {apiVersion: cloud.example/v1, kind: Instance, metadata: {name: db-analytics, labels: {team: analytics}}}
+tasks:
+  - id: create
+    title: {en: One instance for each Database, ko: Database마다 인스턴스 하나}
+    hints:
+      - en: "Run `labkit trial`, and find the fault in the timeline. What does the next call of `reconcile` know about the instance that already exists?"
+        ko: "`labkit trial`을 실행하고 타임라인에서 장애를 찾으세요. 그다음에 호출된 `reconcile`은 이미 만들어진 인스턴스에 대해 무엇을 알고 있나요?"
+      - en: "Creating the instance and storing its ID are two writes, and the program can die between them. Only the tags are stored together with the instance."
+        ko: "인스턴스 생성과 ID 저장은 별개의 쓰기이고, 프로그램은 그 사이에 죽을 수 있습니다. 인스턴스와 함께 저장되는 것은 태그뿐입니다."
+      - en: "Use tags that identify this one Database. Call `cloud.find` with them before every `cloud.create`, and create only if the list is empty. Write the status only if it differs."
+        ko: "이 Database 하나만 가리키는 태그를 쓰세요. `cloud.create` 전에는 항상 그 태그로 `cloud.find`를 호출하고, 목록이 비어 있을 때만 만듭니다. status는 값이 다를 때만 쓰세요."
+    checks:
+      - id: once
+        title: {en: Each Database gets exactly one instance, ko: Database마다 인스턴스가 정확히 하나 생긴다}
+        points: 5
+        trial:
+          program: databases
+          does:
+            en: We created a Database orders in each of the namespaces default and staging.
+            ko: 네임스페이스 default와 staging에 Database orders를 하나씩 만들었습니다.
+          setup: *setup
+          steps:
+            - create: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: staging}}}
+            - &create-orders
+              create: {manifest: {apiVersion: shop.example/v1, kind: Database, metadata: {name: orders}}}
+            - create: {manifest: {apiVersion: shop.example/v1, kind: Database, metadata: {name: orders, namespace: staging}}}
+          faults: [crash, lostReply]
+          quiet: true
+          checks:
+            - id: one-each
+              title: {en: Each Database names its own instance, ko: Database마다 자기 인스턴스가 기록되어 있다}
+              eventually: 60s
+              cel:
+                cel: >-
+                  instances.size() == 2 && instances.all(i, has(i.metadata.generateName))
+                  && [one, other].all(d, d != null && instances.exists(i, i.metadata.name == d.?status.?instanceId.orValue('')))
+                  && one.status.instanceId != other.status.instanceId
+                objects:
+                  one: &orders {kind: Database, name: orders}
+                  other: {kind: Database, name: orders, namespace: staging}
+                  instances: &instances {kind: Instance, fieldSelector: "metadata.name!=db-analytics"}
+              says:
+                - when: "instances.size() == 0"
+                  en: "The program has created no instance."
+                  ko: "프로그램이 인스턴스를 만들지 않았습니다."
+                - when: "instances.size() > 2"
+                  en: "The provider bills you for ${instances.size()} instances (${instances.map(i, i.metadata.name)}); expected two, one for each Database."
+                  ko: "인스턴스 ${instances.size()}개(${instances.map(i, i.metadata.name)})에 요금이 나가고 있습니다. Database마다 하나씩 두 개여야 합니다."
+                - when: "instances.exists(i, !has(i.metadata.generateName))"
+                  en: "The program has named an instance itself. The provider chooses the ID: use cloud.create as it is."
+                  ko: "프로그램이 인스턴스 이름을 직접 정했습니다. ID는 프로바이더가 정합니다. cloud.create를 그대로 쓰세요."
+                - when: "[one, other].exists(d, d.?status.?instanceId.orValue('') == '')"
+                  en: "A Database has no status.instanceId."
+                  ko: "status.instanceId가 없는 Database가 있습니다."
+                - when: "one.status.instanceId == other.status.instanceId"
+                  en: "default/orders and staging/orders share the instance ${one.status.instanceId}; each needs its own."
+                  ko: "default/orders와 staging/orders가 같은 인스턴스(${one.status.instanceId})를 씁니다. 각자 하나씩 있어야 합니다."
+                - en: "The Databases name ${one.status.instanceId} and ${other.status.instanceId}, but the program's instances are ${instances.map(i, i.metadata.name)}."
+                  ko: "Database에 기록된 ID는 ${one.status.instanceId}, ${other.status.instanceId}인데, 프로그램의 인스턴스는 ${instances.map(i, i.metadata.name)}입니다."
+            - &analytics
+              id: analytics
+              title: {en: The instance of the other team is left alone, ko: 다른 팀의 인스턴스는 그대로 있다}
+              resource: {of: {kind: Instance, name: db-analytics}}
+              says:
+                - en: "The program has deleted db-analytics, which belongs to another team."
+                  ko: "프로그램이 다른 팀의 인스턴스인 db-analytics를 지웠습니다."
+  - id: delete
+    title: {en: Stop the bill, ko: 요금 멈추기}
+    hints:
+      - afterFailed: deleted
+        en: "Run `labkit trial`. Is `reconcile` called again after the fault? If so, does it get past the steps that are already done? If not, what could have kept the Database until the instance was gone?"
+        ko: "`labkit trial`을 실행하세요. 장애 뒤에 `reconcile`이 다시 호출되나요? 그렇다면 이미 끝낸 단계를 무사히 지나가나요? 아니라면, 인스턴스가 없어질 때까지 Database를 붙잡아 둘 방법은 무엇일까요?"
+      - afterFailed: deleted
+        en: "Add a finalizer. If `metadata.deletionTimestamp` is set, delete the instance, remove the finalizer only after that has succeeded, and return. `NotFound` counts as success. Let every other error through, so that labkit calls you again."
+        ko: "파이널라이저를 추가하세요. `metadata.deletionTimestamp`가 있으면 인스턴스를 지우고, 성공한 뒤에만 파이널라이저를 제거하고 반환합니다. `NotFound`는 성공으로 치고, 다른 오류는 그대로 던져서 labkit이 다시 호출하게 하세요."
+      - afterFailed: short-lived
+        en: "Look at the write before the crash. At that moment, does the Database have its finalizer? Is the ID in its status? Does the instance still exist?"
+        ko: "크래시 직전의 쓰기를 보세요. 그 순간 Database에 파이널라이저가 있나요? status에 ID가 있나요? 인스턴스는 아직 있나요?"
+      - afterFailed: short-lived
+        en: "Add the finalizer before `cloud.create`. To clean up, delete whatever `cloud.find` returns: the status may lack the ID, or name an instance that you have already deleted."
+        ko: "파이널라이저는 `cloud.create`보다 먼저 추가하세요. 정리할 때는 `cloud.find`가 돌려준 것을 지웁니다. status에는 ID가 없을 수도 있고, 이미 지운 인스턴스의 ID가 있을 수도 있습니다."
+    checks:
+      - id: deleted
+        title: {en: The instance is deleted with its Database, ko: Database를 지우면 인스턴스도 지워진다}
+        points: 5
+        trial:
+          program: databases
+          does:
+            en: We created the Database orders, waited for its instance, and deleted the Database.
+            ko: Database orders를 만들고, 인스턴스가 생긴 뒤에 Database를 지웠습니다.
+          setup: *setup
+          # If a wait times out, the checks say why.
+          mayFail: true
+          steps:
+            - *create-orders
+            - &wait-for-id
+              wait:
+                until: {cel: "orders != null && orders.?status.?instanceId.orValue('') != ''", objects: {orders: *orders}}
+                atMost: 2m
+            - wait: 2s
+            - &delete-orders
+              delete: *orders
+          faults: [downtime, serverError]
+          checks:
+            - &created
+              id: created
+              title: {en: The Database gets an instance, ko: Database에 인스턴스가 생긴다}
+              changed: {of: {kind: Instance}, how: created}
+              says:
+                - en: "orders never got an instance."
+                  ko: "orders에 인스턴스가 생기지 않았습니다."
+            - &nothing-left
+              id: nothing-left
+              title: {en: The Database and its instance are gone, ko: Database와 인스턴스가 모두 사라졌다}
+              eventually: 60s
+              cel:
+                cel: "orders == null && instances.size() == 0"
+                objects: {orders: *orders, instances: *instances}
+              says:
+                - when: "orders == null"
+                  en: "The Database is gone, but the provider still bills you for ${instances.map(i, i.metadata.name)}."
+                  ko: "Database는 사라졌는데 인스턴스(${instances.map(i, i.metadata.name)})에는 계속 요금이 나갑니다."
+                - when: "instances.size() == 0"
+                  en: "No instance is left, but orders still waits for the finalizer ${orders.metadata.finalizers}."
+                  ko: "남은 인스턴스가 없는데도 orders가 아직 파이널라이저(${orders.metadata.finalizers})를 기다립니다."
+                - en: "orders has a deletionTimestamp, but it still has its finalizer and the instance ${instances.map(i, i.metadata.name)}."
+                  ko: "orders에 deletionTimestamp가 있는데 파이널라이저와 인스턴스(${instances.map(i, i.metadata.name)})가 그대로 있습니다."
+            - *analytics
+      - id: short-lived
+        title: {en: A short-lived Database leaves nothing behind, ko: 금방 지운 Database도 아무것도 남기지 않는다}
+        points: 5
+        after: [deleted]
+        trial:
+          program: databases
+          does:
+            en: We created the Database orders, and deleted it half a second later.
+            ko: Database orders를 만들고 0.5초 뒤에 지웠습니다.
+          setup: *setup
+          # A crashed program restarts after a second, so the deletion falls into that gap.
+          steps: [*create-orders, wait: 500ms, *delete-orders]
+          faults: [crash]
+          checks: [*nothing-left, *analytics]
+  - id: share
+    title: {en: Share the list of finalizers, ko: 파이널라이저 목록 함께 쓰기}
+    hints:
+      - en: "A merge patch replaces a whole list. Which list did your program send, and when had it read the Database?"
+        ko: "머지 패치는 목록을 통째로 바꿉니다. 프로그램이 보낸 목록은 무엇이었고, Database를 읽은 것은 언제였나요?"
+      - en: "Even a list that you have just read can be out of date when your write arrives. The API server refuses such a write if it carries the `resourceVersion` that you read."
+        ko: "방금 읽은 목록도 쓰기가 도착할 때는 낡았을 수 있습니다. 읽었을 때의 `resourceVersion`을 함께 보내면 API 서버가 그런 쓰기를 거부합니다."
+      - en: "Add or remove only your own entry, and send `{ metadata: { finalizers, resourceVersion: database.metadata.resourceVersion } }`, or use `api.update`. If the Database is being deleted and your entry is gone, just return."
+        ko: "자기 항목만 넣거나 빼서 `{ metadata: { finalizers, resourceVersion: database.metadata.resourceVersion } }` 형태로 보내거나 `api.update`를 쓰세요. Database가 삭제 중이고 자기 항목이 이미 없다면 그냥 반환합니다."
+    checks:
+      - id: others
+        title: {en: The finalizers of other controllers stay, ko: 다른 컨트롤러의 파이널라이저는 남는다}
+        points: 5
+        trial:
+          program: databases
+          does:
+            en: We created orders with the finalizer audit.example/log, added billing.example/invoice 2 seconds later, waited for the instance, and deleted orders.
+            ko: 파이널라이저 audit.example/log가 있는 orders를 만들고, 2초 뒤에 billing.example/invoice를 추가하고, 인스턴스가 생긴 뒤에 orders를 지웠습니다.
+          setup: *setup
+          mayFail: true
+          steps:
+            - create:
+                manifest: {apiVersion: shop.example/v1, kind: Database, metadata: {name: orders, finalizers: [audit.example/log]}}
+            - wait: 2s
+            - kubectl: >-
+                patch database orders --type=json
+                -p '[{"op": "add", "path": "/metadata/finalizers/-", "value": "billing.example/invoice"}]'
+            - *wait-for-id
+            - wait: 2s
+            - *delete-orders
+          faults: [pause]
+          quiet: true
+          checks:
+            - *created
+            - id: only-others
+              title: {en: Only the two other finalizers are left, ko: 다른 파이널라이저 두 개만 남았다}
+              eventually: 2m
+              cel:
+                cel: >-
+                  orders != null && instances.size() == 0 && orders.metadata.finalizers.size() == 2
+                  && ['audit.example/log', 'billing.example/invoice'].all(f, f in orders.metadata.finalizers)
+                objects: {orders: *orders, instances: *instances}
+              says:
+                - when: "orders == null"
+                  en: "orders is gone, although audit and billing never removed their finalizers. The program has removed them."
+                  ko: "audit과 billing이 파이널라이저를 제거하지 않았는데 orders가 사라졌습니다. 프로그램이 제거한 것입니다."
+                - when: "!('audit.example/log' in orders.metadata.finalizers)"
+                  en: "orders has lost the finalizer audit.example/log."
+                  ko: "orders에서 파이널라이저 audit.example/log가 없어졌습니다."
+                - when: "!('billing.example/invoice' in orders.metadata.finalizers)"
+                  en: "orders has lost the finalizer billing.example/invoice."
+                  ko: "orders에서 파이널라이저 billing.example/invoice가 없어졌습니다."
+                - when: "instances.size() > 0"
+                  en: "orders is being deleted, but the provider still bills you for ${instances.map(i, i.metadata.name)}."
+                  ko: "orders는 삭제 중인데 인스턴스(${instances.map(i, i.metadata.name)})에는 계속 요금이 나갑니다."
+                - en: "The instance is gone, but orders has the finalizers ${orders.metadata.finalizers}; expected only those of audit and billing."
+                  ko: "인스턴스는 사라졌는데 orders의 파이널라이저가 ${orders.metadata.finalizers}입니다. audit과 billing의 것만 남아야 합니다."
+  - id: retain
+    title: {en: Keep the data, ko: 데이터 남겨 두기}
+    hints:
+      - en: "Run `labkit trial`. Does the first orders disappear while its instance stays? What does `cloud.find` then return for the second orders?"
+        ko: "`labkit trial`을 실행하세요. 첫 번째 orders는 인스턴스를 남기고 사라지나요? 그 뒤 두 번째 orders에 대해 `cloud.find`는 무엇을 돌려주나요?"
+      - en: "A name is unique only at one moment. Create a Database, delete it and create it again, and compare the `metadata` of the two."
+        ko: "이름은 어느 한 시점에만 유일합니다. Database를 만들고 지우고 다시 만든 다음, 둘의 `metadata`를 비교해 보세요."
+      - en: "Tag and find instances with `{ uid: database.metadata.uid }`. With `Retain`, skip `cloud.delete`, but still remove your finalizer."
+        ko: "`{ uid: database.metadata.uid }`로 태그를 붙이고 찾으세요. `Retain`이면 `cloud.delete`만 건너뛰고 파이널라이저는 제거합니다."
+    checks:
+      - id: same-name
+        title: {en: A retained instance outlives a Database of the same name, ko: 남겨 둔 인스턴스는 같은 이름의 새 Database와 무관하다}
+        points: 5
+        trial:
+          program: databases
+          does:
+            en: We created and deleted a Database orders with the policy Retain, and then another orders with the policy Delete.
+            ko: 정책이 Retain인 Database orders를 만들었다 지우고, 이어서 정책이 Delete인 orders를 만들었다 지웠습니다.
+          setup: *setup
+          mayFail: true
+          steps:
+            - create:
+                manifest: {apiVersion: shop.example/v1, kind: Database, metadata: {name: orders}, spec: {deletionPolicy: Retain}}
+            - *wait-for-id
+            - wait: 2s
+            - *delete-orders
+            - wait: {until: {cel: "orders == null", objects: {orders: *orders}}, atMost: 60s}
+            # The mark tells the first instance from the second.
+            - kubectl: annotate instances --field-selector=metadata.name!=db-analytics cloud.example/data=old
+            - *create-orders
+            - *wait-for-id
+            - wait: 2s
+            - *delete-orders
+          faults: [staleCache]
+          checks:
+            - *created
+            - id: released
+              title: {en: The first Database disappears, ko: 첫 번째 Database가 사라진다}
+              changed: {of: *orders, how: deleted}
+              says:
+                - en: "The first orders never disappeared: it still has a finalizer."
+                  ko: "첫 번째 orders가 사라지지 않았습니다. 파이널라이저가 남아 있습니다."
+            - id: retained
+              title: {en: Its instance stays, ko: 그 인스턴스는 남는다}
+              changed: {of: {kind: Instance}, how: updated, to: {metadata: {annotations: {cloud.example/data: old}}}}
+              says:
+                - en: "The instance of the first orders was deleted, although the policy was Retain."
+                  ko: "정책이 Retain인데도 첫 번째 orders의 인스턴스가 지워졌습니다."
+            - id: own
+              title: {en: The second Database gets a new instance, ko: 두 번째 Database에는 새 인스턴스가 생긴다}
+              sometime: task
+              cel:
+                cel: >-
+                  orders != null && orders.spec.deletionPolicy == 'Delete' && instances.exists(i,
+                  i.metadata.name == orders.?status.?instanceId.orValue('') && !('cloud.example/data' in i.metadata.?annotations.orValue({})))
+                objects: {orders: *orders, instances: *instances}
+              says:
+                - when: "instances.size() == 0"
+                  en: "The second orders got no instance of its own, and the program has deleted the retained instance of the first."
+                  ko: "두 번째 orders에 자기 인스턴스가 생기지 않았고, 첫 번째 orders가 남긴 인스턴스는 프로그램이 지웠습니다."
+                - en: "The status of the second orders never named a new instance."
+                  ko: "두 번째 orders의 status에 새 인스턴스가 기록되지 않았습니다."
+            - id: only-retained
+              title: {en: Only the retained instance is left, ko: 남겨 둔 인스턴스만 남았다}
+              eventually: 60s
+              cel:
+                cel: "orders == null && instances.size() == 1 && 'cloud.example/data' in instances[0].metadata.?annotations.orValue({})"
+                objects: {orders: *orders, instances: *instances}
+              says:
+                - when: "!instances.exists(i, 'cloud.example/data' in i.metadata.?annotations.orValue({}))"
+                  en: "The program has deleted the retained instance of the first orders."
+                  ko: "첫 번째 orders가 남긴 인스턴스를 프로그램이 지웠습니다."
+                - when: "orders != null"
+                  en: "The second orders still waits for the finalizer ${orders.metadata.finalizers}."
+                  ko: "두 번째 orders가 아직 파이널라이저(${orders.metadata.finalizers})를 기다립니다."
+                - en: "The instances ${instances.map(i, i.metadata.name)} are left; expected only the retained one."
+                  ko: "남은 인스턴스는 ${instances.map(i, i.metadata.name)}입니다. Retain으로 남겨 둔 하나만 있어야 합니다."

@@ -1,0 +1,17 @@
+// Has no finalizer, so it misses a deletion while it is down.
+const cloud = {
+  create: async (api, tags) =>
+    (await api.create({ kind: "Instance", metadata: { generateName: "db-", labels: tags } })).metadata.name,
+  find: async (api, tags) => (await api.live.list("Instance", { labels: tags })).map(({ metadata }) => metadata.name),
+  delete: (api, id) => api.delete({ kind: "Instance", metadata: { name: id } }),
+};
+
+async function reconcile(key, api) {
+  const database = await api.get("Database", key);
+  if (!database) {
+    for (const id of await cloud.find(api, key)) await cloud.delete(api, id);
+    return;
+  }
+  const instanceId = (await cloud.find(api, key))[0] ?? (await cloud.create(api, key));
+  if (database.status?.instanceId !== instanceId) await api.patchStatus(database, { status: { instanceId } });
+}

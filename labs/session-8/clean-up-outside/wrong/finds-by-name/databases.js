@@ -1,0 +1,30 @@
+// Tags by name, so a new Database adopts the retained instance of an earlier one, and deletes it.
+const cloud = {
+  create: async (api, tags) =>
+    (await api.create({ kind: "Instance", metadata: { generateName: "db-", labels: tags } })).metadata.name,
+  find: async (api, tags) => (await api.live.list("Instance", { labels: tags })).map(({ metadata }) => metadata.name),
+  delete: (api, id) => api.delete({ kind: "Instance", metadata: { name: id } }),
+};
+
+const FINALIZER = "shop.example/instance";
+
+async function reconcile(key, api) {
+  const database = await api.get("Database", key);
+  if (!database) return;
+  const { resourceVersion, deletionTimestamp, finalizers = [] } = database.metadata;
+  const tags = { namespace: key.namespace, name: key.name };
+  const setFinalizers = (list) => api.patch(database, { metadata: { finalizers: list, resourceVersion } });
+
+  if (deletionTimestamp) {
+    if (!finalizers.includes(FINALIZER)) return;
+    if (database.spec.deletionPolicy !== "Retain") {
+      for (const id of await cloud.find(api, tags)) await cloud.delete(api, id);
+    }
+    await setFinalizers(finalizers.filter((name) => name !== FINALIZER));
+    return;
+  }
+
+  if (!finalizers.includes(FINALIZER)) await setFinalizers([...finalizers, FINALIZER]);
+  const instanceId = (await cloud.find(api, tags))[0] ?? (await cloud.create(api, tags));
+  if (database.status?.instanceId !== instanceId) await api.patchStatus(database, { status: { instanceId } });
+}

@@ -1,0 +1,8 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: clean-up-outside
+# Tags by name, so a new Database adopts the retained instance of an earlier one, and deletes it.
+steps:
+  - program: {file: databases.js}
+expect: {fails: [retain/same-name]}

@@ -1,0 +1,8 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: clean-up-outside
+# Patches the finalizers without a resourceVersion, and overwrites one that was added after its read.
+steps:
+  - program: {file: databases.js}
+expect: {fails: [share/others]}
