@@ -23,11 +23,13 @@ const STUDENT_CHAPTERS: &[&str] = &[
     "students/nodes.md",
     "students/serve.md",
     "students/up.md",
+    "students/programs.md",
     "students/kubectl.md",
     "labs/index.md",
     "reference/commands.md",
     "reference/submission.md",
     "reference/kubectl.md",
+    "reference/programs.md",
 ];
 
 /// The lab used in the examples of labkit's chapters.
