@@ -1,0 +1,404 @@
+# yaml-language-server: $schema=../../../schemas/lab.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Lab
+metadata: {name: write-a-webhook, number: "8.3"}
+title: {en: Write a webhook, ko: 웹훅 만들기}
+minutes: 50
+objectives:
+  - en: You can write an admission webhook that enforces a rule without blocking the objects that are older than the rule.
+    ko: 규칙보다 먼저 생긴 오브젝트를 막지 않으면서 규칙을 적용하는 어드미션 웹훅을 만들 수 있습니다.
+  - en: You can explain why a webhook cannot trust a cache as a controller can.
+    ko: 웹훅이 컨트롤러처럼 캐시를 믿을 수 없는 이유를 설명할 수 있습니다.
+  - en: You can write a JSON Patch that works for every pod, including one that it has already changed.
+    ko: 이미 패치한 Pod를 포함해 어떤 Pod에도 통하는 JSON Patch를 작성할 수 있습니다.
+cluster:
+  etcd: {members: 1}
+  # Without a controller manager, no namespace has the service account that this plugin requires.
+  apiServer: {flags: {disable-admission-plugins: ServiceAccount}}
+  programs:
+    gate: {role: webhook, watches: [Namespace], skeleton: gate.js}
+submission:
+  allow: [program, create, apply, replace, delete, patch, request, kubectl, fault, heal, stop, start, wait, fastForward]
+setup:
+  - &old-pods
+    create:
+      manifest:
+        - apiVersion: v1
+          kind: Pod
+          metadata: {name: legacy}
+          spec:
+            initContainers: [{name: prepare, image: "busybox:1.36"}]
+            containers: [{name: web, image: "nginx:1.25"}, {name: cache, image: "redis:7"}]
+        - apiVersion: v1
+          kind: Pod
+          metadata: {name: report, finalizers: [shop.example/archive]}
+          spec: {containers: [{name: report, image: "busybox:1.36"}]}
+  - &validating
+    create:
+      manifest:
+        apiVersion: admissionregistration.k8s.io/v1
+        kind: ValidatingWebhookConfiguration
+        metadata: {name: gate}
+        webhooks: &webhooks
+          - name: gate.shop.example
+            clientConfig: {url: "https://gate.programs.internal"}
+            rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [pods]}]
+            admissionReviewVersions: [v1]
+            sideEffects: None
+            failurePolicy: Fail
+            timeoutSeconds: 3
+tasks:
+  - id: images
+    title: {en: Refuse foreign images, ko: 외부 이미지 거부하기}
+    hints:
+      - en: "`labkit trial` shows which requests were refused. Which pod got the wrong answer, and where in that pod is the image?"
+        ko: "`labkit trial`은 어떤 요청이 거부되었는지 보여 줍니다. 어느 Pod가 잘못된 답을 받았고, 그 Pod의 어디에 이미지가 있나요?"
+      - en: "A pod has two lists of containers, and one of them may be missing. An image can also arrive in an UPDATE. The slash belongs to the prefix."
+        ko: "Pod에는 컨테이너 목록이 둘 있고, 그중 하나는 없을 수도 있습니다. 이미지는 UPDATE로도 들어옵니다. 슬래시까지가 접두사입니다."
+      - en: "For both operations, go through `[...(pod.spec.initContainers ?? []), ...pod.spec.containers]`, and refuse if `!container.image.startsWith(\"registry.example/\")`."
+        ko: "두 작업 모두에서 `[...(pod.spec.initContainers ?? []), ...pod.spec.containers]`를 돌면서 `!container.image.startsWith(\"registry.example/\")`이면 거부하세요."
+    checks:
+      - id: enforced
+        title: {en: Pods get images only from registry.example, ko: Pod는 registry.example의 이미지만 받는다}
+        points: 5
+        trial:
+          program: gate
+          does:
+            en: We created pods with approved and foreign images, and changed the images of existing pods.
+            ko: 승인된 이미지와 외부 이미지로 Pod를 만들고, 이미 있는 Pod의 이미지를 바꿨습니다.
+          setup: [*validating]
+          mayFail: true
+          steps:
+            - kubectl: run web --image=registry.example/web:1
+            - kubectl: >-
+                run shop --image=registry.example/web:1
+                --overrides='{"spec":{"initContainers":[{"name":"prepare","image":"registry.example/prepare:1"}],"containers":[{"name":"web","image":"registry.example/web:1"},{"name":"cache","image":"registry.example/team/cache:1"}]}}'
+            - kubectl: run foreign --image=nginx
+            - kubectl: >-
+                run second --image=registry.example/web:1
+                --overrides='{"spec":{"containers":[{"name":"web","image":"registry.example/web:1"},{"name":"cache","image":"redis"}]}}'
+            - kubectl: >-
+                run init --image=registry.example/web:1
+                --overrides='{"spec":{"initContainers":[{"name":"prepare","image":"busybox"}]}}'
+            - kubectl: run longer-host --image=registry.example.test/web:1
+            - kubectl: run other-host --image=mirror.test/registry.example/web:1
+            - kubectl: set image pod/web web=registry.example/web:2
+            - kubectl: set image pod/shop cache=redis
+            - kubectl: set image pod/shop prepare=busybox
+          checks:
+            - id: admitted
+              title: {en: Pods with approved images are admitted, ko: 승인된 이미지의 Pod는 허용된다}
+              cel:
+                cel: web != null && shop != null
+                objects: {web: {kind: Pod, name: web}, shop: {kind: Pod, name: shop}}
+              says:
+                - en: "The pod ${web == null ? 'web' : 'shop'} was refused, although all of its images are approved."
+                  ko: "이미지가 모두 승인된 것인데도 Pod ${web == null ? 'web' : 'shop'}의 생성이 거부되었습니다."
+            - id: refused
+              title: {en: Pods with a foreign image are refused, ko: 외부 이미지가 있는 Pod는 거부된다}
+              cel:
+                cel: pods.all(p, p.metadata.name in ['web', 'shop'])
+                objects: {pods: {kind: Pod}}
+              says:
+                - when: pods.exists(p, p.metadata.name == 'foreign')
+                  en: The pod foreign got in with the image nginx.
+                  ko: Pod foreign이 nginx 이미지로 들어왔습니다.
+                - when: pods.exists(p, p.metadata.name == 'second')
+                  en: The pod second got in, although its second container has the image redis.
+                  ko: 두 번째 컨테이너의 이미지가 redis인데도 Pod second가 들어왔습니다.
+                - when: pods.exists(p, p.metadata.name == 'init')
+                  en: The pod init got in, although its init container has the image busybox.
+                  ko: init 컨테이너의 이미지가 busybox인데도 Pod init이 들어왔습니다.
+                - en: "Pods got in with images that do not begin with registry.example/: ${pods.filter(p, p.metadata.name.endsWith('-host')).map(p, p.spec.containers[0].image)}"
+                  ko: "registry.example/로 시작하지 않는 이미지의 Pod가 들어왔습니다: ${pods.filter(p, p.metadata.name.endsWith('-host')).map(p, p.spec.containers[0].image)}"
+            - id: updates
+              title: {en: An update can bring in only approved images, ko: 업데이트로는 승인된 이미지만 들어온다}
+              cel:
+                cel: >-
+                  web.spec.containers[0].image == 'registry.example/web:2'
+                  && shop.spec.containers[1].image != 'redis' && shop.spec.initContainers[0].image != 'busybox'
+                objects: {web: {kind: Pod, name: web}, shop: {kind: Pod, name: shop}}
+              says:
+                - when: shop.spec.containers[1].image == 'redis'
+                  en: An update gave the existing pod shop the image redis.
+                  ko: 이미 있던 Pod shop이 업데이트로 redis 이미지를 받았습니다.
+                - when: shop.spec.initContainers[0].image == 'busybox'
+                  en: An update gave the init container of the existing pod shop the image busybox.
+                  ko: 이미 있던 Pod shop의 init 컨테이너가 업데이트로 busybox 이미지를 받았습니다.
+                - en: The update of the pod web to the approved image registry.example/web:2 was refused.
+                  ko: Pod web을 승인된 이미지 registry.example/web:2로 바꾸는 업데이트가 거부되었습니다.
+            - &answered
+              id: answered
+              title: {en: The webhook answers every request, ko: 웹훅이 모든 요청에 답한다}
+              requests: {resource: pods, code: 500, is: 0}
+              says:
+                - en: "A request failed with 500: the webhook threw an error, did not answer in time, or returned a patch that cannot be applied."
+                  ko: "요청이 500으로 실패했습니다. 웹훅이 예외를 던졌거나, 제때 답하지 않았거나, 적용할 수 없는 패치를 반환했습니다."
+  - id: old-pods
+    title: {en: Let old pods live and die, ko: 예전 Pod 막지 않기}
+    hints:
+      - en: "Adding a label and removing a finalizer are both an UPDATE, and `request.object` is the whole pod. Did this request bring in the image that you refuse?"
+        ko: "레이블 추가도 파이널라이저 제거도 UPDATE이고, `request.object`는 Pod 전체입니다. 거부한 이미지가 이 요청으로 들어온 것인가요?"
+      - en: "Judge the change, image by image. You need no variable that outlives the call, and a restart would empty it: `request.oldObject` is the stored pod."
+        ko: "바뀐 부분을 이미지별로 판단하세요. 호출이 끝난 뒤에도 남는 변수는 필요 없고, 재시작하면 어차피 비워집니다. 저장된 Pod는 `request.oldObject`에 있습니다."
+      - en: "Write a function `images(pod)`. With `const old = request.oldObject ? images(request.oldObject) : []`, skip each image for which `old.includes(image)` is true."
+        ko: "`images(pod)` 함수를 만드세요. `const old = request.oldObject ? images(request.oldObject) : []`로 두고, `old.includes(image)`가 참인 이미지는 건너뛰세요."
+    checks:
+      - id: tolerated
+        title: {en: "Old pods can be changed and deleted, but get no new foreign image", ko: "예전 Pod를 바꾸고 지울 수 있지만 새 외부 이미지는 들어오지 못한다"}
+        points: 6
+        trial:
+          program: gate
+          does:
+            en: We labeled a pod that is older than the rule, and removed the finalizer of another. Later, we changed the images of the first.
+            ko: 규칙보다 먼저 생긴 Pod에 레이블을 붙이고, 또 다른 예전 Pod의 파이널라이저를 제거했습니다. 그 뒤에 첫 Pod의 이미지를 바꿨습니다.
+          setup: [*old-pods, *validating]
+          mayFail: true
+          faults: [downtime]
+          # A downtime begins at the first step or after a wait. It must end before the next write, which would be refused.
+          steps:
+            - kubectl: get pods
+            - fastForward: 12s
+            - kubectl: label pod legacy team=shop
+            - kubectl: delete pod report --wait=false
+            - kubectl: patch pod report --type=merge -p '{"metadata":{"finalizers":null}}'
+            - wait: 1s
+            - kubectl: get pod legacy
+            - fastForward: 12s
+            - kubectl: set image pod/legacy cache=redis:8
+            - kubectl: set image pod/legacy web=registry.example/web:1
+            - kubectl: set image pod/legacy prepare=alpine
+            - kubectl: run newcomer --image=nginx:1.25
+          checks:
+            - id: deleted
+              title: {en: An old pod can finish its deletion, ko: 예전 Pod의 삭제가 끝난다}
+              cel: {cel: report == null, objects: {report: {kind: Pod, name: report}}}
+              says:
+                - en: The old pod report is stuck in Terminating, because the update that removes its finalizer was refused.
+                  ko: 파이널라이저를 제거하는 업데이트가 거부되어 예전 Pod report가 Terminating에 멈춰 있습니다.
+            - id: labeled
+              title: {en: An old pod can get a label, ko: 예전 Pod에 레이블을 붙일 수 있다}
+              resource: {of: {kind: Pod, name: legacy}, object: {metadata: {labels: {team: shop}}}}
+              says:
+                - en: A label for the old pod legacy was refused, although that update changes no image.
+                  ko: 이미지를 바꾸지 않는 업데이트인데도 예전 Pod legacy에 레이블을 붙이는 요청이 거부되었습니다.
+            - id: refused
+              title: {en: No new foreign image gets in, ko: 새 외부 이미지는 들어오지 못한다}
+              cel:
+                cel: legacy.spec.containers[1].image == 'redis:7' && legacy.spec.initContainers[0].image != 'alpine' && newcomer == null
+                objects: {legacy: {kind: Pod, name: legacy}, newcomer: {kind: Pod, name: newcomer}}
+              says:
+                - when: legacy.spec.containers[1].image != 'redis:7'
+                  en: An update changed an image of the old pod legacy from redis:7 to redis:8, which is a new foreign image.
+                  ko: 업데이트가 예전 Pod legacy의 이미지를 redis:7에서 새 외부 이미지인 redis:8로 바꿨습니다.
+                - when: newcomer != null
+                  en: The new pod newcomer got in with the image nginx:1.25.
+                  ko: 새 Pod newcomer가 nginx:1.25 이미지로 들어왔습니다.
+                - en: An update gave the init container of the old pod legacy the new foreign image alpine.
+                  ko: 예전 Pod legacy의 init 컨테이너가 업데이트로 새 외부 이미지 alpine을 받았습니다.
+            - id: repaired
+              title: {en: An old pod can be repaired one image at a time, ko: 예전 Pod의 이미지를 하나씩 고칠 수 있다}
+              cel: {cel: "legacy.spec.containers[0].image == 'registry.example/web:1'", objects: {legacy: {kind: Pod, name: legacy}}}
+              says:
+                - en: An update that gives one container of the old pod legacy an approved image, and leaves the others as they are, was refused.
+                  ko: 예전 Pod legacy의 컨테이너 하나만 승인된 이미지로 바꾸고 나머지는 그대로 두는 업데이트가 거부되었습니다.
+            - *answered
+  - id: exemption
+    title: {en: Exempt a namespace, ko: 네임스페이스에 예외 주기}
+    hints:
+      - en: "Log the labels of the namespace that your program reads, and compare them with the steps in `labkit trial`. What did the program know when the pod arrived?"
+        ko: "프로그램이 읽은 네임스페이스의 레이블을 로그로 남기고 `labkit trial`의 단계와 비교하세요. Pod가 도착했을 때 프로그램은 무엇을 알고 있었나요?"
+      - en: "A cache can be wrong in three ways: it lacks a namespace, it lacks a label, or it still has a label. A controller is called again when its cache catches up. A webhook is not."
+        ko: "캐시는 세 가지로 틀릴 수 있습니다. 네임스페이스가 없거나, 레이블이 없거나, 지운 레이블이 남아 있는 경우입니다. 컨트롤러는 캐시가 따라잡으면 다시 호출되지만 웹훅은 그렇지 않습니다."
+      - en: "Whenever you find a new foreign image, read `await api.live.get(\"Namespace\", { name: request.namespace })`. Do not keep the result for later calls."
+        ko: "새 외부 이미지를 발견할 때마다 `await api.live.get(\"Namespace\", { name: request.namespace })`로 읽으세요. 결과를 다음 호출에 쓰려고 보관하지 마세요."
+    checks:
+      - id: current
+        title: {en: The label of a namespace takes effect at once, ko: 네임스페이스의 레이블이 즉시 적용된다}
+        points: 6
+        trial:
+          program: gate
+          does:
+            en: We gave namespaces the label images=any or took it away, and each time sent a pod with a foreign image right afterwards.
+            ko: 네임스페이스에 images=any 레이블을 붙이거나 떼고, 그때마다 곧바로 외부 이미지의 Pod를 보냈습니다.
+          setup:
+            - &sandbox {create: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: sandbox, labels: {images: any}}}}}
+            - create: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: team, labels: {images: approved}}}}
+            - *validating
+          mayFail: true
+          faults: [staleCache]
+          # The short waits let a healthy cache catch up.
+          steps:
+            - kubectl: run experiment -n sandbox --image=nginx
+            - kubectl: set image pod/experiment -n sandbox experiment=redis
+            - kubectl: run too-early -n team --image=nginx
+            - kubectl: label namespace sandbox images-
+            - wait: 100ms
+            - kubectl: run too-late -n sandbox --image=nginx
+            - kubectl: label namespace team images=any --overwrite
+            - wait: 100ms
+            - kubectl: run just-allowed -n team --image=nginx
+            - create: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: new, labels: {images: any}}}}
+            - wait: 100ms
+            - kubectl: run first -n new --image=nginx
+          checks:
+            - id: exempt
+              title: {en: An exempt namespace can use any image, ko: 예외 네임스페이스는 어떤 이미지든 쓸 수 있다}
+              cel:
+                cel: pod != null && pod.spec.containers[0].image == 'redis'
+                objects: {pod: {kind: Pod, namespace: sandbox, name: experiment}}
+              says:
+                - when: pod == null
+                  en: The pod experiment was refused, although its namespace sandbox had the label images=any.
+                  ko: 네임스페이스 sandbox에 images=any 레이블이 있었는데도 Pod experiment가 거부되었습니다.
+                - en: The update of the pod experiment to the image redis was refused, although its namespace sandbox had the label images=any.
+                  ko: 네임스페이스 sandbox에 images=any 레이블이 있었는데도 Pod experiment의 이미지를 redis로 바꾸는 업데이트가 거부되었습니다.
+            - id: refused
+              title: {en: The rule applies without the label, ko: 레이블이 없으면 규칙이 적용된다}
+              cel:
+                cel: early == null && late == null
+                objects: {early: {kind: Pod, namespace: team, name: too-early}, late: {kind: Pod, namespace: sandbox, name: too-late}}
+              says:
+                - when: early != null
+                  en: The pod too-early got in with the image nginx while its namespace team had the label images=approved, not images=any.
+                  ko: 네임스페이스 team의 레이블이 images=any가 아니라 images=approved일 때 Pod too-early가 nginx 이미지로 들어왔습니다.
+                - en: The pod too-late got in with the image nginx after its namespace sandbox had lost the label images=any.
+                  ko: 네임스페이스 sandbox에서 images=any 레이블을 뗀 뒤에 Pod too-late가 nginx 이미지로 들어왔습니다.
+            - id: admitted
+              title: {en: A new exemption applies to the next pod, ko: 새 예외는 바로 다음 Pod부터 적용된다}
+              cel:
+                cel: allowed != null && first != null
+                objects: {allowed: {kind: Pod, namespace: team, name: just-allowed}, first: {kind: Pod, namespace: new, name: first}}
+              says:
+                - when: allowed == null
+                  en: The pod just-allowed was refused, although its namespace team had just been labeled images=any.
+                  ko: 네임스페이스 team에 방금 images=any 레이블을 붙였는데도 Pod just-allowed가 거부되었습니다.
+                - en: The pod first was refused, although its namespace had just been created with the label images=any.
+                  ko: 네임스페이스를 방금 images=any 레이블과 함께 만들었는데도 Pod first가 거부되었습니다.
+            - *answered
+  - id: sidecar
+    title: {en: Add a sidecar, ko: 사이드카 넣기}
+    setup:
+      - kubectl: delete validatingwebhookconfigurations,mutatingwebhookconfigurations --all
+      - &mutating
+        create:
+          manifest:
+            apiVersion: admissionregistration.k8s.io/v1
+            kind: MutatingWebhookConfiguration
+            metadata: {name: gate}
+            webhooks: *webhooks
+    hints:
+      - en: "`labkit trial` shows the error of each refused request. Did your program refuse the pod, or did the API server fail to apply the patch, or reject the result?"
+        ko: "`labkit trial`은 거부된 요청마다 오류를 보여 줍니다. 프로그램이 Pod를 거부했나요, API 서버가 패치를 적용하지 못했나요, 아니면 패치한 결과를 거부했나요?"
+      - en: "`add` creates only the last part of its path, and replaces what is already there. A slash in a key starts a new part. Two containers cannot have the same name, and an update cannot add one."
+        ko: "`add`는 경로의 마지막 부분만 만들고, 이미 있는 값은 덮어씁니다. 키 안의 슬래시는 경로를 나눕니다. 두 컨테이너의 이름은 같을 수 없고, 업데이트로는 컨테이너를 추가할 수 없습니다."
+      - en: "Patch only on CREATE, also in an exempt namespace. Add the container only if none is named `shipper`. If `pod.metadata.annotations` is missing, first add `{}` at `/metadata/annotations`. Then add `/metadata/annotations/shop.example~1logs`."
+        ko: "CREATE일 때만 패치하되 예외 네임스페이스도 빠뜨리지 마세요. 이름이 `shipper`인 컨테이너가 없을 때만 추가하세요. `pod.metadata.annotations`가 없으면 먼저 `/metadata/annotations`에 `{}`를 추가하고, 그다음 `/metadata/annotations/shop.example~1logs`를 추가하세요."
+    checks:
+      - id: injected
+        title: {en: New pods that ask for it get one sidecar and the annotation, ko: 요청한 새 Pod가 사이드카 하나와 어노테이션을 받는다}
+        points: 8
+        trial:
+          program: gate
+          does:
+            en: We created various pods with and without the label logs=ship, and updated an old pod that has this label.
+            ko: logs=ship 레이블이 있거나 없는 여러 Pod를 만들고, 이 레이블이 있는 예전 Pod를 업데이트했습니다.
+          setup:
+            - *sandbox
+            - kubectl: run old --image=registry.example/web:1 --labels=logs=ship
+            - *mutating
+          mayFail: true
+          steps:
+            - kubectl: run plain --image=registry.example/web:1 --labels=logs=ship
+            - kubectl: run annotated --image=registry.example/web:1 --labels=logs=ship --annotations=owner=shop
+            - kubectl: >-
+                run copy --image=registry.example/web:1 --labels=logs=ship --annotations=shop.example/logs=shipped
+                --overrides='{"spec":{"containers":[{"name":"web","image":"registry.example/web:1"},{"name":"shipper","image":"registry.example/shipper:1"}]}}'
+            - kubectl: >-
+                run own-shipper --image=registry.example/web:1 --labels=logs=ship
+                --overrides='{"spec":{"containers":[{"name":"shipper","image":"registry.example/shipper:2"},{"name":"web","image":"registry.example/web:1"}]}}'
+            - kubectl: run only-annotation --image=registry.example/web:1 --labels=logs=ship --annotations=shop.example/logs=shipped
+            - kubectl: run experiment -n sandbox --image=nginx --labels=logs=ship
+            - kubectl: run foreign --image=nginx --labels=logs=ship
+            - kubectl: run other-value --image=registry.example/web:1 --labels=logs=keep
+            - create:
+                manifest:
+                  apiVersion: v1
+                  kind: Pod
+                  metadata: {name: no-labels}
+                  spec: {containers: [{name: web, image: "registry.example/web:1"}]}
+            - kubectl: label pod old team=shop
+          checks:
+            - id: admitted
+              title: {en: The pods that ask for a sidecar are created, ko: 사이드카를 요청한 Pod가 만들어진다}
+              cel:
+                cel: "['plain', 'annotated', 'copy', 'own-shipper', 'only-annotation', 'experiment'].all(name, pods.exists(p, p.metadata.name == name))"
+                objects: &shipping {pods: {kind: Pod, allNamespaces: true, labelSelector: logs=ship, fieldSelector: "metadata.name!=old,metadata.name!=foreign"}}
+              says:
+                - when: "!pods.exists(p, p.metadata.name == 'annotated')"
+                  en: The pod annotated, which has the label logs=ship and an annotation of its own, could not be created. labkit trial shows the error.
+                  ko: logs=ship 레이블과 자기 어노테이션이 있는 Pod annotated를 만들지 못했습니다. 오류는 labkit trial로 볼 수 있습니다.
+                - when: "!pods.exists(p, p.metadata.name == 'plain')"
+                  en: The pod plain, which has no annotations, could not be created, although a pod with annotations could.
+                  ko: 어노테이션이 있는 Pod는 만들어졌지만 어노테이션이 없는 Pod plain은 만들지 못했습니다.
+                - when: "pods.filter(p, p.metadata.name in ['copy', 'own-shipper']).size() < 2"
+                  en: "The pod ${pods.exists(p, p.metadata.name == 'copy') ? 'own-shipper' : 'copy'}, which already has a container named shipper, could not be created."
+                  ko: "shipper 컨테이너가 이미 있는 Pod ${pods.exists(p, p.metadata.name == 'copy') ? 'own-shipper' : 'copy'}의 생성이 실패했습니다."
+                - when: "!pods.exists(p, p.metadata.name == 'experiment')"
+                  en: The pod experiment could not be created, although its namespace has the label images=any.
+                  ko: 네임스페이스에 images=any 레이블이 있는데도 Pod experiment를 만들지 못했습니다.
+                - en: The pod only-annotation, which already has the annotation shop.example/logs, could not be created.
+                  ko: shop.example/logs 어노테이션이 이미 있는 Pod only-annotation을 만들지 못했습니다.
+            - id: container
+              title: {en: Each has its own container and the sidecar, ko: 각 Pod에 원래 컨테이너와 사이드카가 있다}
+              cel:
+                cel: >-
+                  pods.all(p, p.spec.containers.size() == 2 && p.spec.containers.exists(c, c.name == 'shipper'
+                  && c.image == (p.metadata.name == 'own-shipper' ? 'registry.example/shipper:2' : 'registry.example/shipper:1')))
+                objects: *shipping
+              says:
+                - when: "pods.exists(p, !p.spec.containers.exists(c, c.name == 'shipper'))"
+                  en: "These pods have the label logs=ship, but no container named shipper: ${pods.filter(p, !p.spec.containers.exists(c, c.name == 'shipper')).map(p, p.metadata.namespace + '/' + p.metadata.name)}"
+                  ko: "logs=ship 레이블이 있는데 shipper 컨테이너가 없는 Pod: ${pods.filter(p, !p.spec.containers.exists(c, c.name == 'shipper')).map(p, p.metadata.namespace + '/' + p.metadata.name)}"
+                - when: "pods.exists(p, p.spec.containers.size() != 2)"
+                  en: "These pods do not have exactly their own container and one sidecar: ${pods.filter(p, p.spec.containers.size() != 2).map(p, p.metadata.name)}"
+                  ko: "원래 컨테이너와 사이드카 하나만 있어야 하는데 그렇지 않은 Pod: ${pods.filter(p, p.spec.containers.size() != 2).map(p, p.metadata.name)}"
+                - when: "pods.exists(p, p.metadata.name == 'plain' && p.spec.containers.exists(c, c.image == 'registry.example/shipper:1'))"
+                  en: The pod own-shipper came with a container named shipper, and the webhook changed its image.
+                  ko: Pod own-shipper에 원래 있던 shipper 컨테이너의 이미지를 웹훅이 바꿨습니다.
+                - en: The sidecar does not have the image registry.example/shipper:1.
+                  ko: 사이드카의 이미지가 registry.example/shipper:1이 아닙니다.
+            - id: annotation
+              title: {en: "Each has the annotation, and keeps its own", ko: "각 Pod에 어노테이션이 붙고 원래 어노테이션도 남는다"}
+              cel:
+                cel: >-
+                  pods.all(p, p.metadata.?annotations[?'shop.example/logs'].orValue('') == 'shipped')
+                  && pods.exists(p, p.metadata.?annotations.?owner.hasValue())
+                objects: *shipping
+              says:
+                - when: "pods.exists(p, p.metadata.?annotations[?'shop.example/logs'].orValue('') != 'shipped')"
+                  en: "These pods lack the annotation shop.example/logs=shipped: ${pods.filter(p, p.metadata.?annotations[?'shop.example/logs'].orValue('') != 'shipped').map(p, p.metadata.name)}"
+                  ko: "shop.example/logs=shipped 어노테이션이 없는 Pod: ${pods.filter(p, p.metadata.?annotations[?'shop.example/logs'].orValue('') != 'shipped').map(p, p.metadata.name)}"
+                - en: The pod annotated has lost its own annotation owner=shop.
+                  ko: Pod annotated에 원래 있던 owner=shop 어노테이션이 사라졌습니다.
+            - id: others
+              title: {en: Other pods are admitted unchanged, ko: 다른 Pod는 그대로 허용된다}
+              cel:
+                cel: "[other, bare, old].all(p, p != null && p.spec.containers.size() == 1 && !has(p.metadata.annotations)) && has(old.metadata.labels.team)"
+                objects: {other: {kind: Pod, name: other-value}, bare: {kind: Pod, name: no-labels}, old: {kind: Pod, name: old}}
+              says:
+                - when: other == null || bare == null
+                  en: "The pod ${other == null ? 'other-value' : 'no-labels'} could not be created, although its image is approved."
+                  ko: "이미지가 승인된 것인데도 Pod ${other == null ? 'other-value' : 'no-labels'}의 생성이 실패했습니다."
+                - when: "!has(old.metadata.labels.team)"
+                  en: The existing pod old, which has the label logs=ship but no sidecar, can no longer be updated.
+                  ko: logs=ship 레이블은 있지만 사이드카가 없는 기존 Pod old를 더 이상 업데이트할 수 없습니다.
+                - en: "The webhook changed pods that are not new, or do not have the label logs=ship: ${[other, bare, old].filter(p, p.spec.containers.size() != 1 || has(p.metadata.annotations)).map(p, p.metadata.name)}"
+                  ko: "새 Pod가 아니거나 logs=ship 레이블이 없는데 웹훅이 바꾼 Pod: ${[other, bare, old].filter(p, p.spec.containers.size() != 1 || has(p.metadata.annotations)).map(p, p.metadata.name)}"
+            - id: refused
+              title: {en: The rule for images still applies, ko: 이미지 규칙은 여전히 적용된다}
+              cel: {cel: foreign == null, objects: {foreign: {kind: Pod, name: foreign}}}
+              says:
+                - en: The pod foreign, which has the label logs=ship, got in with the image nginx.
+                  ko: logs=ship 레이블이 있는 Pod foreign이 nginx 이미지로 들어왔습니다.
+            - *answered
