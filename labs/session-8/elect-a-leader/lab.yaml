@@ -1,0 +1,421 @@
+# yaml-language-server: $schema=../../../schemas/lab.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Lab
+metadata: {name: elect-a-leader, number: "8.5"}
+title: {en: Elect a leader, ko: 리더 선출 구현하기}
+minutes: 60
+objectives:
+  - en: You can write a leader election on a Lease that survives crashes, failed requests and wrong clocks.
+    ko: 프로세스가 죽거나 요청이 실패하거나 시계가 틀려도 동작하는 리더 선출을 Lease로 구현할 수 있습니다.
+  - en: You can explain why a Lease cannot stop a paused leader, and protect its writes with a fencing token.
+    ko: 멈췄다 깨어난 리더를 Lease가 막지 못하는 이유를 설명하고, 펜싱 토큰으로 쓰기를 보호할 수 있습니다.
+cluster:
+  etcd: {members: 1}
+  apiServer: {}
+  programs:
+    clerk: {role: process, replicas: 2, watches: [Lease, Ledger], skeleton: clerk.js}
+submission:
+  allow: [program, apply, create, replace, delete, patch, request, kubectl, fault, heal, stop, start, wait, fastForward]
+setup:
+  - &kind
+    apply:
+      manifest:
+        apiVersion: apiextensions.k8s.io/v1
+        kind: CustomResourceDefinition
+        metadata: {name: ledgers.example.com}
+        spec:
+          group: example.com
+          scope: Namespaced
+          names: {kind: Ledger, plural: ledgers, singular: ledger}
+          versions:
+            - name: v1
+              served: true
+              storage: true
+              schema:
+                openAPIV3Schema:
+                  type: object
+                  required: [spec]
+                  properties:
+                    spec:
+                      type: object
+                      required: [entries]
+                      properties:
+                        entries:
+                          type: array
+                          items:
+                            type: object
+                            required: [term, writer]
+                            properties: {term: {type: integer}, writer: {type: string}, time: {type: string}}
+  - &ledger
+    apply: {manifest: {apiVersion: example.com/v1, kind: Ledger, metadata: {name: sales}, spec: {entries: []}}}
+# Each trial has `mayFail`: a wait that runs out is no error, and a check then says what is missing.
+tasks:
+  - id: elect
+    title: {en: Only one may write, ko: 하나만 쓰게 하기}
+    hints:
+      - en: "Run `labkit trial`, and find the fault. What does the replica believe after it, and what does the Lease say?"
+        ko: "`labkit trial`을 실행해 장애가 난 곳을 찾으세요. 그 뒤에 레플리카는 무엇을 믿고 있고, Lease에는 무엇이 적혀 있나요?"
+      - en: "A variable does not survive a crash, and an error does not tell you who has won. The Lease does both, and `api.identity` stays the same after a restart."
+        ko: "변수는 프로세스가 죽으면 사라지고, 오류만으로는 누가 이겼는지 알 수 없습니다. Lease는 남아 있고 승자도 알려 줍니다. `api.identity`는 재시작해도 같습니다."
+      - en: "If there is no Lease, create it and return 0. Do not catch the error: `main` does. If there is a Lease, return its `leaseTransitions` if `holderIdentity` is `api.identity`, and else null."
+        ko: "Lease가 없으면 만들고 0을 반환하세요. 오류는 `main`이 잡으니 따로 잡지 마세요. Lease가 있으면 `holderIdentity`가 `api.identity`일 때 `leaseTransitions`를, 아니면 null을 반환하세요."
+    checks:
+      - id: one
+        title: {en: "One replica leads and writes, whichever write goes wrong", ko: "어느 쓰기가 잘못되어도 레플리카 하나가 리더가 되어 기록한다"}
+        points: 5
+        trial:
+          program: clerk
+          does: {en: We started both replicas., ko: 두 레플리카를 시작했습니다.}
+          setup: &setup [*kind, *ledger]
+          mayFail: true
+          steps:
+            - &three-entries
+              wait:
+                until:
+                  cel: size(ledger.spec.entries) >= 3
+                  objects: &objects {ledger: {kind: Ledger, name: sales}}
+                atMost: 2m
+          faults: [crash, lostReply, serverError]
+          checks:
+            - &lease-rules
+              id: lease
+              title: {en: "The Lease has one holder in each term, and its terms rise", ko: "Lease의 보유자는 TERM마다 하나이고 TERM은 증가한다"}
+              cel:
+                cel: >-
+                  size(leases) > 0
+                  && leases.all(l, l.value.spec.?leaseDurationSeconds.orValue(0) == 15
+                  && has(l.value.spec.renewTime) && has(l.value.spec.leaseTransitions))
+                  && leases.all(i, l, i == 0 || l.value.spec.leaseTransitions > leases[i - 1].value.spec.leaseTransitions
+                  || l.value.spec.leaseTransitions == leases[i - 1].value.spec.leaseTransitions
+                  && l.value.spec.?holderIdentity.orValue('') in ['', leases[i - 1].value.spec.?holderIdentity.orValue('')])
+                history: &leases {leases: /registry/leases/default/clerk}
+              says:
+                - when: size(leases) == 0
+                  en: There is no Lease clerk in the namespace default.
+                  ko: default 네임스페이스에 Lease clerk가 없습니다.
+                - when: leases.exists(l, l.value.spec.?leaseDurationSeconds.orValue(0) != 15)
+                  en: The Lease was written without a leaseDurationSeconds of 15.
+                  ko: leaseDurationSeconds가 15가 아닌 Lease가 저장되었습니다.
+                - when: leases.exists(l, !has(l.value.spec.renewTime) || !has(l.value.spec.leaseTransitions))
+                  en: The Lease was written without renewTime or without leaseTransitions.
+                  ko: renewTime이나 leaseTransitions가 없는 Lease가 저장되었습니다.
+                - when: leases.exists(i, l, i > 0 && l.value.spec.leaseTransitions < leases[i - 1].value.spec.leaseTransitions)
+                  en: A replica overwrote the Lease with an older term, so leaseTransitions went down.
+                  ko: 레플리카가 Lease를 예전 TERM으로 덮어써서 leaseTransitions가 줄었습니다.
+                - en: The Lease got another holder while leaseTransitions stayed the same, so both replicas led in one term.
+                  ko: leaseTransitions는 그대로인데 Lease의 보유자가 바뀌어, 한 TERM에 두 레플리카가 모두 리더가 되었습니다.
+            - &ledger-rules
+              id: ledger
+              title: {en: "Only leaders write, terms never go back, and no entry is lost", ko: "리더만 기록하고, TERM은 되돌아가지 않으며, 사라지는 항목이 없다"}
+              cel:
+                cel: >-
+                  ledgers.all(i, l, i == 0 || size(l.value.spec.entries) == 200
+                  || size(l.value.spec.entries) >= size(ledgers[i - 1].value.spec.entries)
+                  && l.value.spec.entries.slice(0, size(ledgers[i - 1].value.spec.entries)) == ledgers[i - 1].value.spec.entries)
+                  && ledger.spec.entries.all(e, leases.exists(l,
+                  l.value.spec.?holderIdentity.orValue('') == e.writer && l.value.spec.leaseTransitions == e.term))
+                  && ledger.spec.entries.map(e, e.term).isSorted()
+                objects: *objects
+                history: {leases: /registry/leases/default/clerk, ledgers: /registry/example.com/ledgers/default/sales}
+              says:
+                - when: "!ledger.spec.entries.map(e, e.term).isSorted()"
+                  en: "A former leader wrote after its successor. The terms in the Ledger are ${ledger.spec.entries.map(e, e.term)}."
+                  ko: "예전 리더가 후임 리더보다 나중에 기록했습니다. Ledger의 TERM: ${ledger.spec.entries.map(e, e.term)}."
+                - when: >-
+                    ledger.spec.entries.exists(e, !leases.exists(l,
+                    l.value.spec.?holderIdentity.orValue('') == e.writer && l.value.spec.leaseTransitions == e.term))
+                  en: "A replica wrote in a term in which it never held the Lease. The entries are ${ledger.spec.entries.map(e, e.writer + ' in term ' + string(e.term)).distinct()}. The Lease was held by ${leases.map(l, l.value.spec.holderIdentity + ' in term ' + string(l.value.spec.leaseTransitions)).distinct()}."
+                  ko: "레플리카가 Lease를 가진 적이 없는 TERM으로 기록했습니다. 항목: ${ledger.spec.entries.map(e, e.writer + ' TERM ' + string(e.term)).distinct()}. Lease의 보유자: ${leases.map(l, l.value.spec.holderIdentity + ' TERM ' + string(l.value.spec.leaseTransitions)).distinct()}."
+                - en: A write removed or replaced entries that the Ledger already had.
+                  ko: Ledger에 이미 있던 항목을 지우거나 바꾼 쓰기가 있습니다.
+            - &progress
+              id: progress
+              title: {en: The leader keeps writing, ko: 리더가 계속 기록한다}
+              cel: {cel: size(ledger.spec.entries) >= 3, objects: *objects}
+              says:
+                - objects: {lease: {kind: Lease, name: clerk}}
+                  en: "The Lease names ${lease.spec.holderIdentity}, but the leader's work has stopped. Entries in the Ledger: ${size(ledger.spec.entries)}; expected at least 3."
+                  ko: "Lease의 보유자는 ${lease.spec.holderIdentity}인데 리더의 작업이 멈췄습니다. Ledger의 항목은 ${size(ledger.spec.entries)}개이며, 3개 이상이어야 합니다."
+  - id: take-over
+    title: {en: The leader dies, ko: 리더가 죽으면}
+    hints:
+      - en: "A Lease never disappears by itself. The holder must write it in every round, and the other replica must notice when these writes stop."
+        ko: "Lease는 저절로 사라지지 않습니다. 보유자는 라운드마다 Lease를 써야 하고, 다른 레플리카는 그 쓰기가 멈춘 것을 알아채야 합니다."
+      - afterFailed: race
+        en: "Both replicas have read the same expired Lease. What makes the second write fail? A patch has no resourceVersion, and a conflict means that your decision is out of date."
+        ko: "두 레플리카가 만료된 같은 Lease를 읽었습니다. 두 번째 쓰기는 무엇 때문에 실패해야 할까요? 패치에는 resourceVersion이 없고, 충돌은 판단의 근거가 낡았다는 뜻입니다."
+      - afterFailed: cut-off
+        en: "A replica whose renewal has failed does not know whether it still leads. Let it skip the work, and read the Lease again in the next round."
+        ko: "갱신에 실패한 레플리카는 자기가 아직 리더인지 알 수 없습니다. 작업을 건너뛰고 다음 라운드에 Lease를 다시 읽게 하세요."
+      - en: "If the other replica holds the Lease and it has not expired, return null. If it has expired, set `holderIdentity`, and add 1 to `leaseTransitions`. Then, for a takeover and a renewal alike, set `renewTime`, call `await api.update(lease)` without catching its error, and return `leaseTransitions`."
+        ko: "다른 레플리카가 Lease를 가졌고 만료되지 않았으면 null을 반환하세요. 만료되었으면 `holderIdentity`를 바꾸고 `leaseTransitions`에 1을 더하세요. 그다음에는 인수든 갱신이든 `renewTime`을 적고, 오류를 잡지 않은 채 `await api.update(lease)`를 호출한 뒤 `leaseTransitions`를 반환하세요."
+    checks:
+      - id: replaced
+        title: {en: A dead leader is replaced, ko: 죽은 리더가 교체된다}
+        points: 3
+        after: [elect/one]
+        trial:
+          program: clerk
+          does:
+            en: We let clerk-0 lead. We killed it until clerk-1 wrote, and then killed clerk-1.
+            ko: clerk-0을 리더로 만든 뒤 clerk-1이 기록할 때까지 죽여 두었다가, 이어서 clerk-1을 죽였습니다.
+          setup: *setup
+          mayFail: true
+          steps:
+            # These three steps make clerk-0 the leader, whoever has won the first election.
+            - &hold-back {fault: {id: held-back, kill: program/clerk-1}}
+            - &until-0
+              wait:
+                until:
+                  cel: size(ledger.spec.entries) > 0 && ledger.spec.entries[size(ledger.spec.entries) - 1].writer == 'clerk-0'
+                  objects: *objects
+                atMost: 35s
+            - heal: held-back
+            - fault: {id: first, kill: program/clerk-0}
+            - &until-1
+              wait:
+                until:
+                  cel: size(ledger.spec.entries) > 0 && ledger.spec.entries[size(ledger.spec.entries) - 1].writer == 'clerk-1'
+                  objects: *objects
+                atMost: 35s
+            - heal: first
+            - fault: {id: second, kill: program/clerk-1}
+            - *until-0
+          checks:
+            - *lease-rules
+            - *ledger-rules
+            - &both-led
+              id: both
+              title: {en: Each replica takes over from the other, ko: 두 레플리카가 서로의 자리를 인수한다}
+              cel:
+                cel: >-
+                  ledger.spec.entries.exists(i, e, i > 0 && e.writer == 'clerk-1' && ledger.spec.entries[i - 1].writer == 'clerk-0')
+                  && ledger.spec.entries[size(ledger.spec.entries) - 1].writer == 'clerk-0'
+                objects: *objects
+              says:
+                - when: >-
+                    ledger.spec.entries.exists(e, e.writer == 'clerk-0')
+                    && !ledger.spec.entries.exists(i, e, i > 0 && e.writer == 'clerk-1' && ledger.spec.entries[i - 1].writer == 'clerk-0')
+                  en: clerk-1 had written no entry 35 seconds after clerk-0 dropped out.
+                  ko: clerk-0이 빠진 지 35초가 지나도록 clerk-1이 아무것도 기록하지 않았습니다.
+                - en: clerk-0 had written no new entry 35 seconds after clerk-1 dropped out.
+                  ko: clerk-1이 빠진 지 35초가 지나도록 clerk-0이 새 항목을 기록하지 않았습니다.
+            # One second of tolerance, for programs that round their times.
+            - id: patient
+              title: {en: Only an expired Lease is taken, ko: 만료된 Lease만 인수한다}
+              cel:
+                cel: >-
+                  leases.all(i, l, i == 0 || l.value.spec.?holderIdentity.orValue('') == ''
+                  || leases[i - 1].value.spec.?holderIdentity.orValue('') in ['', l.value.spec.holderIdentity]
+                  || timestamp(l.value.spec.renewTime) - timestamp(leases[i - 1].value.spec.renewTime) >= duration('14s'))
+                history: *leases
+              says:
+                - en: The renewTime of a new holder is less than 15 seconds after that of the old one. Either the Lease had not expired, or the new holder did not set renewTime.
+                  ko: 새 보유자의 renewTime과 이전 보유자의 renewTime이 15초도 차이 나지 않습니다. Lease가 만료되기 전에 인수했거나, 새 보유자가 renewTime을 적지 않았습니다.
+      - id: steady
+        title: {en: A healthy leader stays in office, ko: 정상인 리더는 자리를 지킨다}
+        points: 1
+        after: [replaced]
+        trial:
+          program: clerk
+          does: {en: We let both replicas run for 35 seconds after the first entry., ko: 첫 항목이 기록된 뒤 두 레플리카를 35초 동안 그대로 두었습니다.}
+          setup: *setup
+          mayFail: true
+          steps:
+            - wait: {until: {cel: size(ledger.spec.entries) > 0, objects: *objects}, atMost: 35s}
+            - wait: 35s
+          checks:
+            - *lease-rules
+            - *ledger-rules
+            - id: one-term
+              title: {en: The first term goes on, ko: 첫 TERM이 이어진다}
+              resource: {of: {kind: Lease, name: clerk}, object: {spec: {leaseTransitions: 0}}}
+              says:
+                - objects: {lease: {kind: Lease, name: clerk}}
+                  en: "Nothing has failed, but the Lease is in term ${lease.spec.leaseTransitions}; expected term 0."
+                  ko: "아무 장애도 없었는데 Lease의 TERM이 0이 아니라 ${lease.spec.leaseTransitions}입니다."
+            - *progress
+      - id: race
+        title: {en: Only one of two candidates wins, ko: 두 후보 중 하나만 이긴다}
+        points: 2
+        after: [steady]
+        trial:
+          program: clerk
+          does:
+            en: We started both replicas with a Lease that a dead clerk-7 holds in term 4.
+            ko: 죽은 clerk-7이 TERM 4의 Lease를 가진 상태에서 두 레플리카를 시작했습니다.
+          setup:
+            - *kind
+            - *ledger
+            - create:
+                manifest:
+                  apiVersion: coordination.k8s.io/v1
+                  kind: Lease
+                  metadata: {name: clerk}
+                  spec: {holderIdentity: clerk-7, leaseDurationSeconds: 15, leaseTransitions: 4, renewTime: "2020-01-01T00:00:00.000000Z"}
+          mayFail: true
+          steps:
+            # The delay makes the replicas collide even if their rounds begin at different times.
+            - fault: {id: late, api: {target: program/clerk, effect: delay, resource: leases, write: 1, by: 7s}}
+            - *three-entries
+          checks: [*lease-rules, *ledger-rules, *progress]
+      - id: cut-off
+        title: {en: A leader that cannot renew steps down, ko: 갱신하지 못하는 리더는 물러난다}
+        points: 2
+        after: [race]
+        trial:
+          program: clerk
+          does:
+            en: We let clerk-0 lead, and refused its writes to the Lease with 500 until clerk-1 had taken over. Then we killed clerk-1.
+            ko: clerk-0을 리더로 만들고, clerk-1이 인수할 때까지 clerk-0의 Lease 쓰기를 500으로 거부했습니다. 그다음 clerk-1을 죽였습니다.
+          setup: *setup
+          mayFail: true
+          steps:
+            - *hold-back
+            - *until-0
+            - heal: held-back
+            - fault: {id: refused, api: {target: program/clerk-0, effect: serverError, resource: leases}}
+            - *until-1
+            - wait: 6s
+            - heal: refused
+            - fault: {id: second, kill: program/clerk-1}
+            - *until-0
+          checks: [*lease-rules, *ledger-rules, *both-led]
+  - id: clocks
+    title: {en: The clocks disagree, ko: 시계가 서로 다르면}
+    hints:
+      - en: "Which clock wrote `renewTime`, and which clock do you compare it with?"
+        ko: "`renewTime`은 어느 시계로 적었고, 그것을 어느 시계와 비교하고 있나요?"
+      - en: "Both clocks run at the same speed, so each can measure a duration. You do not need to know when the Lease was renewed, only for how long you have seen no renewal."
+        ko: "두 시계는 같은 속도로 가므로 어느 쪽이든 시간 간격은 잴 수 있습니다. Lease가 언제 갱신되었는지는 몰라도 됩니다. 갱신을 얼마 동안 보지 못했는지만 알면 됩니다."
+      - en: "Keep two variables outside `lead`: the last `metadata.resourceVersion` that you saw, and `Date.now()` when you first saw it. Set both whenever the version differs. The Lease has expired when that time is 15,000 milliseconds ago."
+        ko: "`lead` 바깥에 변수 두 개를 두세요. 마지막으로 본 `metadata.resourceVersion`과, 그것을 처음 본 때의 `Date.now()`입니다. 버전이 달라질 때마다 둘 다 새로 적으세요. 그 시각에서 15,000밀리초가 지나면 Lease가 만료된 것입니다."
+    checks:
+      - id: fast-standby
+        title: {en: A standby with a fast clock leaves the leader alone, ko: 시계가 빠른 대기 레플리카가 리더를 밀어내지 않는다}
+        points: 2
+        after: [take-over/cut-off]
+        trial:
+          program: clerk
+          does:
+            en: We set the clock of clerk-1 ten minutes ahead, and let clerk-0 lead.
+            ko: clerk-1의 시계를 10분 빠르게 맞추고 clerk-0을 리더로 만들었습니다.
+          setup: *setup
+          mayFail: true
+          # The replica is down while its clock is set, so it never sees the time jump.
+          steps:
+            - *hold-back
+            - &skew {fault: {id: skew, clockSkew: {target: program/clerk-1, by: 10m}}}
+            - *until-0
+            - heal: held-back
+          checks:
+            - id: stays
+              title: {en: clerk-0 keeps the Lease, ko: clerk-0이 Lease를 지킨다}
+              always: 30s
+              resource: {of: {kind: Lease, name: clerk}, object: {spec: {holderIdentity: clerk-0}}}
+              says:
+                - en: clerk-1 took the Lease, although clerk-0 was alive and renewing it.
+                  ko: clerk-0이 살아서 갱신하고 있는데도 clerk-1이 Lease를 가져갔습니다.
+            - *lease-rules
+            - *ledger-rules
+            - *progress
+      - id: fast-leader
+        title: {en: A dead leader with a fast clock is replaced, ko: 시계가 빠른 리더도 죽으면 교체된다}
+        points: 2
+        after: [take-over/cut-off]
+        trial:
+          program: clerk
+          does:
+            en: We set the clock of clerk-1 ten minutes ahead. We killed clerk-0 until clerk-1 wrote, and then killed clerk-1.
+            ko: clerk-1의 시계를 10분 빠르게 맞췄습니다. clerk-1이 기록할 때까지 clerk-0을 죽여 두었다가, 이어서 clerk-1을 죽였습니다.
+          setup: *setup
+          mayFail: true
+          steps:
+            - *hold-back
+            - *skew
+            - *until-0
+            - heal: held-back
+            - fault: {id: first, kill: program/clerk-0}
+            - *until-1
+            - heal: first
+            - fault: {id: second, kill: program/clerk-1}
+            - *until-0
+          checks: [*lease-rules, *ledger-rules, *both-led]
+  - id: fence
+    title: {en: The old leader wakes up, ko: 예전 리더가 깨어나면}
+    hints:
+      - en: "In `labkit trial`, follow the paused replica from the moment it resumes. When did it last learn that it leads?"
+        ko: "`labkit trial`에서 멈췄던 레플리카가 깨어난 순간부터 따라가 보세요. 자기가 리더임을 마지막으로 확인한 것은 언제인가요?"
+      - en: "One more look at the Lease before you read the Ledger does not help, because the pause can come right after it. The API server checks only one thing at the moment of the write: the resourceVersion of the Ledger. What in that version shows that you have a successor?"
+        ko: "Ledger를 읽기 전에 Lease를 한 번 더 봐도 소용없습니다. 바로 그 뒤에 멈출 수 있기 때문입니다. 쓰는 순간에 API 서버가 확인하는 것은 Ledger의 resourceVersion뿐입니다. 그 버전의 Ledger에서 무엇을 보면 후임이 있다는 것을 알 수 있을까요?"
+      - en: "In `append`, after each read of the Ledger, add `if (ledger.spec.entries.some((entry) => entry.term > term)) return;`. Keep `api.update`, so that the write fails if the Ledger has changed since that test."
+        ko: "`append`에서 Ledger를 읽을 때마다 그 뒤에 `if (ledger.spec.entries.some((entry) => entry.term > term)) return;`을 넣으세요. 검사한 뒤에 Ledger가 바뀌었으면 쓰기가 실패하도록 `api.update`는 그대로 두세요."
+    checks:
+      - id: before-write
+        title: {en: A pause before a write does no harm, ko: 쓰기 직전에 멈춰도 문제가 없다}
+        points: 4
+        after: [clocks/fast-standby, clocks/fast-leader]
+        trial:
+          program: clerk
+          does:
+            en: We started both replicas, and waited for three entries. If the leader changed, we waited another 25 seconds.
+            ko: 두 레플리카를 시작하고 항목이 세 개가 될 때까지 기다렸습니다. 리더가 바뀌었으면 25초를 더 기다렸습니다.
+          setup: *setup
+          mayFail: true
+          steps:
+            - *three-entries
+            # Only after a takeover, this waits for the old leader to resume. The undisturbed run stays short, so a pause
+            # is tried at every write.
+            - wait:
+                until: {cel: lease.spec.leaseTransitions == 0, objects: {lease: {kind: Lease, name: clerk}}}
+                atMost: 25s
+          faults: [pause]
+          checks: [*lease-rules, *ledger-rules, *progress]
+      - id: before-read
+        title: {en: A pause after a renewal does no harm, ko: 갱신 직후에 멈춰도 문제가 없다}
+        points: 4
+        after: [before-write]
+        trial:
+          program: clerk
+          does:
+            en: Three times, we paused the leader just after a renewal, and resumed it when the other replica had written.
+            ko: 리더를 갱신 직후에 멈췄다가 다른 레플리카가 기록하면 깨우기를 세 번 반복했습니다.
+          setup: *setup
+          mayFail: true
+          # A request takes a little over 5 ms, so the pauses come before the first, second and third request after a renewal.
+          steps:
+            - *hold-back
+            - *until-0
+            - heal: held-back
+            - &renewed
+              wait:
+                until:
+                  cel: int(lease.metadata.resourceVersion) > int(ledger.metadata.resourceVersion)
+                  objects: {ledger: {kind: Ledger, name: sales}, lease: {kind: Lease, name: clerk}}
+                atMost: 15s
+            - fault: {id: first, pause: program/clerk-0}
+            - *until-1
+            - heal: first
+            - *renewed
+            - wait: 7ms
+            - fault: {id: second, pause: program/clerk-1}
+            - *until-0
+            - heal: second
+            - *renewed
+            - wait: 14ms
+            - fault: {id: third, pause: program/clerk-0}
+            - *until-1
+            - heal: third
+            - wait: 6s
+          checks:
+            - *lease-rules
+            - *ledger-rules
+            - id: turns
+              title: {en: Each paused leader is replaced, ko: 멈춘 리더는 매번 교체된다}
+              cel:
+                cel: >-
+                  ledger.spec.entries.transformList(i, e, i > 0 && e.writer != ledger.spec.entries[i - 1].writer, i).size() >= 3
+                objects: *objects
+              says:
+                - en: A paused leader was not replaced within 35 seconds. A replica that has lost the Lease must remain a candidate.
+                  ko: 멈춘 리더가 35초 안에 교체되지 않았습니다. Lease를 잃은 레플리카도 계속 후보로 남아야 합니다.

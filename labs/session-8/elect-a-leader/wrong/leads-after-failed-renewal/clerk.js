@@ -1,0 +1,61 @@
+// Keeps its term when a renewal fails, and goes on working.
+
+const LEASE = { namespace: "default", name: "clerk" };
+const LEDGER = { namespace: "default", name: "sales" };
+
+const now = () => new Date().toISOString().replace("Z", "000Z");
+
+let seen = { version: "", at: 0 };
+
+function hasExpired(lease) {
+  if (lease.metadata.resourceVersion !== seen.version) {
+    seen = { version: lease.metadata.resourceVersion, at: Date.now() };
+  }
+  return Date.now() - seen.at >= lease.spec.leaseDurationSeconds * 1000;
+}
+
+let held = null;
+
+async function lead(api) {
+  if (held) held = await api.update({ ...held, spec: { ...held.spec, renewTime: now() } }).catch(() => held);
+  else held = await acquire(api);
+  return held ? held.spec.leaseTransitions : null;
+}
+
+async function acquire(api) {
+  const lease = await api.live.get("Lease", LEASE);
+  const mine = { holderIdentity: api.identity, leaseDurationSeconds: 15, renewTime: now() };
+  if (!lease) return await api.create({ kind: "Lease", metadata: LEASE, spec: { ...mine, leaseTransitions: 0 } });
+  let term = lease.spec.leaseTransitions;
+  if (lease.spec.holderIdentity !== api.identity) {
+    if (!hasExpired(lease)) return null;
+    term += 1;
+  }
+  return await api.update({ ...lease, spec: { ...mine, leaseTransitions: term } });
+}
+
+async function append(api, term) {
+  while (true) {
+    const ledger = await api.live.get("Ledger", LEDGER);
+    ledger.spec.entries = [...ledger.spec.entries, { term, writer: api.identity, time: now() }].slice(-200);
+    try {
+      await api.update(ledger);
+      return;
+    } catch (error) {
+      if (error.reason !== "Conflict") throw error;
+    }
+  }
+}
+
+async function main(api) {
+  while (true) {
+    try {
+      const term = await lead(api);
+      if (term !== null) await append(api, term);
+    } catch (error) {
+      if (!error.reason) throw error;
+      console.log("the round has failed:", error);
+    }
+    await sleep(5);
+  }
+}

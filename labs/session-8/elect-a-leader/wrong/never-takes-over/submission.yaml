@@ -1,0 +1,8 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: elect-a-leader
+# Waits for the Lease to disappear, which it never does.
+steps:
+  - program: {file: clerk.js}
+expect: {fails: [take-over/replaced, clocks/fast-standby, clocks/fast-leader, fence/before-write]}

@@ -1,0 +1,8 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: elect-a-leader
+# Takes the Lease with a patch that has no resourceVersion, so both replicas can win.
+steps:
+  - program: {file: clerk.js}
+expect: {fails: [take-over/race, clocks/fast-standby, clocks/fast-leader, fence/before-write]}

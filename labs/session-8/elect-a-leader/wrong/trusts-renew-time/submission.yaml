@@ -1,0 +1,8 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: elect-a-leader
+# Compares the other replica's renewTime with its own clock.
+steps:
+  - program: {file: clerk.js}
+expect: {fails: [clocks/fast-standby, clocks/fast-leader, fence/before-write]}
