@@ -1,0 +1,494 @@
+# yaml-language-server: $schema=../../../schemas/lab.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Lab
+metadata: {name: write-a-controller, number: "8.1"}
+title: {en: Write a controller, ko: 컨트롤러 작성하기}
+minutes: 60
+objectives:
+  - en: You can write a controller that creates, updates and owns objects, and reports a status.
+    ko: 오브젝트를 만들고, 갱신하고, 소유하고, status를 보고하는 컨트롤러를 작성할 수 있습니다.
+  - en: You can make a controller survive a crash, a lost reply and a stale cache.
+    ko: 비정상 종료, 응답 유실, 뒤처진 캐시를 견디는 컨트롤러를 만들 수 있습니다.
+cluster:
+  etcd: {members: 1}
+  apiServer: {}
+  controllerManager: {flags: {controllers: garbage-collector-controller, leader-elect: "false"}}
+  programs:
+    websites: {role: controller, for: Website, owns: [Deployment, Secret], skeleton: websites.js}
+submission:
+  allow: [program, apply, create, replace, delete, patch, scale, request, kubectl, fault, heal, stop, start, wait, fastForward]
+setup:
+  - &definition
+    apply:
+      manifest:
+        apiVersion: apiextensions.k8s.io/v1
+        kind: CustomResourceDefinition
+        metadata: {name: websites.example.com}
+        spec:
+          group: example.com
+          scope: Namespaced
+          names: {kind: Website, plural: websites, singular: website}
+          versions:
+            - name: v1
+              served: true
+              storage: true
+              schema:
+                openAPIV3Schema:
+                  type: object
+                  required: [spec]
+                  properties:
+                    spec:
+                      type: object
+                      required: [replicas, image]
+                      properties: {replicas: {type: integer, minimum: 0}, image: {type: string}}
+                    status: {type: object, properties: {readyReplicas: {type: integer}, observedGeneration: {type: integer}}}
+              subresources: {status: {}}
+              additionalPrinterColumns:
+                - {name: Image, type: string, jsonPath: .spec.image}
+                - {name: Replicas, type: integer, jsonPath: .spec.replicas}
+                - {name: Ready, type: integer, jsonPath: .status.readyReplicas}
+  - &shop
+    create: {manifest: {apiVersion: example.com/v1, kind: Website, metadata: {name: shop}, spec: {replicas: 2, image: "nginx:1.27"}}}
+tasks:
+  - id: create
+    title: {en: Create, ko: 만들기}
+    hints:
+      - untilPassed: works
+        en: "Run `labkit logs` to see your program's errors. Each call of `api` needs `await`. If an error says AlreadyExists, look before you create."
+        ko: "`labkit logs`로 프로그램의 오류를 확인하세요. `api`를 호출할 때마다 `await`가 필요합니다. 오류가 AlreadyExists라면 만들기 전에 먼저 있는지 확인하세요."
+      - afterFailed: survives
+        en: "Run `labkit trial`, and find the call of reconcile after the fault. Which objects existed then, and what did your program conclude from them?"
+        ko: "`labkit trial`을 실행하고 장애 직후의 reconcile 호출을 찾으세요. 그때 어떤 오브젝트가 있었고, 프로그램은 그것을 보고 어떻게 판단했나요?"
+      - afterFailed: survives
+        en: "A call can end after any write, and a crash erases all variables. So one object says nothing about the other: look for each one separately. If you catch an error, nothing calls you again."
+        ko: "호출은 어느 쓰기 뒤에서든 끊길 수 있고, 프로그램이 죽으면 변수도 모두 사라집니다. 한 오브젝트만 보고 다른 오브젝트가 있는지 알 수 없으니 하나씩 따로 확인하세요. 오류를 catch하고 넘어가면 다시 호출되지 않습니다."
+      - afterFailed: survives
+        en: "Get the Secret with `let [secret] = await api.list(\"Secret\", { namespace: key.namespace, labels: { website: key.name } })`, and create it if there is none. Then, outside that `if`, get the Deployment, and create it if there is none."
+        ko: "`let [secret] = await api.list(\"Secret\", { namespace: key.namespace, labels: { website: key.name } })`로 Secret을 찾고, 없으면 만드세요. 그다음 그 `if` 바깥에서 Deployment를 찾고, 없으면 만드세요."
+    checks:
+      - id: works
+        title: {en: Each Website gets a Secret and a Deployment, ko: Website마다 Secret과 Deployment가 생긴다}
+        points: 2
+        trial:
+          program: websites
+          does:
+            en: The Website shop existed when your program started. We added blog, and another shop in the namespace mall.
+            ko: 프로그램이 시작할 때 Website shop이 이미 있었습니다. 여기에 blog를 추가하고, 네임스페이스 mall에도 shop을 만들었습니다.
+          setup:
+            - *definition
+            - *shop
+            - create: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: mall}}}
+          steps:
+            - &blog
+              create: {manifest: {apiVersion: example.com/v1, kind: Website, metadata: {name: blog}, spec: {replicas: 1, image: "httpd:2.4"}}}
+            - create:
+                namespace: mall
+                manifest: {apiVersion: example.com/v1, kind: Website, metadata: {name: shop}, spec: {replicas: 3, image: "nginx:1.26"}}
+          checks:
+            - &secret
+              id: secret
+              title: {en: Each Website has exactly one Secret, ko: Website마다 Secret이 정확히 하나 있다}
+              eventually: 2m
+              cel:
+                cel: >-
+                  sites.all(w, secrets.filter(s, s.metadata.namespace == w.metadata.namespace
+                  && s.metadata.?labels.?website.orValue('') == w.metadata.name).size() == 1)
+                objects: &objects
+                  sites: {kind: Website, apiVersion: example.com/v1, allNamespaces: true}
+                  deployments: {kind: Deployment, allNamespaces: true}
+                  secrets: {kind: Secret, allNamespaces: true}
+              says:
+                - en: >-
+                    ${sites.map(w, secrets.filter(s, s.metadata.namespace == w.metadata.namespace
+                    && s.metadata.?labels.?website.orValue('') == w.metadata.name).size()).filter(n, n > 1)[0]}
+                    Secrets belong to the Website
+                    ${sites.filter(w, secrets.filter(s, s.metadata.namespace == w.metadata.namespace
+                    && s.metadata.?labels.?website.orValue('') == w.metadata.name).size() > 1)[0].metadata.name};
+                    expected one.
+                  ko: >-
+                    Website ${sites.filter(w, secrets.filter(s, s.metadata.namespace == w.metadata.namespace
+                    && s.metadata.?labels.?website.orValue('') == w.metadata.name).size() > 1)[0].metadata.name}의
+                    Secret이 ${sites.map(w, secrets.filter(s, s.metadata.namespace == w.metadata.namespace
+                    && s.metadata.?labels.?website.orValue('') == w.metadata.name).size()).filter(n, n > 1)[0]}개입니다.
+                    하나여야 합니다.
+                - en: >-
+                    The Website ${sites.filter(w, secrets.filter(s, s.metadata.namespace == w.metadata.namespace
+                    && s.metadata.?labels.?website.orValue('') == w.metadata.name).size() == 0).map(w, w.metadata.namespace + '/' + w.metadata.name)[0]}
+                    has no Secret with its name in the label website.
+                  ko: >-
+                    Website ${sites.filter(w, secrets.filter(s, s.metadata.namespace == w.metadata.namespace
+                    && s.metadata.?labels.?website.orValue('') == w.metadata.name).size() == 0).map(w, w.metadata.namespace + '/' + w.metadata.name)[0]}의
+                    이름이 website 레이블에 적힌 Secret이 없습니다.
+            - &deployment
+              id: deployment
+              title: {en: Each Website has the Deployment that it specifies, ko: Website마다 spec에 맞는 Deployment가 있다}
+              after: [secret]
+              eventually: 2m
+              cel:
+                cel: >-
+                  sites.all(w, deployments.exists(d, d.metadata.namespace == w.metadata.namespace && d.metadata.name == w.metadata.name
+                  && d.spec.replicas == w.spec.replicas && d.spec.template.spec.containers[0].image == w.spec.image))
+                objects: *objects
+              says:
+                - en: >-
+                    The Website ${sites.filter(w, !deployments.exists(d, d.metadata.namespace == w.metadata.namespace
+                    && d.metadata.name == w.metadata.name)).map(w, w.metadata.namespace + '/' + w.metadata.name)[0]}
+                    has no Deployment.
+                  ko: >-
+                    Website ${sites.filter(w, !deployments.exists(d, d.metadata.namespace == w.metadata.namespace
+                    && d.metadata.name == w.metadata.name)).map(w, w.metadata.namespace + '/' + w.metadata.name)[0]}의
+                    Deployment가 없습니다.
+                - en: >-
+                    The Deployment ${deployments.filter(d, sites.exists(w, d.metadata.namespace == w.metadata.namespace
+                    && d.metadata.name == w.metadata.name
+                    && d.spec.replicas != w.spec.replicas)).map(d, d.metadata.name + ' has replicas: ' + string(d.spec.replicas))[0]},
+                    but its Website specifies another number.
+                  ko: >-
+                    Deployment ${deployments.filter(d, sites.exists(w, d.metadata.namespace == w.metadata.namespace
+                    && d.metadata.name == w.metadata.name
+                    && d.spec.replicas != w.spec.replicas)).map(d, d.metadata.name + '의 replicas(' + string(d.spec.replicas))[0]})가
+                    Website에 적힌 수와 다릅니다.
+                - en: >-
+                    The Deployment ${deployments.filter(d, sites.exists(w, d.metadata.namespace == w.metadata.namespace
+                    && d.metadata.name == w.metadata.name
+                    && d.spec.template.spec.containers[0].image != w.spec.image))[0].metadata.name} does not have the image of its Website.
+                  ko: >-
+                    Deployment ${deployments.filter(d, sites.exists(w, d.metadata.namespace == w.metadata.namespace
+                    && d.metadata.name == w.metadata.name
+                    && d.spec.template.spec.containers[0].image != w.spec.image))[0].metadata.name}의 이미지가 Website에 적힌 것과 다릅니다.
+            - &connected
+              id: connected
+              title: {en: Each Deployment uses the Secret of its Website, ko: Deployment마다 자기 Website의 Secret을 쓴다}
+              after: [deployment]
+              eventually: 2m
+              cel:
+                cel: >-
+                  deployments.all(w, secrets.filter(s, s.metadata.namespace == w.metadata.namespace
+                  && s.metadata.?labels.?website.orValue('') == w.metadata.name).exists(s,
+                  w.spec.template.spec.containers[0].?envFrom.orValue([]).exists(e, e.?secretRef.?name.orValue('') == s.metadata.name)))
+                objects: *objects
+              says:
+                - en: >-
+                    The envFrom of the Deployment
+                    ${deployments.filter(w, !secrets.filter(s, s.metadata.namespace == w.metadata.namespace
+                    && s.metadata.?labels.?website.orValue('') == w.metadata.name).exists(s,
+                    w.spec.template.spec.containers[0].?envFrom.orValue([]).exists(e, e.?secretRef.?name.orValue('') == s.metadata.name)))[0].metadata.name}
+                    does not name the Secret that its Website has now.
+                  ko: >-
+                    Deployment ${deployments.filter(w, !secrets.filter(s, s.metadata.namespace == w.metadata.namespace
+                    && s.metadata.?labels.?website.orValue('') == w.metadata.name).exists(s,
+                    w.spec.template.spec.containers[0].?envFrom.orValue([]).exists(e, e.?secretRef.?name.orValue('') == s.metadata.name)))[0].metadata.name}의
+                    envFrom이 지금 있는 Website의 Secret을 가리키지 않습니다.
+            - id: passwords
+              title: {en: Each Website has its own password, ko: Website마다 비밀번호가 다르다}
+              after: [connected]
+              cel:
+                cel: "secrets.all(s, s.?data.?password.orValue('') != '' && secrets.filter(t, t.?data.?password.orValue('') == s.data.password).size() == 1)"
+                objects: *objects
+              says:
+                - when: "secrets.exists(s, s.?data.?password.orValue('') == '')"
+                  en: A Secret has no value under the key password.
+                  ko: password 키에 값이 없는 Secret이 있습니다.
+                - {en: Two Secrets have the same password., ko: 두 Secret의 비밀번호가 같습니다.}
+            - &kept
+              id: kept
+              title: {en: No password changes, ko: 비밀번호가 바뀌지 않는다}
+              changed: {of: {kind: Secret}, how: updated, field: data.password, is: 0}
+              says:
+                - {en: Your program has overwritten the password in an existing Secret., ko: 프로그램이 이미 있는 Secret의 비밀번호를 덮어썼습니다.}
+      - id: survives
+        title: {en: It survives a fault at any write, ko: 어느 쓰기에서 장애가 나도 견딘다}
+        points: 4
+        after: [works]
+        trial:
+          program: websites
+          does: {en: We created the Website shop., ko: Website shop을 만들었습니다.}
+          setup: [*definition]
+          steps: [*shop]
+          faults: [crash, lostReply, serverError]
+          checks:
+            - *secret
+            - *deployment
+            - *connected
+            - *kept
+            - &once
+              id: once
+              title: {en: The Secret is created only once, ko: Secret은 한 번만 만들어진다}
+              changed: {of: {kind: Secret}, how: created, atMost: 1}
+              says: &again
+                - en: Your program has created a second Secret for a Website that already had one.
+                  ko: 프로그램이 이미 Secret이 있는 Website에 Secret을 또 만들었습니다.
+  - id: update
+    title: {en: Update, ko: 갱신하기}
+    hints:
+      - afterFailed: follows
+        en: "Change a copy of the existing Deployment instead of building a new one. Either field can change alone, and 0 is a valid number of replicas."
+        ko: "Deployment를 새로 구성하지 말고 지금 있는 것의 사본을 고치세요. 두 필드는 따로 바뀔 수 있고, 레플리카 수는 0일 수도 있습니다."
+      - afterFailed: quiet
+        en: "Compare `kubectl get deployment shop -o yaml` with the result of newDeployment. Can these two ever be equal?"
+        ko: "`kubectl get deployment shop -o yaml`의 출력을 newDeployment의 결과와 비교해 보세요. 이 둘이 같아질 수 있을까요?"
+      - afterFailed: quiet
+        en: "The API server adds defaults, and `!=` is always true for two separate objects. Set your fields in a copy of the Deployment, and update only if `!equal(copy, deployment)`."
+        ko: "API 서버는 기본값을 채워 넣고, 별개의 두 오브젝트를 `!=`로 비교하면 항상 참입니다. Deployment의 사본에 필드를 설정하고 `!equal(copy, deployment)`일 때만 갱신하세요."
+      - afterFailed: stale
+        en: "Run `labkit trial`. If the cache was late, it did not yet have an object that your program had just created. What did your program do then?"
+        ko: "`labkit trial`을 실행하세요. 캐시가 늦었다면 프로그램이 방금 만든 오브젝트가 아직 캐시에 없었습니다. 그때 프로그램은 무엇을 했나요?"
+      - afterFailed: stale
+        en: "A late cache never gives you two Deployments. Who refuses the second one, and why does that not happen for the Secret?"
+        ko: "캐시가 늦어도 Deployment가 두 개 생기지는 않습니다. 두 번째 Deployment는 누가 거부하나요? Secret은 왜 거부되지 않을까요?"
+      - afterFailed: stale
+        en: "In newSecret, replace generateName with a fixed name, such as `name: site.metadata.name`. A second create then fails with AlreadyExists. Do not catch that error or Conflict, so that you are called again."
+        ko: "newSecret에서 generateName 대신 `name: site.metadata.name`처럼 고정된 이름을 쓰세요. 그러면 두 번째 create는 AlreadyExists로 실패합니다. 다시 호출되도록 이 오류와 Conflict는 catch하지 마세요."
+    checks:
+      - id: follows
+        title: {en: The Deployment follows its Website, ko: Deployment가 Website의 변경을 따라간다}
+        points: 2
+        after: [create/survives]
+        trial:
+          program: websites
+          does:
+            en: We created the Websites shop and blog, and annotated their Deployments. Then we changed the image of shop, and scaled blog to 0.
+            ko: Website shop과 blog를 만들고 각 Deployment에 어노테이션을 달았습니다. 그다음 shop의 이미지를 바꾸고 blog의 레플리카를 0으로 줄였습니다.
+          setup: [*definition]
+          mayFail: true
+          steps:
+            - *shop
+            - *blog
+            - &ready
+              wait: {until: {cel: "deployments.size() >= sites.size() && secrets.size() >= sites.size()", objects: *objects}, atMost: 2m}
+            - patch: {kind: Deployment, name: shop, patch: {metadata: {annotations: {team: sales}}}}
+            - patch: {kind: Deployment, name: blog, patch: {spec: {template: {metadata: {annotations: {team: press}}}}}}
+            - wait: 2s
+            - patch: {kind: Website, name: shop, type: merge, patch: {spec: {image: "nginx:1.28"}}}
+            - patch: {kind: Website, name: blog, type: merge, patch: {spec: {replicas: 0}}}
+          checks:
+            - *secret
+            - *deployment
+            - *connected
+            - *kept
+            - id: others
+              title: {en: The fields of others remain, ko: 다른 사람이 쓴 필드가 남아 있다}
+              after: [connected]
+              cel:
+                cel: "shop.metadata.?annotations.?team.hasValue() && blog.spec.template.metadata.?annotations.?team.hasValue()"
+                objects: {shop: {kind: Deployment, name: shop}, blog: {kind: Deployment, name: blog}}
+              says:
+                - en: Your program has removed the annotation team, which somebody else had added to a Deployment or its pod template.
+                  ko: 다른 사람이 Deployment나 그 Pod 템플릿에 단 team 어노테이션을 프로그램이 지웠습니다.
+      - id: quiet
+        title: {en: It sends no write when all is well, ko: 할 일이 없으면 쓰기 요청을 보내지 않는다}
+        points: 2
+        after: [follows]
+        trial:
+          program: websites
+          does: {en: We created the Website shop., ko: Website shop을 만들었습니다.}
+          setup: [*definition]
+          steps: [*shop]
+          quiet: true
+          checks: [*secret, *deployment]
+      - id: stale
+        title: {en: "It survives a stale cache, conflicts and errors", ko: "뒤처진 캐시, 충돌, 오류를 견딘다"}
+        points: 3
+        after: [quiet]
+        trial:
+          program: websites
+          does:
+            en: We created the Website shop, and changed its replicas and its image right afterwards.
+            ko: Website shop을 만들고, 곧바로 레플리카 수와 이미지를 바꿨습니다.
+          setup: [*definition]
+          mayFail: true
+          steps:
+            - *shop
+            - *ready
+            - wait: 1s
+            - &change
+              patch: {kind: Website, name: shop, type: merge, patch: {spec: {replicas: 3, image: "nginx:1.28"}}}
+          faults: [staleCache, conflict, serverError]
+          checks: [*secret, *deployment, *connected, *kept, *once]
+  - id: own
+    title: {en: Own, ko: 소유하기}
+    hints:
+      - afterFailed: owned
+        en: "Call `setControllerReference(site, object)` for the Secret and for the Deployment, before you pass them to `api.create`."
+        ko: "Secret과 Deployment 각각에 대해, `api.create`에 넘기기 전에 `setControllerReference(site, object)`를 호출하세요."
+      - afterFailed: repairs
+        en: "The Websites have not changed, but reconcile is called. Does your program look at both objects in every call, or does it return early?"
+        ko: "Website는 그대로이지만 reconcile은 호출됩니다. 프로그램이 호출될 때마다 두 오브젝트를 모두 확인하나요, 아니면 중간에 반환하나요?"
+      - afterFailed: repairs
+        en: "Do not skip a Website because you have seen its spec or its generation before. If your Secrets have generated names, also update `envFrom` when the Secret is new."
+        ko: "전에 본 spec이나 generation이라고 해서 Website를 건너뛰지 마세요. Secret 이름을 자동 생성한다면 Secret을 새로 만들었을 때 `envFrom`도 갱신해야 합니다."
+    checks:
+      - id: owned
+        title: {en: Both objects disappear with their Website, ko: Website를 지우면 두 오브젝트도 사라진다}
+        points: 2
+        after: [update/stale]
+        trial:
+          program: websites
+          does: {en: "We created the Websites shop and blog, and then deleted shop.", ko: Website shop과 blog를 만든 다음 shop을 지웠습니다.}
+          setup: [*definition]
+          mayFail: true
+          steps:
+            - *shop
+            - *blog
+            - *ready
+            - wait: 2s
+            - delete: {kind: Website, name: shop}
+          checks:
+            - &controlled
+              id: controlled
+              title: {en: Each object has its Website as its controller from the start, ko: 오브젝트마다 처음부터 자기 Website가 컨트롤러로 적혀 있다}
+              throughout: task
+              cel:
+                cel: >-
+                  (secrets + deployments).all(o, o.metadata.?ownerReferences.orValue([]).exists(r, r.kind == 'Website'
+                  && r.?controller.orValue(false)))
+                objects: *objects
+              says:
+                - when: >-
+                    secrets.exists(o, !o.metadata.?ownerReferences.orValue([]).exists(r, r.kind == 'Website' && r.?controller.orValue(false)))
+                  en: a Secret was stored without a controller reference to its Website.
+                  ko: Website를 컨트롤러로 지정하지 않은 Secret이 저장되었습니다.
+                - en: a Deployment was stored without a controller reference to its Website.
+                  ko: Website를 컨트롤러로 지정하지 않은 Deployment가 저장되었습니다.
+            - id: gone
+              title: {en: Nothing is left of shop, ko: shop의 오브젝트가 남아 있지 않다}
+              after: [controlled]
+              eventually: 2m
+              cel: {cel: "sites.size() == 1 && secrets.size() <= 1 && deployments.size() <= 1", objects: *objects}
+              says:
+                - {en: "The Website shop, its Secret or its Deployment still exists.", ko: Website shop이나 그 Secret 또는 Deployment가 아직 있습니다.}
+            - *secret
+            - *deployment
+      - id: repairs
+        title: {en: It repairs what others delete or change, ko: 다른 사람이 지우거나 바꾼 것을 복구한다}
+        points: 3
+        after: [owned]
+        trial:
+          program: websites
+          does:
+            en: We created three Websites. Then we deleted the Deployment of shop, changed the Deployment of blog, and deleted the Secret of wiki.
+            ko: Website 세 개를 만들었습니다. 그다음 shop의 Deployment를 지우고, blog의 Deployment를 바꾸고, wiki의 Secret을 지웠습니다.
+          setup:
+            - *definition
+            - *shop
+            - *blog
+            - create: {manifest: {apiVersion: example.com/v1, kind: Website, metadata: {name: wiki}, spec: {replicas: 1, image: "nginx:1.27"}}}
+          mayFail: true
+          steps:
+            - *ready
+            - wait: 2s
+            - delete: {kind: Deployment, name: shop}
+            - kubectl: scale deployment blog --replicas=5
+            - kubectl: set image deployment/blog *=httpd:2.2
+            - delete: {kind: Secret, labelSelector: website=wiki}
+          faults: [downtime, staleCache]
+          checks:
+            - *secret
+            - *deployment
+            - *connected
+            - *kept
+            - *controlled
+            - id: once
+              title: {en: Only the deleted Secret is created again, ko: 지워진 Secret만 다시 만들어진다}
+              changed: {of: {kind: Secret}, how: created, atMost: 4}
+              says: *again
+  - id: status
+    title: {en: Report the status, ko: status 보고하기}
+    hints:
+      - afterFailed: reports
+        en: "A Deployment without ready pods has no `readyReplicas`, so read `deployment.status?.readyReplicas ?? 0`. Use `api.updateStatus` or `api.patchStatus`, because `api.update` ignores the status."
+        ko: "준비된 Pod가 없는 Deployment에는 `readyReplicas`가 없으니 `deployment.status?.readyReplicas ?? 0`으로 읽으세요. `api.update`는 status를 무시하므로 `api.updateStatus`나 `api.patchStatus`를 써야 합니다."
+      - afterFailed: truthful
+        en: "Run `labkit trial`. Was the status written although an earlier write had failed? Or did the write of the status fail, and the next call did not repeat it?"
+        ko: "`labkit trial`을 실행하세요. 앞선 쓰기가 실패했는데도 status를 썼나요? 아니면 status 쓰기가 실패했는데 다음 호출에서 다시 쓰지 않았나요?"
+      - en: "At the end of every call, build `const status = { readyReplicas: ..., observedGeneration: site.metadata.generation }`, and write it if `!equal(status, site.status)`. Catch no errors on the way there."
+        ko: "매 호출의 끝에서 `const status = { readyReplicas: ..., observedGeneration: site.metadata.generation }`을 만들고, `!equal(status, site.status)`이면 쓰세요. 그 앞에서 난 오류는 catch하지 마세요."
+    checks:
+      - id: reports
+        title: {en: The status follows the Deployment, ko: status가 Deployment를 따라간다}
+        points: 3
+        after: [own/repairs]
+        trial:
+          program: websites
+          does:
+            en: We created the Websites shop and blog, and changed shop. One pod of each became ready, and then the pod of blog failed.
+            ko: Website shop과 blog를 만들고 shop을 바꿨습니다. 각각 Pod 하나가 준비되었다가 blog의 Pod가 실패했습니다.
+          setup: [*definition]
+          mayFail: true
+          steps:
+            - *shop
+            - *blog
+            - *ready
+            - wait: 2s
+            - *change
+            - wait: 2s
+            - &started
+              patch: {kind: Deployment, name: shop, subresource: status, type: merge, patch: {status: {replicas: 2, readyReplicas: 1}}}
+            - patch: {kind: Deployment, name: blog, subresource: status, type: merge, patch: {status: {replicas: 1, readyReplicas: 1}}}
+            - wait: 2s
+            - patch: {kind: Deployment, name: blog, subresource: status, type: merge, patch: {status: {readyReplicas: null}}}
+          quiet: true
+          checks:
+            - *secret
+            - *deployment
+            - &counted
+              id: counted
+              title: {en: The status has the number of ready replicas, ko: status에 준비된 레플리카 수가 있다}
+              after: [deployment]
+              eventually: 2m
+              cel:
+                cel: >-
+                  sites.all(w, deployments.exists(d, d.metadata.name == w.metadata.name
+                  && d.?status.?readyReplicas.orValue(0) == w.?status.?readyReplicas.orValue(-1)))
+                objects: *objects
+              says:
+                - en: "The Website ${sites.filter(w, !w.?status.?readyReplicas.hasValue())[0].metadata.name} has no status.readyReplicas."
+                  ko: "Website ${sites.filter(w, !w.?status.?readyReplicas.hasValue())[0].metadata.name}에 status.readyReplicas가 없습니다."
+                - en: >-
+                    The Website ${sites.filter(w, !deployments.exists(d, d.metadata.name == w.metadata.name
+                    && d.?status.?readyReplicas.orValue(0) == w.?status.?readyReplicas.orValue(-1))).map(w,
+                    w.metadata.name + ' reports readyReplicas: ' + string(w.status.readyReplicas))[0]}, but its Deployment has another number.
+                  ko: >-
+                    Website ${sites.filter(w, !deployments.exists(d, d.metadata.name == w.metadata.name
+                    && d.?status.?readyReplicas.orValue(0) == w.?status.?readyReplicas.orValue(-1))).map(w,
+                    w.metadata.name + '의 readyReplicas(' + string(w.status.readyReplicas))[0]})가 Deployment의 준비된 레플리카 수와 다릅니다.
+            - &observed
+              id: observed
+              title: {en: The status has the latest generation, ko: status에 최신 generation이 있다}
+              after: [counted]
+              eventually: 2m
+              cel: {cel: "sites.all(w, w.?status.?observedGeneration.orValue(0) == w.metadata.generation)", objects: *objects}
+              says:
+                - when: "shop.status.observedGeneration != shop.metadata.generation"
+                  objects: {shop: {kind: Website, name: shop}}
+                  en: "The Website shop has the generation ${shop.metadata.generation}, but its status.observedGeneration is ${shop.status.observedGeneration}."
+                  ko: "Website shop의 generation은 ${shop.metadata.generation}인데 status.observedGeneration은 ${shop.status.observedGeneration}입니다."
+                - en: The status.observedGeneration of a Website is missing, or differs from its metadata.generation.
+                  ko: status.observedGeneration이 없거나 metadata.generation과 다른 Website가 있습니다.
+            - &honest
+              id: honest
+              title: {en: The status never reports work that is not done, ko: 끝나지 않은 일을 status에 보고하지 않는다}
+              throughout: task
+              cel:
+                cel: >-
+                  sites.all(w, w.?status.?observedGeneration.orValue(0) != w.metadata.generation
+                  || deployments.exists(d, d.metadata.name == w.metadata.name
+                  && d.spec.replicas == w.spec.replicas && d.spec.template.spec.containers[0].image == w.spec.image))
+                objects: *objects
+              says:
+                - en: a Website reported its latest generation as observed, although its Deployment did not have that spec yet.
+                  ko: Deployment에 아직 spec이 반영되지 않았는데 Website의 observedGeneration이 최신 generation이 되었습니다.
+      - id: truthful
+        title: {en: The status stays true under faults, ko: 장애가 나도 status가 사실과 맞는다}
+        points: 3
+        after: [reports]
+        trial:
+          program: websites
+          does:
+            en: We created the Website shop. One of its pods became ready, and then we changed the Website.
+            ko: Website shop을 만들었습니다. Pod 하나가 준비된 뒤에 Website를 바꿨습니다.
+          setup: [*definition]
+          mayFail: true
+          steps: [*shop, *ready, *started, {wait: 2s}, *change]
+          faults: [serverError, staleCache]
+          checks: [*secret, *deployment, *counted, *observed, *honest]

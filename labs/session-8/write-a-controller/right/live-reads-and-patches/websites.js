@@ -1,0 +1,68 @@
+/// <reference path="labkit.d.ts" />
+
+/** @type {Reconcile} */
+async function reconcile(key, api) {
+  try {
+    const site = await api.live.get("Website", key);
+    if (!site || site.metadata.deletionTimestamp) return;
+    return { requeueAfter: (await writeNext(site, api)) ? 1 : 30 };
+  } catch (error) {
+    console.log(error);
+    return { requeueAfter: 20 };
+  }
+}
+
+/** Sends the next write that the Website needs, and returns its result. Returns null if all is well. */
+async function writeNext(site, api) {
+  const { name, namespace, generation } = site.metadata;
+  const create = (object) => {
+    setControllerReference(site, object);
+    return api.create(object);
+  };
+
+  const [secret] = await api.live.list("Secret", { namespace, labels: { website: name } });
+  if (!secret) return await create(newSecret(site));
+
+  const wanted = newDeployment(site, secret.metadata.name);
+  const deployment = await api.live.get("Deployment", site.metadata);
+  if (!deployment) return await create(wanted);
+
+  const { replicas } = wanted.spec;
+  const { containers } = wanted.spec.template.spec;
+  const [web, ...others] = deployment.spec.template.spec.containers;
+  if (replicas !== deployment.spec.replicas) return await api.patch(deployment, { spec: { replicas } });
+  if (web.image !== containers[0].image || !equal(web.envFrom, containers[0].envFrom)) {
+    const changed = [{ ...web, ...containers[0] }, ...others];
+    return await api.patch(deployment, { spec: { template: { spec: { containers: changed } } } });
+  }
+
+  const status = { readyReplicas: deployment.status?.readyReplicas ?? 0, observedGeneration: generation };
+  return equal(status, site.status) ? null : await api.patchStatus(site, { status });
+}
+
+/** Returns a Secret with a new random password. It is not stored yet. */
+function newSecret(site) {
+  const { name, namespace } = site.metadata;
+  return {
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { generateName: `${name}-`, namespace, labels: { website: name } },
+    stringData: { password: Math.random().toString(36).slice(2) },
+  };
+}
+
+/** Returns a Deployment whose pods get the password from a Secret. It is not stored yet. */
+function newDeployment(site, secretName) {
+  const { name, namespace } = site.metadata;
+  const container = { name: "web", image: site.spec.image, envFrom: [{ secretRef: { name: secretName } }] };
+  return {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name, namespace },
+    spec: {
+      replicas: site.spec.replicas,
+      selector: { matchLabels: { website: name } },
+      template: { metadata: { labels: { website: name } }, spec: { containers: [container] } },
+    },
+  };
+}

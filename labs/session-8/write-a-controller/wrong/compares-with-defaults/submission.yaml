@@ -1,0 +1,8 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: write-a-controller
+# Compares its own containers with stored ones, which have defaults, so it writes in every call.
+steps:
+  - program: {file: websites.js}
+expect: {fails: [update/quiet, own/owned, status/reports]}
