@@ -1,0 +1,445 @@
+# yaml-language-server: $schema=../../../schemas/lab.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Lab
+metadata: {name: pack-the-nodes, number: "8.4"}
+title: {en: Pack the nodes, ko: 노드를 빈틈없이 채우기}
+minutes: 60
+objectives:
+  - en: You can write a scheduler that uses few nodes and keeps no pod waiting.
+    ko: 노드를 적게 쓰면서도 Pod를 기다리게 하지 않는 스케줄러를 작성할 수 있습니다.
+  - en: You can explain why a scheduler must remember its own bindings, and when it may forget them.
+    ko: 스케줄러가 왜 자기가 보낸 바인딩을 기억해야 하고, 언제 잊어도 되는지 설명할 수 있습니다.
+cluster:
+  etcd: {members: 1}
+  # No controller creates service accounts or removes the taint of a new node.
+  apiServer: {flags: {disable-admission-plugins: "ServiceAccount,TaintNodesByCondition"}}
+  programs:
+    packer: {role: scheduler, skeleton: packer.js}
+submission:
+  allow: [program, apply, create, replace, delete, patch, request, kubectl, fault, heal, stop, start, wait, fastForward]
+setup:
+  - &two-nodes
+    create:
+      manifest:
+        - apiVersion: v1
+          kind: Node
+          metadata: {name: worker1}
+          status: &node
+            capacity: {cpu: "5", memory: 10Gi, pods: "110"}
+            allocatable: {cpu: "4", memory: 8Gi, pods: "110"}
+            conditions: [{type: Ready, status: "True"}]
+        - {apiVersion: v1, kind: Node, metadata: {name: worker2}, status: *node}
+  - &used-nodes
+    create:
+      manifest:
+        - &worker3 {apiVersion: v1, kind: Node, metadata: {name: worker3}, status: *node}
+        - {apiVersion: v1, kind: Node, metadata: {name: worker4}, status: *node}
+        - apiVersion: v1
+          kind: Pod
+          metadata: {name: web}
+          spec:
+            nodeName: worker3
+            terminationGracePeriodSeconds: 0
+            containers: &two [{name: main, image: "nginx:1.27", resources: {requests: {cpu: "2", memory: 4Gi}}}]
+        - apiVersion: v1
+          kind: Pod
+          metadata: {name: shop}
+          spec:
+            nodeName: worker4
+            terminationGracePeriodSeconds: 0
+            containers: &three [{name: main, image: "nginx:1.27", resources: {requests: {cpu: "3", memory: 6Gi}}}]
+  - create:
+      manifest:
+        apiVersion: v1
+        kind: ConfigMap
+        metadata: {name: jobs}
+        data:
+          jobs.yaml: |
+            apiVersion: v1
+            kind: List
+            items:
+              - apiVersion: v1
+                kind: Pod
+                metadata: {name: job-1, labels: {app: job}}
+                spec:
+                  schedulerName: packer
+                  terminationGracePeriodSeconds: 0
+                  containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: "1", memory: 2Gi}}}]
+              - apiVersion: v1
+                kind: Pod
+                metadata: {name: job-2, labels: {app: job}}
+                spec: &large
+                  schedulerName: packer
+                  terminationGracePeriodSeconds: 0
+                  containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: "2", memory: 4Gi}}}]
+              - {apiVersion: v1, kind: Pod, metadata: {name: job-3, labels: {app: job}}, spec: *large}
+              - {apiVersion: v1, kind: Pod, metadata: {name: job-4, labels: {app: job}}, spec: *large}
+tasks:
+  - id: fit
+    title: {en: Find a node with room, ko: 자리가 있는 노드 찾기}
+    hints:
+      - afterFailed: fits
+        en: "Log what your program believes is free on each node. `labkit trial` shows these lines next to the bindings."
+        ko: "프로그램이 계산한 노드별 여유 자원을 로그로 남기세요. `labkit trial`이 그 로그를 바인딩과 함께 보여 줍니다."
+      - afterFailed: freed
+        en: "A pod that has finished keeps its `spec.nodeName`, so look at `status.phase`. If `api.bind` throws, do not swallow the error: it is what makes labkit call you again."
+        ko: "끝난 Pod에도 `spec.nodeName`은 남아 있으므로 `status.phase`를 보세요. `api.bind`가 던진 오류를 삼키면 안 됩니다. 그 오류가 있어야 labkit이 함수를 다시 호출합니다."
+      - en: "Write `requested(pod, resource)`, which adds up all containers. Then write `free(node, resource)`: the allocatable amount, minus `requested` of each unfinished pod on the node. Bind to a node without `spec.unschedulable` where `requested <= free` for both `cpu` and `memory`."
+        ko: "모든 컨테이너의 요청량을 더하는 `requested(pod, resource)`를 만드세요. 그다음 allocatable에서 그 노드에 있는 끝나지 않은 Pod의 `requested`를 모두 뺀 `free(node, resource)`를 만드세요. `spec.unschedulable`이 아니고 `cpu`와 `memory` 모두 `requested <= free`인 노드에 바인딩하면 됩니다."
+    checks:
+      - id: fits
+        title: {en: A pod gets a node only if it fits there, ko: Pod는 들어갈 자리가 있는 노드에만 배정된다}
+        points: 3
+        trial:
+          program: packer
+          does:
+            en: We cordoned worker1, and created pods of several sizes. worker2 had 1 CPU and 2Gi left for the last two.
+            ko: worker1을 cordon하고 여러 크기의 Pod를 만들었습니다. 마지막 두 Pod가 올 때 worker2에는 CPU 1개와 2Gi가 남아 있었습니다.
+          setup:
+            - *two-nodes
+            - patch: {kind: Node, name: worker2, subresource: status, patch: {status: {allocatable: {cpu: 3500m, memory: 7Gi}}}}
+            - create:
+                manifest:
+                  - apiVersion: v1
+                    kind: Pod
+                    metadata: {name: agent, namespace: kube-system}
+                    spec:
+                      nodeName: worker2
+                      containers:
+                        - &half {name: main, image: "nginx:1.27", resources: {requests: {cpu: 500m, memory: 1Gi}}}
+                        - {name: logs, image: "nginx:1.27", resources: {requests: {cpu: 500m, memory: 1Gi}}}
+                  - apiVersion: v1
+                    kind: Pod
+                    metadata: {name: leaving, finalizers: [example.com/backup]}
+                    spec: {nodeName: worker2, containers: [*half]}
+            - request: {method: DELETE, path: /api/v1/namespaces/default/pods/leaving}
+          steps:
+            - patch: {kind: Node, name: worker1, patch: {spec: {unschedulable: true}}}
+            - wait: 1s
+            - create:
+                manifest:
+                  - apiVersion: v1
+                    kind: Pod
+                    metadata: {name: no-requests, labels: {fits: "true"}}
+                    spec: {schedulerName: packer, containers: [{name: main, image: "nginx:1.27"}]}
+                  - apiVersion: v1
+                    kind: Pod
+                    metadata: {name: small, labels: {fits: "true"}}
+                    spec:
+                      schedulerName: packer
+                      containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: "1", memory: 2Gi}}}]
+            - wait: 30s
+            - create:
+                manifest:
+                  - apiVersion: v1
+                    kind: Pod
+                    metadata: {name: two-containers}
+                    spec:
+                      schedulerName: packer
+                      containers: [*half, {name: proxy, image: "nginx:1.27", resources: {requests: {cpu: 750m}}}]
+                  - apiVersion: v1
+                    kind: Pod
+                    metadata: {name: much-memory}
+                    spec:
+                      schedulerName: packer
+                      containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: 250m, memory: 2560Mi}}}]
+          checks:
+            - &only-binds
+              id: only-binds
+              title: {en: The scheduler deletes no pod, ko: 스케줄러가 Pod를 지우지 않는다}
+              requests: {by: "system:serviceaccount:default:packer", verb: delete, resource: pods, is: 0}
+            - id: cordon
+              title: {en: A cordoned node gets no pod, ko: cordon된 노드에는 Pod를 배정하지 않는다}
+              cel: pods.size() == 0
+              objects: {pods: {kind: Pod, fieldSelector: spec.nodeName=worker1}}
+              says:
+                - en: "worker1 is cordoned, but it got ${pods.map(p, p.metadata.name)}."
+                  ko: "cordon된 worker1에 배정된 Pod가 있습니다: ${pods.map(p, p.metadata.name)}"
+            - id: placed
+              title: {en: The pods that fit have a node, ko: 자리가 있는 Pod는 노드에 배정된다}
+              cel: pods.size() == 0
+              objects: {pods: {kind: Pod, labelSelector: fits=true, fieldSelector: spec.nodeName=}}
+              says:
+                - en: "worker2 had room for these pods, but they have no node: ${pods.map(p, p.metadata.name)}."
+                  ko: "worker2에 자리가 있었는데도 배정되지 않은 Pod가 있습니다: ${pods.map(p, p.metadata.name)}"
+            - id: cpu
+              title: {en: A pod that needs too much CPU waits, ko: CPU가 모자라면 Pod는 기다린다}
+              resource: {of: {kind: Pod, name: two-containers}, object: {spec: {nodeName: null}}}
+              says:
+                - en: >-
+                    The pod two-containers requests 500m + 750m of CPU, but it got a node. worker2 has 3500m allocatable, and
+                    had given 1 CPU to small, 500m + 500m to a pod in kube-system, and 500m to a pod that is being deleted.
+                  ko: >-
+                    CPU를 500m + 750m 요청한 Pod two-containers가 배정되었습니다. worker2의 allocatable은 3500m이고, 이미 small이
+                    1개, kube-system의 Pod가 500m + 500m, 삭제 중인 Pod가 500m을 차지하고 있었습니다.
+            - id: memory
+              title: {en: A pod that needs too much memory waits, ko: 메모리가 모자라면 Pod는 기다린다}
+              resource: {of: {kind: Pod, name: much-memory}, object: {spec: {nodeName: null}}}
+              says:
+                - en: The pod much-memory requests 2560Mi of memory, but it got a node with only 2Gi left.
+                  ko: 메모리를 2560Mi 요청한 Pod much-memory가 2Gi밖에 남지 않은 노드에 배정되었습니다.
+      - id: freed
+        title: {en: Room that becomes free is used again, ko: 자리가 나면 다시 사용한다}
+        points: 3
+        after: [fits]
+        trial:
+          program: packer
+          does:
+            en: Five jobs waited, because both nodes were full. Then old-1 succeeded, old-2 failed, old-3 was deleted, and worker3 joined.
+            ko: 노드가 가득 차서 job 다섯 개가 기다렸습니다. 그 뒤 old-1은 성공했고, old-2는 실패했고, old-3은 삭제되었고, worker3이 추가되었습니다.
+          setup:
+            - *two-nodes
+            - create:
+                manifest:
+                  - {apiVersion: v1, kind: Pod, metadata: {name: web}, spec: &on-worker1 {nodeName: worker1, containers: *two}}
+                  - {apiVersion: v1, kind: Pod, metadata: {name: old-1}, spec: *on-worker1}
+                  - {apiVersion: v1, kind: Pod, metadata: {name: old-2}, spec: &on-worker2 {nodeName: worker2, containers: *two}}
+                  - {apiVersion: v1, kind: Pod, metadata: {name: old-3}, spec: *on-worker2}
+          steps:
+            - create:
+                manifest:
+                  - &job-1 {apiVersion: v1, kind: Pod, metadata: {name: job-1}, spec: &job {schedulerName: packer, containers: *two}}
+                  - &job-2 {apiVersion: v1, kind: Pod, metadata: {name: job-2}, spec: *job}
+                  - &job-3 {apiVersion: v1, kind: Pod, metadata: {name: job-3}, spec: *job}
+                  - &job-4 {apiVersion: v1, kind: Pod, metadata: {name: job-4}, spec: *job}
+                  - &job-5 {apiVersion: v1, kind: Pod, metadata: {name: job-5}, spec: *job}
+            - wait: 2s
+            - patch: {kind: Pod, name: old-1, subresource: status, patch: {status: {phase: Succeeded}}}
+            - wait: 2s
+            - patch: {kind: Pod, name: old-2, subresource: status, patch: {status: {phase: Failed}}}
+            - wait: 2s
+            - delete: {kind: Pod, name: old-3, gracePeriodSeconds: 0}
+            - wait: 2s
+            - create: {manifest: *worker3}
+          faults: [serverError]
+          # From here on, each node has 4 CPUs, and each pod has one container that requests whole CPUs.
+          checks:
+            - *only-binds
+            - &not-overcommitted
+              id: not-overcommitted
+              title: {en: No node is ever overcommitted, ko: 어느 노드에도 용량을 넘겨 배정하지 않는다}
+              throughout: task
+              cel: >-
+                pods.all(one, pods.filter(p, p.spec.nodeName == one.spec.nodeName)
+                .map(p, int(p.spec.containers[0].resources.requests.cpu)).sum() <= 4)
+              objects:
+                pods: &bound {kind: Pod, fieldSelector: "spec.nodeName!=,status.phase!=Succeeded,status.phase!=Failed"}
+              says:
+                - en: >-
+                    a node with 4 CPUs was overcommitted. The pods requested these CPUs:
+                    ${pods.map(p, p.spec.nodeName + ' ' + p.metadata.name + '=' + p.spec.containers[0].resources.requests.cpu).sort()}.
+                  ko: >-
+                    CPU가 4개인 노드에 용량을 넘겨 배정했습니다. Pod별 CPU 요청량:
+                    ${pods.map(p, p.spec.nodeName + ' ' + p.metadata.name + '=' + p.spec.containers[0].resources.requests.cpu).sort()}
+            - &placed
+              id: placed
+              title: {en: No pod waits while a node has room for it, ko: 자리가 있는데 기다리는 Pod가 없다}
+              eventually: 30s
+              cel: >-
+                waiting.all(w, nodes.all(n, (pods.filter(p, p.spec.nodeName == n.metadata.name) + [w])
+                .map(p, int(p.spec.containers[0].resources.requests.cpu)).sum() > 4))
+              objects: {nodes: {kind: Node}, pods: *bound, waiting: {kind: Pod, fieldSelector: spec.nodeName=}}
+              says:
+                - en: "A node has room for another pod, but these pods still wait: ${waiting.map(p, p.metadata.name)}."
+                  ko: "Pod가 더 들어갈 노드가 있는데도 기다리는 Pod가 있습니다: ${waiting.map(p, p.metadata.name)}"
+  - id: pack
+    title: {en: "Use few nodes, and be quick", ko: 노드는 적게 쓰고 배정은 빠르게}
+    hints:
+      - afterFailed: nodes
+        en: "Look at where job-1 went. Which gap could only job-1 have filled?"
+        ko: "job-1이 어디로 갔는지 보세요. job-1만 들어갈 수 있는 빈자리는 어디였을까요?"
+      - afterFailed: nodes
+        en: "Of the nodes on which the pod fits, choose the one with the least free CPU."
+        ko: "Pod가 들어갈 수 있는 노드 중에서 남은 CPU가 가장 적은 노드를 고르세요."
+      - afterFailed: waiting
+        en: "While one call of `schedule` sleeps, no other pod gets a turn. Bind at once if the pod fits, and else just return."
+        ko: "`schedule` 호출 하나가 잠들어 있는 동안에는 다른 Pod의 차례가 오지 않습니다. 자리가 있으면 바로 바인딩하고, 없으면 그냥 반환하세요."
+    checks:
+      - id: nodes
+        title: {en: The pods use at most 3 nodes, ko: Pod가 노드를 3개 이하로 사용한다}
+        points: 3
+        trial:
+          program: packer
+          does:
+            en: worker3 had 2 CPUs left, and worker4 had 1. We created jobs with 1, 2, 2 and 2 CPUs.
+            ko: CPU가 worker3에 2개, worker4에 1개 남아 있을 때 CPU를 1, 2, 2, 2개 요청하는 job을 만들었습니다.
+          setup: [*two-nodes, *used-nodes]
+          steps:
+            - create:
+                manifest:
+                  - &small-job
+                    apiVersion: v1
+                    kind: Pod
+                    metadata: {name: job-1}
+                    spec:
+                      schedulerName: packer
+                      containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: "1", memory: 2Gi}}}]
+                  - *job-2
+                  - *job-3
+                  - *job-4
+          checks:
+            - *only-binds
+            - *not-overcommitted
+            - *placed
+            - id: few
+              title: {en: At most 3 nodes have pods, ko: Pod가 있는 노드가 3개 이하이다}
+              cel: pods.map(p, p.spec.nodeName).distinct().size() <= 3
+              objects: {pods: *bound}
+              says:
+                - en: "The pods use all 4 nodes, but 3 are enough: ${pods.map(p, p.spec.nodeName + ' ' + p.metadata.name).sort()}."
+                  ko: "노드 3개면 충분한데 4개를 모두 사용합니다: ${pods.map(p, p.spec.nodeName + ' ' + p.metadata.name).sort()}"
+      - id: waiting
+        title: {en: A pod that fits waits for at most 3 seconds, ko: 자리가 있는 Pod는 3초 안에 배정된다}
+        points: 2
+        trial:
+          program: packer
+          does:
+            en: We created the pod giant, which fits on no node, and then three jobs.
+            ko: 어느 노드에도 들어가지 않는 Pod giant를 만든 다음 job 세 개를 만들었습니다.
+          setup: [*two-nodes]
+          steps:
+            - create:
+                manifest:
+                  apiVersion: v1
+                  kind: Pod
+                  metadata: {name: giant}
+                  spec:
+                    schedulerName: packer
+                    containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: "6", memory: 6Gi}}}]
+            - wait: 1s
+            - create: {manifest: [*job-1, *job-2, *job-3]}
+          checks:
+            - *only-binds
+            - *not-overcommitted
+            - id: unblocked
+              title: {en: The jobs do not wait for giant, ko: job이 giant를 기다리지 않는다}
+              cel: jobs.size() == 0
+              objects: {jobs: {kind: Pod, fieldSelector: "spec.nodeName=,metadata.name!=giant"}}
+              says:
+                - en: "These jobs fit, but they still wait behind giant: ${jobs.map(p, p.metadata.name)}."
+                  ko: "자리가 있는데도 giant 뒤에서 기다리는 job이 있습니다: ${jobs.map(p, p.metadata.name)}"
+            - id: quick
+              title: {en: No job waits for more than 3 seconds, ko: 3초 넘게 기다린 job이 없다}
+              # A binding sets a pod's only condition, PodScheduled.
+              cel: >-
+                pods.all(p, p.status.conditions.exists(c, c.type == 'PodScheduled'
+                && timestamp(c.lastTransitionTime) - timestamp(p.metadata.creationTimestamp) <= duration('3s')))
+              objects: {pods: *bound}
+              says: &waited
+                - en: >-
+                    The jobs waited too long for their nodes: ${pods.map(p, p.metadata.name + ' '
+                    + string(timestamp(p.status.conditions[0].lastTransitionTime) - timestamp(p.metadata.creationTimestamp)))}.
+                  ko: >-
+                    job이 배정을 너무 오래 기다렸습니다: ${pods.map(p, p.metadata.name + ' '
+                    + string(timestamp(p.status.conditions[0].lastTransitionTime) - timestamp(p.metadata.creationTimestamp)))}
+  - id: stale
+    title: {en: Survive a stale cache, ko: 뒤처진 캐시 견디기}
+    hints:
+      - en: "Log the node of each pod that `api.list` returns, and open `labkit trial`. When your program places job-3, where does it believe job-1 and job-2 are?"
+        ko: "`api.list`가 반환한 Pod마다 노드를 로그로 남기고 `labkit trial`을 열어 보세요. 프로그램은 job-3을 배정할 때 job-1과 job-2가 어디에 있다고 알고 있나요?"
+      - en: "Waiting for the cache costs 5 seconds for each pod. Who else knows about the bindings that you have just sent?"
+        ko: "캐시를 기다리면 Pod마다 5초가 걸립니다. 방금 보낸 바인딩을 알고 있는 것은 또 누구일까요?"
+      - en: "The API server knows: `await api.live.list(\"Pod\")`. So does your program, if it keeps a note of each binding."
+        ko: "API 서버가 알고 있습니다: `await api.live.list(\"Pod\")`. 바인딩을 보낼 때마다 기록해 둔다면 여러분의 프로그램도 알 수 있습니다."
+    checks:
+      - id: burst
+        title:
+          en: "With a stale cache, no node is overcommitted, and a pod that fits waits for at most 10 seconds"
+          ko: 캐시가 뒤처져도 용량을 넘기지 않고, 자리가 있는 Pod는 10초 안에 배정된다
+        points: 4
+        trial:
+          program: packer
+          does:
+            en: We created five jobs with 2 CPUs each, for two empty nodes.
+            ko: 빈 노드가 두 개일 때 CPU를 2개씩 요청하는 job 다섯 개를 만들었습니다.
+          setup: [*two-nodes]
+          steps:
+            - create: {manifest: [*job-1, *job-2, *job-3, *job-4, *job-5]}
+          faults: [staleCache]
+          checks:
+            - *only-binds
+            - *not-overcommitted
+            - *placed
+            - &quick
+              id: quick
+              title: {en: No job waits for more than 10 seconds, ko: 10초 넘게 기다린 job이 없다}
+              cel: >-
+                pods.all(p, p.status.conditions.exists(c, c.type == 'PodScheduled'
+                && timestamp(c.lastTransitionTime) - timestamp(p.metadata.creationTimestamp) <= duration('10s')))
+              objects: {pods: *bound}
+              says: *waited
+  - id: assume
+    title: {en: Remember your bindings, ko: 보낸 바인딩 기억하기}
+    hints:
+      - afterFailed: remembers
+        en: "Read the pods from the cache, and keep a note of each binding. Each pod must count exactly once, and only as long as it needs its room. What does your note add once the cache shows the pod's node, or no longer has the pod?"
+        ko: "Pod는 캐시에서 읽고, 보낸 바인딩은 기록해 두세요. Pod는 자리를 차지하는 동안에만, 정확히 한 번 세어야 합니다. 캐시에 그 Pod의 노드가 나타났거나 Pod가 캐시에서 사라진 뒤에도 기록이 필요할까요?"
+      - afterFailed: remembers
+        en: "Keep a Map from a pod's uid to a node's name. Go through the pods of the cache as before, and take `other.spec.nodeName ?? assumed.get(other.metadata.uid)` as the node of each."
+        ko: "Pod의 uid를 키로, 노드 이름을 값으로 하는 Map을 두세요. 전처럼 캐시의 Pod를 하나씩 보면서 `other.spec.nodeName ?? assumed.get(other.metadata.uid)`를 그 Pod의 노드로 삼으세요."
+      - afterFailed: survives
+        en: "Open `labkit trial`, and find the fault. When `api.bind` throws, is the pod bound or not? What does your Map say then, and what does it say after a restart?"
+        ko: "`labkit trial`을 열어 장애가 난 곳을 찾으세요. `api.bind`가 오류를 던졌을 때 Pod는 바인딩되었을까요? 그때 Map에는 무엇이 있고, 재시작한 뒤에는 무엇이 있을까요?"
+      - afterFailed: survives
+        en: "Write the note before you call `api.bind`, and keep it after any error. If `schedule` gets a pod that has a note, send the same binding again, to the same node. Pods that have a node in the cache count without a note."
+        ko: "`api.bind`를 호출하기 전에 기록하고, 어떤 오류가 나도 지우지 마세요. 기록이 있는 Pod로 `schedule`이 다시 호출되면 같은 노드로 같은 바인딩을 다시 보내세요. 캐시에 노드가 나타난 Pod는 기록이 없어도 세어야 합니다."
+    checks:
+      - id: remembers
+        title:
+          en: The scheduler keeps count with at most 2 requests for the list of pods
+          ko: Pod 목록을 2번 이하로 요청하고도 자리를 정확히 센다
+        points: 4
+        trial:
+          program: packer
+          does:
+            en: Four jobs filled two nodes. Then job-1 and job-2 were deleted, and job-3 succeeded. New pods named job-2, job-5, job-6 and job-1 followed.
+            ko: job 네 개가 노드 두 개를 채웠습니다. 그 뒤 job-1과 job-2는 삭제되고 job-3은 성공했으며, job-2, job-5, job-6, job-1이라는 새 Pod가 생겼습니다.
+          setup: [*two-nodes]
+          steps:
+            - create: {manifest: [*job-1, *job-2, *job-3, *job-4]}
+            - wait: 15s
+            - delete: {kind: Pod, name: job-1, gracePeriodSeconds: 0}
+            - delete: {kind: Pod, name: job-2, gracePeriodSeconds: 0}
+            - patch: {kind: Pod, name: job-3, subresource: status, patch: {status: {phase: Succeeded}}}
+            - create: {manifest: [*job-2, *job-5, {apiVersion: v1, kind: Pod, metadata: {name: job-6}, spec: *job}]}
+            - wait: 2s
+            - create: {manifest: *job-1}
+          faults: [staleCache]
+          checks:
+            - *only-binds
+            - id: few-lists
+              title: {en: The scheduler lists the pods at most twice, ko: 스케줄러가 Pod 목록을 2번 이하로 요청한다}
+              requests: {by: "system:serviceaccount:default:packer", verb: list, resource: pods, atMost: 2}
+              says:
+                - en: packer asked the API server for the list of pods more than twice. Each api.live.list is such a request.
+                  ko: packer가 API 서버에 Pod 목록을 2번 넘게 요청했습니다. api.live.list를 호출할 때마다 요청이 나갑니다.
+            - *not-overcommitted
+            - *placed
+            - *quick
+      - id: survives
+        title:
+          en: "The count stays right after a crash, a lost reply and a refused binding"
+          ko: 크래시, 응답 유실, 바인딩 거부가 있어도 자리를 정확히 센다
+        points: 6
+        after: [remembers]
+        trial:
+          program: packer
+          does:
+            en: >-
+              The cache got the changes of pods 5 seconds late. worker1 had 2 CPUs left, and worker2 had 4. We created jobs with
+              1 and 3 CPUs, and 2 seconds later one with 2.
+            ko: >-
+              Pod의 변경이 캐시에 5초 늦게 도착하게 했습니다. CPU가 worker1에 2개, worker2에 4개 남아 있을 때 CPU를 1개와 3개
+              요청하는 job을 만들고, 2초 뒤에 2개 요청하는 job을 만들었습니다.
+          setup:
+            - *two-nodes
+            - create: {manifest: {apiVersion: v1, kind: Pod, metadata: {name: web}, spec: *on-worker1}}
+          steps:
+            - fault: {id: stale, staleCache: {target: program/packer, resource: pods, by: 5s}}
+            # Once job-2 is on worker2, that node is the better fit for job-1. A retry that decides anew moves job-1 there.
+            - create:
+                manifest: [*small-job, {apiVersion: v1, kind: Pod, metadata: {name: job-2}, spec: {schedulerName: packer, containers: *three}}]
+            - wait: 2s
+            - create: {manifest: [*job-3]}
+          faults: [lostReply, serverError, crash]
+          checks: [*only-binds, *not-overcommitted, *placed]

@@ -1,0 +1,17 @@
+/// <reference path="labkit.d.ts" />
+
+/**
+ * Called for each pod that has no node, and again when room may have become free.
+ * @type {Schedule}
+ */
+async function schedule(pod, api) {
+  const nodes = await api.list("Node");
+  const pods = await api.list("Pod");
+  console.log(pod.metadata.name, "requests", pod.spec.containers[0].resources?.requests);
+  for (const node of nodes) {
+    const onNode = pods.filter((other) => other.spec.nodeName === node.metadata.name);
+    console.log(node.metadata.name, "has", node.status.allocatable, "and", onNode.length, "pod(s)");
+  }
+
+  // Choose a node on which the pod fits, and bind the pod to it.
+}

@@ -1,0 +1,23 @@
+// Counts the pods that have finished.
+
+function requested(pod, resource) {
+  return pod.spec.containers.reduce((sum, container) => sum + quantity(container.resources?.requests?.[resource]), 0);
+}
+
+// Returns the name of the fullest node on which the pod fits.
+function choose(pod, nodes, pods) {
+  const free = (node, resource) =>
+    pods
+      .filter((other) => other.spec.nodeName === node.metadata.name)
+      .reduce((left, other) => left - requested(other, resource), quantity(node.status.allocatable[resource]));
+  const fitting = nodes
+    .filter((node) => !node.spec?.unschedulable)
+    .filter((node) => ["cpu", "memory"].every((resource) => requested(pod, resource) <= free(node, resource)));
+  fitting.sort((one, other) => free(one, "cpu") - free(other, "cpu"));
+  return fitting[0]?.metadata.name;
+}
+
+async function schedule(pod, api) {
+  const node = choose(pod, await api.list("Node"), await api.list("Pod"));
+  if (node) await api.bind(pod, node);
+}

@@ -1,0 +1,24 @@
+// Counts only the first container of each pod.
+
+function requested(pod, resource) {
+  return quantity(pod.spec.containers[0].resources?.requests?.[resource]);
+}
+
+// Returns the name of the fullest node on which the pod fits.
+function choose(pod, nodes, pods) {
+  const active = pods.filter((other) => !["Succeeded", "Failed"].includes(other.status.phase));
+  const free = (node, resource) =>
+    active
+      .filter((other) => other.spec.nodeName === node.metadata.name)
+      .reduce((left, other) => left - requested(other, resource), quantity(node.status.allocatable[resource]));
+  const fitting = nodes
+    .filter((node) => !node.spec?.unschedulable)
+    .filter((node) => ["cpu", "memory"].every((resource) => requested(pod, resource) <= free(node, resource)));
+  fitting.sort((one, other) => free(one, "cpu") - free(other, "cpu"));
+  return fitting[0]?.metadata.name;
+}
+
+async function schedule(pod, api) {
+  const node = choose(pod, await api.list("Node"), await api.list("Pod"));
+  if (node) await api.bind(pod, node);
+}

@@ -1,0 +1,8 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: pack-the-nodes
+# Asks the API server for all pods before each decision.
+steps:
+  - program: {file: packer.js}
+expect: {fails: [assume/remembers]}

@@ -1,0 +1,30 @@
+// Keeps counting an assumed pod after it has gone.
+
+const assumed = new Map();
+
+function requested(pod, resource) {
+  return pod.spec.containers.reduce((sum, container) => sum + quantity(container.resources?.requests?.[resource]), 0);
+}
+
+// Returns the name of the fullest node on which the pod fits.
+function choose(pod, nodes, pods) {
+  const active = pods.filter((other) => !["Succeeded", "Failed"].includes(other.status.phase));
+  const free = (node, resource) =>
+    active
+      .filter((other) => other.spec.nodeName === node.metadata.name)
+      .reduce((left, other) => left - requested(other, resource), quantity(node.status.allocatable[resource]));
+  const fitting = nodes
+    .filter((node) => !node.spec?.unschedulable)
+    .filter((node) => ["cpu", "memory"].every((resource) => requested(pod, resource) <= free(node, resource)));
+  fitting.sort((one, other) => free(one, "cpu") - free(other, "cpu"));
+  return fitting[0]?.metadata.name;
+}
+
+async function schedule(pod, api) {
+  const others = (await api.list("Pod")).filter((other) => !assumed.has(other.metadata.uid));
+  const earlier = assumed.get(pod.metadata.uid)?.spec.nodeName;
+  const node = earlier ?? choose(pod, await api.list("Node"), [...others, ...assumed.values()]);
+  if (!node) return;
+  assumed.set(pod.metadata.uid, { ...pod, spec: { ...pod.spec, nodeName: node } });
+  await api.bind(pod, node);
+}
