@@ -74,3 +74,11 @@ sessions:
     title: {en: Exam, ko: 시험}
     labs:
       - session-7/final-exam
+  - id: session-8
+    title: {en: Write your own control plane, ko: 컨트롤 플레인 직접 만들기}
+    labs:
+      - session-8/write-a-controller
+      - session-8/clean-up-outside
+      - session-8/write-a-webhook
+      - session-8/pack-the-nodes
+      - session-8/elect-a-leader

@@ -13,7 +13,11 @@ fn check_lab(lab: &LabFolder) {
     let name = lab.name();
     // Lint grades many submissions with each seed, so a fifth of the usual number is enough.
     let lint_seeds = seeds() / 5;
-    let result = if lint_seeds == 0 { lint_without_mutants(lab, 1) } else { lint_lab(lab, lint_seeds) };
+    let result = if lint_seeds == 0 {
+        lint_without_mutants(&with_fewer_programs(lab), 1)
+    } else {
+        lint_lab(lab, lint_seeds)
+    };
     assert_eq!(result.problems, [], "{name}");
     assert!(result.runs >= result.seeds * 4, "{name}: start, solution and two wrong ones");
     let pasted =
@@ -26,6 +30,14 @@ fn check_lab(lab: &LabFolder) {
         assert!(result.mutants > 0 && result.mutants > 2 * result.equivalent.len() as u64, "{name}");
         the_same_seed_gives_the_same_report(lab);
     }
+}
+
+/// A program takes dozens of runs to grade, so only every fourth wrong one is kept.
+fn with_fewer_programs(lab: &LabFolder) -> LabFolder {
+    let step = if lab.skeletons.is_empty() { 1 } else { 4 };
+    let mut fewer = lab.clone();
+    fewer.wrong = fewer.wrong.into_iter().step_by(step).collect();
+    fewer
 }
 
 fn the_same_seed_gives_the_same_report(lab: &LabFolder) {
@@ -66,6 +78,7 @@ test_labs! {
     service_plumbing the_pod_that_returns black_box_outage boot_the_textbook break_a_certificate
     drain_with_a_budget follow_the_audit_trail leader_election ask_the_cloud three_interfaces replace_a_member
     single_sign_on scale_on_metrics spread_the_replicas open_the_door secrets_at_rest final_exam
+    write_a_controller clean_up_outside write_a_webhook pack_the_nodes elect_a_leader
 }
 
 /// Without `just soak`, only every tenth cause is tested.

@@ -153,7 +153,6 @@ tasks:
       - id: replaced
         title: {en: A dead leader is replaced, ko: 죽은 리더가 교체된다}
         points: 3
-        after: [elect/one]
         trial:
           program: clerk
           does:
@@ -294,7 +293,6 @@ tasks:
       - id: fast-standby
         title: {en: A standby with a fast clock leaves the leader alone, ko: 시계가 빠른 대기 레플리카가 리더를 밀어내지 않는다}
         points: 2
-        after: [take-over/cut-off]
         trial:
           program: clerk
           does:
@@ -322,7 +320,6 @@ tasks:
       - id: fast-leader
         title: {en: A dead leader with a fast clock is replaced, ko: 시계가 빠른 리더도 죽으면 교체된다}
         points: 2
-        after: [take-over/cut-off]
         trial:
           program: clerk
           does:
@@ -354,7 +351,6 @@ tasks:
       - id: before-write
         title: {en: A pause before a write does no harm, ko: 쓰기 직전에 멈춰도 문제가 없다}
         points: 4
-        after: [clocks/fast-standby, clocks/fast-leader]
         trial:
           program: clerk
           does:

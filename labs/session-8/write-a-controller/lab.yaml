@@ -243,7 +243,6 @@ tasks:
       - id: follows
         title: {en: The Deployment follows its Website, ko: Deployment가 Website의 변경을 따라간다}
         points: 2
-        after: [create/survives]
         trial:
           program: websites
           does:
@@ -321,7 +320,6 @@ tasks:
       - id: owned
         title: {en: Both objects disappear with their Website, ko: Website를 지우면 두 오브젝트도 사라진다}
         points: 2
-        after: [update/stale]
         trial:
           program: websites
           does: {en: "We created the Websites shop and blog, and then deleted shop.", ko: Website shop과 blog를 만든 다음 shop을 지웠습니다.}
@@ -407,7 +405,6 @@ tasks:
       - id: reports
         title: {en: The status follows the Deployment, ko: status가 Deployment를 따라간다}
         points: 3
-        after: [own/repairs]
         trial:
           program: websites
           does:

@@ -217,10 +217,14 @@ async fn start(
 fn parse(command: &[String], fixed: &Flags) -> Result<(Settings, Flags), String> {
     let mut settings = Settings { flags: Flags::new(), verbosity: manifests::VERBOSITY };
     let mut missing = fixed.clone();
-    for word in command.iter().skip(1) {
+    let mut words = command.iter().skip(1).map(String::as_str).peekable();
+    while let Some(word) = words.next() {
         let flag = word.strip_prefix("--").or_else(|| word.strip_prefix('-'));
         let flag = flag.ok_or_else(|| format!("unknown command {word:?}"))?;
-        let (name, value) = flag.split_once('=').unwrap_or((flag, "true"));
+        // The value may be the next word, except for that of a boolean flag.
+        let is_value = |next: &&str| !next.starts_with('-') && next.parse::<bool>().is_err();
+        let (name, value) =
+            flag.split_once('=').unwrap_or_else(|| (flag, words.next_if(is_value).unwrap_or("true")));
         if let Some(known) = fixed.get(name) {
             if known != value {
                 // The log must not name the right value: finding it may be the student's task.
@@ -277,6 +281,8 @@ mod tests {
         );
         check_command("kube-apiserver --secure-port=1", Err("labkit cannot run with --secure-port=1"));
         check_command("kube-apiserver --v=2", Ok(("", 2, 1)));
+        check_command("kube-apiserver --secure-port 6443 --a --b c", Ok(("a=true b=c", 2, 0)));
+        check_command("kube-scheduler --leader-elect false", Err("unknown command \"false\""));
         check_command("kube-apiserver serve", Err("unknown command \"serve\""));
     }
 }

@@ -180,9 +180,24 @@ impl RequestFaults for ApiFaults {
         let (fault, number, target, cluster) = hit?;
         let cluster = Cluster { inner: cluster.upgrade()? };
         let sentence = sentence(&fault, number, &target, &describe(&cluster, request, &path));
-        cluster.world().trace().record(from, from, Note { kind: "Fault", text: sentence.en.clone() });
+        let (trace, name, note) = (
+            cluster.world().trace().clone(),
+            from.to_owned(),
+            Note { kind: "Fault", text: sentence.en.clone() },
+        );
+        let record = move || trace.record(&name, &name, note);
         hits.extend(fault.number.map(|_| sentence));
-        Some(disturbance(cluster, target, &fault, request.uri().path()))
+        Some(match disturbance(cluster, target, &fault, request.uri().path()) {
+            // In a timeline, the fault follows its write.
+            Disturbance::LoseReply(after) => Disturbance::LoseReply(Box::pin(async move {
+                record();
+                after.await;
+            })),
+            before => {
+                record();
+                before
+            }
+        })
     }
 
     fn watch_delay(&self, from: &str, resource: &str) -> Duration {

@@ -71,7 +71,7 @@ fn since(sentence: Text, seconds_into_task: Option<i64>) -> Text {
 pub(crate) fn violated(after: Duration, is_in_trial: bool, found: &Text) -> Text {
     let time = duration(after.as_secs());
     if is_in_trial {
-        text!("{time} into the trial, {found}")
+        text!("{time} into the trial: {found}")
     } else {
         text!("this failed {time} into the task. At that moment: {found}")
     }
