@@ -69,7 +69,9 @@ async function play(student, url, lab) {
   await student.page.locator(".xterm:visible").first().click();
   const read = (/** @type {string} */ file) => readFileSync(`labs/${lab}/solution/${file}`, "utf8");
   const program = readdirSync(`labs/${lab}/solution`).find((file) => file.endsWith(".js"));
-  await student.run(`(\n${program ? `cat > ${program} <<'END'\n${read(program)}END\nlabkit load\n` : read("your-turn.sh")})`);
+  await student.run(
+    `(\n${program ? `cat > ${program} <<'END'\n${read(program)}END\nlabkit load\n` : read("your-turn.sh")})`,
+  );
   await student.sees(".lab-task", /All done|모두 완료/);
   const { points, pointsMax } = await grade(basename(lab), await student.submit());
   assert.equal(points, pointsMax);

@@ -95,7 +95,13 @@
       (/** @type {any[]} */ ...values) => {
         for (const use of uses) if (use.isAwaited && use.isDone && !use.hasFailed) uses.delete(use);
         const promise = run(...values);
-        const use = { name: `api.${name}`, stack: new Error().stack, isAwaited: false, isDone: false, hasFailed: false };
+        const use = {
+          name: `api.${name}`,
+          stack: new Error().stack,
+          isAwaited: false,
+          isDone: false,
+          hasFailed: false,
+        };
         uses.add(use);
         return watched(use, promise);
       };
@@ -136,7 +142,9 @@
       const hasFailed = [...uses].some((use) => use.hasFailed);
       const open = [...uses].find((use) => !use.isAwaited || !(use.isDone || hasFailed));
       if (open) {
-        const text = open.isAwaited ? `${name} has returned before ${open.name} has ended` : `${open.name} is not awaited`;
+        const text = open.isAwaited
+          ? `${name} has returned before ${open.name} has ended`
+          : `${open.name} is not awaited`;
         return ask({ type: "fatal", error: { text, stack: open.stack } });
       }
       ask({ type: "returned", id, value: Number.isNaN(value) ? "NaN" : value });

@@ -16,7 +16,9 @@
   };
   // The last digits of these functions differ between the native program and the WebAssembly module.
   Math.log10 = (number) => Math.log2(number) / Math.log2(10);
-  for (const name of "acos acosh asin asinh atan atan2 atanh cbrt cos cosh expm1 hypot log1p sin sinh tan tanh".split(" ")) {
+  for (const name of "acos acosh asin asinh atan atan2 atanh cbrt cos cosh expm1 hypot log1p sin sinh tan tanh".split(
+    " ",
+  )) {
     Reflect.set(Math, name, () => {
       throw new TypeError(`Math.${name} is not available in labkit`);
     });
@@ -27,7 +29,8 @@
   const dates = HostDate.prototype;
   const now = () => ask({ type: "now" });
   /** @param {string} text */
-  const parseDate = (text) => HostDate.parse(/:\d\d(\.\d+)?$/.test(text) && !/[+-]\d\d:\d\d$/.test(text) ? `${text}Z` : text);
+  const parseDate = (text) =>
+    HostDate.parse(/:\d\d(\.\d+)?$/.test(text) && !/[+-]\d\d:\d\d$/.test(text) ? `${text}Z` : text);
   /** @param {any[]} values */
   function LabDate(...values) {
     if (!new.target) return new HostDate(now()).toUTCString();
