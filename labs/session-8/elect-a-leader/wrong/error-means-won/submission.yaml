@@ -5,4 +5,4 @@ lab: elect-a-leader
 # Takes only AlreadyExists for a lost election, so it leads after any other error.
 steps:
   - program: {file: clerk.js}
-expect: {fails: [elect/one, take-over/replaced, clocks/fast-standby, clocks/fast-leader, fence/before-write]}
+expect: {fails: [elect/one]}

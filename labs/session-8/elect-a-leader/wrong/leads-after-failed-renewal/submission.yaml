@@ -5,4 +5,4 @@ lab: elect-a-leader
 # Keeps its term when a renewal fails, and goes on working.
 steps:
   - program: {file: clerk.js}
-expect: {fails: [take-over/cut-off, clocks/fast-standby, clocks/fast-leader, fence/before-write]}
+expect: {fails: [take-over/cut-off, fence/before-write]}

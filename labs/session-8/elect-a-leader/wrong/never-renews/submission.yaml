@@ -5,4 +5,4 @@ lab: elect-a-leader
 # Never renews the Lease, so a healthy leader loses it.
 steps:
   - program: {file: clerk.js}
-expect: {fails: [take-over/steady, clocks/fast-standby, clocks/fast-leader, fence/before-write]}
+expect: {fails: [take-over/steady, clocks/fast-standby]}

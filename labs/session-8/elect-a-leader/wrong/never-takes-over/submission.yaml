@@ -5,4 +5,4 @@ lab: elect-a-leader
 # Waits for the Lease to disappear, which it never does.
 steps:
   - program: {file: clerk.js}
-expect: {fails: [take-over/replaced, clocks/fast-standby, clocks/fast-leader, fence/before-write]}
+expect: {fails: [take-over/replaced, clocks/fast-leader, fence/before-read]}

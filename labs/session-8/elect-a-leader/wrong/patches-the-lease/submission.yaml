@@ -5,4 +5,4 @@ lab: elect-a-leader
 # Takes the Lease with a patch that has no resourceVersion, so both replicas can win.
 steps:
   - program: {file: clerk.js}
-expect: {fails: [take-over/race, clocks/fast-standby, clocks/fast-leader, fence/before-write]}
+expect: {fails: [take-over/race, fence/before-write]}

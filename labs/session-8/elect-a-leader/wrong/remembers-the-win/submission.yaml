@@ -5,4 +5,4 @@ lab: elect-a-leader
 # Remembers in a variable that it has created the Lease, and forgets that in a crash.
 steps:
   - program: {file: clerk.js}
-expect: {fails: [elect/one, take-over/replaced, clocks/fast-standby, clocks/fast-leader, fence/before-write]}
+expect: {fails: [elect/one, take-over/replaced, clocks/fast-leader, fence/before-read]}

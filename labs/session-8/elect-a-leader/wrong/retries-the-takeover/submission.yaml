@@ -5,4 +5,4 @@ lab: elect-a-leader
 # After a conflict, sends the same Lease again with the newest resourceVersion.
 steps:
   - program: {file: clerk.js}
-expect: {fails: [take-over/race, clocks/fast-standby, clocks/fast-leader, fence/before-write]}
+expect: {fails: [take-over/race, fence/before-write]}

@@ -5,4 +5,4 @@ lab: elect-a-leader
 # Compares the other replica's renewTime with its own clock.
 steps:
   - program: {file: clerk.js}
-expect: {fails: [clocks/fast-standby, clocks/fast-leader, fence/before-write]}
+expect: {fails: [clocks/fast-standby, clocks/fast-leader]}

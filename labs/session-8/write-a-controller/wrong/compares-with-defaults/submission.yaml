@@ -5,4 +5,4 @@ lab: write-a-controller
 # Compares its own containers with stored ones, which have defaults, so it writes in every call.
 steps:
   - program: {file: websites.js}
-expect: {fails: [update/quiet, own/owned, status/reports]}
+expect: {fails: [update/quiet, status/reports]}

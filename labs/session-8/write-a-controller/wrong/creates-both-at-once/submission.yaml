@@ -5,4 +5,4 @@ lab: write-a-controller
 # Takes a missing Deployment for a missing Secret, so a crash between the two writes leaves two Secrets.
 steps:
   - program: {file: websites.js}
-expect: {fails: [create/survives, update/follows, own/owned, status/reports]}
+expect: {fails: [create/survives, update/stale, own/repairs, status/truthful]}

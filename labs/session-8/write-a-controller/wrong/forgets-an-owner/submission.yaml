@@ -5,4 +5,4 @@ lab: write-a-controller
 # Sets no owner on the Secret, which then outlives its Website.
 steps:
   - program: {file: websites.js}
-expect: {fails: [own/owned, status/reports]}
+expect: {fails: [own/owned]}

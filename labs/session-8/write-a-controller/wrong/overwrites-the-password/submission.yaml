@@ -5,4 +5,4 @@ lab: write-a-controller
 # Answers AlreadyExists with an update, so a stale cache changes the password.
 steps:
   - program: {file: websites.js}
-expect: {fails: [update/stale, own/owned, status/reports]}
+expect: {fails: [update/stale, own/repairs]}

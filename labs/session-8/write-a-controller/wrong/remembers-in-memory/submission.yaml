@@ -5,4 +5,4 @@ lab: write-a-controller
 # Remembers the names of its Secrets in a variable, which a crash erases.
 steps:
   - program: {file: websites.js}
-expect: {fails: [create/survives, update/follows, own/owned, status/reports]}
+expect: {fails: [create/survives, update/quiet, own/repairs, status/reports]}

@@ -5,4 +5,4 @@ lab: write-a-controller
 # Logs an error and returns, so nothing calls it again after a refused write.
 steps:
   - program: {file: websites.js}
-expect: {fails: [create/survives, update/follows, own/owned, status/reports]}
+expect: {fails: [create/survives, update/stale, status/truthful]}

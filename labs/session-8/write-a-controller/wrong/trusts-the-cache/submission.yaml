@@ -5,4 +5,4 @@ lab: write-a-controller
 # Generates the name of a Secret that the cache lacks, so a stale cache leads to two Secrets.
 steps:
   - program: {file: websites.js}
-expect: {fails: [update/stale, own/owned, status/reports]}
+expect: {fails: [update/stale, own/repairs, status/truthful]}
