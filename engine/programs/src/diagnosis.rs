@@ -43,8 +43,15 @@ pub(crate) fn explain(error: &Thrown, source: &str) -> Text {
     Text::joined([at_line(message, error, source)].iter().chain(&advice), "\n")
 }
 
-/// Adds the place of an error to a message.
-pub(crate) fn at_line(message: Text, error: &Thrown, source: &str) -> Text {
+/// Adds the place at which a program was interrupted. The engine knows only the last line that has called something.
+pub(crate) fn near_line(limit: Text, error: &Thrown, source: &str) -> Text {
+    match lines(error, source).next() {
+        Some((number, _)) => text!("near line {number}: {limit}"),
+        None => limit,
+    }
+}
+
+fn at_line(message: Text, error: &Thrown, source: &str) -> Text {
     match place(error, source).zip(lines(error, source).next()) {
         Some((place, line)) => with_excerpt(&place, &message, line),
         None => message,

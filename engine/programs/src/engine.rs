@@ -145,7 +145,7 @@ impl Engine {
     fn output(&mut self) -> Output {
         let (mut state, source) = (self.host.locked(), &self.host.source);
         match (state.end.take(), state.uncaught.take()) {
-            (Some(limit), Some(error)) => state.end = Some(diagnosis::at_line(limit, &error, source)),
+            (Some(limit), Some(error)) => state.end = Some(diagnosis::near_line(limit, &error, source)),
             (None, Some(error)) => state.end = Some(diagnosis::explain(&error, source)),
             (end, None) => state.end = end.or_else(|| self.context.is_none().then(limits::hung)),
         }

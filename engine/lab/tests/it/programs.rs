@@ -212,7 +212,7 @@ fn a_trial_names_the_moment_at_which_a_program_fails() {
         "refused with 429",
     );
     check_trial("quiet: true", "await create({ name: 'a' }).catch(() => {});", "nothing had changed: POST");
-    check_trial("quiet: true", "for (;;);", "Result: line 7: The program has exceeded the limit");
+    check_trial("quiet: true", "for (;;);", "Result: near line 6: The program has exceeded the limit");
     check_trial("quiet: true", "}}", "keys.js could not be loaded: line 7: SyntaxError");
     let all = "quiet: true, faults: [crash, lostReply, serverError, pause, staleCache, downtime]";
     check_trial(all, "if (!exists) await create({ name: 'a' });", "everything went as expected");
