@@ -90,8 +90,8 @@ mod tests {
 
     #[test]
     fn errors_are_translated_into_korean() {
-        check_error("zzz", &["오류: 모르는 명령 'zzz'", "사용법: labkit ", "'--help'"]);
-        check_error("stat", &["모르는 명령 'stat'", "'status'", "인가요?"]);
+        check_error("zzz", &["오류: 알 수 없는 명령 'zzz'", "사용법: labkit ", "'--help'"]);
+        check_error("stat", &["알 수 없는 명령 'stat'", "'status'", "인가요?"]);
         check_error("start --coarse x", &["모르는 인자 '--coarse'", "'--course'인가요?"]);
         check_error("grade", &["필요한 인자가 없습니다: '<LAB>', '<DIR>'", "사용법: labkit grade"]);
         check_error("run 2.4 --seed x", &["'--seed <N>'에 쓸 수 없는 값 'x': 숫자만 쓰세요"]);

@@ -14,6 +14,9 @@ use crate::requests::{Connection, Request, Verb};
 /// How often a program looks for a kind that the cluster does not serve yet.
 const RETRY: Duration = Duration::from_secs(2);
 
+/// The subject of the errors before the program has started.
+const WAITING: &str = "cache";
+
 #[derive(Default)]
 pub(crate) struct Cache {
     informers: Vec<(Resource, Informer<Object>)>,
@@ -25,6 +28,7 @@ impl Cache {
         let (client, mut informers) = (&connection.client, Vec::new());
         let waits = |kind: &str, reason: String| {
             log.error(replica, text!("The program waits until it can list the kind {kind}: {reason}"));
+            log.note_outcome(WAITING, false);
         };
         for kind in kinds {
             let resource = loop {
@@ -43,8 +47,7 @@ impl Cache {
             }
             informers.push((resource, informer));
         }
-        // The program no longer waits.
-        log.locked().last_error = None;
+        log.note_outcome(WAITING, true);
         Cache { informers }
     }
 

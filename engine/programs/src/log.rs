@@ -21,7 +21,7 @@ pub struct LogLine {
     pub text: Text,
 }
 
-/// The trace record of an event within a component: `Call`, `Return`, `Log`, `Error` or `Fault`.
+/// The trace record of an event within a component, such as `Call`, `Log`, `Error` or `Fault`.
 #[derive(Debug, Clone)]
 pub struct Note {
     pub kind: &'static str,
@@ -45,8 +45,10 @@ pub(crate) struct Log(Arc<Mutex<Entries>>);
 #[derive(Debug, Default)]
 pub(crate) struct Entries {
     pub lines: VecDeque<LogLine>,
-    /// The last error of the current version.
+    /// The last error of the current version, unless a retry has succeeded.
     pub last_error: Option<Text>,
+    /// What the call with that error was about.
+    failed_subject: Option<String>,
     /// Why the current version was stopped.
     pub end: Option<Text>,
 }
@@ -60,6 +62,16 @@ impl Log {
     pub fn error(&self, replica: &Component, text: Text) {
         if self.locked().last_error.replace(text.clone()).as_ref() != Some(&text) {
             self.add(replica, true, text);
+        }
+    }
+
+    /// Notes whether a call has succeeded, after its error was logged.
+    pub fn note_outcome(&self, subject: &str, has_succeeded: bool) {
+        let mut entries = self.locked();
+        if !has_succeeded {
+            entries.failed_subject = Some(subject.to_owned());
+        } else if entries.failed_subject.take_if(|failed| failed == subject).is_some() {
+            entries.last_error = None;
         }
     }
 

@@ -76,7 +76,9 @@ impl Process {
     pub async fn call(self: &Arc<Self>, function: &str, subject: &str, values: Value) -> Returned {
         let record = self.note("Call", format!("{function} {subject}").trim_end());
         let returned = caused_by(Some(record), async { self.begin(function, values).await }).await;
-        returned.unwrap_or_else(|_| Err(text!("the program has stopped")))
+        let returned = returned.unwrap_or_else(|_| Err(text!("the program has stopped")));
+        self.log.note_outcome(subject, returned.is_ok());
+        returned
     }
 
     /// Records an event of the program in the trace.
@@ -143,6 +145,9 @@ impl Process {
                 Message::Defined { functions, .. } => self.locked().functions = functions,
                 Message::Log { text } => self.log.print(&self.replica, diagnosis::printable(&text)),
                 Message::Request { id, request } if end.is_none() => {
+                    if let Some(node) = request.node() {
+                        self.note("Choice", node);
+                    }
                     let process = self.clone();
                     self.reply_later(id, async move { process.connection.send(request).await });
                 }

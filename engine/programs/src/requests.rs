@@ -57,6 +57,11 @@ impl Request {
         }
     }
 
+    /// Returns the node of a binding, which the request's record does not show.
+    pub fn node(&self) -> Option<&str> {
+        self.body.as_ref().filter(|_| self.verb == Verb::Bind)?["target"]["name"].as_str()
+    }
+
     fn target(&self, resource: &Resource) -> Result<(Method, String), String> {
         let escaped = |text: &str| utf8_percent_encode(text, ESCAPED).to_string();
         let collection = resource.path(&escaped(self.namespace_in(resource)?), None);

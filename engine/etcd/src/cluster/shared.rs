@@ -142,6 +142,15 @@ impl Cluster {
         peers.push(Peer { id, name, founder: false, removed: false });
     }
 
+    /// Registers the host of a member that has never started again, after its peer URLs were corrected.
+    pub fn rename_peer(&self, id: u64, peer_urls: &[String]) {
+        let index = self.all_peers().iter().position(|peer| peer.id == id && !peer.founder);
+        if let Some(index) = index.filter(|_| !self.is_distributed()) {
+            self.all_peers().remove(index);
+            self.register_peer(id, peer_urls);
+        }
+    }
+
     pub fn mark_peer_removed(&self, id: u64) {
         self.all_peers().iter_mut().filter(|peer| peer.id == id).for_each(|peer| peer.removed = true);
     }

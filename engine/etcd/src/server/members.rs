@@ -305,6 +305,9 @@ async fn plan(
                 return Err(EtcdError::PeerUrlExists);
             }
             let name = find(id)?.name.clone();
+            if name.is_empty() {
+                cluster.rename_peer(id, &peer_urls);
+            }
             Ok((id, ChangeMembers::SetNodes(BTreeMap::from([(id, Node { name, peer_urls })]))))
         }
     }

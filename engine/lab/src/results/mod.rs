@@ -8,3 +8,4 @@ pub mod report;
 pub(crate) mod request_stages;
 pub(crate) mod store_history;
 pub(crate) mod work;
+pub(crate) mod program_timeline;

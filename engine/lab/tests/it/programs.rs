@@ -20,7 +20,7 @@ fn check(cases: &[(&str, &[&str])]) {
         for (index, (source, _)) in cases.iter().enumerate() {
             let name = format!("p{index}");
             let refusal = cluster.load_program(&name, (*source).into()).await.err();
-            tokio::time::sleep(Duration::from_secs(4)).await;
+            tokio::time::sleep(Duration::from_secs(12)).await;
             drop(cluster.stop(&format!("program/{name}")).await);
             let log = cluster.programs().log(&name).into_iter().map(|line| line.text);
             outputs.push(Vec::from_iter(refusal.into_iter().chain(log).map(|text| text.en)).join("\n"));
@@ -99,6 +99,7 @@ fn the_usual_slips_get_their_line_and_advice() {
         (main!("await api.list('Pod')"), &["line 2", "the cache has no kind Pod"]),
         (main!("[].append(1)"), &["2 | [].append(1)", "list.push(item)"]),
         (main!("(async () => None)(); await sleep(1)"), &["None is not defined", "write null"]),
+        (main!("for (;;) { api.live.get('Namespace', key); await sleep(1); }"), &["api.live.get is not awaited"]),
         (main!("await new Promise(() => {})"), &["nothing will resolve"]),
     ]);
 }
@@ -201,7 +202,7 @@ fn a_trial_names_the_moment_at_which_a_program_fails() {
     check_trial(
         "faults: [lostReply]",
         remembers_later,
-        "response was lost. Result: there are 2 Secrets: a-8stl4, a-vptlz\nThe program's last error: line 4, called from line 7: NoResponse",
+        "its response was lost. Result: there are 2 Secrets",
     );
     check_trial("faults: [conflict]", remembers_later, "just before write 2 (update ConfigMap a)");
     let trusts_the_cache = "if (!exists) await create({ generateName: 'a-' }); if (!map.data) await mark();";
@@ -212,6 +213,7 @@ fn a_trial_names_the_moment_at_which_a_program_fails() {
         "refused with 429",
     );
     check_trial("quiet: true", "await create({ name: 'a' }).catch(() => {});", "nothing had changed: POST");
+    check_trial("quiet: true", "await create({ name: 'A' });", "\nThe program's last error: line 4, called from line 7: Invalid");
     check_trial("quiet: true", "for (;;);", "Result: near line 6: The program has exceeded the limit");
     check_trial("quiet: true", "}}", "keys.js could not be loaded: line 7: SyntaxError");
     let all = "quiet: true, faults: [crash, lostReply, serverError, pause, staleCache, downtime]";

@@ -4,9 +4,11 @@ use jiff::SignedDuration;
 use labkit_cluster::{Fault, WriteEffect, WriteFault};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 
 use crate::run::verbs::{FaultVerb, text_verb};
 use crate::syntax::duration::{LabDuration, Offset};
+use crate::syntax::template::plain_text;
 
 /// Generates faults whose value is only a target, as in `kill: etcd/leader`. Each has the name of its [`Fault`].
 macro_rules! with_target {
@@ -84,6 +86,10 @@ pub struct Api {
 }
 
 impl FaultVerb for Api {
+    fn arguments(&self) -> Option<String> {
+        Some(format!("api {} {}{}", plain_text(&json!(self.effect)), self.target, flags(json!(self), &["effect", "target"])))
+    }
+
     fn fault(&self) -> Fault {
         let Api { target, effect, resource, write, probability, by } = self.clone();
         Fault::Api(WriteFault { target, effect, resource, number: write, probability, by: by.map(|by| by.0) })
@@ -104,9 +110,19 @@ pub struct StaleCache {
 }
 
 impl FaultVerb for StaleCache {
+    fn arguments(&self) -> Option<String> {
+        Some(format!("stale-cache {} {}{}", self.target, self.by, flags(json!(self), &["target", "by"])))
+    }
+
     fn fault(&self) -> Fault {
         Fault::StaleCache { target: self.target.clone(), resource: self.resource.clone(), by: self.by.0 }
     }
+}
+
+/// Writes the fields of a fault as flags, apart from those that are positional arguments.
+fn flags(fields: Value, positional: &[&str]) -> String {
+    let fields = fields.as_object().into_iter().flatten().filter(|(name, _)| !positional.contains(&name.as_str()));
+    fields.map(|(name, value)| format!(" --{name} {}", plain_text(value))).collect()
 }
 
 /// `slowDisk: {target: etcd/leader, by: 500ms}`

@@ -6,25 +6,23 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use labkit_cluster::TimelineEntry;
 use labkit_cluster::timeline::timeline_of;
-use labkit_sim::Record;
 
 use super::Session;
 use crate::files::variants::Secrets;
 use crate::results::picture::{Extractor, MessageGroup, Picture, Selection, Sources, is_pictured_key};
+use crate::results::program_timeline::program_timeline;
 use crate::results::query::Query;
-use crate::results::report::{Report, TaskReport, TimelineGap, timeline_excerpt};
+use crate::results::report::{Report, TaskReport, timeline_excerpt};
 use crate::results::store_history::{self, READ_TIMEOUT};
 use crate::run::checks::{Check, TrialCheck};
 use crate::run::state::Run;
+use crate::run::state::trials::Origin;
 use crate::run::trial::{Outcome, carry_out, last_start, start_with_seed, stopped_unexpectedly};
 use crate::syntax::duration::millis;
-use crate::text::Text;
+use crate::text::{Text, text};
 
 /// Maximum number of lines in the summary of a timeline.
 const SUMMARY_LINES_MAX: usize = 50;
-
-/// Maximum number of lines in the timeline of a program.
-const PROGRAM_LINES_MAX: usize = 120;
 
 /// Maximum number of frames for messages.
 const FRAMES_MAX: usize = 150;
@@ -60,8 +58,14 @@ impl Session {
                 Some(seed) => start_with_seed(run, trial, &check.secrets, seed).await?,
                 None => last_start(run, trial)?,
             };
+            let is_outdated = matches!(&start.origin, Origin::Program { name, program, .. }
+                if run.cluster.programs().source(name).as_ref() != Some(&program.source));
             let opened = carry_out(run, start, trial, &check.secrets, finish).await;
             let mut opened = opened.ok_or_else(stopped_unexpectedly)?;
+            if is_outdated {
+                let note = text!("This run used the version of your program with which the task ended.");
+                opened.does = Text::joined([&opened.does, &note], " ");
+            }
             opened.mask(&check.secrets);
             Ok(opened)
         })
@@ -116,7 +120,7 @@ async fn read_run(run: &Run, report: &mut Report, view: View, hides_states: bool
     let excerpt = Extractor::live(hides_states).read(sources, &BTreeSet::new());
     let records = &trace[trace.partition_point(|record| record.id <= start)..];
     let (timeline, gaps) = match view {
-        View::Programs => program_timeline(records),
+        View::Programs => program_timeline(timeline_of(records)),
         View::Summary => {
             (excerpt.summary(SUMMARY_LINES_MAX).groups.iter().map(line_of).collect(), Vec::new())
         }
@@ -125,38 +129,6 @@ async fn read_run(run: &Run, report: &mut Report, view: View, hides_states: bool
     };
     (report.timeline, report.left_out) = (timeline, gaps);
     excerpt.picture(&Selection::default(), FRAMES_MAX).unwrap_or_default()
-}
-
-/// Returns the calls, log lines, faults and writes of programs, and the errors that they have got. A call that has done
-/// nothing is left out, except for those of a webhook.
-fn program_timeline(records: &[Record]) -> (Vec<TimelineEntry>, Vec<TimelineGap>) {
-    let of_programs = records
-        .iter()
-        .filter(|record| [&record.from, &record.to].iter().any(|name| name.starts_with("program/")));
-    let mut lines = timeline_of(of_programs);
-    lines.retain(|line| match line.fields["code"].as_u64() {
-        Some(code) => code >= 400,
-        None => line.from.starts_with("program/") && line.kind != "GET",
-    });
-    let causes: BTreeSet<u64> = lines.iter().filter_map(|line| line.cause).collect();
-    lines.retain(|line| {
-        line.kind != "Call" || line.text.starts_with("Call admit") || causes.contains(&line.id)
-    });
-    lines.iter_mut().for_each(|line| line.noise = false);
-    let half = PROGRAM_LINES_MAX / 2;
-    let middle = if lines.len() > PROGRAM_LINES_MAX { half..lines.len() - half } else { 0..0 };
-    let after = lines.get(half - 1).map_or(0, |line| line.id);
-    let left_out = Vec::from_iter(lines.drain(middle));
-    let gap = left_out.first().zip(left_out.last());
-    (
-        lines,
-        Vec::from_iter(gap.map(|(first, last)| TimelineGap {
-            from_ms: first.at_ms,
-            to_ms: last.at_ms,
-            count: left_out.len(),
-            after,
-        })),
-    )
 }
 
 fn line_of(group: &MessageGroup<'_>) -> TimelineEntry {

@@ -19,7 +19,7 @@ impl StepVerb for FaultSpec {
     }
 
     fn command(&self) -> String {
-        format!("labkit fault {}", self.description())
+        format!("labkit fault {}", self.verb().1.arguments().unwrap_or_else(|| self.description()))
     }
 
     fn validate(&self, at: &str, _: StepContext<'_>, validator: &mut Validator<'_>) {
