@@ -3,7 +3,13 @@
 
 /** @param {(message: object) => any} ask calls labkit */
 (ask) => {
-  /** @typedef {{ name: string, stack: string | undefined, isAwaited: boolean, isDone: boolean, hasFailed: boolean }} Use */
+  /**
+   * A call of a function of `api` that is under way, is not awaited, or has failed.
+   * @typedef {{ name: string, stack?: string, since: number, isAwaited?: boolean, isDone?: boolean, hasFailed?: boolean }} Use
+   */
+
+  /** `main` never returns, so a promise that it has not awaited for this long counts as forgotten. */
+  const FORGOTTEN_MS = 10_000;
 
   /** @type {Map<number, (reply: any) => void>} */
   const waiting = new Map();
@@ -44,19 +50,23 @@
 
   /**
    * Returns a promise that notes whether it is awaited, and throws if it is mistaken for its value.
+   * @param {Set<Use>} uses
    * @param {Use} use
    * @param {Promise<unknown>} promise
    */
-  const watched = (use, promise) => {
+  const watched = (uses, use, promise) => {
+    /** @param {Partial<Use>} news */
+    const note = (news) => Object.assign(use, news).isAwaited && use.isDone && !use.hasFailed && uses.delete(use);
+    uses.add(use);
     promise.then(
-      () => Object.assign(use, { isDone: true }),
-      () => Object.assign(use, { isDone: true, hasFailed: true }),
+      () => note({ isDone: true }),
+      () => note({ isDone: true, hasFailed: true }),
     );
     const get = (/** @type {unknown} */ _, /** @type {string | symbol} */ field) => {
       if (field !== "then" && field !== "catch" && field !== "finally") {
         throw Object.assign(new TypeError(`${use.name} is not awaited`), { stack: use.stack });
       }
-      use.isAwaited = true;
+      note({ isAwaited: true });
       return promise[field].bind(promise);
     };
     return new Proxy({}, { get });
@@ -93,17 +103,13 @@
     const method =
       (name, run) =>
       (/** @type {any[]} */ ...values) => {
-        for (const use of uses) if (use.isAwaited && use.isDone && !use.hasFailed) uses.delete(use);
-        const promise = run(...values);
-        const use = {
-          name: `api.${name}`,
-          stack: new Error().stack,
-          isAwaited: false,
-          isDone: false,
-          hasFailed: false,
-        };
-        uses.add(use);
-        return watched(use, promise);
+        const since = Date.now();
+        for (const use of uses) {
+          if (since - use.since < FORGOTTEN_MS) break;
+          if (!use.isAwaited) ask({ type: "fatal", error: { text: `${use.name} is not awaited`, stack: use.stack } });
+          if (use.isDone) uses.delete(use);
+        }
+        return watched(uses, { name: `api.${name}`, stack: new Error().stack, since }, run(...values));
       };
     /** @type {(request: object) => Promise<unknown>} */
     const read = (request) => Promise.resolve(freeze(ask({ type: "read", request })));

@@ -153,10 +153,14 @@ pub(crate) fn warnings(source: &str) -> Vec<Text> {
         Regex::new(&format!(r"\sin\s+\(?[\w?.]+\.({LISTS})\s*($|[^\w?.\[]|\?\?)"))
             .expect("the pattern is valid")
     });
-    static FROM_THE_END: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"[\w)\]]\[-\d+\]").expect("the pattern is valid"));
+    static FROM_THE_END: LazyLock<Regex> =
+        LazyLock::new(|| Regex::new(r"[\w)\]]\[-\d+\]").expect("the pattern is valid"));
     let declarations = source.split("async function ").skip(1);
-    let asynchronous = Vec::from_iter(declarations.filter_map(|rest| Some(rest.split_once('(')?.0)).take(100));
-    let is_tested = |code: &str, name: &str| ["if (", "while (", "!"].iter().any(|word| code.contains(&format!("{word}{name}(")));
+    let asynchronous =
+        Vec::from_iter(declarations.filter_map(|rest| Some(rest.split_once('(')?.0)).take(100));
+    let is_tested = |code: &str, name: &str| {
+        ["if (", "while (", "!"].iter().any(|word| code.contains(&format!("{word}{name}(")))
+    };
     let of_line = |(number, line): (usize, &str)| {
         let code = line.split("//").next().filter(|code| !code.trim_start().starts_with(['*', '/']))?;
         let message = if COMPARISON.is_match(code) {
@@ -168,7 +172,9 @@ pub(crate) fn warnings(source: &str) -> Vec<Text> {
         } else if FROM_THE_END.is_match(code) {
             text!("A negative index gives undefined. For the last item, use list.at(-1).")
         } else if let Some(name) = asynchronous.iter().find(|name| is_tested(code, name)) {
-            text!("{name} is async, so it returns a promise, which always counts as true. Write await before the call.")
+            text!(
+                "{name} is async, so it returns a promise, which always counts as true. Write await before the call."
+            )
         } else {
             return None;
         };
@@ -214,7 +220,11 @@ mod tests {
             "// a.spec == b.spec",
         ];
         assert_eq!(wrong.map(|line| warnings(line).len()), [1; 4]);
-        assert_eq!(warnings("async function a() {}\nif (!a()) b[-1];\nif (a()) {}\nif (!(await a())) c = [-1];").len(), 2);
+        assert_eq!(
+            warnings("async function a() {}\nif (!a()) b[-1];\nif (a()) {}\nif (!(await a())) c = [-1];")
+                .len(),
+            2
+        );
         assert_eq!(right.map(|line| warnings(line).len()), [0; 5]);
     }
 }

@@ -3,9 +3,9 @@
 
 pub mod copies;
 pub mod picture;
+pub(crate) mod program_timeline;
 pub(crate) mod query;
 pub mod report;
 pub(crate) mod request_stages;
 pub(crate) mod store_history;
 pub(crate) mod work;
-pub(crate) mod program_timeline;

@@ -12,7 +12,8 @@ const LINES_MAX: usize = 100;
 const SILENCE_MS: u64 = 8000;
 
 pub(crate) fn program_timeline(mut messages: Vec<TimelineEntry>) -> (Vec<TimelineEntry>, Vec<TimelineGap>) {
-    let calls = BTreeSet::from_iter(messages.iter().filter(|message| message.kind == "Call").map(|call| call.id));
+    let calls =
+        BTreeSet::from_iter(messages.iter().filter(|message| message.kind == "Call").map(|call| call.id));
     let is_program = |name: &str| name.starts_with("program/");
     messages.retain(|message| match message.kind.as_str() {
         _ if is_error(message) => is_program(&message.to),
@@ -29,13 +30,17 @@ fn is_error(message: &TimelineEntry) -> bool {
 }
 
 fn is_discovery(message: &TimelineEntry) -> bool {
-    message.fields["target"].as_str().is_some_and(|path| path.starts_with("/apis") && path.matches('/').count() <= 3)
+    message.fields["target"]
+        .as_str()
+        .is_some_and(|path| path.starts_with("/apis") && path.matches('/').count() <= 3)
 }
 
 /// A call that fails as the one before it did is only counted.
 fn fold_retries(messages: Vec<TimelineEntry>) -> Vec<TimelineEntry> {
     let mut calls: Vec<(&[TimelineEntry], usize)> = Vec::new();
-    let texts = |call: &[TimelineEntry]| Vec::from_iter(call.iter().filter(|line| line.kind != "Error").map(|line| line.text.clone()));
+    let texts = |call: &[TimelineEntry]| {
+        Vec::from_iter(call.iter().filter(|line| line.kind != "Error").map(|line| line.text.clone()))
+    };
     for call in messages.chunk_by(|_, next| next.kind != "Call") {
         match calls.last_mut() {
             Some((last, count)) if call.iter().any(is_error) && texts(last) == texts(call) => *count += 1,
@@ -56,7 +61,8 @@ fn fold_retries(messages: Vec<TimelineEntry>) -> Vec<TimelineEntry> {
 fn around_faults(lines: Vec<TimelineEntry>) -> (Vec<TimelineEntry>, Vec<TimelineGap>) {
     let (mut last_at, mut anchors) = (BTreeMap::new(), vec![0, lines.len()]);
     for (index, line) in lines.iter().enumerate().filter(|(_, line)| !is_error(line)) {
-        let was_silent = last_at.insert(&line.from, line.at_ms).is_none_or(|last| line.at_ms - last >= SILENCE_MS);
+        let was_silent =
+            last_at.insert(&line.from, line.at_ms).is_none_or(|last| line.at_ms - last >= SILENCE_MS);
         anchors.extend((was_silent || line.kind == "Fault").then_some(index));
     }
     let mut ranked = Vec::from_iter(0..lines.len());

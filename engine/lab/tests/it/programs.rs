@@ -99,7 +99,10 @@ fn the_usual_slips_get_their_line_and_advice() {
         (main!("await api.list('Pod')"), &["line 2", "the cache has no kind Pod"]),
         (main!("[].append(1)"), &["2 | [].append(1)", "list.push(item)"]),
         (main!("(async () => None)(); await sleep(1)"), &["None is not defined", "write null"]),
-        (main!("for (;;) { api.live.get('Namespace', key); await sleep(1); }"), &["api.live.get is not awaited"]),
+        (
+            main!("for (;;) { api.live.get('Namespace', key); await sleep(1); }"),
+            &["api.live.get is not awaited"],
+        ),
         (main!("await new Promise(() => {})"), &["nothing will resolve"]),
     ]);
 }
@@ -199,11 +202,7 @@ fn a_trial_names_the_moment_at_which_a_program_fails() {
     let remembers_later = "if (!map.data) { await create({ generateName: 'a-' }); await mark(); }";
     let twice = "We created a. keys crashed after write 1 (create Secret). Result: there are 2 Secrets";
     check_trial("faults: [crash]", remembers_later, twice);
-    check_trial(
-        "faults: [lostReply]",
-        remembers_later,
-        "its response was lost. Result: there are 2 Secrets",
-    );
+    check_trial("faults: [lostReply]", remembers_later, "its response was lost. Result: there are 2 Secrets");
     check_trial("faults: [conflict]", remembers_later, "just before write 2 (update ConfigMap a)");
     let trusts_the_cache = "if (!exists) await create({ generateName: 'a-' }); if (!map.data) await mark();";
     check_trial("faults: [staleCache]", trusts_the_cache, "got the changes of secrets 5 seconds late");
@@ -213,7 +212,11 @@ fn a_trial_names_the_moment_at_which_a_program_fails() {
         "refused with 429",
     );
     check_trial("quiet: true", "await create({ name: 'a' }).catch(() => {});", "nothing had changed: POST");
-    check_trial("quiet: true", "await create({ name: 'A' });", "\nThe program's last error: line 4, called from line 7: Invalid");
+    check_trial(
+        "quiet: true",
+        "await create({ name: 'A' });",
+        "\nThe program's last error: line 4, called from line 7: Invalid",
+    );
     check_trial("quiet: true", "for (;;);", "Result: near line 6: The program has exceeded the limit");
     check_trial("quiet: true", "}}", "keys.js could not be loaded: line 7: SyntaxError");
     let all = "quiet: true, faults: [crash, lostReply, serverError, pause, staleCache, downtime]";

@@ -87,7 +87,12 @@ pub struct Api {
 
 impl FaultVerb for Api {
     fn arguments(&self) -> Option<String> {
-        Some(format!("api {} {}{}", plain_text(&json!(self.effect)), self.target, flags(json!(self), &["effect", "target"])))
+        Some(format!(
+            "api {} {}{}",
+            plain_text(&json!(self.effect)),
+            self.target,
+            flags(json!(self), &["effect", "target"])
+        ))
     }
 
     fn fault(&self) -> Fault {
@@ -121,7 +126,8 @@ impl FaultVerb for StaleCache {
 
 /// Writes the fields of a fault as flags, apart from those that are positional arguments.
 fn flags(fields: Value, positional: &[&str]) -> String {
-    let fields = fields.as_object().into_iter().flatten().filter(|(name, _)| !positional.contains(&name.as_str()));
+    let fields =
+        fields.as_object().into_iter().flatten().filter(|(name, _)| !positional.contains(&name.as_str()));
     fields.map(|(name, value)| format!(" --{name} {}", plain_text(value))).collect()
 }
 
