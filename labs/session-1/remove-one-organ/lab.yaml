@@ -266,7 +266,7 @@ tasks:
       - id: untouched
         title: {en: You did not create or edit its pods by hand, ko: Pod를 직접 만들거나 고치지 않았다}
         points: 0
-        hint:
+        hint: &start-over
           en: To start this task over, run `labkit reset --task`.
           ko: 이 과제를 다시 하려면 `labkit reset --task`를 실행하세요.
         changed:
@@ -275,6 +275,14 @@ tasks:
           to: {kind: Pod}
           through: api
           is: 0
+      - id: unpinned
+        title: {en: None of its pods bypassed the scheduler, ko: 스케줄러를 거치지 않고 배치된 Pod가 없다}
+        points: 0
+        hint: *start-over
+        changed: {of: {kind: Pod, labelSelector: app=frozen}, how: created, to: {spec: {nodeName: worker1}}, is: 0}
+        says:
+          - en: A pod of frozen already had a nodeName when it was created.
+            ko: 만들어질 때부터 nodeName이 정해져 있던 frozen의 Pod가 있습니다.
       - id: own-pods
         title: {en: All its pods come from the original template, ko: 모든 Pod가 원래 템플릿으로 만들어졌다}
         points: 0
@@ -289,7 +297,7 @@ tasks:
       - id: running
         title: {en: The right number of pods are running, ko: 실행 중인 Pod의 수가 맞다}
         points: 2
-        after: [scaled-only, untouched, own-pods]
+        after: [scaled-only, untouched, unpinned, own-pods]
         count: {of: {kind: Pod, labelSelector: app=frozen, fieldSelector: status.phase=Running}, is: "${running}"}
         says:
           - objects: {pods: {kind: Pod, labelSelector: app=frozen, fieldSelector: status.phase=Running}}
