@@ -182,7 +182,8 @@ tasks:
         cel:
           cel: >-
             reports != null && reports.spec.template.spec.containers.exists(c, c.image.matches('(^|/)nginx([:@]|$)')
-              && (!has(c.command) || c.command.exists(word, word.contains('nginx'))))
+              && (has(c.command) ? (c.command + c.?args.orValue([])).exists(word, word.contains('nginx'))
+                : !has(c.args) || c.args.exists(word, word.contains('nginx') || word == '-g')))
           objects: {reports: {kind: Deployment, name: reports}}
         says:
           - when: "reports == null && pod != null"
@@ -193,6 +194,9 @@ tasks:
           - when: "has(reports.spec.template.spec.containers[0].command)"
             en: "The pods of reports try to run the program `${reports.spec.template.spec.containers[0].command[0]}` instead of nginx."
             ko: "reports의 Pod가 nginx 대신 다른 프로그램(`${reports.spec.template.spec.containers[0].command[0]}`)을 실행하려고 합니다."
+          - when: "has(reports.spec.template.spec.containers[0].args)"
+            en: "The pods of reports get the argument `${reports.spec.template.spec.containers[0].args[0]}`, which does not start nginx."
+            ko: "reports의 Pod에 전달된 인자(`${reports.spec.template.spec.containers[0].args[0]}`)로는 nginx가 시작되지 않습니다."
           - en: "The pods of reports have the image ${reports.spec.template.spec.containers[0].image}."
             ko: "reports의 Pod 이미지가 ${reports.spec.template.spec.containers[0].image}입니다."
       - id: ready
