@@ -245,9 +245,11 @@ tasks:
         eventually: 60s
         cel:
           cel: >-
-            shop.status.?readyReplicas.orValue(0) >= 2 && dns.status.?readyReplicas.orValue(0) >= 1 && int(savings.spec.hard.pods) >= 2
+            shop.status.?readyReplicas.orValue(0) >= 2 && misplaced.all(p, has(p.metadata.deletionTimestamp) || !has(p.spec.nodeName) || !has(p.metadata.ownerReferences))
+            && dns.status.?readyReplicas.orValue(0) >= 1 && int(savings.spec.hard.pods) >= 2
             && schedulers.exists(p, p.status.?containerStatuses.orValue([]).exists(c, has(c.state.running)))
           objects:
+            misplaced: {kind: Pod, namespace: store, labelSelector: app=shop, fieldSelector: spec.nodeName!=worker2}
             dns: {kind: Deployment, namespace: kube-system, name: coredns}
             schedulers: {kind: Pod, namespace: kube-system, labelSelector: component=kube-scheduler}
             savings: {kind: ResourceQuota, namespace: store, name: savings}
@@ -256,6 +258,9 @@ tasks:
           - when: "shop.status.?readyReplicas.orValue(0) < 2"
             en: Deployment shop has fewer than two ready pods.
             ko: Deployment shop의 준비된 Pod가 두 개보다 적습니다.
+          - when: "misplaced.exists(p, !has(p.metadata.deletionTimestamp) && has(p.spec.nodeName) && has(p.metadata.ownerReferences))"
+            en: A pod of the shop runs on a node without an SSD. Pods do not move when a label changes, so replace it.
+            ko: SSD가 없는 노드에서 실행되는 쇼핑몰의 Pod가 있습니다. 레이블이 바뀌어도 Pod는 옮겨 가지 않으니 새 Pod로 교체하세요.
           - en: The shop's pods are ready, but one of the four causes is still there.
             ko: 쇼핑몰의 Pod는 준비되었지만 네 원인 가운데 아직 남아 있는 것이 있습니다.
       - id: answers
@@ -311,7 +316,7 @@ tasks:
         after: [cause-3, limits, online]
         eventually: 60s
         cel:
-          cel: "int(savings.spec.hard.pods) >= 2 && pods.size() > 0"
+          cel: "int(savings.spec.hard.pods) == 10 && pods.size() > 0"
           objects:
             savings: {kind: ResourceQuota, namespace: store, name: savings}
             pods: {kind: Pod, namespace: store, labelSelector: app=shop}
@@ -319,6 +324,9 @@ tasks:
           - when: "int(savings.spec.hard.pods) < 2"
             en: Quota savings leaves no room for the shop's two pods.
             ko: 쿼터 savings에 쇼핑몰의 Pod 두 개가 들어갈 여유가 없습니다.
+          - when: "int(savings.spec.hard.pods) < 10"
+            en: Quota savings is still stricter than the 10 pods that its annotation asked for.
+            ko: 쿼터 savings가 어노테이션에 적혀 있던 Pod 10개보다 아직 엄격합니다.
           - {en: No pod of the shop has been created yet., ko: 쇼핑몰의 Pod가 아직 만들어지지 않았습니다.}
       - id: cause-4
         title: {en: You named the fourth cause, ko: 네 번째 원인을 밝혔다}
@@ -424,15 +432,17 @@ tasks:
           - en: Service invoices leads to something other than the pods of Deployment invoices.
             ko: Service invoices가 Deployment invoices의 Pod가 아닌 곳으로 연결됩니다.
       - id: probe
-        title: {en: invoices has a readiness probe, ko: invoices에 readiness 프로브가 있다}
+        title: {en: invoices has a readiness probe that tests its server, ko: invoices에 서버를 검사하는 readiness 프로브가 있다}
         points: 0
         after: [running]
         cel:
-          cel: "invoices.spec.template.spec.containers.exists(c, has(c.readinessProbe))"
+          cel: >-
+            invoices.spec.template.spec.containers.exists(c, has(c.readinessProbe)
+            && (!has(c.readinessProbe.exec) || c.readinessProbe.exec.command.exists(word, word.matches('curl|wget|nc( |$)|/dev/tcp'))))
           objects: {invoices: {kind: Deployment, namespace: billing, name: invoices}}
         says:
-          - en: Deployment invoices has no readiness probe. Without one, a pod receives requests even when it cannot serve them.
-            ko: Deployment invoices에 readiness 프로브가 없습니다. 프로브가 없으면 응답할 수 없는 Pod에도 요청이 갑니다.
+          - en: Deployment invoices has no readiness probe that connects to its server. Without one, a pod receives requests even when it cannot serve them.
+            ko: Deployment invoices에 서버에 접속해 보는 readiness 프로브가 없습니다. 이런 프로브가 없으면 응답할 수 없는 Pod에도 요청이 갑니다.
       - id: service
         title: {en: checkout uses the Service, ko: checkout이 Service를 거친다}
         points: 0
@@ -451,6 +461,13 @@ tasks:
         hint:
           en: Protect the pods of invoices with a network policy that allows only checkout.
           ko: checkout만 허용하는 네트워크 정책으로 invoices의 Pod를 보호하세요.
+        says:
+          - when: "guest == null || guest.status.phase != 'Running'"
+            objects: {guest: {kind: Pod, namespace: billing, name: guest}}
+            en: The pod guest is not running, so its access cannot be tested.
+            ko: Pod guest가 실행 중이 아니어서 접속 여부를 확인할 수 없습니다.
+          - en: guest can still reach the pods of invoices.
+            ko: guest가 아직 invoices의 Pod에 접속할 수 있습니다.
         # A policy that only blocks guest's DNS queries protects nothing, so the test needs a known address.
         trial:
           does:
