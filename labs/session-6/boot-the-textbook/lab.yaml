@@ -157,8 +157,19 @@ tasks:
   - id: your-turn
     title: {en: "Your turn: which plug must stay in?", ko: "직접 해 보기: 뽑으면 안 되는 플러그"}
     setup:
-      # Completes the previous task, if the student skipped it.
-      - node: {name: master2, command: &complete ["cd /etc/kubernetes; cp manifest/* manifests/; true"]}
+      # Completes the previous task, if the student skipped it or pointed the kubelet at another directory.
+      - node:
+          name: master2
+          command: &complete
+            - |
+              cd /etc/kubernetes
+              used=$(grep ^staticPodPath: /var/lib/kubelet/config.yaml | awk '{print $2}' | tr -d "\"'")
+              if [ "$used" != /etc/kubernetes/manifests ]; then
+                mkdir -p manifests; cp $used/* manifests/
+                sed -i 's#^staticPodPath:.*#staticPodPath: /etc/kubernetes/manifests#' /var/lib/kubelet/config.yaml
+                systemctl restart kubelet
+              fi
+              cp manifest/* manifests/; true
       - node: {name: master3, command: *complete}
       - wait: 15s
       - only: {cause: etcd}
