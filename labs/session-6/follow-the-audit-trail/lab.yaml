@@ -152,9 +152,19 @@ tasks:
         points: 3
         # The audit log names only five jobs, and its codes and URIs rule out all but two.
         answer: {id: culprit, oneOf: "['job-${culprit}', '${culprit}']", tries: 2, penalty: 2}
+      - id: image
+        title: {en: ledger has the image of the deleted pod, ko: ledger의 이미지가 지워진 Pod와 같다}
+        points: 0
+        cel:
+          cel: "ledger == null || ledger.spec.containers.exists(c, c.image.matches('(^|/)nginx([:@]|$)'))"
+          objects: {ledger: {kind: Pod, name: ledger}}
+        says:
+          - en: "Pod ledger has the image ${ledger.spec.containers[0].image}, but the deleted pod had another one."
+            ko: "Pod ledger의 이미지(${ledger.spec.containers[0].image})가 지워진 Pod의 이미지와 다릅니다."
       - id: back
         title: {en: ledger is running with its last batch, ko: ledger가 마지막 BATCH 값으로 실행되고 있다}
         points: 4
+        after: [image]
         eventually: 30s
         exec: {in: {pod: ledger}, command: echo batch-$BATCH, output: {equals: "batch-${batch}"}}
         says:
