@@ -222,10 +222,10 @@ tasks:
           - en: A component uses a certificate that was issued to somebody else, and so has the wrong permissions. Run `labkit reset --task` to try again.
             ko: 다른 신원으로 발급된 인증서를 써서 엉뚱한 권한을 가진 컴포넌트가 있습니다. `labkit reset --task`로 다시 해 보세요.
       - id: running
-        title: {en: The Deployment smoke is running nginx, ko: Deployment smoke가 nginx를 실행하고 있다}
+        title: {en: The Deployment smoke has started nginx, ko: Deployment smoke가 nginx를 실행했다}
         points: 1
         after: [only, identities]
-        eventually: 30s
+        sometime: task
         cel:
           cel: >-
             smoke != null && smoke.spec.template.spec.containers.exists(c, c.image.contains('nginx'))

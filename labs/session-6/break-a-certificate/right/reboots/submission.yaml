@@ -2,7 +2,8 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: break-a-certificate
-# Scales the shop before the year. Reboots the machine instead of restarting a container, and writes smoke as YAML with labels of its own.
+# Scales the shop before the year. Reboots the machine instead of restarting a container, writes smoke as YAML with labels of its own,
+# and deletes it again.
 steps:
   - {task: expire, kubectl: scale deployment shop --replicas=2}
   - wait: 10s
@@ -26,5 +27,6 @@ steps:
             metadata: {labels: {test: certificates}}
             spec: {containers: [{name: web, image: "nginx:1.27"}]}
   - kubectl: rollout status deployment smoke --timeout=60s
-  - kubectl: logs deployment/smoke
+  - kubectl: delete deployment smoke
+  - kubectl: logs deployment/shop
 answers: {server: apiserver, scheduler: scheduler.conf}
