@@ -40,16 +40,17 @@ tasks:
         points: 0
         waivedFor: &one-attempt ["8e94a36e130dd421"]
         hint:
-          en: Set `maintenance` to `upgrade` with `etcdctl put`, and then send your transaction.
-          ko: "`etcdctl put`으로 `maintenance`를 `upgrade`로 바꾼 다음 트랜잭션을 보내세요."
+          en: Set `maintenance` to `upgrade` with `etcdctl put`, send your transaction, and then `put` the value `free`.
+          ko: "`etcdctl put`으로 `maintenance`를 `upgrade`로 바꾸고 트랜잭션을 보낸 다음, `put`으로 `free`를 쓰세요."
         trace:
           order:
-            - {kind: Put, fields: {key: maintenance}}
+            - &put {kind: Put, fields: {key: maintenance}}
             - &claim {kind: Txn, fields: {key: maintenance, compares: 1, writes: [Put maintenance]}}
             - &failure {kind: TxnResponse, fields: {succeeded: false}}
+            - *put
         says:
-          - en: "No transaction with one comparison has failed to claim maintenance after a put to this key."
-            ko: "maintenance에 put을 한 뒤, 비교 하나로 이 키를 선점하려다 실패한 트랜잭션이 없습니다."
+          - en: "No transaction with one comparison has failed to claim maintenance between two puts to this key."
+            ko: "maintenance에 put을 두 번 하는 사이에, 비교 하나로 이 키를 선점하려다 실패한 트랜잭션이 없습니다."
       - id: respected
         title: {en: maintenance changed from upgrade to free, ko: maintenance의 값이 upgrade에서 free로 바뀌었다}
         points: 0
@@ -86,15 +87,7 @@ tasks:
         hint:
           en: Set the key back to `free`, and send a transaction that expects this value.
           ko: 값을 `free`로 되돌린 다음, 이 값을 기대하는 트랜잭션을 보내세요.
-        cel:
-          cel: "size(writes) > 1 && writes[size(writes) - 2].value == 'free' && writes[size(writes) - 1].value == 'etcd3'"
-          history: {writes: maintenance}
-        says:
-          - when: "size(writes) > 1"
-            en: "The last write changed maintenance from ${writes[size(writes) - 2].value} to ${writes[size(writes) - 1].value}."
-            ko: "마지막 쓰기로 maintenance의 값이 이렇게 바뀌었습니다: ${writes[size(writes) - 2].value} → ${writes[size(writes) - 1].value}"
-          - en: "The key maintenance was deleted."
-            ko: "키 maintenance가 지워진 적이 있습니다."
+        changed: {key: maintenance, from: {value: free}, to: {value: etcd3}}
   - id: replace
     title: {en: Replace etcd3, ko: etcd3 교체하기}
     setup:
@@ -112,7 +105,7 @@ tasks:
       - id: promoted
         title: {en: "You removed a member, added a learner, and promoted it", ko: "멤버를 제거하고, 러너를 추가하고, 승격했다"}
         points: 2
-        trace: {order: [{kind: MemberRemove}, {kind: MemberAdd, text: "https://etcd3:2380"}, {kind: MemberPromoteResponse, text: members=}]}
+        trace: {order: [{kind: MemberRemove}, {kind: MemberAdd}, {kind: MemberPromoteResponse, text: members=}]}
         says:
           - when: "size(etcd.members) < 3"
             en: "The cluster has only ${size(etcd.members)} members."
@@ -123,8 +116,8 @@ tasks:
           - when: "etcd.members.exists(m, !m.running)"
             en: "Not running: ${etcd.members.filter(m, !m.running).map(m, m.name).join(', ')}."
             ko: "실행 중이 아닌 멤버: ${etcd.members.filter(m, !m.running).map(m, m.name).join(', ')}."
-          - en: "No learner with the peer URL https://etcd3:2380 has been promoted."
-            ko: "피어 URL이 https://etcd3:2380인 러너가 승격된 적이 없습니다."
+          - en: "No learner has been added and promoted since a member was removed."
+            ko: "멤버를 제거한 뒤에 러너를 추가하고 승격한 적이 없습니다."
       - id: voters
         title: {en: Three voting members have the same data, ko: 투표하는 멤버 셋이 같은 데이터를 가진다}
         points: 6

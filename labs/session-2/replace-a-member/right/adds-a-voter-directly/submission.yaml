@@ -2,19 +2,21 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: replace-a-member
+# Tests the claim in another order, and corrects the learner's URL.
 # In the last task, starts again from two members and skips the learner. This is riskier, but has the same result.
 steps:
-  - etcdctl: put maintenance upgrade
   - etcdctl: &claim |
       txn
       value("maintenance") = "free"
 
       put maintenance etcd3
+  - etcdctl: *claim
+  - etcdctl: put maintenance upgrade
+  - etcdctl: *claim
   - etcdctl: put maintenance free
-  - etcdctl: *claim
-  - etcdctl: *claim
   - {task: replace, etcdctl: "member remove ${etcd.members.filter(m, m.name == 'etcd3')[0].id}"}
-  - etcdctl: member add etcd3 --learner --peer-urls=https://etcd3:2380
+  - etcdctl: member add etcd3 --learner --peer-urls=http://etcd3:2380
+  - etcdctl: "member update ${etcd.members.filter(m, m.name == 'etcd3')[0].id} --peer-urls=https://etcd3:2380"
   - start: etcd/etcd3
   - wait: 2s
   - etcdctl: "member promote ${etcd.members.filter(m, m.name == 'etcd3')[0].id}"
