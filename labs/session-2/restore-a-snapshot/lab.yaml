@@ -135,7 +135,8 @@ tasks:
         points: 0
         after: [created]
         hint: *derived
-        changed: {of: {kind: Pod, namespace: shop, labelSelector: app=web}, how: created, through: api, is: 0}
+        # A test pod may have the label app, but only a copy of a ReplicaSet's pod has this one.
+        changed: {of: {kind: Pod, namespace: shop, labelSelector: pod-template-hash}, how: created, through: api, is: 0}
       - id: not-copied
         title: {en: You did not write the controllers' objects directly to etcd, ko: 컨트롤러가 만드는 오브젝트를 etcd에 직접 쓰지 않았다}
         points: 0
@@ -257,6 +258,7 @@ tasks:
           cel: >-
             prices != null && prices.data.coffee == '${newPrice}00' && web != null && web.spec.replicas == 3
             && has(web.status.readyReplicas) && web.status.readyReplicas == 3
+            && web.status.observedGeneration == web.metadata.generation && has(web.status.updatedReplicas) && web.status.updatedReplicas == 3
           objects:
             prices: {kind: ConfigMap, name: prices, namespace: shop}
             web: {kind: Deployment, name: web, namespace: shop}
@@ -267,5 +269,8 @@ tasks:
           - when: "web.spec.replicas != 3"
             en: "The Deployment web has ${web.spec.replicas} replicas, which is not the number that the team set."
             ko: "Deployment web의 레플리카가 ${web.spec.replicas}개인데, 팀이 정한 수와 다릅니다."
-          - en: "Not all pods of the Deployment web are ready yet."
-            ko: "Deployment web의 Pod가 아직 모두 준비되지는 않았습니다."
+          - when: "has(web.spec.paused) && web.spec.paused"
+            en: "The Deployment web is paused, so its pods are not replaced."
+            ko: "Deployment web이 일시 중지되어 있어서 Pod가 교체되지 않습니다."
+          - en: "Not all pods of the Deployment web are up to date and ready yet."
+            ko: "Deployment web의 Pod가 아직 모두 교체되어 준비되지는 않았습니다."

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: restore-a-snapshot
-# Runs a debug pod, and repeats the lost change of the price. Later recreates both objects, with the new number of replicas.
+# Runs a debug pod with the shop's label, and repeats the lost change of the price. Later recreates both objects, with the new number of replicas.
 steps:
   - {task: accident, etcdctl: snapshot save backup.db}
   - patch: {kind: ConfigMap, name: prices, namespace: shop, patch: {data: {coffee: "5000"}}}
@@ -32,8 +32,9 @@ steps:
           template:
             metadata: {labels: {app: web}}
             spec: {containers: [{name: web, image: "nginx:1.27"}]}
-  - kubectl: -n shop run debug --image=busybox -- sleep 3600
+  - kubectl: -n shop run debug --labels=app=web --image=busybox -- sleep 3600
   - wait: 1s
+  - kubectl: -n shop delete pod debug --wait=false
   - patch: {kind: ConfigMap, name: prices, namespace: shop, patch: {data: {coffee: "5000"}}}
   - {task: your-turn, kubectl: "-n shop delete deployment,service web"}
   - kubectl: -n shop create deployment web --image=nginx:1.27 --replicas=3

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: restore-a-snapshot
-# Believes that a backup contains everything, even later changes.
+# Believes that a backup contains everything, even later changes. Later repairs a paused Deployment, whose pods stay damaged.
 steps:
   - {task: accident, etcdctl: snapshot save backup.db}
   - patch: {kind: ConfigMap, name: prices, namespace: shop, patch: {data: {coffee: "5000"}}}
@@ -32,5 +32,8 @@ steps:
           template:
             metadata: {labels: {app: web}}
             spec: {containers: [{name: web, image: "nginx:1.27"}]}
+  - {task: your-turn, kubectl: -n shop rollout pause deployment web}
+  - patch: {kind: Deployment, name: web, namespace: shop, patch: {spec: {template: {spec: {nodeSelector: null, containers: [{name: web, image: "nginx:1.27", env: null}]}}}}}
+  - patch: {kind: Service, name: web, namespace: shop, patch: {spec: {selector: {track: null}, ports: [{port: 80, targetPort: 80}]}}}
 answers: {price: "5000"}
-expect: {fails: [recover/price, your-turn/repaired]}
+expect: {fails: [recover/price, your-turn/kept]}

@@ -19,7 +19,7 @@ steps:
         spec:
           selector: {matchLabels: {app: web}}
           template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: "nginx:1.27"}]}}
-  - kubectl: -n shop run web-5f84b7585b-nhgzf --image=nginx:1.27 --labels=app=web
+  - kubectl: -n shop run web-5f84b7585b-nhgzf --image=nginx:1.27 --labels=app=web,pod-template-hash=5f84b7585b
   - etcdctl: >-
       put /registry/pods/shop/web-5f84b7585b-x2k8q
       '{"apiVersion":"v1","kind":"Pod","metadata":{"name":"web-5f84b7585b-x2k8q","namespace":"shop",
