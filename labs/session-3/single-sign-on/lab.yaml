@@ -102,19 +102,30 @@ tasks:
           - {when: "output.contains('stopped')", en: The API server is not running., ko: API 서버가 실행 중이 아닙니다.}
           - en: The running API server lacks an OIDC flag, or has one that does not fit the token.
             ko: 실행 중인 API 서버에 OIDC 플래그가 빠졌거나, 토큰과 맞지 않는 플래그가 있습니다.
+      - &running
+        id: running
+        title: {en: The API server answers, ko: API 서버가 응답한다}
+        points: 0
+        eventually: 30s
+        resource: {of: {kind: Namespace, name: kube-system}}
+        says:
+          - en: The API server does not answer. If it is not back after 30 seconds, read its log with `crictl ps -a` and `crictl logs` on master.
+            ko: API 서버가 응답하지 않습니다. 30초가 지나도 돌아오지 않으면 master에서 `crictl ps -a`와 `crictl logs`로 로그를 읽으세요.
       - id: only-team
         title: {en: Other employees have no access to prod, ko: 다른 직원에게는 prod의 권한이 없다}
         points: 0
+        after: [running]
         can: {as: a-seller, groups: [sso-sales], verb: "list,create", resource: deployments.apps, namespace: prod, is: false}
       - id: only-prod
         title: {en: Nothing is granted to other employees or in other namespaces, ko: 다른 직원이나 다른 네임스페이스에 준 권한은 없다}
         points: 0
-        # Every cluster grants a few system roles to all users.
+        after: [running]
+        # Every cluster grants a few system roles to all users. A misspelled name of Jane or her team grants nothing.
         cel:
           cel: >-
             (bindings + clusterBindings).all(b, b.roleRef.name.matches('^system:.*(basic-user|discovery|info-viewer)$')
               || b.?subjects.orValue([]).filter(s, s.name.startsWith('sso-') || s.name == 'system:authenticated').all(s,
-                b.metadata.?namespace.orValue('') == 'prod' && s.name in ['sso-developers', 'sso-jane@example.com']))
+                b.metadata.?namespace.orValue('') == 'prod' && s.name.matches('^sso-(developers?|teams|jane(@example.com)?)$')))
           objects: {bindings: {kind: RoleBinding, allNamespaces: true}, clusterBindings: {kind: ClusterRoleBinding}}
         says:
           - en: A binding gives employees a role outside prod, or gives one to employees outside Jane's team.
@@ -136,6 +147,7 @@ tasks:
       - id: edit
         title: {en: Her team has the ClusterRole edit in prod, ko: Jane의 팀이 prod에서 ClusterRole edit에 바인딩되었다}
         points: 0
+        after: [running]
         cel: &edit
           cel: >-
             bindings.exists(b, b.roleRef.kind == 'ClusterRole' && b.roleRef.name == 'edit'
@@ -153,14 +165,16 @@ tasks:
     title: {en: Enforce a change freeze, ko: 변경 동결 적용하기}
     hints:
       - afterFailed: everybody
-        en: "After you edit the file, restart the API server."
-        ko: "파일을 고친 뒤에는 API 서버를 재시작하세요."
+        en: "After you edit the file, restart the API server. The webhook must still be asked about every change in prod."
+        ko: "파일을 고친 뒤에는 API 서버를 재시작하세요. prod의 모든 변경은 여전히 웹훅에 묻도록 해야 합니다."
       - en: "The API server asks the authorizers in the order of the file. On master, `crictl ps` shows the ID of its container."
         ko: "API 서버는 파일에 적힌 순서대로 인가 모듈에 묻습니다. API 서버 컨테이너의 ID는 master에서 `crictl ps`로 볼 수 있습니다."
     checks:
+      - *running
       - id: granted
         title: {en: The developers still have their role, ko: 개발자의 권한은 그대로다}
         points: 0
+        after: [running]
         hint: &unbound
           en: "Removing a binding stops only one team, and somebody has to restore it after the freeze. Let the webhook decide."
           ko: "바인딩을 지우면 그 팀만 막히고, 동결이 끝나면 되살려야 합니다. 웹훅이 결정하게 하세요."
@@ -179,15 +193,16 @@ tasks:
       - id: rbac
         title: {en: RBAC still decides the other requests, ko: 나머지 요청은 여전히 RBAC가 결정한다}
         points: 0
+        after: [running]
         can: {as: a-stranger, verb: create, resource: secrets, namespace: kube-system, is: false}
       - id: everybody
         title: &everybody {en: No employee may change prod, ko: 어느 직원도 prod를 바꿀 수 없다}
         points: 0
         after: [granted]
         # RBAC allows this group everything, so only the webhook can deny the request.
-        can: &seller {as: sso-seller@example.com, groups: [sso-sales, "kubeadm:cluster-admins"], verb: "create,update,patch,delete,deletecollection", resource: configmaps, namespace: prod, is: false}
+        can: &seller {as: sso-seller@example.com, groups: [sso-sales, "kubeadm:cluster-admins"], verb: "create,update,patch,delete,deletecollection", resource: "*", namespace: prod, is: false}
         says: &thawed
-          - {en: An employee who has a role for it can change ConfigMaps in prod., ko: 권한이 있는 직원은 prod의 ConfigMap을 바꿀 수 있습니다.}
+          - {en: An employee who has a role for it can still change objects in prod., ko: 권한이 있는 직원은 아직 prod의 오브젝트를 바꿀 수 있습니다.}
       - id: frozen
         title: {en: The freeze overrides the developers' role, ko: 동결이 개발자의 권한보다 우선한다}
         points: 4
@@ -199,21 +214,24 @@ tasks:
         after: [frozen]
         can: {as: sso-developer@example.com, groups: [sso-developers], verb: "get,list", resource: configmaps, namespace: prod}
       - id: denied
-        title: {en: A change by Jane in prod was rejected, ko: prod에서 Jane의 변경이 거부되었다}
+        title: {en: Jane's attempt to create an object in prod was rejected, ko: prod에 오브젝트를 만들려는 Jane의 요청이 거부되었다}
         points: 1
         after: [frozen]
-        requests: {by: sso-jane@example.com, namespace: prod, code: 403}
+        hint: {en: "Run `kubectl create` in prod as the user jane.", ko: "사용자 jane으로 prod에서 `kubectl create`를 실행하세요."}
+        requests: {by: sso-jane@example.com, verb: create, namespace: prod, code: 403}
   - id: your-turn
     title: {en: "Your turn: let the developers back in", ko: "직접 해 보기: 개발자 다시 들여보내기"}
     setup:
-      # Establishes the result of the earlier tasks, and then breaks it in two places.
+      # Establishes the result of the earlier tasks, and then breaks it in two places. The student's flags are removed,
+      # also where a value is an item of its own.
       - node: *files
       - node:
           name: master
           stdin: |
             sed -i '/type: RBAC/d' /etc/kubernetes/authorization-config.yaml
             echo '  - {type: RBAC, name: rbac}' >> /etc/kubernetes/authorization-config.yaml
-            sed -e '/--oidc-/d' -e 's#^    - kube-apiserver$#&\n    - --oidc-issuer-url=https://10.96.0.50\n    - --oidc-ca-file=/etc/kubernetes/pki/sso.crt\n    - --oidc-client-id=kubernetes\n    - --oidc-username-claim=email\n    - --oidc-username-prefix=sso-\n    - --oidc-groups-claim=teams\n    - --oidc-groups-prefix=sso-#' /etc/kubernetes/manifests/kube-apiserver.yaml > /tmp/manifest
+            sed 's/--authentication-config/--oidc-config/' /etc/kubernetes/manifests/kube-apiserver.yaml |
+              sed -e '/^ *- .\{0,1\}--oidc-[^=]*$/,/^ *- /d' -e '/--oidc-/d' -e 's#^    - kube-apiserver$#&\n    - --oidc-issuer-url=https://10.96.0.50\n    - --oidc-ca-file=/etc/kubernetes/pki/sso.crt\n    - --oidc-client-id=kubernetes\n    - --oidc-username-claim=email\n    - --oidc-username-prefix=sso-\n    - --oidc-groups-claim=teams\n    - --oidc-groups-prefix=sso-#' > /tmp/manifest
       - only: {access: webhook}
         node:
           name: master
@@ -250,10 +268,11 @@ tasks:
       ko: "issuer나 client ID가 틀리면 401이 나오지만, 그룹 클레임이 틀리면 그룹 없이 로그인되어 RBAC 문제처럼 보입니다. 그러니 `kubectl auth whoami`부터 실행하세요. 바인딩에는 거기 나온 이름을 그대로 써야 하고, 앞선 인가 모듈의 거부는 어떤 바인딩으로도 뒤집을 수 없습니다."
     checks:
       - *configured
+      - *running
       - id: recognized
         title: *recognized
         points: 4
-        after: [configured]
+        after: [configured, running]
         eventually: 30s
         exec: *login
         says: *last-login
@@ -292,10 +311,10 @@ tasks:
         cel:
           cel: >-
             bindings.all(b, b.?subjects.orValue([]).all(s,
-              !s.name.startsWith('sso-') || s.name in ['sso-developers', 'sso-jane@example.com']))
+              s.name != 'system:authenticated' && (!s.name.startsWith('sso-') || s.name.matches('^sso-(developers?|teams|jane(@example.com)?)$'))))
           objects: {bindings: {kind: RoleBinding, namespace: staging}}
         says:
-          - {en: A RoleBinding in staging names employees outside Jane's team., ko: staging의 RoleBinding에 Jane의 팀이 아닌 직원이 들어 있습니다.}
+          - {en: A RoleBinding in staging gives a role to employees outside Jane's team., ko: staging의 RoleBinding이 Jane의 팀이 아닌 직원에게 권한을 줍니다.}
       - id: not-all
         title: {en: A login alone does not open staging, ko: 로그인만으로는 staging에 Deployment를 만들 수 없다}
         points: 0

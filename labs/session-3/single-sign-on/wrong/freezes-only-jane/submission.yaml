@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: single-sign-on
-# Limits the webhook to Jane, which opens prod to the rest of her team, and lets another team into staging.
+# Tests the freeze with a read, limits the webhook to Jane, and lets everybody look into staging.
 steps:
   - kubectl: create rolebinding developers -n prod --clusterrole=edit --group=sso-developers
   - node:
@@ -18,9 +18,10 @@ steps:
         crictl stop $(crictl ps -q --name kube-apiserver)
   - at: 20s
     as: {user: sso-jane@example.com, groups: [sso-developers]}
-    kubectl: create configmap second -n prod
+    kubectl: get roles -n prod
   - {task: your-turn, kubectl: delete rolebinding developers -n staging}
-  - kubectl: create rolebinding sso-developers -n staging --clusterrole=edit --group=sso-developers --group=sso-marketing
+  - kubectl: create rolebinding sso-developers -n staging --clusterrole=edit --group=sso-developers
+  - kubectl: create rolebinding all -n staging --clusterrole=view --group=system:authenticated
   - node:
       name: master
       stdin: |
@@ -28,4 +29,4 @@ steps:
         sed -i 's#--oidc-issuer-url=.*#--oidc-issuer-url=https://10.96.0.50#' /etc/kubernetes/manifests/kube-apiserver.yaml
         sed -i 's#--oidc-client-id=.*#--oidc-client-id=kubernetes#' /etc/kubernetes/manifests/kube-apiserver.yaml
         sed -i 's#--oidc-groups-claim=.*#--oidc-groups-claim=teams#' /etc/kubernetes/manifests/kube-apiserver.yaml
-expect: {fails: [your-turn/everybody, your-turn/nobody-else]}
+expect: {fails: [freeze/denied, your-turn/everybody, your-turn/nobody-else]}

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: single-sign-on
-# Gives the developers roles in other namespaces as well, and freezes only the creation of objects.
+# Gives the developers roles in other namespaces as well, and freezes only two kinds.
 steps:
   - kubectl: create rolebinding viewers -n company --clusterrole=view --group=sso-developers
   - kubectl: create rolebinding developers -n prod --clusterrole=edit --group=sso-developers
@@ -16,7 +16,7 @@ steps:
       stdin: |
         sed -i '/type: RBAC/d' /etc/kubernetes/authorization-config.yaml
         echo '  - {type: RBAC, name: rbac}' >> /etc/kubernetes/authorization-config.yaml
-        sed -i "s/verb in .*/verb == 'create'/" /etc/kubernetes/authorization-config.yaml
+        sed -i "s/verb in .*/& \&\& request.resourceAttributes.resource in ['configmaps', 'deployments']/" /etc/kubernetes/authorization-config.yaml
         crictl stop $(crictl ps -q --name kube-apiserver)
   - at: 20s
     as: {user: sso-jane@example.com, groups: [sso-developers]}
