@@ -75,6 +75,7 @@ tasks:
         title: {en: The shop pod exists, ko: Pod shop이 있다}
         points: 3
         after: [sent]
+        sometime: task
         resource: {of: {kind: Pod, name: shop}}
       - id: order
         title: {en: You know the order of the errors, ko: 거부되는 순서를 맞혔다}
@@ -101,13 +102,13 @@ tasks:
         cel:
           cel: >-
             shop.metadata.labels.tier == 'front'
-            && shop.metadata.managedFields.exists(m, m.manager != 'curl' && m.fieldsV1[?'f:metadata'][?'f:labels'][?'f:tier'].hasValue())
+            && shop.metadata.managedFields.exists(m, m.manager.startsWith('kubectl') && m.fieldsV1[?'f:metadata'][?'f:labels'][?'f:tier'].hasValue())
           objects: {shop: {kind: Pod, name: shop, managedFields: true}}
         says:
           - {when: "shop == null", en: There is no pod shop., ko: Pod shop이 없습니다.}
           - when: "shop.metadata.labels.tier == 'front'"
-            en: "The label came from curl. Remove it with `kubectl label pod shop tier-`, and add it with kubectl."
-            ko: "curl로 붙인 레이블입니다. `kubectl label pod shop tier-`로 지운 뒤 kubectl로 다시 붙이세요."
+            en: "The label did not come from kubectl. Remove it with `kubectl label pod shop tier-`, and add it with kubectl."
+            ko: "kubectl로 붙인 레이블이 아닙니다. `kubectl label pod shop tier-`로 지운 뒤 kubectl로 다시 붙이세요."
           - {en: The pod shop does not have the label tier=front., ko: Pod shop에 tier=front 레이블이 없습니다.}
       - id: method
         title: {en: You know which method changed the pod, ko: 레이블을 바꾼 메서드를 맞혔다}
@@ -124,6 +125,7 @@ tasks:
         title: {en: The web pod is gone, ko: Pod web이 없어졌다}
         points: 2
         after: [labelled, sent]
+        sometime: task
         resource: {of: {kind: Pod, name: web}, absent: true}
   - id: your-turn
     title: {en: "Your turn: open the shop with curl", ko: "직접 해 보기: curl로 가게 열기"}

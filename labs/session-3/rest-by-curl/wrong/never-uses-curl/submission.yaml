@@ -14,7 +14,7 @@ steps:
       body: {metadata: {name: other}, spec: {containers: [{name: other, image: nginx}]}}
   - kubectl: run shop --image=nginx
   - task: kubectl
-    request: {method: PATCH, path: /api/v1/namespaces/default/pods/shop, userAgent: curl, type: merge, body: {metadata: {labels: {tier: front}}}}
+    request: {method: PATCH, path: "/api/v1/namespaces/default/pods/shop?fieldManager=me", userAgent: curl, type: merge, body: {metadata: {labels: {tier: front}}}}
   - request: {method: DELETE, path: "/api/v1/namespaces/default/pods/web?dryRun=All", userAgent: curl}
   - kubectl: delete pod web
   - task: your-turn
