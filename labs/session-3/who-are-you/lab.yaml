@@ -78,6 +78,7 @@ tasks:
       - id: account
         title: {en: The ci-bot service account exists, ko: 서비스 어카운트 ci-bot이 있다}
         points: 1
+        sometime: task
         resource: {of: {kind: ServiceAccount, name: ci-bot}}
       - id: robot
         title: {en: The API server has recognized ci-bot, ko: API 서버가 ci-bot을 알아보았다}
@@ -207,6 +208,7 @@ tasks:
         title: {en: A hardened pod was accepted, ko: 보안 설정을 갖춘 Pod는 받아들여졌다}
         points: 2
         after: [refused]
+        sometime: task
         # The pod may have been created before the namespace got its label.
         cel:
           cel: >-
