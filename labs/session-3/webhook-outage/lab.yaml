@@ -304,6 +304,7 @@ tasks:
         title: {en: No banned guest is inside, ko: 안에 출입 금지 손님이 없다}
         points: 0
         hint: {en: Delete the banned guests who slipped in., ko: 몰래 들어온 출입 금지 손님을 지우세요.}
+        eventually: 40s
         count: {of: {kind: Pod, allNamespaces: true, labelSelector: banned=yes}, is: 0}
       - id: strict
         title: {en: Nobody gets in unchecked, ko: 확인 없이 들어오는 손님이 없다}
