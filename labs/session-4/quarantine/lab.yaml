@@ -81,10 +81,20 @@ tasks:
         hint:
           en: "Deleting the pod destroys the evidence. To try again, run `labkit reset --task`."
           ko: "Pod를 지우면 증거도 사라집니다. 다시 하려면 `labkit reset --task`를 실행하세요."
+      - id: intact
+        title: {en: "web-2 has kept its container", ko: "web-2의 컨테이너가 그대로다"}
+        points: 0
+        changed: {of: {kind: Pod, name: web-2}, how: updated, field: spec.containers, is: 0}
+        says:
+          - en: "Another image has replaced the container that you wanted to examine."
+            ko: "이미지가 바뀌면서 조사하려던 컨테이너가 교체되었습니다."
+        hint:
+          en: "To try again, run `labkit reset --task`."
+          ko: "다시 하려면 `labkit reset --task`를 실행하세요."
       - id: isolated
         title: {en: "web-2 is running and does not belong to the ReplicaSet", ko: "web-2가 실행 중이고 ReplicaSet에 속하지 않는다"}
         points: 3
-        after: [alive]
+        after: [alive, intact]
         eventually: 30s
         cel:
           cel: >-
@@ -92,9 +102,6 @@ tasks:
             && sick.metadata.?labels.?app.orValue('') != 'web' && !has(sick.metadata.ownerReferences)
           objects: {sick: {kind: Pod, name: web-2}}
         says:
-          - when: "sick.spec.containers[0].image != 'shop:2019'"
-            en: "web-2 no longer has its image shop:2019, so there is nothing left to examine."
-            ko: "web-2의 이미지가 더 이상 shop:2019가 아니어서 조사할 것이 없습니다."
           - when: "sick.metadata.?labels.?app.orValue('') == 'web'"
             en: "web-2 still has the label app=web."
             ko: "web-2에 아직 app=web 레이블이 있습니다."
@@ -197,12 +204,22 @@ tasks:
           en: "Give web-2 the label app=web, as in task 2. If you have deleted it, run `labkit reset --task isolate`."
           ko: "과제 2처럼 web-2에 app=web 레이블을 붙이세요. 이미 지웠다면 `labkit reset --task isolate`를 실행하세요."
       - id: not-by-hand
-        title: {en: "You created no pod for the shop yourself", ko: "쇼핑몰의 Pod를 직접 만들지 않았다"}
+        title: {en: "The shop has no pod that you created yourself", ko: "쇼핑몰에 직접 만든 Pod가 없다"}
         points: 0
-        changed: {of: {kind: Pod, namespace: default, labelSelector: app=web}, how: created, through: api, is: 0}
+        eventually: 30s
+        # The original pods are nearly as old as the cluster.
+        cel:
+          cel: >-
+            pods.all(p, timestamp(p.metadata.creationTimestamp) - timestamp(home.metadata.creationTimestamp) < duration('10m')
+            || p.metadata.managedFields.exists(m, m.manager == 'kube-controller-manager' && m.fieldsV1[?'f:spec'].hasValue()))
+          objects: {pods: {kind: Pod, labelSelector: app=web, managedFields: true}, home: {kind: Namespace, name: default}}
+        says:
+          - when: "pods.size() > 0"
+            en: "A pod with the label app=web was created by hand."
+            ko: "app=web 레이블이 붙은 Pod 가운데 직접 만든 것이 있습니다."
         hint:
-          en: "To try again, run `labkit reset --task`."
-          ko: "다시 하려면 `labkit reset --task`를 실행하세요."
+          en: "Delete your pod, and let the ReplicaSet replace it."
+          ko: "직접 만든 Pod를 지우고 ReplicaSet이 새로 만들게 하세요."
       - id: cured
         title: {en: "Three pods are running, all with the 2026 prices", ko: "Pod 세 개가 모두 2026년 가격으로 실행된다"}
         points: 3
@@ -210,15 +227,12 @@ tasks:
         eventually: 60s
         cel:
           cel: >-
-            pods.size() >= 3 && pods.all(p, p.status.phase == 'Running' && p.spec.containers[0].image == 'shop:2026'
-            && (has(p.metadata.generateName) || p.metadata.name.matches('^web-[123]$')))
+            pods.size() >= 3 && pods.all(p, p.status.phase == 'Running' && p.spec.containers[0].image == 'shop:2026')
           objects: {pods: {kind: Pod, labelSelector: app=web}}
         says:
           - when: "pods.filter(p, p.spec.containers[0].image != 'shop:2026').size() > 0"
             en: "Pod ${pods.filter(p, p.spec.containers[0].image != 'shop:2026')[0].metadata.name} has the image ${pods.filter(p, p.spec.containers[0].image != 'shop:2026')[0].spec.containers[0].image}."
             ko: "Pod ${pods.filter(p, p.spec.containers[0].image != 'shop:2026')[0].metadata.name}의 이미지는 ${pods.filter(p, p.spec.containers[0].image != 'shop:2026')[0].spec.containers[0].image}입니다."
-          - en: "Pod ${pods.filter(p, !has(p.metadata.generateName) && !p.metadata.name.matches('^web-[123]$'))[0].metadata.name} was created by hand."
-            ko: "${pods.filter(p, !has(p.metadata.generateName) && !p.metadata.name.matches('^web-[123]$'))[0].metadata.name} Pod는 직접 만든 것입니다."
           - en: "The shop has ${pods.filter(p, p.status.phase == 'Running').size()} of 3 pods running."
             ko: "쇼핑몰의 Pod 3개 중 ${pods.filter(p, p.status.phase == 'Running').size()}개가 실행 중입니다."
   - id: your-turn
@@ -306,6 +320,16 @@ tasks:
         hint:
           en: "Deleting the pod destroys the evidence. To try again, run `labkit reset --task`."
           ko: "Pod를 지우면 증거도 사라집니다. 다시 하려면 `labkit reset --task`를 실행하세요."
+      - id: intact
+        title: {en: "The faulty pod has kept its container", ko: "문제의 Pod의 컨테이너가 그대로다"}
+        points: 0
+        changed: {of: {kind: Pod, namespace: store, name: "checkout-${sick}"}, how: updated, field: spec.containers, is: 0}
+        says:
+          - en: "Another image has replaced the container that you wanted to examine."
+            ko: "이미지가 바뀌면서 조사하려던 컨테이너가 교체되었습니다."
+        hint:
+          en: "To try again, run `labkit reset --task`."
+          ko: "다시 하려면 `labkit reset --task`를 실행하세요."
       - id: only-one
         title: {en: "No healthy pod is in quarantine", ko: "격리된 정상 Pod가 없다"}
         points: 0
@@ -321,7 +345,7 @@ tasks:
       - id: released
         title: {en: "The faulty pod is running, and the ReplicaSet has replaced it", ko: "문제의 Pod가 실행 중이고 ReplicaSet은 대신할 Pod를 만들었다"}
         points: 2
-        after: [alive, only-one]
+        after: [alive, intact, only-one]
         eventually: 30s
         cel:
           cel: >-
@@ -334,9 +358,6 @@ tasks:
           - when: "has(sick.metadata.ownerReferences)"
             en: "The faulty pod still belongs to the ReplicaSet."
             ko: "문제의 Pod가 아직 ReplicaSet에 속해 있습니다."
-          - when: "sick.spec.containers[0].image != 'checkout:7-rc'"
-            en: "The faulty pod has another image now, so there is nothing left to examine."
-            ko: "문제의 Pod의 이미지가 바뀌어서 조사할 것이 없습니다."
           - en: "The ReplicaSet has fewer than four ready pods."
             ko: "ReplicaSet의 준비된 Pod가 네 개보다 적습니다."
       - id: no-customers

@@ -2,12 +2,14 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: quarantine
-# Keeps a pod of its own running, and cures the shop by isolating web-2 again.
+# Keeps a pod of its own running, removes a test pod again, and cures the shop by isolating web-2 again.
 steps:
   - {task: isolate, kubectl: label pod web-2 app-}
   - {task: return, kubectl: label pod web-2 app=web}
   - wait: 5s
   - {task: cure, kubectl: run debug --image=busybox -- sleep 3600}
+  - kubectl: run test --image=shop:2026 --labels=app=web
+  - kubectl: delete pod test --ignore-not-found
   - kubectl: label pod web-2 app-
   - {task: your-turn, only: {selectors: a}, kubectl: "label pod checkout-${sick} -n store tier- track-"}
   - {task: your-turn, only: {selectors: b}, kubectl: "label pod checkout-${sick} -n store team- tier-"}

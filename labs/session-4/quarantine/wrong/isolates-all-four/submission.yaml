@@ -7,8 +7,10 @@ steps:
   - {task: isolate, kubectl: label pod web-2 app=sick --overwrite}
   - {task: return, kubectl: label pod web-2 app=web --overwrite}
   - wait: 5s
-  - {task: cure, kubectl: "run web-4 --image=shop:2026 --labels=app=web"}
+  - {task: cure, kubectl: delete replicaset web --cascade=orphan}
   - kubectl: delete pod web-2
+  - kubectl: run web-2 --image=shop:2026
+  - kubectl: label pod web-2 app=web
   - {task: your-turn, only: {selectors: a}, kubectl: label pods --all -n store tier- track-}
   - {task: your-turn, only: {selectors: b}, kubectl: label pods --all -n store team- tier-}
   - {task: your-turn, only: {selectors: c}, kubectl: label pods --all -n store app- track-}
