@@ -52,8 +52,8 @@ tasks:
         en: "Leave the controller manager stopped from the first change to the last. You can stop it again, and repeat the three changes."
         ko: "첫 번째 변경부터 마지막 변경까지 컨트롤러 매니저를 멈춰 두세요. 다시 멈추고 세 번의 변경을 되풀이해도 됩니다."
       - afterFailed: four-pods
-        en: "Delete the pods before you start the controller manager. If it is already running, run `labkit reset --task`."
-        ko: "컨트롤러 매니저를 시작하기 전에 Pod를 지우세요. 이미 시작했다면 `labkit reset --task`를 실행하세요."
+        en: "Delete the pods before you start the controller manager. If it is already running, stop it again, and delete them then."
+        ko: "컨트롤러 매니저를 시작하기 전에 Pod를 지우세요. 이미 시작했다면 다시 멈춘 뒤에 지우세요."
       - afterFailed: created
         en: "Run `kubectl get pods`, and count the pods that are younger than the one that you left on worker3. Answer with a number."
         ko: "kubectl get pods에서, 지우지 않고 남겨 둔 worker3의 Pod보다 나중에 생긴 Pod를 세어 보세요. 답은 숫자로 쓰세요."
@@ -119,17 +119,24 @@ tasks:
         says:
           - en: "The controller manager was running between your changes, or the last change was not to 5 replicas."
             ko: "변경하는 도중에 컨트롤러 매니저가 실행되었거나, 마지막으로 바꾼 값이 5가 아닙니다."
+      - id: removed
+        title: {en: "You deleted pods while it was stopped", ko: "멈춰 있는 동안 Pod를 지웠다"}
+        points: 0
+        after: [caught-up]
+        changed: {of: {kind: Pod, namespace: default, labelSelector: app=web}, how: deleted, through: api, while: {down: controllerManager}}
+        hint:
+          en: "You can stop the controller manager again, and delete the pods then."
+          ko: "컨트롤러 매니저를 다시 멈춘 뒤에 Pod를 지워도 됩니다."
       - id: four-pods
         title: {en: "While it was stopped, you deleted the pods on the other workers", ko: "멈춰 있는 동안 다른 워커의 Pod를 지웠다"}
         points: 3
-        after: [caught-up]
+        after: [removed]
         sometime: task
         cel:
           cel: >-
-            web != null && web.metadata.generation - web.status.observedGeneration >= 2
-            && pods.all(p, !p.metadata.?generateName.orValue('').startsWith('web-')
+            pods.all(p, !p.metadata.?generateName.orValue('').startsWith('web-')
             || p.spec.?nodeName.orValue('') == 'worker3' || has(p.metadata.deletionTimestamp))
-          objects: {web: {kind: Deployment, name: web}, pods: {kind: Pod}}
+          objects: {pods: {kind: Pod}}
         says:
           - en: "While the controller manager was stopped, web always had a pod on worker1 or worker2."
             ko: "컨트롤러 매니저가 멈춰 있는 동안 worker1이나 worker2에 web의 Pod가 줄곧 남아 있었습니다."
