@@ -44,21 +44,6 @@ tasks:
         en: "Does `labkit timeline` show any message from a controller to the scheduler, or from the scheduler to a kubelet?"
         ko: "labkit timeline에 컨트롤러에서 스케줄러로, 또는 스케줄러에서 kubelet으로 바로 가는 줄이 있나요?"
     checks:
-      - id: all-cut
-        title: {en: "You cut all the connections between the components", ko: "컴포넌트 사이의 연결을 모두 끊었다"}
-        points: 0
-        sometime: task
-        # Two components are cut off from each other if a fault names both, on different sides.
-        cel: >-
-          ['controllerManager', 'scheduler'].all(a, ['scheduler', 'worker1|kubelet([^/]|$)', 'worker2|kubelet([^/]|$)'].all(b,
-          a == b || faults.exists(id, faults[id].healedAt == null && faults[id].target.matches(b)
-          && faults[id].target.split('|').exists(side, side.contains(a) && !side.matches(b)))))
-        says:
-          - en: "The controller manager, the scheduler and the kubelets have not all been cut off from each other."
-            ko: "컨트롤러 매니저, 스케줄러, kubelet 사이의 연결이 모두 끊긴 적이 없습니다."
-        hint:
-          en: "Use the partition from the instructions. A `|` separates its sides."
-          ko: "본문의 partition 명령을 쓰세요. 서로 끊을 쪽은 `|`로 나눕니다."
       - id: apart
         title: {en: "You created web while the connections were cut", ko: "연결이 끊긴 동안 web을 만들었다"}
         points: 0
@@ -69,6 +54,25 @@ tasks:
         hint:
           en: "Cut the connections before you create the Deployment. If it already exists, delete it and create it again."
           ko: "연결을 먼저 끊고 Deployment를 만드세요. 이미 만들었다면 지우고 다시 만드세요."
+      - id: all-cut
+        title: {en: "All the connections were cut while web was starting", ko: "web이 시작되는 동안 연결이 모두 끊겨 있었다"}
+        points: 0
+        after: [apart]
+        sometime: task
+        # Two components are cut off from each other if a fault names both, on different sides.
+        cel:
+          cel: >-
+            web != null && web.?status.?readyReplicas.orValue(0) == 0
+            && ['controllerManager', 'scheduler'].all(a, ['scheduler', 'worker1|kubelet([^/]|$)', 'worker2|kubelet([^/]|$)'].all(b,
+            a == b || faults.exists(id, faults[id].healedAt == null && faults[id].target.matches(b)
+            && faults[id].target.split('|').exists(side, side.contains(a) && !side.matches(b)))))
+          objects: {web: {kind: Deployment, name: web}}
+        says:
+          - en: "While web was starting, the controller manager, the scheduler and the kubelets were not all cut off from each other."
+            ko: "web이 시작되는 동안 컨트롤러 매니저, 스케줄러, kubelet 사이에 끊기지 않은 연결이 있었습니다."
+        hint:
+          en: "Use the partition from the instructions. A `|` separates its sides. Then delete web, and create it again."
+          ko: "본문의 partition 명령을 쓰세요. 서로 끊을 쪽은 `|`로 나눕니다. 그런 다음 web을 지우고 다시 만드세요."
       - id: nginx
         title: {en: "The web Deployment runs nginx", ko: "Deployment web이 nginx를 실행한다"}
         points: 0

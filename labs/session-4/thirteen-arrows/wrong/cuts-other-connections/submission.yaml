@@ -2,8 +2,11 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: thirteen-arrows
-# Cuts one connection of many, puts the API server on the controller manager's side, and names mail's node in its template.
+# Leaves only one connection cut, puts the API server on the controller manager's side, and names mail's node in its template.
 steps:
+  - fault: {id: all, partition: "controllerManager | scheduler | kubelet/worker1 | kubelet/worker2"}
+  - wait: 1s
+  - heal: all
   - fault: {id: apart, partition: "scheduler | kubelet/worker2"}
   - kubectl: create deployment web --image=nginx
   - {task: cut, fault: {id: deaf, partition: "apiServer, controllerManager | scheduler"}}
