@@ -219,10 +219,17 @@ tasks:
         hint:
           en: "Start the controller manager last. It needs 20 seconds before it acts."
           ko: "컨트롤러 매니저는 마지막에 시작하세요. 일을 시작하기까지 20초쯤 걸립니다."
+      - id: others
+        title: {en: "The other two pods of cache are still there", ko: "cache의 나머지 Pod 두 개가 남아 있다"}
+        points: 0
+        unchanged: {of: [{kind: Pod, namespace: backend}], except: [{kind: Pod, fields: [spec, metadata.labels, metadata.ownerReferences]}]}
+        hint:
+          en: "To get them back, run `labkit reset --task`."
+          ko: "되돌리려면 `labkit reset --task`를 실행하세요."
       - id: complete
         title: {en: "cache has three up-to-date pods", ko: "cache에 최신 Pod가 세 개 있다"}
         points: 1
-        after: [back]
+        after: [back, others]
         eventually: 40s
         cel:
           cel: >-
@@ -245,10 +252,21 @@ tasks:
             ko: "아직 실행 중이 아닌 cache의 Pod가 있습니다."
           - en: "The controller does not count all three pods as up to date."
             ko: "컨트롤러가 Pod 세 개를 모두 최신으로 보지는 않습니다."
+      - id: no-surplus
+        title: {en: "The controller has deleted no pod", ko: "컨트롤러가 지운 Pod가 없다"}
+        points: 0
+        after: [complete]
+        requests: {by: "${workload}-controller", verb: delete, resource: pods, namespace: backend, code: 200, is: 0}
+        says:
+          - en: "The controller deleted a pod that was one too many, or was not the one that it expected."
+            ko: "남는 Pod나 기대와 다른 Pod가 있어서 컨트롤러가 지웠습니다."
+        hint:
+          en: "Create only the pod that is missing. Compare it with the others, and try again with `labkit reset --task`."
+          ko: "빠진 Pod 하나만 만드세요. 다른 Pod와 비교해 본 뒤 `labkit reset --task`로 다시 해 보세요."
       - id: accepted
         title: {en: "The controller has accepted your pod", ko: "컨트롤러가 직접 만든 Pod를 받아들였다"}
         points: 9
-        after: [complete]
+        after: [no-surplus]
         requests: {by: "${workload}-controller", verb: create, resource: pods, namespace: backend, code: 201, is: 0}
         says:
           - en: "The controller had to create a pod, because yours was missing or was not the one that it expected."

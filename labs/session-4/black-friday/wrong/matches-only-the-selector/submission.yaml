@@ -25,4 +25,4 @@ steps:
   - task: your-turn
     start: controllerManager
 answers: {seconds: 8, created: 0}
-expect: {fails: [your-turn/accepted]}
+expect: {fails: [your-turn/no-surplus]}
