@@ -82,10 +82,16 @@ tasks:
             ko: "오토스케일러의 레플리카 범위는 ${autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web')[0].spec.minReplicas}~${autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web')[0].spec.maxReplicas}개입니다."
           - en: "The target of the autoscaler is not a CPU utilization of 60%."
             ko: "오토스케일러의 목표가 CPU 사용률 60%가 아닙니다."
+      - id: same-request
+        title: {en: "web requests as much CPU as before", ko: "web의 CPU 요청량이 처음과 같다"}
+        points: 0
+        resource:
+          of: {kind: Deployment, name: web}
+          object: {spec: {template: {spec: {containers: [{resources: {requests: {cpu: 250m}}}]}}}}
       - id: chain
         title: {en: "The autoscaler has scaled web, and the other controllers have followed", ko: "오토스케일러가 web을 늘렸고 다른 컨트롤러들이 뒤따랐다"}
         points: 3
-        after: [specified]
+        after: [specified, same-request]
         eventually: 60s
         trace:
           order:
@@ -208,6 +214,20 @@ tasks:
             ko: "checkout의 컨테이너가 없어졌거나 이미지가 바뀌었습니다."
           - en: "The target of the autoscaler is not a CPU utilization of 60%."
             ko: "오토스케일러의 목표가 CPU 사용률 60%가 아닙니다."
+      - id: modest
+        title: {en: "A checkout pod requests at most 500m of CPU", ko: "checkout의 Pod 하나가 요청하는 CPU가 500m 이하이다"}
+        points: 0
+        eventually: 30s
+        cel:
+          cel: >-
+            (pods + deployments.map(d, d.spec.template)).all(p,
+            p.spec.containers.map(c, int(quantity(c.resources.?requests.?cpu.orValue('0')).asApproximateFloat() * 1000.0)).sum() <= 500)
+          objects:
+            pods: {kind: Pod, namespace: store, labelSelector: app=checkout}
+            deployments: {kind: Deployment, namespace: store, fieldSelector: metadata.name=checkout}
+        says:
+          - en: "The containers of a checkout pod request more than 500m of CPU together."
+            ko: "컨테이너의 CPU 요청량을 합치면 500m를 넘는 checkout의 Pod가 있습니다."
       - id: measures
         title: {en: "An autoscaler in store has measured the load", ko: "store의 오토스케일러가 부하를 측정했다"}
         points: 0
@@ -225,7 +245,7 @@ tasks:
       - id: scaled
         title: {en: "checkout has several pods, and a working autoscaler", ko: "checkout의 Pod가 여러 개이고 오토스케일러가 동작한다"}
         points: 6
-        after: [kept, measures]
+        after: [kept, modest, measures]
         eventually: 60s
         cel:
           cel: >-
@@ -259,5 +279,8 @@ tasks:
             key in m && m[key].name == 'cpu' && m[key].current.?averageUtilization.orValue(100) <= 66)))
           objects: *store
         says:
+          - when: "autoscalers.exists(a, a.spec.scaleTargetRef.name == 'checkout' && a.status.desiredReplicas >= a.spec.maxReplicas)"
+            en: "The autoscaler has reached its maxReplicas, so it cannot add more pods. The utilization that it last measured is still too high."
+            ko: "오토스케일러가 maxReplicas에 이르러 Pod를 더 늘릴 수 없습니다. 마지막으로 측정한 사용률은 아직 너무 높습니다."
           - en: "The autoscaler has not yet measured a utilization near 60%. It needs about two minutes."
             ko: "오토스케일러가 측정한 사용률이 아직 60% 안팎이 아닙니다. 2분쯤 걸립니다."

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: scale-on-metrics
-# Repairs the autoscaler, but raises its target and adds the pods by hand.
+# Repairs the autoscaler, but raises its target and the request, and adds the pods by hand.
 steps:
   - task: autoscale
     kubectl: autoscale deployment web --min=2 --max=10 --cpu=60%
@@ -16,6 +16,7 @@ steps:
     only: {cause: server}
     kubectl: set selector service metrics-server -n kube-system k8s-app=metrics-server
   - kubectl: patch hpa checkout -n store --type=json -p '[{"op":"replace","path":"/spec/metrics/0/resource/target/averageUtilization","value":400}]'
+  - kubectl: set resources deployment checkout -n store -c checkout --requests=cpu=1
   - kubectl: scale deployment checkout -n store --replicas=6
 answers: {utilization: 168, rejected: "${rejected}"}
-expect: {fails: [your-turn/kept]}
+expect: {fails: [your-turn/kept, your-turn/modest]}
