@@ -239,8 +239,21 @@ tasks:
         says:
           - {when: pods.size() > 0, en: "A checkout pod is on worker4, which is closed for maintenance.", ko: 점검 중인 worker4에 checkout의 Pod가 있습니다.}
           - {en: A toleration allows the pods of checkout on worker4., ko: 톨러레이션 때문에 checkout의 Pod가 worker4에 배정될 수 있습니다.}
+      - id: always-apart
+        title: {en: No checkout pod has been on worker4 or beside another one, ko: checkout의 Pod가 worker4에 놓이거나 한 노드에 겹친 적이 없다}
+        points: 0
+        throughout: task
+        cel:
+          cel: >-
+            [pods.filter(p, has(p.spec.nodeName) && has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp)).map(p, p.spec.nodeName)]
+            .all(nodes, nodes.all(node, node != 'worker4' && nodes.filter(other, other == node).size() == 1))
+          objects:
+            pods: &checkout {kind: Pod, namespace: pay, labelSelector: app=checkout}
+        says:
+          - en: A checkout pod was placed on worker4, or on the node of another one. Run `labkit reset --task` to try again.
+            ko: checkout의 Pod가 worker4나 다른 checkout의 Pod가 있는 노드에 배정되었습니다. `labkit reset --task`로 다시 해 보세요.
       - id: others
-        title: {en: The nodes and ledger are as you found them, ko: 노드와 ledger를 바꾸지 않았다}
+        title: {en: The nodes and ledger are as you found them, ko: 노드와 ledger가 처음과 같다}
         points: 0
         hint:
           en: "The nodes and ledger are not yours to change. Undo your change, or run `labkit reset --task`."
@@ -291,20 +304,24 @@ tasks:
       - id: released
         title: {en: "checkout runs three pods, all with nginx:1.28", ko: "checkout의 Pod 세 개가 모두 nginx:1.28로 실행된다"}
         points: 2
-        after: [not-worker4, others, anti-affinity, spread]
+        after: [not-worker4, always-apart, others, anti-affinity, spread]
         eventually: 30s
         cel:
           cel: >-
-            pods.size() == 3 && pods.all(p, p.status.phase == 'Running' && has(p.spec.nodeName) && p.spec.containers[0].image == 'nginx:1.28')
-            && checkout != null && checkout.status.?updatedReplicas.orValue(0) == 3 && checkout.spec.template.spec.containers[0].image == 'nginx:1.28'
+            pods.size() == 3 && pods.all(p, p.status.phase == 'Running' && has(p.spec.nodeName) && p.spec.containers[0].image.endsWith('nginx:1.28'))
+            && checkout != null && checkout.status.?updatedReplicas.orValue(0) == 3 && checkout.spec.template.spec.containers[0].image.endsWith('nginx:1.28')
           objects:
-            pods: &checkout {kind: Pod, namespace: pay, labelSelector: app=checkout}
+            pods: *checkout
             checkout: *deployment
         says:
+          - when: >-
+              pods.exists(p, !has(p.spec.nodeName) && p.spec.topologySpreadConstraints.exists(r, 'pod-template-hash' in r.?matchLabelKeys.orValue([])))
+            en: A checkout pod has no node. With matchLabelKeys, the spread counts only the new pods, so it can insist on a node that an old pod still occupies.
+            ko: 노드가 배정되지 않은 checkout의 Pod가 있습니다. matchLabelKeys가 있으면 분배 제약 조건이 새 Pod만 세므로, 이전 Pod가 아직 차지한 노드만 허용할 수 있습니다.
           - when: "pods.exists(p, !has(p.spec.nodeName))"
             en: "The pod ${pods.filter(p, !has(p.spec.nodeName))[0].metadata.name} has no node."
             ko: "Pod ${pods.filter(p, !has(p.spec.nodeName))[0].metadata.name}에 노드가 배정되지 않았습니다."
-          - when: "checkout.spec.template.spec.containers[0].image != 'nginx:1.28'"
+          - when: "!checkout.spec.template.spec.containers[0].image.endsWith('nginx:1.28')"
             en: "The Deployment checkout has the image ${checkout.spec.template.spec.containers[0].image}."
             ko: "Deployment checkout의 이미지는 ${checkout.spec.template.spec.containers[0].image}입니다."
           - en: "checkout has ${pods.size()} pods, of which ${checkout.status.?updatedReplicas.orValue(0)} come from its present template. Not all may be running yet."

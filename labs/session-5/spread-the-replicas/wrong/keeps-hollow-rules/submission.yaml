@@ -25,6 +25,8 @@ steps:
       name: checkout
       patch:
         spec:
+          # Otherwise, two new pods would share a node in some variants.
+          paused: true
           template:
             spec:
               topologySpreadConstraints:
