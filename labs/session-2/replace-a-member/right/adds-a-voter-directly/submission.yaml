@@ -15,8 +15,8 @@ steps:
   - etcdctl: *claim
   - etcdctl: put maintenance free
   - {task: replace, etcdctl: "member remove ${etcd.members.filter(m, m.name == 'etcd3')[0].id}"}
-  - etcdctl: member add etcd3 --learner --peer-urls=http://etcd3:2380
-  - etcdctl: "member update ${etcd.members.filter(m, m.name == 'etcd3')[0].id} --peer-urls=https://etcd3:2380"
+  - etcdctl: member add etcd3 --learner --peer-urls=http://etdc3:2380
+  - etcdctl: "member update ${etcd.members.filter(m, m.name == 'etdc3')[0].id} --peer-urls=https://etcd3:2380"
   - start: etcd/etcd3
   - wait: 2s
   - etcdctl: "member promote ${etcd.members.filter(m, m.name == 'etcd3')[0].id}"
