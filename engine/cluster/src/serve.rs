@@ -25,6 +25,8 @@ pub struct ServeOptions {
     pub secure_port: Option<u16>,
     /// Ports of the etcd members, by member name. Others get a free port.
     pub etcd_ports: BTreeMap<String, u16>,
+    /// Whether a free port replaces one of these if that is taken.
+    pub may_use_other_ports: bool,
     /// Name of the cluster in the kubeconfig.
     pub cluster_name: String,
     /// CA certificates as PEM (`--client-ca-file`). The API servers accept client certificates of these CAs and of the
@@ -38,9 +40,24 @@ impl Default for ServeOptions {
             address: IpAddr::V4(Ipv4Addr::LOCALHOST),
             secure_port: None,
             etcd_ports: BTreeMap::new(),
+            may_use_other_ports: false,
             cluster_name: "labkit".to_owned(),
             client_ca_pem: String::new(),
         }
+    }
+}
+
+impl ServeOptions {
+    async fn open<T, F: Future<Output = Result<T, BootError>>>(
+        &self,
+        port: u16,
+        open: impl Fn(u16) -> F,
+    ) -> Result<T, BootError> {
+        match open(port).await {
+            Err(BootError::Listen { .. }) if self.may_use_other_ports => {}
+            opened => return opened,
+        }
+        open(0).await
     }
 }
 
@@ -143,17 +160,19 @@ impl Cluster {
             let replicas = self.spec().api_server.as_ref().map_or(0, |spec| spec.replicas);
             let front = match replicas {
                 0 | 1 => None,
-                _ => Some(self.open_balancer(options.secure_port.unwrap_or(0)).await?),
+                _ => Some(
+                    options.open(options.secure_port.unwrap_or(0), |port| self.open_balancer(port)).await?,
+                ),
             };
             for target in &self.targets() {
                 match target {
                     Target::Etcd(member) => {
                         let wanted = options.etcd_ports.get(member).copied().unwrap_or(0);
-                        self.open_etcd(member, wanted).await?;
+                        options.open(wanted, |port| self.open_etcd(member, port)).await?;
                     }
                     Target::ApiServer(index) => {
                         let wanted = options.secure_port.filter(|_| replicas == 1).unwrap_or(0);
-                        self.open_api_server(*index, self.reserve(wanted)).await?;
+                        options.open(wanted, |port| self.open_api_server(*index, self.reserve(port))).await?;
                     }
                     Target::ControllerManager(_)
                     | Target::Scheduler(_)

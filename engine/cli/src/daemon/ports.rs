@@ -2,7 +2,6 @@
 //! and across restarts if they are still free, so that variables exported in terminals remain valid.
 
 use std::collections::BTreeMap;
-use std::net::{Ipv4Addr, TcpListener};
 use std::path::Path;
 
 use labkit_cluster::{Cluster, ServeOptions, ServedEndpoints, renew_kubeconfig};
@@ -35,13 +34,8 @@ impl Ports {
         Ports { api_server: served.api_server_url.as_deref().and_then(port), etcd: etcd.collect() }
     }
 
-    /// Returns the ports that the lab used last, without those that are taken by now.
     pub fn last_used(journals: &Journals) -> Ports {
-        let is_free = |port: &u16| TcpListener::bind((Ipv4Addr::LOCALHOST, *port)).is_ok();
-        let mut ports: Ports = journals.load_value("ports").unwrap_or_default();
-        ports.api_server = ports.api_server.filter(is_free);
-        ports.etcd.retain(|_, port| is_free(port));
-        ports
+        journals.load_value("ports").unwrap_or_default()
     }
 }
 
@@ -56,6 +50,7 @@ pub(super) async fn serve(
         cluster_name: place.name.clone(),
         secure_port: ports.api_server,
         etcd_ports: ports.etcd,
+        may_use_other_ports: true,
         ..ServeOptions::default()
     };
     let served = cluster.serve(&serve_options).await;
