@@ -79,6 +79,7 @@ pub enum FaultError {
     NoLeader(&'static str),
     NotRunning(Target),
     AlreadyRunning(Target),
+    NoPower { target: Target, node: String },
     WrongKind { verb: &'static str, wants: Text, target: Target },
     NotOnNetwork(Target),
     BadLink(String),
@@ -99,6 +100,9 @@ impl FaultError {
             Self::NoLeader(kind) => text!("{kind} has no leader now"),
             Self::NotRunning(target) => text!("{target} is not running"),
             Self::AlreadyRunning(target) => text!("{target} is already running"),
+            Self::NoPower { target, node } => {
+                text!("{target} cannot start, because the machine {node} is off")
+            }
             Self::WrongKind { verb, wants, target } => text!("{verb} needs {wants}, not {target}"),
             Self::NotOnNetwork(target) => text!(
                 "a link needs a component on the network, such as kubelet/... or node/..., not {target}"
@@ -202,6 +206,13 @@ impl Cluster {
             let target = self.resolve(target)?;
             if self.is_up(&target) {
                 return Err(FaultError::AlreadyRunning(target));
+            }
+            if let Some(node) = crate::layout::node_of(self.spec(), &target)
+                && !matches!(target, Target::Node(_))
+                && self.machine(&node).is_some()
+                && !self.is_up(&Target::Node(node.clone()))
+            {
+                return Err(FaultError::NoPower { target, node });
             }
             if let Target::Etcd(member) = &target
                 && let Some(reason) = disk::already_bootstrapped_error(self, member)

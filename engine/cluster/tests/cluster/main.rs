@@ -258,6 +258,8 @@ fn a_node_without_power_is_not_ready_until_it_returns() {
         wait(30).await;
         assert_eq!(status("worker2").await, "Unknown");
         assert_eq!(status("worker1").await, "True");
+        let refusal = cluster.start("kubelet/worker2").await.unwrap_err().to_string();
+        assert_eq!(refusal, "kubelet/worker2 cannot start, because the machine worker2 is off");
         fault.heal().await.unwrap();
         wait(15).await;
         assert_eq!(status("worker2").await, "True");
