@@ -12,7 +12,7 @@ use labkit_sim::Component;
 use tokio::sync::oneshot;
 use tower::ServiceExt;
 
-use crate::faults::api::ApiFaults;
+use crate::link_faults::LinkFaults;
 
 /// HAProxy's defaults: a check every two seconds. Three failures in a row mark a server as down, two successes as up.
 const CHECK_PERIOD: Duration = Duration::from_secs(2);
@@ -25,7 +25,7 @@ const CHECK_PATH: &str = "/readyz?exclude=etcd&exclude=etcd-readiness";
 #[derive(Debug, Clone, Default)]
 pub struct Balancer {
     inner: Arc<Mutex<Inner>>,
-    pub(crate) faults: Arc<ApiFaults>,
+    pub(crate) faults: Arc<LinkFaults>,
 }
 
 #[derive(Default)]

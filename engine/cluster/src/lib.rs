@@ -19,7 +19,7 @@
 //! - `ingress`: creates the objects of the ingress controller.
 //! - `control_plane`: nodes whose kubelets run the control plane as static pods.
 //! - [`balancer`]: the load balancer in front of the API servers.
-//! - [`faults`]: [`Fault`] and [`InjectedFault`], one file per fault.
+//! - [`faults`]: [`Fault`] and [`InjectedFault`], one file per fault. `link_faults`: selects the requests that faults hit.
 //! - `explain`: predicts the route of a packet.
 //! - `preview`: runs commands and sends messages for checks, without any effect on the cluster.
 //! - [`slow_motion`]: delivers Raft messages one at a time.
@@ -47,6 +47,7 @@ mod ingress;
 mod kubeconfig;
 mod kubelet_ports;
 mod layout;
+mod link_faults;
 mod loaded_programs;
 mod metrics_server;
 mod node_plugins;
@@ -71,10 +72,11 @@ pub use cluster::{BootError, Cluster, ComponentInfo, LocalNodePort};
 pub use container_programs::etcdctl::RealSleep;
 pub use control_plane::flag_files::{names_a_file, with_referenced_files};
 pub use explain::{ExplainError, PacketOutcome, PacketReport};
-pub use faults::{Fault, FaultError, InjectedFault, WriteEffect, WriteFault};
+pub use faults::{Fault, FaultError, InjectedFault};
 pub use image::ClusterImage;
 pub use kubeconfig::renew_kubeconfig;
 pub use kubelet_ports::SessionObserver;
+pub use link_faults::{WriteEffect, WriteFault};
 pub use preview::{CommandOutput, PreviewError, PreviewHost, Unreachable};
 #[cfg(feature = "edge")]
 pub use serve::{ServeError, ServeOptions, ServedEndpoints};

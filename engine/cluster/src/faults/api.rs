@@ -1,25 +1,21 @@
 //! `api` and `staleCache`: faults that hit single writes of a component, or delay the events of its watches.
 
-use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, Weak};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use http::Method;
 use labkit_api::Status;
-use labkit_api::resource_path::{self, ResourcePath};
-use labkit_client::{Disturbance, Request, RequestFaults};
+use labkit_api::resource_path::ResourcePath;
+use labkit_client::{Disturbance, Request};
 use labkit_programs::Note;
-use labkit_sim::Rng;
 use labkit_text::{Text, text};
-use rand::Rng as _;
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::{FaultError, Remedy};
-use crate::cluster::{Cluster, Inner};
+use crate::cluster::Cluster;
+use crate::link_faults::{Action, Hit, Strike, WriteEffect, WriteFault};
 use crate::process;
 use crate::target::Target;
 
@@ -27,71 +23,15 @@ const RESTART_AFTER: Duration = Duration::from_secs(1);
 const DELAY: Duration = Duration::from_secs(5);
 const PAUSE: Duration = Duration::from_secs(30);
 
-/// What happens to a write.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase")]
-pub enum WriteEffect {
-    /// The write is stored. The component is killed before it gets the response, and restarts after a second.
-    Crash,
-    /// The write is stored, but the connection breaks before the response arrives.
-    LostReply,
-    /// Somebody else annotates the object first, so that an update fails with 409. Other writes are not affected.
-    Conflict,
-    /// The write is refused with 500.
-    ServerError,
-    /// The write is refused with 429.
-    TooManyRequests,
-    /// The component is paused just before it sends the write, by default for 30 seconds.
-    Pause,
-    /// The write is sent late, by default after 5 seconds.
-    Delay,
-}
-
-/// Selects writes of a component, and says what happens to them.
-#[derive(Debug, Clone, PartialEq)]
-pub struct WriteFault {
-    pub target: String,
-    pub effect: WriteEffect,
-    /// A plural name. Without it, all resources, except for the Events and Leases of built-in components.
-    pub resource: Option<String>,
-    /// Only this one of the selected writes, counted from 1.
-    pub number: Option<u32>,
-    pub probability: Option<f64>,
-    pub by: Option<Duration>,
-}
-
-/// The active faults of a cluster.
-#[derive(Debug, Default)]
-pub(crate) struct ApiFaults(Mutex<State>);
-
-#[derive(Debug, Default)]
-struct State {
-    last_id: u64,
-    rules: BTreeMap<u64, Rule>,
-    /// A sentence for each numbered write that was hit.
-    hits: Vec<Text>,
-}
-
-#[derive(Debug)]
-struct Rule {
-    targets: Vec<Target>,
-    action: Action,
-}
-
-#[derive(Debug)]
-enum Action {
-    Writes { fault: WriteFault, seen: u32, rng: Box<Rng>, cluster: Weak<Inner> },
-    Events { resource: Option<String>, by: Duration },
-}
-
 pub(super) fn inject_writes(cluster: &Cluster, fault: &WriteFault) -> Result<(String, Remedy), FaultError> {
     if let Some(wrong) = fault.probability.filter(|probability| !(0.0..=1.0).contains(probability)) {
         return Err(FaultError::BadProbability(wrong));
     }
     let rng = Box::new(cluster.world().draw("api fault").rng);
-    let action =
-        Action::Writes { fault: fault.clone(), seen: 0, rng, cluster: Arc::downgrade(&cluster.inner) };
-    add(cluster, "api", &fault.target, action)
+    // The cluster owns its faults.
+    let inner = Arc::downgrade(&cluster.inner);
+    let strike: Strike = Box::new(move |hit| Some(strike(Cluster { inner: inner.upgrade()? }, &hit)));
+    add(cluster, "api", &fault.target, Action::Writes { fault: fault.clone(), seen: 0, rng, strike })
 }
 
 pub(super) fn inject_stale_cache(
@@ -126,97 +66,32 @@ fn add(
             target => (target.to_string(), vec![target]),
         },
     };
-    let mut state = cluster.inner.balancer.faults.locked();
-    let id = state.last_id + 1;
-    state.last_id = id;
-    state.rules.insert(id, Rule { targets, action });
-    Ok((name, Remedy::RemoveApiFault(id)))
+    Ok((name, Remedy::RemoveLinkFault(cluster.inner.balancer.faults.add(targets, action))))
 }
 
 impl Cluster {
     /// Says what the faults for numbered writes have done so far, in order.
     pub fn disturbed_writes(&self) -> Vec<Text> {
-        self.inner.balancer.faults.locked().hits.clone()
+        self.inner.balancer.faults.sentences()
     }
 }
 
-impl ApiFaults {
-    pub fn is_empty(&self) -> bool {
-        self.locked().rules.is_empty()
-    }
-
-    pub(super) fn remove(&self, id: u64) {
-        self.locked().rules.remove(&id);
-    }
-
-    fn locked(&self) -> MutexGuard<'_, State> {
-        self.0.lock().expect("no panic happens under this lock")
-    }
-}
-
-impl RequestFaults for ApiFaults {
-    fn disturb(&self, from: &str, request: &Request) -> Option<Disturbance> {
-        let segments = Vec::from_iter(resource_path::segments(request.uri().path()));
-        let path = ResourcePath::parse(&segments).filter(|_| request.method() != Method::GET)?;
-        let State { rules, hits, .. } = &mut *self.locked();
-        let mut hit = None;
-        // Every rule counts the write, also if an earlier one has hit it.
-        for Rule { targets, action } in rules.values_mut() {
-            let Action::Writes { fault, seen, rng, cluster } = action else { continue };
-            let Some(target) = targets.iter().find(|target| target.component() == from) else { continue };
-            let is_routine =
-                ["events", "leases"].contains(&path.resource) && !matches!(target, Target::Program { .. });
-            if fault.resource.as_ref().map_or(is_routine, |own| !is_resource(own, path.resource)) {
-                continue;
-            }
-            *seen += 1;
-            if fault.number.is_none_or(|number| number == *seen)
-                && (fault.effect != WriteEffect::Conflict || request.method() == Method::PUT)
-                && fault.probability.is_none_or(|probability| rng.gen_bool(probability))
-            {
-                hit.get_or_insert((fault.clone(), *seen, target.clone(), cluster.clone()));
-            }
+fn strike(cluster: Cluster, &Hit { fault, writer, number, request, path }: &Hit<'_>) -> (Disturbance, Text) {
+    let sentence = sentence(fault, number, writer, &describe(&cluster, request, path));
+    let (trace, name, text) = (cluster.world().trace().clone(), writer.component(), sentence.en.clone());
+    let record = move || trace.record(&name, &name, Note { kind: "Fault", text });
+    let disturbance = match disturbance(cluster, writer.clone(), fault, request.uri().path()) {
+        // In a timeline, the fault follows its write.
+        Disturbance::LoseReply(after) => Disturbance::LoseReply(Box::pin(async move {
+            record();
+            after.await;
+        })),
+        before => {
+            record();
+            before
         }
-        let (fault, number, target, cluster) = hit?;
-        let cluster = Cluster { inner: cluster.upgrade()? };
-        let sentence = sentence(&fault, number, &target, &describe(&cluster, request, &path));
-        let (trace, name, note) = (
-            cluster.world().trace().clone(),
-            from.to_owned(),
-            Note { kind: "Fault", text: sentence.en.clone() },
-        );
-        let record = move || trace.record(&name, &name, note);
-        hits.extend(fault.number.map(|_| sentence));
-        Some(match disturbance(cluster, target, &fault, request.uri().path()) {
-            // In a timeline, the fault follows its write.
-            Disturbance::LoseReply(after) => Disturbance::LoseReply(Box::pin(async move {
-                record();
-                after.await;
-            })),
-            before => {
-                record();
-                before
-            }
-        })
-    }
-
-    fn watch_delay(&self, from: &str, resource: &str) -> Duration {
-        let of_rule = |rule: &Rule| match &rule.action {
-            Action::Events { resource: own, by }
-                if rule.targets.iter().any(|target| target.component() == from)
-                    && own.as_ref().is_none_or(|own| is_resource(own, resource)) =>
-            {
-                *by
-            }
-            _ => Duration::ZERO,
-        };
-        self.locked().rules.values().map(of_rule).sum()
-    }
-}
-
-/// Compares plural names, with or without their groups.
-fn is_resource(one: &str, other: &str) -> bool {
-    one.split('.').next() == other.split('.').next()
+    };
+    (disturbance, sentence)
 }
 
 fn disturbance(cluster: Cluster, target: Target, fault: &WriteFault, path: &str) -> Disturbance {

@@ -1,7 +1,7 @@
 //! Fault injection, one file per fault. A fault acts on links, components, disks and machines. The components contain
 //! no code for it.
 
-pub(crate) mod api;
+mod api;
 mod certificate;
 mod clock;
 mod disk;
@@ -21,10 +21,9 @@ use labkit_sim::{Disk, RuleId};
 use labkit_text::{Text, text};
 use tokio::task::JoinHandle;
 
-pub use api::{WriteEffect, WriteFault};
-
 use crate::cluster::{BootError, Cluster};
 use crate::control_plane::SavedFile;
+use crate::link_faults::WriteFault;
 use crate::process;
 use crate::target::Target;
 
@@ -141,7 +140,7 @@ enum Remedy {
     StartAfter(Target, JoinHandle<()>),
     Resume(Target),
     RemoveRules(Vec<RuleId>),
-    RemoveApiFault(u64),
+    RemoveLinkFault(u64),
     FastDisk(Disk),
     FreeDisk(Disk),
     FreeMachineDisk(Machine),
@@ -321,7 +320,7 @@ impl InjectedFault {
                         cluster.world().network().remove(rule);
                     }
                 }
-                Remedy::RemoveApiFault(id) => cluster.inner.balancer.faults.remove(id),
+                Remedy::RemoveLinkFault(id) => cluster.inner.balancer.faults.remove(id),
                 Remedy::FastDisk(disk) => disk.set_sync_delay(Duration::ZERO),
                 Remedy::FreeDisk(disk) => disk.set_full(false),
                 Remedy::FreeMachineDisk(machine) => machine.set_disk_full(false),

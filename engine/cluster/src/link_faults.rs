@@ -1,0 +1,157 @@
+//! The active faults of the links to the API servers, and the requests and watch events that each of them selects.
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, MutexGuard};
+use std::time::Duration;
+
+use http::Method;
+use labkit_api::resource_path::{self, ResourcePath};
+use labkit_client::{Disturbance, Request, RequestFaults};
+use labkit_sim::Rng;
+use labkit_text::Text;
+use rand::Rng as _;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::target::Target;
+
+/// What happens to a write.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum WriteEffect {
+    /// The write is stored. The component is killed before it gets the response, and restarts after a second.
+    Crash,
+    /// The write is stored, but the connection breaks before the response arrives.
+    LostReply,
+    /// Somebody else annotates the object first, so that an update fails with 409. Other writes are not affected.
+    Conflict,
+    /// The write is refused with 500.
+    ServerError,
+    /// The write is refused with 429.
+    TooManyRequests,
+    /// The component is paused just before it sends the write, by default for 30 seconds.
+    Pause,
+    /// The write is sent late, by default after 5 seconds.
+    Delay,
+}
+
+/// Selects writes of a component, and says what happens to them.
+#[derive(Debug, Clone, PartialEq)]
+pub struct WriteFault {
+    pub target: String,
+    pub effect: WriteEffect,
+    /// A plural name. Without it, all resources, except for the Events and Leases of built-in components.
+    pub resource: Option<String>,
+    /// Only this one of the selected writes, counted from 1.
+    pub number: Option<u32>,
+    pub probability: Option<f64>,
+    pub by: Option<Duration>,
+}
+
+/// A write that a fault has selected.
+pub(crate) struct Hit<'a> {
+    pub fault: &'a WriteFault,
+    pub writer: &'a Target,
+    pub number: u32,
+    pub request: &'a Request,
+    pub path: &'a ResourcePath<'a>,
+}
+
+/// Returns what happens to a write, and a sentence about it.
+pub(crate) type Strike = Box<dyn Fn(Hit<'_>) -> Option<(Disturbance, Text)> + Send>;
+
+pub(crate) enum Action {
+    Writes { fault: WriteFault, seen: u32, rng: Box<Rng>, strike: Strike },
+    Events { resource: Option<String>, by: Duration },
+}
+
+#[derive(Default)]
+pub(crate) struct LinkFaults(Mutex<State>);
+
+#[derive(Default)]
+struct State {
+    last_id: u64,
+    rules: BTreeMap<u64, (Vec<Target>, Action)>,
+    /// A sentence for each numbered write that was hit.
+    sentences: Vec<Text>,
+}
+
+impl std::fmt::Debug for LinkFaults {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_list().entries(self.locked().rules.keys()).finish()
+    }
+}
+
+impl LinkFaults {
+    /// Returns the id for [`LinkFaults::remove`].
+    pub fn add(&self, targets: Vec<Target>, action: Action) -> u64 {
+        let State { last_id, rules, .. } = &mut *self.locked();
+        *last_id += 1;
+        rules.insert(*last_id, (targets, action));
+        *last_id
+    }
+
+    pub fn remove(&self, id: u64) {
+        self.locked().rules.remove(&id);
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.locked().rules.is_empty()
+    }
+
+    pub fn sentences(&self) -> Vec<Text> {
+        self.locked().sentences.clone()
+    }
+
+    fn locked(&self) -> MutexGuard<'_, State> {
+        self.0.lock().expect("no panic happens under this lock")
+    }
+}
+
+impl RequestFaults for LinkFaults {
+    fn disturb(&self, from: &str, request: &Request) -> Option<Disturbance> {
+        let segments = Vec::from_iter(resource_path::segments(request.uri().path()));
+        let path = ResourcePath::parse(&segments).filter(|_| request.method() != Method::GET)?;
+        let State { rules, sentences, .. } = &mut *self.locked();
+        let mut disturbance = None;
+        // Every rule counts the write, also if an earlier one has hit it.
+        for (targets, action) in rules.values_mut() {
+            let Action::Writes { fault, seen, rng, strike } = action else { continue };
+            let Some(writer) = targets.iter().find(|target| target.component() == from) else { continue };
+            let is_routine =
+                ["events", "leases"].contains(&path.resource) && !matches!(writer, Target::Program { .. });
+            if fault.resource.as_ref().map_or(is_routine, |own| !is_resource(own, path.resource)) {
+                continue;
+            }
+            *seen += 1;
+            if disturbance.is_none()
+                && fault.number.is_none_or(|number| number == *seen)
+                && (fault.effect != WriteEffect::Conflict || request.method() == Method::PUT)
+                && fault.probability.is_none_or(|probability| rng.gen_bool(probability))
+            {
+                let (effect, sentence) = strike(Hit { fault, writer, number: *seen, request, path: &path })?;
+                sentences.extend(fault.number.map(|_| sentence));
+                disturbance = Some(effect);
+            }
+        }
+        disturbance
+    }
+
+    fn watch_delay(&self, from: &str, resource: &str) -> Duration {
+        let of_rule = |(targets, action): &(Vec<Target>, Action)| match action {
+            Action::Events { resource: own, by }
+                if targets.iter().any(|target| target.component() == from)
+                    && own.as_ref().is_none_or(|own| is_resource(own, resource)) =>
+            {
+                *by
+            }
+            _ => Duration::ZERO,
+        };
+        self.locked().rules.values().map(of_rule).sum()
+    }
+}
+
+/// Compares plural names, with or without their groups.
+fn is_resource(one: &str, other: &str) -> bool {
+    one.split('.').next() == other.split('.').next()
+}
