@@ -8,7 +8,7 @@ objectives:
   - en: You can write a controller that creates, updates and owns objects, and reports a status.
     ko: 오브젝트를 만들고, 갱신하고, 소유하고, status를 보고하는 컨트롤러를 작성할 수 있습니다.
   - en: You can make a controller survive a crash, a lost reply and a stale cache.
-    ko: 비정상 종료, 응답 유실, 뒤처진 캐시를 견디는 컨트롤러를 만들 수 있습니다.
+    ko: 크래시, 응답 유실, 뒤처진 캐시를 견디는 컨트롤러를 만들 수 있습니다.
 cluster:
   etcd: {members: 1}
   apiServer: {}
@@ -61,7 +61,7 @@ tasks:
         ko: "`labkit trial`을 실행하고 장애 직후의 reconcile 호출을 찾으세요. 그때 어떤 오브젝트가 있었고, 프로그램은 그것을 보고 어떻게 판단했나요?"
       - afterFailed: survives
         en: "A call can end after any write, and a crash erases all variables. So one object says nothing about the other: look for each one separately. If you catch an error, nothing calls you again."
-        ko: "호출은 어느 쓰기 뒤에서든 끊길 수 있고, 프로그램이 죽으면 변수도 모두 사라집니다. 한 오브젝트만 보고 다른 오브젝트가 있는지 알 수 없으니 하나씩 따로 확인하세요. 오류를 catch하고 넘어가면 다시 호출되지 않습니다."
+        ko: "호출은 어느 쓰기 뒤에서든 끊길 수 있고, 크래시가 나면 변수도 모두 사라집니다. 한 오브젝트만 보고 다른 오브젝트가 있는지 알 수 없으니 하나씩 따로 확인하세요. 오류를 catch하고 넘어가면 다시 호출되지 않습니다."
       - afterFailed: survives
         en: "Get the Secret with `let [secret] = await api.list(\"Secret\", { namespace: key.namespace, labels: { website: key.name } })`, and create it if there is none. Then, outside that `if`, get the Deployment, and create it if there is none."
         ko: "`let [secret] = await api.list(\"Secret\", { namespace: key.namespace, labels: { website: key.name } })`로 Secret을 찾고, 없으면 만드세요. 그다음 그 `if` 바깥에서 Deployment를 찾고, 없으면 만드세요."
@@ -113,12 +113,12 @@ tasks:
                     하나여야 합니다.
                 - en: >-
                     The Website ${sites.filter(w, secrets.filter(s, s.metadata.namespace == w.metadata.namespace
-                    && s.metadata.?labels.?website.orValue('') == w.metadata.name).size() == 0).map(w, w.metadata.namespace + '/' + w.metadata.name)[0]}
-                    has no Secret with its name in the label website.
+                    && s.metadata.?labels.?website.orValue('') == w.metadata.name).size() == 0).map(w, w.metadata.namespace + '/' + w.metadata.name
+                    + ' has no Secret with the label website=' + w.metadata.name)[0]}.
                   ko: >-
                     Website ${sites.filter(w, secrets.filter(s, s.metadata.namespace == w.metadata.namespace
-                    && s.metadata.?labels.?website.orValue('') == w.metadata.name).size() == 0).map(w, w.metadata.namespace + '/' + w.metadata.name)[0]}의
-                    이름이 website 레이블에 적힌 Secret이 없습니다.
+                    && s.metadata.?labels.?website.orValue('') == w.metadata.name).size() == 0).map(w, w.metadata.namespace + '/' + w.metadata.name
+                    + '에 website=' + w.metadata.name)[0]} 레이블이 붙은 Secret이 없습니다.
             - &deployment
               id: deployment
               title: {en: Each Website has the Deployment that it specifies, ko: Website마다 spec에 맞는 Deployment가 있다}
@@ -222,8 +222,8 @@ tasks:
     title: {en: Update, ko: 갱신하기}
     hints:
       - afterFailed: follows
-        en: "Change a copy of the existing Deployment instead of building a new one. Either field can change alone, and 0 is a valid number of replicas."
-        ko: "Deployment를 새로 구성하지 말고 지금 있는 것의 사본을 고치세요. 두 필드는 따로 바뀔 수 있고, 레플리카 수는 0일 수도 있습니다."
+        en: "Change a copy of the existing Deployment instead of building a new one. A list in a patch replaces the whole list. Either field can change alone, and 0 is a valid number of replicas."
+        ko: "Deployment를 새로 구성하지 말고 지금 있는 것의 사본을 고치세요. 패치에 넣은 목록은 기존 목록을 통째로 바꿉니다. 두 필드는 따로 바뀔 수 있고, 레플리카 수는 0일 수도 있습니다."
       - afterFailed: quiet
         en: "Compare `kubectl get deployment shop -o yaml` with the result of newDeployment. Can these two ever be equal?"
         ko: "`kubectl get deployment shop -o yaml`의 출력을 newDeployment의 결과와 비교해 보세요. 이 둘이 같아질 수 있을까요?"
@@ -246,8 +246,8 @@ tasks:
         trial:
           program: websites
           does:
-            en: We created the Websites shop and blog, and annotated their Deployments. Then we changed the image of shop, and scaled blog to 0.
-            ko: Website shop과 blog를 만들고 각 Deployment에 어노테이션을 달았습니다. 그다음 shop의 이미지를 바꾸고 blog의 레플리카를 0으로 줄였습니다.
+            en: We created the Websites shop and blog, and added fields to their Deployments. Then we changed the image of shop, and scaled blog to 0.
+            ko: Website shop과 blog를 만들고 각 Deployment에 필드를 추가했습니다. 그다음 shop의 이미지를 바꾸고 blog의 레플리카를 0으로 줄였습니다.
           setup: [*definition]
           mayFail: true
           steps:
@@ -257,6 +257,10 @@ tasks:
               wait: {until: {cel: "deployments.size() >= sites.size() && secrets.size() >= sites.size()", objects: *objects}, atMost: 2m}
             - patch: {kind: Deployment, name: shop, patch: {metadata: {annotations: {team: sales}}}}
             - patch: {kind: Deployment, name: blog, patch: {spec: {template: {metadata: {annotations: {team: press}}}}}}
+            - kubectl: set env deployment/shop TZ=UTC
+            - kubectl: >-
+                patch deployment shop --type=json
+                -p '[{"op": "add", "path": "/spec/template/spec/containers/0/envFrom/-", "value": {"configMapRef": {"name": "theme"}}}]'
             - wait: 2s
             - patch: {kind: Website, name: shop, type: merge, patch: {spec: {image: "nginx:1.28"}}}
             - patch: {kind: Website, name: blog, type: merge, patch: {spec: {replicas: 0}}}
@@ -274,6 +278,18 @@ tasks:
               says:
                 - en: Your program has removed the annotation team, which somebody else had added to a Deployment or its pod template.
                   ko: 다른 사람이 Deployment나 그 Pod 템플릿에 단 team 어노테이션을 프로그램이 지웠습니다.
+            - id: container
+              title: {en: The fields of others in the container remain, ko: 다른 사람이 컨테이너에 쓴 필드가 남아 있다}
+              after: [connected]
+              cel:
+                cel: "shop.spec.template.spec.containers[0].?env.hasValue() && shop.spec.template.spec.containers[0].envFrom.exists(e, has(e.configMapRef))"
+                objects: {shop: {kind: Deployment, name: shop}}
+              says:
+                - when: "!shop.spec.template.spec.containers[0].?env.hasValue()"
+                  en: Your program has removed the variable TZ, which somebody else had added to the container of the Deployment shop.
+                  ko: 다른 사람이 Deployment shop의 컨테이너에 추가한 환경 변수 TZ를 프로그램이 지웠습니다.
+                - en: Your program has removed the ConfigMap theme, which somebody else had added to the envFrom of the Deployment shop.
+                  ko: 다른 사람이 Deployment shop의 envFrom에 추가한 ConfigMap theme을 프로그램이 지웠습니다.
       - id: quiet
         title: {en: It sends no write when all is well, ko: 할 일이 없으면 쓰기 요청을 보내지 않는다}
         points: 2
@@ -314,8 +330,11 @@ tasks:
         en: "The Websites have not changed, but reconcile is called. Does your program look at both objects in every call, or does it return early?"
         ko: "Website는 그대로이지만 reconcile은 호출됩니다. 프로그램이 호출될 때마다 두 오브젝트를 모두 확인하나요, 아니면 중간에 반환하나요?"
       - afterFailed: repairs
-        en: "Do not skip a Website because you have seen its spec or its generation before. If your Secrets have generated names, also update `envFrom` when the Secret is new."
-        ko: "전에 본 spec이나 generation이라고 해서 Website를 건너뛰지 마세요. Secret 이름을 자동 생성한다면 Secret을 새로 만들었을 때 `envFrom`도 갱신해야 합니다."
+        en: "Do not skip a Website because you have seen its spec or its generation before. If your Secrets have generated names, also replace the Secret's entry in `envFrom` when the Secret is new, and keep the other entries."
+        ko: "전에 본 spec이나 generation이라고 해서 Website를 건너뛰지 마세요. Secret 이름을 자동 생성한다면 Secret을 새로 만들었을 때 `envFrom`에서 그 Secret의 항목만 바꿔야 합니다."
+      - afterFailed: repairs
+        en: "After a lost reply, neither a stale cache nor a variable knows the new Secret. Only the API server does: give the Secret a fixed name, or look with `api.live.list` before you create one."
+        ko: "응답이 유실되면 뒤처진 캐시도 변수도 새 Secret을 모릅니다. API 서버만 알고 있으니 Secret에 고정된 이름을 주거나, 만들기 전에 `api.live.list`로 확인하세요."
     checks:
       - id: owned
         title: {en: Both objects disappear with their Website, ko: Website를 지우면 두 오브젝트도 사라진다}
@@ -344,9 +363,9 @@ tasks:
               says:
                 - when: >-
                     secrets.exists(o, !o.metadata.?ownerReferences.orValue([]).exists(r, r.kind == 'Website' && r.?controller.orValue(false)))
-                  en: a Secret was stored without a controller reference to its Website.
+                  en: A Secret was stored without a controller reference to its Website.
                   ko: Website를 컨트롤러로 지정하지 않은 Secret이 저장되었습니다.
-                - en: a Deployment was stored without a controller reference to its Website.
+                - en: A Deployment was stored without a controller reference to its Website.
                   ko: Website를 컨트롤러로 지정하지 않은 Deployment가 저장되었습니다.
             - id: gone
               title: {en: Nothing is left of shop, ko: shop의 오브젝트가 남아 있지 않다}
@@ -364,8 +383,12 @@ tasks:
         trial:
           program: websites
           does:
-            en: We created three Websites. Then we deleted the Deployment of shop, changed the Deployment of blog, and deleted the Secret of wiki.
-            ko: Website 세 개를 만들었습니다. 그다음 shop의 Deployment를 지우고, blog의 Deployment를 바꾸고, wiki의 Secret을 지웠습니다.
+            en: >-
+              We created three Websites. Then we deleted the Deployment of shop, changed the Deployments of blog and wiki, and deleted
+              the Secret of wiki. The reply to the next write of a Secret was lost.
+            ko: >-
+              Website 세 개를 만들었습니다. 그다음 shop의 Deployment를 지우고, blog와 wiki의 Deployment를 바꾸고, wiki의 Secret을
+              지웠습니다. 그 뒤 첫 Secret 쓰기의 응답은 유실시켰습니다.
           setup:
             - *definition
             - *shop
@@ -378,6 +401,10 @@ tasks:
             - delete: {kind: Deployment, name: shop}
             - kubectl: scale deployment blog --replicas=5
             - kubectl: set image deployment/blog *=httpd:2.2
+            - kubectl: >-
+                patch deployment wiki --type=json
+                -p '[{"op": "add", "path": "/spec/template/spec/containers/0/envFrom/-", "value": {"configMapRef": {"name": "theme"}}}]'
+            - fault: {id: lost, api: {target: program/websites, effect: lostReply, resource: secrets, write: 1}}
             - delete: {kind: Secret, labelSelector: website=wiki}
           faults: [downtime, staleCache]
           checks:
@@ -386,6 +413,21 @@ tasks:
             - *connected
             - *kept
             - *controlled
+            - id: replaced
+              title: {en: The new Secret replaces only the old one, ko: 새 Secret은 예전 Secret만 대체한다}
+              after: [connected]
+              eventually: 2m
+              cel:
+                cel: >-
+                  wiki.spec.template.spec.containers[0].envFrom.exists(e, has(e.configMapRef))
+                  && wiki.spec.template.spec.containers[0].envFrom.all(e, !has(e.secretRef) || secrets.exists(s, s.metadata.name == e.secretRef.name))
+                objects: {wiki: {kind: Deployment, name: wiki}, secrets: {kind: Secret}}
+              says:
+                - when: "wiki.spec.template.spec.containers[0].envFrom.exists(e, has(e.configMapRef))"
+                  en: The envFrom of the Deployment wiki still names the deleted Secret, so its pods could not start.
+                  ko: Deployment wiki의 envFrom에 지워진 Secret이 남아 있어서 Pod가 시작할 수 없습니다.
+                - en: Your program has removed the ConfigMap theme, which somebody else had added to the envFrom of the Deployment wiki.
+                  ko: 다른 사람이 Deployment wiki의 envFrom에 추가한 ConfigMap theme을 프로그램이 지웠습니다.
             - id: once
               title: {en: Only the deleted Secret is created again, ko: 지워진 Secret만 다시 만들어진다}
               changed: {of: {kind: Secret}, how: created, atMost: 4}
@@ -473,7 +515,7 @@ tasks:
                   && d.spec.replicas == w.spec.replicas && d.spec.template.spec.containers[0].image == w.spec.image))
                 objects: *objects
               says:
-                - en: a Website reported its latest generation as observed, although its Deployment did not have that spec yet.
+                - en: A Website reported its latest generation as observed, although its Deployment did not have that spec yet.
                   ko: Deployment에 아직 spec이 반영되지 않았는데 Website의 observedGeneration이 최신 generation이 되었습니다.
       - id: truthful
         title: {en: The status stays true under faults, ko: 장애가 나도 status가 사실과 맞는다}

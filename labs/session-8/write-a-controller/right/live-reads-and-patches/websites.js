@@ -28,11 +28,12 @@ async function writeNext(site, api) {
   if (!deployment) return await create(wanted);
 
   const { replicas } = wanted.spec;
-  const { containers } = wanted.spec.template.spec;
   const [web, ...others] = deployment.spec.template.spec.containers;
   if (replicas !== deployment.spec.replicas) return await api.patch(deployment, { spec: { replicas } });
-  if (web.image !== containers[0].image || !equal(web.envFrom, containers[0].envFrom)) {
-    const changed = [{ ...web, ...containers[0] }, ...others];
+  const isOwn = (entry) => entry.secretRef?.name.startsWith(`${name}-`);
+  const envFrom = web.envFrom.map((entry) => (isOwn(entry) ? { secretRef: { name: secret.metadata.name } } : entry));
+  if (web.image !== site.spec.image || !equal(web.envFrom, envFrom)) {
+    const changed = [{ ...web, image: site.spec.image, envFrom }, ...others];
     return await api.patch(deployment, { spec: { template: { spec: { containers: changed } } } });
   }
 

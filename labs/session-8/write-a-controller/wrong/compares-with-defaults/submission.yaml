@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: write-a-controller
-# Compares its own containers with stored ones, which have defaults, so it writes in every call.
+# Compares its own spec with the stored one, which has defaults, so it writes in every call.
 steps:
   - program: {file: websites.js}
 expect: {fails: [update/quiet, status/reports]}

@@ -1,4 +1,4 @@
-// Compares its own containers with stored ones, which have defaults, so it writes in every call.
+// Compares its own spec with the stored one, which has defaults, so it writes in every call.
 /// <reference path="labkit.d.ts" />
 
 /** @type {Reconcile} */
@@ -13,8 +13,8 @@ async function reconcile(key, api) {
 
   const copy = structuredClone(deployment);
   copy.spec.replicas = site.spec.replicas;
-  copy.spec.template.spec = newDeployment(site, key.name).spec.template.spec;
-  if (!equal(copy, deployment)) await api.update(copy);
+  copy.spec.template.spec.containers[0].image = site.spec.image;
+  if (!equal(newDeployment(site, key.name).spec, deployment.spec)) await api.update(copy);
 
   const status = { readyReplicas: deployment.status?.readyReplicas ?? 0, observedGeneration: site.metadata.generation };
   if (!equal(status, site.status)) await api.updateStatus({ ...site, status });
