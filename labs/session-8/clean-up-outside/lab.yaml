@@ -6,9 +6,9 @@ title: {en: Clean up outside the cluster, ko: 클러스터 밖의 자원 정리�
 minutes: 60
 objectives:
   - en: You can create a resource outside the cluster exactly once, even if your controller crashes.
-    ko: 컨트롤러가 도중에 죽더라도 클러스터 밖의 자원을 정확히 한 번만 만들 수 있습니다.
+    ko: 도중에 크래시가 나더라도 클러스터 밖의 자원을 정확히 한 번만 만들 수 있습니다.
   - en: You can add and remove a finalizer in an order that never leaks the resource.
-    ko: 자원이 새지 않는 순서로 파이널라이저를 추가하고 제거할 수 있습니다.
+    ko: 자원이 누수되지 않는 순서로 파이널라이저를 추가하고 제거할 수 있습니다.
   - en: You can keep a controller from touching what belongs to other controllers or to an earlier object.
     ko: 다른 컨트롤러나 예전 오브젝트의 것을 건드리지 않는 컨트롤러를 작성할 수 있습니다.
 cluster:
@@ -29,7 +29,7 @@ tasks:
       - en: "Run `labkit trial`, and find the fault in the timeline. What does the next call of `reconcile` know about the instance that already exists?"
         ko: "`labkit trial`을 실행하고 타임라인에서 장애를 찾으세요. 그다음에 호출된 `reconcile`은 이미 만들어진 인스턴스에 대해 무엇을 알고 있나요?"
       - en: "Creating the instance and storing its ID are two writes, and the program can die between them. Only the tags are stored together with the instance."
-        ko: "인스턴스 생성과 ID 저장은 별개의 쓰기이고, 프로그램은 그 사이에 죽을 수 있습니다. 인스턴스와 함께 저장되는 것은 태그뿐입니다."
+        ko: "인스턴스 생성과 ID 저장은 별개의 쓰기이고, 그 사이에 크래시가 날 수 있습니다. 인스턴스와 함께 저장되는 것은 태그뿐입니다."
       - en: "Use tags that identify this one Database. Call `cloud.find` with them before every `cloud.create`, and create only if the list is empty. Write the status only if it differs."
         ko: "이 Database 하나만 가리키는 태그를 쓰세요. `cloud.create` 전에는 항상 그 태그로 `cloud.find`를 호출하고, 목록이 비어 있을 때만 만듭니다. status는 값이 다를 때만 쓰세요."
     checks:
@@ -88,7 +88,7 @@ tasks:
                 - en: "The program has deleted db-analytics, which belongs to another team."
                   ko: "프로그램이 다른 팀의 인스턴스인 db-analytics를 지웠습니다."
   - id: delete
-    title: {en: Stop the bill, ko: 요금 멈추기}
+    title: {en: Stop the bill, ko: 과금 중단하기}
     hints:
       - afterFailed: deleted
         en: "Run `labkit trial`. Is `reconcile` called again after the fault? If so, does it get past the steps that are already done? If not, what could have kept the Database until the instance was gone?"
@@ -184,7 +184,8 @@ tasks:
           setup: *setup
           mayFail: true
           steps:
-            - create:
+            - &create-audited
+              create:
                 manifest: {apiVersion: shop.example/v1, kind: Database, metadata: {name: orders, finalizers: [audit.example/log]}}
             - wait: 2s
             - kubectl: >-
@@ -223,16 +224,25 @@ tasks:
   - id: retain
     title: {en: Keep the data, ko: 데이터 남겨 두기}
     hints:
-      - en: "Run `labkit trial`. Does the first orders disappear while its instance stays? What does `cloud.find` then return for the second orders?"
+      - afterFailed: same-name
+        en: "Run `labkit trial`. Does the first orders disappear while its instance stays? What does `cloud.find` then return for the second orders?"
         ko: "`labkit trial`을 실행하세요. 첫 번째 orders는 인스턴스를 남기고 사라지나요? 그 뒤 두 번째 orders에 대해 `cloud.find`는 무엇을 돌려주나요?"
-      - en: "A name is unique only at one moment. Create a Database, delete it and create it again, and compare the `metadata` of the two."
+      - afterFailed: same-name
+        en: "A name is unique only at one moment. Create a Database, delete it and create it again, and compare the `metadata` of the two."
         ko: "이름은 어느 한 시점에만 유일합니다. Database를 만들고 지우고 다시 만든 다음, 둘의 `metadata`를 비교해 보세요."
-      - en: "Tag and find instances with `{ uid: database.metadata.uid }`. With `Retain`, skip `cloud.delete`, but still remove your finalizer."
+      - afterFailed: same-name
+        en: "Tag and find instances with `{ uid: database.metadata.uid }`. With `Retain`, skip `cloud.delete`, but still remove your finalizer."
         ko: "`{ uid: database.metadata.uid }`로 태그를 붙이고 찾으세요. `Retain`이면 `cloud.delete`만 건너뛰고 파이널라이저는 제거합니다."
+      - afterFailed: switched
+        en: "Your program may see a new policy only together with the deletion. Give every Database the finalizer, whatever its policy, and read the policy when you clean up."
+        ko: "프로그램은 바뀐 정책을 삭제와 동시에야 보게 될 수도 있습니다. 정책과 상관없이 모든 Database에 파이널라이저를 붙이고, 정책은 정리할 때 읽으세요."
+      - afterFailed: successor
+        en: "A patch finds its object by name, and your cache still had the first orders. Send the `resourceVersion` when you remove the finalizer, too."
+        ko: "패치는 이름으로 오브젝트를 찾는데, 캐시에는 아직 첫 번째 orders가 있었습니다. 파이널라이저를 제거할 때도 `resourceVersion`을 보내세요."
     checks:
       - id: same-name
         title: {en: A retained instance outlives a Database of the same name, ko: 남겨 둔 인스턴스는 같은 이름의 새 Database와 무관하다}
-        points: 5
+        points: 3
         trial:
           program: databases
           does:
@@ -268,6 +278,17 @@ tasks:
               says:
                 - en: "The instance of the first orders was deleted, although the policy was Retain."
                   ko: "정책이 Retain인데도 첫 번째 orders의 인스턴스가 지워졌습니다."
+            - id: unused
+              title: {en: The second Database never names the retained instance, ko: 두 번째 Database는 남겨 둔 인스턴스를 가리키지 않는다}
+              throughout: task
+              cel:
+                cel: >-
+                  orders == null || orders.spec.deletionPolicy == 'Retain' || !instances.exists(i,
+                  i.metadata.name == orders.?status.?instanceId.orValue('') && 'cloud.example/data' in i.metadata.?annotations.orValue({}))
+                objects: {orders: *orders, instances: *instances}
+              says:
+                - en: "The status of the second orders named ${orders.status.instanceId}, which is the retained instance of the first orders."
+                  ko: "두 번째 orders의 status에 첫 번째 orders가 남긴 인스턴스(${orders.status.instanceId})가 기록되었습니다."
             - id: own
               title: {en: The second Database gets a new instance, ko: 두 번째 Database에는 새 인스턴스가 생긴다}
               sometime: task
@@ -277,9 +298,6 @@ tasks:
                   i.metadata.name == orders.?status.?instanceId.orValue('') && !('cloud.example/data' in i.metadata.?annotations.orValue({})))
                 objects: {orders: *orders, instances: *instances}
               says:
-                - when: "instances.size() == 0"
-                  en: "The second orders got no instance of its own, and the program has deleted the retained instance of the first."
-                  ko: "두 번째 orders에 자기 인스턴스가 생기지 않았고, 첫 번째 orders가 남긴 인스턴스는 프로그램이 지웠습니다."
                 - en: "The status of the second orders never named a new instance."
                   ko: "두 번째 orders의 status에 새 인스턴스가 기록되지 않았습니다."
             - id: only-retained
@@ -297,3 +315,79 @@ tasks:
                   ko: "두 번째 orders가 아직 파이널라이저(${orders.metadata.finalizers})를 기다립니다."
                 - en: "The instances ${instances.map(i, i.metadata.name)} are left; expected only the retained one."
                   ko: "남은 인스턴스는 ${instances.map(i, i.metadata.name)}입니다. Retain으로 남겨 둔 하나만 있어야 합니다."
+      - id: switched
+        title: {en: The policy at the time of the deletion counts, ko: 삭제할 때의 정책을 따른다}
+        points: 1
+        after: [same-name]
+        trial:
+          program: databases
+          does:
+            en: While your program was down, we switched orders from Delete to Retain and drafts from Retain to Delete, and deleted both.
+            ko: 프로그램이 내려가 있는 동안 orders는 Delete에서 Retain으로, drafts는 Retain에서 Delete로 바꾸고 둘 다 지웠습니다.
+          setup: *setup
+          mayFail: true
+          steps:
+            - *create-orders
+            - *wait-for-id
+            - kubectl: annotate instances --field-selector=metadata.name!=db-analytics cloud.example/data=old
+            - create:
+                manifest: {apiVersion: shop.example/v1, kind: Database, metadata: {name: drafts}, spec: {deletionPolicy: Retain}}
+            - wait:
+                until: {cel: "drafts.?status.?instanceId.orValue('') != ''", objects: {drafts: {kind: Database, name: drafts}}}
+                atMost: 2m
+            - wait: 2s
+            - fault: {id: down, kill: program/databases}
+            - patch: {kind: Database, name: orders, type: merge, patch: {spec: {deletionPolicy: Retain}}}
+            - patch: {kind: Database, name: drafts, type: merge, patch: {spec: {deletionPolicy: Delete}}}
+            - *delete-orders
+            - delete: {kind: Database, name: drafts}
+            - heal: down
+          checks:
+            - id: only-retained
+              title: {en: Only the instance of orders is left, ko: orders의 인스턴스만 남았다}
+              eventually: 60s
+              cel:
+                cel: "databases.size() == 0 && instances.size() == 1 && 'cloud.example/data' in instances[0].metadata.?annotations.orValue({})"
+                objects: {databases: {kind: Database}, instances: *instances}
+              says:
+                - when: "!instances.exists(i, 'cloud.example/data' in i.metadata.?annotations.orValue({}))"
+                  en: "The program has deleted the instance of orders, although the policy was Retain by then."
+                  ko: "정책이 이미 Retain으로 바뀌었는데도 프로그램이 orders의 인스턴스를 지웠습니다."
+                - when: "databases.size() > 0"
+                  en: "These Databases still wait for a finalizer: ${databases.map(d, d.metadata.name)}."
+                  ko: "아직 파이널라이저를 기다리는 Database가 있습니다: ${databases.map(d, d.metadata.name)}"
+                - en: "drafts is gone, and its policy was Delete by then, but the provider still bills you for its instance."
+                  ko: "drafts는 정책이 Delete로 바뀐 뒤에 사라졌는데 그 인스턴스에는 계속 요금이 나갑니다."
+      - id: successor
+        title: {en: A write for a deleted Database does not hit its successor, ko: 지워진 Database에 보낸 쓰기가 새 Database를 바꾸지 않는다}
+        points: 1
+        after: [same-name]
+        trial:
+          program: databases
+          does:
+            en: >-
+              The cache got the changes of Databases 5 seconds late. We deleted orders, and labeled it while it waited. As soon as it
+              was gone, we created another orders with the finalizer audit.example/log.
+            ko: >-
+              Database의 변경이 캐시에 5초 늦게 도착하게 했습니다. orders를 지우고, 삭제를 기다리는 동안 레이블을 붙였습니다. orders가
+              사라지자마자 파이널라이저 audit.example/log가 있는 orders를 새로 만들었습니다.
+          setup: *setup
+          mayFail: true
+          steps:
+            - *create-orders
+            - *wait-for-id
+            - wait: 2s
+            - fault: {id: stale, staleCache: {target: program/databases, by: 5s}}
+            - *delete-orders
+            # The label causes one more call for the first orders, when the second already exists.
+            - wait: 2s
+            - kubectl: label database orders team=shop
+            - wait: {until: {cel: "orders == null", objects: {orders: *orders}}, atMost: 60s}
+            - *create-audited
+          checks:
+            - id: audit
+              title: {en: The second Database keeps the finalizer of audit, ko: 두 번째 Database에 audit의 파이널라이저가 남아 있다}
+              cel: {cel: "'audit.example/log' in orders.metadata.?finalizers.orValue([])", objects: {orders: *orders}}
+              says:
+                - en: "The second orders has lost the finalizer audit.example/log."
+                  ko: "두 번째 orders에서 파이널라이저 audit.example/log가 없어졌습니다."
