@@ -87,7 +87,7 @@ tasks:
             - kubectl: set image pod/shop prepare=busybox
           checks:
             - id: admitted
-              title: {en: Pods with approved images are admitted, ko: 승인된 이미지의 Pod는 허용된다}
+              title: {en: Pods with approved images are admitted, ko: 승인된 이미지를 쓰는 Pod는 허용된다}
               cel:
                 cel: web != null && shop != null
                 objects: {web: {kind: Pod, name: web}, shop: {kind: Pod, name: shop}}
@@ -95,7 +95,7 @@ tasks:
                 - en: "The pod ${web == null ? 'web' : 'shop'} was refused, although all of its images are approved."
                   ko: "이미지가 모두 승인된 것인데도 Pod ${web == null ? 'web' : 'shop'}의 생성이 거부되었습니다."
             - id: refused
-              title: {en: Pods with a foreign image are refused, ko: 외부 이미지가 있는 Pod는 거부된다}
+              title: {en: Pods with a foreign image are refused, ko: 외부 이미지를 쓰는 Pod는 거부된다}
               cel:
                 cel: pods.all(p, p.metadata.name in ['web', 'shop'])
                 objects: {pods: {kind: Pod}}
@@ -110,7 +110,7 @@ tasks:
                   en: The pod init got in, although its init container has the image busybox.
                   ko: init 컨테이너의 이미지가 busybox인데도 Pod init이 들어왔습니다.
                 - en: "Pods got in with images that do not begin with registry.example/: ${pods.filter(p, p.metadata.name.endsWith('-host')).map(p, p.spec.containers[0].image)}"
-                  ko: "registry.example/로 시작하지 않는 이미지의 Pod가 들어왔습니다: ${pods.filter(p, p.metadata.name.endsWith('-host')).map(p, p.spec.containers[0].image)}"
+                  ko: "registry.example/로 시작하지 않는 이미지를 쓰는 Pod가 들어왔습니다: ${pods.filter(p, p.metadata.name.endsWith('-host')).map(p, p.spec.containers[0].image)}"
             - id: updates
               title: {en: An update can bring in only approved images, ko: 업데이트로는 승인된 이미지만 들어온다}
               cel:
@@ -220,7 +220,7 @@ tasks:
           program: gate
           does:
             en: We gave namespaces the label images=any or took it away, and each time sent a pod with a foreign image right afterwards.
-            ko: 네임스페이스에 images=any 레이블을 붙이거나 떼고, 그때마다 곧바로 외부 이미지의 Pod를 보냈습니다.
+            ko: 네임스페이스에 images=any 레이블을 붙이거나 떼고, 그때마다 곧바로 외부 이미지를 쓰는 Pod를 보냈습니다.
           setup:
             - &sandbox {create: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: sandbox, labels: {images: any}}}}}
             - create: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: team, labels: {images: approved}}}}
