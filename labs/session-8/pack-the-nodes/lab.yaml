@@ -93,11 +93,11 @@ tasks:
         trial:
           program: packer
           does:
-            en: We cordoned worker1, and created pods of several sizes. worker2 had 1 CPU and 2Gi left for the last two.
-            ko: worker1을 cordon하고 여러 크기의 Pod를 만들었습니다. 마지막 두 Pod가 올 때 worker2에는 CPU 1개와 2Gi가 남아 있었습니다.
+            en: We cordoned worker1, and created pods of several sizes. worker2 had 1100m of CPU and 2Gi left for each of the last three.
+            ko: worker1을 cordon하고 여러 크기의 Pod를 만들었습니다. 마지막 세 Pod가 올 때마다 worker2에는 CPU 1100m과 2Gi가 남아 있었습니다.
           setup:
             - *two-nodes
-            - patch: {kind: Node, name: worker2, subresource: status, patch: {status: {allocatable: {cpu: 3500m, memory: 7Gi}}}}
+            - patch: {kind: Node, name: worker2, subresource: status, patch: {status: {allocatable: {cpu: 3300m, memory: 7Gi}}}}
             - create:
                 manifest:
                   - apiVersion: v1
@@ -127,8 +127,20 @@ tasks:
                     metadata: {name: small, labels: {fits: "true"}}
                     spec:
                       schedulerName: packer
-                      containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: "1", memory: 2Gi}}}]
+                      containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: 700m, memory: 2Gi}}}]
             - wait: 30s
+            # Counted in fractions of a CPU, this pod does not fit, in whichever order the requests are added up.
+            - create:
+                manifest:
+                  apiVersion: v1
+                  kind: Pod
+                  metadata: {name: exact}
+                  spec:
+                    schedulerName: packer
+                    containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: 1100m, memory: 2Gi}}}]
+            - wait: 10s
+            - delete: {kind: Pod, name: exact, gracePeriodSeconds: 0}
+            - wait: 1s
             - create:
                 manifest:
                   - apiVersion: v1
@@ -167,17 +179,28 @@ tasks:
               resource: {of: {kind: Pod, name: two-containers}, object: {spec: {nodeName: null}}}
               says:
                 - en: >-
-                    The pod two-containers requests 500m + 750m of CPU, but it got a node. worker2 has 3500m allocatable, and
-                    had given 1 CPU to small, 500m + 500m to a pod in kube-system, and 500m to a pod that is being deleted.
+                    The pod two-containers requests 500m + 750m of CPU, but it got a node. worker2 has 3300m allocatable, and
+                    had given 700m to small, 500m + 500m to a pod in kube-system, and 500m to a pod that is being deleted.
                   ko: >-
-                    CPU를 500m + 750m 요청한 Pod two-containers가 배정되었습니다. worker2의 allocatable은 3500m이고, 이미 small이
-                    1개, kube-system의 Pod가 500m + 500m, 삭제 중인 Pod가 500m을 차지하고 있었습니다.
+                    CPU를 500m + 750m 요청한 Pod two-containers가 배정되었습니다. worker2의 allocatable은 3300m이고, 이미 small이
+                    700m, kube-system의 Pod가 500m + 500m, 삭제 중인 Pod가 500m을 차지하고 있었습니다.
             - id: memory
               title: {en: A pod that needs too much memory waits, ko: 메모리가 모자라면 Pod는 기다린다}
               resource: {of: {kind: Pod, name: much-memory}, object: {spec: {nodeName: null}}}
               says:
                 - en: The pod much-memory requests 2560Mi of memory, but it got a node with only 2Gi left.
                   ko: 메모리를 2560Mi 요청한 Pod much-memory가 2Gi밖에 남지 않은 노드에 배정되었습니다.
+            - id: exact
+              title: {en: A pod that fits exactly has a node, ko: 딱 맞게 들어가는 Pod도 배정된다}
+              sometime: task
+              resource: {of: {kind: Pod, name: exact}, object: {spec: {nodeName: worker2}}}
+              says:
+                - en: >-
+                    The pod exact requests 1100m of CPU and 2Gi, which is exactly what worker2 had left, but it got no node. Count in
+                    whole millicores, because fractions have rounding errors, and let a node become completely full.
+                  ko: >-
+                    Pod exact의 요청량(CPU 1100m, 2Gi)은 worker2에 남은 양과 똑같은데도 배정되지 않았습니다. 소수에는 반올림 오차가
+                    있으니 정수인 밀리코어로 세고, 노드가 꽉 차는 것도 허용하세요.
       - id: freed
         title: {en: Room that becomes free is used again, ko: 자리가 나면 다시 사용한다}
         points: 3
@@ -226,7 +249,7 @@ tasks:
                 pods: &bound {kind: Pod, fieldSelector: "spec.nodeName!=,status.phase!=Succeeded,status.phase!=Failed"}
               says:
                 - en: >-
-                    a node with 4 CPUs was overcommitted. The pods requested these CPUs:
+                    A node with 4 CPUs was overcommitted. The pods requested these CPUs:
                     ${pods.map(p, p.spec.nodeName + ' ' + p.metadata.name + '=' + p.spec.containers[0].resources.requests.cpu).sort()}.
                   ko: >-
                     CPU가 4개인 노드에 용량을 넘겨 배정했습니다. Pod별 CPU 요청량:
@@ -235,10 +258,10 @@ tasks:
               id: placed
               title: {en: No pod waits while a node has room for it, ko: 자리가 있는데 기다리는 Pod가 없다}
               eventually: 30s
-              cel: >-
+              cel: &no-room >-
                 waiting.all(w, nodes.all(n, (pods.filter(p, p.spec.nodeName == n.metadata.name) + [w])
                 .map(p, int(p.spec.containers[0].resources.requests.cpu)).sum() > 4))
-              objects: {nodes: {kind: Node}, pods: *bound, waiting: {kind: Pod, fieldSelector: spec.nodeName=}}
+              objects: &queue {nodes: {kind: Node}, pods: *bound, waiting: {kind: Pod, fieldSelector: spec.nodeName=}}
               says:
                 - en: "A node has room for another pod, but these pods still wait: ${waiting.map(p, p.metadata.name)}."
                   ko: "Pod가 더 들어갈 노드가 있는데도 기다리는 Pod가 있습니다: ${waiting.map(p, p.metadata.name)}"
@@ -331,7 +354,8 @@ tasks:
                     + string(timestamp(p.status.conditions[0].lastTransitionTime) - timestamp(p.metadata.creationTimestamp)))}.
                   ko: >-
                     job이 배정을 너무 오래 기다렸습니다: ${pods.map(p, p.metadata.name + ' '
-                    + string(timestamp(p.status.conditions[0].lastTransitionTime) - timestamp(p.metadata.creationTimestamp)))}
+                    + string((timestamp(p.status.conditions[0].lastTransitionTime) - timestamp(p.metadata.creationTimestamp)).getSeconds())
+                    + '초 뒤에 배정')}
   - id: stale
     title: {en: Survive a stale cache, ko: 뒤처진 캐시 견디기}
     hints:
@@ -414,7 +438,21 @@ tasks:
                 - en: packer asked the API server for the list of pods more than twice. Each api.live.list is such a request.
                   ko: packer가 API 서버에 Pod 목록을 2번 넘게 요청했습니다. api.live.list를 호출할 때마다 요청이 나갑니다.
             - *not-overcommitted
-            - *placed
+            - id: placed
+              title: {en: The new pods get the room of the old ones, ko: 예전 Pod가 비운 자리를 새 Pod가 받는다}
+              eventually: 30s
+              cel: *no-room
+              objects: *queue
+              says:
+                - en: >-
+                    These pods still wait for 2 CPUs each: ${waiting.map(p, p.metadata.name)}. The nodes have these CPUs free:
+                    ${nodes.map(n, n.metadata.name + '=' + string(4 - 2 * pods.filter(p, p.spec.nodeName == n.metadata.name).size()))}.
+                    Does your program count a pod twice, still count one that is gone or has finished, or take a new pod for the old one
+                    of the same name?
+                  ko: >-
+                    CPU 2개씩을 기다리는 Pod가 있습니다: ${waiting.map(p, p.metadata.name)}. 노드별로 남은 CPU:
+                    ${nodes.map(n, n.metadata.name + '=' + string(4 - 2 * pods.filter(p, p.spec.nodeName == n.metadata.name).size()))}.
+                    프로그램이 한 Pod를 두 번 세거나, 사라졌거나 끝난 Pod를 아직 세거나, 새 Pod를 같은 이름의 예전 Pod로 착각하지 않나요?
             - *quick
       - id: survives
         title:

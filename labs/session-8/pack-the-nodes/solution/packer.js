@@ -3,8 +3,11 @@
 // The node of each binding that was sent, but that the cache does not show yet, by the uid of the pod.
 const assumed = new Map();
 
+/** A quantity in thousandths, such as millicores. Whole numbers add up exactly, and fractions do not. */
+const milli = (text) => Math.round(quantity(text) * 1000);
+
 function requested(pod, resource) {
-  return pod.spec.containers.reduce((sum, container) => sum + quantity(container.resources?.requests?.[resource]), 0);
+  return pod.spec.containers.reduce((sum, container) => sum + milli(container.resources?.requests?.[resource]), 0);
 }
 
 // Returns the name of the fullest node on which the pod fits.
@@ -13,7 +16,7 @@ function choose(pod, nodes, pods) {
   const free = (node, resource) =>
     active
       .filter((other) => (other.spec.nodeName ?? assumed.get(other.metadata.uid)) === node.metadata.name)
-      .reduce((left, other) => left - requested(other, resource), quantity(node.status.allocatable[resource]));
+      .reduce((left, other) => left - requested(other, resource), milli(node.status.allocatable[resource]));
   const fitting = nodes
     .filter((node) => !node.spec?.unschedulable)
     .filter((node) => ["cpu", "memory"].every((resource) => requested(pod, resource) <= free(node, resource)));

@@ -1,17 +1,19 @@
 // Remembers no nodes. Asks the API server about each pod that it has tried to bind, until the cache agrees.
 const tried = new Set();
 
+const milli = (text) => Math.round(quantity(text) * 1000);
+
 class Room {
   constructor(node) {
     this.name = node.metadata.name;
-    this.cpu = quantity(node.status.allocatable.cpu);
-    this.memory = quantity(node.status.allocatable.memory);
+    this.cpu = milli(node.status.allocatable.cpu);
+    this.memory = milli(node.status.allocatable.memory);
   }
 
   take(pod) {
     for (const { resources } of pod.spec.containers) {
-      this.cpu -= quantity(resources?.requests?.cpu);
-      this.memory -= quantity(resources?.requests?.memory);
+      this.cpu -= milli(resources?.requests?.cpu);
+      this.memory -= milli(resources?.requests?.memory);
     }
   }
 }

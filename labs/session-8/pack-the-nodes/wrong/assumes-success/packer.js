@@ -2,8 +2,10 @@
 
 const assumed = new Map();
 
+const milli = (text) => Math.round(quantity(text) * 1000);
+
 function requested(pod, resource) {
-  return pod.spec.containers.reduce((sum, container) => sum + quantity(container.resources?.requests?.[resource]), 0);
+  return pod.spec.containers.reduce((sum, container) => sum + milli(container.resources?.requests?.[resource]), 0);
 }
 
 // Returns the name of the fullest node on which the pod fits.
@@ -12,7 +14,7 @@ function choose(pod, nodes, pods) {
   const free = (node, resource) =>
     active
       .filter((other) => (other.spec.nodeName ?? assumed.get(other.metadata.uid)) === node.metadata.name)
-      .reduce((left, other) => left - requested(other, resource), quantity(node.status.allocatable[resource]));
+      .reduce((left, other) => left - requested(other, resource), milli(node.status.allocatable[resource]));
   const fitting = nodes
     .filter((node) => !node.spec?.unschedulable)
     .filter((node) => ["cpu", "memory"].every((resource) => requested(pod, resource) <= free(node, resource)));

@@ -1,7 +1,9 @@
 // Counts only the first container of each pod.
 
+const milli = (text) => Math.round(quantity(text) * 1000);
+
 function requested(pod, resource) {
-  return quantity(pod.spec.containers[0].resources?.requests?.[resource]);
+  return milli(pod.spec.containers[0].resources?.requests?.[resource]);
 }
 
 // Returns the name of the fullest node on which the pod fits.
@@ -10,7 +12,7 @@ function choose(pod, nodes, pods) {
   const free = (node, resource) =>
     active
       .filter((other) => other.spec.nodeName === node.metadata.name)
-      .reduce((left, other) => left - requested(other, resource), quantity(node.status.allocatable[resource]));
+      .reduce((left, other) => left - requested(other, resource), milli(node.status.allocatable[resource]));
   const fitting = nodes
     .filter((node) => !node.spec?.unschedulable)
     .filter((node) => ["cpu", "memory"].every((resource) => requested(pod, resource) <= free(node, resource)));

@@ -1,7 +1,9 @@
 // Expects the cache to show its own bindings at once.
 
+const milli = (text) => Math.round(quantity(text) * 1000);
+
 function requested(pod, resource) {
-  return pod.spec.containers.reduce((sum, container) => sum + quantity(container.resources?.requests?.[resource]), 0);
+  return pod.spec.containers.reduce((sum, container) => sum + milli(container.resources?.requests?.[resource]), 0);
 }
 
 // Returns the name of the fullest node on which the pod fits.
@@ -10,7 +12,7 @@ function choose(pod, nodes, pods) {
   const free = (node, resource) =>
     active
       .filter((other) => other.spec.nodeName === node.metadata.name)
-      .reduce((left, other) => left - requested(other, resource), quantity(node.status.allocatable[resource]));
+      .reduce((left, other) => left - requested(other, resource), milli(node.status.allocatable[resource]));
   const fitting = nodes
     .filter((node) => !node.spec?.unschedulable)
     .filter((node) => ["cpu", "memory"].every((resource) => requested(pod, resource) <= free(node, resource)));

@@ -1,0 +1,8 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: pack-the-nodes
+# Counts CPUs in fractions, whose rounding errors refuse a pod that fits exactly.
+steps:
+  - program: {file: packer.js}
+expect: {fails: [fit/fits]}
