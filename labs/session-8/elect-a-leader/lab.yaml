@@ -6,7 +6,7 @@ title: {en: Elect a leader, ko: 리더 선출 구현하기}
 minutes: 60
 objectives:
   - en: You can write a leader election on a Lease that survives crashes, failed requests and wrong clocks.
-    ko: 프로세스가 죽거나 요청이 실패하거나 시계가 틀려도 동작하는 리더 선출을 Lease로 구현할 수 있습니다.
+    ko: 크래시가 나거나 요청이 실패하거나 시계가 틀려도 동작하는 리더 선출을 Lease로 구현할 수 있습니다.
   - en: You can explain why a Lease cannot stop a paused leader, and protect its writes with a fencing token.
     ko: 멈췄다 깨어난 리더를 Lease가 막지 못하는 이유를 설명하고, 펜싱 토큰으로 쓰기를 보호할 수 있습니다.
 cluster:
@@ -56,7 +56,7 @@ tasks:
       - en: "Run `labkit trial`, and find the fault. What does the replica believe after it, and what does the Lease say?"
         ko: "`labkit trial`을 실행해 장애가 난 곳을 찾으세요. 그 뒤에 레플리카는 무엇을 믿고 있고, Lease에는 무엇이 적혀 있나요?"
       - en: "A variable does not survive a crash, and an error does not tell you who has won. The Lease does both, and `api.identity` stays the same after a restart."
-        ko: "변수는 프로세스가 죽으면 사라지고, 오류만으로는 누가 이겼는지 알 수 없습니다. Lease는 남아 있고 승자도 알려 줍니다. `api.identity`는 재시작해도 같습니다."
+        ko: "변수는 크래시가 나면 사라지고, 오류만으로는 누가 이겼는지 알 수 없습니다. Lease는 남아 있고 승자도 알려 줍니다. `api.identity`는 재시작해도 같습니다."
       - en: "If there is no Lease, create it and return 0. Do not catch the error: `main` does. If there is a Lease, return its `leaseTransitions` if `holderIdentity` is `api.identity`, and else null."
         ko: "Lease가 없으면 만들고 0을 반환하세요. 오류는 `main`이 잡으니 따로 잡지 마세요. Lease가 있으면 `holderIdentity`가 `api.identity`일 때 `leaseTransitions`를, 아니면 null을 반환하세요."
     checks:
@@ -279,7 +279,22 @@ tasks:
             - heal: refused
             - fault: {id: second, kill: program/clerk-1}
             - *until-0
-          checks: [*lease-rules, *ledger-rules, *both-led]
+          checks:
+            - *lease-rules
+            - *ledger-rules
+            - *both-led
+            # A program that renews and works in separate loops can append twice before it learns of the refusal.
+            - id: idle
+              title: {en: A leader skips its work if it cannot renew, ko: 갱신하지 못한 리더는 작업을 건너뛴다}
+              after: [both]
+              cel:
+                cel: >-
+                  leases.all(i, l, i == 0 || l.value.spec.?holderIdentity.orValue('') == leases[i - 1].value.spec.?holderIdentity.orValue('')
+                  || ledgers.filter(w, w.revision > leases[i - 1].revision && w.revision < l.revision).size() <= 2)
+                history: {leases: /registry/leases/default/clerk, ledgers: /registry/example.com/ledgers/default/sales}
+              says:
+                - en: clerk-0 went on appending entries although its renewals were refused. A leader may work only after it has awaited a successful renewal.
+                  ko: 갱신이 거부되는데도 clerk-0이 계속 항목을 추가했습니다. 리더는 갱신이 성공한 것을 await로 확인한 뒤에만 작업해야 합니다.
   - id: clocks
     title: {en: The clocks disagree, ko: 시계가 서로 다르면}
     hints:
