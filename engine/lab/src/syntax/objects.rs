@@ -156,15 +156,9 @@ impl RbacTarget<'_> {
 
 /// Finds the resource of a built-in kind.
 pub(crate) fn resource(kind: &str, api_version: Option<&str>) -> Result<Resource, Text> {
-    let wanted = api_version.map(|version| GroupVersionKind::parse(version, kind));
-    let served = labkit_cluster::resources();
-    let found = served.iter().find(|resource| match &wanted {
-        Some(gvk) => resource.gvk == *gvk,
-        None => resource.gvk.kind == kind,
-    });
-    found.cloned().ok_or_else(|| {
+    built_in(kind, api_version).ok_or_else(|| {
         let (mut kinds, mut versions) = (BTreeSet::new(), Vec::new());
-        for resource in served {
+        for resource in labkit_cluster::resources() {
             kinds.insert(resource.gvk.kind.as_str());
             versions.extend((resource.gvk.kind == kind).then(|| resource.gvk.api_version()));
         }
@@ -178,25 +172,31 @@ pub(crate) fn resource(kind: &str, api_version: Option<&str>) -> Result<Resource
     })
 }
 
+fn built_in(kind: &str, api_version: Option<&str>) -> Option<Resource> {
+    let wanted = api_version.map(|version| GroupVersionKind::parse(version, kind));
+    let is_meant =
+        |resource: &&Resource| wanted.as_ref().map_or(resource.gvk.kind == kind, |gvk| resource.gvk == *gvk);
+    labkit_cluster::resources().iter().find(is_meant).cloned()
+}
+
 /// Finds the resource of a kind. Custom kinds are looked up in the API server's discovery documents.
 pub(crate) async fn discover(
     client: &Client,
     kind: &str,
     api_version: Option<&str>,
 ) -> Result<Resource, Text> {
-    let refusal = match resource(kind, api_version) {
-        Ok(resource) => return Ok(resource),
-        Err(refusal) => refusal,
-    };
+    if let Some(resource) = built_in(kind, api_version) {
+        return Ok(resource);
+    }
     let versions = match api_version {
         Some(version) => vec![version.to_owned()],
         None => custom_versions(client).await?,
     };
-    let found = find_served(client, &versions, |entry| entry["kind"] == kind).await?;
-    found.ok_or_else(|| match api_version {
-        Some(version) => format!("no matches for kind {kind:?} in version {version:?}").into(),
-        None => refusal,
-    })
+    match (find_served(client, &versions, |entry| entry["kind"] == kind).await?, api_version) {
+        (Some(found), _) => Ok(found),
+        (None, Some(version)) => Err(format!("no matches for kind {kind:?} in version {version:?}").into()),
+        (None, None) => resource(kind, None),
+    }
 }
 
 /// Finds the resource with a plural name, such as `deployments` or `gadgets.example.com`. Returns `None` if it is not
