@@ -354,14 +354,15 @@ tasks:
         cel:
           cel: >-
             statistics.exists(s, !has(s.spec.nodeName) && !has(s.spec.nodeSelector)
-            && !s.spec.?affinity.?nodeAffinity.?requiredDuringSchedulingIgnoredDuringExecution.hasValue())
+            && !s.spec.?affinity.?nodeAffinity.?requiredDuringSchedulingIgnoredDuringExecution.hasValue()
+            && s.spec.?affinity.?podAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([]).size() == 0)
           objects:
             statistics: &statistics {kind: Pod, namespace: bank, labelSelector: app=statistics}
         says:
           - &no-statistics {when: statistics.size() == 0, en: statistics has no pod., ko: statistics에 Pod가 없습니다.}
           - when: "statistics.exists(s, !has(s.spec.nodeName))"
-            en: statistics has a node selector or a required node affinity, so it may wait while another node has room.
-            ko: statistics에 노드 셀렉터나 필수 노드 어피니티가 있어서, 다른 노드에 자리가 있어도 기다릴 수 있습니다.
+            en: statistics has a node selector or a required node or pod affinity, so it may wait while another node has room.
+            ko: statistics에 노드 셀렉터, 필수 노드 어피니티 또는 필수 Pod 어피니티가 있어서, 다른 노드에 자리가 있어도 기다릴 수 있습니다.
           - &not-waiting {en: statistics is not the pod that waits., ko: 기다리는 Pod가 statistics가 아닙니다.}
       - id: yields
         title: {en: "statistics is waiting, and would give way to each of them", ko: "statistics는 기다리고 있고, 다음에도 세 서비스에 자리를 내준다"}
