@@ -189,8 +189,8 @@ tasks:
         title: {en: No working certificate was replaced, ko: 정상인 인증서는 교체하지 않았다}
         points: 0
         hint:
-          en: Renewing other certificates does not tell you what was broken. Copy them back from /var/backups/certificates, or run `labkit reset --task`.
-          ko: 다른 인증서까지 갱신하면 무엇이 고장이었는지 알 수 없습니다. /var/backups/certificates에서 되돌리거나 `labkit reset --task`를 실행하세요.
+          en: Renewing other certificates does not tell you what was broken. A renewal also replaces the key, so run `labkit reset --task` to get the old ones back.
+          ko: 다른 인증서까지 갱신하면 무엇이 고장이었는지 알 수 없습니다. 갱신하면 키도 바뀌므로, 원래대로 되돌리려면 `labkit reset --task`를 실행하세요.
         exec:
           in: {node: master}
           command: >-
