@@ -85,6 +85,9 @@ tasks:
           - when: "pods.map(p, p.spec.nodeName).sort() != ['worker2', 'worker3', 'worker4']"
             en: "The cache's pods are running on ${pods.map(p, p.spec.nodeName).sort().join(', ')}."
             ko: "cache의 Pod가 실행 중인 노드: ${pods.map(p, p.spec.nodeName).sort().join(', ')}"
+          - when: "cache.spec.template.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([]).size() == 0"
+            en: The pods happen to be apart, but the pod template of cache has no required pod anti-affinity.
+            ko: Pod가 우연히 떨어져 있을 뿐, cache의 Pod 템플릿에 필수 Pod 안티 어피니티가 없습니다.
           - en: The pods are apart, but no required anti-affinity keeps all pods of cache apart, old and new.
             ko: Pod가 서로 떨어져 있지만, 이전 Pod와 새 Pod를 모두 떼어 놓는 필수 안티 어피니티가 없습니다.
   - id: zones
@@ -273,12 +276,17 @@ tasks:
               && !('pod-template-hash' in r.?matchLabelKeys.orValue([])) && !has(r.mismatchLabelKeys)
               && ('pay' in r.?namespaces.orValue(has(r.namespaceSelector) ? [] : ['pay'])
                 || has(r.namespaceSelector) && r.namespaceSelector in [{}, {'matchLabels': {'kubernetes.io/metadata.name': 'pay'}}])
-              && r.labelSelector.?matchLabels.orValue({}).all(k, p.metadata.labels[?k].orValue('') == r.labelSelector.matchLabels[k])
-              && r.labelSelector.?matchExpressions.orValue([]).all(e, (e.operator in ['In', 'Exists'])
-                == (e.key in p.metadata.labels && (!has(e.values) || p.metadata.labels[e.key] in e.values)))))
+              && r.?matchLabelKeys.orValue([]).all(k, k in ['app', 'team'] || !(k in p.metadata.labels))
+              && [p.metadata.labels, {'app': 'checkout', 'team': 'pay'}].all(labels,
+                r.labelSelector.?matchLabels.orValue({}).all(k, labels[?k].orValue('') == r.labelSelector.matchLabels[k])
+                && r.labelSelector.?matchExpressions.orValue([]).all(e, (e.operator in ['In', 'Exists'])
+                  == (e.key in labels && (!has(e.values) || labels[e.key] in e.values))))))
           objects: {checkout: *deployment}
         says:
           - &missing {when: checkout == null, en: There is no Deployment checkout., ko: Deployment checkout이 없습니다.}
+          - when: "checkout.spec.template.spec.?affinity.?podAntiAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([]).size() == 0"
+            en: The pod template of checkout has no required pod anti-affinity.
+            ko: checkout의 Pod 템플릿에 필수 Pod 안티 어피니티가 없습니다.
           - en: Two checkout pods could share a node, at least during a rollout.
             ko: 적어도 롤아웃 중에는 checkout의 Pod 두 개가 한 노드에 배정될 수 있습니다.
       - id: spread
