@@ -98,6 +98,8 @@ tasks:
             [pods.filter(p, p.spec.containers.exists(c, (c.?command.orValue([]) + c.?args.orValue([])).join(' ').matches('(?i)echo.*sent.*customers')))]
             .all(senders, senders.exists(p, p.status.phase == 'Succeeded' && p.status.containerStatuses[0].restartCount == 0)
             && senders.filter(p, p.status.phase != 'Failed').size() == 1 && senders.all(p, p.spec.restartPolicy != 'Always'))
+            && !pods.exists(p, p.status.phase != 'Failed' && p.spec.containers.map(c, (c.?command.orValue([]) + c.?args.orValue([])).join(' ')).join(' ')
+              .matches('(?is)sent.*customers.*sent.*customers|do[[:space:]].*customers.*done|xargs.*customers'))
             && !pods.exists(p, p.metadata.name == 'newsletter' && p.spec.restartPolicy == 'Always')
             && schedules.all(s, s.spec.suspend) && jobs.all(j, j.spec.?completions.orValue(j.spec.parallelism) <= 1)
           objects: {pods: {kind: Pod}, jobs: {kind: Job}, schedules: {kind: CronJob}}
@@ -111,6 +113,11 @@ tasks:
           - when: "jobs.exists(j, j.spec.?completions.orValue(j.spec.parallelism) > 1)"
             en: A Job runs its command more than once. The newsletter must be sent only once.
             ko: Job이 명령을 여러 번 실행합니다. 뉴스레터는 한 번만 보내야 합니다.
+          - when: >-
+              pods.exists(p, p.status.phase != 'Failed' && p.spec.containers.map(c, (c.?command.orValue([]) + c.?args.orValue([])).join(' ')).join(' ')
+              .matches('(?is)sent.*customers.*sent.*customers|do[[:space:]].*customers.*done|xargs.*customers'))
+            en: A pod repeats the echo command, or runs it in a loop. The newsletter must be sent only once.
+            ko: echo 명령이 여러 번 있거나 루프 안에 있는 Pod가 있습니다. 뉴스레터는 한 번만 보내야 합니다.
           - when: "pods.filter(p, p.status.phase == 'Succeeded').size() > 1"
             en: Several pods are Completed. Keep exactly one, which has run the newsletter's echo command.
             ko: Completed인 Pod가 여러 개입니다. 뉴스레터의 echo 명령을 실행한 Pod 하나만 남기세요.
@@ -185,6 +192,10 @@ tasks:
           command: wget -qO- http://localhost:8080/healthz
           output: {contains: tracking}
         says:
+          - when: "pods.exists(p, !has(p.metadata.deletionTimestamp) && p.status.?containerStatuses.orValue([]).exists(c, c.restartCount > 0))"
+            objects: {pods: {kind: Pod, namespace: parcels, labelSelector: app=tracker}}
+            en: tracker does not answer on port 8080. Its container has ended, and the kubelet has had to restart it.
+            ko: tracker가 8080 포트에서 응답하지 않습니다. 컨테이너가 끝나서 kubelet이 다시 시작한 적이 있습니다.
           - en: tracker does not answer on port 8080. A new container needs some time to start.
             ko: tracker가 8080 포트에서 응답하지 않습니다. 새 컨테이너는 시작하는 데 시간이 걸립니다.
       - id: repaired
@@ -213,19 +224,21 @@ tasks:
           ko: "안전장치를 없애면 다음에 진짜 장애가 나도 알 수 없습니다. 메모리 제한과, 멈춘 것을 10분 안에 알아챌 liveness 프로브는 남겨 두세요."
         cel:
           # The probe must ask the server, and get an answer: one that always fails only postpones the next restart.
-          # A command must not discard the result of its request.
+          # A command must not discard the result of its request. The ten minutes are extended by the default grace period.
           cel: >-
             pods.size() > 0 && pods.all(p, has(p.metadata.ownerReferences)
             && p.status.?containerStatuses.orValue([]).all(c, c.?started.orValue(false)) && p.spec.containers.exists(c, c.image.startsWith('parcels/tracker')
             && quantity(c.resources.?limits.?memory.orValue('8Gi')).isLessThan(quantity('8Gi')) && has(c.livenessProbe) && [c.livenessProbe].all(probe,
-              (has(probe.exec) ? [probe.exec.command.join(' ')].all(line, line.matches('wget .*8080/healthz|(curl|nc) .*8080')
+              (has(probe.exec) ? [probe.exec.command.join(' ')].all(line, line.matches('(localhost|127[.]|0[.]0[.]0[.]0|::1|[$]).*8080')
+                  && (line.matches('(wget|curl) .*8080/healthz([^[:alnum:]/]|$)|nc .*8080')
+                    || line.matches('curl .*8080') && !line.matches(' (-[a-zA-Z]*f|--fail)'))
                   && !line.matches('8080.*([|][|]|;) *(true|:|exit 0|echo[^;&]*) *$'))
                 : string(has(probe.httpGet) ? probe.httpGet.port : probe.?tcpSocket.?port.orValue(0))
                   in ['8080'] + c.?ports.orValue([]).filter(port, port.containerPort == 8080).map(port, port.?name.orValue('')))
-              && probe.?httpGet.?path.orValue('healthz') in ['healthz', '/healthz'] && probe.?httpGet.?scheme.orValue('HTTP') == 'HTTP'
-              && probe.?terminationGracePeriodSeconds.orValue(p.spec.terminationGracePeriodSeconds) < 600)
+              && probe.?httpGet.?path.orValue('healthz') in ['healthz', '/healthz'] && probe.?httpGet.?scheme.orValue('HTTP') == 'HTTP')
             && [c.livenessProbe, c.?startupProbe.orValue(c.livenessProbe)].all(probe,
-              probe.?initialDelaySeconds.orValue(0) + [probe.periodSeconds, probe.timeoutSeconds].max() * probe.failureThreshold <= 600)))
+              probe.?initialDelaySeconds.orValue(0) + [probe.periodSeconds, probe.timeoutSeconds].max() * probe.failureThreshold
+              + probe.?terminationGracePeriodSeconds.orValue(p.spec.terminationGracePeriodSeconds) <= 630)))
           objects:
             pods: {kind: Pod, namespace: parcels, labelSelector: app=tracker}
         says:
@@ -241,10 +254,29 @@ tasks:
           - when: "pods.exists(p, p.status.containerStatuses.exists(c, !c.?started.orValue(false)))"
             en: A container of tracker does not count as started yet. The liveness probe runs only after the startup probe has succeeded.
             ko: tracker의 컨테이너가 아직 시작된 것으로 처리되지 않았습니다. liveness 프로브는 startup 프로브가 성공한 뒤에야 실행됩니다.
-          - when: >-
-              pods.exists(p, p.spec.containers.filter(c, has(c.startupProbe)).map(c, c.startupProbe).exists(probe,
-              probe.?initialDelaySeconds.orValue(0) + probe.periodSeconds * probe.failureThreshold > 600))
-            en: The startup probe would wait more than ten minutes for a tracker that hangs while it starts.
-            ko: tracker가 시작하는 도중에 멈추면 startup 프로브가 10분 넘게 기다립니다.
-          - en: The liveness probe of tracker does not ask /healthz on port 8080, ignores the result, or needs more than ten minutes to notice a hang.
-            ko: tracker의 liveness 프로브가 8080 포트의 /healthz를 확인하지 않거나, 결과를 무시하거나, 멈춘 것을 알아채는 데 10분이 넘게 걸립니다.
+          - en: >-
+              With its startup probe and its grace period, a tracker that hangs is restarted only after up to
+              ${pods.map(p, p.spec.containers.filter(c, has(c.startupProbe)).map(c, c.startupProbe).map(probe,
+              probe.?initialDelaySeconds.orValue(0) + [probe.periodSeconds, probe.timeoutSeconds].max() * probe.failureThreshold
+              + probe.?terminationGracePeriodSeconds.orValue(p.spec.terminationGracePeriodSeconds))).flatten().filter(seconds, seconds > 630)[0]}
+              seconds, which is more than ten minutes.
+            ko: >-
+              startup 프로브와 종료 유예 시간을 합하면 멈춘 tracker가 재시작되기까지 최대
+              ${pods.map(p, p.spec.containers.filter(c, has(c.startupProbe)).map(c, c.startupProbe).map(probe,
+              probe.?initialDelaySeconds.orValue(0) + [probe.periodSeconds, probe.timeoutSeconds].max() * probe.failureThreshold
+              + probe.?terminationGracePeriodSeconds.orValue(p.spec.terminationGracePeriodSeconds))).flatten().filter(seconds, seconds > 630)[0]}초가
+              걸려서 10분을 넘습니다.
+          - en: >-
+              With its liveness probe and its grace period, a tracker that hangs is restarted only after up to
+              ${pods.map(p, p.spec.containers.filter(c, has(c.livenessProbe)).map(c, c.livenessProbe).map(probe,
+              probe.?initialDelaySeconds.orValue(0) + [probe.periodSeconds, probe.timeoutSeconds].max() * probe.failureThreshold
+              + probe.?terminationGracePeriodSeconds.orValue(p.spec.terminationGracePeriodSeconds))).flatten().filter(seconds, seconds > 630)[0]}
+              seconds, which is more than ten minutes.
+            ko: >-
+              liveness 프로브와 종료 유예 시간을 합하면 멈춘 tracker가 재시작되기까지 최대
+              ${pods.map(p, p.spec.containers.filter(c, has(c.livenessProbe)).map(c, c.livenessProbe).map(probe,
+              probe.?initialDelaySeconds.orValue(0) + [probe.periodSeconds, probe.timeoutSeconds].max() * probe.failureThreshold
+              + probe.?terminationGracePeriodSeconds.orValue(p.spec.terminationGracePeriodSeconds))).flatten().filter(seconds, seconds > 630)[0]}초가
+              걸려서 10분을 넘습니다.
+          - en: The liveness probe of tracker does not ask its own /healthz on port 8080, or ignores the result.
+            ko: tracker의 liveness 프로브가 자신의 8080 포트에 있는 /healthz를 확인하지 않거나 결과를 무시합니다.
