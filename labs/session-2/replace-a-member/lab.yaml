@@ -49,8 +49,8 @@ tasks:
             - &failure {kind: TxnResponse, fields: {succeeded: false}}
             - *put
         says:
-          - en: "No transaction with one comparison has failed to claim maintenance between two puts to this key."
-            ko: "maintenance에 put을 두 번 하는 사이에, 비교 하나로 이 키를 선점하려다 실패한 트랜잭션이 없습니다."
+          - en: "Your transaction did not end with FAILURE while the value was upgrade, or you have not put free since."
+            ko: "값이 upgrade일 때 트랜잭션이 FAILURE로 끝나지 않았거나, 그 뒤에 아직 put으로 free를 쓰지 않았습니다."
       - id: respected
         title: {en: maintenance changed from upgrade to free, ko: maintenance의 값이 upgrade에서 free로 바뀌었다}
         points: 0
