@@ -125,7 +125,7 @@ tasks:
         title: {en: "The Deployment was deleted, but not by you", ko: "직접 지우지 않았는데도 Deployment가 삭제되었다"}
         points: 0
         eventually: 60s
-        changed: {of: {kind: Deployment, namespace: default, name: shop}, how: deleted, through: component}
+        trace: {order: [{from: controllerManager/0, kind: DELETE, text: /namespaces/default/deployments/shop}]}
         says:
           - when: "site != null"
             objects: {site: {kind: Website, name: shop}}
