@@ -263,10 +263,18 @@ tasks:
         says:
           - en: "The configuration that was last applied to the cart is not the new release."
             ko: "cart에 마지막으로 적용한 내용이 새 버전이 아닙니다."
+      - id: serving
+        title: {en: The cart always had a ready pod, ko: cart에 준비된 Pod가 늘 있었다}
+        points: 0
+        throughout: task
+        hint:
+          en: "A rolling update replaces the pods a few at a time. To try again, run `labkit reset --task`."
+          ko: "롤링 업데이트는 Pod를 몇 개씩 나누어 교체합니다. `labkit reset --task`로 다시 해 보세요."
+        available: {of: *cart}
       - id: steady
         title: {en: The cart was never scaled down, ko: cart의 레플리카가 한 번도 줄지 않았다}
         points: 4
-        after: [applied]
+        after: [applied, serving]
         throughout: task
         hint:
           en: "Scaling up again does not help the customers whose pods were missing. To try again, run `labkit reset --task`."
