@@ -171,9 +171,9 @@ tasks:
         title: {en: You changed the text to open with curl, ko: curl로 문구를 open으로 바꾸었다}
         points: 0
         hint:
-          en: "A change with kubectl does not count. If you made one, set the text back to closed first."
-          ko: "kubectl로 바꾼 것은 인정되지 않습니다. 이미 그렇게 했다면 먼저 closed로 되돌리세요."
-        changed: {of: {kind: Sign, name: door}, field: spec.text, to: {spec: {text: open}}, client: curl}
+          en: "A change with kubectl does not count, nor does a new sign. If the text is already open, set it back to closed first."
+          ko: "kubectl로 바꾸거나 간판을 새로 만든 것은 인정되지 않습니다. 문구가 이미 open이라면 먼저 closed로 되돌리세요."
+        changed: {of: {kind: Sign, name: door}, how: updated, field: spec.text, to: {spec: {text: open}}, client: curl}
         says:
           - en: "No request from curl has changed the text of the sign door to open."
             ko: "curl로 보낸 요청이 간판 door의 문구를 open으로 바꾼 적이 없습니다."
