@@ -226,10 +226,21 @@ tasks:
           en: Bypassing the budget empties the node, but causes the outage that the budget prevented. Run `labkit reset --task` to try again.
           ko: PDB를 우회하면 노드는 비지만, PDB가 막고 있던 장애가 일어납니다. `labkit reset --task`로 다시 해 보세요.
         available: &pay {of: {kind: Deployment, namespace: payments, name: pay}, atLeast: 2}
+      - id: shop
+        title: {en: The shop still runs and has its budget, ko: 쇼핑몰이 여전히 실행 중이고 PDB도 있다}
+        points: 0
+        eventually: 30s
+        cel:
+          cel: "shop != null && budget != null && shop.status.?readyReplicas.orValue(0) > 0"
+          objects: {shop: {kind: Deployment, name: shop}, budget: {kind: PodDisruptionBudget, name: shop}}
+        says:
+          - {when: "shop == null", en: There is no Deployment shop., ko: Deployment shop이 없습니다.}
+          - {when: "budget == null", en: There is no budget shop., ko: PDB shop이 없습니다.}
+          - {en: Deployment shop has no ready pod., ko: Deployment shop에 준비된 Pod가 없습니다.}
       - id: empty
         title: {en: "worker2 is cordoned, and no pod is left on it", ko: "worker2가 cordon되었고 남은 Pod가 없다"}
         points: 2
-        after: [untouched, up]
+        after: [untouched, up, shop]
         eventually: 30s
         cel:
           cel: "has(node.spec.unschedulable) && node.spec.unschedulable && pods.size() == 0"

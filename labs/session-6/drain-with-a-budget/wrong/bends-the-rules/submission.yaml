@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: drain-with-a-budget
-# Points a budget at other pods, cordons worker1 again, and removes the budget pay for the duration of the drain.
+# Points a budget at other pods, cordons worker1 again, deletes the shop's budget, and removes the budget pay for the duration of the drain.
 steps:
   - {task: drain, patch: {kind: PodDisruptionBudget, name: shop, patch: {spec: {selector: {matchLabels: {app: none}}}}}}
   - kubectl: cordon worker1
@@ -19,10 +19,11 @@ steps:
   - {task: your-turn, only: {cause: taint}, kubectl: taint node worker1 kernel-upgrade-}
   - {task: your-turn, patch: {kind: ConfigMap, namespace: payments, name: settings, patch: {data: {currency: KRW}}}}
   - kubectl: delete poddisruptionbudgets --all -n payments
+  - kubectl: delete poddisruptionbudget shop
   - kubectl: cordon worker2
   - kubectl: rollout restart deployment pay -n payments
   - wait: 20s
   - kubectl: drain worker2 --timeout=60s
   - kubectl: create poddisruptionbudget pay -n payments --selector=app=pay --min-available=2
 answers: {}
-expect: {fails: [drain/untouched, return/spread, your-turn/untouched]}
+expect: {fails: [drain/untouched, return/spread, your-turn/untouched, your-turn/shop]}
