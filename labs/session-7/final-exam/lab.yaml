@@ -147,9 +147,19 @@ tasks:
         title: {en: The number of writes to prices before its deletion, ko: 삭제 전까지 prices에 쓴 횟수}
         points: 2
         answer: {id: writes, equals: "{'a': 4, 'b': 5, 'c': 6}['${v2a}']", tries: 2}
+      - id: other-batches
+        title: {en: The other batches still have their keys, ko: 다른 배치의 키가 남아 있다}
+        points: 0
+        etcd:
+          keys:
+            - {prefix: "/batches/${batch}0/input", count: 1}
+            - {prefix: /batches/1/input, count: 1}
+        says:
+          - {en: A key of another batch was deleted too., ko: 다른 배치의 키까지 지워졌습니다.}
       - id: removed
         title: {en: Only the keys of your batch are gone, ko: 지정된 배치의 키만 지웠다}
         points: 3
+        after: [other-batches]
         etcd:
           keys:
             - {prefix: "/batches/${batch}/", count: 0}
