@@ -126,9 +126,17 @@ tasks:
       en: "A revision identifies one state of the whole store. The CreateRevision of one key therefore let you read all other keys as they were at that moment. The API server relies on the same property to keep the pages of a long list consistent."
       ko: "리비전 하나는 저장소 전체의 한 시점을 가리킵니다. 그래서 한 키의 CreateRevision으로 그 순간의 다른 키를 모두 읽을 수 있었습니다. API 서버가 긴 목록을 여러 페이지로 나누어도 일관된 결과를 주는 것도 같은 원리입니다."
     checks:
+      - id: started
+        title: {en: The API server is running again, ko: API 서버가 다시 실행 중이다}
+        points: 0
+        hint:
+          en: "Start it with `labkit fault start apiServer`."
+          ko: "`labkit fault start apiServer`로 시작하세요."
+        resource: {of: {kind: Namespace, name: default}}
       - id: values
         title: {en: The ConfigMaps have the data that they had before the migration, ko: ConfigMap의 데이터가 마이그레이션 직전과 같다}
         points: 5
+        after: [started]
         cel:
           cel: >-
             maps.filter(m, has(m.data) && [m.metadata.name, m.data] in

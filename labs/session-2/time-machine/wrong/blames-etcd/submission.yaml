@@ -13,4 +13,4 @@ steps:
         data: {coffee: "4500", tea: "4000", cake: "6000"}
   - {task: too-late, fastForward: 45m}
 answers: {who: etcd}
-expect: {fails: [too-late/who, your-turn/values]}
+expect: {fails: [too-late/who, your-turn/started]}

@@ -13,4 +13,4 @@ steps:
         data: {coffee: "45", tea: "4000", cake: "6000"}
   - {task: too-late, fastForward: 45m}
 answers: {who: apiServer}
-expect: {fails: [bring-back/restored, your-turn/values]}
+expect: {fails: [bring-back/restored, your-turn/started]}

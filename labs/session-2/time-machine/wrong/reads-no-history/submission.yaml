@@ -7,4 +7,4 @@ steps:
   - {task: bring-back, kubectl: create configmap prices --from-literal=coffee=4500 --from-literal=tea=4000 --from-literal=cake=6000}
   - {task: too-late, etcdctl: compaction 13}
 answers: {who: apiServer}
-expect: {fails: [bring-back/looked, too-late/compacted, your-turn/values]}
+expect: {fails: [bring-back/looked, too-late/compacted, your-turn/started]}
