@@ -388,7 +388,7 @@ tasks:
           ko: "이번에는 노드 설정에 문제가 없습니다. 바꾼 것을 되돌리거나 `labkit reset --task`를 실행하세요."
         unchanged: {of: [{kind: Node}]}
       - id: reserved
-        title: {en: "The scheduler keeps ledger on that node, and other teams off it", ko: "스케줄러가 그 노드에 ledger는 배정하고 다른 팀의 Pod는 배정하지 않는다"}
+        title: {en: "The next pod of ledger will also be scheduled to that node", ko: "ledger의 다음 Pod도 그 노드에 배정된다"}
         points: 10
         after: [runs, nodes]
         eventually: 30s
