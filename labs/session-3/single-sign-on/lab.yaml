@@ -219,6 +219,9 @@ tasks:
         after: [frozen]
         hint: {en: "Run `kubectl create` in prod as the user jane.", ko: "사용자 jane으로 prod에서 `kubectl create`를 실행하세요."}
         requests: {by: sso-jane@example.com, verb: create, namespace: prod, code: 403}
+        says:
+          - en: The API server has not yet rejected a request from Jane to create an object in prod.
+            ko: prod에 오브젝트를 만들려는 Jane의 요청을 API 서버가 거부한 적이 아직 없습니다.
   - id: your-turn
     title: {en: "Your turn: let the developers back in", ko: "직접 해 보기: 개발자 다시 들여보내기"}
     setup:

@@ -258,8 +258,8 @@ tasks:
         after: [complete]
         requests: {by: "${workload}-controller", verb: delete, resource: pods, namespace: backend, code: 200, is: 0}
         says:
-          - en: "The controller deleted a pod that was one too many, or was not the one that it expected."
-            ko: "남는 Pod나 기대와 다른 Pod가 있어서 컨트롤러가 지웠습니다."
+          - en: "The controller deleted a pod. Either you created too many pods, or yours did not match the missing one."
+            ko: "컨트롤러가 Pod를 지웠습니다. Pod를 너무 많이 만들었거나, 만든 Pod가 빠진 Pod와 달랐습니다."
         hint:
           en: "Create only the pod that is missing. Compare it with the others, and try again with `labkit reset --task`."
           ko: "빠진 Pod 하나만 만드세요. 다른 Pod와 비교해 본 뒤 `labkit reset --task`로 다시 해 보세요."

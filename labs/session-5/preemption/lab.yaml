@@ -192,8 +192,8 @@ tasks:
             en: The test pod does not have the class patient.
             ko: test의 Pod에 클래스 patient가 지정되어 있지 않습니다.
           - when: "!test.exists(p, p.spec.priority == 2000 && p.spec.preemptionPolicy == 'Never')"
-            en: "The test pod has the priority ${test[0].spec.priority} and the preemption policy ${test[0].spec.preemptionPolicy}."
-            ko: "test의 Pod는 우선순위가 ${test[0].spec.priority}, 선점 정책이 ${test[0].spec.preemptionPolicy}입니다."
+            en: "The test pod has the priority ${test[0].spec.priority} and the preemption policy ${test[0].spec.preemptionPolicy}. It needs the priority 2000, and a policy that preempts no pod."
+            ko: "test의 Pod는 우선순위가 ${test[0].spec.priority}, 선점 정책이 ${test[0].spec.preemptionPolicy}입니다. 우선순위는 2000이어야 하고, 다른 Pod를 선점하지 않는 정책이어야 합니다."
           - {en: The test pod is not waiting for room on a node., ko: test의 Pod가 노드에 자리가 나기를 기다리고 있지 않습니다.}
   - id: your-turn
     title: {en: "Your turn: the wrong pod is waiting", ko: "직접 해 보기: 엉뚱한 Pod가 기다린다"}

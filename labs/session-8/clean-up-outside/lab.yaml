@@ -109,8 +109,8 @@ tasks:
         trial:
           program: databases
           does:
-            en: We created the Database orders, waited for its instance, and deleted the Database.
-            ko: Database orders를 만들고, 인스턴스가 생긴 뒤에 Database를 지웠습니다.
+            en: We created the Database orders, gave your program 2 minutes to create its instance, and deleted the Database.
+            ko: Database orders를 만들고, 프로그램이 인스턴스를 만들 때까지 최대 2분을 기다린 뒤 Database를 지웠습니다.
           setup: *setup
           # If a wait times out, the checks say why.
           mayFail: true

@@ -249,11 +249,11 @@ tasks:
                 pods: &bound {kind: Pod, fieldSelector: "spec.nodeName!=,status.phase!=Succeeded,status.phase!=Failed"}
               says:
                 - en: >-
-                    A node with 4 CPUs was overcommitted. The pods requested these CPUs:
-                    ${pods.map(p, p.spec.nodeName + ' ' + p.metadata.name + '=' + p.spec.containers[0].resources.requests.cpu).sort()}.
+                    A node with 4 CPUs was overcommitted. These pods were bound.
+                    ${pods.map(p, p.spec.nodeName + ': ' + p.metadata.name + ' (CPU ' + p.spec.containers[0].resources.requests.cpu + ')').sort()}.
                   ko: >-
-                    CPU가 4개인 노드에 용량을 넘겨 배정했습니다. Pod별 CPU 요청량:
-                    ${pods.map(p, p.spec.nodeName + ' ' + p.metadata.name + '=' + p.spec.containers[0].resources.requests.cpu).sort()}
+                    CPU가 4개인 노드에 용량을 넘겨 배정했습니다. 배정된 Pod는 다음과 같습니다.
+                    ${pods.map(p, p.spec.nodeName + ': ' + p.metadata.name + ' (CPU ' + p.spec.containers[0].resources.requests.cpu + ')').sort()}
             - &placed
               id: placed
               title: {en: No pod waits while a node has room for it, ko: 자리가 있는데 기다리는 Pod가 없다}

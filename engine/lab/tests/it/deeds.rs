@@ -66,7 +66,7 @@ fn a_change_has_a_way_and_a_situation() {
         "etcdctl: put late 1",
         "kubectl: create configmap lasting",
     ];
-    let late = "this has not happened while the scheduler was down; the key late was created directly in etcd, 1s into the task";
+    let late = "the key late was created directly in etcd, 1s into the task; however, that was not while the scheduler was down";
     check(
         STORE,
         MAPS,

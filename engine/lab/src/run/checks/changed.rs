@@ -212,7 +212,7 @@ impl ChangedCheck {
                 )
             }
             (None, Some(near), Some(during)) if self.through.is_none_or(|own| own == near.through) => {
-                sentences([during.missed(), sentence(near)])
+                sentences([sentence(near), during.limit(text!("however, that was not"))])
             }
             (None, Some(near), _) => sentence(near),
             (None, None, _) => self.absence(words),

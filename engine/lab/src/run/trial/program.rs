@@ -252,7 +252,7 @@ impl Tested<'_> {
         let lasting = self.case.mishaps.iter().filter_map(|mishap| match mishap {
             Mishap::Write { .. } => None,
             Mishap::StaleCache { resource } => {
-                Some(text!("The cache of {name} got the changes of {resource} {STALE_SECONDS} seconds late."))
+                Some(text!("Every change to {resource} reached the program's cache {STALE_SECONDS} seconds late."))
             }
             Mishap::Downtime { step } => {
                 let step =
