@@ -141,13 +141,15 @@ tasks:
                 - en: >-
                     The Deployment ${deployments.filter(d, sites.exists(w, d.metadata.namespace == w.metadata.namespace
                     && d.metadata.name == w.metadata.name
-                    && d.spec.replicas != w.spec.replicas)).map(d, d.metadata.name + ' has replicas: ' + string(d.spec.replicas))[0]},
-                    but its Website specifies another number.
+                    && d.spec.replicas != w.spec.replicas)).map(d, d.metadata.name + ' has replicas: ' + string(d.spec.replicas)
+                    + ', but its Website specifies ' + string(sites.filter(w, d.metadata.namespace == w.metadata.namespace
+                    && d.metadata.name == w.metadata.name)[0].spec.replicas))[0]}.
                   ko: >-
                     Deployment ${deployments.filter(d, sites.exists(w, d.metadata.namespace == w.metadata.namespace
                     && d.metadata.name == w.metadata.name
-                    && d.spec.replicas != w.spec.replicas)).map(d, d.metadata.name + '의 replicas(' + string(d.spec.replicas))[0]})가
-                    Website에 적힌 수와 다릅니다.
+                    && d.spec.replicas != w.spec.replicas)).map(d, d.metadata.name + '의 replicas(' + string(d.spec.replicas)
+                    + ')가 Website에 적힌 수(' + string(sites.filter(w, d.metadata.namespace == w.metadata.namespace
+                    && d.metadata.name == w.metadata.name)[0].spec.replicas))[0]})와 다릅니다.
                 - en: >-
                     The Deployment ${deployments.filter(d, sites.exists(w, d.metadata.namespace == w.metadata.namespace
                     && d.metadata.name == w.metadata.name

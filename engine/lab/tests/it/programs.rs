@@ -205,7 +205,11 @@ fn a_trial_names_the_moment_at_which_a_program_fails() {
     check_trial("faults: [lostReply]", remembers_later, "its response was lost. Result: there are 2 Secrets");
     check_trial("faults: [conflict]", remembers_later, "just before write 2 (update ConfigMap a)");
     let trusts_the_cache = "if (!exists) await create({ generateName: 'a-' }); if (!map.data) await mark();";
-    check_trial("faults: [staleCache]", trusts_the_cache, "to secrets reached the program's cache 5 seconds late");
+    check_trial(
+        "faults: [staleCache]",
+        trusts_the_cache,
+        "to secrets reached the program's cache 5 seconds late",
+    );
     check_trial(
         "faults: [tooManyRequests]",
         "if (!exists) await create({ name: 'a' }).catch(() => {});",

@@ -251,9 +251,9 @@ impl Tested<'_> {
         let name = self.name;
         let lasting = self.case.mishaps.iter().filter_map(|mishap| match mishap {
             Mishap::Write { .. } => None,
-            Mishap::StaleCache { resource } => {
-                Some(text!("Every change to {resource} reached the program's cache {STALE_SECONDS} seconds late."))
-            }
+            Mishap::StaleCache { resource } => Some(text!(
+                "Every change to {resource} reached the program's cache {STALE_SECONDS} seconds late."
+            )),
             Mishap::Downtime { step } => {
                 let step =
                     self.run.steps().get(*step)?.with_objects().lines().next().unwrap_or_default().to_owned();
