@@ -6,7 +6,7 @@ import { store, stored } from "../book/page.js";
 import { keyOf } from "./storage.js";
 
 /** @import { Notices } from "./notices.js" */
-/** @import { LoadedProgram } from "./protocol" */
+/** @import { ProgramLoad } from "./protocol" */
 /** @import { Session } from "./session.js" */
 
 const DELAY_MS = 400;
@@ -20,7 +20,7 @@ const DELAY_MS = 400;
 export class Drafts {
   /** Called when a draft has been changed or written. */
   onChange = () => {};
-  /** Called when the lab has tried to load a draft. @type {(path: string, text: string, program: LoadedProgram) => void} */
+  /** Called when the lab has tried to load a draft. @type {(path: string, text: string, program: ProgramLoad) => void} */
   onLoad = () => {};
   #session;
   #notices;

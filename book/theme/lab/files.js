@@ -8,7 +8,7 @@ import { createEditor, isScript } from "./editor.js";
 
 /** @import { Drafts } from "./drafts.js" */
 /** @import { Notices } from "./notices.js" */
-/** @import { LoadedProgram } from "./protocol" */
+/** @import { ProgramLoad } from "./protocol" */
 /** @import { Session } from "./session.js" */
 
 export class Files {
@@ -26,7 +26,7 @@ export class Files {
   #outcome = element("div", { class: "lab-outcome", role: "status" });
   /** The files of the lab's programs. @type {string[]} */
   #programs = [];
-  /** The text that was loaded last, and the result, by file. @type {Map<string, { text: string, program: LoadedProgram }>} */
+  /** The text that was loaded last, and the result, by file. @type {Map<string, { text: string, program: ProgramLoad }>} */
   #loads = new Map();
   /** @type {HTMLElement | undefined} */
   #reminder;
@@ -103,7 +103,7 @@ export class Files {
     this.#drafts.write();
   }
 
-  /** @param {string} path @param {string} text @param {LoadedProgram} program */
+  /** @param {string} path @param {string} text @param {ProgramLoad} program */
   #noteLoad(path, text, program) {
     this.#loads.set(path, { text, program });
     this.#showOutcome();
@@ -175,7 +175,7 @@ export class Files {
   }
 }
 
-/** @param {LoadedProgram} program */
+/** @param {ProgramLoad} program */
 function describe({ name, error, warnings }) {
   const verdict = error
     ? element("p", { class: "failed" }, t("This version of {name} was not loaded.", { name }))
