@@ -13,7 +13,8 @@ async function schedule(pod, api) {
   console.log(pod.metadata.name, "requests", milli(pod.spec.containers[0].resources?.requests?.cpu), "millicores");
   for (const node of nodes) {
     const onNode = pods.filter((other) => other.spec.nodeName === node.metadata.name);
-    console.log(node.metadata.name, "has", milli(node.status.allocatable.cpu), "millicores and", onNode.length, "pod(s)");
+    const cpu = milli(node.status.allocatable.cpu);
+    console.log(`${node.metadata.name} has ${cpu} millicores and ${onNode.length} pod(s)`);
   }
 
   // Choose a node on which the pod fits, and bind the pod to it.
