@@ -18,6 +18,9 @@ const seeds = Number(process.env.LABKIT_SEEDS ?? 3);
 const seedsOfOthers = Number(process.env.LABKIT_SEEDS ?? 1);
 const module = await WebAssembly.compile(gunzipSync(fs.readFileSync(`${target}/engine.wasm.gz`)));
 
+/** @param {string} name */
+const inCourse = (name) => path.relative("labs", name);
+
 /**
  * Returns a lab in the format of the book, but with its solution.
  * @param {string} folder
@@ -26,8 +29,8 @@ function pack(folder) {
   const names = fs.readdirSync(folder, { recursive: true, encoding: "utf8" }).map((name) => path.join(folder, name));
   const files = names.filter((name) => fs.statSync(name).isFile());
   return JSON.stringify({
-    folder,
-    files: Object.fromEntries(files.map((name) => [name, fs.readFileSync(name, "base64")])),
+    folder: inCourse(folder),
+    files: Object.fromEntries(files.map((name) => [inCourse(name), fs.readFileSync(name, "base64")])),
   });
 }
 
@@ -69,7 +72,7 @@ async function gradeInModule(folder, seed, submission) {
   const lines = [];
   const [files, before] = [pack(folder), process.cpuUsage()];
   const engine = await instantiate(module, (line) => lines.push(line));
-  engine.call("grade_solution", submission ? [files, submission] : [files], seed);
+  engine.call("grade_solution", submission ? [files, inCourse(submission)] : [files], seed);
   const { user, system } = process.cpuUsage(before);
   return { report: lines.join("\n"), seconds: (user + system) / 1e6 };
 }
