@@ -165,7 +165,9 @@ tasks:
         title: {en: A new guest got the stamp, ko: 새 손님이 도장을 받았다}
         points: 0
         after: [tested]
-        changed: {of: {kind: Pod, namespace: default, labelSelector: added-label=yes}, how: created}
+        changed: {of: {kind: Pod, labelSelector: "added-label=yes,app!=doorman"}, how: created}
+        says:
+          - {en: No new guest has got a stamp since this task began., ko: 이 과제를 시작한 뒤로 도장을 받은 새 손님이 없습니다.}
       - id: inside
         title: {en: "Every guest inside has a stamp, and none is banned", ko: "안에 있는 손님은 모두 도장을 받았고 출입 금지 손님은 없다"}
         points: 0
@@ -205,15 +207,15 @@ tasks:
         after: [rules]
         trial:
           does:
-            en: We sent the doorman out, tried to let guests into default and into a new namespace, and called him back for the next guest.
-            ko: 문지기를 내보내고 default와 새 네임스페이스에 손님을 들여보내 본 뒤, 문지기를 다시 불러 다음 손님을 받게 했습니다.
+            en: We sent the doorman out, tried to let guests into default and into a new namespace, and called him back for the next guest. One guest had the same kind of labels as his pod.
+            ko: 문지기를 내보내고 default와 새 네임스페이스에 손님을 들여보내 본 뒤, 문지기를 다시 불러 다음 손님을 받게 했습니다. 손님 하나에는 문지기의 Pod와 같은 종류의 레이블을 붙였습니다.
           mayFail: true
           steps:
             - kubectl: create namespace terrace
             - &away {scale: {kind: Deployment, namespace: club, name: doorman, replicas: 0}}
             - wait: 5s
             - kubectl: run early-guest --image=nginx --labels=visit=early
-            - kubectl: run disguised-guest -n terrace --image=nginx --labels=visit=early,app=doorman
+            - kubectl: run disguised-guest -n terrace --image=nginx --labels=visit=early,app=doorman,pod-template-hash=5d8f7c9b6
             - scale: {kind: Deployment, namespace: club, name: doorman, replicas: 1}
             - wait: *ready
             - wait: 2s
@@ -315,8 +317,8 @@ tasks:
           ko: "웹훅 둘 다 계속 모든 네임스페이스의 손님에게 적용되어야 합니다. `failurePolicy: Ignore`로 두면 다음 장애 때 누구나 들어옵니다."
         trial:
           does:
-            en: We sent an ordinary guest to lounge, and banned guests to lounge, default and a new namespace. Then we sent the doorman out, and tried to let other guests in there.
-            ko: lounge에 보통 손님을, lounge, default, 새 네임스페이스에 출입 금지 손님을 보냈습니다. 그런 다음 문지기를 내보내고 같은 곳에 다른 손님을 들여보내 보았습니다.
+            en: We sent an ordinary guest to lounge, and banned guests to lounge, default and a new namespace. Then we sent the doorman out, and tried to let other guests in there, one of them labeled like a Deployment's pod.
+            ko: lounge에 보통 손님을, lounge, default, 새 네임스페이스에 출입 금지 손님을 보냈습니다. 그런 다음 문지기를 내보내고 같은 곳에 다른 손님을 들여보내 보았습니다. 그중 하나에는 Deployment의 Pod처럼 레이블을 붙였습니다.
           mayFail: true
           steps:
             - kubectl: create namespace terrace
@@ -330,7 +332,7 @@ tasks:
             - wait: 5s
             - kubectl: run early-guest -n lounge --image=nginx --labels=visit=early
             - kubectl: run early-guest --image=nginx --labels=visit=early
-            - kubectl: run early-guest -n terrace --image=nginx --labels=visit=early
+            - kubectl: run early-guest -n terrace --image=nginx --labels=visit=early,pod-template-hash=5d8f7c9b6
           checks: [*welcome, *banned, *unstamped]
       - id: stamped
         title: {en: The stamps are working again, ko: 도장이 다시 제대로 찍힌다}

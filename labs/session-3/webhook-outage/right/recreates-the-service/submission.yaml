@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: webhook-outage
-# Recreates the Service instead of patching it.
+# Lets cleo into a new namespace, and recreates the Service instead of patching it.
 steps:
   - task: entrance
     create: {manifest: {apiVersion: v1, kind: Pod, metadata: {name: ann}, spec: {containers: [{name: ann, image: nginx}]}}}
@@ -19,7 +19,9 @@ steps:
   - wait: {until: {cel: doormen.size() > 0, objects: {doormen: {kind: Pod, namespace: club}}}, atMost: 20m}
   - delete: {kind: Pod, namespace: club, labelSelector: app=doorman}
   - wait: 10s
-  - create: {manifest: {apiVersion: v1, kind: Pod, metadata: {name: cleo}, spec: {containers: [{name: cleo, image: nginx}]}}}
+  - kubectl: create namespace party
+  - wait: 2s
+  - kubectl: run cleo -n party --image=nginx
   - {task: your-turn, kubectl: delete service doorman -n club}
   - kubectl: expose deployment doorman -n club --port=443
   - only: {cause: authority}
