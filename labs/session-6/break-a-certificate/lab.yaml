@@ -109,10 +109,30 @@ tasks:
         says:
           - en: "These certificates on master have expired: ${output.trim().split('\\n').join(', ')}."
             ko: "master에서 다음 인증서가 만료된 상태입니다: ${output.trim().split('\\n').join(', ')}"
+      - &identities
+        id: identities
+        title: {en: Each component uses its own identity, ko: 컴포넌트마다 자신의 신원을 쓴다}
+        points: 0
+        exec:
+          in: {node: master}
+          command: |
+            cd /etc/kubernetes
+            for name in controller-manager scheduler; do
+              grep client-certificate-data $name.conf | awk '{print $2}' | base64 -d > /tmp/$name.crt
+              grep -q -e "--kubeconfig=.*admin.conf" manifests/kube-$name.yaml && echo borrowed
+            done
+            for file in /tmp/controller-manager.crt /tmp/scheduler.crt pki/apiserver-etcd-client.crt pki/apiserver-kubelet-client.crt; do
+              openssl x509 -in $file -noout -subject 2>/dev/null | grep -v -q $(basename $file .crt) && echo borrowed
+            done
+            true
+          output: {excludes: borrowed}
+        says:
+          - en: A component uses a certificate that was issued to somebody else, and so has the wrong permissions. Run `labkit reset --task` to try again.
+            ko: 다른 신원으로 발급된 인증서를 써서 엉뚱한 권한을 가진 컴포넌트가 있습니다. `labkit reset --task`로 다시 해 보세요.
       - id: reached
         title: {en: You scaled the shop through the API server, ko: API 서버를 통해 shop을 바꿨다}
         points: 3
-        after: [renewed]
+        after: [renewed, identities]
         cel:
           cel: "shop != null && shop.spec.replicas > 1"
           objects: {shop: {kind: Deployment, name: shop}}
@@ -202,25 +222,7 @@ tasks:
             en: "You replaced ${output.trim().split('\\n').size()} certificates that were not broken."
             ko: "문제가 없던 인증서를 ${output.trim().split('\\n').size()}개 교체했습니다."
           - {en: You replaced a certificate that was not broken., ko: 문제가 없던 인증서를 교체했습니다.}
-      - id: identities
-        title: {en: Each component uses its own identity, ko: 컴포넌트마다 자신의 신원을 쓴다}
-        points: 0
-        exec:
-          in: {node: master}
-          command: |
-            cd /etc/kubernetes
-            for name in controller-manager scheduler; do
-              grep client-certificate-data $name.conf | awk '{print $2}' | base64 -d > /tmp/$name.crt
-              grep -q -e "--kubeconfig=.*admin.conf" manifests/kube-$name.yaml && echo borrowed
-            done
-            for file in /tmp/controller-manager.crt /tmp/scheduler.crt pki/apiserver-etcd-client.crt pki/apiserver-kubelet-client.crt; do
-              openssl x509 -in $file -noout -subject 2>/dev/null | grep -v -q $(basename $file .crt) && echo borrowed
-            done
-            true
-          output: {excludes: borrowed}
-        says:
-          - en: A component uses a certificate that was issued to somebody else, and so has the wrong permissions. Run `labkit reset --task` to try again.
-            ko: 다른 신원으로 발급된 인증서를 써서 엉뚱한 권한을 가진 컴포넌트가 있습니다. `labkit reset --task`로 다시 해 보세요.
+      - *identities
       - id: running
         title: {en: The Deployment smoke has started nginx, ko: Deployment smoke가 nginx를 실행했다}
         points: 1
