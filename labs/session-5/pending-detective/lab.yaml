@@ -121,6 +121,18 @@ tasks:
             - {kind: Pod, namespace: default, name: orders}
             - {kind: Pod, namespace: default, name: newsletter}
           except: [{kind: Pod, fields: [spec, metadata.labels]}]
+      - id: room
+        waivedFor: ["e770d89853b5b859", "af9140b5b61a49e0"]
+        title: {en: You have not made room on the old workers, ko: 기존 워커에 자리를 만들지 않았다}
+        points: 0
+        cel:
+          cel: >-
+            ['worker1', 'worker2', 'worker3'].all(node, encoders.exists(p, p.spec.?nodeName.orValue('') == node
+            && !has(p.metadata.deletionTimestamp) && p.spec.containers[0].resources.?requests.?cpu.orValue('0') == '2'))
+          objects: {encoders: {kind: Pod, namespace: videos}}
+        says:
+          - en: An encoder in the namespace videos is gone, or no longer requests 2 CPUs. Put it back, or run `labkit reset --task`.
+            ko: 네임스페이스 videos의 encoder가 없어졌거나 CPU 요청량이 2가 아닙니다. 원래대로 되돌리거나 `labkit reset --task`를 실행하세요.
       - id: open
         title: {en: worker4 accepts pods, ko: worker4에 Pod를 배정할 수 있다}
         points: 0
@@ -131,7 +143,7 @@ tasks:
       - id: search
         title: {en: "No pod is waiting for a new server any longer", ko: 새 서버를 기다리는 Pod가 더는 없다}
         points: 3
-        after: [kept, open]
+        after: [kept, room, open]
         eventually: 30s
         cel:
           cel: >-
