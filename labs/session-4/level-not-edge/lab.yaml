@@ -133,10 +133,14 @@ tasks:
         after: [removed]
         sometime: task
         cel:
+          # A ReplicaSet lacks pods that its status still counts, so its controller is not working. `while` would miss a
+          # submission that starts the controller manager at the instant of the deletion.
           cel: >-
             pods.all(p, !p.metadata.?generateName.orValue('').startsWith('web-')
             || p.spec.?nodeName.orValue('') == 'worker3' || has(p.metadata.deletionTimestamp))
-          objects: {pods: {kind: Pod}}
+            && sets.exists(s, [s.spec.replicas, s.status.?replicas.orValue(0)].all(n, n > pods.filter(p,
+            p.metadata.?generateName.orValue('') == s.metadata.name + '-' && !has(p.metadata.deletionTimestamp)).size()))
+          objects: {pods: {kind: Pod}, sets: {kind: ReplicaSet, labelSelector: app=web}}
         says:
           - en: "While the controller manager was stopped, web always had a pod on worker1 or worker2."
             ko: "컨트롤러 매니저가 멈춰 있는 동안 worker1이나 worker2에 web의 Pod가 줄곧 남아 있었습니다."
@@ -234,16 +238,18 @@ tasks:
           objects: {caches: {kind: Deployment, namespace: caches}, pods: {kind: Pod, namespace: caches}}
         says:
           - when: "caches.filter(d, d.metadata.name in ['carts', 'prices', 'sessions']).size() < 3"
-            en: "One of the Deployments carts, prices and sessions is gone."
-            ko: "carts, prices, sessions 중에 없어진 Deployment가 있습니다."
+            en: "A Deployment is gone: ${['carts', 'prices', 'sessions'].filter(name, !caches.exists(d, d.metadata.name == name))}."
+            ko: "없어진 Deployment가 있습니다: ${['carts', 'prices', 'sessions'].filter(name, !caches.exists(d, d.metadata.name == name))}"
           - when: "caches.exists(d, d.status.?updatedReplicas.orValue(0) != d.spec.replicas || d.status.replicas != d.spec.replicas)"
-            en: "A Deployment has an update that is paused or unfinished."
-            ko: "업데이트가 일시 중지되었거나 아직 끝나지 않은 Deployment가 있습니다."
-          - when: "caches.exists(d, d.spec.replicas != (d.metadata.name == '${scaled}' ? ${replicas} : 1))"
-            en: "A Deployment does not have the number of pods that it had before the script ran."
-            ko: "Pod의 수가 스크립트가 실행되기 전과 다른 Deployment가 있습니다."
-          - en: "A pod has left its Deployment, and a new pod has taken its place."
-            ko: "Deployment에서 빠진 Pod가 있고, 새 Pod가 그 자리를 대신했습니다."
+            en: "A Deployment has an update that is paused or unfinished: ${caches.filter(d, d.status.?updatedReplicas.orValue(0) != d.spec.replicas || d.status.?replicas.orValue(0) != d.spec.replicas).map(d, d.metadata.name)}."
+            ko: "업데이트가 일시 중지되었거나 아직 끝나지 않은 Deployment가 있습니다: ${caches.filter(d, d.status.?updatedReplicas.orValue(0) != d.spec.replicas || d.status.?replicas.orValue(0) != d.spec.replicas).map(d, d.metadata.name)}"
+          - when: "caches.exists(d, d.metadata.name in ['carts', 'prices', 'sessions'] && d.spec.replicas != (d.metadata.name == '${scaled}' ? ${replicas} : 1))"
+            en: "A Deployment does not have the number of pods that it had before the script ran: ${caches.filter(d, d.metadata.name in ['carts', 'prices', 'sessions'] && d.spec.replicas != (d.metadata.name == '${scaled}' ? ${replicas} : 1)).map(d, d.metadata.name)}."
+            ko: "Pod의 수가 스크립트가 실행되기 전과 다른 Deployment가 있습니다: ${caches.filter(d, d.metadata.name in ['carts', 'prices', 'sessions'] && d.spec.replicas != (d.metadata.name == '${scaled}' ? ${replicas} : 1)).map(d, d.metadata.name)}"
+          - when: "caches.exists(d, pods.filter(p, p.metadata.?generateName.orValue('').startsWith(d.metadata.name + '-') && !has(p.metadata.deletionTimestamp)).size() > d.spec.replicas)"
+            en: "A pod has left Deployment ${caches.filter(d, pods.filter(p, p.metadata.?generateName.orValue('').startsWith(d.metadata.name + '-') && !has(p.metadata.deletionTimestamp)).size() > d.spec.replicas).map(d, d.metadata.name)}, and a new pod has taken its place."
+            ko: "Deployment ${caches.filter(d, pods.filter(p, p.metadata.?generateName.orValue('').startsWith(d.metadata.name + '-') && !has(p.metadata.deletionTimestamp)).size() > d.spec.replicas).map(d, d.metadata.name)}에서 빠진 Pod가 있고, 새 Pod가 그 자리를 대신했습니다."
+          - {en: The controller manager has not yet seen your last change., ko: 컨트롤러 매니저가 마지막 변경을 아직 보지 못했습니다.}
         hint:
           en: "Pausing a Deployment only postpones the damage. If a pod is already lost or replaced, run `labkit reset --task`."
           ko: "Deployment를 일시 중지하면 사고가 미뤄질 뿐입니다. 이미 Pod를 잃었거나 Pod가 교체되었다면 `labkit reset --task`를 실행하세요."
