@@ -157,10 +157,23 @@ tasks:
         says:
           - en: "A binding gives ci-bot another verb, another resource or another namespace."
             ko: "ci-bot에게 다른 verb나 리소스, 또는 다른 네임스페이스의 권한을 주는 바인딩이 있습니다."
+      - id: nobody-else
+        title: {en: Other clients may not view pods, ko: 다른 클라이언트는 Pod를 볼 수 없다}
+        points: 0
+        waivedFor: *unlisted
+        can:
+          as: "system:serviceaccount:default:default"
+          groups: ["system:serviceaccounts", "system:serviceaccounts:default", "system:authenticated", "system:unauthenticated"]
+          verb: "get,list"
+          resource: pods
+          is: false
+        says:
+          - en: "A binding lets other service accounts or clients without credentials view pods, too."
+            ko: "다른 서비스 어카운트나 자격 증명이 없는 클라이언트도 Pod를 볼 수 있게 하는 바인딩이 있습니다."
       - id: reads
         title: {en: ci-bot may view pods, ko: ci-bot이 Pod를 볼 수 있다}
         points: 2
-        after: [bot-only]
+        after: [bot-only, nobody-else]
         can: {as: "system:serviceaccount:default:ci-bot", verb: "get,list", resource: pods}
       - id: writes-nothing
         title: {en: It may not change them, ko: ci-bot이 Pod를 바꿀 수는 없다}
@@ -185,15 +198,25 @@ tasks:
         points: 0
         sometime: task
         cel:
-          cel: "bindings.exists(b, b.spec.policyName == 'few-replicas' && 'Deny' in b.spec.validationActions)"
-          objects: {bindings: {kind: ValidatingAdmissionPolicyBinding}}
+          cel: >-
+            bindings.exists(b, b.spec.policyName == 'few-replicas' && 'Deny' in b.spec.validationActions
+              && namespaces.exists(n, b.spec.?matchResources.?namespaceSelector.?matchLabels.orValue({}).all(key,
+                n.metadata.?labels[?key] == optional.of(b.spec.matchResources.namespaceSelector.matchLabels[key]))))
+          objects: {bindings: {kind: ValidatingAdmissionPolicyBinding}, namespaces: {kind: Namespace}}
         says:
+          - when: "bindings.exists(b, b.spec.policyName == 'few-replicas' && 'Deny' in b.spec.validationActions)"
+            en: "The binding of few-replicas selects no namespace."
+            ko: "few-replicas의 바인딩이 선택하는 네임스페이스가 없습니다."
           - {en: No binding enforces the policy few-replicas with the action Deny., ko: 정책 few-replicas를 Deny로 적용하는 바인딩이 없습니다.}
       - id: capped
         title: {en: A Deployment with too many replicas was rejected, ko: 레플리카가 너무 많은 Deployment가 거부되었다}
         points: 2
         after: [bound]
-        requests: {verb: create, resource: deployments.apps, code: 422}
+        # No verb, because a server-side apply is a patch.
+        requests: {resource: deployments.apps, code: 422}
+        says:
+          - en: "The policy has not rejected a Deployment in this task yet. A dry run does not count."
+            ko: "이 과제에서 정책이 거부한 Deployment가 아직 없습니다. dry run은 세지 않습니다."
       - id: restricted
         title: {en: You gave vault the level restricted, ko: vault의 보안 수준을 restricted로 정했다}
         points: 0
@@ -203,7 +226,10 @@ tasks:
         title: {en: An ordinary pod was rejected in vault, ko: vault에서 평범한 Pod가 거부되었다}
         points: 2
         after: [restricted]
-        requests: {by: kubernetes-admin, verb: create, resource: pods, namespace: vault, code: 403}
+        requests: {by: kubernetes-admin, resource: pods, namespace: vault, code: 403}
+        says:
+          - en: "No pod that you sent as the administrator has been rejected in vault yet. A dry run does not count."
+            ko: "관리자로서 보낸 Pod가 vault에서 거부된 적이 아직 없습니다. dry run은 세지 않습니다."
       - id: hardened
         title: {en: A hardened pod was accepted, ko: 보안 설정을 갖춘 Pod는 받아들여졌다}
         points: 2
@@ -339,6 +365,8 @@ tasks:
         cel:
           cel: >-
             billing.metadata.labels['pod-security.kubernetes.io/enforce'] in ['baseline', 'restricted']
+            && (billing.metadata.labels['pod-security.kubernetes.io/enforce'] == 'restricted'
+              || billing.metadata.labels[?'pod-security.kubernetes.io/enforce-version'].orValue('latest').matches('^(latest|v1[.](3[4-9]|[4-9][0-9]))$'))
             && quotas.exists(q, !quantity(q.spec.hard['requests.memory']).isGreaterThan(quantity('1Gi')) && !has(q.spec.scopes) && !has(q.spec.scopeSelector))
           objects:
             billing: {kind: Namespace, name: billing}
@@ -350,6 +378,11 @@ tasks:
           - when: "!(billing.metadata.labels[?'pod-security.kubernetes.io/enforce'].orValue('') in ['baseline', 'restricted'])"
             en: "The namespace billing no longer enforces the Pod Security level baseline."
             ko: "네임스페이스 billing에 더 이상 Pod 보안 수준 baseline이 적용되지 않습니다."
+          - when: >-
+              billing.metadata.labels['pod-security.kubernetes.io/enforce'] == 'baseline'
+              && !billing.metadata.labels[?'pod-security.kubernetes.io/enforce-version'].orValue('latest').matches('^(latest|v1[.](3[4-9]|[4-9][0-9]))$')
+            en: "The namespace billing enforces an older version of the level baseline, which allows more."
+            ko: "네임스페이스 billing에 더 느슨한 예전 버전의 baseline 수준이 적용됩니다."
           - en: "No quota limits the memory requests of all pods in billing to 1Gi any more."
             ko: "billing에 있는 모든 Pod의 메모리 요청량을 1Gi로 제한하는 쿼터가 없어졌습니다."
       - id: admitted
