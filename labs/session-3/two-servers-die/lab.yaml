@@ -60,6 +60,14 @@ tasks:
         en: "If you got an ERROR, this API server started after that version and does not know the earlier changes. Order the margherita once more, save its resourceVersion in the `version` file, cancel it, and watch again."
         ko: "ERROR가 나왔나요? API 서버가 그 버전 뒤에 시작해서 이전 변경을 모르는 것입니다. margherita를 한 번 더 주문해 그 resourceVersion을 `version` 파일에 저장한 다음, 취소하고 다시 watch하세요."
     checks:
+      - id: second
+        title: {en: You started a second API server, ko: 두 번째 API 서버를 시작했다}
+        points: 0
+        # An API server opens this watch when it starts.
+        trace: {order: [{to: etcd1, kind: Watch, fields: {key: /registry/configmaps/}}]}
+        says:
+          - en: "No API server has been started in this task, so the screen has no other server to continue on."
+            ko: "이 과제에서 시작한 API 서버가 없어서, 화면이 이어서 받을 다른 서버가 없습니다."
       - id: funghi
         title: {en: You ordered the funghi, ko: funghi를 주문했다}
         points: 0
@@ -75,7 +83,7 @@ tasks:
       - id: dark
         title: {en: You cancelled the margherita while the screen was dark, ko: 화면이 꺼진 동안 margherita를 취소했다}
         points: 3
-        after: [funghi, salami]
+        after: [second, funghi, salami]
         changed: {of: {kind: ConfigMap, name: margherita, namespace: default}, how: deleted, while: {down: apiServer/2}}
         says:
           - en: "No ConfigMap margherita has been deleted while apiServer/2 was down."
@@ -147,11 +155,17 @@ tasks:
       - id: cancelled
         title: {en: You found the order that no longer exists, ko: 없어진 주문을 찾았다}
         points: 3
-        answer: {id: cancelled, oneOf: "['order-${cancelled}', '${cancelled}']", tries: 3}
+        answer:
+          id: cancelled
+          oneOf: "['order-${cancelled}', '${cancelled}', 'order ${cancelled}', 'order${cancelled}', 'cm/order-${cancelled}', 'delivery/order-${cancelled}']"
+          tries: 3
       - id: changed
         title: {en: You found the order that has changed, ko: 내용이 바뀐 주문을 찾았다}
         points: 5
         hint:
           en: "New orders do not count, nor do changes that the screen has already seen."
           ko: "새 주문과 화면이 이미 본 변경은 해당하지 않습니다."
-        answer: {id: changed, oneOf: "['order-${changed}', '${changed}']", tries: 2}
+        answer:
+          id: changed
+          oneOf: "['order-${changed}', '${changed}', 'order ${changed}', 'order${changed}', 'cm/order-${changed}', 'delivery/order-${changed}']"
+          tries: 2

@@ -16,4 +16,4 @@ steps:
   - kubectl: create configmap salami
   - start: apiServer/2
   - wait: 5s
-answers: {margherita: '"type":"DELETED"', cancelled: "configmap/order-${cancelled}", changed: "order-${changed}"}
+answers: {margherita: '"type":"DELETED"', cancelled: "configmap/order-${cancelled}", changed: "delivery/order-${changed}"}
