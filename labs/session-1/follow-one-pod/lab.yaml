@@ -55,10 +55,20 @@ tasks:
         points: 2
         eventually: 60s
         resource: {of: {kind: Pod, name: web}, object: {status: {phase: Running}}}
+      - id: unpinned
+        title: {en: The choice of the node is left to the cluster, ko: 노드는 클러스터가 정하게 두었다}
+        points: 0
+        after: [pod-runs]
+        cel:
+          cel: "!('kubernetes.io/hostname' in web.spec.?nodeSelector.orValue({}))"
+          objects: {web: {kind: Pod, name: web}}
+        says:
+          - en: The node selector of web names its node. Delete the pod, and create it again without the selector.
+            ko: web의 노드 셀렉터가 노드를 지정합니다. Pod를 지우고, 셀렉터 없이 다시 만드세요.
       - id: flow
         title: {en: Three programs wrote to the pod, ko: 세 프로그램이 Pod를 기록했다}
         points: 3
-        after: [pod-runs]
+        after: [pod-runs, unpinned]
         trace:
           order:
             - {from: scheduler/0, kind: POST, text: /namespaces/default/pods/web/binding}
@@ -104,6 +114,7 @@ tasks:
             cel: "pod.filter(write, write.revision <= pod.filter(run, has(run.value.status.phase) && run.value.status.phase == 'Running')[0].revision).size()"
             history: {pod: /registry/pods/default/web}
           tries: 3
+          penalty: 2
   - id: your-turn
     title: {en: "Your turn: find the change that broke a pod", ko: "직접 해 보기: Pod를 고장 낸 변경 찾기"}
     setup:
