@@ -435,14 +435,20 @@ tasks:
         title: {en: invoices has a readiness probe that tests its server, ko: invoices에 서버를 검사하는 readiness 프로브가 있다}
         points: 0
         after: [running]
+        eventually: 30s
         cel:
           cel: >-
-            invoices.spec.template.spec.containers.exists(c, has(c.readinessProbe)
-            && (!has(c.readinessProbe.exec) || c.readinessProbe.exec.command.exists(word, word.matches('curl|wget|nc( |$)|/dev/tcp'))))
-          objects: {invoices: {kind: Deployment, namespace: billing, name: invoices}}
+            [[invoices.spec.template], pods.filter(p, p.metadata.?ownerReferences.orValue([]).exists(o, o.name.matches('^invoices-[^-]+$'))
+              && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True'))].all(group, group.exists(p,
+            p.spec.containers.exists(c, has(c.readinessProbe)
+            && (!has(c.readinessProbe.exec) || c.readinessProbe.exec.command.exists(word, word.matches('curl|wget|nc( |$)|/dev/tcp')
+              && !word.matches('^[^;\\n]*[|][|] *(true|:|exit 0)[ ;]*$'))))))
+          objects:
+            invoices: {kind: Deployment, namespace: billing, name: invoices}
+            pods: {kind: Pod, namespace: billing}
         says:
-          - en: Deployment invoices has no readiness probe that connects to its server. Without one, a pod receives requests even when it cannot serve them.
-            ko: Deployment invoices에 서버에 접속해 보는 readiness 프로브가 없습니다. 이런 프로브가 없으면 응답할 수 없는 Pod에도 요청이 갑니다.
+          - en: Deployment invoices or its ready pods have no readiness probe that fails when the server does not respond. Without one, a pod receives requests even when it cannot serve them.
+            ko: Deployment invoices나 그 준비된 Pod에, 서버가 응답하지 않으면 실패하는 readiness 프로브가 없습니다. 이런 프로브가 없으면 응답할 수 없는 Pod에도 요청이 갑니다.
       - id: service
         title: {en: checkout uses the Service, ko: checkout이 Service를 거친다}
         points: 0
