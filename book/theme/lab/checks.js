@@ -18,6 +18,7 @@ export class Checks {
   #insert;
   #meter = element("div", { class: "lab-meter", "aria-hidden": "true" });
   #task = element("a", { class: "lab-task" }, t("Checks"));
+  #busy = element("span", { class: "lab-checking", hidden: "" }, t("Checking…"));
   #points = element("span", { class: "badge lab-points", role: "status" });
   #body = element("div", { class: "lab-checks-body", tabindex: "0", role: "group" });
   #note = element("p", { class: "note" });
@@ -48,6 +49,7 @@ export class Checks {
       { class: "lab-checks-head" },
       toggle,
       this.#task,
+      this.#busy,
       this.#points,
       this.#hintButton,
       this.#submitButton,
@@ -60,6 +62,7 @@ export class Checks {
     this.refresh = followChecks(session, {
       onResults: (results) => this.#show(results),
       onNote: (message) => this.#showNote(message),
+      onBusy: (isBusy) => this.#busy.toggleAttribute("hidden", !isBusy),
     });
   }
 

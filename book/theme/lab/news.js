@@ -9,13 +9,14 @@ import { Interrupted } from "./session.js";
 const PAUSED = t("The checks are paused with the clock.");
 const INTERVAL_MIN_MS = 200;
 const INTERVAL_MAX_MS = 8000;
+const SLOW_MS = 700;
 
 /**
  * Reports each change of the results while the lab runs. Returns a function to call when the reader has done something.
  * @param {import("./session.js").Session} session
- * @param {{ onResults(results: CheckResults): void, onNote(message: string): void }} listener
+ * @param {{ onResults(results: CheckResults): void, onNote(message: string): void, onBusy(isBusy: boolean): void }} listener
  */
-export function followChecks(session, { onResults, onNote }) {
+export function followChecks(session, { onResults, onNote, onBusy }) {
   let intervalMs = INTERVAL_MIN_MS;
   let reported = "";
   let isPolling = false;
@@ -31,6 +32,8 @@ export function followChecks(session, { onResults, onNote }) {
 
   async function poll() {
     isPolling = true;
+    // Trials can take seconds, in which the old results must not pass for new ones.
+    const slow = setTimeout(onBusy, SLOW_MS, true);
     try {
       // Checks send requests to the cluster. They must not appear among the Raft messages that the reader holds.
       const { paused } = await session.request({ verb: "clock", forwardMs: 0 });
@@ -39,6 +42,8 @@ export function followChecks(session, { onResults, onNote }) {
     } catch (error) {
       if (!(error instanceof Interrupted)) onNote(messageOf(error));
     }
+    clearTimeout(slow);
+    onBusy(false);
     isPolling = false;
     if (session.isRunning) timer = setTimeout(poll, intervalMs);
     intervalMs = Math.min(1.3 * intervalMs, INTERVAL_MAX_MS);
