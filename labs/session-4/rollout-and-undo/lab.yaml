@@ -87,11 +87,13 @@ tasks:
         changed:
           of: {kind: Deployment, name: web}
           from: {status: {conditions: [{type: Progressing, status: "True"}]}}
-          to: {status: {conditions: [{type: Progressing, status: "False", reason: ProgressDeadlineExceeded}]}}
+          to:
+            spec: {template: {spec: {containers: [{image: "nginx:1.72"}]}}}
+            status: {conditions: [{type: Progressing, status: "False", reason: ProgressDeadlineExceeded}]}
           through: component
         says:
-          - en: "The Deployment controller has not yet reported that the update of web is overdue."
-            ko: "Deployment 컨트롤러가 web의 업데이트가 기한을 넘겼다고 아직 보고하지 않았습니다."
+          - en: "The Deployment controller has not yet reported that the update of web to nginx:1.72 is overdue."
+            ko: "Deployment 컨트롤러가 web의 nginx:1.72 업데이트가 기한을 넘겼다고 아직 보고하지 않았습니다."
       - id: available
         title: {en: The stuck update has caused no outage, ko: 업데이트가 멈춰도 서비스는 끊기지 않았다}
         points: 2
