@@ -87,12 +87,16 @@ tasks:
           cel: >-
             [['shop', '', '/'], ['cart', '/cart', '/cart/']].all(route, ingresses.exists(i, i.spec.?rules.orValue([]).exists(rule,
             rule.?http.?paths.orValue([]).exists(p, p.pathType != 'Exact' && p.?path.orValue('') in [route[1], route[2]]
-            && p.backend.?service.?name.orValue('') == route[0]))))
+            && p.backend.?service.?name.orValue('') == route[0]))
+            && i.spec.rules.all(rule, rule.?host.orValue('') in ['', 'shop.example'])))
           objects: {ingresses: {kind: Ingress}}
         says:
           - {when: ingresses.size() == 0, en: There is no Ingress in the namespace default., ko: 네임스페이스 default에 Ingress가 없습니다.}
-          - en: One of the two routes is missing, leads to another Service, or has the path type Exact.
-            ko: 두 규칙 가운데 빠졌거나, 다른 Service로 가거나, 경로 타입이 Exact인 것이 있습니다.
+          - when: "ingresses.all(i, i.spec.?rules.orValue([]).exists(rule, !(rule.?host.orValue('') in ['', 'shop.example'])))"
+            en: The Ingress has a rule for a host other than shop.example.
+            ko: Ingress에 shop.example이 아닌 호스트의 규칙이 있습니다.
+          - en: One of the two routes is missing, leads to another Service, has the path type Exact, or is in an Ingress with another host.
+            ko: 두 규칙 가운데 빠졌거나, 다른 Service로 가거나, 경로 타입이 Exact이거나, 다른 호스트가 적힌 Ingress에 들어 있는 것이 있습니다.
       - id: routed
         title: {en: "On shop.example, /cart leads to cart and all other paths to shop", ko: "shop.example에서 /cart는 cart로, 나머지 경로는 shop으로 간다"}
         points: 4
@@ -130,14 +134,14 @@ tasks:
         points: 0
         after: [shop-closed]
         cel:
-          # Policies select each server, and none of their namespace selectors matches another namespace.
+          # Policies select each server, and each of their peers has a namespace selector that matches no other namespace.
           cel: &guarded >-
             pods.filter(pod, pod.spec.containers[0].image == 'shop/web').map(pod, pod.metadata.?labels.orValue({})).map(labels, policies.filter(p,
               'Ingress' in p.spec.policyTypes && p.spec.?podSelector.?matchLabels.orValue({}).all(k, labels[?k].orValue('') == p.spec.podSelector.matchLabels[k])
               && p.spec.?podSelector.?matchExpressions.orValue([]).all(e, (e.operator in ['In', 'Exists'])
                 == (e.key in labels && (!has(e.values) || labels[e.key] in e.values)))))
             .all(own, own.size() > 0 && own.all(p, p.spec.?ingress.orValue([]).all(rule, has(rule.from) && rule.from.all(peer, !has(peer.ipBlock)
-              && (!has(peer.namespaceSelector) || !namespaces.map(n, n.metadata.labels).exists(labels,
+              && (has(peer.namespaceSelector) && !namespaces.map(n, n.metadata.labels).exists(labels,
                 peer.namespaceSelector.?matchLabels.orValue({}).all(k, labels[?k].orValue('') == peer.namespaceSelector.matchLabels[k])
                 && peer.namespaceSelector.?matchExpressions.orValue([]).all(e, (e.operator in ['In', 'Exists'])
                   == (e.key in labels && (!has(e.values) || labels[e.key] in e.values)))))))))
@@ -150,6 +154,10 @@ tasks:
             when: "policies.exists(p, p.spec.?ingress.orValue([]).exists(rule, rule.?from.orValue([]).exists(peer, has(peer.ipBlock))))"
             en: A policy has an ipBlock. An address does not show which namespace a client is in.
             ko: ipBlock이 있는 정책이 있습니다. 주소로는 클라이언트가 어느 네임스페이스에 있는지 알 수 없습니다.
+          - &own-namespace
+            when: "policies.exists(p, p.spec.?ingress.orValue([]).exists(rule, rule.?from.orValue([]).exists(peer, !has(peer.namespaceSelector))))"
+            en: A policy admits pods of its own namespace.
+            ko: 자신이 속한 네임스페이스의 Pod를 허용하는 정책이 있습니다.
           - en: No policy selects shop and cart for ingress, or a policy admits a namespace other than ingress-nginx.
             ko: shop과 cart를 선택하는 ingress 정책이 없거나, ingress-nginx가 아닌 네임스페이스를 허용하는 정책이 있습니다.
       - id: outsiders
@@ -327,6 +335,7 @@ tasks:
             namespaces: *other-namespaces
         says:
           - *by-address
+          - *own-namespace
           - en: No policy selects the pod tickets for ingress, or a policy admits a namespace other than ingress-nginx.
             ko: Pod tickets를 선택하는 ingress 정책이 없거나, ingress-nginx가 아닌 네임스페이스를 허용하는 정책이 있습니다.
       - id: open
