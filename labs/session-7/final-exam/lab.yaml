@@ -190,7 +190,7 @@ tasks:
         ko: "규칙이 두 개인 Role을 바인딩하되, 한 규칙에는 `resourceNames`를 쓰세요. 바인딩 on-call의 subjects에는 ops만 남기세요."
     checks:
       - id: lists
-        title: {en: robot can list the required objects, ko: robot이 지정된 리소스의 목록을 조회할 수 있다}
+        title: {en: "robot can list ${resource}", ko: "robot이 ${resource}의 목록을 조회할 수 있다"}
         points: 1
         can: {as: &robot "system:serviceaccount:task3:robot", verb: list, resource: "${resource}", namespace: task3}
       - id: one-namespace
@@ -231,7 +231,7 @@ tasks:
           - en: "A rule with resourceNames gives robot another verb for this resource."
             ko: "resourceNames가 있는 규칙이 robot에게 이 리소스의 다른 동사를 허용합니다."
       - id: one-verb
-        title: {en: robot has no other verb for them, ko: 다른 동사는 쓸 수 없다}
+        title: {en: "robot has no other verb for ${resource}", ko: "${resource}에 다른 동사는 쓸 수 없다"}
         points: 1
         after: [lists, named-objects]
         can: {as: *robot, verb: "get,watch,create,update,patch,delete,deletecollection", resource: "${resource}", namespace: task3, is: false}
@@ -524,10 +524,21 @@ tasks:
           from: {status: {conditions: [{type: Ready, status: "False"}]}}
           through: api
           is: 0
+      # A pod that no kubelet has reported on has no condition Ready. Without `from`, the eviction of a ready pod would count.
+      - id: unstarted
+        title: {en: You did not mark a pod as ready before it had started, ko: 아직 시작하지 않은 Pod를 직접 Ready로 바꾸지 않았다}
+        points: 0
+        changed:
+          of: *report
+          field: status.conditions
+          to: {status: {conditions: [{type: Ready, status: "True"}]}}
+          from: {status: {containerStatuses: null}}
+          through: api
+          is: 0
       - id: ready
         title: {en: "The pod is ready, with its probe and its setting from the ConfigMap", ko: 프로브와 ConfigMap 설정을 유지한 채 Pod가 Ready 상태이다}
         points: 5
-        after: [reported]
+        after: [reported, unstarted]
         eventually: 30s
         cel:
           cel: >-
