@@ -220,11 +220,11 @@ tasks:
         points: 10
         after: [answers, repaired]
         hint:
-          en: "Without its safeguards, the next real failure goes unnoticed. Keep a memory limit, and a liveness probe that would detect a hang within ten minutes."
-          ko: "안전장치를 없애면 다음에 진짜 장애가 나도 알 수 없습니다. 메모리 제한과, 멈춘 것을 10분 안에 알아챌 liveness 프로브는 남겨 두세요."
+          en: "Without its safeguards, the next real failure goes unnoticed. Keep a memory limit, and a liveness probe that would end a hang within ten and a half minutes."
+          ko: "안전장치를 없애면 다음에 진짜 장애가 나도 알 수 없습니다. 메모리 제한과, 멈춘 서버를 10분 30초 안에 재시작시킬 liveness 프로브는 남겨 두세요."
         cel:
           # The probe must ask the server, and get an answer: one that always fails only postpones the next restart.
-          # A command must not discard the result of its request. The ten minutes are extended by the default grace period.
+          # A command must not discard the result of its request. The limit is ten minutes plus the default grace period.
           cel: >-
             pods.size() > 0 && pods.all(p, has(p.metadata.ownerReferences)
             && p.status.?containerStatuses.orValue([]).all(c, c.?started.orValue(false)) && p.spec.containers.exists(c, c.image.startsWith('parcels/tracker')
@@ -232,7 +232,8 @@ tasks:
               (has(probe.exec) ? [probe.exec.command.join(' ')].all(line, line.matches('(localhost|127[.]|0[.]0[.]0[.]0|::1|[$]).*8080')
                   && (line.matches('(wget|curl) .*8080/healthz([^[:alnum:]/]|$)|nc .*8080')
                     || line.matches('curl .*8080') && !line.matches(' (-[a-zA-Z]*f|--fail)'))
-                  && !line.matches('8080.*([|][|]|;) *(true|:|exit 0|echo[^;&]*) *$'))
+                  && !line.matches('8080.*([|][|]|;) *(true|:|exit 0|echo[^;&]*) *$')
+                  && (line.contains('pipefail') || !line.matches('8080.*[|] *(cat|tee|head|tail|wc|tr|cut|sort|true)( [^|;&)`]*)?([|][|] *exit 1)? *$')))
                 : string(has(probe.httpGet) ? probe.httpGet.port : probe.?tcpSocket.?port.orValue(0))
                   in ['8080'] + c.?ports.orValue([]).filter(port, port.containerPort == 8080).map(port, port.?name.orValue('')))
               && probe.?httpGet.?path.orValue('healthz') in ['healthz', '/healthz'] && probe.?httpGet.?scheme.orValue('HTTP') == 'HTTP')
@@ -259,24 +260,24 @@ tasks:
               ${pods.map(p, p.spec.containers.filter(c, has(c.startupProbe)).map(c, c.startupProbe).map(probe,
               probe.?initialDelaySeconds.orValue(0) + [probe.periodSeconds, probe.timeoutSeconds].max() * probe.failureThreshold
               + probe.?terminationGracePeriodSeconds.orValue(p.spec.terminationGracePeriodSeconds))).flatten().filter(seconds, seconds > 630)[0]}
-              seconds, which is more than ten minutes.
+              seconds, which is more than ten and a half minutes.
             ko: >-
               startup 프로브와 종료 유예 시간을 합하면 멈춘 tracker가 재시작되기까지 최대
               ${pods.map(p, p.spec.containers.filter(c, has(c.startupProbe)).map(c, c.startupProbe).map(probe,
               probe.?initialDelaySeconds.orValue(0) + [probe.periodSeconds, probe.timeoutSeconds].max() * probe.failureThreshold
               + probe.?terminationGracePeriodSeconds.orValue(p.spec.terminationGracePeriodSeconds))).flatten().filter(seconds, seconds > 630)[0]}초가
-              걸려서 10분을 넘습니다.
+              걸려서 10분 30초를 넘습니다.
           - en: >-
               With its liveness probe and its grace period, a tracker that hangs is restarted only after up to
               ${pods.map(p, p.spec.containers.filter(c, has(c.livenessProbe)).map(c, c.livenessProbe).map(probe,
               probe.?initialDelaySeconds.orValue(0) + [probe.periodSeconds, probe.timeoutSeconds].max() * probe.failureThreshold
               + probe.?terminationGracePeriodSeconds.orValue(p.spec.terminationGracePeriodSeconds))).flatten().filter(seconds, seconds > 630)[0]}
-              seconds, which is more than ten minutes.
+              seconds, which is more than ten and a half minutes.
             ko: >-
               liveness 프로브와 종료 유예 시간을 합하면 멈춘 tracker가 재시작되기까지 최대
               ${pods.map(p, p.spec.containers.filter(c, has(c.livenessProbe)).map(c, c.livenessProbe).map(probe,
               probe.?initialDelaySeconds.orValue(0) + [probe.periodSeconds, probe.timeoutSeconds].max() * probe.failureThreshold
               + probe.?terminationGracePeriodSeconds.orValue(p.spec.terminationGracePeriodSeconds))).flatten().filter(seconds, seconds > 630)[0]}초가
-              걸려서 10분을 넘습니다.
+              걸려서 10분 30초를 넘습니다.
           - en: The liveness probe of tracker does not ask its own /healthz on port 8080, or ignores the result.
             ko: tracker의 liveness 프로브가 자신의 8080 포트에 있는 /healthz를 확인하지 않거나 결과를 무시합니다.
