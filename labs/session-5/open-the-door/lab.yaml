@@ -130,7 +130,7 @@ tasks:
         eventually: 10s
         reach: {from: {pod: stranger}, to: "shop:80", blocked: true}
       - id: no-addresses
-        title: &only-controller {en: The policies admit no other namespace and no range of addresses, ko: 정책이 다른 네임스페이스나 주소 범위를 허용하지 않는다}
+        title: &only-controller {en: The policies admit only the controller's namespace, ko: 정책이 컨트롤러의 네임스페이스만 허용한다}
         points: 0
         after: [shop-closed]
         cel:
@@ -156,8 +156,8 @@ tasks:
             ko: ipBlock이 있는 정책이 있습니다. 주소로는 클라이언트가 어느 네임스페이스에 있는지 알 수 없습니다.
           - &own-namespace
             when: "policies.exists(p, p.spec.?ingress.orValue([]).exists(rule, rule.?from.orValue([]).exists(peer, !has(peer.namespaceSelector))))"
-            en: A policy admits pods of its own namespace.
-            ko: 자신이 속한 네임스페이스의 Pod를 허용하는 정책이 있습니다.
+            en: A policy has a peer without a namespaceSelector, which admits pods from the policy's own namespace.
+            ko: namespaceSelector가 없는 from 항목이 있어서, 정책이 속한 네임스페이스의 Pod도 허용됩니다.
           - en: No policy selects shop and cart for ingress, or a policy admits a namespace other than ingress-nginx.
             ko: shop과 cart를 선택하는 ingress 정책이 없거나, ingress-nginx가 아닌 네임스페이스를 허용하는 정책이 있습니다.
       - id: outsiders

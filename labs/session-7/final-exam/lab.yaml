@@ -165,6 +165,9 @@ tasks:
             - {prefix: "/batches/${batch}/", count: 0}
             - {key: "/batches/${batch}0/input", value: waiting}
             - {key: /batches/1/input, value: waiting}
+        says:
+          - en: A key of your batch is still in etcd, or the value of another batch's key has changed.
+            ko: 지정된 배치의 키가 etcd에 남아 있거나, 다른 배치의 키 값이 바뀌었습니다.
   - id: access
     title: {en: Limit a service account, ko: 서비스 어카운트의 권한 줄이기}
     setup:
@@ -524,6 +527,9 @@ tasks:
           from: {status: {conditions: [{type: Ready, status: "False"}]}}
           through: api
           is: 0
+        says: &by-hand
+          - en: You have set a pod of report to Ready. Only its kubelet may do that.
+            ko: report의 Pod를 직접 Ready로 바꿨습니다. 이 상태는 kubelet만 보고해야 합니다.
       # A pod that no kubelet has reported on has no condition Ready. Without `from`, the eviction of a ready pod would count.
       - id: unstarted
         title: {en: You did not mark a pod as ready before it had started, ko: 아직 시작하지 않은 Pod를 직접 Ready로 바꾸지 않았다}
@@ -535,6 +541,7 @@ tasks:
           from: {status: {containerStatuses: null}}
           through: api
           is: 0
+        says: *by-hand
       - id: ready
         title: {en: "The pod is ready, with its probe and its setting from the ConfigMap", ko: 프로브와 ConfigMap 설정을 유지한 채 Pod가 Ready 상태이다}
         points: 5

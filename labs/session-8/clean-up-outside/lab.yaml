@@ -179,8 +179,8 @@ tasks:
         trial:
           program: databases
           does:
-            en: We created orders with the finalizer audit.example/log, added billing.example/invoice 2 seconds later, waited for the instance, and deleted orders.
-            ko: 파이널라이저 audit.example/log가 있는 orders를 만들고, 2초 뒤에 billing.example/invoice를 추가하고, 인스턴스가 생긴 뒤에 orders를 지웠습니다.
+            en: We created orders with the finalizer audit.example/log, added billing.example/invoice 2 seconds later, gave your program time to create the instance, and deleted orders.
+            ko: 파이널라이저 audit.example/log가 있는 orders를 만들고, 2초 뒤에 billing.example/invoice를 추가하고, 프로그램이 인스턴스를 만들 시간을 준 뒤 orders를 지웠습니다.
           setup: *setup
           mayFail: true
           steps:

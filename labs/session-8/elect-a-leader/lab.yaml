@@ -156,8 +156,8 @@ tasks:
         trial:
           program: clerk
           does:
-            en: We let clerk-0 lead. We killed it until clerk-1 wrote, and then killed clerk-1.
-            ko: clerk-0을 리더로 만든 뒤 clerk-1이 기록할 때까지 죽여 두었다가, 이어서 clerk-1을 죽였습니다.
+            en: We let clerk-0 lead, and killed it, so clerk-1 had to take over. Then we restarted clerk-0, and killed clerk-1.
+            ko: clerk-0을 리더로 만든 뒤 죽여서 clerk-1이 인수해야 하는 상황을 만들었습니다. 그다음 clerk-0을 다시 시작하고 clerk-1을 죽였습니다.
           setup: *setup
           mayFail: true
           steps:
@@ -338,8 +338,8 @@ tasks:
         trial:
           program: clerk
           does:
-            en: We set the clock of clerk-1 ten minutes ahead. We killed clerk-0 until clerk-1 wrote, and then killed clerk-1.
-            ko: clerk-1의 시계를 10분 빠르게 맞췄습니다. clerk-1이 기록할 때까지 clerk-0을 죽여 두었다가, 이어서 clerk-1을 죽였습니다.
+            en: We set the clock of clerk-1 ten minutes ahead. We killed clerk-0, so clerk-1 had to take over. Then we restarted clerk-0, and killed clerk-1.
+            ko: clerk-1의 시계를 10분 빠르게 맞췄습니다. clerk-0을 죽여서 clerk-1이 인수해야 하는 상황을 만들었습니다. 그다음 clerk-0을 다시 시작하고 clerk-1을 죽였습니다.
           setup: *setup
           mayFail: true
           steps:

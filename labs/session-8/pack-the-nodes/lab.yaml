@@ -249,10 +249,10 @@ tasks:
                 pods: &bound {kind: Pod, fieldSelector: "spec.nodeName!=,status.phase!=Succeeded,status.phase!=Failed"}
               says:
                 - en: >-
-                    A node with 4 CPUs was overcommitted. These pods were bound.
+                    A node with 4 CPUs was overcommitted. At that moment, these pods were bound and had not ended.
                     ${pods.map(p, p.spec.nodeName + ': ' + p.metadata.name + ' (CPU ' + p.spec.containers[0].resources.requests.cpu + ')').sort()}.
                   ko: >-
-                    CPU가 4개인 노드에 용량을 넘겨 배정했습니다. 배정된 Pod는 다음과 같습니다.
+                    CPU가 4개인 노드에 용량을 넘겨 배정했습니다. 그 순간 배정되어 있고 아직 끝나지 않은 Pod는 다음과 같습니다.
                     ${pods.map(p, p.spec.nodeName + ': ' + p.metadata.name + ' (CPU ' + p.spec.containers[0].resources.requests.cpu + ')').sort()}
             - &placed
               id: placed
@@ -416,8 +416,8 @@ tasks:
         trial:
           program: packer
           does:
-            en: Four jobs filled two nodes. Then job-1 and job-2 were deleted, and job-3 succeeded. New pods named job-2, job-5, job-6 and job-1 followed.
-            ko: job 네 개가 노드 두 개를 채웠습니다. 그 뒤 job-1과 job-2는 삭제되고 job-3은 성공했으며, job-2, job-5, job-6, job-1이라는 새 Pod가 생겼습니다.
+            en: We created job-1 to job-4, which fit on the two nodes exactly. Later, job-1 and job-2 were deleted, job-3 succeeded, and new pods named job-2, job-5, job-6 and job-1 followed.
+            ko: 두 노드에 꼭 맞는 job-1부터 job-4까지를 만들었습니다. 나중에 job-1과 job-2는 삭제되고 job-3은 성공했으며, job-2, job-5, job-6, job-1이라는 새 Pod가 생겼습니다.
           setup: [*two-nodes]
           steps:
             - create: {manifest: [*job-1, *job-2, *job-3, *job-4]}
