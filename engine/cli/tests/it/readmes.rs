@@ -47,6 +47,8 @@ struct Walkthrough {
     /// The address for `labkit etcd`. An etcd on this computer may have taken the default one, which the page names.
     etcd_url: String,
     watching: Vec<Child>,
+    /// Whether a command of the page has ended with `&`.
+    has_job: bool,
 }
 
 impl Walkthrough {
@@ -87,6 +89,7 @@ impl Walkthrough {
             } else {
                 self.run(&line, || self.shell(&line));
             }
+            self.has_job |= line.ends_with('&');
         }
     }
 
@@ -99,7 +102,7 @@ impl Walkthrough {
             let has_succeeded = ran.code == Some(0);
             if !has_succeeded {
                 eprintln!("{what}\n{ran:?}");
-                assert!(!self.watching.is_empty(), "{what} has failed");
+                assert!(self.has_job || !self.watching.is_empty(), "{what} has failed");
             }
             out = ran.out;
             has_succeeded
@@ -251,7 +254,7 @@ fn follow_readme(lab: &Path, clients: Clients) {
     let answers = solution["answers"].clone();
     let etcd_url = format!("http://{}", TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap());
     let (solution, watching) = (lab.join("solution"), Vec::new());
-    let mut play = Walkthrough { home, clients, env, solution, answers, etcd_url, watching };
+    let mut play = Walkthrough { home, clients, env, solution, answers, etcd_url, watching, has_job: false };
     for block in blocks(&read(if clients == Clients::BuiltIn { "README.ko.md" } else { "README.md" })) {
         play.run_block(&block);
         play.read_on();
