@@ -474,7 +474,7 @@ tasks:
             - create: {manifest: {apiVersion: v1, kind: Pod, metadata: {name: web}, spec: *on-worker1}}
           steps:
             - fault: {id: stale, staleCache: {target: program/packer, resource: pods, by: 5s}}
-            # Once job-2 is on worker2, that node is the better fit for job-1. A retry that decides anew moves job-1 there.
+            # Once job-2 is on worker2, that node is the better fit for job-1. A retry that chooses a node again moves job-1 there.
             - create:
                 manifest: [*small-job, {apiVersion: v1, kind: Pod, metadata: {name: job-2}, spec: {schedulerName: packer, containers: *three}}]
             - wait: 2s
