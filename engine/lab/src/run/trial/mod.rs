@@ -153,14 +153,18 @@ async fn play(world: &World, start: &TrialStart, trial: &TrialCheck) -> Outcome 
         Origin::Program { name, program, case, .. } => Some(Tested { run: &run, name, program, case }),
     };
     let limit = Duration::from_secs(MINUTES_MAX * 60);
-    let checks = tokio::time::timeout(limit, steps_and_checks(&run, trial, tested.as_ref())).await;
+    let mut is_played_out = false;
+    let checks = steps_and_checks(&run, trial, tested.as_ref(), &mut is_played_out);
+    let checks = tokio::time::timeout(limit, checks).await;
     let too_long =
         |_| Err(text!("the trial had not ended after {MINUTES_MAX} minutes, so labkit stopped it"));
     // If labkit has stopped the program, that explains everything else.
     let end = tested.as_ref().and_then(|tested| run.cluster.programs().end(tested.name));
     let checks = end.map_or_else(|| checks.unwrap_or_else(too_long), Err);
-    let happened = tested.map(|tested| tested.happened()).unwrap_or_default();
-    Outcome { run: Some(run), checks, does: Text::joined([&trial.does].into_iter().chain(&happened), " ") }
+    let mut does = vec![trial.does.clone()];
+    does.extend((!is_played_out).then(|| text!("That was the plan, but the run did not get that far.")));
+    does.extend(tested.iter().flat_map(Tested::happened));
+    Outcome { run: Some(run), checks, does: Text::joined(&does, " ") }
 }
 
 async fn boot(world: &World, origin: &Origin, trial: &TrialCheck) -> Result<Cluster, Text> {
@@ -180,10 +184,12 @@ async fn boot(world: &World, origin: &Origin, trial: &TrialCheck) -> Result<Clus
     Ok(cluster)
 }
 
+/// Sets `is_played_out` once the steps have run, unless one of them has waited in vain.
 async fn steps_and_checks(
     run: &Arc<Run>,
     trial: &TrialCheck,
     tested: Option<&Tested<'_>>,
+    is_played_out: &mut bool,
 ) -> Result<Vec<CheckReport>, Text> {
     for step in &trial.setup {
         let verb = step.verb().0;
@@ -197,17 +203,24 @@ async fn steps_and_checks(
     if let Some(tested) = tested {
         tested.start().await?;
     }
+    let mut has_waited_in_vain = false;
     for (index, step) in trial.steps.iter().enumerate() {
         if let Some(tested) = tested {
             tested.before_step(index).await;
         }
-        if let (Err(error), false) = (run_step(run, step, true, None).await, trial.may_fail) {
-            return Err(text!(
-                "`{step}` did not work: {error}",
-                step = step.command().lines().next().unwrap_or_default().to_owned()
-            ));
+        match run_step(run, step, true, None).await {
+            Ok(_) => {}
+            Err(_) if trial.may_fail => has_waited_in_vain |= step.wait.is_some(),
+            Err(_) if step.wait.is_some() => {
+                return Err(text!("the cluster did not reach the state that the next step needs"));
+            }
+            Err(error) => {
+                let step = step.command().lines().next().unwrap_or_default().to_owned();
+                return Err(text!("`{step}` did not work: {error}"));
+            }
         }
     }
+    *is_played_out = !has_waited_in_vain;
     if let Some(tested) = tested {
         tested.settle().await;
     }
