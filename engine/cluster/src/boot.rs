@@ -21,6 +21,7 @@ use labkit_text::text;
 use tokio::time::Instant;
 
 use crate::balancer::Balancer;
+use crate::calls::Calls;
 use crate::cluster::{BOOT_MAX, BootError, Cluster, EXTERNAL_ETCD_MAX, Inner, admin_kubeconfig};
 use crate::control_plane::{self, Caller, ControlPlane, EtcdPeers, kubeadm};
 use crate::image::ClusterImage;
@@ -196,6 +197,7 @@ impl Cluster {
             cloud: cloud::create(spec),
             booted,
             state_changes: Mutex::default(),
+            calls: Calls::default(),
             #[cfg(feature = "edge")]
             serving: Mutex::default(),
             held: Mutex::default(),

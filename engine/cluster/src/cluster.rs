@@ -7,6 +7,7 @@ use std::time::Duration;
 use labkit_api::{ObjectKey, UserInfo};
 use labkit_apiserver::RequestReports;
 use labkit_client::Client;
+use labkit_controllers::ControllerManagerConfig;
 use labkit_etcd::Etcd;
 use labkit_node::Machine;
 use labkit_pki::{Authority, Leaf, LeafSpec, kubeconfig};
@@ -17,6 +18,7 @@ use labkit_sim::{Component, ComponentState, SignedDuration, World};
 use serde::{Deserialize, Serialize};
 
 use crate::balancer::Balancer;
+use crate::calls::Calls;
 use crate::control_plane::{Caller, ControlPlane, SecuredServers};
 use crate::kubelet_ports::SessionObserver;
 use crate::pod_stores::PodStores;
@@ -106,6 +108,7 @@ pub(crate) struct Inner {
     /// Components that were started with the cluster.
     pub booted: Vec<Target>,
     pub state_changes: Mutex<Vec<StateChange>>,
+    pub calls: Calls,
     #[cfg(feature = "edge")]
     pub serving: Mutex<Option<crate::serve::Serving>>,
     /// The network rule that holds the messages between etcd members, if they are held.
@@ -209,6 +212,18 @@ impl Cluster {
         let members = members.into_iter().map(|member| Target::Etcd(member.name));
         let others = self.inner.booted.iter().filter(|target| !matches!(target, Target::Etcd(_)));
         members.chain(others.cloned()).chain(self.program_targets()).collect()
+    }
+
+    /// Returns the node on which a component runs.
+    pub fn node_of(&self, target: &Target) -> Option<String> {
+        crate::layout::node_of(self.spec(), target)
+    }
+
+    /// Whether the flags of a controller manager turn off a controller, such as `replicaset-controller`.
+    pub fn has_disabled(&self, manager: &Target, controller: &str) -> bool {
+        let of_spec = || Some(self.spec().controller_manager.as_ref()?.flags.clone());
+        let flags = self.inner.control_plane.flags(manager).or_else(of_spec).unwrap_or_default();
+        ControllerManagerConfig::from_flags(&flags).is_ok_and(|config| !config.is_enabled(controller))
     }
 
     /// Whether the component's process is running or paused.

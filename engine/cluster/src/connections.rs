@@ -10,13 +10,15 @@ use futures::stream::FuturesUnordered;
 use labkit_client::{Body, RemoteAddress};
 use labkit_network::route::End;
 use labkit_network::{
-    ConnectError, Kernel, Message, Packet, Place, Protocol, Reply, Sender, Topology, parse_range, route,
+    ConnectError, Kernel, Message, Packet, Place, Protocol, Reply, Route, Sender, Topology, parse_range,
+    route,
 };
 use labkit_sim::{Component, ComponentState, Payload, World, caused_by};
 use serde_json::{Value, json};
 use tokio::sync::oneshot;
 use tower::ServiceExt;
 
+use crate::calls::Call;
 use crate::cluster::Inner;
 use crate::control_plane::processes::{listener, send_to_node};
 use crate::layout::{node_range, pod_range};
@@ -118,9 +120,26 @@ impl Inner {
         port: u16,
         message: Message,
     ) -> Result<Reply, ConnectError> {
+        let packet =
+            Packet { protocol: message.protocol(), source: sender.address, destination: address, port };
+        let call = self.begin_call(&sender, packet, &message);
+        let reply = self.carry_along(&call.route, message).await;
+        self.calls.note(call.ended(reply.as_ref().map_err(|error| *error)));
+        reply
+    }
+
+    /// Routes a packet. The call is noted at once, because the sender may give up before it ends.
+    fn begin_call(&self, sender: &Sender, packet: Packet, message: &Message) -> Call {
+        let clock = self.world.clock();
+        let call =
+            Call::new(clock.elapsed(), sender, packet, message, &route(self, sender, packet, clock.now()));
+        self.calls.note(call.clone());
+        call
+    }
+
+    async fn carry_along(self: &Arc<Inner>, way: &Route, message: Message) -> Result<Reply, ConnectError> {
         let protocol = message.protocol();
-        let packet = Packet { protocol, source: sender.address, destination: address, port };
-        let (place, packet, path) = self.find_receiver(&sender, packet).await?;
+        let (place, packet, path) = self.find_receiver(way).await?;
         let (Some(first), Some(last)) = (path.first(), path.last()) else {
             return Err(ConnectError::NoRoute);
         };
@@ -151,22 +170,19 @@ impl Inner {
             return Err(ConnectError::Refused);
         }
         let packet = Packet { protocol: Protocol::Tcp, source: sender.address, destination, port };
-        let (_, packet, path) = self.find_receiver(sender, packet).await?;
+        let call = self.begin_call(sender, packet, &Message::Connect);
+        let (_, packet, path) = self.find_receiver(&call.route).await?;
         round_trip(&self.world, &path, Protocol::Tcp).await?;
         let index = self.api_server_at(packet.destination).filter(|_| self.is_for_api_server(&packet));
         Ok((index.ok_or(ConnectError::Refused)?, packet.source))
     }
 
     /// Returns the place where a packet arrives, the packet as it arrives, and the components that it passes.
-    async fn find_receiver(
-        &self,
-        sender: &Sender,
-        packet: Packet,
-    ) -> Result<(Place, Packet, Vec<String>), ConnectError> {
-        let (protocol, way) = (packet.protocol, route(self, sender, packet, self.world.clock().now()));
+    async fn find_receiver(&self, way: &Route) -> Result<(Place, Packet, Vec<String>), ConnectError> {
+        let protocol = way.packet.protocol;
         let mut path: Vec<String> =
             way.hops.iter().map(|hop| Target::Node(hop.node.clone()).component()).collect();
-        let place = match way.end {
+        let place = match way.end.clone() {
             // An API server on a node of the control plane has the node's address.
             End::Arrived(Place::Node(_)) if self.is_for_api_server(&way.packet) => Place::ApiServer,
             End::Arrived(place) => place,

@@ -7,7 +7,7 @@
 //! - `layout`: the nodes, their addresses and the components on each, computed from the spec.
 //! - [`process`]: starts and stops single components. `states`: the log of their states.
 //! - `kubelet_ports`: connections from an API server to a kubelet, for logs, sessions and ports. `pod_network`:
-//!   connections from and to pods. `connections`: messages between containers.
+//!   connections from and to pods. `connections`: messages between containers. `calls`: how they ended.
 //! - `container_programs`: the list of the programs that need the cluster, such as CoreDNS and `kubectl`.
 //!   `api_connection`: the connection from such a program to an API server. `pod_stores`: etcd in pods.
 //! - `loaded_programs`: students' programs as components.
@@ -34,6 +34,7 @@ mod add_on;
 mod api_connection;
 pub mod balancer;
 mod boot;
+mod calls;
 mod cloud;
 pub mod cluster;
 mod connections;
@@ -68,6 +69,7 @@ pub mod timeline;
 pub mod upstream_flags;
 mod workstation;
 
+pub use calls::{Call, CallEnd};
 pub use cluster::{BootError, Cluster, ComponentInfo, LocalNodePort};
 pub use container_programs::etcdctl::RealSleep;
 pub use control_plane::flag_files::{names_a_file, with_referenced_files};
@@ -77,7 +79,7 @@ pub use image::ClusterImage;
 pub use kubeconfig::renew_kubeconfig;
 pub use kubelet_ports::SessionObserver;
 pub use link_faults::{WriteEffect, WriteFault};
-pub use preview::{CommandOutput, PreviewError, PreviewHost, Unreachable};
+pub use preview::{CommandOutput, PreviewError, PreviewHost, Probe, Unreachable};
 #[cfg(feature = "edge")]
 pub use serve::{ServeError, ServeOptions, ServedEndpoints};
 pub use slow_motion::{RaftMember, RaftMessage, RaftStep, RaftView, SlowMotionError};

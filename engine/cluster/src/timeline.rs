@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use labkit_api::json::Fields;
-use labkit_sim::{Record, World};
+use labkit_client::HttpRequest;
+use labkit_sim::{Record, RecordId, Trace, World};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -37,6 +38,18 @@ pub fn timeline(world: &World) -> Vec<TimelineEntry> {
 pub fn timeline_of<'a>(records: impl IntoIterator<Item = &'a Record>) -> Vec<TimelineEntry> {
     let mut noise = BTreeSet::new();
     records.into_iter().map(|record| entry(record, &mut noise)).collect()
+}
+
+/// Follows the causes of a committed write back to a client's request: an [`HttpRequest`], or a request to etcd that did
+/// not come from an API server.
+pub fn request_of_write(trace: &Trace, cause: RecordId) -> Option<Record> {
+    /// The most messages between a request to the API server and the commit of its write.
+    const CAUSES_MAX: usize = 16;
+    let causes = std::iter::successors(trace.recent(cause), |record| trace.recent(record.cause?));
+    causes.take(CAUSES_MAX).find(|record| {
+        let is_write = matches!(record.payload.kind(), "Put" | "DeleteRange" | "Txn" | "LeaseRevoke");
+        record.payload_as::<HttpRequest>().is_some() || (is_write && !record.from.starts_with("apiServer/"))
+    })
 }
 
 fn entry(record: &Record, noise: &mut BTreeSet<u64>) -> TimelineEntry {

@@ -16,6 +16,7 @@ use labkit_shell::{Io, ProcessContext, Sink, Stdin};
 
 use self::network::PreviewNetwork;
 pub use self::network::Unreachable;
+use crate::calls::Call;
 use crate::cluster::Cluster;
 
 /// Number of times that a preview can yield to other tasks. A shell yields once per loop iteration or function call.
@@ -45,6 +46,15 @@ pub struct CommandOutput {
     pub code: i32,
     pub stdout: String,
     pub stderr: String,
+}
+
+/// The results of a message.
+#[derive(Debug)]
+pub struct Probe {
+    /// One for each endpoint that the message can reach, so that none depends on chance.
+    pub replies: Vec<Result<Reply, Unreachable>>,
+    /// All messages, also DNS queries and those that servers sent on, in the order of their ends.
+    pub calls: Vec<Call>,
 }
 
 impl Cluster {
@@ -81,21 +91,20 @@ impl Cluster {
         })
     }
 
-    /// Sends a message from a container or a node to a port of `server`, which is a name or an address. Returns a result
-    /// for each endpoint that the message can reach, so that none depends on chance.
+    /// Sends a message from a container or a node to a port of `server`, which is a name or an address.
     pub fn preview_message(
         &self,
         host: &PreviewHost,
         (server, port): (String, u16),
         message: Message,
-    ) -> BoxFuture<'static, Result<Vec<Result<Reply, Unreachable>>, PreviewError>> {
+    ) -> BoxFuture<'static, Result<Probe, PreviewError>> {
         self.preview(host, move |network, context, sender| async move {
             let addresses = context.addresses_of(&server).await;
             if addresses.is_empty() {
                 let why = if network.was_blocked() { Unreachable::Blocked } else { Unreachable::UnknownHost };
-                return Ok(vec![Err(why)]);
+                return Ok(Probe { replies: vec![Err(why)], calls: network.calls() });
             }
-            let mut results = Vec::new();
+            let mut replies = Vec::new();
             for address in addresses {
                 let mut reached = BTreeSet::new();
                 for endpoint in 0.. {
@@ -103,10 +112,10 @@ impl Cluster {
                     if !reached.insert((way.packet.destination, way.packet.port)) {
                         break;
                     }
-                    results.push(network.deliver(&way, message.clone()).await);
+                    replies.push(network.send(&sender, (address, port), &way, message.clone()).await);
                 }
             }
-            Ok(results)
+            Ok(Probe { replies, calls: network.calls() })
         })
     }
 

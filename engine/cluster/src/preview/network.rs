@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
 
 use futures::future::BoxFuture;
 use labkit_network::route::End;
@@ -15,6 +15,7 @@ use labkit_node::PreviewSockets;
 use labkit_shell::{Sockets, preview_refusal};
 use labkit_sim::ComponentState;
 
+use crate::calls::Call;
 use crate::cluster::Inner;
 use crate::control_plane::processes::listener;
 use crate::target::Target;
@@ -31,6 +32,16 @@ pub enum Unreachable {
     Failed(ConnectError),
 }
 
+impl Unreachable {
+    /// Returns the error that the sender sees.
+    fn error(self) -> ConnectError {
+        match self {
+            Unreachable::Failed(error) => error,
+            Unreachable::Blocked | Unreachable::UnknownHost => ConnectError::TimedOut,
+        }
+    }
+}
+
 /// The network as one preview sees it. Clones share it.
 #[derive(Clone)]
 pub(super) struct PreviewNetwork {
@@ -38,6 +49,8 @@ pub(super) struct PreviewNetwork {
     /// Number of servers that the current message has passed.
     depth: u32,
     was_blocked: Arc<AtomicBool>,
+    /// The messages so far, in the order of their ends.
+    calls: Arc<Mutex<Vec<Call>>>,
 }
 
 /// Copies of the nodes' kernels, whose services select the endpoint with this number.
@@ -59,7 +72,7 @@ impl Topology for Kernels<'_> {
 
 impl PreviewNetwork {
     pub fn new(inner: Arc<Inner>) -> PreviewNetwork {
-        PreviewNetwork { inner, depth: 0, was_blocked: Arc::default() }
+        PreviewNetwork { inner, depth: 0, was_blocked: Arc::default(), calls: Arc::default() }
     }
 
     pub fn sockets(&self) -> PreviewSockets {
@@ -103,8 +116,28 @@ impl PreviewNetwork {
         Route { hops: Vec::new(), packet, end: End::Arrived(place) }
     }
 
+    pub fn calls(&self) -> Vec<Call> {
+        self.calls.lock().expect("no panic happens under this lock").clone()
+    }
+
+    /// Delivers a message that was sent to this address and port, and notes the call.
+    pub async fn send(
+        &self,
+        sender: &Sender,
+        (destination, port): (Ipv4Addr, u16),
+        way: &Route,
+        message: Message,
+    ) -> Result<Reply, Unreachable> {
+        let sent = Packet { protocol: message.protocol(), source: sender.address, destination, port };
+        let call = Call::new(self.inner.world.clock().elapsed(), sender, sent, &message, way);
+        let reply = self.deliver(way, message).await;
+        let call = call.ended(reply.as_ref().map_err(|why| why.error()));
+        self.calls.lock().expect("no panic happens under this lock").push(call);
+        reply
+    }
+
     /// Returns the reply of the server at the end of a route.
-    pub async fn deliver(&self, way: &Route, message: Message) -> Result<Reply, Unreachable> {
+    async fn deliver(&self, way: &Route, message: Message) -> Result<Reply, Unreachable> {
         let path: Vec<String> =
             way.hops.iter().map(|hop| Target::Node(hop.node.clone()).component()).collect();
         let links = self.inner.world.network();
@@ -184,12 +217,9 @@ impl Sockets for SocketsOfCopy {
         message: Message,
     ) -> BoxFuture<'static, Result<Reply, ConnectError>> {
         let way = self.network.route(&self.sender, (address, port), message.protocol(), 0);
-        let network = self.network.clone();
+        let (network, sender) = (self.network.clone(), self.sender.clone());
         Box::pin(async move {
-            network.deliver(&way, message).await.map_err(|why| match why {
-                Unreachable::Failed(error) => error,
-                Unreachable::Blocked | Unreachable::UnknownHost => ConnectError::TimedOut,
-            })
+            network.send(&sender, (address, port), &way, message).await.map_err(Unreachable::error)
         })
     }
 

@@ -1,12 +1,13 @@
 //! Looks into the store without a request, for checks: its keys, its writes, and an image from which another cluster can
 //! start.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use labkit_sim::RecordId;
 
 use super::Etcd;
-use crate::admin::Admin;
+use crate::admin::{Admin, AlarmKind};
 use crate::api::{EventKind, KeyValue};
 use crate::lease::Lessor;
 use crate::member::Member;
@@ -15,7 +16,7 @@ use crate::mvcc::history::Revision;
 use crate::mvcc::store::{Change, Dump};
 
 /// A committed change of one key.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct KeyWrite {
     pub before: Option<KeyValue>,
     /// `None` for a deletion.
@@ -26,9 +27,9 @@ pub struct KeyWrite {
 
 type Observer = Box<dyn FnMut(KeyWrite) + Send>;
 
-/// Passes each write to the observer once, when the first member applies it.
+/// Passes each write to the observers once, when the first member applies it.
 #[derive(Default)]
-pub(crate) struct Writes(Mutex<(i64, Option<Observer>)>);
+pub(crate) struct Writes(Mutex<(i64, BTreeMap<&'static str, Observer>)>);
 
 /// The current keys of a store, without its history.
 #[derive(Debug, Clone)]
@@ -53,9 +54,15 @@ impl Etcd {
         Some(StoreImage { keys: store.with_prefix(""), revision: store.revision(), leases, admin })
     }
 
-    /// Replaces the observer of writes. It is called while a member is locked, so it must not use this cluster.
-    pub fn observe_writes(&self, observer: impl FnMut(KeyWrite) + Send + 'static) {
-        self.cluster.writes.locked().1 = Some(Box::new(observer));
+    /// Returns the first active alarm.
+    pub fn alarm(&self) -> Option<AlarmKind> {
+        self.most_advanced()?.locked().store.admin.alarms.first().map(|alarm| alarm.kind)
+    }
+
+    /// Adds or replaces the observer of writes with this name. It is called while a member is locked, so it must not use
+    /// this cluster.
+    pub fn observe_writes(&self, name: &'static str, observer: impl FnMut(KeyWrite) + Send + 'static) {
+        self.cluster.writes.locked().1.insert(name, Box::new(observer));
     }
 
     fn most_advanced(&self) -> Option<Arc<Member>> {
@@ -66,13 +73,17 @@ impl Etcd {
 impl Writes {
     /// Reports the newest revision of a member's store.
     pub fn applied(&self, store: &Store) {
-        let (revision, (seen, observer)) = (store.revision(), &mut *self.locked());
+        let (revision, (seen, observers)) = (store.revision(), &mut *self.locked());
         let is_new = revision > *seen;
         *seen = revision.max(*seen);
-        let Some(observer) = observer.as_mut().filter(|_| is_new) else { return };
+        if !is_new || observers.is_empty() {
+            return;
+        }
         for Change { kind, kv, cause, .. } in store.changes_since(revision) {
             let after = (*kind == EventKind::Put).then(|| KeyValue::clone(kv));
-            observer(KeyWrite { before: store.key_at(&kv.key, revision - 1).cloned(), after, cause: *cause });
+            let write =
+                KeyWrite { before: store.key_at(&kv.key, revision - 1).cloned(), after, cause: *cause };
+            observers.values_mut().for_each(|observer| observer(write.clone()));
         }
     }
 
@@ -81,7 +92,7 @@ impl Writes {
         self.locked().0 = revision;
     }
 
-    fn locked(&self) -> MutexGuard<'_, (i64, Option<Observer>)> {
+    fn locked(&self) -> MutexGuard<'_, (i64, BTreeMap<&'static str, Observer>)> {
         self.0.lock().expect("no panic happens under this lock")
     }
 }

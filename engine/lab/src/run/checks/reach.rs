@@ -5,7 +5,7 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use http::header::{HOST, HeaderValue};
 use labkit_cluster::network::{ConnectError, Message, Reply};
-use labkit_cluster::{PreviewHost, Unreachable};
+use labkit_cluster::{PreviewHost, Probe, Unreachable};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -52,8 +52,8 @@ impl CheckVerb for ReachCheck {
             };
             let preview =
                 |host: &PreviewHost| run.cluster.preview_message(host, server.clone(), message.clone());
-            let judge = |results: Vec<Result<Reply, Unreachable>>, from: &Text| {
-                let (holds, actual) = self.judge_endpoints(&results, from, words);
+            let judge = |probe: Probe, from: &Text| {
+                let (holds, actual) = self.judge_endpoints(&probe.replies, from, words);
                 CheckResult::one(holds, Text::default(), actual)
             };
             self.from.judge_each(run, words, self.expected(words), preview, judge).await

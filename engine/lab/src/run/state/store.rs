@@ -10,6 +10,7 @@ use labkit_cluster::Cluster;
 use labkit_cluster::client::HttpRequest;
 use labkit_cluster::etcd::{KeyValue, KeyWrite};
 use labkit_cluster::image::is_routine_key;
+use labkit_cluster::timeline::request_of_write;
 use labkit_sim::{RecordId, Trace};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -20,9 +21,6 @@ use crate::text::{Text, text};
 
 /// The keys of Kubernetes begin with this.
 const REGISTRY: &str = "/registry/";
-
-/// The most messages between a request to the API server and the commit of its write.
-const CAUSES_MAX: usize = 16;
 
 const DECODED_MAX: usize = 2000;
 
@@ -67,7 +65,7 @@ impl Store {
         locked(&self.writes).clear();
         let (world, writes) = (cluster.world(), self.writes.clone());
         let (trace, clock) = (world.trace().clone(), world.clock().clone());
-        cluster.etcd().observe_writes(move |KeyWrite { before, after, cause }| {
+        cluster.etcd().observe_writes("checks", move |KeyWrite { before, after, cause }| {
             let (through, client) = origin(&trace, cause).unwrap_or((Through::Component, None));
             let write =
                 Write { at: clock.elapsed(), record: trace.last_id(), through, client, before, after };
@@ -112,24 +110,14 @@ pub(crate) fn current(cluster: &Cluster, prefix: &str) -> Result<Vec<KeyValue>, 
     cluster.etcd().peek(prefix).ok_or_else(|| text!("etcd is down"))
 }
 
-/// Follows the causes of a write back to a client's request.
+/// Returns the way and the client of a write.
 fn origin(trace: &Trace, cause: Option<RecordId>) -> Option<(Through, Option<Arc<str>>)> {
-    let first = trace.recent(cause?);
-    let mut causes = std::iter::successors(first, |record| trace.recent(record.cause?)).take(CAUSES_MAX);
-    causes.find_map(|record| {
-        if let Some(request) = record.payload_as::<HttpRequest>() {
-            // A student may act as a component, and the replay repeats that as a step.
-            let is_student = &*record.from == KUBECTL
-                || request.full_request.is_some()
-                || is_external_user(request.user_name());
-            return Some((
-                if is_student { Through::Api } else { Through::Component },
-                Some(request.user_agent.clone()),
-            ));
-        }
-        let is_write = matches!(record.payload.kind(), "Put" | "DeleteRange" | "Txn" | "LeaseRevoke");
-        (is_write && !record.from.starts_with("apiServer/")).then_some((Through::Etcd, None))
-    })
+    let record = request_of_write(trace, cause?)?;
+    let Some(request) = record.payload_as::<HttpRequest>() else { return Some((Through::Etcd, None)) };
+    // A student may act as a component, and the replay repeats that as a step.
+    let is_student =
+        &*record.from == KUBECTL || request.full_request.is_some() || is_external_user(request.user_name());
+    Some((if is_student { Through::Api } else { Through::Component }, Some(request.user_agent.clone())))
 }
 
 fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
