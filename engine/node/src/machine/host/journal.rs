@@ -74,6 +74,11 @@ impl Journal {
 }
 
 impl Machine {
+    /// Returns the last lines of `journalctl -u kubelet`.
+    pub fn kubelet_journal(&self) -> String {
+        self.inner.journal.read(0, Some("kubelet"), Some(20)).0
+    }
+
     /// Keeps the log of the runtime, and of all kubelets that start from now on.
     pub fn keep_journal(&self) {
         self.inner.journal.locked().is_kept = true;
