@@ -64,8 +64,8 @@ tasks:
         trial:
           program: gate
           does:
-            en: We created pods with approved and foreign images, and changed the images of existing pods.
-            ko: 승인된 이미지와 외부 이미지로 Pod를 만들고, 이미 있는 Pod의 이미지를 바꿨습니다.
+            en: We tried to create pods with approved and foreign images, and then to change the images of two of them.
+            ko: 승인된 이미지와 외부 이미지로 Pod를 만드는 요청과, 그중 두 Pod의 이미지를 바꾸는 요청을 보냈습니다.
           setup: [*validating]
           mayFail: true
           steps:
@@ -150,8 +150,8 @@ tasks:
         trial:
           program: gate
           does:
-            en: We labeled a pod that is older than the rule, and removed the finalizer of another. Later, we changed the images of the first.
-            ko: 규칙보다 먼저 생긴 Pod에 레이블을 붙이고, 또 다른 예전 Pod의 파이널라이저를 제거했습니다. 그 뒤에 첫 Pod의 이미지를 바꿨습니다.
+            en: We tried to label a pod that is older than the rule, and to delete another and remove its finalizer. Later, we tried to change the images of the first, and to create a new pod.
+            ko: 규칙보다 먼저 생긴 Pod에 레이블을 붙이고, 또 다른 예전 Pod를 지우고 파이널라이저를 제거하는 요청을 보냈습니다. 그 뒤에 첫 Pod의 이미지를 바꾸는 요청과 새 Pod를 만드는 요청을 보냈습니다.
           setup: [*old-pods, *validating]
           mayFail: true
           faults: [downtime]
@@ -290,10 +290,10 @@ tasks:
     hints:
       - en: "`labkit trial` shows the error of each refused request. Did your program refuse the pod, or did the API server fail to apply the patch, or reject the result?"
         ko: "`labkit trial`은 거부된 요청마다 오류를 보여 줍니다. 프로그램이 Pod를 거부했나요, API 서버가 패치를 적용하지 못했나요, 아니면 패치한 결과를 거부했나요?"
-      - en: "`add` creates only the last part of its path, and replaces what is already there. A slash in a key starts a new part. Two containers cannot have the same name, and an update cannot add one."
-        ko: "`add`는 경로의 마지막 부분만 만들고, 이미 있는 값은 덮어씁니다. 키 안의 슬래시는 경로를 나눕니다. 두 컨테이너의 이름은 같을 수 없고, 업데이트로는 컨테이너를 추가할 수 없습니다."
-      - en: "Patch only on CREATE, also in an exempt namespace. Add the container only if none is named `shipper`. If `pod.metadata.annotations` is missing, first add `{}` at `/metadata/annotations`. Then add `/metadata/annotations/shop.example~1logs`."
-        ko: "CREATE일 때만 패치하되 예외 네임스페이스도 빠뜨리지 마세요. 이름이 `shipper`인 컨테이너가 없을 때만 추가하세요. `pod.metadata.annotations`가 없으면 먼저 `/metadata/annotations`에 `{}`를 추가하고, 그다음 `/metadata/annotations/shop.example~1logs`를 추가하세요."
+      - en: "`add` creates only the last part of its path, and replaces what is already there. A slash in a key starts a new part. Two containers cannot have the same name, even if one is an init container, and an update cannot add one."
+        ko: "`add`는 경로의 마지막 부분만 만들고, 이미 있는 값은 덮어씁니다. 키 안의 슬래시는 경로를 나눕니다. init 컨테이너를 포함해 두 컨테이너의 이름은 같을 수 없고, 업데이트로는 컨테이너를 추가할 수 없습니다."
+      - en: "Patch only on CREATE, also in an exempt namespace. Skip containers without an `image`. Add the sidecar only if neither list has a container named `shipper`. If `pod.metadata.annotations` is missing, first add `{}` at `/metadata/annotations`. Then add `/metadata/annotations/shop.example~1logs`."
+        ko: "CREATE일 때만 패치하되 예외 네임스페이스도 빠뜨리지 마세요. `image`가 없는 컨테이너는 건너뛰세요. 사이드카는 두 목록 어디에도 이름이 `shipper`인 컨테이너가 없을 때만 추가하세요. `pod.metadata.annotations`가 없으면 먼저 `/metadata/annotations`에 `{}`를 추가하고, 그다음 `/metadata/annotations/shop.example~1logs`를 추가하세요."
     checks:
       - id: injected
         title: {en: New pods that ask for it get one sidecar and the annotation, ko: 요청한 새 Pod가 사이드카 하나와 어노테이션을 받는다}
@@ -301,8 +301,8 @@ tasks:
         trial:
           program: gate
           does:
-            en: We created various pods with and without the label logs=ship, and updated an old pod that has this label.
-            ko: logs=ship 레이블이 있거나 없는 여러 Pod를 만들고, 이 레이블이 있는 예전 Pod를 업데이트했습니다.
+            en: We tried to create various pods with and without the label logs=ship, and to update an old pod that has this label.
+            ko: logs=ship 레이블이 있거나 없는 여러 Pod를 만드는 요청과, 이 레이블이 있는 예전 Pod를 업데이트하는 요청을 보냈습니다.
           setup:
             - *sandbox
             - kubectl: run old --image=registry.example/web:1 --labels=logs=ship
@@ -317,6 +317,9 @@ tasks:
             - kubectl: >-
                 run own-shipper --image=registry.example/web:1 --labels=logs=ship
                 --overrides='{"spec":{"containers":[{"name":"shipper","image":"registry.example/shipper:2"},{"name":"web","image":"registry.example/web:1"}]}}'
+            - kubectl: >-
+                run init-shipper --image=registry.example/web:1 --labels=logs=ship
+                --overrides='{"spec":{"initContainers":[{"name":"shipper","image":"registry.example/shipper:1","restartPolicy":"Always"}]}}'
             - kubectl: run only-annotation --image=registry.example/web:1 --labels=logs=ship --annotations=shop.example/logs=shipped
             - kubectl: run experiment -n sandbox --image=nginx --labels=logs=ship
             - kubectl: run foreign --image=nginx --labels=logs=ship
@@ -327,12 +330,13 @@ tasks:
                   kind: Pod
                   metadata: {name: no-labels}
                   spec: {containers: [{name: web, image: "registry.example/web:1"}]}
+            - create: {manifest: {apiVersion: v1, kind: Pod, metadata: {name: no-image}, spec: {containers: [{name: web}]}}}
             - kubectl: label pod old team=shop
           checks:
             - id: admitted
               title: {en: The pods that ask for a sidecar are created, ko: 사이드카를 요청한 Pod가 만들어진다}
               cel:
-                cel: "['plain', 'annotated', 'copy', 'own-shipper', 'only-annotation', 'experiment'].all(name, pods.exists(p, p.metadata.name == name))"
+                cel: "['plain', 'annotated', 'copy', 'own-shipper', 'init-shipper', 'only-annotation', 'experiment'].all(name, pods.exists(p, p.metadata.name == name))"
                 objects: &shipping {pods: {kind: Pod, allNamespaces: true, labelSelector: logs=ship, fieldSelector: "metadata.name!=old,metadata.name!=foreign"}}
               says:
                 - when: "!pods.exists(p, p.metadata.name == 'annotated')"
@@ -344,6 +348,9 @@ tasks:
                 - when: "pods.filter(p, p.metadata.name in ['copy', 'own-shipper']).size() < 2"
                   en: "The pod ${pods.exists(p, p.metadata.name == 'copy') ? 'own-shipper' : 'copy'}, which already has a container named shipper, could not be created."
                   ko: "shipper 컨테이너가 이미 있는 Pod ${pods.exists(p, p.metadata.name == 'copy') ? 'own-shipper' : 'copy'}의 생성이 실패했습니다."
+                - when: "!pods.exists(p, p.metadata.name == 'init-shipper')"
+                  en: The pod init-shipper, which already has an init container named shipper, could not be created.
+                  ko: 이름이 shipper인 init 컨테이너가 이미 있는 Pod init-shipper를 만들지 못했습니다.
                 - when: "!pods.exists(p, p.metadata.name == 'experiment')"
                   en: The pod experiment could not be created, although its namespace has the label images=any.
                   ko: 네임스페이스에 images=any 레이블이 있는데도 Pod experiment를 만들지 못했습니다.
@@ -355,7 +362,12 @@ tasks:
                 cel: >-
                   pods.all(p, p.spec.containers.size() == 2 && p.spec.containers.exists(c, c.name == 'shipper'
                   && c.image == (p.metadata.name == 'own-shipper' ? 'registry.example/shipper:2' : 'registry.example/shipper:1')))
-                objects: *shipping
+                objects:
+                  pods:
+                    kind: Pod
+                    allNamespaces: true
+                    labelSelector: logs=ship
+                    fieldSelector: "metadata.name!=old,metadata.name!=foreign,metadata.name!=init-shipper"
               says:
                 - when: "pods.exists(p, !p.spec.containers.exists(c, c.name == 'shipper'))"
                   en: "These pods have the label logs=ship, but no container named shipper: ${pods.filter(p, !p.spec.containers.exists(c, c.name == 'shipper')).map(p, p.metadata.namespace + '/' + p.metadata.name)}"
@@ -368,6 +380,14 @@ tasks:
                   ko: Pod own-shipper에 원래 있던 shipper 컨테이너의 이미지를 웹훅이 바꿨습니다.
                 - en: The sidecar does not have the image registry.example/shipper:1.
                   ko: 사이드카의 이미지가 registry.example/shipper:1이 아닙니다.
+            - id: init
+              title: {en: An init container named shipper is kept, ko: 이름이 shipper인 init 컨테이너는 그대로 남는다}
+              cel:
+                cel: pod.spec.containers.size() == 1 && has(pod.spec.initContainers)
+                objects: {pod: {kind: Pod, name: init-shipper}}
+              says:
+                - en: The pod init-shipper came with an init container named shipper, and the webhook changed its containers.
+                  ko: Pod init-shipper에는 이름이 shipper인 init 컨테이너가 이미 있었는데 웹훅이 컨테이너 구성을 바꿨습니다.
             - id: annotation
               title: {en: "Each has the annotation, and keeps its own", ko: "각 Pod에 어노테이션이 붙고 원래 어노테이션도 남는다"}
               cel:
@@ -401,4 +421,9 @@ tasks:
               says:
                 - en: The pod foreign, which has the label logs=ship, got in with the image nginx.
                   ko: logs=ship 레이블이 있는 Pod foreign이 nginx 이미지로 들어왔습니다.
-            - *answered
+            - id: answered
+              title: {en: The webhook answers every request, ko: 웹훅이 모든 요청에 답한다}
+              requests: {resource: pods, code: 500, is: 0}
+              says:
+                - en: "A request failed with 500, and labkit trial shows which. Does your webhook throw an error for the pod no-image, whose container has no image?"
+                  ko: "요청이 500으로 실패했습니다. 어느 요청인지는 labkit trial로 볼 수 있습니다. 컨테이너에 image가 없는 Pod no-image에서 웹훅이 예외를 던지지 않나요?"

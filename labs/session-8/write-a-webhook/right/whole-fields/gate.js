@@ -13,7 +13,7 @@ async function admit({ operation, namespace, object, oldObject }, api) {
 
   const { metadata, spec } = structuredClone(object);
   if (operation === "UPDATE" || metadata.labels?.logs !== "ship") return { allowed: true, patch: [] };
-  if (spec.containers.every(({ name }) => name !== "shipper")) {
+  if (containersOf(object).every(({ name }) => name !== "shipper")) {
     spec.containers.unshift({ name: "shipper", image: "registry.example/shipper:1" });
   }
   const patch = [

@@ -13,8 +13,12 @@ async function admit(request, api) {
   return { allowed: true, patch: sidecarPatch(pod) };
 }
 
+function containers(pod) {
+  return [...(pod.spec.initContainers ?? []), ...pod.spec.containers];
+}
+
 function images(pod) {
-  return [...(pod.spec.initContainers ?? []), ...pod.spec.containers].map((container) => container.image);
+  return containers(pod).flatMap((container) => container.image ?? []);
 }
 
 async function isExempt(name, api) {
@@ -25,7 +29,7 @@ async function isExempt(name, api) {
 
 function sidecarPatch(pod) {
   const patch = [];
-  if (!pod.spec.containers.some((container) => container.name === SHIPPER.name)) {
+  if (!containers(pod).some((container) => container.name === SHIPPER.name)) {
     patch.push({ op: "add", path: "/spec/containers/-", value: SHIPPER });
   }
   if (!pod.metadata.annotations) patch.push({ op: "add", path: "/metadata/annotations", value: {} });

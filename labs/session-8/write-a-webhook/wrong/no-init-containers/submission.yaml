@@ -5,4 +5,4 @@ lab: write-a-webhook
 # A foreign image gets in as an init container.
 steps:
   - program: {file: gate.js}
-expect: {fails: [images/enforced, old-pods/tolerated]}
+expect: {fails: [images/enforced, old-pods/tolerated, sidecar/injected]}

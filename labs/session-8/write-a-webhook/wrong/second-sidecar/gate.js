@@ -13,8 +13,12 @@ async function admit(request, api) {
   return { allowed: true, patch: sidecarPatch(pod) };
 }
 
+function containers(pod) {
+  return [...(pod.spec.initContainers ?? []), ...pod.spec.containers];
+}
+
 function images(pod) {
-  return [...(pod.spec.initContainers ?? []), ...pod.spec.containers].map((container) => container.image);
+  return containers(pod).flatMap((container) => container.image ?? []);
 }
 
 async function isExempt(name, api) {
