@@ -93,8 +93,8 @@ tasks:
         trial:
           program: packer
           does:
-            en: We cordoned worker1, and created pods of several sizes. worker2 had 1100m of CPU and 2Gi left for each of the last three.
-            ko: worker1을 cordon하고 여러 크기의 Pod를 만들었습니다. 마지막 세 Pod가 올 때마다 worker2에는 CPU 1100m과 2Gi가 남아 있었습니다.
+            en: We cordoned worker1, and created pods of several sizes. The first two fit on worker2, and would leave 1100m of CPU and 2Gi for each of the last three.
+            ko: worker1을 cordon하고 여러 크기의 Pod를 만들었습니다. 처음 두 Pod를 worker2에 배정하면 마지막 세 Pod가 올 때마다 CPU 1100m과 2Gi가 남는 크기입니다.
           setup:
             - *two-nodes
             - patch: {kind: Node, name: worker2, subresource: status, patch: {status: {allocatable: {cpu: 3300m, memory: 7Gi}}}}
@@ -208,8 +208,8 @@ tasks:
         trial:
           program: packer
           does:
-            en: Five jobs waited, because both nodes were full. Then old-1 succeeded, old-2 failed, old-3 was deleted, and worker3 joined.
-            ko: 노드가 가득 차서 job 다섯 개가 기다렸습니다. 그 뒤 old-1은 성공했고, old-2는 실패했고, old-3은 삭제되었고, worker3이 추가되었습니다.
+            en: We created five jobs while both nodes were full. Then old-1 succeeded, old-2 failed, old-3 was deleted, and worker3 joined.
+            ko: 두 노드가 가득 찬 상태에서 job 다섯 개를 만들었습니다. 그 뒤 old-1은 성공했고, old-2는 실패했고, old-3은 삭제되었고, worker3이 추가되었습니다.
           setup:
             - *two-nodes
             - create:
@@ -263,8 +263,14 @@ tasks:
                 .map(p, int(p.spec.containers[0].resources.requests.cpu)).sum() > 4))
               objects: &queue {nodes: {kind: Node}, pods: *bound, waiting: {kind: Pod, fieldSelector: spec.nodeName=}}
               says:
-                - en: "A node has room for another pod, but these pods still wait: ${waiting.map(p, p.metadata.name)}."
-                  ko: "Pod가 더 들어갈 노드가 있는데도 기다리는 Pod가 있습니다: ${waiting.map(p, p.metadata.name)}"
+                - en: >-
+                    These pods still wait, although a node has room for them: ${waiting.filter(w, nodes.exists(n,
+                    (pods.filter(p, p.spec.nodeName == n.metadata.name) + [w])
+                    .map(p, int(p.spec.containers[0].resources.requests.cpu)).sum() <= 4)).map(p, p.metadata.name)}.
+                  ko: >-
+                    들어갈 노드가 있는데도 기다리는 Pod가 있습니다: ${waiting.filter(w, nodes.exists(n,
+                    (pods.filter(p, p.spec.nodeName == n.metadata.name) + [w])
+                    .map(p, int(p.spec.containers[0].resources.requests.cpu)).sum() <= 4)).map(p, p.metadata.name)}
   - id: pack
     title: {en: "Use few nodes, and be quick", ko: 노드는 적게 쓰고 배정은 빠르게}
     hints:
@@ -294,7 +300,7 @@ tasks:
                     apiVersion: v1
                     kind: Pod
                     metadata: {name: job-1}
-                    spec:
+                    spec: &small
                       schedulerName: packer
                       containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: "1", memory: 2Gi}}}]
                   - *job-2
@@ -416,8 +422,8 @@ tasks:
         trial:
           program: packer
           does:
-            en: We created job-1 to job-4, which fit on the two nodes exactly. Later, job-1 and job-2 were deleted, job-3 succeeded, and new pods named job-2, job-5, job-6 and job-1 followed.
-            ko: 두 노드에 꼭 맞는 job-1부터 job-4까지를 만들었습니다. 나중에 job-1과 job-2는 삭제되고 job-3은 성공했으며, job-2, job-5, job-6, job-1이라는 새 Pod가 생겼습니다.
+            en: We created job-1 to job-4, which fit on the two nodes exactly. Later, we deleted job-1 and job-2, marked job-3 as succeeded, and created new pods named job-2, job-5, job-6 and job-1.
+            ko: 두 노드에 꼭 맞는 job-1부터 job-4까지를 만들었습니다. 나중에 job-1과 job-2를 지우고, job-3을 성공으로 표시하고, job-2, job-5, job-6, job-1이라는 새 Pod를 만들었습니다.
           setup: [*two-nodes]
           steps:
             - create: {manifest: [*job-1, *job-2, *job-3, *job-4]}
@@ -456,8 +462,8 @@ tasks:
             - *quick
       - id: survives
         title:
-          en: "The count stays right after a crash, a lost reply and a refused binding"
-          ko: 크래시, 응답 유실, 바인딩 거부가 있어도 자리를 정확히 센다
+          en: "The count stays right after a crash, a lost reply, and a lost or refused binding"
+          ko: 크래시, 요청이나 응답의 유실, 바인딩 거부가 있어도 자리를 정확히 센다
         points: 6
         after: [remembers]
         trial:
@@ -465,10 +471,12 @@ tasks:
           does:
             en: >-
               The cache got the changes of pods 5 seconds late. worker1 had 2 CPUs left, and worker2 had 4. We created jobs with
-              1 and 3 CPUs, and 2 seconds later one with 2.
+              1 and 3 CPUs, and 2 seconds later one with 2. Later, we created job-4 and job-5 with 1 CPU each, while the network lost
+              every request to bind for 30 seconds.
             ko: >-
               Pod의 변경이 캐시에 5초 늦게 도착하게 했습니다. CPU가 worker1에 2개, worker2에 4개 남아 있을 때 CPU를 1개와 3개
-              요청하는 job을 만들고, 2초 뒤에 2개 요청하는 job을 만들었습니다.
+              요청하는 job을 만들고, 2초 뒤에 2개 요청하는 job을 만들었습니다. 나중에 바인딩 요청이 30초 동안 유실되게 하고, 그사이에 CPU를
+              1개씩 요청하는 job-4와 job-5를 만들었습니다.
           setup:
             - *two-nodes
             - create: {manifest: {apiVersion: v1, kind: Pod, metadata: {name: web}, spec: *on-worker1}}
@@ -479,5 +487,15 @@ tasks:
                 manifest: [*small-job, {apiVersion: v1, kind: Pod, metadata: {name: job-2}, spec: {schedulerName: packer, containers: *three}}]
             - wait: 2s
             - create: {manifest: [*job-3]}
+            - wait: 15s
+            # The client gives up after a minute, so the request never arrives.
+            - fault: {id: lost, api: {target: program/packer, effect: delay, resource: pods, by: 2m}}
+            - create:
+                manifest:
+                  - {apiVersion: v1, kind: Pod, metadata: {name: job-4}, spec: *small}
+                  - {apiVersion: v1, kind: Pod, metadata: {name: job-5}, spec: *small}
+            - wait: 30s
+            - heal: lost
+            - wait: 50s
           faults: [lostReply, serverError, crash]
           checks: [*only-binds, *not-overcommitted, *placed]

@@ -1,0 +1,8 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: pack-the-nodes
+# Takes NoResponse for a lost reply, so a pod whose request was lost waits forever.
+steps:
+  - program: {file: packer.js}
+expect: {fails: [assume/survives]}
