@@ -96,7 +96,7 @@ tasks:
                 objects: &objects
                   sites: {kind: Website, apiVersion: example.com/v1, allNamespaces: true}
                   deployments: {kind: Deployment, allNamespaces: true}
-                  secrets: {kind: Secret, allNamespaces: true}
+                  secrets: {kind: Secret, allNamespaces: true, fieldSelector: "metadata.name!=wiki-certs"}
               says:
                 - en: >-
                     ${sites.map(w, secrets.filter(s, s.metadata.namespace == w.metadata.namespace
@@ -205,7 +205,8 @@ tasks:
         trial:
           program: websites
           does: {en: We created the Website shop., ko: Website shop을 만들었습니다.}
-          setup: [*definition]
+          # Nothing is deleted here, and each run is cheaper without the garbage collector.
+          setup: &without-collector [{stop: controllerManager}, *definition]
           steps: [*shop]
           faults: [crash, lostReply, serverError]
           checks:
@@ -248,8 +249,8 @@ tasks:
         trial:
           program: websites
           does:
-            en: We created the Websites shop and blog, and added fields to their Deployments. Then we changed the image of shop, and scaled blog to 0.
-            ko: Website shop과 blog를 만들고 각 Deployment에 필드를 추가했습니다. 그다음 shop의 이미지를 바꾸고 blog의 레플리카를 0으로 줄였습니다.
+            en: We created the Websites shop and blog, and tried to add fields to their Deployments. Then we changed the image of shop, and scaled blog to 0.
+            ko: Website shop과 blog를 만들고 각 Deployment에 필드를 추가하는 요청을 보냈습니다. 그다음 shop의 이미지를 바꾸고 blog의 레플리카를 0으로 줄였습니다.
           setup: [*definition]
           mayFail: true
           steps:
@@ -312,7 +313,7 @@ tasks:
           does:
             en: We created the Website shop, and changed its replicas and its image right afterwards.
             ko: Website shop을 만들고, 곧바로 레플리카 수와 이미지를 바꿨습니다.
-          setup: [*definition]
+          setup: *without-collector
           mayFail: true
           steps:
             - *shop
@@ -332,8 +333,8 @@ tasks:
         en: "The Websites have not changed, but reconcile is called. Does your program look at both objects in every call, or does it return early?"
         ko: "Website는 그대로이지만 reconcile은 호출됩니다. 프로그램이 호출될 때마다 두 오브젝트를 모두 확인하나요, 아니면 중간에 반환하나요?"
       - afterFailed: repairs
-        en: "Do not skip a Website because you have seen its spec or its generation before. If your Secrets have generated names, also replace the Secret's entry in `envFrom` when the Secret is new, and keep the other entries."
-        ko: "전에 본 spec이나 generation이라고 해서 Website를 건너뛰지 마세요. Secret 이름을 자동 생성한다면 Secret을 새로 만들었을 때 `envFrom`에서 그 Secret의 항목만 바꿔야 합니다."
+        en: "Do not skip a Website because you have seen its spec or its generation before. With a fixed name for the Secret, `envFrom` never has to change. With generated names, note the name in an annotation of the Deployment, and replace only that entry."
+        ko: "전에 본 spec이나 generation이라고 해서 Website를 건너뛰지 마세요. Secret 이름이 고정되어 있으면 `envFrom`을 바꿀 일이 없습니다. 이름을 자동 생성한다면 그 이름을 Deployment의 어노테이션에 적어 두고 그 항목만 바꾸세요."
       - afterFailed: repairs
         en: "After a lost reply, neither a stale cache nor a variable knows the new Secret. Only the API server does: give the Secret a fixed name, or look with `api.live.list` before you create one."
         ko: "응답이 유실되면 뒤처진 캐시도 변수도 새 Secret을 모릅니다. API 서버만 알고 있으니 Secret에 고정된 이름을 주거나, 만들기 전에 `api.live.list`로 확인하세요."
@@ -386,16 +387,17 @@ tasks:
           program: websites
           does:
             en: >-
-              We created three Websites. Then we deleted the Deployment of shop, changed the Deployments of blog and wiki, and deleted
-              the Secret of wiki. The reply to the next write of a Secret was lost.
+              We created three Websites and the unrelated Secret wiki-certs. Then we tried to delete the Deployment of shop, to change
+              the Deployments of blog and wiki, and to delete the Secret of wiki. We set a fault to lose the reply to the next write of a Secret.
             ko: >-
-              Website 세 개를 만들었습니다. 그다음 shop의 Deployment를 지우고, blog와 wiki의 Deployment를 바꾸고, wiki의 Secret을
-              지웠습니다. 그 뒤 첫 Secret 쓰기의 응답은 유실시켰습니다.
+              Website 세 개와, 이들과 무관한 Secret wiki-certs를 만들었습니다. 그다음 shop의 Deployment를 지우고, blog와 wiki의 Deployment를
+              바꾸고, wiki의 Secret을 지우는 요청을 보냈습니다. 그 뒤 첫 Secret 쓰기는 응답이 유실되도록 설정했습니다.
           setup:
             - *definition
             - *shop
             - *blog
             - create: {manifest: {apiVersion: example.com/v1, kind: Website, metadata: {name: wiki}, spec: {replicas: 1, image: "nginx:1.27"}}}
+            - create: {manifest: {apiVersion: v1, kind: Secret, metadata: {name: wiki-certs}}}
           mayFail: true
           steps:
             - *ready
@@ -405,7 +407,8 @@ tasks:
             - kubectl: set image deployment/blog *=httpd:2.2
             - kubectl: >-
                 patch deployment wiki --type=json
-                -p '[{"op": "add", "path": "/spec/template/spec/containers/0/envFrom/-", "value": {"configMapRef": {"name": "theme"}}}]'
+                -p '[{"op": "add", "path": "/spec/template/spec/containers/0/envFrom/-", "value": {"configMapRef": {"name": "theme"}}},
+                {"op": "add", "path": "/spec/template/spec/containers/0/envFrom/0", "value": {"secretRef": {"name": "wiki-certs"}}}]'
             - fault: {id: lost, api: {target: program/websites, effect: lostReply, resource: secrets, write: 1}}
             - delete: {kind: Secret, labelSelector: website=wiki}
           faults: [downtime, staleCache]
@@ -422,14 +425,18 @@ tasks:
               cel:
                 cel: >-
                   wiki.spec.template.spec.containers[0].envFrom.exists(e, has(e.configMapRef))
+                  && wiki.spec.template.spec.containers[0].envFrom.exists(e, e.?secretRef.?name.orValue('') == 'wiki-certs')
                   && wiki.spec.template.spec.containers[0].envFrom.all(e, !has(e.secretRef) || secrets.exists(s, s.metadata.name == e.secretRef.name))
                 objects: {wiki: {kind: Deployment, name: wiki}, secrets: {kind: Secret}}
               says:
-                - when: "wiki.spec.template.spec.containers[0].envFrom.exists(e, has(e.configMapRef))"
-                  en: The envFrom of the Deployment wiki still names the deleted Secret, so its pods could not start.
-                  ko: Deployment wiki의 envFrom에 지워진 Secret이 남아 있어서 Pod가 시작할 수 없습니다.
-                - en: Your program has removed the ConfigMap theme, which somebody else had added to the envFrom of the Deployment wiki.
+                - when: "!wiki.spec.template.spec.containers[0].envFrom.exists(e, has(e.configMapRef))"
+                  en: Your program has removed the ConfigMap theme, which somebody else had added to the envFrom of the Deployment wiki.
                   ko: 다른 사람이 Deployment wiki의 envFrom에 추가한 ConfigMap theme을 프로그램이 지웠습니다.
+                - when: "!wiki.spec.template.spec.containers[0].envFrom.exists(e, e.?secretRef.?name.orValue('') == 'wiki-certs')"
+                  en: Your program has removed the Secret wiki-certs, which somebody else had put first in the envFrom of the Deployment wiki.
+                  ko: 다른 사람이 Deployment wiki의 envFrom 맨 앞에 추가한 Secret wiki-certs를 프로그램이 목록에서 지웠습니다.
+                - en: The envFrom of the Deployment wiki still names the deleted Secret, so its pods could not start.
+                  ko: Deployment wiki의 envFrom에 지워진 Secret이 남아 있어서 Pod가 시작할 수 없습니다.
             - id: once
               title: {en: Only the deleted Secret is created again, ko: 지워진 Secret만 다시 만들어진다}
               changed: {of: {kind: Secret}, how: created, atMost: 4}
@@ -445,6 +452,9 @@ tasks:
         ko: "`labkit trial`을 실행하세요. 앞선 쓰기가 실패했는데도 status를 썼나요? 아니면 status 쓰기가 실패했는데 다음 호출에서 다시 쓰지 않았나요?"
       - en: "At the end of every call, build `const status = { readyReplicas: ..., observedGeneration: site.metadata.generation }`, and write it if `!equal(status, site.status)`. Catch no errors on the way there."
         ko: "매 호출의 끝에서 `const status = { readyReplicas: ..., observedGeneration: site.metadata.generation }`을 만들고, `!equal(status, site.status)`이면 쓰세요. 그 앞에서 난 오류는 catch하지 마세요."
+      - afterFailed: truthful
+        en: "If a change is undone at once, a stale Deployment looks right. You then send no update, so no Conflict warns you. While `site.status?.observedGeneration !== site.metadata.generation`, read the Deployment with `api.live.get`."
+        ko: "변경을 곧바로 되돌리면 뒤처진 캐시의 Deployment가 맞는 것처럼 보입니다. 그러면 갱신 요청을 보내지 않으니 Conflict도 나지 않습니다. `site.status?.observedGeneration !== site.metadata.generation`인 동안에는 Deployment를 `api.live.get`으로 읽으세요."
     checks:
       - id: reports
         title: {en: The status follows the Deployment, ko: status가 Deployment를 따라간다}
@@ -452,8 +462,8 @@ tasks:
         trial:
           program: websites
           does:
-            en: We created the Websites shop and blog, and changed shop. One pod of each became ready, and then the pod of blog failed.
-            ko: Website shop과 blog를 만들고 shop을 바꿨습니다. 각각 Pod 하나가 준비되었다가 blog의 Pod가 실패했습니다.
+            en: We created the Websites shop and blog, and changed shop. Then we tried to report one ready pod in each Deployment, and later none in that of blog.
+            ko: Website shop과 blog를 만들고 shop을 바꿨습니다. 그다음 각 Deployment의 준비된 Pod 수를 1로, 나중에 blog만 0으로 바꾸는 요청을 보냈습니다.
           setup: [*definition]
           mayFail: true
           steps:
@@ -517,8 +527,8 @@ tasks:
                   && d.spec.replicas == w.spec.replicas && d.spec.template.spec.containers[0].image == w.spec.image))
                 objects: *objects
               says:
-                - en: A Website reported its latest generation as observed, although its Deployment did not have that spec yet.
-                  ko: Deployment에 아직 spec이 반영되지 않았는데 Website의 observedGeneration이 최신 generation이 되었습니다.
+                - en: A Website reported its latest generation as observed, although its Deployment in the API server did not have that spec at that moment.
+                  ko: API 서버의 Deployment에는 그 spec이 반영되어 있지 않은데 Website의 observedGeneration이 최신 generation이 되었습니다.
       - id: truthful
         title: {en: The status stays true under faults, ko: 장애가 나도 status가 사실과 맞는다}
         points: 3
@@ -526,10 +536,18 @@ tasks:
         trial:
           program: websites
           does:
-            en: We created the Website shop. One of its pods became ready, and then we changed the Website.
-            ko: Website shop을 만들었습니다. Pod 하나가 준비된 뒤에 Website를 바꿨습니다.
-          setup: [*definition]
+            en: We created the Website shop. Later, we changed its spec, and undid that change a second afterwards.
+            ko: Website shop을 만들었습니다. 나중에 spec을 바꾸고, 1초 뒤에 원래대로 되돌렸습니다.
+          setup: *without-collector
           mayFail: true
-          steps: [*shop, *ready, *started, {wait: 2s}, *change]
-          faults: [serverError, staleCache]
+          steps:
+            - *shop
+            - *ready
+            - *started
+            # A stale cache catches up, so that the next update succeeds.
+            - wait: 8s
+            - *change
+            - wait: 1s
+            - patch: {kind: Website, name: shop, type: merge, patch: {spec: {replicas: 2, image: "nginx:1.27"}}}
+          faults: [staleCache, serverError]
           checks: [*secret, *deployment, *counted, *observed, *honest]

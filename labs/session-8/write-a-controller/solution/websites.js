@@ -7,7 +7,9 @@ async function reconcile(key, api) {
 
   if (!(await api.get("Secret", key))) await api.create(ownedBy(site, newSecret(site)));
 
-  let deployment = await api.get("Deployment", key);
+  // A stale Deployment can look right, so a new generation is not reported from the cache.
+  const reader = site.status?.observedGeneration === site.metadata.generation ? api : api.live;
+  let deployment = await reader.get("Deployment", key);
   if (!deployment) deployment = await api.create(ownedBy(site, newDeployment(site, key.name)));
 
   const copy = structuredClone(deployment);

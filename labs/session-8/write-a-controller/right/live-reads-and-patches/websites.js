@@ -30,11 +30,12 @@ async function writeNext(site, api) {
   const { replicas } = wanted.spec;
   const [web, ...others] = deployment.spec.template.spec.containers;
   if (replicas !== deployment.spec.replicas) return await api.patch(deployment, { spec: { replicas } });
-  const isOwn = (entry) => entry.secretRef?.name.startsWith(`${name}-`);
+  const isOwn = (entry) => entry.secretRef?.name === deployment.metadata.annotations.secret;
   const envFrom = web.envFrom.map((entry) => (isOwn(entry) ? { secretRef: { name: secret.metadata.name } } : entry));
   if (web.image !== site.spec.image || !equal(web.envFrom, envFrom)) {
     const changed = [{ ...web, image: site.spec.image, envFrom }, ...others];
-    return await api.patch(deployment, { spec: { template: { spec: { containers: changed } } } });
+    const metadata = { annotations: wanted.metadata.annotations };
+    return await api.patch(deployment, { metadata, spec: { template: { spec: { containers: changed } } } });
   }
 
   const status = { readyReplicas: deployment.status?.readyReplicas ?? 0, observedGeneration: generation };
@@ -59,7 +60,7 @@ function newDeployment(site, secretName) {
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
-    metadata: { name, namespace },
+    metadata: { name, namespace, annotations: { secret: secretName } },
     spec: {
       replicas: site.spec.replicas,
       selector: { matchLabels: { website: name } },

@@ -8,7 +8,8 @@ async function reconcile(key, api) {
 
   if (!(await api.get("Secret", key))) await api.create(ownedBy(site, newSecret(site)));
 
-  let deployment = await api.get("Deployment", key);
+  const reader = site.status?.observedGeneration === site.metadata.generation ? api : api.live;
+  let deployment = await reader.get("Deployment", key);
   if (!deployment) deployment = await api.create(ownedBy(site, newDeployment(site, key.name)));
 
   const copy = structuredClone(deployment);

@@ -16,13 +16,15 @@ async function reconcile(key, api) {
     expected.set(uid, secret);
   }
 
-  let deployment = await api.get("Deployment", key);
+  const reader = site.status?.observedGeneration === site.metadata.generation ? api : api.live;
+  let deployment = await reader.get("Deployment", key);
   if (!deployment) deployment = await api.create(ownedBy(site, newDeployment(site, secret.metadata.name)));
 
   const copy = structuredClone(deployment);
   copy.spec.replicas = site.spec.replicas;
   copy.spec.template.spec.containers[0].image = site.spec.image;
-  copy.spec.template.spec.containers[0].envFrom[0].secretRef.name = secret.metadata.name;
+  copy.spec.template.spec.containers[0].envFrom.findLast((entry) => entry.secretRef).secretRef.name =
+    secret.metadata.name;
   if (!equal(copy, deployment)) await api.update(copy);
 
   const status = { readyReplicas: deployment.status?.readyReplicas ?? 0, observedGeneration: site.metadata.generation };

@@ -16,7 +16,8 @@ async function reconcile(key, api) {
     }
   }
 
-  let deployment = await api.get("Deployment", key);
+  const reader = site.status?.observedGeneration === site.metadata.generation ? api : api.live;
+  let deployment = await reader.get("Deployment", key);
   if (!deployment) deployment = await api.create(ownedBy(site, newDeployment(site, key.name)));
 
   const copy = structuredClone(deployment);

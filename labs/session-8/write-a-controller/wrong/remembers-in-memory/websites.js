@@ -14,7 +14,8 @@ async function reconcile(key, api) {
   }
   const secretName = secretNames.get(site.metadata.uid);
 
-  let deployment = await api.get("Deployment", key);
+  const reader = site.status?.observedGeneration === site.metadata.generation ? api : api.live;
+  let deployment = await reader.get("Deployment", key);
   if (!deployment) deployment = await api.create(ownedBy(site, newDeployment(site, secretName)));
 
   const copy = structuredClone(deployment);

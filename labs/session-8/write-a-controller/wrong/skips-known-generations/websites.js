@@ -9,7 +9,7 @@ async function reconcile(key, api) {
 
   if (!(await api.get("Secret", key))) await api.create(ownedBy(site, newSecret(site)));
 
-  let deployment = await api.get("Deployment", key);
+  let deployment = await api.live.get("Deployment", key);
   if (!deployment) deployment = await api.create(ownedBy(site, newDeployment(site, key.name)));
 
   const copy = structuredClone(deployment);

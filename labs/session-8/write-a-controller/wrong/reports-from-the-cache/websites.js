@@ -1,0 +1,48 @@
+// Reports a generation because a stale Deployment has its spec, although the stored one does not.
+async function reconcile(key, api) {
+  const site = await api.get("Website", key);
+  if (!site || site.metadata.deletionTimestamp) return;
+
+  if (!(await api.get("Secret", key))) await api.create(ownedBy(site, newSecret(site)));
+
+  let deployment = await api.get("Deployment", key);
+  if (!deployment) deployment = await api.create(ownedBy(site, newDeployment(site, key.name)));
+
+  const copy = structuredClone(deployment);
+  copy.spec.replicas = site.spec.replicas;
+  copy.spec.template.spec.containers[0].image = site.spec.image;
+  if (!equal(copy, deployment)) await api.update(copy);
+
+  const status = { readyReplicas: deployment.status?.readyReplicas ?? 0, observedGeneration: site.metadata.generation };
+  if (!equal(status, site.status)) await api.updateStatus({ ...site, status });
+}
+
+function ownedBy(site, object) {
+  setControllerReference(site, object);
+  return object;
+}
+
+function newSecret(site) {
+  const { name, namespace } = site.metadata;
+  return {
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { name, namespace, labels: { website: name } },
+    stringData: { password: Math.random().toString(36).slice(2) },
+  };
+}
+
+function newDeployment(site, secretName) {
+  const { name, namespace } = site.metadata;
+  const container = { name: "web", image: site.spec.image, envFrom: [{ secretRef: { name: secretName } }] };
+  return {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name, namespace },
+    spec: {
+      replicas: site.spec.replicas,
+      selector: { matchLabels: { website: name } },
+      template: { metadata: { labels: { website: name } }, spec: { containers: [container] } },
+    },
+  };
+}
