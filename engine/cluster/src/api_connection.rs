@@ -217,7 +217,12 @@ impl Connection for ApiConnection {
                 Some(open) => open,
                 None => self.connect().await?,
             };
+            let asked = format!("{} {}", request.method(), request.uri().path());
             let response = self.exchange(&open, request).await;
+            if let (Origin::Node { pod: Some(pod), .. }, Ok(response)) = (&self.origin, &response) {
+                let inner = self.inner()?;
+                inner.calls.note_request(pod, inner.world.clock().elapsed(), asked, response.status());
+            }
             *locked() = response.is_ok().then_some(open);
             response
         })

@@ -6,6 +6,8 @@ use std::net::Ipv4Addr;
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
+use http::StatusCode;
+use labkit_api::ObjectKey;
 use labkit_network::dns::ResponseCode;
 use labkit_network::{ConnectError, Message, Packet, Reply, Route, Sender};
 
@@ -41,7 +43,14 @@ pub enum CallEnd {
 type Key = (Ipv4Addr, Ipv4Addr, u16, Option<String>);
 
 #[derive(Debug, Default)]
-pub(crate) struct Calls(Mutex<BTreeMap<Key, Call>>);
+pub(crate) struct Calls(Mutex<State>);
+
+#[derive(Debug, Default)]
+struct State {
+    calls: BTreeMap<Key, Call>,
+    /// For each pod, the time, the method and the path of the last request that the API server forbade.
+    forbidden: BTreeMap<ObjectKey, (Duration, String)>,
+}
 
 impl Call {
     pub(crate) fn new(at: Duration, sender: &Sender, sent: Packet, message: &Message, route: &Route) -> Call {
@@ -71,7 +80,7 @@ impl Call {
 
 impl Calls {
     pub fn note(&self, call: Call) {
-        let mut calls = self.locked();
+        let calls = &mut self.locked().calls;
         if calls.len() >= CALLS_MAX {
             let mut times = Vec::from_iter(calls.values().map(|call| call.at));
             let median = *times.select_nth_unstable(CALLS_MAX / 2).1;
@@ -81,9 +90,22 @@ impl Calls {
         calls.insert((source, destination, port, call.question().map(str::to_owned)), call);
     }
 
+    /// Notes the response to a pod's request to the API server.
+    pub fn note_request(&self, pod: &ObjectKey, at: Duration, request: String, status: StatusCode) {
+        let forbidden = &mut self.locked().forbidden;
+        if status == StatusCode::FORBIDDEN {
+            if forbidden.len() >= CALLS_MAX {
+                forbidden.clear();
+            }
+            forbidden.insert(pod.clone(), (at, request));
+        } else if forbidden.get(pod).is_some_and(|(_, own)| *own == request) {
+            forbidden.remove(pod);
+        }
+    }
+
     /// Returns the calls from an address, oldest first.
     pub fn from(&self, source: Ipv4Addr) -> Vec<Call> {
-        let calls = self.locked();
+        let calls = &self.locked().calls;
         let own =
             calls.range((source, Ipv4Addr::UNSPECIFIED, 0, None)..).take_while(|(key, _)| key.0 == source);
         let mut own = Vec::from_iter(own.map(|(_, call)| call.clone()));
@@ -91,12 +113,17 @@ impl Calls {
         own
     }
 
-    fn locked(&self) -> MutexGuard<'_, BTreeMap<Key, Call>> {
+    fn locked(&self) -> MutexGuard<'_, State> {
         self.0.lock().expect("no panic happens under this lock")
     }
 }
 
 impl Cluster {
+    /// Returns the time, the method and the path of a pod's last forbidden request, unless it has succeeded since.
+    pub fn forbidden_request(&self, pod: &ObjectKey) -> Option<(Duration, String)> {
+        self.inner.calls.locked().forbidden.get(pod).cloned()
+    }
+
     /// Returns the latest call from an address to each destination, oldest first.
     pub fn calls_from(&self, source: Ipv4Addr) -> Vec<Call> {
         self.inner.calls.from(source)

@@ -35,6 +35,7 @@ pub use files::variants::{starting_seed, student_seed};
 pub use files::{drills, kubeadm, page, policy, schema};
 pub use labkit_cluster::programs;
 pub use labkit_text::{self as text, Language, Text, text};
+pub use labkit_why as why;
 pub use proof::executor;
 pub use proof::lint::{LintOptions, LintResult, Pasted, Survivor, lint_lab, lint_with, lint_without_mutants};
 pub use proof::lint_drills::lint_drills;

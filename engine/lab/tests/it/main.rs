@@ -26,6 +26,7 @@ mod timing;
 mod trials;
 mod variants;
 mod verbs;
+mod why;
 
 use std::path::{Path, PathBuf};
 

@@ -24,6 +24,7 @@ pub mod submit;
 pub mod task;
 pub mod timeline;
 pub mod trial;
+pub mod why;
 
 use clap::Subcommand;
 use labkit_lab::steps::Raft;
@@ -154,6 +155,17 @@ pub enum LabCommand {
         "labkit trial crashes --seed 7",
     ]))]
     Trial(trial::TrialArguments),
+    /// Tell why an object is stuck, or why it was created, changed, restarted or deleted.
+    ///
+    /// Follows the causes back to a command, a fault or a timer, and names the command that shows the same on a real
+    /// cluster. It also works for a deleted object, and while the API server is down. In a drill and in a lab's last
+    /// task, Your turn, each run adds one step and counts as a hint.
+    #[command(after_help = examples(&[
+        "labkit why pod/web",
+        "labkit why service/frontend -n shop",
+        "labkit why deployment/web --history",
+    ]))]
+    Why(why::WhyArguments),
     /// Explain a decision made in the running lab.
     ///
     /// `labkit explain schedule POD` shows how the scheduler chose a node. `labkit explain packet FROM TO:PORT` follows
@@ -277,6 +289,7 @@ pub async fn run(screen: &Screen, command: LabCommand, host: &dyn CommandHost) -
             raft::run(screen, &*host.cluster(&arguments.selector), verb).await
         }
         LabCommand::Trial(arguments) => trial::run(screen, &*host.lab(&arguments.selector), &arguments).await,
+        LabCommand::Why(arguments) => why::run(screen, &*host.cluster(&arguments.selector), &arguments).await,
         LabCommand::Explain(arguments) => {
             explain::run(screen, &*host.cluster(&arguments.selector), arguments.verb).await
         }

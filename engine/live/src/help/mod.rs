@@ -39,6 +39,7 @@ const GROUPS: &[(Heading, &[&str])] = &[
             "step",
             "resume",
             "raft",
+            "why",
             "timeline",
             "trial",
             "explain",

@@ -25,7 +25,7 @@ impl LiveLab {
 /// Rejects the requests that an exam does not allow.
 pub(super) fn permit(live: &LiveLab, request: &Request) -> Result<(), Failure> {
     match request {
-        Request::Hint(_) if !live.session.mode().gives_hints() => {
+        Request::Hint(_) | Request::Why(_) if !live.session.mode().gives_hints() => {
             Err(Failure::usage(text!("an exam has no hints"))
                 .next(text!("labkit task shows the current task")))
         }

@@ -2,10 +2,20 @@
 
 use labkit_cluster::scheduler::Decision;
 use labkit_cluster::{Cluster, ExplainError, PacketReport, RequestReport};
+use labkit_lab::why::{Explanation, Question};
 use labkit_lab::{Session, StoreAtRevision, text};
 
 use crate::failure::Failure;
-use crate::protocol::requests::{ExplainPacket, ExplainSchedule, Past};
+use crate::protocol::requests::{ExplainPacket, ExplainSchedule, Past, Why};
+
+pub(super) async fn why(session: &Session, request: &Why) -> Result<Explanation, Failure> {
+    let question = Question {
+        object: &request.object,
+        namespace: request.namespace.as_deref(),
+        history: request.history,
+    };
+    session.why(question).await.map_err(Failure::usage)
+}
 
 pub(super) fn schedule(cluster: &Cluster, pod: &ExplainSchedule) -> Result<Decision, Failure> {
     let ExplainSchedule { namespace, name } = pod;

@@ -143,6 +143,9 @@ requests! {
 
     // Inspection
 
+    /// Explains why an object such as `pod/web` is stuck, or else its latest event. With `history`, lists its writes.
+    "why": Why { object: String, namespace: Option<String>, #[serde(default)] history: bool }
+        -> labkit_lab::why::Explanation, NeedsOwnEtcd;
     /// Returns the scheduler's last decision about a pod.
     "explainSchedule": ExplainSchedule { namespace: String, name: String } -> Decision;
     /// Explains the route of the next packet from a pod.

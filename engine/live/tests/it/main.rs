@@ -17,3 +17,4 @@ mod student;
 mod tasks;
 mod trial;
 mod tries;
+mod why;

@@ -11,6 +11,7 @@ mod thinning;
 mod trial;
 mod tries;
 mod views;
+mod why;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -23,6 +24,7 @@ use labkit_cluster::node::SessionOptions;
 use labkit_cluster::shell::Editor;
 use labkit_cluster::{Cluster, RaftView};
 use labkit_sim::{RecordId, Seed};
+use labkit_why::ChangeLog;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -70,6 +72,8 @@ struct Inner {
     /// Held during the setup of a task.
     setting_up: Arc<tokio::sync::Mutex<()>>,
     picture: tokio::sync::Mutex<LivePicture>,
+    /// `None` without an API server, or if etcd is external.
+    changes: Option<ChangeLog>,
 }
 
 #[derive(Debug, Default)]
@@ -91,6 +95,8 @@ struct State {
     effort: Effort,
     /// Indexes of the hints of the current task that the student has seen below a failed check.
     hints_in_checks: BTreeSet<usize>,
+    /// The links of `labkit why` that have counted as hints, with the indexes of their tasks.
+    told_links: BTreeSet<(usize, String)>,
     setup_errors: Vec<String>,
     faults: u32,
     /// Accepted answers of finished tasks, by question.
@@ -147,6 +153,7 @@ impl Session {
         Box::pin(async move {
             let version = lab.version();
             let (drawn, variants) = lab.draw_variants(Seed(seed));
+            let changes = why::has_stored_objects(&cluster).then(|| ChangeLog::follow(&cluster));
             let run = Run::new(cluster, false, false, Duration::MAX);
             run.component().spawn(thinning::thin_out_trace(run.cluster.world().clone()));
             let (recorder, mut trouble) = (Recorder::default(), Vec::new());
@@ -158,6 +165,7 @@ impl Session {
             let session = Session {
                 inner: Arc::new(Inner {
                     picture: LivePicture::new(drawn.hides_faults).into(),
+                    changes,
                     lab: drawn,
                     run,
                     seed,

@@ -117,10 +117,8 @@ impl Session {
     /// Without a leader, a read would wait for as long as the clock is paused. While Raft messages are held, it would
     /// add to the messages that the student delivers.
     fn can_read_store(&self) -> bool {
-        let (cluster, spec) = (self.cluster(), self.cluster().spec());
-        let has_own_etcd = spec.etcd.as_ref().is_some_and(|etcd| etcd.external.is_none());
-        spec.api_server.is_some()
-            && has_own_etcd
+        let cluster = self.cluster();
+        super::why::has_stored_objects(cluster)
             && cluster.etcd().leader().is_some()
             && !cluster.holds_messages()
     }

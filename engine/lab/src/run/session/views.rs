@@ -45,7 +45,7 @@ impl Session {
         filter.read(trace, &self.hidden_setups(), &self.inner.run.task_setups(), self.inner.run.booted())
     }
 
-    fn hidden_setups(&self) -> Vec<usize> {
+    pub(super) fn hidden_setups(&self) -> Vec<usize> {
         let begun = self.inner.run.task_setups().len();
         let state = self.locked();
         self.inner.setup_policy.hidden(begun, |task| state.done.contains_key(&task))

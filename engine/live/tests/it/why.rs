@@ -1,0 +1,153 @@
+//! Tests `labkit why` on incidents that a student causes.
+
+use labkit_lab::Language;
+use labkit_live::Exit::{self, Passed, Usage};
+use labkit_live::Screen;
+use labkit_live::arguments::LabSelector;
+use labkit_live::commands::why::{self, WhyArguments};
+use labkit_live::protocol::requests;
+use serde_json::{Value, json};
+
+use crate::student::{Student, play};
+
+const CLUSTER: &str = "\
+cluster: {etcd: {members: 1}, apiServer: {}, controllerManager: {}, scheduler: {}, nodes: {count: 1}}
+submission: {allow: [create, patch, delete, fault]}
+";
+
+const TASK: &str = "    checks: [{id: a, title: A, points: 1, answer: {id: a, equals: '1'}}]\n";
+
+fn lab(setup: &str, task: &str) -> String {
+    format!("{CLUSTER}setup: [{setup}]\ntasks:\n  - id: {task}\n{TASK}")
+}
+
+/// `words` are the object, and then maybe `--history` or `--ko`.
+async fn check(student: &Student, words: &str, exit: Exit, texts: &[&str]) -> String {
+    let (object, flag) = words.split_once(' ').unwrap_or((words, ""));
+    let (object, history, selector) = (object.to_owned(), flag == "--history", LabSelector { name: None });
+    let arguments = WhyArguments { object, object_name: None, namespace: None, history, selector };
+    let language = if flag == "--ko" { Language::Ko } else { Language::En };
+    let screen = Screen { language, ..student.screen.clone() };
+    student.check(why::run(&screen, &student.lab, &arguments), exit, texts).await
+}
+
+/// Sends a request as the student's kubectl does, and lets the cluster react. `path` is below the namespace `default`.
+async fn send(student: &Student, method: &str, path: &str, body: Value) -> Value {
+    let group = if path.starts_with("deployments") { "apis/apps/v1" } else { "api/v1" };
+    let client = student.lab.session().cluster().kubectl("kubectl").unwrap();
+    let path = format!("/{group}/namespaces/default/{path}");
+    let (code, reply) =
+        client.raw(method.parse().unwrap(), &path, Some(body).filter(Value::is_object)).await.unwrap();
+    let reply: Value = serde_json::from_slice(&reply).unwrap();
+    assert!(code < 300, "{reply}");
+    wait(student, 5).await;
+    reply
+}
+
+async fn wait(student: &Student, seconds: u64) {
+    student.send(requests::Clock { forward_ms: seconds * 1000 }).await;
+}
+
+async fn first_pod(student: &Student) -> String {
+    let pods = send(student, "GET", "pods", Value::Null).await;
+    pods["items"][0]["metadata"]["name"].as_str().unwrap().to_owned()
+}
+
+fn deployment(image: &str, replicas: u32) -> Value {
+    let labels = json!({"app": "web"});
+    let template =
+        json!({"metadata": {"labels": labels}, "spec": {"containers": [{"name": "web", "image": image}]}});
+    let spec = json!({"replicas": replicas, "selector": {"matchLabels": labels}, "template": template});
+    json!({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web"}, "spec": spec})
+}
+
+#[test]
+fn a_pod_leads_back_to_the_command_that_created_or_deleted_it() {
+    play(&lab("", "look"), None, async |student| {
+        send(student, "POST", "deployments", deployment("nginx", 1)).await;
+        let pod = first_pod(student).await;
+        let created =
+            ["nothing wrong", "replicaset-controller created the Pod", "You created the Deployment web."];
+        check(student, &format!("po/{pod}"), Passed, &created).await;
+        send(student, "DELETE", &format!("pods/{pod}"), Value::Null).await;
+        let deleted = format!("You deleted the Pod {pod}.");
+        check(
+            student,
+            &format!("pod/{}", first_pod(student).await),
+            Passed,
+            &["needed a replacement", &deleted],
+        )
+        .await;
+
+        send(student, "PUT", "deployments/web", deployment("ngnix", 1)).await;
+        let set = "You set spec.template.spec.containers[web].image of the Deployment web to `ngnix`.";
+        check(
+            student,
+            "Deploy/WEB",
+            Passed,
+            &["cannot pull its image ngnix", set, "On a real cluster: kubectl"],
+        )
+        .await;
+        check(student, "deploy/web --ko", Passed, &["이미지 ngnix", "실제 클러스터에서는"]).await;
+        check(student, "deploy/web --history", Passed, &["You changed it.", "image: nginx -> ngnix"]).await;
+
+        student.send(requests::Fault { fault: json!({"kill": "apiServer"}) }).await;
+        let texts = ["no longer exists", &deleted, "kube-apiserver is not running"];
+        check(student, &format!("pod/{pod}"), Passed, &texts).await;
+    });
+}
+
+#[test]
+fn an_eviction_leads_back_through_its_timers_to_the_fault() {
+    let setup = "{create: {manifest: {apiVersion: v1, kind: Pod, metadata: {name: web}, \
+        spec: {nodeName: worker1, containers: [{name: web, image: nginx}]}}}}, {wait: 5s}";
+    play(&lab(setup, "look").replace("count: 1", "count: 2"), None, async |student| {
+        student.send(requests::Fault { fault: json!({"powerOff": "worker1"}) }).await;
+        check(student, "pod/web", Passed, &["The machine worker1 is off.", "You powered off worker1."]).await;
+        wait(student, 400).await;
+        let texts = ["is Terminating", "for 300 s", "tainted the Node worker1", "You powered off worker1."];
+        check(student, "pod/web", Passed, &texts).await;
+    });
+}
+
+#[test]
+fn a_task_of_ones_own_gets_one_link_for_each_hint_and_none_of_its_setup() {
+    let setup = "{kubectl: create deployment web --image=ngnix}, {wait: 5s}";
+    play(&lab(setup, "your-turn"), None, async |student| {
+        let first = check(student, "deployment/web", Passed, &["cannot pull", "1 more step"]).await;
+        assert!(!first.contains("template"), "{first}");
+        for _ in 0..2 {
+            let whole =
+                check(student, "deployment/web", Passed, &["the template of the Deployment web"]).await;
+            assert!(!whole.contains("The lab") && !whole.contains("more step"), "{whole}");
+        }
+        let history = check(student, "deployment/web --history", Passed, &["is hidden"]).await;
+        assert!(!history.contains("created"), "{history}");
+        assert_eq!(student.lab.session().export().await.played.unwrap().hints["your-turn"], 2);
+    });
+}
+
+#[test]
+fn odd_questions_and_objects_get_a_short_answer() {
+    play(&lab("{kubectl: run web --image=nginx}", "look"), None, async |student| {
+        check(student, "pod/wbe", Usage, &["did you mean `web`?"]).await;
+        check(student, "pdo/web", Usage, &["did you mean `pod`?"]).await;
+        check(student, "web", Usage, &["needs its kind: pod/web"]).await;
+
+        let config_map = |name: &str, owner: &Value| {
+            let owners = Vec::from_iter(owner.get("metadata").map(|owner| {
+                json!({"apiVersion": "v1", "kind": "ConfigMap", "name": owner["name"], "uid": owner["uid"], "controller": true})
+            }));
+            let metadata =
+                json!({"name": name, "ownerReferences": owners, "finalizers": ["example.com/keep"]});
+            json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": {"a": format!("\u{1b}[2J{}", owners.len())}})
+        };
+        let a = send(student, "POST", "configmaps", config_map("a", &Value::Null)).await;
+        let b = send(student, "POST", "configmaps", config_map("b", &a)).await;
+        send(student, "PUT", "configmaps/a", config_map("a", &b)).await;
+        let history = check(student, "cm/a --history", Passed, &["data.a"]).await;
+        assert!(!history.contains('\u{1b}'));
+        send(student, "DELETE", "configmaps/a?propagationPolicy=Foreground", Value::Null).await;
+        check(student, "cm/a", Passed, &["is Terminating", "You deleted the ConfigMap a."]).await;
+    });
+}

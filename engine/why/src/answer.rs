@@ -1,0 +1,159 @@
+//! The answer to a question.
+
+use std::time::Duration;
+
+use labkit_text::Text;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::LINKS_MAX;
+
+/// The most characters of a log line or a message that an answer quotes.
+const QUOTE_MAX: usize = 240;
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Explanation {
+    /// Such as `pod/web`.
+    pub object: String,
+    pub state: State,
+    /// The object or component at which the chain of a stuck object ends, if labkit knows the cause.
+    pub cause: Option<String>,
+    /// From the object to the cause.
+    pub links: Vec<Link>,
+    /// The number of further links, which count as hints.
+    pub withheld: usize,
+    /// The writes to the object, oldest first, if the question asks for them.
+    pub history: Vec<PastWrite>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[schemars(rename = "ObjectState")]
+pub enum State {
+    Healthy,
+    Stuck,
+    Deleted,
+    /// The question asks only for the history.
+    Unexamined,
+}
+
+/// One step of an explanation.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Link {
+    /// The object or the component that the step is about: `service/web`, `kubelet/worker1`.
+    pub subject: String,
+    pub text: Text,
+    /// When it happened, in milliseconds since the cluster started. A step about the present has no time.
+    pub at_ms: Option<u64>,
+    /// The command that shows it on a real cluster.
+    pub command: String,
+    #[serde(skip)]
+    pub(crate) origin: Option<Origin>,
+    /// The step says that labkit does not know what comes next.
+    #[serde(skip)]
+    pub(crate) is_open: bool,
+}
+
+/// Where to look for the deed that led to a link.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) enum Origin {
+    /// The last write to a key that changed a field with this word in its path.
+    Write { key: String, field: &'static str },
+    /// The write that deleted the object with this key, or began to.
+    Deletion { key: String },
+    /// A fault on one of these components.
+    Fault { components: Vec<String> },
+}
+
+/// A write to an object.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct PastWrite {
+    pub at_ms: u64,
+    pub revision: Option<i64>,
+    /// Who did what.
+    pub text: Text,
+    pub fields: Vec<FieldChange>,
+}
+
+/// A field that a write changed. A missing value means that the field was added or removed.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct FieldChange {
+    pub path: String,
+    pub before: Option<String>,
+    pub after: Option<String>,
+}
+
+pub(crate) type Chain = Vec<Link>;
+
+impl Explanation {
+    /// Shortens a long chain in the middle, because its ends matter most.
+    pub(crate) fn new(object: String, state: State, mut links: Chain) -> Explanation {
+        links.dedup_by(|one, other| one.text == other.text);
+        if links.len() > LINKS_MAX {
+            links.drain(1..=links.len() - LINKS_MAX);
+        }
+        Explanation { object, state, cause: None, links, withheld: 0, history: Vec::new() }
+    }
+}
+
+impl Link {
+    pub(crate) fn new(subject: impl ToString, text: Text, command: impl Into<String>) -> Link {
+        let (subject, command) = (subject.to_string(), printable(&command.into()));
+        Link { subject, text: text.map(printable), at_ms: None, command, origin: None, is_open: false }
+    }
+
+    pub(crate) fn at(self, at: Duration) -> Link {
+        Link { at_ms: Some(millis(at)), ..self }
+    }
+
+    pub(crate) fn command(self, command: String) -> Link {
+        Link { command: printable(&command), ..self }
+    }
+
+    pub(crate) fn origin(self, origin: Origin) -> Link {
+        Link { origin: Some(origin), ..self }
+    }
+
+    pub(crate) fn open(self) -> Link {
+        Link { is_open: true, ..self }
+    }
+}
+
+pub(crate) fn chain(first: Link, rest: impl IntoIterator<Item = Link>) -> Chain {
+    std::iter::once(first).chain(rest).collect()
+}
+
+pub(crate) fn millis(time: Duration) -> u64 {
+    u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
+}
+
+/// Shortens a text of the cluster to one line.
+pub(crate) fn quote(text: &str) -> String {
+    let line = printable(&Vec::from_iter(text.split_whitespace().take(QUOTE_MAX)).join(" "));
+    match line.char_indices().nth(QUOTE_MAX) {
+        Some((end, _)) => format!("{}...", &line[..end]),
+        None => line,
+    }
+}
+
+/// Names and logs can contain a terminal's escape sequences.
+fn printable(text: &str) -> String {
+    text.replace(char::is_control, "\u{fffd}")
+}
+
+/// Returns the text between two marks, or up to the end.
+pub(crate) fn between<'a>(text: &'a str, before: &str, after: char) -> Option<&'a str> {
+    text.split_once(before)?.1.split(after).next()
+}
+
+/// Lists the first few names.
+pub(crate) fn some_of<T: AsRef<str>>(names: impl IntoIterator<Item = T>) -> String {
+    let mut names = Vec::from_iter(names.into_iter().take(5).map(|name| name.as_ref().to_owned()));
+    if let Some(fifth) = names.get_mut(4) {
+        *fifth = "...".to_owned();
+    }
+    names.join(", ")
+}

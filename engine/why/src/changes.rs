@@ -1,0 +1,233 @@
+//! The log of the writes to objects, with their authors. etcd's own history has no authors, and ends at a compaction.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
+use std::time::Duration;
+
+use bytes::Bytes;
+use labkit_cluster::Cluster;
+use labkit_cluster::client::HttpRequest;
+use labkit_cluster::etcd::KeyWrite;
+use labkit_cluster::image::is_routine_key;
+use labkit_cluster::timeline::request_of_write;
+use labkit_sim::{Record, RecordId};
+use serde_json::Value;
+
+use crate::answer::FieldChange;
+use crate::fields::changed_fields;
+
+/// The size of the stored objects above which the oldest writes are forgotten.
+const BYTES_MAX: usize = 24 << 20;
+
+/// Collects the writes of a cluster. Clones share it.
+#[derive(Debug, Clone, Default)]
+pub struct ChangeLog(Arc<Mutex<State>>);
+
+#[derive(Debug, Default)]
+struct State {
+    writes: VecDeque<Arc<Write>>,
+    bytes: usize,
+    is_thinned: bool,
+    /// Also counts heartbeats, which the log leaves out.
+    last_write: Duration,
+}
+
+#[derive(Debug)]
+pub(crate) struct Write {
+    pub at: Duration,
+    /// The last trace record before the commit.
+    pub record: RecordId,
+    /// A deletion has none.
+    pub revision: Option<i64>,
+    pub key: String,
+    pub author: Author,
+    pub before: Option<Bytes>,
+    pub after: Option<Bytes>,
+    /// The request went to the subresource `eviction`.
+    pub is_eviction: bool,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Author {
+    /// A user of the API, by name.
+    Person(Arc<str>),
+    /// A client that wrote to etcd directly.
+    EtcdClient,
+    /// A student's program, or a pod by its service account.
+    Program(String),
+    /// A program on a node that sent a token. The trace does not have its user.
+    OnNode(String),
+    /// A controller, such as `replicaset-controller`, or a process, such as `kubelet/worker1`.
+    Component(String),
+}
+
+/// The log at one moment.
+#[derive(Debug)]
+pub(crate) struct Changes {
+    /// Oldest first.
+    writes: Vec<Change>,
+    pub is_thinned: bool,
+    pub last_write: Duration,
+}
+
+/// A write, whose objects are decoded when they are first needed.
+#[derive(Debug)]
+pub(crate) struct Change {
+    write: Arc<Write>,
+    position: usize,
+    decoded: OnceLock<(Value, Value)>,
+}
+
+impl ChangeLog {
+    /// Collects the writes from now on. The cluster must have its own etcd.
+    pub fn follow(cluster: &Cluster) -> ChangeLog {
+        let (trace, clock) = (cluster.world().trace().clone(), cluster.world().clock().clone());
+        let log = ChangeLog::default();
+        log.locked().last_write = clock.elapsed();
+        let own = log.clone();
+        cluster.etcd().observe_writes("why", move |KeyWrite { before, after, cause }| {
+            let mut state = own.locked();
+            state.last_write = clock.elapsed();
+            let key = after.as_ref().or(before.as_ref()).map(|kv| kv.key.clone()).unwrap_or_default();
+            if is_routine_key(&key) || !key.starts_with(b"/registry/") {
+                return;
+            }
+            let request = cause.and_then(|cause| request_of_write(&trace, cause));
+            let target =
+                request.as_ref().and_then(|record| Some(&record.payload_as::<HttpRequest>()?.target));
+            state.add(Write {
+                at: clock.elapsed(),
+                record: trace.last_id(),
+                revision: after.as_ref().map(|kv| kv.mod_revision),
+                key: String::from_utf8_lossy(&key).into_owned(),
+                author: request
+                    .as_ref()
+                    .map_or_else(|| Author::Component("apiServer".to_owned()), Author::of),
+                before: before.map(|kv| kv.value),
+                after: after.map(|kv| kv.value),
+                is_eviction: target.is_some_and(|target| target.contains("/eviction")),
+            });
+        });
+        log
+    }
+
+    pub(crate) fn read(&self) -> Changes {
+        let state = self.locked();
+        let change = |(position, write): (_, &Arc<Write>)| Change {
+            write: write.clone(),
+            position,
+            decoded: OnceLock::new(),
+        };
+        let writes = state.writes.iter().enumerate().map(change).collect();
+        Changes { writes, is_thinned: state.is_thinned, last_write: state.last_write }
+    }
+
+    fn locked(&self) -> MutexGuard<'_, State> {
+        self.0.lock().expect("no panic happens under this lock")
+    }
+}
+
+impl State {
+    fn add(&mut self, write: Write) {
+        let size = |write: &Write| write.after.as_ref().or(write.before.as_ref()).map_or(0, Bytes::len);
+        self.bytes += size(&write);
+        self.writes.push_back(Arc::new(write));
+        while self.bytes > BYTES_MAX {
+            self.bytes -= self.writes.pop_front().map_or(self.bytes, |oldest| size(&oldest));
+            self.is_thinned = true;
+        }
+    }
+}
+
+impl Author {
+    fn of(record: &Record) -> Author {
+        let Some(request) = record.payload_as::<HttpRequest>() else { return Author::EtcdClient };
+        let (from, user) = (&*record.from, request.user_name());
+        match from.split('/').next().unwrap_or_default() {
+            "controllerManager" => Author::Component(request.user_agent.to_string()),
+            "apiServer" | "scheduler" | "cloudControllerManager" | "kubelet" => {
+                Author::Component(from.to_owned())
+            }
+            "program" => Author::Program(request.user_agent.to_string()),
+            "node" if user == "system:anonymous" => {
+                Author::OnNode(from.trim_start_matches("node/").to_owned())
+            }
+            _ if user == "system:apiserver" => Author::Component("apiServer".to_owned()),
+            _ => match user.strip_prefix("system:serviceaccount:") {
+                Some(account) => Author::Program(account.replace(':', "/")),
+                None => Author::Person(user.into()),
+            },
+        }
+    }
+}
+
+impl Changes {
+    /// Returns the writes to a key, newest first.
+    pub fn of<'a>(&'a self, key: &str) -> impl Iterator<Item = &'a Change> {
+        self.writes.iter().rev().filter(move |write| write.key == key)
+    }
+
+    /// Returns the writes before one, newest first.
+    pub fn before(&self, change: &Change) -> impl Iterator<Item = &Change> {
+        self.writes[..change.position].iter().rev()
+    }
+
+    /// Returns the last write to each key with a prefix.
+    pub fn last_writes(&self, prefix: &str) -> impl Iterator<Item = &Change> {
+        let own = self.writes.iter().filter(|write| write.key.starts_with(prefix));
+        BTreeMap::from_iter(own.map(|write| (&write.key, write))).into_values()
+    }
+}
+
+impl std::ops::Deref for Change {
+    type Target = Write;
+
+    fn deref(&self) -> &Write {
+        &self.write
+    }
+}
+
+impl Change {
+    fn decoded(&self) -> &(Value, Value) {
+        let decode = |bytes: &Option<Bytes>| serde_json::from_slice(bytes.as_ref()?).ok();
+        self.decoded.get_or_init(|| {
+            (decode(&self.before).unwrap_or_default(), decode(&self.after).unwrap_or_default())
+        })
+    }
+
+    /// The object after the write, or before its deletion.
+    pub fn object(&self) -> &Value {
+        if self.after.is_some() { &self.decoded().1 } else { &self.decoded().0 }
+    }
+
+    pub fn is_creation(&self) -> bool {
+        self.before.is_none()
+    }
+
+    /// Whether the write deletes the object, or sets its deletion timestamp. The later removal does not count.
+    pub fn is_deletion(&self) -> bool {
+        let is_marked = |object: &Value| !object["metadata"]["deletionTimestamp"].is_null();
+        let (before, after) = self.decoded();
+        !self.is_creation() && !is_marked(before) && (self.after.is_none() || is_marked(after))
+    }
+
+    /// Empty for a creation or a removal.
+    pub fn fields(&self) -> Vec<FieldChange> {
+        let (before, after) = self.decoded();
+        let is_update = self.before.is_some() && self.after.is_some();
+        if is_update {
+            changed_fields(before, after, self.key.starts_with("/registry/secrets/"))
+        } else {
+            Vec::new()
+        }
+    }
+
+    /// The fields that express somebody's intent, and not the status.
+    pub fn settings(&self) -> Vec<FieldChange> {
+        let mut fields = self.fields();
+        fields.retain(|field| {
+            !["status", "metadata.annotations"].iter().any(|own| field.path.starts_with(own))
+        });
+        fields
+    }
+}

@@ -1,0 +1,103 @@
+//! Compares two versions of an object.
+
+use std::collections::BTreeSet;
+
+use serde_json::Value;
+
+use crate::answer::{FieldChange, quote};
+
+/// Fields that change with others, or that repeat them.
+const BOOKKEEPING: [&str; 9] = [
+    "resourceVersion",
+    "generation",
+    "observedGeneration",
+    "managedFields",
+    "lastTransitionTime",
+    "lastUpdateTime",
+    "lastHeartbeatTime",
+    "lastProbeTime",
+    "kubectl.kubernetes.io/last-applied-configuration",
+];
+
+/// Returns the fields that differ. A Secret's values are replaced by `...`.
+pub(crate) fn changed_fields(before: &Value, after: &Value, is_secret: bool) -> Vec<FieldChange> {
+    let mut changes = Vec::new();
+    compare(String::new(), before, after, &mut changes);
+    for change in changes.iter_mut().filter(|change| is_secret && !change.path.starts_with("metadata.labels"))
+    {
+        [&mut change.before, &mut change.after].into_iter().flatten().for_each(|value| *value = "...".into());
+    }
+    changes
+}
+
+fn compare(path: String, before: &Value, after: &Value, changes: &mut Vec<FieldChange>) {
+    let is_mapping = |value: &Value| value.is_object() || value.is_null();
+    if before == after {
+    } else if is_mapping(before) && is_mapping(after) {
+        let keys = [before, after].into_iter().filter_map(Value::as_object).flat_map(|fields| fields.keys());
+        for key in BTreeSet::from_iter(keys).into_iter().filter(|key| !BOOKKEEPING.contains(&key.as_str())) {
+            let path = if path.is_empty() { quote(key) } else { format!("{path}.{}", quote(key)) };
+            compare(path, &before[key], &after[key], changes);
+        }
+    } else if let Some((before, after)) = named_items(before).zip(named_items(after)) {
+        let find = |items: &[(String, &'_ Value)], name: &str| {
+            items.iter().find(|(own, _)| own == name).map_or(Value::Null, |(_, item)| (*item).clone())
+        };
+        for name in BTreeSet::from_iter(before.iter().chain(&after).map(|(name, _)| name)) {
+            compare(format!("{path}[{name}]"), &find(&before, name), &find(&after, name), changes);
+        }
+    } else {
+        let show = |value: &Value| match value {
+            Value::Null => None,
+            Value::String(text) => Some(quote(text)),
+            other => Some(quote(&other.to_string())),
+        };
+        changes.push(FieldChange { path, before: show(before), after: show(after) });
+    }
+}
+
+/// Names the objects in a list by the field that identifies them, or else by their positions.
+fn named_items(list: &Value) -> Option<Vec<(String, &Value)>> {
+    let items = if list.is_null() { &[] } else { list.as_array()?.as_slice() };
+    let named = items.iter().enumerate().map(|(index, item)| {
+        let name = ["name", "type", "key"].iter().find_map(|key| item.as_object()?.get(*key)?.as_str());
+        item.is_object().then(|| (name.map_or_else(|| index.to_string(), quote), item))
+    });
+    let mut named: Vec<_> = named.collect::<Option<_>>()?;
+    if BTreeSet::from_iter(named.iter().map(|(name, _)| name)).len() < named.len() {
+        named.iter_mut().enumerate().for_each(|(index, (name, _))| *name = index.to_string());
+    }
+    Some(named)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[track_caller]
+    fn check(before: Value, after: Value, is_secret: bool, expected: &[&str]) {
+        let show = |FieldChange { path, before, after }| {
+            format!("{path}: {} > {}", before.unwrap_or_default(), after.unwrap_or_default())
+        };
+        assert_eq!(
+            Vec::from_iter(changed_fields(&before, &after, is_secret).into_iter().map(show)),
+            expected
+        );
+    }
+
+    #[test]
+    fn items_of_lists_are_matched_by_name() {
+        let before = json!({"containers": [{"name": "web", "image": "a"}], "args": ["x"], "generation": 1});
+        let after = json!({"containers": [{"name": "log"}, {"name": "web", "image": "b"}], "args": ["y"]});
+        let expected =
+            [r#"args: ["x"] > ["y"]"#, "containers[log].name:  > log", "containers[web].image: a > b"];
+        check(before, after, false, &expected);
+    }
+
+    #[test]
+    fn the_values_of_a_secret_are_left_out() {
+        check(json!({"data": {"a": "b2xk"}}), json!({"data": {"a": "bmV3"}}), true, &["data.a: ... > ..."]);
+    }
+}

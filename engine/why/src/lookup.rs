@@ -1,0 +1,73 @@
+//! Finds the object that a user names, also a deleted one.
+
+use std::collections::BTreeSet;
+
+use crate::objects::{Id, Kind};
+use crate::{Inquiry, Question};
+
+/// Why a question names no object.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum NotFound {
+    /// The text is not `KIND/NAME`. `known` has the objects that have the text as their name.
+    Reference {
+        known: Vec<String>,
+    },
+    Kind {
+        kind: String,
+        known: BTreeSet<String>,
+    },
+    /// `known` has the names of this kind, and `namespaces` those in which the name exists.
+    Name {
+        name: String,
+        known: BTreeSet<String>,
+        namespaces: BTreeSet<String>,
+    },
+}
+
+impl Inquiry<'_> {
+    pub(crate) fn look_up(&self, question: Question<'_>) -> Result<Id, NotFound> {
+        let Some((kind, name)) = question.object.trim().split_once('/').filter(|(_, name)| !name.is_empty())
+        else {
+            let all = self.objects.kinds.iter().flat_map(|kind| self.ids_of(kind));
+            let known = all.filter(|id| id.name == question.object && id.kind != "Endpoints");
+            return Err(NotFound::Reference { known: known.map(|id| id.reference()).collect() });
+        };
+        let kind = self.kind_named(kind)?;
+        let ids = self.ids_of(kind);
+        let named = Vec::from_iter(ids.iter().filter(|id| id.name.eq_ignore_ascii_case(name)));
+        let namespace = question.namespace.unwrap_or("default");
+        let is_here = |id: &Id| !kind.is_namespaced || id.namespace.eq_ignore_ascii_case(namespace);
+        let found = named.iter().find(|id| is_here(id));
+        let only = named.first().filter(|_| named.len() == 1 && question.namespace.is_none());
+        found.or(only).map(|id| (*id).clone()).ok_or_else(|| {
+            let known = ids.iter().filter(|id| question.namespace.is_none() || is_here(id));
+            NotFound::Name {
+                name: name.to_owned(),
+                known: known.map(|id| id.name.clone()).collect(),
+                namespaces: named.iter().map(|id| id.namespace.clone()).collect(),
+            }
+        })
+    }
+
+    /// Accepts `Deployment`, `deployments`, `deploy` and `deployment.apps`.
+    fn kind_named(&self, typed: &str) -> Result<&Kind, NotFound> {
+        let typed = typed.to_lowercase();
+        let (name, group) = typed.split_once('.').unwrap_or((&typed, ""));
+        let found = self.objects.kinds.iter().find(|kind| {
+            (kind.name.eq_ignore_ascii_case(name) || kind.aliases.iter().any(|alias| alias == name))
+                && kind.group.starts_with(group)
+        });
+        let known = self.objects.kinds.iter().map(|kind| kind.name.to_lowercase());
+        found.ok_or_else(|| NotFound::Kind { kind: typed.clone(), known: known.collect() })
+    }
+
+    /// Returns the objects of a kind that exist, and those that the student may know to have existed.
+    fn ids_of(&self, kind: &Kind) -> Vec<Id> {
+        let prefix = kind.prefix("");
+        let last_writes = self.changes.last_writes(&prefix);
+        let past = last_writes.filter(|write| write.after.is_some() || !self.is_hidden(write));
+        let keys =
+            BTreeSet::from_iter(self.objects.keys(&prefix).chain(past.map(|write| write.key.as_str())));
+        keys.into_iter().filter_map(|key| kind.id_of(key)).collect()
+    }
+}

@@ -1,0 +1,285 @@
+//! The objects of a cluster, read from etcd without a request and decoded when they are first needed.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::ops::Deref;
+use std::sync::OnceLock;
+
+use bytes::Bytes;
+use labkit_api::selector::LabelSelector;
+use labkit_cluster::Cluster;
+use labkit_kinds::groups::KINDS;
+use labkit_text::Text;
+use serde_json::Value;
+
+use crate::answer::{Link, Origin};
+
+const REGISTRY: &str = "/registry/";
+
+/// Names an object, which need not exist.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Id {
+    pub kind: String,
+    /// Empty if the kind has no namespaces.
+    pub namespace: String,
+    pub name: String,
+    pub key: String,
+}
+
+/// A kind, and the folder of its objects in etcd.
+#[derive(Debug, Clone)]
+pub(crate) struct Kind {
+    pub name: String,
+    pub group: String,
+    /// The plural and the short names.
+    pub aliases: Vec<String>,
+    pub is_namespaced: bool,
+    folder: String,
+}
+
+#[derive(Debug)]
+pub(crate) struct Object {
+    pub id: Id,
+    /// Null if the object is encrypted.
+    value: Value,
+    revision: i64,
+}
+
+#[derive(Debug)]
+pub(crate) struct Objects {
+    pub kinds: Vec<Kind>,
+    stored: BTreeMap<String, (Bytes, i64, OnceLock<Object>)>,
+}
+
+/// Reads fields by their JSON pointers. A missing field is empty.
+pub(crate) trait Pointers {
+    fn text(&self, pointer: &str) -> &str;
+    fn items(&self, pointer: &str) -> &[Value];
+    fn number(&self, pointer: &str) -> Option<i64>;
+    fn map(&self, pointer: &str) -> BTreeMap<String, String>;
+}
+
+impl Pointers for Value {
+    fn text(&self, pointer: &str) -> &str {
+        self.pointer(pointer).and_then(Value::as_str).unwrap_or_default()
+    }
+
+    fn items(&self, pointer: &str) -> &[Value] {
+        self.pointer(pointer).and_then(Value::as_array).map_or(&[], Vec::as_slice)
+    }
+
+    fn number(&self, pointer: &str) -> Option<i64> {
+        self.pointer(pointer)?.as_i64()
+    }
+
+    fn map(&self, pointer: &str) -> BTreeMap<String, String> {
+        let fields = self.pointer(pointer).and_then(Value::as_object).into_iter().flatten();
+        fields.map(|(key, value)| (key.clone(), value.text("").to_owned())).collect()
+    }
+}
+
+/// Formats labels as a selector: `app=web,tier=front`.
+pub(crate) fn as_selector(labels: &BTreeMap<String, String>) -> String {
+    Vec::from_iter(labels.iter().map(|(key, value)| format!("{key}={value}"))).join(",")
+}
+
+impl Kind {
+    pub fn id(&self, namespace: &str, name: &str) -> Id {
+        let namespace = if self.is_namespaced { namespace } else { "" };
+        let key = format!("{}{name}", self.prefix(namespace));
+        Id { kind: self.name.clone(), namespace: namespace.to_owned(), name: name.to_owned(), key }
+    }
+
+    /// Returns the id of the object with a key, if it has this kind.
+    pub fn id_of(&self, key: &str) -> Option<Id> {
+        let rest = key.strip_prefix(&self.folder)?;
+        let (namespace, name) = if self.is_namespaced { rest.split_once('/')? } else { ("", rest) };
+        Some(self.id(namespace, name))
+    }
+
+    /// The empty namespace stands for all.
+    pub fn prefix(&self, namespace: &str) -> String {
+        let slash = if self.is_namespaced && !namespace.is_empty() { "/" } else { "" };
+        format!("{}{}{slash}", self.folder, if self.is_namespaced { namespace } else { "" })
+    }
+
+    fn of_definition(definition: &Value) -> Kind {
+        let (group, plural) = (definition.text("/spec/group"), definition.text("/spec/names/plural"));
+        let short_names = definition.items("/spec/names/shortNames").iter().map(|name| name.text(""));
+        Kind {
+            name: definition.text("/spec/names/kind").to_owned(),
+            group: group.to_owned(),
+            aliases: short_names.chain([plural]).map(str::to_owned).collect(),
+            is_namespaced: definition.text("/spec/scope") == "Namespaced",
+            folder: format!("{REGISTRY}{group}/{plural}/"),
+        }
+    }
+}
+
+impl Id {
+    /// Such as `pod/web`.
+    pub fn reference(&self) -> String {
+        format!("{}/{}", self.kind.to_lowercase(), self.name)
+    }
+
+    /// Returns a command such as `kubectl describe pod web -n shop`.
+    pub fn kubectl(&self, verb: &str) -> String {
+        let is_plain = self.name.chars().all(|c| c.is_ascii_alphanumeric() || ".-:_".contains(c));
+        let name =
+            if is_plain { self.name.clone() } else { format!("'{}'", self.name.replace('\'', r"'\''")) };
+        format!("kubectl {verb} {} {name}{}", self.kind.to_lowercase(), self.namespace_flag())
+    }
+
+    pub fn namespace_flag(&self) -> String {
+        if ["", "default"].contains(&&*self.namespace) {
+            String::new()
+        } else {
+            format!(" -n {}", self.namespace)
+        }
+    }
+
+    pub fn link(&self, text: Text) -> Link {
+        Link::new(self.reference(), text, self.kubectl("describe"))
+    }
+
+    /// Returns a link about a field, which `kubectl describe` may not show. `field` is a word of its path.
+    pub fn setting(&self, field: &'static str, text: Text) -> Link {
+        let link = self.link(text).command(format!("{} -o yaml", self.kubectl("get")));
+        link.origin(Origin::Write { key: self.key.clone(), field })
+    }
+}
+
+impl fmt::Display for Id {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {}", self.kind, self.name)
+    }
+}
+
+impl Deref for Object {
+    type Target = Value;
+
+    fn deref(&self) -> &Value {
+        &self.value
+    }
+}
+
+impl Object {
+    pub fn labels(&self) -> BTreeMap<String, String> {
+        self.map("/metadata/labels")
+    }
+
+    pub fn condition(&self, name: &str) -> &Value {
+        self.items("/status/conditions").iter().find(|own| own["type"] == name).unwrap_or(&Value::Null)
+    }
+
+    pub fn is(&self, condition: &str) -> bool {
+        self.condition(condition)["status"] == "True"
+    }
+
+    pub fn is_terminating(&self) -> bool {
+        !self.text("/metadata/deletionTimestamp").is_empty()
+    }
+
+    /// Whether a pod has succeeded or failed.
+    pub fn has_ended(&self) -> bool {
+        matches!(self.text("/status/phase"), "Succeeded" | "Failed")
+    }
+
+    pub fn is_selected_by(&self, selector: &Value) -> bool {
+        LabelSelector::from_value(selector).is_ok_and(|selector| selector.matches(&self.labels()))
+    }
+}
+
+/// Returns the reference to an object's controller.
+pub(crate) fn controller_of(object: &Value) -> Option<&Value> {
+    object.items("/metadata/ownerReferences").iter().find(|owner| owner["controller"] == true)
+}
+
+impl Objects {
+    pub fn read(cluster: &Cluster) -> Objects {
+        let keys = cluster.etcd().peek(REGISTRY).unwrap_or_default().into_iter();
+        let stored = keys.map(|kv| {
+            (String::from_utf8_lossy(&kv.key).into_owned(), (kv.value, kv.mod_revision, OnceLock::new()))
+        });
+        let built_in = KINDS.iter().filter(|kind| kind.is_stored()).map(|kind| Kind {
+            name: kind.kind.to_owned(),
+            group: kind.group.to_owned(),
+            aliases: kind.short_names.iter().chain([&kind.plural]).map(|name| (*name).to_owned()).collect(),
+            is_namespaced: kind.is_namespaced(),
+            folder: format!("{REGISTRY}{}/", kind.prefix),
+        });
+        let mut objects = Objects { kinds: built_in.collect(), stored: stored.collect() };
+        let definitions = objects.list("CustomResourceDefinition", "");
+        let custom =
+            Vec::from_iter(definitions.into_iter().map(|definition| Kind::of_definition(definition)));
+        objects.kinds.extend(custom);
+        objects
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.stored.is_empty()
+    }
+
+    /// Returns the id of an object. The id of an unknown kind has no key.
+    pub fn id(&self, kind: &str, namespace: &str, name: &str) -> Id {
+        let unknown =
+            || Id { kind: kind.into(), namespace: namespace.into(), name: name.into(), key: String::new() };
+        self.kinds.iter().find(|own| own.name == kind).map_or_else(unknown, |kind| kind.id(namespace, name))
+    }
+
+    pub fn id_of(&self, key: &str) -> Option<Id> {
+        self.kinds.iter().find_map(|kind| kind.id_of(key))
+    }
+
+    pub fn get(&self, id: &Id) -> Option<&Object> {
+        let (bytes, revision, decoded) = self.stored.get(&id.key)?;
+        let value = || serde_json::from_slice(bytes).unwrap_or_default();
+        Some(decoded.get_or_init(|| Object { id: id.clone(), value: value(), revision: *revision }))
+    }
+
+    pub fn find(&self, kind: &str, namespace: &str, name: &str) -> Option<&Object> {
+        self.get(&self.id(kind, namespace, name))
+    }
+
+    pub fn keys<'a>(&'a self, prefix: &'a str) -> impl Iterator<Item = &'a str> {
+        let from = self.stored.range(prefix.to_owned()..).map(|(key, _)| key.as_str());
+        from.take_while(move |key| key.starts_with(prefix))
+    }
+
+    /// The empty namespace stands for all.
+    pub fn list(&self, kind: &str, namespace: &str) -> Vec<&Object> {
+        let Some(kind) = self.kinds.iter().find(|own| own.name == kind) else { return Vec::new() };
+        self.keys(&kind.prefix(namespace)).filter_map(|key| self.get(&kind.id_of(key)?)).collect()
+    }
+
+    /// Returns the objects of a kind that an object controls, oldest first.
+    pub fn owned(&self, kind: &str, owner: &Object) -> Vec<&Object> {
+        let mut owned = self.list(kind, &owner.id.namespace);
+        owned
+            .retain(|object| controller_of(object).is_some_and(|own| own["uid"] == owner["metadata"]["uid"]));
+        owned.sort_by_key(|object| object.text("/metadata/creationTimestamp"));
+        owned
+    }
+
+    /// Returns the object that a user manages, such as the Deployment of a pod. That may be the object itself.
+    pub fn workload_of<'a>(&'a self, object: &'a Object) -> &'a Object {
+        let owner = |object: &&'a Object| {
+            let owner = controller_of(object).filter(|owner| owner["kind"] != "Node")?;
+            self.find(owner.text("/kind"), &object.id.namespace, owner.text("/name"))
+        };
+        // Owners can form a circle.
+        std::iter::successors(Some(object), owner).take(4).last().unwrap_or(object)
+    }
+
+    /// Returns the message of the newest event about an object that `is_wanted` accepts by its reason and message.
+    pub fn event(&self, about: &Object, is_wanted: impl Fn(&str, &str) -> bool) -> Option<&str> {
+        let namespace = if about.id.namespace.is_empty() { "default" } else { &about.id.namespace };
+        let prefix = self.id("Event", namespace, &format!("{}.", about.id.name)).key;
+        let events = Vec::from_iter(self.keys(&prefix).filter_map(|key| self.get(&self.id_of(key)?)));
+        let own = events.into_iter().filter(|event| {
+            event["involvedObject"]["uid"] == about["metadata"]["uid"]
+                && is_wanted(event.text("/reason"), event.text("/message"))
+        });
+        Some(own.max_by_key(|event| event.revision)?.text("/message"))
+    }
+}

@@ -1,0 +1,219 @@
+//! Containers that cannot start, that keep ending, or that are not ready.
+
+use jiff::{SignedDuration, Timestamp};
+use labkit_text::text;
+use serde_json::Value;
+
+use crate::Inquiry;
+use crate::answer::{Chain, between, chain, quote};
+use crate::objects::{Object, Pointers};
+
+/// A container that has restarted more than once counts as crashing until it has run this long.
+const STABLE_AFTER: SignedDuration = SignedDuration::from_secs(30);
+
+/// A container of a pod.
+#[derive(Clone, Copy)]
+pub(super) struct Container<'a> {
+    pub pod: &'a Object,
+    pub name: &'a str,
+    pub spec: &'a Value,
+    pub status: &'a Value,
+    is_init: bool,
+}
+
+/// Returns the init containers, and then the others.
+pub(super) fn containers_of(pod: &Object) -> impl Iterator<Item = Container<'_>> {
+    let lists = [
+        ("/spec/initContainers", "/status/initContainerStatuses"),
+        ("/spec/containers", "/status/containerStatuses"),
+    ];
+    lists.into_iter().flat_map(move |(specs, statuses)| {
+        pod.items(specs).iter().map(move |spec| {
+            let status = pod.items(statuses).iter().find(|status| status["name"] == spec["name"]);
+            let is_init = specs.contains("init") && spec["restartPolicy"] != "Always";
+            Container { pod, name: spec.text("/name"), spec, status: status.unwrap_or(&Value::Null), is_init }
+        })
+    })
+}
+
+impl Inquiry<'_> {
+    pub(super) async fn containers(&self, pod: &Object) -> Option<Chain> {
+        for container in containers_of(pod) {
+            if let Some(chain) = self.container(container).await {
+                return Some(chain);
+            }
+        }
+        None
+    }
+
+    /// Explains the last restart in a pod that works again.
+    pub(crate) fn restart(&self, pod: &Object) -> Option<Chain> {
+        let container = containers_of(pod).find(|own| own.status.number("/restartCount") > Some(0))?;
+        let (name, end) = (container.name, &container.status["lastState"]["terminated"]);
+        let (count, node) = (container.status["restartCount"].as_u64()?, pod.text("/spec/nodeName"));
+        let restarted = text!(
+            "The kubelet has restarted its container {name} {count} time."
+                | "The kubelet has restarted its container {name} {count} times."
+        );
+        let is_restart = |change: &&crate::changes::Change| {
+            change.fields().iter().any(|field| field.path.ends_with("restartCount"))
+        };
+        let change = self.changes.of(&pod.id.key).find(is_restart).filter(|change| !self.is_hidden(change));
+        let link = pod.id.link(restarted);
+        let link = change.map_or(link.clone(), |change| link.at(change.at));
+        if end["reason"] == "Unknown" || end["reason"] == "ContainerStatusUnknown" {
+            let faults = self.circumstances.faults.iter().rev();
+            let fault = faults.filter_map(|fault| self.fault_on(&[format!("node/{node}")], fault.at)).next();
+            return Some(chain(
+                link,
+                [pod.id.link(text!("The container had ended together with its node."))]
+                    .into_iter()
+                    .chain(fault),
+            ));
+        }
+        let (code, command) = (end.number("/exitCode")?, format!("{} --previous", container.logs_command()));
+        let exited = || vec![pod.id.link(text!("Its program had exited with code {code}.")).command(command)];
+        Some(chain(link, self.killed(container, end).unwrap_or_else(exited)))
+    }
+
+    async fn container(&self, container: Container<'_>) -> Option<Chain> {
+        let Container { pod, name, status, .. } = container;
+        let (id, state) = (&pod.id, &status["state"]);
+        let message = quote(state.text("/waiting/message"));
+        match state.text("/waiting/reason") {
+            "ErrImagePull" | "ImagePullBackOff" | "InvalidImageName" | "ErrImageNeverPull" => {
+                return Some(self.image(container));
+            }
+            "CreateContainerConfigError" | "CreateContainerError" | "RunContainerError" => {
+                let link = id.link(text!("The container {name} of the {id} cannot start: \"{message}\""));
+                let field = if message.contains("runAs") { "securityContext" } else { "containers" };
+                return Some(match self.missing_source(pod, &message) {
+                    Some(rest) => chain(link, rest),
+                    None => self.in_template(link, pod, field),
+                });
+            }
+            _ => {}
+        }
+        let (now, last) = (self.cluster.world().clock().now(), &status["lastState"]["terminated"]);
+        let started = state.text("/running/startedAt").parse::<Timestamp>().ok();
+        let is_young = started.is_some_and(|started| now.duration_since(started) < STABLE_AFTER);
+        let restarts = status.number("/restartCount").unwrap_or_default();
+        let is_unstable = started.is_none() || (is_young && (restarts > 1 || status["ready"] != true));
+        let may_end = container.is_init || pod["spec"]["restartPolicy"] != "Always";
+        match state.get("terminated").or(Some(last).filter(|last| last.is_object() && is_unstable)) {
+            Some(end) if end["exitCode"] == 0 && may_end => None,
+            Some(end) => Some(self.ended(container, end).await),
+            None if started.is_none() || (status["ready"] == true && !container.is_init) => None,
+            None => self.unready(container).await,
+        }
+    }
+
+    fn image(&self, Container { pod, spec, status, .. }: Container<'_>) -> Chain {
+        let (id, image) = (&pod.id, spec.text("/image"));
+        let failure = self.objects.event(pod, |_, message| message.starts_with("Failed to pull"));
+        let message = failure.unwrap_or(status.text("/state/waiting/message"));
+        // The message repeats the image in each of its parts.
+        let reason = message.rsplit_once("\": ").map_or(message, |(_, reason)| reason);
+        let link =
+            id.link(text!("The {id} cannot pull its image {image}: \"{reason}\"", reason = quote(reason)));
+        let secrets = pod.items("/spec/imagePullSecrets").iter();
+        let mut secrets =
+            secrets.map(|secret| self.objects.id("Secret", &id.namespace, secret.text("/name")));
+        match secrets.find(|secret| self.objects.get(secret).is_none() && !message.contains("not found")) {
+            Some(secret) => vec![link, self.missing(&secret)],
+            None => self.in_template(link, pod, "image"),
+        }
+    }
+
+    async fn ended(&self, container: Container<'_>, end: &Value) -> Chain {
+        let Container { pod, name, .. } = container;
+        let (id, code) = (&pod.id, end.number("/exitCode").unwrap_or_default());
+        if let Some(chain) = self.killed(container, end) {
+            return chain;
+        }
+        if end["reason"] == "StartError" || end["reason"] == "ContainerCannotRun" {
+            let message = end.text("/message");
+            let message =
+                quote(message.split_once("container process: ").map_or(message, |(_, reason)| reason));
+            let link = id.link(text!("The container {name} of the {id} cannot start: \"{message}\""));
+            return self.in_template(link, pod, "command");
+        }
+        if code == 0 && self.dependencies(pod, &[]).await.is_none() {
+            let text = text!(
+                "The container {name} of the {id} ends successfully, but the restart policy Always starts it again and again. It needs a program that keeps running."
+            );
+            return self.in_template(id.link(text), pod, "containers");
+        }
+        self.program(container, text!("The container {name} of the {id} exits with code {code}."), &[]).await
+    }
+
+    /// Explains an end that the container did not choose.
+    fn killed(&self, container: Container<'_>, end: &Value) -> Option<Chain> {
+        let Container { pod, name, spec, .. } = container;
+        let id = &pod.id;
+        if end["reason"] == "OOMKilled" {
+            let limit = spec.text("/resources/limits/memory");
+            let link = id.link(text!("The container {name} of the {id} was killed, because it needs more memory than its limit of {limit}."));
+            let is_default =
+                pod.text("/metadata/annotations/kubernetes.io~1limit-ranger").contains("limit for");
+            return Some(
+                match self.objects.list("LimitRange", &id.namespace).first().filter(|_| is_default) {
+                    Some(range) => vec![
+                        link,
+                        range.id.setting("limits", text!("The {id} sets this limit.", id = range.id)),
+                    ],
+                    None => self.in_template(link, pod, "memory"),
+                },
+            );
+        }
+        let killing = self.objects.event(pod, |reason, message| {
+            reason == "Killing" && message.contains(&format!(" {name} failed "))
+        })?;
+        let is_liveness = between(killing, " failed ", ' ')? == "liveness";
+        let (field, prefix) =
+            if is_liveness { ("livenessProbe", "Liveness") } else { ("startupProbe", "Startup") };
+        let message =
+            quote(self.objects.event(pod, |_, message| message.starts_with(prefix)).unwrap_or(killing));
+        let link = id.link(text!(
+            "The kubelet kills the container {name} of the {id}, because its {field} fails: \"{message}\""
+        ));
+        Some(self.in_template(link, pod, field))
+    }
+
+    async fn unready(&self, container: Container<'_>) -> Option<Chain> {
+        let Container { pod, name, is_init, .. } = container;
+        let id = &pod.id;
+        if is_init {
+            let text = text!("The {id} waits for its init container {name}, which has not finished.");
+            return Some(self.program(container, text, &[]).await);
+        }
+        let (field, prefix) = if container.status["started"] == true {
+            ("readinessProbe", "Readiness")
+        } else {
+            ("startupProbe", "Startup")
+        };
+        let message = quote(
+            self.objects
+                .event(pod, |reason, message| reason == "Unhealthy" && message.starts_with(prefix))?,
+        );
+        let text =
+            text!("The {id} is not ready, because the {field} of its container {name} fails: \"{message}\"");
+        if let Some(rest) = self.dependencies(pod, &[]).await {
+            return Some(chain(id.link(text), rest));
+        }
+        // The probe reaches the program, which reports a problem of its own.
+        if message.contains("statuscode: 5") || container.spec[field]["exec"].is_object() {
+            return Some(self.program(container, text, &[]).await);
+        }
+        Some(self.in_template(id.link(text), pod, field))
+    }
+}
+
+impl Container<'_> {
+    pub fn logs_command(&self) -> String {
+        let id = &self.pod.id;
+        let container =
+            if containers_of(self.pod).count() > 1 { format!(" -c {}", self.name) } else { String::new() };
+        format!("kubectl logs {}{container}{}", id.name, id.namespace_flag())
+    }
+}

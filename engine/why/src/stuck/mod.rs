@@ -1,0 +1,207 @@
+//! Why an object is stuck: walks from it to whatever it waits for, until it reaches a setting, a missing object or a
+//! component. Each function returns the links from its object to the cause, or `None` if it finds nothing wrong.
+
+mod calls;
+mod components;
+mod containers;
+mod ingresses;
+mod jobs;
+mod names;
+mod permissions;
+mod pods;
+mod policies;
+mod programs;
+mod refusals;
+mod remarks;
+mod scheduling;
+mod services;
+mod storage;
+mod workloads;
+
+use futures::future::BoxFuture;
+use labkit_text::{Text, text};
+
+use crate::Inquiry;
+use crate::answer::{Chain, Link, Origin, chain, quote, some_of};
+use crate::objects::{Id, Object, Pointers};
+
+/// Conditions that say that an object of any kind does not work, with their status in that case.
+const BAD_CONDITIONS: [(&str, &str); 8] = [
+    ("Ready", "False"),
+    ("Available", "False"),
+    ("Established", "False"),
+    ("AbleToScale", "False"),
+    ("ScalingActive", "False"),
+    ("DisruptionAllowed", "False"),
+    ("Denied", "True"),
+    ("Failed", "True"),
+];
+
+impl Inquiry<'_> {
+    pub(crate) fn object<'a>(&'a self, object: &'a Object) -> BoxFuture<'a, Option<Chain>> {
+        Box::pin(async move {
+            if !self.visit(object.id.key.clone()) {
+                return None;
+            }
+            if object.is_terminating() {
+                return Some(self.terminating(object).await);
+            }
+            self.note_surprises(object);
+            match object.id.kind.as_str() {
+                "Ingress" => self.ingress(object).await,
+                "Service" => self.service(object, "/").await,
+                "Deployment" => self.deployment(object).await,
+                "ReplicaSet" | "ReplicationController" | "StatefulSet" => self.replicas(object).await,
+                "DaemonSet" => self.daemon_set(object).await,
+                "CronJob" => self.cron_job(object).await,
+                "Job" => self.job(object).await,
+                "Pod" => self.pod(object).await,
+                "PersistentVolumeClaim" => self.claim(object),
+                "PersistentVolume" => storage::volume(object),
+                "Node" => self.node(object).or_else(|| scheduling::cordon(object)),
+                _ => bad_condition(object),
+            }
+        })
+    }
+
+    /// Returns the chain of the first object that is stuck.
+    async fn first_of(&self, objects: &[&Object]) -> Option<Chain> {
+        /// Replicas are alike, so a few stand for all.
+        const EXAMINED_MAX: usize = 20;
+        for object in objects.iter().take(EXAMINED_MAX) {
+            if let Some(chain) = self.object(object).await {
+                return Some(chain);
+            }
+        }
+        None
+    }
+
+    async fn terminating(&self, object: &Object) -> Chain {
+        let (id, node) = (&object.id, object.text("/spec/nodeName"));
+        let deleted = |text| id.link(text).origin(Origin::Deletion { key: id.key.clone() });
+        let finalizers = Vec::from_iter(object.items("/metadata/finalizers").iter().map(|own| own.text("")));
+        let is_running = id.kind == "Pod" && !node.is_empty() && !object.has_ended();
+        if is_running && let Some(silence) = self.node_named(node) {
+            let link = deleted(text!(
+                "The {id} is Terminating, because only the kubelet of {node} can confirm that it has stopped, and that kubelet is silent."
+            ));
+            // The history of an eviction leads to the node by itself.
+            let is_evicted = object.condition("DisruptionTarget")["reason"] == "DeletionByTaintManager";
+            let cause = silence.last().map(|link| link.subject.clone()).unwrap_or_default();
+            return match is_evicted && self.behind(&link).last().is_some_and(|last| last.subject == cause) {
+                true => {
+                    vec![Link { subject: cause, ..link }.command(format!("kubectl describe node {node}"))]
+                }
+                false => chain(link, silence),
+            };
+        }
+        if id.kind == "Namespace" || finalizers.contains(&"foregroundDeletion") {
+            let (namespace, uid) =
+                (if id.kind == "Namespace" { &id.name } else { &id.namespace }, &object["metadata"]["uid"]);
+            let kinds = self.objects.kinds.iter().filter(|kind| kind.is_namespaced);
+            let mut contents =
+                Vec::from_iter(kinds.flat_map(|kind| self.objects.list(&kind.name, namespace)));
+            let is_dependent = |own: &Object| {
+                own.items("/metadata/ownerReferences").iter().any(|owner| owner["uid"] == *uid)
+            };
+            contents.retain(|own| own.is_terminating() && (id.kind == "Namespace" || is_dependent(own)));
+            if let Some(waited_for) = contents.iter().find(|own| own.id != *id) {
+                let link = deleted(text!(
+                    "The {id} is Terminating, and waits until the {other} is gone.",
+                    other = waited_for.id
+                ));
+                let circle = || {
+                    vec![id.link(text!(
+                        "The two wait for each other, because their owner references form a circle."
+                    ))]
+                };
+                return chain(link, self.object(waited_for).await.unwrap_or_else(circle));
+            }
+            let controller =
+                if id.kind == "Namespace" { "namespace-controller" } else { "garbage-collector-controller" };
+            let failure = object.items("/status/conditions").iter().find(|own| own["status"] == "True");
+            let failure = failure.map(|own| vec![says(id, own)]);
+            let rest = self.controller(controller).or(failure).unwrap_or_default();
+            return chain(deleted(text!("The {id} is Terminating.")), rest);
+        }
+        if let Some(user) = self.user_of_storage(object) {
+            return vec![deleted(text!(
+                "The {id} is Terminating, and a finalizer keeps it as long as the {user} uses it."
+            ))];
+        }
+        match finalizers[..] {
+            [] => vec![deleted(text!(
+                "The {id} is Terminating. Its containers have until the end of the grace period to stop."
+            ))],
+            _ => vec![deleted(text!(
+                "The {id} is Terminating, and stays until these finalizers are removed: {finalizers}.",
+                finalizers = some_of(finalizers)
+            ))],
+        }
+    }
+
+    /// Explains an object that etcd does not have, although the last write did not delete it.
+    pub(crate) fn lost(&self, id: &Id) -> Option<Chain> {
+        self.changes.of(&id.key).next()?.after.as_ref()?;
+        if self.store_is_down() {
+            return self.control_plane();
+        }
+        // An API server that has lost its data does not work either.
+        self.control_plane();
+        let text = text!(
+            "etcd no longer has the {id}, although nobody deleted it. So etcd has started with other data: from a snapshot, or from another data directory."
+        );
+        Some(vec![Link::new(
+            "etcd",
+            text,
+            "sudo grep -e data-dir -e path: /etc/kubernetes/manifests/etcd.yaml",
+        )])
+    }
+
+    /// Says that an object does not exist, and where one with its name does.
+    fn missing(&self, id: &Id) -> Link {
+        let others = self.objects.list(&id.kind, "");
+        let namesake = others.iter().find(|other| other.id.name == id.name && id.name != "default");
+        let neighbors = some_of(
+            others.iter().filter(|other| other.id.namespace == id.namespace).map(|other| &other.id.name),
+        );
+        let (namespace, kind) = (&id.namespace, id.kind.to_lowercase());
+        let text = match namesake.map(|other| &other.id.namespace) {
+            Some(other) => {
+                text!("There is no {id} in the namespace {namespace}, but there is one in {other}.")
+            }
+            None if namespace.is_empty() => text!("There is no {id}."),
+            None => text!("There is no {id} in the namespace {namespace}."),
+        };
+        let known = (namesake.is_none() && !neighbors.is_empty()).then(|| text!("These exist: {neighbors}."));
+        let link = id.link(Text::joined([&text].into_iter().chain(&known), " "));
+        link.command(format!("kubectl get {kind}{}", id.namespace_flag()))
+            .origin(Origin::Deletion { key: id.key.clone() })
+    }
+
+    /// Ends a chain at a field of a pod, or of the workload from which the pod gets it. `field` is a word of its path.
+    fn in_template(&self, link: Link, pod: &Object, field: &'static str) -> Chain {
+        let (workload, is_open) = (&self.objects.workload_of(pod).id, link.is_open);
+        if *workload == pod.id {
+            return vec![link.origin(Origin::Write { key: pod.id.key.clone(), field })];
+        }
+        let source =
+            workload.setting(field, text!("The pod gets its settings from the template of the {workload}."));
+        vec![link, Link { is_open, ..source }]
+    }
+}
+
+fn bad_condition(object: &Object) -> Option<Chain> {
+    let bad = BAD_CONDITIONS.iter().find(|(name, status)| object.condition(name)["status"] == *status)?;
+    Some(vec![says(&object.id, object.condition(bad.0))])
+}
+
+fn says(id: &Id, condition: &serde_json::Value) -> Link {
+    let (name, status) = (quote(condition.text("/type")), quote(condition.text("/status")));
+    let message =
+        ["/message", "/reason"].map(|field| condition.text(field)).into_iter().find(|own| !own.is_empty());
+    id.link(text!(
+        "The {id} has the condition {name}={status}: \"{message}\"",
+        message = quote(message.unwrap_or_default())
+    ))
+}

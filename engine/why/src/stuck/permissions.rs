@@ -1,0 +1,78 @@
+//! Requests of a pod that the API server forbids.
+
+use std::time::Duration;
+
+use labkit_api::ObjectKey;
+use labkit_text::text;
+
+use crate::Inquiry;
+use crate::answer::{Chain, quote};
+use crate::objects::{Object, Pointers};
+
+impl Inquiry<'_> {
+    /// Explains a request of a pod's service account whose latest try was forbidden.
+    pub(super) fn forbidden(&self, pod: &Object, since: Duration) -> Option<Chain> {
+        let (id, name) = (&pod.id, pod.text("/spec/serviceAccountName"));
+        let forbidden = self.cluster.forbidden_request(&ObjectKey::new(&id.namespace, &id.name));
+        let request = quote(&forbidden.filter(|(at, _)| *at >= since)?.1);
+        let user = format!("system:serviceaccount:{}:{name}", id.namespace);
+        let account = self.objects.id("ServiceAccount", &id.namespace, name);
+        let link = account.link(text!("The API server forbids the {account} the request {request}."));
+        let link = link.command(format!("kubectl auth can-i --list --as {user}{}", id.namespace_flag()));
+        let bindings = Vec::from_iter(
+            ["RoleBinding", "ClusterRoleBinding"].iter().flat_map(|kind| self.objects.list(kind, "")),
+        );
+        let subject = |binding: &'_ Object| {
+            let mut subjects = binding.items("/subjects").iter();
+            subjects
+                .find(|own| own["kind"] == "ServiceAccount" && own["name"] == name)
+                .map(|own| own.text("/namespace").to_owned())
+        };
+        let own = bindings.iter().find(|binding| {
+            subject(binding).is_some_and(|namespace| namespace == id.namespace || namespace.is_empty())
+        });
+        let near = bindings
+            .iter()
+            .filter(|binding| binding.id.namespace == id.namespace)
+            .find_map(|binding| Some((&binding.id, subject(binding)?)));
+        let cause = match (own, near) {
+            (Some(binding), _) => {
+                let role = self.objects.id(
+                    binding.text("/roleRef/kind"),
+                    &binding.id.namespace,
+                    binding.text("/roleRef/name"),
+                );
+                match self.objects.get(&role) {
+                    Some(_) => role.setting(
+                        "rules",
+                        text!(
+                            "The {binding} gives it the {role}, whose rules do not allow that.",
+                            binding = binding.id
+                        ),
+                    ),
+                    None => {
+                        return Some(vec![
+                            link,
+                            binding.id.setting(
+                                "roleRef",
+                                text!("The {binding} refers to the {role}.", binding = binding.id),
+                            ),
+                            self.missing(&role).open(),
+                        ]);
+                    }
+                }
+            }
+            (None, Some((binding, namespace))) => binding.setting(
+                "subjects",
+                text!(
+                    "The {binding} names a service account {name} in the namespace {namespace}, not this one."
+                ),
+            ),
+            (None, None) => {
+                let text = text!("No binding gives the {account} a role.");
+                account.link(text).command(format!("kubectl get rolebindings -o wide{}", id.namespace_flag()))
+            }
+        };
+        Some(vec![link, cause])
+    }
+}

@@ -1,0 +1,208 @@
+//! Pods without a node. The scheduler rejects most nodes for a good reason, so this looks for the one that the pod is meant
+//! for.
+
+use labkit_api::Quantity;
+use labkit_api::selector::LabelSelector;
+use labkit_cluster::scheduler::FilteredBy;
+use labkit_text::text;
+use serde_json::{Value, json};
+
+use crate::Inquiry;
+use crate::answer::{Chain, between, chain, quote, some_of};
+use crate::objects::{Object, Pointers, as_selector};
+
+const CONTROL_PLANE: &str = "node-role.kubernetes.io/control-plane";
+const NODE_AFFINITY: &str =
+    "/spec/affinity/nodeAffinity/requiredDuringSchedulingIgnoredDuringExecution/nodeSelectorTerms";
+
+impl Inquiry<'_> {
+    pub(super) fn unscheduled(&self, pod: &Object) -> Chain {
+        let (id, scheduler) = (&pod.id, pod.text("/spec/schedulerName"));
+        if let gates @ [_, ..] = pod.items("/spec/schedulingGates") {
+            let gates = some_of(gates.iter().map(|gate| gate.text("/name")));
+            let link =
+                id.link(text!("The {id} is Pending until these scheduling gates are removed: {gates}."));
+            return self.in_template(link, pod, "schedulingGates");
+        }
+        let message = pod.condition("PodScheduled").text("/message");
+        if message.is_empty() && scheduler != "default-scheduler" {
+            let link = id.link(text!("The {id} is Pending, because it asks for the scheduler {scheduler}, which has not acted on it."));
+            return self.in_template(link, pod, "schedulerName");
+        }
+        if let Some(rest) = self.scheduler() {
+            return chain(
+                id.link(text!("The {id} is Pending, because no scheduler has given it a node.")),
+                rest,
+            );
+        }
+        if message.is_empty() {
+            return vec![id.link(text!("The {id} is starting. Ask again in a moment.")).open()];
+        }
+        let message = quote(
+            message
+                .split(" no new claims")
+                .next()
+                .and_then(|own| own.split(" preemption:").next())
+                .unwrap_or_default(),
+        );
+        let link = id.link(text!("The {id} is Pending, because no node suits it: \"{message}\""));
+        match self.claims_of(pod).or_else(|| self.nodes_for(pod)) {
+            Some(rest) => chain(link, rest),
+            None => self.in_template(link, pod, "spec"),
+        }
+    }
+
+    fn nodes_for(&self, pod: &Object) -> Option<Chain> {
+        let (nodes, selector) = (self.objects.list("Node", ""), pod.map("/spec/nodeSelector"));
+        let workload = &self.objects.workload_of(pod).id;
+        let is_wanted = |node: &&&Object| {
+            LabelSelector::from_labels(&selector).matches(&node.labels())
+                && admits(pod.items(NODE_AFFINITY), node)
+        };
+        let mut wanted = Vec::from_iter(nodes.iter().filter(is_wanted));
+        if wanted.is_empty() && !nodes.is_empty() {
+            // Either side may be wrong, so the link names both.
+            let names = some_of(nodes.iter().map(|node| &node.id.name));
+            let text = match as_selector(&selector) {
+                labels if labels.is_empty() => {
+                    text!("None of the nodes ({names}) matches the node affinity of the {workload}.")
+                }
+                labels => text!(
+                    "None of the nodes ({names}) has the labels {labels}, which the {workload} asks for."
+                ),
+            };
+            let link = workload.setting("node", text).command("kubectl get nodes --show-labels".to_owned());
+            return Some(vec![link.open()]);
+        }
+        for volume in self.volumes_of(pod) {
+            wanted.retain(|node| admits(volume.items("/spec/nodeAffinity/required/nodeSelectorTerms"), node));
+            if wanted.is_empty() {
+                let text = text!(
+                    "The {id} can be used only on nodes that the {workload} rules out, or that do not exist.",
+                    id = volume.id
+                );
+                return Some(vec![
+                    workload.setting("node", text).command(volume.id.kubectl("describe")).open(),
+                ]);
+            }
+        }
+        let decision = self.cluster.scheduler_decision(&pod.id.namespace, &pod.id.name)?;
+        let mut rejected = Vec::from_iter(wanted.into_iter().filter_map(|node| {
+            Some((*node, decision.nodes.iter().find(|own| own.node == node.id.name)?.filtered_by.as_ref()?))
+        }));
+        if let Some(chain) = self.oversized(pod, &rejected) {
+            return Some(chain);
+        }
+        // A taint is more likely to be deliberate than any other reason.
+        rejected.sort_by_cached_key(|(node, filter)| {
+            let is_reserved = node.items("/spec/taints").iter().any(|taint| taint["key"] == CONTROL_PLANE);
+            (
+                is_reserved,
+                self.node(node).is_none(),
+                filter.plugin != "NodeUnschedulable",
+                filter.plugin == "TaintToleration",
+            )
+        });
+        let (node, filter) = rejected.first()?;
+        self.node(node).or_else(|| cordon(node)).or_else(|| self.rejection(pod, node, filter))
+    }
+
+    /// Finds a request that exceeds even the largest node.
+    fn oversized(&self, pod: &Object, nodes: &[(&Object, &FilteredBy)]) -> Option<Chain> {
+        let resource = nodes.iter().find_map(|(_, filter)| between(&filter.reason, "Insufficient ", ','))?;
+        let amount = |node: &Object| {
+            Quantity::from_value(&node["status"]["allocatable"][resource]).unwrap_or(Quantity::new(0))
+        };
+        let (request, largest) =
+            (requested(pod, resource), nodes.iter().map(|(node, _)| amount(node)).max()?);
+        let text =
+            text!("Its request for {resource} is {request}, and the largest node has {largest} in all.");
+        (request > largest).then(|| self.in_template(pod.id.link(text), pod, "resources"))
+    }
+
+    fn rejection(
+        &self,
+        pod: &Object,
+        node: &Object,
+        FilteredBy { plugin, reason }: &FilteredBy,
+    ) -> Option<Chain> {
+        let (id, name) = (&node.id, &node.id.name);
+        let mut neighbors = self.objects.list("Pod", "");
+        neighbors.retain(|own| own.text("/spec/nodeName") == name && !own.has_ended());
+        if let Some(resource) = between(reason, "Insufficient ", ',') {
+            let largest = neighbors.into_iter().max_by_key(|own| requested(own, resource))?;
+            let (other, namespace, amount) =
+                (&largest.id, &largest.id.namespace, requested(largest, resource));
+            let request = requested(pod, resource);
+            let text = text!(
+                "Its request for {resource} is {request}, more than {name} has left. The largest share there, {amount}, belongs to the {other} in the namespace {namespace}."
+            );
+            let workload = self.objects.workload_of(if amount > request { largest } else { pod });
+            return Some(vec![workload.id.setting("resources", text).command(id.kubectl("describe"))]);
+        }
+        let link = match plugin.as_str() {
+            "TaintToleration" => {
+                let taints =
+                    node.items("/spec/taints").iter().filter(|taint| taint["effect"] != "PreferNoSchedule");
+                let taints =
+                    some_of(taints.map(|taint| format!("{}:{}", taint.text("/key"), taint.text("/effect"))));
+                id.setting(
+                    "taints",
+                    text!("The {id} has the taint {taints}, which the pod does not tolerate."),
+                )
+                .command(id.kubectl("describe"))
+            }
+            "NodeResourcesFit" => {
+                let limit = node.text("/status/allocatable/pods");
+                id.link(text!("The {id} is full: the maxPods of its kubelet is {limit}."))
+            }
+            "NodePorts" => {
+                let ports = host_ports(pod);
+                let (holder, port) = neighbors.iter().find_map(|own| {
+                    Some((own, host_ports(own).into_iter().find(|port| ports.contains(port))?))
+                })?;
+                let (id, namespace) = (&self.objects.workload_of(holder).id, &holder.id.namespace);
+                id.setting("hostPort", text!("It needs the host port {port}, which the {id} in the namespace {namespace} uses on {name}.")).open()
+            }
+            "InterPodAffinity" | "PodTopologySpread" => {
+                let field = if plugin == "InterPodAffinity" { "ffinity" } else { "topologySpread" };
+                let link = pod.id.link(text!("On {name}, the plugin {plugin} rejects it: \"{reason}\""));
+                return Some(self.in_template(link, pod, field));
+            }
+            _ => id.link(text!("On {name}, the plugin {plugin} rejects it: \"{reason}\"")).open(),
+        };
+        Some(vec![link])
+    }
+}
+
+pub(super) fn cordon(node: &Object) -> Option<Chain> {
+    let id = &node.id;
+    let link = || {
+        id.setting("unschedulable", text!("The {id} is cordoned, so it takes no new pods."))
+            .command("kubectl get nodes".to_owned())
+    };
+    (node["spec"]["unschedulable"] == true).then(|| vec![link()])
+}
+
+/// Whether a node matches one of the terms. Terms about fields or numbers count as matching.
+pub(super) fn admits(terms: &[Value], node: &Object) -> bool {
+    let matches = |term: &Value| {
+        let selector =
+            LabelSelector::from_value(&json!({"matchExpressions": term.items("/matchExpressions")}));
+        selector.map_or(true, |selector| selector.matches(&node.labels()))
+    };
+    terms.is_empty() || terms.iter().any(matches)
+}
+
+fn host_ports(pod: &Object) -> Vec<i64> {
+    let ports = pod.items("/spec/containers").iter().flat_map(|container| container.items("/ports"));
+    ports.filter_map(|port| port.number("/hostPort")).collect()
+}
+
+fn requested(pod: &Object, resource: &str) -> Quantity {
+    let requests = pod
+        .items("/spec/containers")
+        .iter()
+        .map(|own| Quantity::from_value(&own["resources"]["requests"][resource]));
+    requests.flatten().reduce(|sum, request| sum + request).unwrap_or(Quantity::new(0))
+}
