@@ -44,7 +44,7 @@ cluster:
             /v2/journal: {script: cat /data/journal}
             /v2/balance:
               script: |
-                awk -v member=$HOSTNAME '{sum += $3} END {print member ": " NR " entries, balance " sum + 0}' /data/journal
+                awk -v member=$HOSTNAME '{sum += $3} END {print member ": " NR + 0 " entries, balance " sum + 0}' /data/journal
     finance/ledger:1.9:
       entrypoint: [/app/start]
       programs: [ledger]
