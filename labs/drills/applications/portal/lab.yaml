@@ -257,6 +257,7 @@ tasks:
         title: {en: Other pods cannot reach the grades directly, ko: 다른 Pod가 grades에 직접 접속할 수 없다}
         points: 2
         after: [pages]
+        eventually: 10s   # kube-proxy refuses the connection until it has seen a new pod.
         reach: {from: *student, to: "http://grades.portal", blocked: true}
         says:
           - {en: "Nothing blocks the student's connection to http://grades.portal.", ko: "학생이 http://grades.portal에 접속하는 것을 막는 정책이 없습니다."}
