@@ -58,7 +58,7 @@ cluster:
           paths:
             "*":
               script: |
-                if [ "$0" = "/sales/$TOKEN" ]; then echo "orders: ${orders}"; else echo "invalid token"; fi
+                if [ "$0" = "/sales/$TOKEN" ]; then echo "$SALES"; else echo "invalid token"; fi
 submission:
   allow: [kubectl, request, create, apply, replace, patch, delete, scale, exec, node, etcdctl, fault, heal, stop, start, wait, fastForward]
   continues: [any]
@@ -115,7 +115,7 @@ setup:
                 containers:
                   - name: warehouse
                     image: warehouse/api:7.2
-                    env: [{name: TOKEN, valueFrom: {secretKeyRef: {name: clients, key: token}}}]
+                    env: [{name: TOKEN, valueFrom: {secretKeyRef: {name: clients, key: token}}}, {name: SALES, value: "orders: ${orders}"}]
         - {apiVersion: v1, kind: Secret, metadata: {name: warehouse, namespace: reports}, stringData: {token: demo-41c9}}
         - {apiVersion: v1, kind: ResourceQuota, metadata: {name: budget, namespace: reports}, spec: {hard: {count/jobs.batch: "6"}}}
         - apiVersion: v1
@@ -216,15 +216,19 @@ tasks:
           en: An old manifest also removes changes that were right. Restore the release, and change only what is broken.
           ko: 예전 매니페스트를 적용하면 정상적인 변경까지 사라집니다. 릴리스를 복구하고, 고장 난 부분만 바꾸세요.
       - id: safeguards
-        title: {en: The runs have their safeguards, ko: 실행의 안전장치가 남아 있다}
+        title: {en: The CronJob has its schedule and safeguards, ko: CronJob의 일정과 안전장치가 그대로다}
         points: 2
         after: [release]
         cel:
           cel: >-
-            sales.spec.concurrencyPolicy == 'Forbid' && sales.spec.jobTemplate.spec.activeDeadlineSeconds <= 300
+            sales.spec.schedule in ['* * * * *', '*/1 * * * *']
+            && sales.spec.concurrencyPolicy == 'Forbid' && sales.spec.jobTemplate.spec.activeDeadlineSeconds <= 300
             && sales.spec.jobTemplate.spec.template.spec.volumes.exists(v, v.name == 'scratch' && v.?emptyDir.?sizeLimit.hasValue())
           objects: *sales
         says:
+          - when: "!(sales.spec.schedule in ['* * * * *', '*/1 * * * *'])"
+            en: The CronJob has the schedule "${sales.spec.schedule}".
+            ko: CronJob의 일정은 "${sales.spec.schedule}"입니다.
           - when: sales.spec.concurrencyPolicy != 'Forbid'
             en: The CronJob has the concurrency policy ${sales.spec.concurrencyPolicy}.
             ko: CronJob의 동시 실행 정책은 ${sales.spec.concurrencyPolicy}입니다.
