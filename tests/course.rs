@@ -41,7 +41,7 @@ pub fn lab(name: &str) -> LabFolder {
     load(|files| load_lab_by_name(files, name)).unwrap_or_else(|| panic!("no lab {name}")).1
 }
 
-pub fn drills() -> labkit_lab::drills::Catalogue {
+pub fn drills() -> labkit_lab::drills::Drills {
     load(labkit_lab::load_drills).expect("the course has drills")
 }
 

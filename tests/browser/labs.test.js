@@ -100,6 +100,11 @@ for (const name of BROWSERS) {
       await student.start(`${site.url}ko/drills.html?drill=7484`);
       await student.run("kubectl scale deployment backend -n shop --replicas=1; labkit clock +30s");
       await student.sees(".lab-explanation", "kubectl get deployments");
+      await student.start(`${site.url}en/drills.html?drill=ledger-42`);
+      await student.page.getByRole("button", { name: "Give up" }).click();
+      await student.page.getByRole("button", { name: "Show the explanation" }).click();
+      await student.sees(".drill-explanation", "Cause: ");
+      await student.page.locator(".drill-bar .failed:not([style='flex: 0'])").first().waitFor({ state: "attached" });
       await student.page.close();
     });
     for (const [language, lab] of ["en", "ko"].flatMap((language) => played.map((lab) => [language, lab]))) {

@@ -81,19 +81,30 @@ test_labs! {
     write_a_controller clean_up_outside write_a_webhook pack_the_nodes elect_a_leader
 }
 
-/// Without `just soak`, only every tenth cause is tested.
+/// Without `just soak`, only every tenth cause is tested, and only the main application's drawn drills.
 #[test]
 fn drills_are_broken_and_their_repairs_earn_all_points() {
-    let catalogue = drills();
-    let causes = catalogue.causes.keys().map(String::as_str).step_by(if seeds() < 5 { 10 } else { 1 });
-    let result = lint_drills(&catalogue, &Vec::from_iter(causes), seeds().try_into().unwrap(), &in_order);
-    assert_eq!(result.problems, []);
+    let is_quick = seeds() < 5;
+    for (index, catalogue) in drills().catalogues.iter().enumerate() {
+        let causes = catalogue.causes.keys().map(String::as_str).step_by(if is_quick { 10 } else { 1 });
+        let drawn = if is_quick && index > 0 { 0 } else { seeds().try_into().unwrap() };
+        let result = lint_drills(catalogue, &Vec::from_iter(causes), drawn, &in_order);
+        assert_eq!(result.problems, [], "{}", result.lab);
+    }
+}
+
+#[test]
+fn the_practice_exam_covers_every_topic() {
+    let drills = drills();
+    let domains = &drills.exam.as_ref().unwrap().domains;
+    let topics = domains.iter().flat_map(|domain| &domain.topics).map(String::as_str);
+    assert_eq!(drills.topics(), topics.collect());
 }
 
 /// Students share and submit drills by number, so a change of the catalogue must be deliberate.
 #[test]
 fn the_numbers_of_drills_keep_their_causes() {
-    let catalogue = drills();
+    let catalogue = drills().catalogues.remove(0);
     let causes = (1..=1000).flat_map(|number| catalogue.draw(number).causes);
     let names: Vec<&str> = causes.map(|(name, _)| name.as_str()).collect();
     assert!(catalogue.causes.keys().all(|name| names.contains(&name.as_str())));

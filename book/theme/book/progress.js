@@ -3,7 +3,7 @@
 import { t } from "./messages.js";
 import { element, siteUrl, store, stored } from "./page.js";
 
-/** @typedef {{points: number, pointsMax: number, changed: number}} Progress */
+/** @typedef {{points: number, pointsMax: number, changed: number, gaveUp: boolean}} Progress */
 
 /**
  * Several courses can share an origin, so the key has the site's path.
@@ -16,20 +16,25 @@ const keyOf = (lab) => `labkit-progress:${siteUrl.pathname}:${lab}`;
  * @returns {Progress | null}
  */
 export function progressOf(lab) {
-  const [points = Number.NaN, pointsMax = 0, changed = 0] = (stored(keyOf(lab)) ?? "").split(" ").map(Number);
-  return points >= 0 && pointsMax > 0 ? { points, pointsMax, changed } : null;
+  const [points = Number.NaN, pointsMax = 0, changed = 0, gaveUp = 0] = (stored(keyOf(lab)) ?? "")
+    .split(" ")
+    .map(Number);
+  return points >= 0 && pointsMax > 0 ? { points, pointsMax, changed, gaveUp: gaveUp === 1 } : null;
 }
 
 /** @param {Progress | null} progress */
-const isDone = (progress) => progress !== null && progress.points >= progress.pointsMax;
+export const isDone = (progress) => progress !== null && progress.points >= progress.pointsMax;
 
 /**
  * @param {string} lab
  * @param {number} points
  * @param {number} pointsMax
+ * @param {boolean} [gaveUp] A drill that was given up stays so.
  */
-export function recordProgress(lab, points, pointsMax) {
-  store(keyOf(lab), `${points} ${pointsMax} ${Date.now()}`);
+export function recordProgress(lab, points, pointsMax, gaveUp = false) {
+  const flag = gaveUp || progressOf(lab)?.gaveUp ? " 1" : "";
+  store(keyOf(lab), `${points} ${pointsMax} ${Date.now()}${flag}`);
+  dispatchEvent(new Event("labkit-progress"));
   render();
 }
 

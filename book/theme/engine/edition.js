@@ -25,5 +25,8 @@ export async function fetchJson(path, cache) {
   return response.json();
 }
 
+/** @param {string} lab */
+export const isDrill = (lab) => /^drill-([a-z0-9]+-)*\d+$/.test(lab);
+
 /** Whether an entry of `labs` has the files of a lab. All drills share one. @param {string} entry @param {string} lab */
-export const runsLab = (entry, lab) => entry === lab || (entry === "drills" && /^drill-\d+$/.test(lab));
+export const runsLab = (entry, lab) => entry === lab || (entry === "drills" && isDrill(lab));

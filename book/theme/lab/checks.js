@@ -5,6 +5,7 @@ import { element } from "../book/page.js";
 import { recordProgress } from "../book/progress.js";
 import { answerButton, checkList, verdictOf } from "./check-list.js";
 import { button, icon, prose } from "./controls.js";
+import { GiveUp } from "./give-up.js";
 import { followChecks } from "./news.js";
 import { submit } from "./submit.js";
 import { showTrial } from "./trial.js";
@@ -25,6 +26,7 @@ export class Checks {
   #list = element("div", {});
   #hints = element("div", { class: "lab-hints", role: "status" });
   #hintButton;
+  #giveUp;
   #submitButton;
   /** @type {string | undefined} */
   #taskId;
@@ -36,6 +38,7 @@ export class Checks {
     this.#insert = insert;
     const showHint = () => notices.attempt(async () => this.#showHints(await session.request({ verb: "hint" })));
     this.#hintButton = button(t("Hint"), showHint, "small", "hint");
+    this.#giveUp = new GiveUp(session, notices);
     this.#submitButton = button(t("Submit"), () => submit(session), "small", "download");
     const label = t("Checks");
     const toggle = button(
@@ -52,6 +55,7 @@ export class Checks {
       this.#busy,
       this.#points,
       this.#hintButton,
+      this.#giveUp.button,
       this.#submitButton,
     );
     this.#body.append(this.#note, this.#list, this.#hints);
@@ -95,6 +99,7 @@ export class Checks {
     this.#points.classList.toggle("passed", !task);
     this.#submitButton.classList.toggle("primary", !task);
     this.#hintButton.hidden = !task || Boolean(exam);
+    this.#giveUp.update(results);
     this.#showTitle(tasks, task);
     this.#meter.replaceChildren(...tasks.map(meterOf));
     const focused = this.#list.querySelector("button:focus")?.getAttribute("value");
@@ -102,7 +107,7 @@ export class Checks {
     this.#findButton(focused)?.focus({ preventScroll: true });
     this.element.hidden = false;
     markText(tasks);
-    if (!exam && this.#session.lab) recordProgress(this.#session.lab, points, pointsMax);
+    if (!exam && this.#session.lab) recordProgress(this.#session.lab, points, pointsMax, results.gaveUp);
   }
 
   /** @param {string | null | undefined} wanted */

@@ -25,6 +25,8 @@ export type Requests = {
     seed?: number | null;
   };
   hint: {};
+  /** Returns the explanation of a drill, which then counts as failed unless it was repaired before. */
+  giveUp: {};
   /** Ends the current task as it is and begins the next one. */
   next: {};
   /** Records an answer. Returns whether it has completed its task, or nothing if it cannot be checked now. */
@@ -120,6 +122,7 @@ export type Results = {
   task: unknown;
   trial: Trials;
   hint: Hints;
+  giveUp: Text;
   next: CheckResults;
   answer: boolean | null;
   student: StudentView;
@@ -184,6 +187,8 @@ export type CheckResults = {
   currentTask: number | null;
   /** Whether the current task has changed since the last `check`. */
   isNewTask: boolean;
+  /** Whether the student has given up the drill since the lab started. */
+  gaveUp?: boolean;
   bugs: Array<string>;
   exam?: ExamView | null;
   /** Checks that would get fewer points in grading, because the submission leaves out an action. */
@@ -264,6 +269,8 @@ export type ExamView = {
   minutes: number;
   /** 0 if the time is up. */
   secondsLeft: number;
+  /** The lab is a drill of `labkit drill --exam`. */
+  isPractice?: boolean;
 };
 
 /** A check that gets fewer points in grading than in the running lab. */

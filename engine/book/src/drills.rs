@@ -1,42 +1,60 @@
-//! The data of the directive `{{drills}}`: the drills that a reader can draw, and the page that all of them share.
+//! The data of the directive `{{drills}}`: the drills that a reader can draw, and the text of each application.
 
-use std::collections::BTreeMap;
-
-use labkit_lab::drills::Catalogue;
+use labkit_lab::drills::{Catalogue, Drill, Drills};
 use labkit_lab::page::{Kind, Page, Reader};
 use labkit_lab::translations::choose;
 use serde::Serialize;
+use serde_json::{Value, json};
 
 use crate::Language;
 
-/// The page draws from the numbers up to this one. A reader can enter any other.
-const NUMBER_MAX: u32 = 999;
-
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub struct DrillsPage {
-    /// JSON: the numbers of the drills by topic and level.
-    numbers: String,
+    /// JSON: the list of `Application` in `drill-history.js`.
+    applications: String,
+    tickets: Vec<Ticket>,
+}
+
+/// The README of an application.
+#[derive(Debug, Clone, PartialEq, Serialize)]
+struct Ticket {
+    application: String,
     text: String,
 }
 
 impl DrillsPage {
-    pub(crate) fn new(catalogue: &Catalogue, language: Language) -> DrillsPage {
-        let mut numbers: BTreeMap<&str, BTreeMap<usize, Vec<u32>>> = BTreeMap::new();
-        for drill in (1..=NUMBER_MAX).map(|number| catalogue.draw(number)) {
-            for (_, cause) in drill.causes {
-                numbers.entry(&cause.topic).or_default().entry(drill.level).or_default().push(drill.number);
-            }
+    pub(crate) fn new(drills: &Drills, language: Language) -> DrillsPage {
+        let catalogues = || drills.catalogues.iter();
+        DrillsPage {
+            applications: Value::from_iter(catalogues().map(|catalogue| application(catalogue, language)))
+                .to_string(),
+            tickets: catalogues().map(|catalogue| ticket(catalogue, language)).collect(),
         }
-        let readme = choose(&catalogue.readme, language).map(|(_, readme)| readme);
-        let blocks =
-            Page::parse(readme.map_or("", String::as_str)).blocks_for(Reader::Terminal { commands: false });
-        let text = blocks.into_iter().map(|block| match block.kind {
-            // The title becomes the heading of a section.
-            Kind::Heading { level: 1, text } => format!("## {text}\n"),
-            Kind::Directive(_) => "\n".to_owned(),
-            _ => block.source.into_owned(),
-        });
-        let text = text.collect();
-        DrillsPage { numbers: serde_json::json!(numbers).to_string(), text }
     }
+}
+
+fn application(catalogue: &Catalogue, language: Language) -> Value {
+    let index = |name: &String| catalogue.causes.keys().take_while(|own| *own != name).count();
+    let row = |drill: Drill<'_>| {
+        Vec::from_iter([drill.level].into_iter().chain(drill.causes.iter().map(|(name, _)| index(name))))
+    };
+    json!({
+        "name": catalogue.application,
+        "title": catalogue.title.in_language(language),
+        "topics": Vec::from_iter(catalogue.causes.values().map(|cause| &cause.topic)),
+        "drills": Vec::from_iter(catalogue.pool().map(row)),
+    })
+}
+
+fn ticket(catalogue: &Catalogue, language: Language) -> Ticket {
+    let readme = choose(&catalogue.readme, language).map(|(_, readme)| readme);
+    let blocks =
+        Page::parse(readme.map_or("", String::as_str)).blocks_for(Reader::Terminal { commands: false });
+    let text = blocks.into_iter().map(|block| match block.kind {
+        // The title becomes the heading of a section.
+        Kind::Heading { level: 1, text } => format!("## {text}\n"),
+        Kind::Directive(_) => "\n".to_owned(),
+        _ => block.source.into_owned(),
+    });
+    Ticket { application: catalogue.application.clone(), text: text.collect() }
 }

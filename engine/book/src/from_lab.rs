@@ -71,10 +71,8 @@ pub(crate) fn contents(
         let title = numbered(title, &labs);
         sessions.push(SessionPage { id: session.id.clone(), title, labs, chapter, lecturer });
     }
-    let drills = labkit_lab::load_drills(input.files)
-        .ok()
-        .flatten()
-        .map(|catalogue| DrillsPage::new(&catalogue, language));
+    let drills =
+        labkit_lab::load_drills(input.files).ok().flatten().map(|drills| DrillsPage::new(&drills, language));
     let course = CoursePage { title: course.course.title.in_language(language), sessions, drills };
     let pages = input.pages.map(|pages| {
         let written = pages.iter().filter_map(|page| {
@@ -171,8 +169,8 @@ fn lab_page(path: &str, folder: &LabFolder, run: Option<&ReferenceRun>, language
         points_max: lab.points_max().into(),
         objectives: lab.objectives.iter().map(|objective| objective.in_language(language)).collect(),
         components: components(lab, language),
-        needs_student: lab.mode().assigns_variants() || !lab.variants.is_empty(),
-        requires_student: lab.mode().assigns_variants(),
+        needs_student: lab.assigns_variants() || !lab.variants.is_empty(),
+        requires_student: lab.assigns_variants(),
         course_key: String::new(),
         tasks: lab.tasks.iter().map(|task| task_page(task, language)).collect(),
         run: run.map(|run| run_page(run, language)),

@@ -3,12 +3,12 @@
 use std::path::{Path, PathBuf};
 
 use labkit_grader::{SubmissionFiles, find_sources};
-use labkit_lab::drills::{self, Catalogue};
+use labkit_lab::drills::{self, Drills};
 use labkit_lab::translations::install_catalogues;
 use labkit_lab::{
     Course, CourseSession, Diagnostic, Files, LabFolder, LabOutline, LoadedCourse, Submission, Text,
-    did_you_mean, load_course, load_drills, load_lab, load_lab_by_name, load_lab_names, load_outline,
-    load_submission, text,
+    did_you_mean, load_course, load_course_file, load_drills, load_lab, load_lab_by_name, load_lab_names,
+    load_outline, load_submission, text,
 };
 use labkit_live::{Failure, Screen};
 
@@ -191,8 +191,13 @@ pub fn lab_names(global: &Global) -> Result<Vec<String>, Failure> {
 }
 
 /// Loads the drills of the course that [`open`] would load, if it has any.
-pub fn drills(global: &Global) -> Result<Option<Catalogue>, Failure> {
-    load(global, load_drills).map(|(catalogue, _)| catalogue)
+pub fn drills(global: &Global) -> Result<Option<Drills>, Failure> {
+    load(global, load_drills).map(|(drills, _)| drills)
+}
+
+/// Returns the key of the course that [`open`] would load.
+pub fn key_of(global: &Global) -> Result<CourseKey, Failure> {
+    load(global, load_course_file).map(|(course, place)| key(&course, place))
 }
 
 /// Installs the catalogues of the course that is named, else of the one around the working folder. Their problems are

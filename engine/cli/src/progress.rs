@@ -18,6 +18,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::course_key::{CourseKey, KnownCourse};
 use crate::files::cannot_write;
+use crate::real_time;
 use crate::state::{State, lock};
 
 /// Titles of the built-in course in the first release, by course id.
@@ -75,6 +76,7 @@ pub fn record(screen: &Screen, course: &CourseKey, lab: &str, reached: BestScore
 
 pub fn try_record(course: &CourseKey, lab: &str, reached: BestScore) -> Result<(), Failure> {
     let files = RecordFiles::of(&State::open()?);
+    let reached = BestScore { at: Some(real_time::date()), ..reached };
     let changed = files.change(course, |course| raise_points(&mut course.labs, lab, reached));
     changed.map(drop).map_err(|error| cannot_write(&files.points, &error))
 }
@@ -92,10 +94,14 @@ pub fn remember_student(course: &CourseKey, id: &str) -> Result<(), Failure> {
     changed.map(drop).map_err(|error| cannot_write(&files.points, &error))
 }
 
-/// Raises the recorded points. They never decrease, even if the lab is worth less today.
+/// Raises the recorded points. They never decrease, even if the lab is worth less today. A drill that was given up
+/// stays so, unless it had been repaired before.
 fn raise_points(labs: &mut BestScores, lab: &str, reached: BestScore) {
     let best = labs.entry(lab.to_owned()).or_insert(reached);
-    *best = BestScore { points: best.points.max(reached.points), points_max: reached.points_max };
+    let gave_up = best.gave_up || (reached.gave_up && !best.is_full());
+    let at = if reached.points > best.points || gave_up != best.gave_up { reached.at } else { best.at };
+    *best =
+        BestScore { points: best.points.max(reached.points), points_max: reached.points_max, gave_up, at };
 }
 
 /// Paths of the two records.
@@ -199,7 +205,7 @@ mod tests {
 
     fn reach(files: &RecordFiles, key: &CourseKey, points: u32, points_max: u32) -> BestScore {
         files
-            .change(key, |course| raise_points(&mut course.labs, LAB, BestScore { points, points_max }))
+            .change(key, |course| raise_points(&mut course.labs, LAB, BestScore::new(points, points_max)))
             .unwrap()[LAB]
     }
 
@@ -209,7 +215,7 @@ mod tests {
         let course = key(None, "A course", "/labs");
         for (points, points_max, expected) in [(6, 15, 6), (4, 15, 6), (4, 16, 6), (16, 16, 16), (3, 10, 16)]
         {
-            let best = BestScore { points: expected, points_max };
+            let best = BestScore::new(expected, points_max);
             assert_eq!(reach(&files, &course, points, points_max), best);
         }
     }
@@ -235,9 +241,9 @@ mod tests {
         let (id, title) = LEGACY_TITLES[0];
         check(&files, &key(Some(id), "A better title", "/a"), Some(15));
         let best = reach(&files, &key(Some(id), title, "/a"), 4, 16);
-        assert_eq!(best, BestScore { points: 15, points_max: 16 });
+        assert_eq!(best, BestScore::new(15, 16));
         let mine = files.change(&key(None, "A course of mine", "/b"), |_| {}).unwrap();
-        assert_eq!(mine["my-lab"], BestScore { points: 3, points_max: 7 });
+        assert_eq!(mine["my-lab"], BestScore::new(3, 7));
         assert_eq!(fs::read(&files.legacy).unwrap(), legacy);
     }
 

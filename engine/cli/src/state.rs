@@ -114,6 +114,11 @@ impl State {
         self.data().join("progress.json")
     }
 
+    /// The folder of the practice exam that is in progress.
+    pub fn drill_exam(&self) -> PathBuf {
+        self.data().join("drill-exam")
+    }
+
     pub fn journals(&self) -> PathBuf {
         self.data().join("journals")
     }

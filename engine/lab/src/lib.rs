@@ -24,7 +24,8 @@ pub use files::load::{
     load_lab_by_name, load_lab_names, load_outline, load_pages, load_submission,
 };
 pub use files::load::{
-    add_lab_to_course, decode_source, drill_files, load_drills, load_images, parse_answer, parse_lab,
+    add_lab_to_course, decode_source, drill_files, load_course_file, load_drills, load_images, parse_answer,
+    parse_lab,
 };
 pub use files::mode::Mode;
 pub use files::schema::{schema_text, schemas};

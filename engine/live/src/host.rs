@@ -80,9 +80,23 @@ pub struct BestScore {
     pub points: u32,
     /// Maximum points of the lab at the last attempt.
     pub points_max: u32,
+    /// The student read the explanation of the drill before repairing it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub gave_up: bool,
+    /// When the score was recorded. Earlier releases did not store this.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at: Option<Timestamp>,
 }
 
 impl BestScore {
+    pub fn new(points: u32, points_max: u32) -> BestScore {
+        BestScore { points, points_max, gave_up: false, at: None }
+    }
+
+    pub fn is_full(&self) -> bool {
+        self.points >= self.points_max
+    }
+
     /// Returns the points, limited to what the lab is worth today.
     pub fn counted(&self) -> u32 {
         self.points.min(self.points_max)

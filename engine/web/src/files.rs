@@ -22,7 +22,7 @@ pub(crate) fn load(name: &str, packed: Option<&str>) -> Result<LabFolder, Failur
             .next(format!("labkit shell {name}"))
     })?;
     let (folder, files) = unpack(packed);
-    // All drills share the files of their catalogue.
+    // All drills share one file, which has every application.
     let folder = if folder == labkit_lab::drills::FOLDER { name } else { &folder };
     install_catalogues(&files).and_then(|()| load_lab(&files, folder)).map_err(Failure::diagnostics)
 }

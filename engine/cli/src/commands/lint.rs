@@ -123,32 +123,49 @@ fn one_lab(screen: &Screen, global: &Global, word: &str) -> Result<LabFolder, Fa
     Ok(lab)
 }
 
+/// The part of a course's drills to test. `None` stands for all.
+#[derive(Default)]
+struct DrillSelection {
+    application: Option<String>,
+    cause: Option<String>,
+}
+
 /// Loads the drills that the arguments name, each with the only cause to test, if one is named.
 fn catalogues(
     global: &Global,
     arguments: &LintArguments,
 ) -> Result<Vec<(Catalogue, Option<String>)>, Failure> {
+    let all = DrillSelection::default;
     let of_path =
-        |path: &PathBuf| if is_course(path) { Some((path.clone(), None)) } else { in_catalogue(path) };
-    let named = arguments.labs.iter().filter_map(of_path).map(|(course, cause)| (Some(course), cause));
+        |path: &PathBuf| if is_course(path) { Some((path.clone(), all())) } else { in_catalogue(path) };
+    let named = arguments.labs.iter().filter_map(of_path).map(|(course, part)| (Some(course), part));
     let mut catalogues = Vec::new();
-    for (course, cause) in named.chain(arguments.labs.is_empty().then(|| (global.course.clone(), None))) {
-        catalogues.extend(
-            course::drills(&Global { course, ..global.clone() })?.map(|catalogue| (catalogue, cause)),
-        );
+    for (course, part) in named.chain(arguments.labs.is_empty().then(|| (global.course.clone(), all()))) {
+        let Some(drills) = course::drills(&Global { course, ..global.clone() })? else { continue };
+        let selected = match &part.application {
+            Some(name) => vec![super::drill::application(&drills, name)?.clone()],
+            None => drills.catalogues,
+        };
+        catalogues.extend(selected.into_iter().map(|catalogue| (catalogue, part.cause.clone())));
     }
     Ok(catalogues)
 }
 
-/// If a path leads into a catalogue of drills, returns the folder of the course, and the cause if the path is one.
-fn in_catalogue(path: &Path) -> Option<(PathBuf, Option<String>)> {
+/// If a path leads into the drills of a course, returns the folder of the course, and the part that the path names.
+fn in_catalogue(path: &Path) -> Option<(PathBuf, DrillSelection)> {
     let path = path.canonicalize().ok()?;
-    let folder = path
-        .ancestors()
-        .take(3)
-        .find(|folder| folder.ends_with(drills::FOLDER) && folder.join("causes").is_dir())?;
-    let cause = path.file_stem().filter(|_| path.parent() == Some(&folder.join("causes")));
-    Some((folder.parent()?.to_owned(), cause.map(|cause| cause.to_string_lossy().into_owned())))
+    let has_drills = |folder: &Path| ["causes", "applications"].iter().any(|name| folder.join(name).is_dir());
+    let folder =
+        path.ancestors().take(5).find(|folder| folder.ends_with(drills::FOLDER) && has_drills(folder))?;
+    let parts: Vec<&str> = path.strip_prefix(folder).ok()?.iter().filter_map(|part| part.to_str()).collect();
+    let (application, inside) = match parts.as_slice() {
+        inside @ ([] | ["applications"]) => (None, inside),
+        ["applications", name, inside @ ..] => (Some(*name), inside),
+        inside => (Some(drills::MAIN), inside),
+    };
+    let cause = path.file_stem().filter(|_| matches!(inside, ["causes", _]));
+    let cause = cause.map(|cause| cause.to_string_lossy().into_owned());
+    Some((folder.parent()?.to_owned(), DrillSelection { application: application.map(str::to_owned), cause }))
 }
 
 /// Loads all labs of a course, and checks the pages beside them.

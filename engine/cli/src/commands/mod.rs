@@ -75,12 +75,15 @@ pub enum Command {
     ///
     /// Starts a small application that is broken by one to three causes, and opens a shell. Repair it, and run
     /// `labkit check`, which then explains the causes. A drill is a lab with a name such as drill-42, so all other
-    /// commands work with it, including submit, grade and pack.
+    /// commands work with it, including submit, grade and pack. A random drill prefers the causes that you have not
+    /// seen yet, or failed last time.
     #[command(after_help = examples(&[
         "labkit drill",
         "labkit drill --topic network --level 2",
         "labkit drill 42",
         "labkit drill 42 --explain",
+        "labkit drill --history",
+        "labkit drill --exam",
     ]))]
     Drill(drill::DrillArguments),
     /// Start a lab in the background, without opening a shell.
@@ -302,6 +305,9 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         Command::Book(command) => book::run(screen, global, command),
         Command::Daemon(arguments) => start::daemon(screen, global, &arguments),
         Command::GradeWorker(arguments) => grade::worker(screen, global, &arguments),
+        Command::Lab(LabCommand::Next(selector)) if drill::exam::is_current(&selector) => {
+            drill::exam::next(screen, global)
+        }
         Command::Lab(command) => block_on(labkit_live::commands::run(screen, command, &ThisComputer(screen))),
     }
 }

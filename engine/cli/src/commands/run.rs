@@ -81,7 +81,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RunArguments) -> Outcom
     drop(work);
     for ((found, submission), report) in jobs.iter().zip(&reports) {
         if submission.is_students {
-            let best = BestScore { points: report.points, points_max: report.points_max };
+            let best = BestScore::new(report.points, report.points_max);
             progress::record(screen, &found.course, &report.lab, best);
         }
     }

@@ -62,7 +62,7 @@ fn print_saved_work(screen: &Screen, journals: &[Journals]) {
 }
 
 /// Asks a lab to end. If it does not, sends SIGTERM, then SIGKILL. A lab refuses to end if that would lose work.
-fn end(screen: &Screen, lab: &LabState, journals: &Journals, force: bool) -> Result<(), Failure> {
+pub(super) fn end(screen: &Screen, lab: &LabState, journals: &Journals, force: bool) -> Result<(), Failure> {
     // A suspended lab must continue in order to save its work.
     send(lab, Signal::SIGCONT);
     match ask(screen, lab, requests::Stop {}) {

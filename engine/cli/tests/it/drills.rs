@@ -1,5 +1,7 @@
 //! Tests drills with a small catalogue of an instructor's own. `tests/suite/labs.rs` tests the built-in one.
 
+use serde_json::{Value, json};
+
 use crate::home::Home;
 
 const HEAD: &str = "apiVersion: labkit.dev/v1alpha1\n";
@@ -58,10 +60,7 @@ fn a_drill_is_packed_as_an_exam() {
 #[test]
 fn a_drill_is_drawn_by_topic_and_level() {
     let home = course();
-    assert_eq!(
-        home.json(&["drill", "--topic", "Gate", "--explain"])["causes"],
-        serde_json::json!(["locked"])
-    );
+    assert_eq!(home.json(&["drill", "--topic", "Gate", "--explain"])["causes"], json!(["locked"]));
     let hard = home.json(&["drill", "--level", "3", "--explain"]);
     assert_eq!(
         hard["causes"].as_array().unwrap().len(),
@@ -82,4 +81,101 @@ fn lint_finds_causes_that_break_nothing_or_are_not_repaired() {
         .exits_with(1)
         .out_has(&["harmless: break: the first check passes", "stuck: repair: failed"]);
     home.run(&["lint", "drills/causes/shut.yaml"]).exits_with(0);
+}
+
+#[test]
+fn a_further_application_has_its_own_drills() {
+    let home = course();
+    home.write("drills/applications/barn/lab.yaml", home.read("drills/lab.yaml"));
+    home.write("drills/applications/barn/README.md", home.read("drills/README.md"));
+    home.write(
+        "drills/applications/barn/causes/rusty.yaml",
+        home.read("drills/causes/shut.yaml").replace("topic: door", "topic: hinge"),
+    );
+    for choice in [["--application", "Barn"], ["--topic", "hinge"]] {
+        let drawn = home.json(&["drill", "--explain", choice[0], choice[1]]);
+        assert!(drawn["lab"].as_str().unwrap().starts_with("drill-barn-"), "{drawn}");
+    }
+    assert_eq!(home.json(&["drill", "barn-42", "--explain"])["causes"], json!(["rusty"]));
+    assert_eq!(home.json(&["run", "drill-barn-42", "--solution"])["points"], 5);
+    home.run(&["pack", "drill-barn-42", "--exam", "--out", "exam"]).exits_with(0);
+    let linted = home.json(&["lint", "drills/applications/barn/causes/rusty.yaml"]);
+    assert_eq!((&linted[0]["lab"], &linted[1]), (&json!("drills/applications/barn"), &Value::Null));
+    home.run(&["drill", "shed-42"]).exits_with(2).err_has(&["no application shed", "barn"]);
+    home.run(&["drill", "barn"]).exits_with(2).err_has(&["--application"]);
+}
+
+/// Returns the numbers of repaired, failed and unseen causes.
+fn strength(home: &Home, topic: &str) -> Value {
+    let history = home.json(&["drill", "--history"]);
+    let own = history["topics"].as_array().unwrap().iter().find(|own| own["topic"] == topic).unwrap();
+    json!([own["repaired"], own["failed"], own["unseen"]])
+}
+
+#[test]
+fn a_cause_is_drawn_again_until_it_is_repaired_without_giving_up() {
+    let home = course();
+    let draw = || home.json(&["drill", "--topic", "door", "--explain"]);
+    let first = draw();
+    assert_eq!(strength(&home, "door"), json!([0, 0, 2]), "reading an explanation is not an attempt");
+    home.run(&[
+        "shell",
+        first["lab"].as_str().unwrap(),
+        "-c",
+        &format!("{REPAIR} && labkit give-up && labkit stop"),
+    ])
+    .exits_with(0);
+    assert_eq!(strength(&home, "door"), json!([1, 0, 1]), "it was repaired before");
+
+    let second = draw();
+    assert_ne!(second["causes"], first["causes"]);
+    let line = format!("labkit give-up && {REPAIR} && labkit check --json && labkit stop");
+    home.run(&["shell", second["lab"].as_str().unwrap(), "-c", &line])
+        .exits_with(0)
+        .out_has(&["Cause: ", "gaveUp"]);
+    assert_eq!(strength(&home, "door"), json!([1, 1, 0]));
+
+    let third = draw();
+    assert!(third["causes"] == second["causes"] && third["lab"] != second["lab"], "{third}");
+    home.run(&["shell", third["lab"].as_str().unwrap(), "-c", &format!("{REPAIR} && labkit stop")])
+        .exits_with(0);
+    assert_eq!(strength(&home, "door"), json!([2, 0, 0]));
+    assert_eq!(draw()["causes"], first["causes"], "the oldest repair comes first");
+}
+
+#[test]
+fn a_practice_exam_survives_interruptions_and_ends_with_a_report() {
+    let home = course();
+    let plan = |topic: &str| {
+        let domains = format!(
+            "[{{title: Doors, weight: 2, topics: [door]}}, {{title: Gates, weight: 1, topics: [{topic}]}}]"
+        );
+        home.write(
+            "drills/exam.yaml",
+            format!("{HEAD}kind: DrillExam\ndrills: 3\nminutes: 30\npassPercent: 66\ndomains: {domains}\n"),
+        );
+    };
+    plan("roof");
+    home.run(&["drill", "--exam"]).exits_with(2).err_has(&["exam.yaml:6", "no drill has the topic roof"]);
+    plan("gate");
+    home.run(&["drill", "--exam"]).exits_with(0).out_has(&["drill 1 of 3", "labkit next"]);
+    let lab = home.json(&["status"])["lab"].as_str().unwrap().to_owned();
+    for refused in [&["hint"][..], &["give-up"], &["drill", &lab, "--explain"]] {
+        home.run(refused).exits_with(2).err_has(&["an exam"]);
+    }
+    home.run(&["shell", "-c", &format!("{REPAIR} && labkit stop")]).exits_with(0);
+    home.run(&["drill", "--exam"]).exits_with(0).out_has(&["drill 1 of 3", "Resuming"]);
+    home.run(&["next"]).exits_with(0).out_has(&["drill 2 of 3"]);
+    home.run(&["shell", "-c", &format!("{REPAIR} && labkit stop")]).exits_with(0);
+
+    let file = ".local/share/labkit/drill-exam/exam.json";
+    home.write(file, home.read(file).replace("\"minutes\":30", "\"minutes\":0"));
+    home.run(&["drill", "--exam"]).exits_with(0).out_has(&[
+        "Doors: ",
+        "  gate: ",
+        "(not started)",
+        "passed with 66%",
+    ]);
+    assert_eq!(home.json(&["drill", "--history"])["drills"].as_array().unwrap().len(), 2);
+    home.run(&["drill", "--exam", "--finish"]).exits_with(2);
 }

@@ -22,6 +22,9 @@ pub struct Exam {
     /// Whether submissions also include the API requests that change nothing.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub records_all_requests: bool,
+    /// For a drill of `labkit drill --exam`: the attempt whose time limit all its drills share.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub practice: Option<ExamAttempt>,
 }
 
 /// A question of an exam.
@@ -63,7 +66,7 @@ impl ExamAttempt {
         }
     }
 
-    pub(crate) fn time_left(&self, now: Timestamp) -> Duration {
+    pub fn time_left(&self, now: Timestamp) -> Duration {
         let left = SignedDuration::from_mins(self.minutes.into()) - now.duration_since(self.started);
         left.try_into().unwrap_or_default()
     }

@@ -7,7 +7,7 @@ use schemars::{JsonSchema, Schema};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::json;
 
-use crate::files::exam::{Exam, ExamQuestion};
+use crate::files::exam::{Exam, ExamAttempt, ExamQuestion};
 use crate::files::mode::Mode;
 use crate::files::variants::Variant;
 use crate::run::checks::Check;
@@ -173,6 +173,16 @@ impl Lab {
             None if self.tasks.is_empty() => Mode::Free,
             None => Mode::Practice,
         }
+    }
+
+    /// Returns the attempt if the lab is a part of a practice exam.
+    pub fn practice_attempt(&self) -> Option<ExamAttempt> {
+        self.exam.as_ref()?.practice
+    }
+
+    /// Whether a student must work with the variants of their own ID.
+    pub fn assigns_variants(&self) -> bool {
+        self.mode() == Mode::Exam && self.practice_attempt().is_none()
     }
 
     pub fn task(&self, id: &str) -> Option<&Task> {

@@ -36,9 +36,4 @@ impl Mode {
     pub fn has_time_limit(self) -> bool {
         self == Mode::Exam
     }
-
-    /// Whether a student must work with the variants of their own ID.
-    pub fn assigns_variants(self) -> bool {
-        self == Mode::Exam
-    }
 }

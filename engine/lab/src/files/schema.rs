@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde_json::{Map, Value};
 
 use crate::files::course::Course;
-use crate::files::drills::Cause;
+use crate::files::drills::{Cause, DrillExam};
 use crate::files::lab::Lab;
 use crate::files::policy::GradingPolicy;
 use crate::files::submission::Submission;
@@ -38,6 +38,10 @@ pub(crate) fn cause() -> Value {
 
 pub(crate) fn course() -> Value {
     of::<Course>("course")
+}
+
+pub(crate) fn drill_exam() -> Value {
+    of::<DrillExam>("drill-exam")
 }
 
 pub(crate) fn images() -> Value {

@@ -1,7 +1,7 @@
 //! Tests a catalogue of drills. The application must work without a cause. With each cause, and in each drawn drill, it
 //! must be broken, and the repair must earn all points.
 
-use crate::files::drills::{Catalogue, Drill, FOLDER};
+use crate::files::drills::{Catalogue, Drill, folder_of};
 use crate::files::load::{LabFolder, load_lab};
 use crate::files::submission::Submission;
 use crate::proof::executor::{self, Executor};
@@ -33,7 +33,8 @@ pub fn lint_drills(
     let alone =
         [Vec::new()].into_iter().chain(alone).map(|causes| Drill { catalogue, number: 0, level: 1, causes });
     let all: Vec<Drill<'_>> = alone.chain((1..=drills).map(|number| catalogue.draw(number))).collect();
-    let mut result = LintResult { lab: FOLDER.to_owned(), seeds: drills.into(), ..LintResult::default() };
+    let mut result =
+        LintResult { lab: folder_of(&catalogue.application), seeds: drills.into(), ..LintResult::default() };
     for (drill, outcomes) in all.iter().zip(executor::map(executor, &all, test)) {
         let names = Vec::from_iter(drill.causes.iter().map(|(name, _)| name.as_str())).join(", ");
         let name = match drill.number {

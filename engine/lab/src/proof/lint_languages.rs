@@ -14,7 +14,9 @@ use crate::text::{Language, Text, text};
 /// Returns the warnings about the languages of a course.
 pub fn lint_languages(files: &dyn Files, course: &LoadedCourse) -> Vec<Text> {
     let languages = course.languages();
-    let folders = course.labs.keys().chain(course.sessions.keys()).map(String::as_str);
+    let applications =
+        Vec::from_iter(files.list(drills::APPLICATIONS).iter().map(|name| drills::folder_of(name)));
+    let folders = course.labs.keys().chain(course.sessions.keys()).chain(&applications).map(String::as_str);
     let folders: BTreeSet<&str> = folders.chain(["", CHAPTERS, drills::FOLDER]).collect();
     let mut warnings: Vec<Text> = folders.iter().flat_map(|folder| misnamed_pages(files, folder)).collect();
     for path in folders.iter().flat_map(|folder| pages(files, folder)) {

@@ -26,7 +26,7 @@ fn play(drill: &Drill<'_>, script: &str) -> Report {
 /// `LABKIT_DRILLS=40` plays the first 40 drills above level 1. The default is one drill whose shop the scripts bring back.
 #[test]
 fn scripts_without_diagnosis_solve_at_most_one_of_twenty_drills() {
-    let catalogue = load_drills(&course_files()).unwrap().unwrap();
+    let catalogue = load_drills(&course_files()).unwrap().unwrap().catalogues.remove(0);
     let above_level_1 = (1..).map(|number| catalogue.draw(number)).filter(|drill| drill.level > 1);
     let drills: Vec<Drill<'_>> = match std::env::var("LABKIT_DRILLS") {
         Ok(count) => above_level_1.take(count.parse().unwrap()).collect(),

@@ -10,7 +10,7 @@ fn rows(table: &str) -> impl Iterator<Item = (&str, &str)> {
 
 #[test]
 fn the_number_of_a_drill_keeps_its_causes() {
-    let catalogue = load_drills(&course_files()).unwrap().unwrap();
+    let catalogue = load_drills(&course_files()).unwrap().unwrap().catalogues.remove(0);
     for (number, causes) in rows(include_str!("../../testdata/2718534/drills.txt")) {
         let drill = catalogue.draw(number.parse().unwrap());
         let names: Vec<&str> = drill.causes.iter().map(|(name, _)| name.as_str()).collect();

@@ -29,7 +29,10 @@ pub(super) fn time_left(screen: &Screen, exam: &ExamView) -> String {
 pub fn print_rules(screen: &Screen, exam: &ExamView) {
     screen.print(format!("\n{}", time_left(screen, exam)));
     if exam.seconds_left == 0 {
-        return screen.print_lines(time_is_up(screen));
+        return screen.print_lines(time_is_up(screen, exam));
+    }
+    if exam.is_practice {
+        return screen.print_prose(text!("There are no checks or hints, and the time keeps running if you stop the lab. When you have repaired this drill, or to skip it, run `labkit next`. You cannot return to it. After an interruption, continue with `labkit drill --exam`."));
     }
     if exam.attempt > 1 {
         screen.print_prose(text!("The time of your previous attempt is up, and your instructor will see that this is a new one. To submit the previous attempt instead, run labkit restore previous, and then labkit submit."));
@@ -54,10 +57,12 @@ pub(super) fn tasks(screen: &Screen, checked: &CheckResults) -> Vec<String> {
 /// Returns the text of the current task, and the next command.
 pub(super) fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
     let Some(index) = checked.current_task else { return Vec::new() };
-    if checked.exam.is_some_and(|exam| exam.seconds_left == 0) {
-        return time_is_up(screen);
+    if let Some(exam) = checked.exam.filter(|exam| exam.seconds_left == 0) {
+        return time_is_up(screen, &exam);
     }
-    let next = if index + 1 < checked.tasks.len() {
+    let next = if checked.exam.is_some_and(|exam| exam.is_practice) {
+        text!("When you have repaired this drill, or to skip it, run labkit next. You cannot return to it.")
+    } else if index + 1 < checked.tasks.len() {
         text!("When you have finished this task, run labkit next. To return to it, you have to reset it.")
     } else {
         text!("This is the last task. When you have finished it, run labkit submit.")
@@ -68,7 +73,11 @@ pub(super) fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
     lines
 }
 
-fn time_is_up(screen: &Screen) -> Vec<String> {
+fn time_is_up(screen: &Screen, exam: &ExamView) -> Vec<String> {
+    if exam.is_practice {
+        return screen
+            .wrap("", text!("Your actions are no longer recorded. For your report, run labkit next."));
+    }
     let text = text!(
         "Your actions are no longer recorded. To submit the work that you did in time, run labkit submit."
     );
@@ -93,5 +102,9 @@ pub(super) fn print_submitted(screen: &Screen, exam: &ExamView, submitted: &Expo
         let text = text!("Questions without an answer: {unanswered}.");
         screen.print_prose(screen.paint(Style::Yellow, text));
     }
-    screen.print_prose(text!("Send the file to your instructor, who will grade it."));
+    screen.print_prose(if exam.is_practice {
+        text!("A practice exam needs no submission. To have this drill graded, run labkit next.")
+    } else {
+        text!("Send the file to your instructor, who will grade it.")
+    });
 }

@@ -7,6 +7,7 @@ pub mod clock;
 pub mod exam;
 pub mod explain;
 pub mod fault;
+pub mod give_up;
 pub mod hint;
 mod host;
 pub mod load;
@@ -64,6 +65,11 @@ pub enum LabCommand {
     /// Each run reveals one more hint. The first hints are general, and later ones are more specific.
     #[command(after_help = examples(&["labkit hint"]))]
     Hint(LabSelector),
+    /// Give up a drill and read its explanation.
+    ///
+    /// The drill counts as failed in your history, even if you repair it afterwards. It keeps running.
+    #[command(after_help = examples(&["labkit give-up"]))]
+    GiveUp(LabSelector),
     /// Answer one of the lab's questions.
     ///
     /// Some tasks ask about your observations. If no ID is given, the questions are listed.
@@ -250,6 +256,7 @@ pub async fn run(screen: &Screen, command: LabCommand, host: &dyn CommandHost) -
         LabCommand::Check(selector) => check::run(screen, &*host.lab(&selector)).await,
         LabCommand::Next(selector) => next::run(screen, &*host.lab(&selector)).await,
         LabCommand::Hint(selector) => hint::run(screen, &*host.lab(&selector)).await,
+        LabCommand::GiveUp(selector) => give_up::run(screen, &*host.lab(&selector)).await,
         LabCommand::Answer(arguments) => {
             let (lab, words) = (
                 &*host.lab(&arguments.selector),

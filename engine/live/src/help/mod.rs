@@ -29,6 +29,7 @@ const GROUPS: &[(Heading, &[&str])] = &[
             "watch",
             "next",
             "hint",
+            "give-up",
             "answer",
             "skeleton",
             "load",

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use labkit_lab::checks::Check;
-use labkit_lab::{CheckReport, Report, Task, Verdict, text};
+use labkit_lab::{CheckReport, Report, Task, Text, Verdict, drills, text};
 use serde_json::Value;
 
 use super::{LiveLab, exam, tasks};
@@ -24,7 +24,7 @@ const POINTS_TIMEOUT: Duration = Duration::from_millis(500);
 pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResults {
     let report = live.session.check().await;
     if live.session.mode().shows_results() && live.state().recorded_points != Some(report.points) {
-        match live.host.record_score(BestScore { points: report.points, points_max: report.points_max }) {
+        match live.host.record_score(BestScore::new(report.points, report.points_max)) {
             Ok(()) => live.state().recorded_points = Some(report.points),
             Err(error) => live.session.warn(error),
         }
@@ -50,6 +50,7 @@ pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResult
         .enumerate()
         .map(|(index, (task, report))| task_view(live, task, &report.checks, index <= current))
         .collect();
+    let gave_up = live.state().gave_up;
     CheckResults {
         questions: [questions(live, current, &report), exam::questions(lab, current, &report)].concat(),
         lab: report.lab,
@@ -59,6 +60,7 @@ pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResult
         tasks,
         current_task: (!complete).then_some(current),
         is_new_task,
+        gave_up,
         bugs: report.bugs,
         exam: live.exam(),
         lost: Vec::new(),
@@ -231,6 +233,24 @@ pub(super) async fn next(live: &LiveLab) -> Result<CheckResults, Failure> {
         })
     })?;
     live.with_host_timeout(check(live, true)).await
+}
+
+/// Returns the explanation of a drill, and records that the student has given up.
+pub(super) async fn give_up(live: &LiveLab) -> Result<Text, Failure> {
+    let is_drill = drills::number_of(live.options.lab.name()).is_some();
+    let explanation = live.session.task().explanation.clone().filter(|_| is_drill).ok_or_else(|| {
+        Failure::usage(text!("only a drill can be given up"))
+            .next(text!("run labkit hint for a hint, or labkit next to skip the task"))
+    })?;
+    // The student's last command may have repaired it.
+    let score = BestScore::new(points(live).await.unwrap_or(0), live.session.lab().points_max());
+    if !score.is_full() {
+        live.state().gave_up = true;
+        if let Err(error) = live.host.record_score(BestScore { gave_up: true, ..score }) {
+            live.session.warn(error);
+        }
+    }
+    Ok(explanation)
 }
 
 pub(super) async fn hint(live: &LiveLab) -> Hints {

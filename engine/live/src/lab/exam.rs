@@ -12,7 +12,8 @@ impl ExamView {
     pub fn of(session: &Session) -> Option<ExamView> {
         let (attempt, left) = session.exam()?;
         let seconds_left = left.as_secs() + u64::from(left.subsec_nanos() > 0);
-        Some(ExamView { attempt: attempt.attempt, minutes: attempt.minutes, seconds_left })
+        let is_practice = session.lab().practice_attempt().is_some();
+        Some(ExamView { attempt: attempt.attempt, minutes: attempt.minutes, seconds_left, is_practice })
     }
 }
 
@@ -27,6 +28,10 @@ pub(super) fn permit(live: &LiveLab, request: &Request) -> Result<(), Failure> {
     match request {
         Request::Hint(_) | Request::Why(_) if !live.session.mode().gives_hints() => {
             Err(Failure::usage(text!("an exam has no hints"))
+                .next(text!("labkit task shows the current task")))
+        }
+        Request::GiveUp(_) if !live.session.mode().gives_hints() => {
+            Err(Failure::usage(text!("an exam shows no explanations"))
                 .next(text!("labkit task shows the current task")))
         }
         Request::Trial(_) if !live.session.mode().shows_results() => {

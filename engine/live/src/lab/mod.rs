@@ -68,6 +68,8 @@ struct State {
     points: Option<u32>,
     /// The points that the host has recorded last.
     recorded_points: Option<u32>,
+    /// Whether the student has given up the drill. The host keeps this with the best score.
+    gave_up: bool,
     /// The task whose text was shown last.
     shown_task: usize,
     /// The session's count of changes at the last successful write of the journal.

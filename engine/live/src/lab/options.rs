@@ -49,12 +49,12 @@ impl LiveOptions {
     /// Returns advice for a student whose work has the variants of `seed`, unless they are those of the student's ID.
     pub fn student_advice(lab: &LabFolder, student: Option<&str>, seed: u64) -> Option<Text> {
         match student {
-            _ if lab.lab.variants.is_empty() => None,
+            _ if lab.lab.variants.is_empty() || lab.lab.practice_attempt().is_some() => None,
             None => Some(text!(
                 "This lab differs between students. If an instructor will grade it, enter your ID with `labkit student ID`. Your work is kept."
             )),
             Some(_) if starting_seed(lab.name(), student) == seed => None,
-            Some(id) if lab.lab.mode().assigns_variants() => Some(text!(
+            Some(id) if lab.lab.assigns_variants() => Some(text!(
                 "An exam is graded with the values of your own ID, but this work was not started as {id} and has other values. If {id} is your ID, run `labkit reset` and redo the tasks."
             )),
             Some(id) => Some(text!(
@@ -65,7 +65,7 @@ impl LiveOptions {
 
     /// Fails if the lab is an exam with variants, and no student is named.
     pub fn require_student(lab: &LabFolder, student: Option<&str>) -> Result<(), Failure> {
-        if lab.lab.mode().assigns_variants() && !lab.lab.variants.is_empty() && student.is_none() {
+        if lab.lab.assigns_variants() && !lab.lab.variants.is_empty() && student.is_none() {
             return Err(Failure::usage(text!(
                 "this exam has different values for each student, so it needs your student ID"
             )));
@@ -92,7 +92,11 @@ impl LiveOptions {
             return None;
         }
         let current = || ExamAttempt::current(latest, session.lab().minutes, calendar());
-        let attempt = restored.and_then(|snapshot| snapshot.exam).unwrap_or_else(current);
+        let attempt = session
+            .lab()
+            .practice_attempt()
+            .or(restored.and_then(|snapshot| snapshot.exam))
+            .unwrap_or_else(current);
         session.limit_time(attempt, calendar);
         latest.filter(|latest| latest.attempt >= attempt.attempt).or(Some(attempt))
     }

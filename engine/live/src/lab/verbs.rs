@@ -39,6 +39,7 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
         Request::Task(it) => it.reply(tasks::text(live, it.task.as_deref(), it.commands).await?),
         Request::Trial(it) => it.reply(trials::open(live, it).await?),
         Request::Hint(it) => it.reply(checks::hint(live).await),
+        Request::GiveUp(it) => it.reply(checks::give_up(live).await?),
         Request::Next(it) => it.reply(replay::with_lost_points(live, checks::next(live).await?).await?),
         Request::Answer(it) => it.reply(checks::answer(live, &it.id, it.value.clone()).await?),
         Request::Student(it) => it.reply(student::enter(live, it.id.as_deref(), events).await?),

@@ -44,6 +44,9 @@ pub struct ExamView {
     pub minutes: u32,
     /// 0 if the time is up.
     pub seconds_left: u64,
+    /// The lab is a drill of `labkit drill --exam`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_practice: bool,
 }
 
 /// The part of [`Status`] that only the lab's host knows.
@@ -125,6 +128,9 @@ pub struct CheckResults {
     pub current_task: Option<usize>,
     /// Whether the current task has changed since the last `check`.
     pub is_new_task: bool,
+    /// Whether the student has given up the drill since the lab started.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub gave_up: bool,
     pub bugs: Vec<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<ExamView>,

@@ -102,6 +102,8 @@ requests! {
         seed: Option<u64>,
     } -> replies::Trials, NeedsTasks;
     "hint": Hint {} -> replies::Hints, NeedsTasks;
+    /// Returns the explanation of a drill, which then counts as failed unless it was repaired before.
+    "giveUp": GiveUp {} -> Text, NeedsTasks, ShowsWarnings;
     /// Ends the current task as it is and begins the next one.
     "next": Next {} -> CheckResults, NeedsTasks, NeedsExamTime, ShowsWarnings, ReportsOmissions;
     /// Records an answer. Returns whether it has completed its task, or nothing if it cannot be checked now.

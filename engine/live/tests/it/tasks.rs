@@ -52,7 +52,7 @@ fn a_lab_is_completed_submitted_and_continued_from_its_journal() {
         assert_eq!((&submitted["points"], submitted.get("lost")), (&6.into(), None), "{submitted}");
 
         let mut memory = student.memory.lock().unwrap();
-        assert_eq!(memory.score, Some(BestScore { points: 6, points_max: 6 }));
+        assert_eq!(memory.score, Some(BestScore::new(6, 6)));
         memory.journal.take()
     });
     play(LAB, journal.as_ref(), async |student| {
@@ -138,7 +138,7 @@ fn a_score_that_could_not_be_recorded_is_recorded_later() {
         assert_eq!(events[0], Reply::Warning("no space for the score".to_owned()));
         student.memory.lock().unwrap().is_full = false;
         student.send(requests::Check {}).await;
-        assert_eq!(student.memory.lock().unwrap().score, Some(BestScore { points: 0, points_max: 6 }));
+        assert_eq!(student.memory.lock().unwrap().score, Some(BestScore::new(0, 6)));
     });
 }
 

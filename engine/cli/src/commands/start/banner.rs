@@ -1,6 +1,6 @@
 //! The output of `labkit start` and `labkit shell`: the first task, how to connect, and the next commands.
 
-use labkit_lab::{LabFolder, Text, shell_quoted, text};
+use labkit_lab::{LabFolder, Text, drills, shell_quoted, text};
 use labkit_live::commands::{exam, restore, task};
 use labkit_live::protocol::replies::{ExamView, Ready};
 use labkit_live::{Failure, LiveLab, LiveOptions, Screen, Style, readme};
@@ -119,6 +119,9 @@ fn print_commands(screen: &Screen, place: &LabState, exam: Option<&ExamView>) {
     }
     let commands = match place.mode().has_tasks() {
         false => "labkit status, labkit fault, labkit clock, labkit timeline, labkit stop",
+        true if drills::number_of(&place.name).is_some() => {
+            "labkit task, labkit check, labkit hint, labkit give-up, labkit stop"
+        }
         true => "labkit task, labkit check, labkit watch, labkit hint, labkit stop",
     };
     screen.print_prose(text!("Commands: {commands}"));

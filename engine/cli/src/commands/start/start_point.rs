@@ -57,7 +57,7 @@ impl StartPoint {
             None if arguments.continue_last => (Origin::Journal(latest(lab, &journals)?), Vec::new()),
             None => continue_interrupted(lab, &journals),
         };
-        if matches!(from, Origin::Beginning) && lab.lab.mode().assigns_variants() {
+        if matches!(from, Origin::Beginning) && lab.lab.assigns_variants() {
             student = student.or_else(|| student::ask_before_exam(screen, selected));
             student::require(lab, student.as_deref())?;
         }
@@ -140,7 +140,7 @@ impl StartPoint {
         match &self.student {
             Some(id) => progress::remember_student(&own_course, id)
                 .unwrap_or_else(|failure| screen.warn(failure.message)),
-            None if live.lab.lab.mode().assigns_variants() => {}
+            None if live.lab.lab.assigns_variants() => {}
             None => live.default_student(progress::remembered_student(&own_course)),
         }
         let journals = self.journals;

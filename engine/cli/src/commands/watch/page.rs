@@ -255,6 +255,7 @@ pub(super) mod tests {
             questions: Vec::new(),
             current_task: Some(1),
             is_new_task: false,
+            gave_up: false,
             bugs: Vec::new(),
             exam: None,
             lost: Vec::new(),

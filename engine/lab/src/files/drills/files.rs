@@ -46,7 +46,7 @@ impl Drill<'_> {
     }
 
     fn lab(&self) -> Value {
-        let (mut lab, number, level) = (self.catalogue.lab.clone(), self.number, self.level);
+        let (mut lab, number, level) = (self.catalogue.lab.clone(), self.id(), self.level);
         lab["metadata"] = json!({"name": self.name()});
         lab["title"] = json!(text!("Drill {number}, level {level}"));
         append(

@@ -1,9 +1,12 @@
 //! Drills: incidents that are drawn from a number. A course's folder `drills/` has a lab with a healthy application, and
-//! the causes that can break it. A drill is that lab with up to three causes, and is otherwise an ordinary lab.
+//! the causes that can break it. A drill is that lab with up to three causes, and is otherwise an ordinary lab. Each
+//! further application has a folder of the same format in `drills/applications/`.
 //!
-//! - `cause`: the file format. `files`: the files of a drill. `load::drills` reads the folder, and `lint_drills` tests it.
+//! - `cause`, `exam`: the file formats. `files`: the files of a drill.
+//! - `load::drills` reads the folder, and `lint_drills` tests it.
 
 mod cause;
+mod exam;
 mod files;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -12,19 +15,39 @@ use labkit_sim::Seed;
 use serde_json::Value;
 
 use crate::files::variants::mix_bits;
-use crate::text::Language;
+use crate::text::{Language, Text};
 
 pub use cause::Cause;
+pub use exam::{Domain, DrillExam};
 
 /// The catalogue's folder in a course.
 pub const FOLDER: &str = "drills";
 
+/// The folder of the further applications.
+pub const APPLICATIONS: &str = "drills/applications";
+
+/// The name of the application in [`FOLDER`] itself. Its drills have plain numbers.
+pub const MAIN: &str = "main";
+
+/// Random drills have a number up to this one. A student can enter any other.
+const NUMBER_MAX: u32 = 999;
+
 /// A drill has as many causes as its level.
 pub const LEVEL_MAX: usize = 3;
 
-/// The application and the causes of a course's drills.
+/// The drills of a course.
+#[derive(Debug, Clone)]
+pub struct Drills {
+    /// One for each application, the main one first.
+    pub catalogues: Vec<Catalogue>,
+    pub exam: Option<DrillExam>,
+}
+
+/// An application and its causes.
 #[derive(Debug, Clone)]
 pub struct Catalogue {
+    pub application: String,
+    pub title: Text,
     /// Content of `lab.yaml`.
     pub(crate) lab: Value,
     pub readme: BTreeMap<Language, String>,
@@ -41,10 +64,46 @@ pub struct Drill<'a> {
     pub causes: Vec<(&'a String, &'a Cause)>,
 }
 
-/// Returns the number in a lab name such as `drill-42`.
+/// Returns the application and the number in a lab name such as `drill-42` or `drill-ledger-42`.
+pub fn parse_name(name: &str) -> Option<(&str, u32)> {
+    let id = name.strip_prefix("drill-")?;
+    let (application, digits) =
+        id.rsplit_once('-').filter(|(name, _)| is_application_name(name)).unwrap_or((MAIN, id));
+    let number = digits.parse().ok().filter(|number: &u32| number.to_string() == digits)?;
+    Some((application, number))
+}
+
+/// Returns the number of a drill, or `None` for the name of another lab.
 pub fn number_of(name: &str) -> Option<u32> {
-    let digits = name.strip_prefix("drill-")?;
-    digits.parse().ok().filter(|number: &u32| number.to_string() == digits)
+    parse_name(name).map(|(_, number)| number)
+}
+
+/// Whether a further application can have this name.
+pub(crate) fn is_application_name(name: &str) -> bool {
+    let is_word =
+        |word: &str| !word.is_empty() && word.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit());
+    name != MAIN && name.split('-').all(is_word)
+}
+
+pub(crate) fn folder_of(application: &str) -> String {
+    if application == MAIN { FOLDER.to_owned() } else { format!("{APPLICATIONS}/{application}") }
+}
+
+impl Drills {
+    pub fn catalogue(&self, application: &str) -> Option<&Catalogue> {
+        self.catalogues.iter().find(|catalogue| catalogue.application == application)
+    }
+
+    /// Returns a drill by its name as a lab.
+    pub fn find(&self, name: &str) -> Option<Drill<'_>> {
+        let (application, number) = parse_name(name)?;
+        Some(self.catalogue(application)?.draw(number))
+    }
+
+    pub fn topics(&self) -> BTreeSet<&str> {
+        let causes = self.catalogues.iter().flat_map(|catalogue| catalogue.causes.values());
+        causes.map(|cause| cause.topic.as_str()).collect()
+    }
 }
 
 impl Catalogue {
@@ -71,18 +130,45 @@ impl Catalogue {
         Drill { catalogue: self, number, level, causes }
     }
 
-    pub fn topics(&self) -> BTreeSet<&str> {
-        self.causes.values().map(|cause| cause.topic.as_str()).collect()
+    /// The drills from which a random one is chosen, by ascending number from 1.
+    pub fn pool(&self) -> impl Iterator<Item = Drill<'_>> {
+        (1..=NUMBER_MAX).map(|number| self.draw(number))
     }
 }
 
 impl Drill<'_> {
+    /// The argument of `labkit drill`: `42` or `ledger-42`.
+    pub fn id(&self) -> String {
+        match self.application() {
+            MAIN => self.number.to_string(),
+            application => format!("{application}-{}", self.number),
+        }
+    }
+
     /// The name of the drill as a lab.
     pub fn name(&self) -> String {
-        format!("drill-{}", self.number)
+        format!("drill-{}", self.id())
+    }
+
+    pub fn application(&self) -> &str {
+        &self.catalogue.application
     }
 
     pub fn has_topic(&self, topic: &str) -> bool {
         self.causes.iter().any(|(_, cause)| cause.topic == topic)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_drill_has_exactly_one_name() {
+        assert_eq!(parse_name("drill-42"), Some((MAIN, 42)));
+        assert_eq!(parse_name("drill-web-2-42"), Some(("web-2", 42)));
+        for name in ["drill-042", "drill-main-42", "drill--42", "drill-ledger", "drill-a/b-42", "ledger-42"] {
+            assert_eq!(parse_name(name), None, "{name}");
+        }
     }
 }

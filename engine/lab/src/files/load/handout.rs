@@ -16,6 +16,7 @@ impl LabFolder {
             points: self.lab.points_max(),
             questions: Vec::new(),
             records_all_requests: self.lab.checks().any(|check| check.expects_messages()),
+            practice: None,
         };
         for (task, written) in self.lab.tasks.iter().zip(items(&mut lab, "tasks")) {
             // The titles are read from the file, because they may contain variants.

@@ -347,9 +347,14 @@ fn load_labs_with<L>(
     Ok((loaded.typed, labs))
 }
 
+/// Reads `course.yaml`, without its labs.
+pub fn load_course_file(files: &dyn Files) -> Result<Course, Vec<Diagnostic>> {
+    Ok(reader::read(files, "course.yaml", FileKind::Course, &BTreeMap::new())?.typed)
+}
+
 /// Returns the names of the course's labs, in their order, without loading the labs.
 pub fn load_lab_names(files: &dyn Files) -> Result<Vec<String>, Vec<Diagnostic>> {
-    let course: Course = reader::read(files, "course.yaml", FileKind::Course, &BTreeMap::new())?.typed;
+    let course = load_course_file(files)?;
     let paths = course.sessions.iter().flat_map(|session| &session.labs);
     let names = paths.filter_map(|path| path.trim_end_matches('/').rsplit('/').next());
     // Nothing has validated the names yet, and they end up in scripts.
@@ -364,7 +369,7 @@ pub fn load_lab_by_name(
     files: &dyn Files,
     name: &str,
 ) -> Result<Option<(Course, LabFolder)>, Vec<Diagnostic>> {
-    let course: Course = reader::read(files, "course.yaml", FileKind::Course, &BTreeMap::new())?.typed;
+    let course = load_course_file(files)?;
     if drills::is_drill(files, name) {
         return Ok(Some((course, load_lab(files, name)?)));
     }

@@ -19,6 +19,7 @@ use crate::syntax::template::{self, Pass};
 pub(super) enum FileKind {
     Cause,
     Course,
+    DrillExam,
     Images,
     Lab,
     Policy,
@@ -101,6 +102,7 @@ pub(super) fn deserialize<T: DeserializeOwned>(
     let problems = schema.map_or_else(Vec::new, |kind| match kind {
         FileKind::Cause => CAUSE.check(document, &drawn),
         FileKind::Course => COURSE.check(document, &drawn),
+        FileKind::DrillExam => SchemaValidator::new(schema::drill_exam).check(document, &drawn),
         FileKind::Images => SchemaValidator::new(schema::images).check(document, &drawn),
         FileKind::Lab => LAB.check(document, &drawn),
         FileKind::Policy => POLICY.check(document, &drawn),
