@@ -171,6 +171,7 @@ fn a_practice_exam_survives_interruptions_and_ends_with_a_report() {
     let file = ".local/share/labkit/drill-exam/exam.json";
     home.write(file, home.read(file).replace("\"minutes\":30", "\"minutes\":0"));
     home.run(&["drill", "--exam"]).exits_with(0).out_has(&[
+        "The time is up.",
         "Doors: ",
         "  gate: ",
         "(not started)",

@@ -27,6 +27,7 @@ use crate::commands::stop;
 use crate::control::{ask, select_lab};
 use crate::course_key::CourseKey;
 use crate::files::{cannot_read, cannot_write, create_parent, write_atomically, write_file};
+use crate::progress_bar::Progress;
 use crate::state::{LabState, State};
 use crate::{course, progress, real_time};
 
@@ -161,6 +162,10 @@ impl Exam {
         written.map_err(|error| cannot_write(&file, &error))
     }
 
+    fn is_time_up(&self) -> bool {
+        self.attempt.time_left(real_time::date()).is_zero()
+    }
+
     fn current(&self) -> Option<usize> {
         self.drills.iter().position(|drill| drill.score.is_none())
     }
@@ -173,8 +178,7 @@ impl Exam {
 
     /// Opens a shell for the current drill, or ends the exam if no drill or no time is left.
     fn proceed(self, screen: &Screen, global: &Global) -> Outcome {
-        let Some(index) = self.current().filter(|_| !self.attempt.time_left(real_time::date()).is_zero())
-        else {
+        let Some(index) = self.current().filter(|_| !self.is_time_up()) else {
             return self.finish(screen, global);
         };
         let path = folder()?.join(&self.drills[index].lab);
@@ -190,6 +194,9 @@ impl Exam {
 
     fn finish(mut self, screen: &Screen, global: &Global) -> Outcome {
         self.grade_current(screen, global)?;
+        if self.is_time_up() && !screen.json {
+            screen.print_prose(text!("The time is up. Only the work that you did in time counts."));
+        }
         let exit = report::print(screen, &self);
         discard().map(|()| exit)
     }
@@ -232,11 +239,14 @@ impl Exam {
         } else {
             start::continue_or_start(screen, global, &arguments, found, &place)?;
         }
+        let spinner = Progress::spinning(screen);
+        spinner.set_message(text!("grading {name}", name = lab.name()));
         let files = ask(screen, &place, requests::Submit {})?.files.into_iter();
         let files = MemoryFiles(files.map(|(name, text)| (name, text.into_bytes())).collect());
         let submission = load_submission(&files, "", &lab.lab).map_err(Failure::diagnostics)?;
         let seed = submission.played.as_ref().map_or(1, |played| played.seed(lab.name()));
         let graded = grade(&lab, &submission, &GradeOptions { seed, ..GradeOptions::default() });
+        drop(spinner);
         stop::end(screen, &place, &place.journals()?, true)?;
         let score = BestScore::new(graded.points, graded.points_max);
         progress::record(screen, &self.course, lab.name(), score);
