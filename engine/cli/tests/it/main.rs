@@ -5,6 +5,7 @@ mod book;
 #[cfg(feature = "book")]
 mod book_socket;
 mod certs;
+mod chapters;
 mod class;
 mod courses;
 mod drills;

@@ -79,7 +79,7 @@ impl Walkthrough {
             }
             return;
         }
-        let lines: Vec<String> = lines.lines().map(|line| self.with_answer(line)).collect();
+        let lines: Vec<String> = commands(&lines).iter().map(|line| self.with_answer(line)).collect();
         for line in lines {
             // These commands may fail, because the labs stop components on purpose. `labkit check` fails until the lab
             // is complete.
@@ -220,12 +220,24 @@ fn marks(report: &Value) -> Vec<(String, Value)> {
 }
 
 /// Returns the code blocks without a language, which contain the commands to type.
-fn blocks(page: &str) -> Vec<String> {
+pub fn blocks(page: &str) -> Vec<String> {
     let page = labkit_lab::page::Page::parse(page);
     page.fenced_code()
         .filter(|(language, _)| language.is_empty())
         .map(|(_, code)| code.trim_end().to_owned())
         .collect()
+}
+
+/// Splits a block into commands. As in the book, a line that begins with a space or a quote continues the one before.
+fn commands(block: &str) -> Vec<String> {
+    let mut commands: Vec<String> = Vec::new();
+    for line in block.lines() {
+        match commands.last_mut() {
+            Some(command) if line.starts_with([' ', '\'']) => command.extend(["\n", line]),
+            _ => commands.push(line.to_owned()),
+        }
+    }
+    commands
 }
 
 /// Starts a lab, and returns the variables of a terminal that is connected to it.
@@ -314,7 +326,7 @@ fn follow_labs(labs: impl Iterator<Item = String>, clients: Clients) {
     assert_eq!(failed, [""; 0], "the messages of these labs are above");
 }
 
-fn course_folder() -> PathBuf {
+pub fn course_folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../labs")
 }
 
