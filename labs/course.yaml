@@ -4,6 +4,15 @@ kind: Course
 id: how-kubernetes-works-inside
 title: {en: How Kubernetes works inside, ko: 쿠버네티스 내부 들여다보기}
 sessions:
+  - id: session-0
+    title: {en: From Docker to Kubernetes, ko: Docker에서 쿠버네티스로}
+    labs:
+      - session-0/run-a-pod
+      - session-0/keep-it-running
+      - session-0/find-it-by-name
+      - session-0/write-it-down
+      - session-0/keep-the-data
+      - session-0/read-a-failure
   - id: session-1
     title: {en: Cluster architecture tour, ko: 클러스터 아키텍처 한눈에 보기}
     labs:

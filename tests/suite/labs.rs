@@ -70,6 +70,7 @@ macro_rules! test_labs {
 }
 
 test_labs! {
+    run_a_pod keep_it_running find_it_by_name write_it_down keep_the_data read_a_failure
     fact_check_the_textbook follow_one_pod remove_one_organ the_first_pod two_files_same_flags
     inside_the_store key_value_by_hand kill_the_leader leases_and_locks lost_quorum raft_in_slow_motion
     restore_a_snapshot time_machine apply_twice lost_update rest_by_curl two_servers_die webhook_outage

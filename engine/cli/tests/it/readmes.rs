@@ -366,4 +366,4 @@ macro_rules! test_sessions {
     };
 }
 
-test_sessions!(session_1 session_2 session_3 session_4 session_5 session_6 session_7 session_8);
+test_sessions!(session_0 session_1 session_2 session_3 session_4 session_5 session_6 session_7 session_8);

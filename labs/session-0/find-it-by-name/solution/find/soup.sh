@@ -1,0 +1,1 @@
+kubectl exec client -- curl -sS http://soup.kitchen | sed 's/.* //'

@@ -1,0 +1,149 @@
+# yaml-language-server: $schema=../../../schemas/lab.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Lab
+metadata: {name: keep-the-data, number: "0.5"}
+title: {en: Keep the data in a volume, ko: 볼륨에 데이터 보관하기}
+minutes: 10
+objectives:
+  - en: You can give a pod a volume that outlives it.
+    ko: Pod가 없어져도 남는 볼륨을 Pod에 붙일 수 있습니다.
+  - en: You can tell a claim, a volume and a StorageClass apart.
+    ko: 클레임, 볼륨, StorageClass를 구별할 수 있습니다.
+cluster:
+  etcd: {members: 1}
+  apiServer: {}
+  controllerManager: {flags: {enable-hostpath-provisioner: "true"}}
+  scheduler: {}
+  # One node, because the provisioner's volumes are directories on the node of their pod.
+  nodes: {count: 1}
+variants:
+  safe: {choice: [bronze, silver, gold]}
+submission:
+  allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
+setup:
+  - apply:
+      manifest: {apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: standard}, provisioner: kubernetes.io/host-path}
+tasks:
+  - id: claim
+    title: {en: Ask for storage, ko: 스토리지 요청하기}
+    hints:
+      - en: "Write claim.yaml, and apply it. A claim's class cannot be changed. To correct it, run `kubectl delete pvc notes`, and apply the file again."
+        ko: "claim.yaml을 작성하고 적용하세요. 클레임의 클래스는 바꿀 수 없습니다. 고치려면 `kubectl delete pvc notes`를 실행하고 파일을 다시 적용하세요."
+    checks:
+      - id: bound
+        title: {en: The claim notes has a volume, ko: 클레임 notes가 볼륨을 받았다}
+        points: 1
+        eventually: 20s
+        cel:
+          cel: "claim.status.phase == 'Bound' && has(claim.spec.volumeName)"
+          objects: {claim: {kind: PersistentVolumeClaim, name: notes}}
+        says:
+          - {when: claim == null, en: There is no claim named notes yet., ko: 이름이 notes인 클레임이 아직 없습니다.}
+          - en: The claim notes has no volume. kubectl describe pvc notes gives the reason at the end.
+            ko: 클레임 notes가 볼륨을 받지 못했습니다. 이유는 kubectl describe pvc notes의 끝에 나옵니다.
+  - id: mount
+    title: {en: Use it in a pod, ko: Pod에서 사용하기}
+    hints:
+      - en: "Apply pod.yaml, wait until the pod is running, and then write the file with `kubectl exec`."
+        ko: "pod.yaml을 적용하고, Pod가 실행되기를 기다린 다음 `kubectl exec`로 파일을 쓰세요."
+    checks:
+      - id: written
+        title: {en: The pod notes has a file in /data, ko: Pod notes의 /data에 파일이 있다}
+        points: 1
+        eventually: 20s
+        exec: &note {in: {pod: notes}, command: cat /data/todo}
+        says:
+          - &no-pod
+            when: pod == null
+            objects: {pod: &pod {kind: Pod, name: notes}}
+            en: There is no pod named notes.
+            ko: 이름이 notes인 Pod가 없습니다.
+          - &not-running
+            when: "pod.status.phase != 'Running'"
+            objects: {pod: *pod}
+            en: The pod notes is not running yet.
+            ko: Pod notes가 아직 실행되지 않았습니다.
+          - &no-file {en: The pod notes has no file /data/todo., ko: Pod notes에 /data/todo 파일이 없습니다.}
+  - id: replace
+    title: {en: Replace the pod, ko: Pod 교체하기}
+    hints:
+      - en: "No Deployment replaces this pod for you. Delete it by its name, and then apply pod.yaml again. Do not delete the claim."
+        ko: "이 Pod를 다시 만들어 줄 Deployment는 없습니다. 이름으로 삭제한 다음 pod.yaml을 다시 적용하세요. 클레임은 삭제하지 마세요."
+    checks:
+      - id: new
+        title: {en: There is a new pod named notes, ko: 이름이 notes인 새 Pod가 있다}
+        points: 1
+        changed: {of: *pod, how: created}
+        says:
+          - *no-pod
+          - {en: The pod notes is still the old one., ko: Pod notes가 아직 예전 Pod입니다.}
+      - id: kept
+        title: {en: It has the file of the old pod, ko: 새 Pod에 예전 Pod의 파일이 있다}
+        points: 2
+        after: [new]
+        eventually: 20s
+        exec: *note
+        says: [*no-pod, *not-running, *no-file]
+  - id: your-turn
+    title: {en: "Your turn: protect the orders", ko: "직접 해 보기: 주문 기록 지키기"}
+    setup:
+      - apply:
+          manifest: {apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: "${safe}"}, provisioner: kubernetes.io/host-path, reclaimPolicy: Retain}
+      - only: {safe: [silver, gold]}
+        apply: {manifest: {apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: bronze}, provisioner: kubernetes.io/host-path}}
+      - only: {safe: [bronze, gold]}
+        apply: {manifest: {apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: silver}, provisioner: kubernetes.io/host-path}}
+      - only: {safe: [bronze, silver]}
+        apply: {manifest: {apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: gold}, provisioner: kubernetes.io/host-path}}
+    hints:
+      - afterFailed: safe
+        en: "Compare RECLAIMPOLICY in `kubectl get storageclasses`. To correct a claim, delete it and create it again. If a pod uses it, delete the pod first: otherwise, the deletion waits."
+        ko: "`kubectl get storageclasses`의 RECLAIMPOLICY를 비교하세요. 클레임을 고치려면 삭제하고 다시 만듭니다. 클레임을 쓰는 Pod가 있으면 삭제가 끝나지 않으니 Pod부터 삭제하세요."
+      - untilPassed: safe
+        en: "sed can replace several words: `sed 's/notes/orders/; s/1Gi/2Gi/; s/standard/CLASS/' claim.yaml > orders-claim.yaml`"
+        ko: "sed는 여러 단어를 한 번에 바꿀 수 있습니다: `sed 's/notes/orders/; s/1Gi/2Gi/; s/standard/클래스/' claim.yaml > orders-claim.yaml`"
+      - afterFailed: mounted
+        en: "In a copy of pod.yaml, replace notes with orders, both as the name and as the claimName. To change the volumes of a pod, delete it first."
+        ko: "pod.yaml의 사본에서 name과 claimName의 notes를 모두 orders로 바꾸세요. Pod의 볼륨을 바꾸려면 Pod를 먼저 삭제해야 합니다."
+    explanation:
+      en: "The class ${safe} has the reclaim policy Retain. If somebody deletes the claim, the volume and its data remain until an administrator removes them."
+      ko: "${safe} 클래스의 반환 정책은 Retain입니다. 누가 클레임을 삭제해도 볼륨과 데이터는 관리자가 지울 때까지 남습니다."
+    checks:
+      - id: safe
+        title: {en: The claim orders has 2Gi that would survive its deletion, ko: 클레임 orders에 클레임을 삭제해도 남는 2Gi가 있다}
+        points: 3
+        eventually: 20s
+        cel:
+          cel: >-
+            quantity(claim.spec.resources.requests.storage) == quantity('2Gi')
+            && volumes.exists(v, v.metadata.name == claim.spec.volumeName && v.spec.persistentVolumeReclaimPolicy == 'Retain')
+          objects:
+            claim: {kind: PersistentVolumeClaim, name: orders}
+            volumes: {kind: PersistentVolume}
+        says:
+          - {when: claim == null, en: There is no claim named orders yet., ko: 이름이 orders인 클레임이 아직 없습니다.}
+          - when: "quantity(claim.spec.resources.requests.storage) != quantity('2Gi')"
+            en: "The claim orders asks for ${claim.spec.resources.requests.storage}, not 2Gi."
+            ko: "클레임 orders가 요청한 크기는 2Gi가 아니라 ${claim.spec.resources.requests.storage}입니다."
+          - when: "claim.status.phase != 'Bound'"
+            en: The claim orders has no volume. kubectl describe pvc orders gives the reason at the end.
+            ko: 클레임 orders가 볼륨을 받지 못했습니다. 이유는 kubectl describe pvc orders의 끝에 나옵니다.
+          - en: "The volume is of the class ${claim.spec.storageClassName}, and would be deleted together with the claim."
+            ko: "이 볼륨은 ${claim.spec.storageClassName} 클래스여서 클레임을 삭제하면 함께 삭제됩니다."
+      - id: mounted
+        title: {en: The pod orders runs with that volume at /data, ko: Pod orders가 그 볼륨을 /data에 마운트하고 실행된다}
+        points: 2
+        after: [safe]
+        eventually: 20s
+        cel:
+          cel: >-
+            pod.status.phase == 'Running' && pod.spec.volumes.exists(v, v.?persistentVolumeClaim.?claimName.orValue('') == 'orders'
+            && pod.spec.containers.exists(c, c.volumeMounts.exists(m, m.name == v.name && m.mountPath in ['/data', '/data/'])))
+          objects: {pod: {kind: Pod, name: orders}}
+        says:
+          - {when: pod == null, en: There is no pod named orders yet., ko: 이름이 orders인 Pod가 아직 없습니다.}
+          - when: "!pod.spec.volumes.exists(v, v.?persistentVolumeClaim.?claimName.orValue('') == 'orders')"
+            en: No volume of the pod orders has the claimName orders.
+            ko: Pod orders의 볼륨 가운데 claimName이 orders인 것이 없습니다.
+          - {when: "pod.status.phase != 'Running'", en: The pod orders is not running yet., ko: Pod orders가 아직 실행되지 않았습니다.}
+          - {en: The container does not mount the volume at /data., ko: 컨테이너가 볼륨을 /data에 마운트하지 않았습니다.}
