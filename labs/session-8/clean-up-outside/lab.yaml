@@ -26,8 +26,8 @@ tasks:
   - id: create
     title: {en: One instance for each Database, ko: Database마다 인스턴스 하나}
     hints:
-      - en: "Run `labkit trial`, and find the fault in the timeline. What does the next call of `reconcile` know about the instance that already exists?"
-        ko: "`labkit trial`을 실행하고 타임라인에서 장애를 찾으세요. 그다음에 호출된 `reconcile`은 이미 만들어진 인스턴스에 대해 무엇을 알고 있나요?"
+      - en: "Run `labkit trial`. If its timeline has a fault, what does the next call of `reconcile` know about the instance that already exists?"
+        ko: "`labkit trial`을 실행하세요. 타임라인에 장애가 있다면, 그다음에 호출된 `reconcile`은 이미 만들어진 인스턴스에 대해 무엇을 알고 있나요?"
       - en: "Creating the instance and storing its ID are two writes, and the program can die between them. Only the tags are stored together with the instance."
         ko: "인스턴스 생성과 ID 저장은 별개의 쓰기이고, 그 사이에 크래시가 날 수 있습니다. 인스턴스와 함께 저장되는 것은 태그뿐입니다."
       - en: "Use tags that identify this one Database. Call `cloud.find` with them before every `cloud.create`, and create only if the list is empty. Write the status only if it differs."
@@ -91,8 +91,8 @@ tasks:
     title: {en: Stop the bill, ko: 과금 중단하기}
     hints:
       - afterFailed: deleted
-        en: "Run `labkit trial`. Is `reconcile` called again after the fault? If so, does it get past the steps that are already done? If not, what could have kept the Database until the instance was gone?"
-        ko: "`labkit trial`을 실행하세요. 장애 뒤에 `reconcile`이 다시 호출되나요? 그렇다면 이미 끝낸 단계를 무사히 지나가나요? 아니라면, 인스턴스가 없어질 때까지 Database를 붙잡아 둘 방법은 무엇일까요?"
+        en: "Run `labkit trial`. Is `reconcile` called again after the deletion, or after a fault? If so, does it get past the steps that are already done? If not, what could have kept the Database until the instance was gone?"
+        ko: "`labkit trial`을 실행하세요. 삭제나 장애 뒤에 `reconcile`이 다시 호출되나요? 그렇다면 이미 끝낸 단계를 무사히 지나가나요? 아니라면, 인스턴스가 없어질 때까지 Database를 붙잡아 둘 방법은 무엇일까요?"
       - afterFailed: deleted
         en: "Add a finalizer. If `metadata.deletionTimestamp` is set, delete the instance, remove the finalizer only after that has succeeded, and return. `NotFound` counts as success. Let every other error through, so that labkit calls you again."
         ko: "파이널라이저를 추가하세요. `metadata.deletionTimestamp`가 있으면 인스턴스를 지우고, 성공한 뒤에만 파이널라이저를 제거하고 반환합니다. `NotFound`는 성공으로 치고, 다른 오류는 그대로 던져서 labkit이 다시 호출하게 하세요."

@@ -53,8 +53,8 @@ tasks:
   - id: elect
     title: {en: Only one may write, ko: 하나만 쓰게 하기}
     hints:
-      - en: "Run `labkit trial`, and find the fault. What does the replica believe after it, and what does the Lease say?"
-        ko: "`labkit trial`을 실행해 장애가 난 곳을 찾으세요. 그 뒤에 레플리카는 무엇을 믿고 있고, Lease에는 무엇이 적혀 있나요?"
+      - en: "Run `labkit trial`, and find the moment when things go wrong. What does each replica believe then, and what does the Lease say?"
+        ko: "`labkit trial`을 실행해 일이 잘못되기 시작한 곳을 찾으세요. 그때 각 레플리카는 무엇을 믿고 있고, Lease에는 무엇이 적혀 있나요?"
       - en: "A variable does not survive a crash, and an error does not tell you who has won. The Lease does both, and `api.identity` stays the same after a restart."
         ko: "변수는 크래시가 나면 사라지고, 오류만으로는 누가 이겼는지 알 수 없습니다. Lease는 남아 있고 승자도 알려 줍니다. `api.identity`는 재시작해도 같습니다."
       - en: "If there is no Lease, create it and return 0. Do not catch the error: `main` does. If there is a Lease, return its `leaseTransitions` if `holderIdentity` is `api.identity`, and else null."

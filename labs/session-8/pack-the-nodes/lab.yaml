@@ -408,8 +408,8 @@ tasks:
         en: "Keep a Map from a pod's uid to a node's name. Go through the pods of the cache as before, and take `other.spec.nodeName ?? assumed.get(other.metadata.uid)` as the node of each."
         ko: "Pod의 uid를 키로, 노드 이름을 값으로 하는 Map을 두세요. 전처럼 캐시의 Pod를 하나씩 보면서 `other.spec.nodeName ?? assumed.get(other.metadata.uid)`를 그 Pod의 노드로 삼으세요."
       - afterFailed: survives
-        en: "Open `labkit trial`, and find the fault. When `api.bind` throws, is the pod bound or not? What does your Map say then, and what does it say after a restart?"
-        ko: "`labkit trial`을 열어 장애가 난 곳을 찾으세요. `api.bind`가 오류를 던졌을 때 Pod는 바인딩되었을까요? 그때 Map에는 무엇이 있고, 재시작한 뒤에는 무엇이 있을까요?"
+        en: "Open `labkit trial`, and see whether a fault has occurred. When `api.bind` throws, is the pod bound or not? What does your Map say then, and what does it say after a restart?"
+        ko: "`labkit trial`을 열어 장애가 있었는지 확인하세요. `api.bind`가 오류를 던졌을 때 Pod는 바인딩되었을까요? 그때 Map에는 무엇이 있고, 재시작한 뒤에는 무엇이 있을까요?"
       - afterFailed: survives
         en: "Write the note before you call `api.bind`, and keep it after any error. If `schedule` gets a pod that has a note, send the same binding again, to the same node. Pods that have a node in the cache count without a note."
         ko: "`api.bind`를 호출하기 전에 기록하고, 어떤 오류가 나도 지우지 마세요. 기록이 있는 Pod로 `schedule`이 다시 호출되면 같은 노드로 같은 바인딩을 다시 보내세요. 캐시에 노드가 나타난 Pod는 기록이 없어도 세어야 합니다."
