@@ -13,7 +13,8 @@ use crate::terminal::{has_cursor_control, print_raw, resized};
 
 /// Switches to the terminal's alternate screen and hides the cursor. `LEAVE` restores the previous content.
 const ENTER: &str = "\u{1b}[?1049h\u{1b}[?25l\u{1b}[H\u{1b}[J";
-const LEAVE: &str = "\u{1b}[?25h\u{1b}[?1049l";
+/// Clears the page first. After a resize, tmux would otherwise move its first rows into the restored screen.
+const LEAVE: &str = "\u{1b}[H\u{1b}[J\u{1b}[?25h\u{1b}[?1049l";
 
 pub(super) enum View<'a> {
     Page { page: Box<Page>, drawn: String },
