@@ -11,7 +11,13 @@ export type Requests = {
     task?: string | null;
     /** Include the folded commands. */
     commands?: boolean;
+    /** The client does not show the text, so the next `check` still treats the task as new. */
+    titleOnly?: boolean;
   };
+  /** Returns the quizzes of the lab's page in one language, with their outcomes. */
+  quizzes: { language: string };
+  /** Returns the closing section of the lab's page. Without `now`, the last task must be solved. */
+  lesson: { now: boolean };
   /** Lists the trials, and opens the one with this id, or else the first failed one of the current task. */
   trial: {
     id?: string | null;
@@ -120,6 +126,8 @@ export type Results = {
   check: CheckResults;
   news: CheckUpdate;
   task: unknown;
+  quizzes: unknown;
+  lesson: unknown;
   trial: Trials;
   hint: Hints;
   giveUp: Text;
@@ -185,10 +193,12 @@ export type CheckResults = {
   questions: Array<Question>;
   /** Index of the current task. `None` when all tasks are done. */
   currentTask: number | null;
-  /** Whether the current task has changed since the last `check`. */
+  /** Whether the current task has changed since `check` or `task` last showed its text. */
   isNewTask: boolean;
   /** Whether the student has given up the drill since the lab started. */
   gaveUp?: boolean;
+  /** Whether the student has done something in the current task. */
+  isAttempted?: boolean;
   bugs: Array<string>;
   exam?: ExamView | null;
   /** Checks that would get fewer points in grading, because the submission leaves out an action. */

@@ -2,7 +2,7 @@
 //! blocks are not changed, except that `mermaid` blocks become diagrams.
 
 use handlebars::html_escape;
-use labkit_lab::page::{Block, Directive, Kind, Page};
+use labkit_lab::page::{Block, Directive, Kind, Page, Quiz};
 use labkit_lab::{Text, text};
 use serde::Serialize;
 use serde_json::json;
@@ -12,7 +12,6 @@ use crate::diagram::Diagram;
 use crate::figure;
 use crate::kubectl::commands;
 use crate::page::{LabPage, RunPage, TaskPage};
-use crate::quiz::Quiz;
 use crate::schema::Schema;
 use crate::templates::Templates;
 use crate::timeline::timeline;

@@ -5,7 +5,7 @@
 //! - `directive`: expands `{{task ID}}` and other directives with the `templates` from `book/templates`.
 //! - `figure`: the player or the diagram of a run. `diagram` draws diagrams as SVG, and `timeline` lists the messages.
 //! - `schema`: reference tables for lab files, from their JSON schemas. `commands`: those for the commands, from clap.
-//! - `quiz`: the parts of a quiz. `plain`: formats titles and hints.
+//! - `plain`: formats titles and hints.
 //! - `glossary` links terms to their explanation, and `lab_numbers` links the numbers of labs to their pages.
 //! - `search`: the text of each section, for the search dialog.
 //! - `links`: copies the files that pages link to.
@@ -36,7 +36,6 @@ mod page;
 mod plain;
 mod playable;
 mod preprocess;
-mod quiz;
 mod redirects;
 #[cfg(test)]
 mod sample;

@@ -17,18 +17,20 @@ const AFTER_COMMAND: [&str; 21] = [
 ];
 
 /// Wraps paragraphs at blanks to lines of `width` columns, including `indent`. Lines that begin with a blank are code and
-/// stay as they are. Commands and paths are never wrapped, even if they are wider, so that they can be copied.
+/// stay as they are, apart from the items of a nested list. Commands and paths are never wrapped, even if they are wider, so that they can be copied.
 pub fn wrap(text: &str, width: usize, indent: &str) -> Vec<String> {
     let room = width.saturating_sub(columns(indent)).max(10);
     let mut lines = Vec::new();
     for line in text.lines() {
-        if line.starts_with(' ') || columns(line) <= room {
+        let item = line.strip_prefix("  ").unwrap_or(line);
+        let marker = list_marker(item).map(|marker| line.len() - item.len() + marker.len());
+        if (line.starts_with(' ') && marker.is_none()) || columns(line) <= room {
             lines.push(line.to_owned());
             continue;
         }
-        let hanging = if line.starts_with("- ") { "  " } else { "" };
+        let hanging = if line.starts_with("> ") { "> ".to_owned() } else { " ".repeat(marker.unwrap_or(0)) };
         let options = Options::new(room)
-            .subsequent_indent(hanging)
+            .subsequent_indent(&hanging)
             .break_words(false)
             .word_separator(WordSeparator::AsciiSpace)
             .word_splitter(WordSplitter::NoHyphenation)
@@ -38,6 +40,14 @@ pub fn wrap(text: &str, width: usize, indent: &str) -> Vec<String> {
     let indented =
         |line: String| if line.is_empty() { line } else { format!("{indent}{line}").replace(NO_BREAK, " ") };
     lines.into_iter().map(indented).collect()
+}
+
+/// Returns the marker with which an item of a list begins, including its blank: `- `, `12. ` or `a) `.
+pub(crate) fn list_marker(line: &str) -> Option<&str> {
+    let (word, _) = line.split_once(' ')?;
+    let is_number = word.strip_suffix(['.', ')']).is_some_and(|number| number.parse::<u8>().is_ok());
+    let is_marker = is_number || matches!(word.as_bytes(), [b'-' | b'*' | b'+'] | [b'a'..=b'z', b')']);
+    is_marker.then(|| &line[..=word.len()])
 }
 
 /// Replaces the blanks in commands, in paths and between backticks with [`NO_BREAK`].
@@ -160,6 +170,9 @@ mod tests {
         let expected = "> one two\n> three four\n>   $ a line of code that is longer than the rest\n";
         assert_eq!(wrap(text, 14, "> "), expected);
         assert_eq!(wrap("- one two three", 9, ""), "- one two\n  three\n");
+        assert_eq!(wrap("  - one two three", 11, ""), "  - one two\n    three\n");
+        assert_eq!(wrap("a) one two three", 10, ""), "a) one two\n   three\n");
+        assert_eq!(wrap("    - name: in YAML", 10, ""), "    - name: in YAML\n");
         assert_eq!(wrap("one two 0/2\u{a0}not\u{a0}yet", 14, ""), "one two\n0/2 not yet\n");
         assert_eq!(wrap("\u{1b}[1mone\u{1b}[0m two", 10, ""), "\u{1b}[1mone\u{1b}[0m two\n");
     }

@@ -29,7 +29,7 @@ impl Cluster {
     }
 
     /// Returns the roles that exist in this cluster.
-    pub(super) fn roles(&self) -> Vec<String> {
+    pub fn roles(&self) -> Vec<String> {
         let etcd = self.inner.etcd.iter().map(|_| "etcd/leader".to_owned());
         let elected = ELECTED.iter().filter(|(kind, _)| !self.replicas(kind).is_empty());
         etcd.chain(elected.map(|(kind, _)| format!("{kind}/leader"))).collect()

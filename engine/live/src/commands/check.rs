@@ -2,10 +2,10 @@
 
 use labkit_lab::{Text, Verdict, text};
 
-use super::exam;
+use super::{exam, lesson};
 use crate::failure::Outcome;
 use crate::layout::{NO_BREAK, pad};
-use crate::protocol::replies::{CheckResults, CheckView, LostPoints, Question};
+use crate::protocol::replies::{CheckResults, CheckView, LostPoints, Question, TaskView};
 use crate::protocol::{Client, requests};
 use crate::screen::{Localize, Screen, Style};
 
@@ -25,22 +25,42 @@ pub async fn run(screen: &Screen, lab: &dyn Client) -> Outcome {
     let checked = lab.ask(requests::Check {}).await?;
     if screen.json {
         screen.print_json(&checked);
-    } else {
-        screen.print_lines(page(screen, &checked, Detail::All));
+        return Ok(checked.exit());
     }
+    let mut closing = Vec::new();
+    // A lab of an earlier version has no such request.
+    if checked.is_last_task_solved()
+        && checked.lost.is_empty()
+        && let Ok(earned) = lab.ask(requests::Lesson { now: false }).await
+    {
+        closing = lesson::earned(screen, &earned);
+    }
+    screen.print_lines(page(screen, &checked, Detail::All, closing));
     Ok(checked.exit())
 }
 
-/// Returns the lines that `labkit check` prints.
-pub(super) fn page(screen: &Screen, checked: &CheckResults, detail: Detail) -> Vec<String> {
+/// Returns the lines that `labkit check` prints. `closing` precedes the advice at their end.
+pub(super) fn page(
+    screen: &Screen,
+    checked: &CheckResults,
+    detail: Detail,
+    closing: Vec<String>,
+) -> Vec<String> {
+    // The checks and the questions of a task can give away its quizzes, so they wait for its text.
+    let unread = checked.current_task.filter(|_| checked.is_new_task && checked.mode().shows_results());
+    let mut shown = checked.clone();
+    if let Some(index) = unread {
+        shown.tasks[index].begun = false;
+        shown.questions.clear();
+    }
     let title = checked.title.for_language(screen.language);
     // The name is printed because several labs may be running.
     let head = format!("{}: {title}", screen.paint(Style::Bold, &checked.lab));
     let mut page: Vec<String> = screen.wrap("", head);
-    page.extend(tasks(screen, checked, detail));
+    page.extend(tasks(screen, &shown, detail));
     page.push(String::new());
     page.push(points(screen, checked));
-    let questions = questions(screen, &checked.questions);
+    let questions = questions(screen, &shown.questions);
     page.extend((!questions.is_empty()).then(String::new));
     page.extend(questions);
     page.extend(bugs(screen, checked));
@@ -53,7 +73,11 @@ pub(super) fn page(screen: &Screen, checked: &CheckResults, detail: Detail) -> V
         }
         page.push(String::new());
     }
-    page.extend(next(screen, checked));
+    page.extend(closing);
+    page.extend(match unread {
+        Some(index) => new_task(screen, checked, index),
+        None => next(screen, checked),
+    });
     page
 }
 
@@ -278,29 +302,46 @@ pub fn questions(screen: &Screen, questions: &[Question]) -> Vec<String> {
 /// What to do when every task is complete.
 pub fn all_done(screen: &Screen) -> Text {
     if screen.is_workstation {
-        return text!("All done. Read the explanation here or on the lab's page. Next: labkit submit.");
+        return text!("All done. Next: labkit submit.");
     }
-    text!(
-        "All done. Read the explanation here or on the lab's page. Next: labkit submit, labkit stop. To start your next lab: labkit shell."
-    )
+    text!("All done. Next: labkit submit, labkit stop. To start your next lab: labkit shell.")
+}
+
+/// Whether a task has a failing check that is not a question without tries.
+pub(super) fn can_earn_more(checked: &CheckResults, task: &TaskView) -> bool {
+    task.checks.iter().any(|check| is_open(check) && !checked.is_out_of_tries(check))
+}
+
+/// Returns the text of a task that the student has not read here. Its checks follow if the work on it has begun.
+fn new_task(screen: &Screen, checked: &CheckResults, index: usize) -> Vec<String> {
+    let (task, number, count) = (&checked.tasks[index], index + 1, checked.tasks.len());
+    let title = task.title(screen.language);
+    let mut lines = wrapped(screen, Style::Bold, text!("Next: task {number} of {count}, {title}"));
+    lines.extend(screen.wrap("", &task.text));
+    lines.push(String::new());
+    if checked.is_attempted {
+        lines.extend(task.checks.iter().flat_map(|check| check_lines(screen, check, true, false)));
+    } else {
+        lines.extend(screen.wrap("", text!("To see the checks of this task, run labkit check.")));
+    }
+    lines
 }
 
 fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
     if !checked.mode().shows_results() {
         return exam::next(screen, checked);
     }
-    let count = checked.tasks.len();
-    let text = match checked.current_task.map(|index| (index + 1, &checked.tasks[index])) {
-        None => all_done(screen),
-        Some((number, task)) if checked.is_new_task => {
-            let title = task.title(screen.language);
-            let head = text!("Next: task {number} of {count}, {title}");
-            Text::plain(format!("{}\n{}", screen.paint(Style::Bold, head), screen.localize(&task.text)))
-        }
-        Some((number, _)) if number == count => text!(
+    let Some(index) = checked.current_task else { return screen.wrap("", all_done(screen)) };
+    let task = &checked.tasks[index];
+    let is_stuck =
+        !can_earn_more(checked, task) && task.checks.iter().any(|check| checked.is_out_of_tries(check));
+    let text = match index + 1 == checked.tasks.len() {
+        true if is_stuck || checked.is_last_task_solved() => text!("Next: labkit submit"),
+        false if is_stuck => text!("Next: labkit next"),
+        true => text!(
             "Run labkit task to read the task again, or labkit hint if you are stuck. You can run labkit submit even if some checks still fail."
         ),
-        Some(_) => text!(
+        false => text!(
             "Run labkit task to read the task again, or labkit hint if you are stuck. Check again after each step, or run labkit watch to check continuously."
         ),
     };

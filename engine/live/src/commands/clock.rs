@@ -7,7 +7,7 @@ use labkit_lab::text;
 use crate::arguments::LabSelector;
 use crate::failure::{Exit, Failure, Outcome};
 use crate::layout::{format_duration, millis};
-use crate::protocol::replies::Clock;
+use crate::protocol::replies::{Clock, ComponentState};
 use crate::protocol::{Client, requests};
 use crate::screen::Screen;
 
@@ -59,7 +59,14 @@ pub async fn pause(screen: &Screen, lab: &dyn Client) -> Outcome {
 }
 
 pub async fn resume(screen: &Screen, lab: &dyn Client) -> Outcome {
-    print_clock(screen, &lab.ask(requests::Resume {}).await?)
+    let exit = print_clock(screen, &lab.ask(requests::Resume {}).await?)?;
+    // The student may have meant a component that `labkit fault pause` has frozen.
+    let components = lab.ask(requests::Faults {}).await?.components;
+    for component in components.iter().filter(|it| it.state == ComponentState::Paused && !screen.json) {
+        let target = &component.target;
+        screen.print_prose(text!("{target} is still paused. To resume it: labkit fault heal {target}"));
+    }
+    Ok(exit)
 }
 
 pub async fn step(screen: &Screen, lab: &dyn Client, by: Option<&str>) -> Outcome {

@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use super::status::{hides_faults, print_components, print_faults};
 use crate::arguments::LabSelector;
 use crate::failure::{Exit, Failure, Outcome};
+use crate::protocol::replies::ComponentState;
 use crate::protocol::{Client, requests};
 use crate::screen::Screen;
 
@@ -25,19 +26,24 @@ pub struct FaultArguments {
 pub enum FaultVerb {
     #[command(flatten)]
     Inject(Injection),
-    /// Heal the fault with the given ID, or all faults if no ID is given.
+    /// Undo one fault, the faults of a component, or all faults.
+    #[command(aliases = [
+        "resume", "unpause", "continue", "unfreeze", "thaw", "undo", "revert", "restore", "recover", "repair", "fix",
+        "clear", "reconnect",
+    ])]
     Heal {
-        /// ID of the fault, as listed by `labkit fault` [default: all faults].
+        /// ID of the fault, as listed by `labkit fault`, or its target [default: all faults].
         id: Option<String>,
     },
     /// Stop a component gracefully. Use `labkit fault start` to start it again.
     Stop {
-        /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
+        /// The target component, such as etcd/leader, etcd/etcd1, kube-apiserver or kubelet/worker1.
         target: String,
     },
-    /// Start a component that was stopped or killed.
+    /// Start a component that was stopped, killed or paused.
+    #[command(aliases = ["power-on", "boot", "restart"])]
     Start {
-        /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
+        /// The target component, such as etcd/leader, etcd/etcd1, kube-apiserver or kubelet/worker1.
         target: String,
     },
 }
@@ -47,12 +53,12 @@ pub enum FaultVerb {
 pub enum Injection {
     /// Kill a process immediately, like SIGKILL. Its disk is preserved.
     Kill {
-        /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
+        /// The target component, such as etcd/leader, etcd/etcd1, kube-apiserver or kubelet/worker1.
         target: String,
     },
     /// Freeze a process, like SIGSTOP.
     Pause {
-        /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
+        /// The target component, such as etcd/leader, etcd/etcd1, kube-apiserver or kubelet/worker1.
         target: String,
     },
     /// Cut the power to a machine, such as node/worker2.
@@ -149,7 +155,7 @@ pub enum Injection {
     },
     /// Set a component's clock forward or back. This affects its timestamps but not its timers.
     ClockSkew {
-        /// The target component, such as etcd/leader, etcd/etcd1, apiServer, scheduler or kubelet/worker1.
+        /// The target component, such as etcd/leader, etcd/etcd1, kube-apiserver or kubelet/worker1.
         target: String,
         /// The clock offset, such as 10m or -30s.
         #[arg(allow_hyphen_values = true)]
@@ -259,7 +265,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, verb: FaultVerb) -> Outcome 
     }
     let targets = affected.targets.join(", ");
     let text = match (verb, affected.id) {
-        (FaultVerb::Heal { .. }, _) if affected.targets.is_empty() => text!("There is no fault to heal."),
+        (FaultVerb::Heal { .. }, _) if affected.targets.is_empty() => nothing_to_heal(lab).await,
         (FaultVerb::Heal { .. }, _) => text!("Healed: {targets}"),
         (FaultVerb::Stop { .. }, _) => {
             text!("Stopped {targets}. To start it again: labkit fault start {targets}")
@@ -270,6 +276,25 @@ pub async fn run(screen: &Screen, lab: &dyn Client, verb: FaultVerb) -> Outcome 
     };
     screen.print_prose(&text);
     Ok(Exit::Passed)
+}
+
+/// Names the command for components that were stopped, which is not a fault.
+async fn nothing_to_heal(lab: &dyn Client) -> Text {
+    let components = lab.ask(requests::Faults {}).await.map(|faults| faults.components).unwrap_or_default();
+    if hides_faults(&components) {
+        return text!(
+            "There is no fault to heal. To start a component that is not running: labkit fault start TARGET"
+        );
+    }
+    let mut down = components.into_iter().filter(|component| component.state == ComponentState::Down);
+    match down.next().map(|component| component.target) {
+        Some(target) => {
+            text!(
+                "There is no fault to heal, but {target} is not running. To start it: labkit fault start {target}"
+            )
+        }
+        None => text!("There is no fault to heal."),
+    }
 }
 
 /// Lists the faults and the components.

@@ -10,10 +10,12 @@ pub mod fault;
 pub mod give_up;
 pub mod hint;
 mod host;
+pub mod lesson;
 pub mod load;
 pub mod logs;
 pub mod next;
 pub mod node;
+pub mod quiz;
 pub mod raft;
 pub mod reset;
 pub mod restore;
@@ -75,6 +77,17 @@ pub enum LabCommand {
     /// Some tasks ask about your observations. If no ID is given, the questions are listed.
     #[command(after_help = examples(&["labkit answer", "labkit answer leader etcd2"]))]
     Answer(answer::AnswerArguments),
+    /// Answer a quiz and see the outcome.
+    ///
+    /// A quiz asks you to predict what will happen. It earns no points, and your prediction is not recorded. If no
+    /// prediction is given, the quiz is shown.
+    #[command(after_help = examples(&["labkit quiz", "labkit quiz b", "labkit quiz 2 a"]))]
+    Quiz(quiz::QuizArguments),
+    /// Read the lab's closing section, which explains what happened.
+    ///
+    /// `labkit check` shows it once, when you have solved the last task.
+    #[command(after_help = examples(&["labkit lesson", "labkit lesson --now"]))]
+    Lesson(lesson::LessonArguments),
     /// Write the file that your program starts from.
     ///
     /// Writes PROGRAM.js to the current folder, and labkit.d.ts, from which editors complete the API. A PROGRAM.js that
@@ -97,7 +110,8 @@ pub enum LabCommand {
     ///
     /// If no verb is given, lists the faults and the available targets. TARGET is a name such as etcd/etcd1, scheduler,
     /// kubelet/worker2 or node/worker2 (the whole machine), or a role such as etcd/leader, scheduler/leader or
-    /// controllerManager/leader. LINK specifies the two sides of a connection, separated by `|`, for example "etcd1 |
+    /// controllerManager/leader. The name of a program or a static pod also works, such as kube-apiserver or
+    /// etcd-master. LINK specifies the two sides of a connection, separated by `|`, for example "etcd1 |
     /// etcd2, etcd3".
     #[command(after_help = examples(&[
         "labkit fault",
@@ -266,6 +280,13 @@ pub async fn run(screen: &Screen, command: LabCommand, host: &dyn CommandHost) -
                 Some(id) => answer::run(screen, lab, &id, &words).await,
                 None => answer::list(screen, lab).await,
             }
+        }
+        LabCommand::Quiz(arguments) => {
+            let words = Vec::from_iter(arguments.number.into_iter().chain(arguments.prediction));
+            quiz::run(screen, &*host.lab(&arguments.selector), &words).await
+        }
+        LabCommand::Lesson(arguments) => {
+            lesson::run(screen, &*host.lab(&arguments.selector), arguments.now).await
         }
         LabCommand::Skeleton(arguments) => skeleton::run(screen, host, &arguments).await,
         LabCommand::Load(arguments) => load::run(screen, host, &arguments).await,

@@ -16,7 +16,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client) -> Outcome {
         if let Some(left) = left(&checked) {
             screen.print_prose(screen.paint(Style::Yellow, &left));
         }
-        screen.print_lines(check::page(screen, &checked, check::Detail::CurrentTask));
+        screen.print_lines(check::page(screen, &checked, check::Detail::CurrentTask, Vec::new()));
     }
     Ok(Exit::Passed)
 }
@@ -24,7 +24,12 @@ pub async fn run(screen: &Screen, lab: &dyn Client) -> Outcome {
 /// Returns a message if the previous task has ended without full marks.
 fn left(checked: &CheckResults) -> Option<Text> {
     let number = checked.current_task.filter(|index| *index > 0)?;
-    let (points, max) = checked.tasks[number - 1].points();
+    let task = &checked.tasks[number - 1];
+    let (points, max) = task.points();
+    // Resetting a task returns neither tries nor the points that wrong answers have cost.
+    if points < max && !check::can_earn_more(checked, task) {
+        return Some(text!("Task {number} ended with {points} of {max} points."));
+    }
     (points < max).then(|| {
         text!("Task {number} ended with {points} of {max} points. To retry it, run labkit reset --task {number}.")
     })

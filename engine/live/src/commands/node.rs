@@ -42,8 +42,10 @@ pub fn open(
             known => failure.next(text!("the nodes are {known}")),
         });
     }
-    lab.open_on_node(node.clone(), command, tty, editor)
-        .ok_or_else(|| Failure::failed(text!("the node {node} is powered off")).next("labkit fault heal"))
+    lab.open_on_node(node.clone(), command, tty, editor).ok_or_else(|| {
+        Failure::failed(text!("the node {node} is powered off"))
+            .next(format!("labkit fault start node/{node}"))
+    })
 }
 
 /// Returns a note on a command that will wait forever without output.

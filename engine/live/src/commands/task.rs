@@ -21,7 +21,7 @@ pub struct TaskArguments {
 
 /// `wanted` is the number or id of a task. The default is the current one.
 pub async fn run(screen: &Screen, lab: &dyn Client, wanted: Option<String>, commands: bool) -> Outcome {
-    let task = lab.ask(requests::Task { task: wanted, commands }).await?;
+    let task = lab.ask(requests::Task { task: wanted, commands, title_only: false }).await?;
     if screen.json {
         screen.print_json(&task);
         return Ok(Exit::Passed);

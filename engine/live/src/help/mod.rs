@@ -31,6 +31,8 @@ const GROUPS: &[(Heading, &[&str])] = &[
             "hint",
             "give-up",
             "answer",
+            "quiz",
+            "lesson",
             "skeleton",
             "load",
             "logs",

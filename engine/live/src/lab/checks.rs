@@ -13,6 +13,7 @@ use crate::layout::millis;
 use crate::protocol::replies::{
     CheckResults, CheckUpdate, CheckView, HintView, Hints, Question, ShownValues, TaskView,
 };
+use crate::readme::Part;
 
 /// Maximum time between two checks of a client that waits for changes.
 const CHECK_INTERVAL_MAX: Duration = Duration::from_secs(1);
@@ -61,6 +62,7 @@ pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResult
         current_task: (!complete).then_some(current),
         is_new_task,
         gave_up,
+        is_attempted: live.session.was_attempted(),
         bugs: report.bugs,
         exam: live.exam(),
         lost: Vec::new(),
@@ -126,12 +128,18 @@ fn task_view(live: &LiveLab, task: &Task, checks: &[CheckReport], begun: bool) -
     let gives_advice = task.id != live.session.task().id || live.session.was_attempted();
     let view = |(check, report): (&Check, &CheckReport)| {
         let view = check_view(check, report, has_open_question);
-        CheckView { hint: view.hint.filter(|_| gives_advice), ..view }
+        let tries_left = |id: &str| task.answer_limit(id)?.tries_left(live.session.wrong_answers(id));
+        let has_tries = view.question.as_deref().and_then(tries_left) != Some(0);
+        CheckView {
+            hint: view.hint.filter(|_| gives_advice && has_tries),
+            can_still_pass: view.can_still_pass && has_tries,
+            ..view
+        }
     };
     TaskView {
         id: task.id.clone(),
         title: task.title.clone(),
-        text: tasks::from_page(live, false, Some(&task.id)),
+        text: tasks::from_page(live, false, Part::Task(&task.id)),
         begun,
         explanation: task.explanation.clone().filter(|_| checks.iter().all(|check| check.verdict.is_good())),
         checks: judged().map(view).collect(),
@@ -213,6 +221,9 @@ pub(super) async fn answer(live: &LiveLab, id: &str, value: Value) -> Result<Opt
         Ok(Err(error)) if is_of_a_later_task(live, id) => Err(Failure::usage(error).next(text!(
             "run labkit check to see what is missing from the current task, or labkit next to skip the task"
         ))),
+        Ok(Err(error)) if id.starts_with("quiz") => {
+            Err(Failure::usage(error).next(text!("to answer a quiz, use labkit quiz")))
+        }
         Ok(Err(error)) => Err(Failure::usage(error).next(text!("labkit answer lists the questions"))),
     }
 }

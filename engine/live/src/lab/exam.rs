@@ -38,6 +38,10 @@ pub(super) fn permit(live: &LiveLab, request: &Request) -> Result<(), Failure> {
             Err(Failure::usage(text!("an exam shows no trials"))
                 .next(text!("labkit task shows the current task")))
         }
+        Request::Quizzes(_) | Request::Lesson(_) if !live.session.mode().shows_results() => {
+            Err(Failure::usage(text!("an exam shows no outcomes or explanations"))
+                .next(text!("labkit task shows the current task")))
+        }
         _ if request.has(Property::NeedsExamTime) => require_time(live),
         _ => Ok(()),
     }

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use labkit_cluster::Target;
 use labkit_lab::faults::FaultSpec;
 use labkit_lab::{FaultReport, Text, text};
 use labkit_sim::ComponentState as State;
@@ -13,10 +14,7 @@ use crate::protocol::replies::{AffectedTargets, ComponentState, ComponentView, F
 
 /// Injects a fault in the form of a lab file, with a generated id.
 pub(super) async fn inject(live: &LiveLab, mut fault: Value) -> Result<AffectedTargets, Failure> {
-    if let Some(target) = targets::of_fault(&fault) {
-        targets::check(live.session.cluster(), target)?;
-    }
-    targets::check_link(&fault)?;
+    targets::find_in_fault(live.session.cluster(), &mut fault)?;
     let mut injected = live.faults_injected.lock().await;
     let id = format!("fault-{}", *injected + 1);
     if let Some(fields) = fault.as_object_mut() {
@@ -24,7 +22,7 @@ pub(super) async fn inject(live: &LiveLab, mut fault: Value) -> Result<AffectedT
     }
     let spec: FaultSpec =
         serde_json::from_value(fault).map_err(|error| Failure::usage(text!("invalid fault: {error}")))?;
-    live.session.fault(spec).await.map_err(fault_failure)?;
+    live.session.fault(spec).await.map_err(|error| fault_failure(live, error))?;
     *injected += 1;
     let injected = faults(live).into_iter().find(|fault| fault.id == id);
     Ok(AffectedTargets { targets: injected.map(|fault| fault.target).into_iter().collect(), id: Some(id) })
@@ -38,41 +36,84 @@ pub(super) fn last_number(session: &labkit_lab::Session) -> u32 {
     faults.filter_map(|fault| fault.id.strip_prefix("fault-")?.parse().ok()).max().unwrap_or(0)
 }
 
-pub(super) async fn heal(live: &LiveLab, id: Option<String>) -> Result<AffectedTargets, Failure> {
-    let open = faults(live).into_iter().filter(|fault| fault.healed_at.is_none() && fault.error.is_none());
-    let ids: Vec<String> = match &id {
-        Some(id) => vec![id.clone()],
-        None => open.map(|fault| fault.id).collect(),
+/// Heals the fault with this id or number, the faults of this component, or all faults.
+pub(super) async fn heal(live: &LiveLab, wanted: Option<&str>) -> Result<AffectedTargets, Failure> {
+    let Some(wanted) = wanted else { return heal_each(live, active(live), None).await };
+    let is_wanted = |fault: &FaultView| fault.id == wanted || fault.id.strip_prefix("fault-") == Some(wanted);
+    if let Some(fault) = faults(live).into_iter().find(is_wanted) {
+        let id = fault.id.clone();
+        return heal_each(live, vec![fault], Some(id)).await;
+    }
+    let cluster = live.session.cluster();
+    let names = targets::candidates(cluster, wanted).unwrap_or_default();
+    let named: Vec<Target> = names.iter().filter_map(|name| cluster.resolve(name).ok()).collect();
+    let is_named = |name: &str| {
+        let Ok(target) = cluster.resolve(name) else { return names.iter().any(|own| own == name) };
+        named.contains(&target)
+            || cluster.node_of(&target).is_some_and(|node| named.contains(&Target::Node(node)))
     };
-    if let Some(id) = &id
-        && !faults(live).iter().any(|fault| &fault.id == id)
-    {
-        let message = text!("there is no fault {id}");
-        return Err(fault_failure(message));
+    let mut own = active(live);
+    own.retain(|fault| fault.target.split(['|', ',']).map(str::trim).any(is_named));
+    if !own.is_empty() {
+        return heal_each(live, own, None).await;
     }
-    for id in &ids {
-        live.session.heal(id).await.map_err(fault_failure)?;
+    // A stopped component has no fault, but its user wants it back all the same.
+    let mut stopped = components(live);
+    stopped.retain(|it| {
+        it.state == ComponentState::Down && named.iter().any(|own| own.to_string() == it.target)
+    });
+    match &stopped[..] {
+        [only] => start(live, &only.target).await,
+        _ if names.is_empty() => Err(fault_failure(live, text!("there is no fault {id}", id = wanted))),
+        _ => Err(Failure::usage(text!("there is no fault of {wanted} to heal")).next(
+            how_to_heal(live).unwrap_or_else(|| {
+                text!("to start a component that is not running: labkit fault start {wanted}")
+            }),
+        )),
     }
-    let targets = faults(live).into_iter().filter(|fault| ids.contains(&fault.id)).map(|fault| fault.target);
-    Ok(AffectedTargets { targets: targets.collect(), id })
+}
+
+async fn heal_each(
+    live: &LiveLab,
+    faults: Vec<FaultView>,
+    id: Option<String>,
+) -> Result<AffectedTargets, Failure> {
+    for fault in &faults {
+        live.session.heal(&fault.id).await.map_err(|error| fault_failure(live, error))?;
+    }
+    Ok(AffectedTargets { targets: faults.into_iter().map(|fault| fault.target).collect(), id })
 }
 
 /// Stops a component or a load.
-pub(super) async fn stop(live: &LiveLab, target: &str) -> Result<AffectedTargets, Failure> {
-    if !target.starts_with("load/") {
-        targets::check(live.session.cluster(), target)?;
-    }
-    match hidden_repetition(live, target, false) {
+pub(super) async fn stop(live: &LiveLab, name: &str) -> Result<AffectedTargets, Failure> {
+    let target = if name.starts_with("load/") {
+        name.to_owned()
+    } else {
+        targets::find(live.session.cluster(), name)?
+    };
+    match hidden_repetition(live, &target, false) {
         Some(affected) => Ok(affected),
-        None => affected(live.session.stop(target).await),
+        None => affected(live, live.session.stop(&target).await),
     }
 }
 
-pub(super) async fn start(live: &LiveLab, target: &str) -> Result<AffectedTargets, Failure> {
-    targets::check(live.session.cluster(), target)?;
-    match hidden_repetition(live, target, true) {
+/// Starts a component, or resumes it if it is paused.
+pub(super) async fn start(live: &LiveLab, name: &str) -> Result<AffectedTargets, Failure> {
+    let cluster = live.session.cluster();
+    let target = targets::find(cluster, name)?;
+    let resolved = cluster.resolve(&target).ok();
+    let is_paused = cluster
+        .components()
+        .iter()
+        .any(|it| it.state == State::Paused && Some(&it.target) == resolved.as_ref());
+    let mut pauses = active(live);
+    pauses.retain(|fault| fault.verb == "pause" && cluster.resolve(&fault.target).ok() == resolved);
+    if is_paused && !pauses.is_empty() {
+        return heal_each(live, pauses, None).await;
+    }
+    match hidden_repetition(live, &target, true) {
         Some(affected) => Ok(affected),
-        None => affected(live.session.start_component(target).await),
+        None => affected(live, live.session.start_component(&target).await),
     }
 }
 
@@ -85,15 +126,29 @@ fn hidden_repetition(live: &LiveLab, target: &str, is_wanted_up: bool) -> Option
     (is_up == is_wanted_up).then(|| AffectedTargets { id: None, targets: vec![target.to_string()] })
 }
 
-fn affected(outcome: Result<String, Text>) -> Result<AffectedTargets, Failure> {
-    let printed = outcome.map_err(fault_failure)?;
+fn affected(live: &LiveLab, outcome: Result<String, Text>) -> Result<AffectedTargets, Failure> {
+    let printed = outcome.map_err(|error| fault_failure(live, error))?;
     // The session returns a text such as `stopped scheduler/0`.
     let target = printed.split_whitespace().last().unwrap_or_default().to_owned();
     Ok(AffectedTargets { id: None, targets: vec![target] })
 }
 
-fn fault_failure(error: impl Into<Text>) -> Failure {
-    Failure::usage(error).next(targets::how_to_list())
+fn fault_failure(live: &LiveLab, error: Text) -> Failure {
+    let next =
+        how_to_heal(live).unwrap_or_else(|| text!("to list the targets and active faults, run labkit fault"));
+    Failure::usage(error).next(next)
+}
+
+/// Names the active faults, if there are any.
+fn how_to_heal(live: &LiveLab) -> Option<Text> {
+    let faults =
+        active(live).into_iter().map(|fault| format!("{} ({} {})", fault.id, fault.verb, fault.target));
+    let faults = faults.collect::<Vec<_>>().join(", ");
+    (!faults.is_empty()).then(|| text!("active faults: {faults}. To heal one: labkit fault heal ID"))
+}
+
+fn active(live: &LiveLab) -> Vec<FaultView> {
+    faults(live).into_iter().filter(|fault| fault.healed_at.is_none() && fault.error.is_none()).collect()
 }
 
 pub(super) fn components(live: &LiveLab) -> Vec<ComponentView> {

@@ -1,131 +1,200 @@
-//! Checks the targets of faults, and suggests similar names for an unknown one.
+//! Turns the names that people type, such as `kube-apiserver` or `etcd-master`, into the targets of faults. A
+//! submission records only the targets.
 
 use labkit_cluster::{Cluster, FaultError};
 use labkit_lab::{Text, did_you_mean, text};
 use serde_json::Value;
 
 use crate::failure::Failure;
+use crate::layout::alternatives;
 
-/// Fields of a fault that name no component.
-const WITHOUT_TARGET: [&str; 5] = ["id", "partition", "expireCertificate", "swapAuthority", "wrongNames"];
+/// A message lists at most this many targets.
+const LISTED_MAX: usize = 30;
 
-/// Fails if the target does not exist. Other errors are left to the cluster.
-pub(super) fn check(cluster: &Cluster, target: &str) -> Result<(), Failure> {
-    if let Some(name) = target.strip_prefix("program/") {
-        // Faults of the API accept the name of a program for all of its replicas.
-        if cluster.programs().source(name).is_some() {
-            return Ok(());
-        }
-        if cluster.spec().programs.contains_key(name) {
-            let failure = Failure::usage(text!("program/{name} is not loaded"));
-            return Err(failure.next(format!("labkit load {name}.js")));
-        }
-    }
-    match cluster.resolve(target) {
-        Err(FaultError::UnknownTarget { known, .. }) => Err(unknown(target, &known)),
-        Err(FaultError::NoLeader(kind)) => {
-            let message = text!("{kind} currently has no leader");
-            let next = text!("specify a member (labkit fault lists them), or run labkit reset to start over");
-            Err(Failure::usage(message).next(next))
-        }
-        _ => Ok(()),
-    }
+/// A target or a role, with its other names in the form of [`key`].
+struct Known {
+    target: String,
+    keys: Vec<String>,
 }
 
-/// Fails if the link of a fault has only one side. That happens if `|` was typed without quotes.
-pub(super) fn check_link(fault: &Value) -> Result<(), Failure> {
-    let links = fault.as_object().into_iter().flatten();
-    let mut links = links.filter_map(|(verb, value)| match verb.as_str() {
-        "partition" => value.as_str(),
-        _ => value.get("link")?.as_str(),
-    });
-    match links.find(|link| !link.contains('|')) {
-        None => Ok(()),
-        Some(link) => {
-            let message = text!("{link} specifies only one side of the link");
-            let next = text!("write both sides in quotes: labkit fault partition \"etcd1 | etcd2, etcd3\"");
-            Err(Failure::usage(message).next(next))
-        }
+impl Known {
+    /// `apiServer/0` on `master` is also `kube-apiserver`, `kube-apiserver/0` and, like its pod, `kube-apiserver-master`.
+    fn new(target: String, node: Option<&str>) -> Known {
+        let (kind, instance) = target.split_once('/').unwrap_or((&target, ""));
+        let program = match kind {
+            "apiServer" | "controllerManager" | "scheduler" => format!("kube-{kind}"),
+            "cri" => "containerd".to_owned(),
+            _ => kind.to_owned(),
+        };
+        // A name without a suffix matches every replica, but not a role.
+        let suffixes = [Some(instance), node, Some("").filter(|_| instance != "leader")];
+        let names = suffixes
+            .into_iter()
+            .flatten()
+            .flat_map(|end| [[kind, end].concat(), [program.as_str(), end].concat()]);
+        let is_named = matches!(kind, "etcd" | "node" | "program") || instance == "leader";
+        let keys =
+            is_named.then(|| instance.to_owned()).into_iter().chain(names).map(|name| key(&name)).collect();
+        Known { target, keys }
     }
 }
 
-/// Returns the target of a fault in the form of a lab file. A fault of a link or a certificate has no target.
-pub(super) fn of_fault(fault: &Value) -> Option<&str> {
-    let verbs = fault.as_object()?.iter().filter(|(verb, _)| !WITHOUT_TARGET.contains(&verb.as_str()));
-    verbs.filter_map(|(_, verb)| verb.as_str().or_else(|| verb.get("target")?.as_str())).next()
+/// Removes the differences between spellings: letter case, punctuation, and what kubectl and systemctl add to a name.
+fn key(name: &str) -> String {
+    let name = name.to_lowercase();
+    let name = ["pod/", "pods/"].iter().find_map(|kind| name.strip_prefix(kind)).unwrap_or(&name);
+    name.trim_end_matches(".service").chars().filter(|c| c.is_alphanumeric()).collect()
 }
 
-pub(super) fn how_to_list() -> Text {
-    text!("to list the targets and active faults, run labkit fault")
+fn known(cluster: &Cluster) -> Vec<Known> {
+    let roles = cluster.roles().into_iter().map(|role| Known::new(role, None));
+    let targets = cluster.targets().into_iter();
+    roles.chain(targets.map(|it| Known::new(it.to_string(), cluster.node_of(&it).as_deref()))).collect()
 }
 
-fn unknown(target: &str, known: &[String]) -> Failure {
-    let failure = Failure::usage(text!("there is no target {target} in this lab"));
-    let similar = suggestions(target, known);
-    if similar.is_empty() {
-        return failure.next(how_to_list());
+/// Returns the targets and roles that a name can mean. There is at least one.
+pub(super) fn candidates(cluster: &Cluster, name: &str) -> Result<Vec<String>, Failure> {
+    let program = name.strip_prefix("program/");
+    // Faults of the API accept the name of a program for all of its replicas.
+    if program.is_some_and(|program| cluster.programs().source(program).is_some()) {
+        return Ok(vec![name.to_owned()]);
     }
-    let similar = crate::layout::alternatives(&similar);
-    failure.next(text!("did you mean {similar}? labkit fault lists all targets"))
+    if let Some(name) = program.filter(|program| cluster.spec().programs.contains_key(*program)) {
+        let failure = Failure::usage(text!("program/{name} is not loaded"));
+        return Err(failure.next(format!("labkit load {name}.js")));
+    }
+    match cluster.resolve(name) {
+        Err(FaultError::UnknownTarget { .. }) => look_up(name, &known(cluster)),
+        _ => Ok(vec![name.to_owned()]),
+    }
 }
 
-/// Suggests the targets with the same last part, else the most similar name. `worker2` may be a machine or its kubelet.
-fn suggestions<'a>(target: &str, known: &'a [String]) -> Vec<&'a str> {
-    let names = || known.iter().map(String::as_str);
-    let end = |name: &'a str| name.rsplit('/').next().unwrap_or(name);
-    let ending = |wanted: &str| names().filter(|name| end(name).eq_ignore_ascii_case(wanted)).collect();
-    let near = || did_you_mean(target, names());
-    let same: Vec<&str> = ending(target);
-    match (same.is_empty(), near()) {
-        (false, _) => same,
-        (true, Some(near)) => vec![near],
-        (true, None) => {
-            let last = target.rsplit('/').next().unwrap_or(target);
-            did_you_mean(last, names().map(end)).map(ending).unwrap_or_default()
+/// Returns the one target or role that a name means.
+pub(super) fn find(cluster: &Cluster, name: &str) -> Result<String, Failure> {
+    let mut found = candidates(cluster, name)?;
+    if found.len() > 1 {
+        let role = format!("{}/leader", found[0].split('/').next().unwrap_or_default());
+        if !found.contains(&role) && cluster.roles().contains(&role) {
+            found.insert(0, role);
+        }
+        let failure = Failure::usage(text!("{name} matches several targets"));
+        return Err(failure.next(choose_from(&found)));
+    }
+    if let Err(FaultError::NoLeader(kind)) = cluster.resolve(&found[0]) {
+        let message = text!("{kind} currently has no leader");
+        let next = text!("specify a member (labkit fault lists them), or run labkit reset to start over");
+        return Err(Failure::usage(message).next(next));
+    }
+    Ok(found.remove(0))
+}
+
+fn look_up(name: &str, known: &[Known]) -> Result<Vec<String>, Failure> {
+    let with_key = |key: &str| -> Vec<String> {
+        known.iter().filter(|it| it.keys.iter().any(|own| own == key)).map(|it| it.target.clone()).collect()
+    };
+    let (typed, keys) = (key(name), known.iter().flat_map(|it| &it.keys).map(String::as_str));
+    let found = with_key(&typed);
+    if !found.is_empty() {
+        return Ok(found);
+    }
+    let next = match did_you_mean(&typed, keys).map(with_key) {
+        Some(similar) if similar.len() <= LISTED_MAX => {
+            text!("did you mean {similar}? labkit fault lists all targets", similar = alternatives(&similar))
+        }
+        _ => choose_from(&known.iter().map(|it| it.target.clone()).collect::<Vec<_>>()),
+    };
+    Err(Failure::usage(text!("there is no target {target} in this lab", target = name)).next(next))
+}
+
+fn choose_from(targets: &[String]) -> Text {
+    let known = targets[..targets.len().min(LISTED_MAX)].join(", ");
+    match targets.len().saturating_sub(LISTED_MAX) {
+        0 => text!("available: {known}"),
+        more => text!("available: {known}, and {more} more that labkit fault lists"),
+    }
+}
+
+/// Replaces each name in a fault, which has the form of a lab file, with its target.
+pub(super) fn find_in_fault(cluster: &Cluster, fault: &mut Value) -> Result<(), Failure> {
+    for (field, value) in fault.as_object_mut().into_iter().flatten() {
+        match (field.as_str(), value) {
+            ("id" | "by" | "effect" | "resource" | "at" | "when" | "for" | "healAt", _) => {}
+            ("partition" | "link", Value::String(link)) => *link = find_in_link(cluster, link)?,
+            ("expireCertificate" | "swapAuthority" | "wrongNames", Value::String(name)) => {
+                name.make_ascii_lowercase();
+            }
+            (_, Value::String(name)) => *name = find(cluster, name)?,
+            (_, fields) => find_in_fault(cluster, fields)?,
         }
     }
+    Ok(())
+}
+
+fn find_in_link(cluster: &Cluster, link: &str) -> Result<String, Failure> {
+    // That happens if `|` was typed without quotes.
+    if !link.contains('|') {
+        let message = text!("{link} specifies only one side of the link");
+        let next = text!("write both sides in quotes: labkit fault partition \"etcd1 | etcd2, etcd3\"");
+        return Err(Failure::usage(message).next(next));
+    }
+    let side = |side: &str| -> Result<String, Failure> {
+        let names = side.split(',').map(str::trim).filter(|name| !name.is_empty());
+        Ok(names.map(|name| find(cluster, name)).collect::<Result<Vec<_>, _>>()?.join(", "))
+    };
+    Ok(link.split('|').map(side).collect::<Result<Vec<_>, _>>()?.join(" | "))
 }
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
     use super::*;
 
+    /// `expected` lists the targets, or is the beginning of the advice.
     #[track_caller]
-    fn check_suggestions(target: &str, expected: &[&str]) {
-        let known = ["etcd/leader", "etcd/etcd1", "scheduler/0", "node/worker1", "kubelet/worker1"];
-        assert_eq!(suggestions(target, &known.map(str::to_owned)), expected);
+    fn check(name: &str, expected: &str) {
+        let known = [
+            ("etcd/leader", None),
+            ("scheduler/leader", None),
+            ("etcd/etcd1", Some("master")),
+            ("apiServer/0", Some("master")),
+            ("controllerManager/0", Some("master")),
+            ("scheduler/0", Some("master")),
+            ("kubelet/master", Some("master")),
+            ("node/worker1", Some("worker1")),
+            ("cri/worker1", Some("worker1")),
+            ("kubelet/worker1", Some("worker1")),
+            ("kubeProxy/worker1", Some("worker1")),
+        ];
+        match look_up(name, &known.map(|(target, node)| Known::new(target.to_owned(), node))) {
+            Ok(found) => assert_eq!(found.join(" "), expected),
+            Err(failure) => {
+                let next = failure.next.unwrap().en;
+                assert!(next.starts_with(expected), "{next}");
+            }
+        }
     }
 
     #[test]
-    fn similar_targets_are_suggested() {
-        check_suggestions("worker1", &["node/worker1", "kubelet/worker1"]);
-        check_suggestions("nde/worker1", &["node/worker1"]);
-        check_suggestions("schedular", &["scheduler/0"]);
-        check_suggestions("etcd/etcd9", &["etcd/etcd1"]);
-        check_suggestions("worker9", &["node/worker1", "kubelet/worker1"]);
-        check_suggestions("frobnicator", &[]);
-        let failure = unknown("worker1", &["node/worker1".to_owned()]);
-        assert_eq!(
-            failure.next.unwrap().for_language(labkit_lab::Language::Ko),
-            "node/worker1인가요? 전체 목록: labkit fault"
-        );
+    fn the_names_of_programs_pods_and_units_are_targets() {
+        for name in ["kube-apiserver", "APISERVER", "api-server", "pod/kube-apiserver-master", "apiserver/0"]
+        {
+            check(name, "apiServer/0");
+        }
+        check("kube-controller-manager", "controllerManager/0");
+        check("kube-scheduler", "scheduler/0");
+        check("Kube-Scheduler/Leader", "scheduler/leader");
+        check("etcd", "etcd/etcd1");
+        check("etcd-master", "etcd/etcd1");
+        check("Worker1", "node/worker1");
+        check("kube-proxy/worker1", "kubeProxy/worker1");
+        check("containerd.service", "cri/worker1");
+        check("kubelet", "kubelet/master kubelet/worker1");
     }
 
     #[test]
-    fn a_link_has_two_sides() {
-        assert!(check_link(&json!({"partition": "etcd3 "})).is_err());
-        assert!(check_link(&json!({"delay": {"link": "etcd3", "by": "1s"}})).is_err());
-        assert!(check_link(&json!({"partition": "a | b"})).is_ok());
-        assert!(check_link(&json!({"kill": "etcd1"})).is_ok());
-    }
-
-    #[test]
-    fn the_target_of_a_fault_is_found() {
-        assert_eq!(of_fault(&json!({"kill": "etcd1", "id": "x"})), Some("etcd1"));
-        assert_eq!(of_fault(&json!({"slowDisk": {"target": "etcd1", "by": "1s"}})), Some("etcd1"));
-        assert_eq!(of_fault(&json!({"partition": "a | b"})), None);
-        assert_eq!(of_fault(&json!({"delay": {"link": "a | b", "by": "1s"}})), None);
+    fn an_unknown_name_gets_a_suggestion_or_all_targets() {
+        check("kube-schedular", "did you mean scheduler/0?");
+        check("nde/worker1", "did you mean node/worker1?");
+        check("frobnicator", "available: etcd/leader, scheduler/leader, etcd/etcd1, ");
+        check("", "available: ");
     }
 }

@@ -1,11 +1,12 @@
-//! Finds a task by its number or id, and its text in the lab's page.
+//! Finds a task by its number or id, and returns the parts of the lab's page: tasks, quizzes and the closing section.
 
 use labkit_lab::{Language, Text, text};
 
 use super::{LiveLab, checks};
 use crate::failure::Failure;
-use crate::protocol::replies::TaskText;
-use crate::readme;
+use crate::protocol::replies::{Lesson, QuizView, TaskText};
+use crate::protocol::requests;
+use crate::readme::{Part, Readme};
 
 /// Returns the index of the task with this number or id. The default is the current task.
 pub(super) fn find(live: &LiveLab, wanted: Option<&str>) -> Result<usize, Failure> {
@@ -19,12 +20,16 @@ pub(super) fn find(live: &LiveLab, wanted: Option<&str>) -> Result<usize, Failur
     })
 }
 
-pub(super) async fn text(live: &LiveLab, wanted: Option<&str>, unfolds: bool) -> Result<TaskText, Failure> {
+pub(super) async fn text(live: &LiveLab, request: &requests::Task) -> Result<TaskText, Failure> {
+    let (wanted, unfolds) = (request.task.as_deref(), request.commands);
     // The student's last command may have completed the task.
     checks::points(live).await;
     live.session.wait_for_setup().await;
     let (index, current, tasks) = (find(live, wanted)?, find(live, None)?, &live.session.lab().tasks);
     let task = &tasks[index];
+    if index == current && !request.title_only {
+        live.state().shown_task = current;
+    }
     Ok(TaskText {
         lab: live.options.lab.name().to_owned(),
         id: task.id.clone(),
@@ -32,22 +37,44 @@ pub(super) async fn text(live: &LiveLab, wanted: Option<&str>, unfolds: bool) ->
         number: index + 1,
         current: current + 1,
         count: tasks.len(),
-        introduction: if index == 0 { from_page(live, unfolds, None) } else { Text::default() },
-        text: from_page(live, unfolds, Some(&task.id)),
+        introduction: if index == 0 { from_page(live, unfolds, Part::Introduction) } else { Text::default() },
+        text: from_page(live, unfolds, Part::Task(&task.id)),
     })
 }
 
-/// Returns the text of a task, or the introduction, in each language, with the student's variants.
-pub(super) fn from_page(live: &LiveLab, unfolds: bool, task: Option<&str>) -> Text {
-    let in_language = |language| {
-        let page = live.options.lab.readme_in(language);
-        let part = page.map(|page| readme::part(page, task, language, unfolds));
-        live.session.fill_in_variants(&part.unwrap_or_default())
-    };
+pub(super) async fn quizzes(live: &LiveLab, language: Language) -> Vec<QuizView> {
+    checks::points(live).await;
+    let mut current = vec![Part::Task(&live.session.task().id)];
+    current.extend((live.task_number() == 1).then_some(Part::Introduction));
+    Readme::new(live.session.lab(), &markdown(live, language), language, false).quizzes(&current)
+}
+
+pub(super) async fn lesson(live: &LiveLab, now: bool) -> Result<Lesson, Failure> {
+    let text = from_page(live, true, Part::Lesson);
+    if now || text == Text::default() {
+        return Ok(Lesson { text, is_new: false });
+    }
+    if !live.with_host_timeout(checks::check(live, false)).await?.is_last_task_solved() {
+        let message =
+            text!("the closing section contains answers, so it appears when you have solved the last task");
+        return Err(Failure::failed(message).next(text!("to read it anyway, run labkit lesson --now")));
+    }
+    Ok(Lesson { text, is_new: !std::mem::replace(&mut live.state().has_shown_lesson, true) })
+}
+
+/// Returns a part of the page in each language.
+pub(super) fn from_page(live: &LiveLab, unfolds: bool, part: Part<'_>) -> Text {
+    let lab = live.session.lab();
+    let in_language = |language| Readme::new(lab, &markdown(live, language), language, unfolds).text(part);
     let text =
         Text::from_fn(Language::built_in().chain(live.options.lab.readme.keys().copied()), in_language);
-    match task.and_then(|id| live.session.lab().task(id)) {
-        Some(task) => task.with_answer_limits(text),
+    match lab.tasks.iter().find(|task| Part::Task(&task.id) == part) {
+        Some(task) => task.with_answer_limits(text, |question| live.session.wrong_answers(question)),
         None => text,
     }
+}
+
+/// Returns the page with the student's variants.
+fn markdown(live: &LiveLab, language: Language) -> String {
+    live.session.fill_in_variants(live.options.lab.readme_in(language).map_or("", String::as_str))
 }

@@ -36,7 +36,9 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
             it.reply(replay::with_lost_points(live, checks::check_for_student(live).await?).await?)
         }
         Request::CheckOnChange(it) => it.reply(checks::check_on_change(live, it.after).await?),
-        Request::Task(it) => it.reply(tasks::text(live, it.task.as_deref(), it.commands).await?),
+        Request::Task(it) => it.reply(tasks::text(live, it).await?),
+        Request::Quizzes(it) => it.reply(tasks::quizzes(live, it.language).await),
+        Request::Lesson(it) => it.reply(tasks::lesson(live, it.now).await?),
         Request::Trial(it) => it.reply(trials::open(live, it).await?),
         Request::Hint(it) => it.reply(checks::hint(live).await),
         Request::GiveUp(it) => it.reply(checks::give_up(live).await?),
@@ -51,7 +53,7 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
         Request::Faults(it) => {
             it.reply(Faults { faults: faults::faults(live), components: faults::components(live) })
         }
-        Request::Heal(it) => it.reply(faults::heal(live, it.id.clone()).await?),
+        Request::Heal(it) => it.reply(faults::heal(live, it.id.as_deref()).await?),
         Request::StopComponent(it) => it.reply(faults::stop(live, &it.target).await?),
         Request::StartComponent(it) => it.reply(faults::start(live, &it.target).await?),
         Request::Clock(it) => it.reply(fast_forward(live, it.forward_ms, events).await?),

@@ -126,11 +126,14 @@ pub struct CheckResults {
     pub questions: Vec<Question>,
     /// Index of the current task. `None` when all tasks are done.
     pub current_task: Option<usize>,
-    /// Whether the current task has changed since the last `check`.
+    /// Whether the current task has changed since `check` or `task` last showed its text.
     pub is_new_task: bool,
     /// Whether the student has given up the drill since the lab started.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub gave_up: bool,
+    /// Whether the student has done something in the current task.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_attempted: bool,
     pub bugs: Vec<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<ExamView>,
@@ -142,6 +145,22 @@ pub struct CheckResults {
 impl CheckResults {
     pub fn mode(&self) -> labkit_lab::Mode {
         self.exam.map_or(labkit_lab::Mode::Practice, |_| labkit_lab::Mode::Exam)
+    }
+
+    /// Whether all checks of the last task pass, which earns the lab's closing section.
+    pub fn is_last_task_solved(&self) -> bool {
+        let is_solved =
+            |task: &TaskView| task.begun && task.checks.iter().all(|check| check.verdict.is_good());
+        self.mode().shows_results() && self.tasks.last().is_some_and(is_solved)
+    }
+
+    /// Whether a check waits for a question that has no tries left.
+    pub(crate) fn is_out_of_tries(&self, check: &CheckView) -> bool {
+        let is_own = |question: &&Question| check.question.as_ref() == Some(&question.id);
+        self.questions
+            .iter()
+            .filter(is_own)
+            .any(|question| !question.is_right && question.tries_left == Some(0))
     }
 
     /// Returns the exit code of `labkit check`.
@@ -342,6 +361,40 @@ pub struct TaskText {
     /// The text before the first task. It is empty for the other tasks.
     pub introduction: Text,
     pub text: Text,
+}
+
+/// A quiz of the lab's page. Its texts are plain text for a terminal.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct QuizView {
+    /// Counts the quizzes of the page, from 1.
+    pub number: usize,
+    /// Whether it belongs to the current task.
+    pub is_current: bool,
+    /// The question with its options, as the task shows it.
+    pub text: String,
+    /// Empty for an open question.
+    pub options: Vec<QuizOptionView>,
+    pub outcome: String,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct QuizOptionView {
+    pub letter: String,
+    /// Begins with the letter.
+    pub text: String,
+    pub is_right: bool,
+}
+
+/// The closing section of the lab's page.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Lesson {
+    /// Empty if the page has none.
+    pub text: Text,
+    /// Whether this is the first request since the student has earned it.
+    pub is_new: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

@@ -84,7 +84,14 @@ requests! {
         /// Include the folded commands.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         commands: bool,
+        /// The client does not show the text, so the next `check` still treats the task as new.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        title_only: bool,
     } -> replies::TaskText, NeedsTasks;
+    /// Returns the quizzes of the lab's page in one language, with their outcomes.
+    "quizzes": Quizzes { language: Language } -> Vec<replies::QuizView>, NeedsTasks;
+    /// Returns the closing section of the lab's page. Without `now`, the last task must be solved.
+    "lesson": Lesson { now: bool } -> replies::Lesson, NeedsTasks;
     /// Lists the trials, and opens the one with this id, or else the first failed one of the current task.
     "trial": Trial {
         id: Option<String>,

@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use labkit_lab::ExamAttempt;
 use labkit_live::Exit::{Failed, Passed, Usage};
 use labkit_live::LiveOptions;
-use labkit_live::commands::{check, clock, hint, next};
+use labkit_live::commands::{check, clock, hint, lesson, next, quiz};
 use labkit_live::protocol::{Reply, requests};
 use serde_json::json;
 
@@ -41,6 +41,8 @@ fn an_exam_shows_no_verdicts_and_records_nothing_after_its_time() {
             student.check(check::run(screen, lab), Passed, &["30m00s left", "Do put.", "labkit next"]).await;
         assert!(!page.contains("points"), "{page}");
         student.check(hint::run(screen, lab), Usage, &["no hints"]).await;
+        student.check(quiz::run(screen, lab, &[]), Usage, &["no outcomes"]).await;
+        student.check(lesson::run(screen, lab, true), Usage, &["no outcomes"]).await;
         student.check(student.answer("members", "1"), Usage, &["labkit next"]).await;
         let submitted = student.send(requests::Submit {}).await;
         assert_eq!((&submitted["tasksLeft"], &submitted["unanswered"]), (&json!(1), &json!(["members"])));

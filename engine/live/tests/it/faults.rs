@@ -39,6 +39,36 @@ fn faults_are_injected_listed_and_healed() {
 }
 
 #[test]
+fn a_fault_is_undone_by_the_name_of_its_target() {
+    play(LAB, None, async |student| {
+        let run = |verb| fault::run(&student.screen, &student.lab, verb);
+        let heal = |id: &str| run(FaultVerb::Heal { id: Some(id.to_owned()) });
+        student.check(run(kill("etcd")), Usage, &["several", "etcd/leader, etcd/etcd1, etcd/etcd2"]).await;
+        let pause = FaultVerb::Inject(Injection::Pause { target: "ETCD-1".into() });
+        student.check(run(pause), Passed, &["into etcd/etcd1"]).await;
+        student.check(heal("etcd2"), Usage, &["no fault of etcd2", "fault-1 (pause etcd/etcd1)"]).await;
+        student
+            .check(run(FaultVerb::Start { target: "etcd1".into() }), Passed, &["Started etcd/etcd1"])
+            .await;
+
+        let link = || "Etcd1 | ETCD2".to_owned();
+        student.check(run(FaultVerb::Inject(Injection::Partition { link: link() })), Passed, &[]).await;
+        let delay = FaultVerb::Inject(Injection::Delay { link: link(), by: "1s".into() });
+        student.check(run(delay), Passed, &["fault-3"]).await;
+        student.check(heal("3"), Passed, &["Healed: etcd1 | etcd2"]).await;
+        student.check(heal("etcd2"), Passed, &["Healed: etcd1 | etcd2"]).await;
+        let one_side = FaultVerb::Inject(Injection::Partition { link: "etcd1 ".into() });
+        student.check(run(one_side), Usage, &["only one side"]).await;
+
+        student.check(run(FaultVerb::Stop { target: "Etcd3".into() }), Passed, &[]).await;
+        student.check(run(FaultVerb::Heal { id: None }), Passed, &["labkit fault start etcd/etcd3"]).await;
+        student.check(heal("etcd3"), Passed, &["Healed: etcd/etcd3"]).await;
+        let work = student.send(requests::Snapshot {}).await.to_string();
+        assert!(work.contains("etcd/etcd2") && !work.contains("ETCD"), "{work}");
+    });
+}
+
+#[test]
 fn simultaneous_faults_get_different_ids() {
     play(LAB, None, async |student| {
         let kill = |target| student.send(requests::Fault { fault: json!({ "kill": target }) });

@@ -10,6 +10,7 @@ mod page;
 mod picture;
 mod programs;
 mod protocol;
+mod quiz;
 mod released;
 mod replay;
 mod reset;

@@ -100,6 +100,10 @@ pub struct Student {
     pub memory: Arc<Mutex<Memory>>,
 }
 
+/// Follows the text of the task `predict`.
+const QUIZ_AND_LESSON: &str = "\n{{quiz}}\n\nWhich?\n\n- [ ] red\n- [x] blue\n\n> The sky.\n\n\
+    {{quiz}}\n\nWhy?\n\n> Scattering.\n\n## What happened\n\n{{afterwards}}\n\nLight.\n";
+
 /// Loads the lab `tiny`. `body` is the end of its lab.yaml.
 pub fn tiny_lab(body: &str) -> LabFolder {
     let head = "apiVersion: labkit.dev/v1alpha1\n";
@@ -112,7 +116,8 @@ pub fn tiny_lab(body: &str) -> LabFolder {
         (
             "README.md",
             tasks.fold("# Tiny\n\nWelcome.\n".to_owned(), |page, id| {
-                page + &format!("\n{{{{task {id}}}}}\n\nDo {id}.\n")
+                let more = if id == "predict" { QUIZ_AND_LESSON } else { "" };
+                page + &format!("\n{{{{task {id}}}}}\n\nDo {id}.\n{more}")
             }),
         ),
         ("start/submission.yaml", format!("{head}kind: Submission\nlab: tiny\n")),

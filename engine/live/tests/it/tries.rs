@@ -3,7 +3,7 @@
 use labkit_lab::{GradeOptions, Snapshot, Submission, grade};
 use labkit_live::Ending;
 use labkit_live::Exit::{Failed, Passed, Usage};
-use labkit_live::commands::check;
+use labkit_live::commands::{check, next, task};
 use labkit_live::protocol::{Request, requests};
 use serde_json::json;
 
@@ -75,6 +75,12 @@ fn going_back_returns_no_try() {
             student.put("a", b"x").await;
             student.check(student.answer("color", "red"), Usage, &["No tries are left", "labkit next"]).await;
             assert_eq!(live_and_graded_points(student).await, [0, 0]);
+            let (screen, lab) = (&student.screen, &student.lab);
+            student.check(task::run(screen, lab, None, false), Passed, &["`color`: No tries are left"]).await;
+            student.check(check::run(screen, lab), Failed, &["0/8 failed", "Next: labkit next"]).await;
+            assert!(
+                !student.check(next::run(screen, lab), Passed, &["0 of 8 points."]).await.contains("retry")
+            );
         });
     }
 }

@@ -1,7 +1,7 @@
 //! Warns about labs that are not suitable for an exam.
 
 use labkit_lab::{LabFolder, Text, load_lab_by_name, text};
-use labkit_live::readme;
+use labkit_live::readme::{Part, Readme};
 
 use crate::files::EmbeddedFiles;
 
@@ -16,8 +16,9 @@ pub fn warnings(lab: &LabFolder) -> Vec<Text> {
     }
     for task in &lab.lab.tasks {
         let id = &task.id;
-        if lab.readme.iter().any(|(language, page)| readme::part(page, Some(id), *language, true).is_empty())
-        {
+        let mut pages =
+            lab.readme.iter().map(|(language, page)| Readme::new(&lab.lab, page, *language, true));
+        if pages.any(|page| page.text(Part::Task(id)).is_empty()) {
             warnings.push(text!("{name}: the README has no instructions for the task {id}, and an exam does not show its checks"));
         }
         for check in task.checks.iter().filter(|check| check.live).map(|check| &check.id) {

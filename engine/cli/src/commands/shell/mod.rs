@@ -175,7 +175,8 @@ fn check_course(
 /// Prints the title of a lab that was already running, and its current task if it has one.
 fn print_position(screen: &Screen, place: &LabState, status: &Status) {
     screen.print_prose(screen.paint(Style::Bold, &status.title));
-    if let Ok(current) = ask(screen, place, requests::Task { task: None, commands: false }) {
+    if let Ok(current) = ask(screen, place, requests::Task { task: None, commands: false, title_only: true })
+    {
         screen.print_lines(task::page(screen, (current.number, current.count), &current.title, ""));
     }
 }

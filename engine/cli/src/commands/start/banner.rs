@@ -3,7 +3,8 @@
 use labkit_lab::{LabFolder, Text, drills, shell_quoted, text};
 use labkit_live::commands::{exam, restore, task};
 use labkit_live::protocol::replies::{ExamView, Ready};
-use labkit_live::{Failure, LiveLab, LiveOptions, Screen, Style, readme};
+use labkit_live::readme::{Part, Readme};
+use labkit_live::{Failure, LiveLab, LiveOptions, Screen, Style};
 
 use super::start_point::StartPoint;
 use crate::state::{LabState, State};
@@ -41,13 +42,13 @@ impl Started {
         if screen.json {
             return screen.print_json(&Ready { resumed: start.resumed(), ..ready.clone() });
         }
-        let page = lab.readme_in(language).map_or("", String::as_str);
+        let page = Readme::new(&lab.lab, lab.readme_in(language).map_or("", String::as_str), language, false);
         screen.print_prose(screen.paint(Style::Bold, &lab.lab.title));
         for message in &start.messages {
             screen.print("");
             screen.print_prose(screen.paint(Style::Cyan, message));
         }
-        let introduction = readme::part(page, None, language, false);
+        let introduction = page.text(Part::Introduction);
         // A student who continues has already read the introduction.
         if !introduction.is_empty() && start.resumed().is_none() {
             screen.print("");
@@ -57,14 +58,14 @@ impl Started {
         let index = start.task(lab);
         if let Some(task) = lab.lab.tasks.get(index) {
             let title = task.title.as_ref().map_or(task.id.as_str(), |title| title.for_language(language));
-            let instructions = Text::plain(readme::part(page, Some(&task.id), language, false));
+            let instructions = Text::plain(page.text(Part::Task(&task.id)));
+            // Only the running lab knows how many tries a student who continues has left.
+            let instructions = match start.resumed() {
+                Some(_) => instructions,
+                None => task.with_answer_limits(instructions, |_| 0),
+            };
             screen.print("");
-            screen.print_lines(task::page(
-                screen,
-                (index + 1, lab.lab.tasks.len()),
-                title,
-                task.with_answer_limits(instructions).in_language(language),
-            ));
+            screen.print_lines(task::page(screen, (index + 1, lab.lab.tasks.len()), title, instructions));
         }
         if let Some(advice) = student_advice {
             screen.print("");

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use labkit_lab::text;
 use labkit_live::arguments::LabSelector;
-use labkit_live::commands::{check, hint};
+use labkit_live::commands::{check, hint, lesson};
 use labkit_live::protocol::replies::{CheckResults, CheckUpdate};
 use labkit_live::protocol::requests;
 use labkit_live::{Exit, Failure, Outcome, Screen};
@@ -41,7 +41,15 @@ pub fn run(screen: &Screen, global: &Global, selector: &LabSelector) -> Outcome 
         let reason = watch.run(&mut input).await?;
         let Watch { view, last, .. } = watch;
         drop((view, input));
-        Ok(print_summary(&resized(screen), &reason, last.as_ref()))
+        let screen = resized(screen);
+        let mut closing = Vec::new();
+        if matches!(reason, ExitReason::AllDone)
+            && !screen.json
+            && let Ok(Some(earned)) = ask_if_running(&lab, requests::Lesson { now: false }).await
+        {
+            closing = lesson::earned(&screen, &earned);
+        }
+        Ok(print_summary(&screen, &reason, last.as_ref(), &closing))
     })
 }
 
@@ -193,7 +201,12 @@ async fn wait_for_quit(input: &mut TerminalInput) {
     while !matches!(input.next_event().await, InputEvent::Quit | InputEvent::Key(Key::Quit)) {}
 }
 
-fn print_summary(screen: &Screen, reason: &ExitReason, last: Option<&CheckResults>) -> Exit {
+fn print_summary(
+    screen: &Screen,
+    reason: &ExitReason,
+    last: Option<&CheckResults>,
+    closing: &[String],
+) -> Exit {
     let exit = last.map_or(Exit::Failed, CheckResults::exit);
     if screen.json {
         return exit;
@@ -201,6 +214,7 @@ fn print_summary(screen: &Screen, reason: &ExitReason, last: Option<&CheckResult
     if let Some(checked) = last {
         screen.print(check::points(screen, checked));
     }
+    closing.iter().for_each(|line| screen.print(line));
     let text = match reason {
         ExitReason::Quit => {
             text!("The lab is still running. To watch it again: labkit watch. To stop it: labkit stop.")

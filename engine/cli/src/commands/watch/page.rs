@@ -256,6 +256,7 @@ pub(super) mod tests {
             current_task: Some(1),
             is_new_task: false,
             gave_up: false,
+            is_attempted: false,
             bugs: Vec::new(),
             exam: None,
             lost: Vec::new(),

@@ -3,13 +3,16 @@
 //!
 //! - `parse`: finds the blocks, and the part of the page that each directive applies to.
 //! - `directive`: the directives, such as `{{task ID}}`, and who sees each.
-//! - `links`: the links and images.
+//! - `links`: the links and images. `inline`: a line without its markup.
+//! - `quiz`: the parts of a quiz.
 //!
 //! Invariant: the blocks cover the page, so a page from which nothing is left out keeps its text.
 
 mod directive;
+mod inline;
 mod links;
 mod parse;
+mod quiz;
 #[cfg(test)]
 mod tests;
 
@@ -20,7 +23,9 @@ use crate::text::Text;
 use directive::Shown;
 
 pub use directive::{Directive, Reader};
+pub use inline::without_markup;
 pub use links::{Link, within};
+pub use quiz::{Quiz, QuizOption};
 
 #[derive(Debug)]
 pub struct Page<'a> {

@@ -98,9 +98,9 @@ impl During {
                 text!("{sentence} while {component} was down", component = in_words(component))
             }
             (None, Some(component)) => {
-                text!("{sentence} during the fault of {component}", component = in_words(component))
+                text!("{sentence} while {component} had a fault", component = in_words(component))
             }
-            (None, None) => text!("{sentence} during the fault"),
+            (None, None) => text!("{sentence} while a fault was active"),
         }
     }
 

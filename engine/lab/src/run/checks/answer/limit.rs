@@ -63,14 +63,17 @@ impl Task {
         questions
     }
 
-    /// Appends the limits of the questions to the task's instructions.
-    pub fn with_answer_limits(&self, instructions: Text) -> Text {
-        let mut paragraphs = vec![instructions];
-        for id in self.limited_questions() {
-            let limit = self.answer_limit(id).map(|limit| limit.describe(0)).unwrap_or_default();
-            paragraphs.push(text!("Question `{id}`: {limit}"));
+    /// Appends the limits of the questions to the task's instructions. `wrong` counts a question's wrong answers.
+    pub fn with_answer_limits(&self, instructions: Text, wrong: impl Fn(&str) -> u32) -> Text {
+        let line = |id: &str| {
+            let limit = self.answer_limit(id).map(|limit| limit.describe(wrong(id))).unwrap_or_default();
+            text!("Question `{id}`: {limit}")
+        };
+        let limits: Vec<Text> = self.limited_questions().into_iter().map(line).collect();
+        if limits.is_empty() {
+            return instructions;
         }
-        Text::joined(&paragraphs, "\n\n")
+        Text::joined(&[instructions, Text::joined(&limits, "\n")], "\n\n")
     }
 
     pub(crate) fn answer_checks(&self) -> impl Iterator<Item = &AnswerCheck> {

@@ -1,26 +1,28 @@
-//! Converts the blocks of a `{{quiz}}` to the data of its template.
+//! Divides the blocks of a `{{quiz}}` into its question, its options and its outcome.
 
-use labkit_lab::page::{Block, Kind};
-use labkit_lab::{Text, text};
 use serde::Serialize;
+
+use super::{Block, Kind};
+use crate::text::{Text, text};
 
 /// A question that the reader answers before the page reveals the outcome. Its texts are Markdown.
 #[derive(Debug, Serialize)]
-pub(crate) struct Quiz {
-    question: String,
+pub struct Quiz {
+    pub question: String,
     /// Empty for an open question.
-    options: Vec<QuizOption>,
-    outcome: String,
+    pub options: Vec<QuizOption>,
+    pub outcome: String,
 }
 
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
-struct QuizOption {
-    text: String,
-    is_right: bool,
+pub struct QuizOption {
+    pub text: String,
+    pub is_right: bool,
 }
 
 impl Quiz {
+    /// `blocks` are those after the directive.
     pub fn new(blocks: &[Block<'_>]) -> Result<Quiz, Text> {
         let (mut question, mut options, mut outcome) = (String::new(), Vec::new(), String::new());
         for block in blocks {

@@ -1,0 +1,111 @@
+//! A lab's page as plain text, for a terminal. This file divides the page into parts and finds its quizzes.
+//!
+//! - `plain`: writes blocks as text.
+//! - `mermaid`: lists the arrows of a diagram.
+
+mod mermaid;
+mod plain;
+#[cfg(test)]
+mod tests;
+
+use std::ops::Range;
+
+use labkit_lab::page::{Block, Directive, Kind, Page, Quiz, Reader, without_title};
+use labkit_lab::{Lab, Language, Mode};
+
+use crate::protocol::replies::QuizView;
+use plain::Writer;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Part<'a> {
+    /// Everything before the first task.
+    Introduction,
+    /// A task, with the sections between the previous task and it.
+    Task(&'a str),
+    /// The sections after the last task, and all others with `{{afterwards}}`.
+    Lesson,
+}
+
+/// The page of a lab in one language.
+pub struct Readme<'a> {
+    lab: &'a Lab,
+    language: Language,
+    unfolds: bool,
+    /// The blocks that a terminal shows.
+    blocks: Vec<(Part<'a>, Block<'a>)>,
+    /// Each with its bytes in the page. An exam has none.
+    quizzes: Vec<(Range<usize>, Quiz)>,
+}
+
+impl<'a> Readme<'a> {
+    /// Unless `unfolds` is set, a notice replaces each folded block.
+    pub fn new(lab: &'a Lab, markdown: &'a str, language: Language, unfolds: bool) -> Readme<'a> {
+        let (page, is_exam) = (Page::parse(markdown), lab.mode() == Mode::Exam);
+        let blocks =
+            page.blocks_for(if is_exam { Reader::Exam } else { Reader::Terminal { commands: unfolds } });
+        let is_shown = |scope: &Range<usize>| {
+            blocks.iter().any(|block| block.kind != Kind::Blank && scope.contains(&block.start))
+        };
+        let quizzes = page.blocks.iter().enumerate().filter_map(|(index, block)| {
+            block.directive().filter(|it| *it == Directive::Quiz && !is_exam && is_shown(&block.scope))?;
+            let after = &page.blocks[index + 1..];
+            let body = &after[..after.partition_point(|inner| inner.start < block.scope.end)];
+            Some((block.scope.clone(), Quiz::new(body).ok()?))
+        });
+        let quizzes = quizzes.collect();
+        Readme { lab, language, unfolds, quizzes, blocks: with_parts(without_title(&blocks)) }
+    }
+
+    /// Returns the text of a part. A quiz appears without its outcome.
+    pub fn text(&self, part: Part<'_>) -> String {
+        let mut writer = Writer::new(self.language);
+        let blocks = self.blocks.iter().filter(|(own, _)| *own == part).map(|(_, block)| block);
+        let blocks: Vec<Block<'_>> = blocks.cloned().collect();
+        let quiz =
+            |block: &Block<'_>| self.quizzes.iter().position(|(scope, _)| scope.contains(&block.start));
+        for run in blocks.chunk_by(|one, next| quiz(one) == quiz(next)) {
+            match quiz(&run[0]) {
+                Some(index) => writer.quiz(index + 1, &self.quizzes[index].1),
+                None => writer.blocks(run, &self.lab.objectives, self.unfolds),
+            }
+        }
+        writer.finish()
+    }
+
+    /// Returns all quizzes with their outcomes. `current` are the parts that the student is working on.
+    pub(crate) fn quizzes(&self, current: &[Part<'_>]) -> Vec<QuizView> {
+        let view = |((scope, quiz), number): (&(Range<usize>, Quiz), usize)| {
+            let mut parts = self.blocks.iter().filter(|(_, block)| scope.contains(&block.start));
+            plain::quiz_view(self.language, number, quiz, parts.any(|(part, _)| current.contains(part)))
+        };
+        self.quizzes.iter().zip(1..).map(view).collect()
+    }
+}
+
+/// Assigns each block to its part.
+fn with_parts<'a>(blocks: &[Block<'a>]) -> Vec<(Part<'a>, Block<'a>)> {
+    let (mut part, mut afterwards_end, mut assigned) = (Part::Introduction, 0_usize, Vec::new());
+    for (index, block) in blocks.iter().enumerate() {
+        let mut later = blocks[index + 1..].iter().filter(|later| later.kind != Kind::Blank);
+        let mut opener = Some(block);
+        match block.kind {
+            Kind::Directive(Directive::Task(id)) => (part, afterwards_end) = (Part::Task(id), 0),
+            Kind::Heading { level, .. } => {
+                opener = later.clone().next();
+                // The title of a task takes the place of a heading right before it.
+                if opener.and_then(Block::task).is_some() {
+                    continue;
+                }
+                if level <= 2 && part != Part::Introduction {
+                    part = later.find_map(Block::task).map_or(Part::Lesson, Part::Task);
+                }
+            }
+            _ => {}
+        }
+        if let Some(afterwards) = opener.filter(|it| it.directive() == Some(Directive::Afterwards)) {
+            afterwards_end = afterwards_end.max(afterwards.scope.end);
+        }
+        assigned.push((if block.start < afterwards_end { Part::Lesson } else { part }, block.clone()));
+    }
+    assigned
+}

@@ -1,0 +1,200 @@
+//! Writes the blocks of a page as plain text. A paragraph is one line, which the screen wraps, and code is indented.
+
+use labkit_lab::page::{Block, Directive, Kind, Page, Quiz, without_markup};
+use labkit_lab::{Language, Text, text};
+
+use super::mermaid;
+use crate::layout::{aligned, columns, list_marker};
+use crate::protocol::replies::{QuizOptionView, QuizView};
+
+const CODE_INDENT: &str = "    ";
+
+/// A wider table becomes a list, because the rows of a table cannot be wrapped.
+const TABLE_COLUMNS_MAX: usize = 80 - CODE_INDENT.len();
+
+pub(super) struct Writer {
+    language: Language,
+    /// Blank lines separate them in the text.
+    paragraphs: Vec<String>,
+    /// The targets of the links, which follow the text as footnotes.
+    links: Vec<String>,
+}
+
+impl Writer {
+    pub fn new(language: Language) -> Writer {
+        Writer { language, paragraphs: Vec::new(), links: Vec::new() }
+    }
+
+    pub fn finish(mut self) -> String {
+        let footnote = |(target, number): (&String, usize)| {
+            let path = target.trim_start_matches("../");
+            let place = if target.contains(':') { Text::plain(path) } else { text!("In the book: {path}") };
+            format!(" [{number}] {}", place.for_language(self.language))
+        };
+        let footnotes: Vec<String> = self.links.iter().zip(1..).map(footnote).collect();
+        self.paragraphs.push(footnotes.join("\n"));
+        self.paragraphs.retain(|paragraph| !paragraph.is_empty());
+        self.paragraphs.join("\n\n")
+    }
+
+    pub fn blocks(&mut self, blocks: &[Block<'_>], objectives: &[Text], unfolds: bool) {
+        let is_line = |block: &Block<'_>| matches!(block.kind, Kind::Prose | Kind::Quote);
+        for run in blocks.chunk_by(|one, next| is_line(one) && one.kind == next.kind) {
+            let paragraph = match &run[0].kind {
+                Kind::Prose => self.prose(run),
+                Kind::Quote => self.quotation(run),
+                Kind::Heading { text, .. } => {
+                    let title = self.inline(text);
+                    format!("{title}\n{}", "─".repeat(columns(&title).min(TABLE_COLUMNS_MAX)))
+                }
+                Kind::Code { language: Some(language), code } if language == "mermaid" => {
+                    mermaid::arrows(code).unwrap_or_else(|| self.figure())
+                }
+                Kind::Code { code, .. } => indented(code.lines()),
+                Kind::Table(rows) => self.table(rows),
+                Kind::Directive(Directive::Objectives) => self.objectives(objectives),
+                Kind::Directive(Directive::Figure { .. } | Directive::Timeline) => self.figure(),
+                Kind::Directive(Directive::Fold) if !unfolds => {
+                    text!("(To see the commands, run `labkit task --commands`.)").in_language(self.language)
+                }
+                _ => continue,
+            };
+            self.paragraphs.push(paragraph);
+        }
+    }
+
+    /// Writes a quiz without its outcome.
+    pub fn quiz(&mut self, number: usize, quiz: &Quiz) {
+        let question = self.nested(&quiz.question).join("\n\n");
+        let heading = text!("Quiz {number} (no points)").in_language(self.language);
+        let options: Vec<String> = self.options(quiz).into_iter().map(|option| option.text).collect();
+        let how = if options.is_empty() {
+            text!("To see the outcome, give your prediction: `labkit quiz {number} TEXT`")
+        } else {
+            text!("To see the outcome, choose an option. For example: `labkit quiz {number} a`")
+        };
+        self.paragraphs.extend([
+            format!("{heading}\n{question}"),
+            options.join("\n"),
+            how.in_language(self.language),
+        ]);
+    }
+
+    fn options(&mut self, quiz: &Quiz) -> Vec<QuizOptionView> {
+        let letters = ('a'..='z').map(String::from).chain((27..).map(|number: usize| number.to_string()));
+        let options = quiz.options.iter().zip(letters).map(|(option, letter)| QuizOptionView {
+            text: format!("{letter}) {}", self.inline(&option.text)),
+            is_right: option.is_right,
+            letter,
+        });
+        options.collect()
+    }
+
+    /// Returns the paragraphs of Markdown that is inside another block.
+    fn nested(&mut self, markdown: &str) -> Vec<String> {
+        let start = self.paragraphs.len();
+        self.blocks(&Page::parse(markdown).blocks, &[], true);
+        self.paragraphs.split_off(start)
+    }
+
+    fn inline(&mut self, line: &str) -> String {
+        without_markup(line, |target| {
+            if target.is_empty() || target.starts_with('#') {
+                return String::new();
+            }
+            self.links.push(target.to_owned());
+            format!("[{}]", self.links.len())
+        })
+    }
+
+    /// Joins the lines of a paragraph, or of each item of a list.
+    fn prose(&mut self, blocks: &[Block<'_>]) -> String {
+        let mut lines: Vec<(String, String)> = Vec::new();
+        for block in blocks {
+            let line = block.source.trim();
+            match (list_marker(line), lines.last_mut()) {
+                (Some(marker), _) => {
+                    let indent = if block.source.starts_with([' ', '\t']) { "  " } else { "" };
+                    let head = format!("{indent}{}", marker.replace(['*', '+'], "-"));
+                    lines.push((head, line[marker.len()..].to_owned()));
+                }
+                (None, Some((_, last))) => last.extend([" ", line]),
+                (None, None) => lines.push((String::new(), line.to_owned())),
+            }
+        }
+        let lines: Vec<String> = lines.into_iter().map(|(head, line)| head + &self.inline(&line)).collect();
+        lines.join("\n")
+    }
+
+    fn quotation(&mut self, blocks: &[Block<'_>]) -> String {
+        // Only one level is kept, so that a line of many `>` cannot exhaust the stack.
+        let unquoted = blocks.iter().map(|block| match block.unquoted() {
+            line if line.trim_start().starts_with('>') => line.trim_start_matches(['>', ' ', '\t']),
+            line => line,
+        });
+        let markdown: String = unquoted.collect();
+        let text = self.nested(&markdown).join("\n\n");
+        let quoted = |line: &str| {
+            if line.is_empty() || line.starts_with(' ') { line.to_owned() } else { format!("> {line}") }
+        };
+        text.lines().map(quoted).collect::<Vec<_>>().join("\n")
+    }
+
+    /// A table of two columns reads well as a list. A wider one keeps its columns if they fit.
+    fn table(&mut self, rows: &[Vec<&str>]) -> String {
+        let mut cells = Vec::new();
+        for row in rows {
+            cells.push(row.iter().map(|cell| self.inline(&cell.replace("\\|", "|"))).collect::<Vec<_>>());
+        }
+        // The columns already set code apart.
+        let bare = |row: &Vec<String>| row.iter().map(|cell| cell.replace('`', "")).collect::<Vec<_>>();
+        let mut lines = aligned(&cells.iter().map(bare).collect::<Vec<_>>(), usize::MAX);
+        let width = lines.iter().map(|line| columns(line)).max().unwrap_or(0);
+        if cells[0].len() > 2 && width <= TABLE_COLUMNS_MAX {
+            lines.insert(1, "─".repeat(width));
+            return indented(lines.iter().map(String::as_str));
+        }
+        cells[1..].iter().map(|row| list_item(row, &cells[0])).collect::<Vec<_>>().join("\n")
+    }
+
+    fn objectives(&mut self, objectives: &[Text]) -> String {
+        let language = self.language;
+        let items: String =
+            objectives.iter().map(|it| ["\n- ", &self.inline(it.for_language(language))].concat()).collect();
+        if items.is_empty() { items } else { text!("Learning objectives").in_language(language) + &items }
+    }
+
+    /// Returns the notice for a figure, unless the previous paragraph is the same notice.
+    fn figure(&self) -> String {
+        let notice = text!("(The lab's page has a figure here. To see your own run, use `labkit timeline`.)");
+        let notice = notice.in_language(self.language);
+        if self.paragraphs.iter().rfind(|it| !it.is_empty()) == Some(&notice) {
+            String::new()
+        } else {
+            notice
+        }
+    }
+}
+
+pub(super) fn quiz_view(language: Language, number: usize, quiz: &Quiz, is_current: bool) -> QuizView {
+    let (mut asked, mut outcome) = (Writer::new(language), Writer::new(language));
+    asked.quiz(number, quiz);
+    let options = outcome.options(quiz);
+    outcome.blocks(&Page::parse(&quiz.outcome).blocks, &[], true);
+    QuizView { number, is_current, text: asked.finish(), options, outcome: outcome.finish() }
+}
+
+fn indented<'a>(lines: impl Iterator<Item = &'a str>) -> String {
+    lines.map(|line| format!("{CODE_INDENT}{line}").trim_end().to_owned()).collect::<Vec<_>>().join("\n")
+}
+
+/// Turns a table row into a list item, which names the columns if there are more than two.
+fn list_item(row: &[String], header: &[String]) -> String {
+    let named = header.iter().zip(row).skip(1).filter(|(_, cell)| !cell.is_empty());
+    match row {
+        [first, _, _, ..] => {
+            named.fold(format!("- {first}"), |item, (name, cell)| format!("{item}\n  - {name}: {cell}"))
+        }
+        _ => format!("- {}", row.join(": ")),
+    }
+}
