@@ -147,6 +147,21 @@ fn the_book_and_the_events_of_a_running_lab_are_served() {
         head.iter().any(|line| line == "server: labkit"),
         "the page of a lab needs this header: {head:?}"
     );
+    for (path, target) in [
+        ("/en", Some("./en/")),
+        ("/en/labs/two-replicas?slides=2", Some("./two-replicas/?slides=2")),
+        ("/en/", None),
+        ("/en/index.html", None),
+        ("/assets/book/main.js", None),
+    ] {
+        let head: Vec<String> = ask(path, &address).take_while(|line| !line.is_empty()).collect();
+        assert_eq!(
+            head[0],
+            if target.is_some() { "HTTP/1.1 302 Found" } else { "HTTP/1.1 200 OK" },
+            "{path}"
+        );
+        assert_eq!(head.iter().find_map(|line| line.strip_prefix("location: ")), target, "{path}");
+    }
     let live = format!("/live/kill-the-leader?lang=ko&token={token}");
     let mut lines = ask(&live, &address);
     assert_eq!(lines.next().unwrap(), "HTTP/1.1 200 OK");

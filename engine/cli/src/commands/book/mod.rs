@@ -4,6 +4,7 @@ mod access;
 mod engine;
 mod live;
 mod relay;
+mod site;
 mod socket;
 mod source;
 
@@ -301,7 +302,7 @@ fn serve(screen: &Screen, global: &Global, arguments: &BookServeArguments) -> Ou
         let name = warp::reply::with::header("server", "labkit");
         let labs =
             socket::route(token.clone(), relay::Labs { global: global.clone(), names: built.labs.clone() });
-        let routes = access::same_origin().and(labs.or(live::events(token)).or(warp::fs::dir(folder)));
+        let routes = access::same_origin().and(labs.or(live::events(token)).or(site::route(folder)));
         // A browser must not mix the scripts of this book with those of an earlier one at the same address.
         let revalidate = warp::reply::with::header("cache-control", "no-cache");
         let routes = routes.recover(access::explain).with(name).with(revalidate);
