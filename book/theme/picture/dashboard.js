@@ -7,8 +7,10 @@ import { toneOf } from "./shapes.js";
 /** @import { ObjectRow, Objects } from "../lab/protocol" */
 
 /** The resources that engine/live/src/lab/dashboard.rs allows. */
-const RESOURCES = `Pods Deployments ReplicaSets StatefulSets DaemonSets Jobs CronJobs Services ConfigMaps
-  PersistentVolumeClaims Events Nodes Namespaces`.split(/\s+/);
+const RESOURCES = `Pods Deployments ReplicaSets StatefulSets DaemonSets Jobs CronJobs Services Ingresses
+  NetworkPolicies ConfigMaps PersistentVolumeClaims PersistentVolumes StorageClasses Events Nodes Namespaces`.split(
+  /\s+/,
+);
 
 export class Dashboard {
   #resource = element(

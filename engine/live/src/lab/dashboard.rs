@@ -11,13 +11,24 @@ use crate::protocol::requests;
 const ROWS_MAX: usize = 300;
 
 /// Not every read is harmless: the API server stores the default objects of some resources when they are first read.
-const RESOURCES: [(&str, &[&str]); 3] = [
+const RESOURCES: [(&str, &[&str]); 5] = [
     (
         "/api/v1",
-        &["nodes", "namespaces", "pods", "services", "configmaps", "persistentvolumeclaims", "events"],
+        &[
+            "nodes",
+            "namespaces",
+            "pods",
+            "services",
+            "configmaps",
+            "persistentvolumeclaims",
+            "persistentvolumes",
+            "events",
+        ],
     ),
     ("/apis/apps/v1", &["deployments", "replicasets", "statefulsets", "daemonsets"]),
     ("/apis/batch/v1", &["jobs", "cronjobs"]),
+    ("/apis/networking.k8s.io/v1", &["ingresses", "networkpolicies"]),
+    ("/apis/storage.k8s.io/v1", &["storageclasses"]),
 ];
 
 const TABLE: &str = "application/json;as=Table;v=v1;g=meta.k8s.io";

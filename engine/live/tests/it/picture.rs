@@ -76,6 +76,11 @@ fn the_dashboard_reads_objects_without_a_trace_in_the_lab() {
         );
         let pod = student.send(objects("pods", Some("web"))).await;
         assert!(pod["yaml"].as_str().unwrap().contains("nodeName: worker1"), "{pod}");
+        let script = include_str!("../../../../book/theme/picture/dashboard.js");
+        let offered = script.split_once("RESOURCES = `").unwrap().1.split_once('`').unwrap().0.to_lowercase();
+        for resource in offered.split_whitespace() {
+            assert!(student.send(objects(resource, None)).await["rows"].is_array(), "{resource}");
+        }
         student.send(frames(&Value::Null)).await;
         assert!(before == recorded().await);
         for refused in
