@@ -35,7 +35,11 @@ const STATES = {
 const OBJECT_KINDS =
   `Pod Node Namespace Service Deployment ReplicaSet StatefulSet DaemonSet Job CronJob ConfigMap Secret
   ServiceAccount EndpointSlice PersistentVolume PersistentVolumeClaim PodDisruptionBudget HorizontalPodAutoscaler
-  Role RoleBinding ClusterRole ClusterRoleBinding CustomResourceDefinition CertificateSigningRequest`.split(/\s+/);
+  Role RoleBinding ClusterRole ClusterRoleBinding CustomResourceDefinition CertificateSigningRequest
+  Ingress IngressClass NetworkPolicy StorageClass PriorityClass ResourceQuota LimitRange Lease Event`.split(/\s+/);
+
+/** @type {(kind: string) => string} */
+const resourceOf = (kind) => `${kind.toLowerCase().replace(/s$/, "se").replace(/y$/, "ie")}s`;
 
 /** @type {Record<string, string>} By the first word of a message, or the verb of a fault. `{object}` stands for the object. */
 const MESSAGES = {
@@ -45,13 +49,11 @@ const MESSAGES = {
   DELETE: t("Asks to delete the {object}."),
   GET: t("Reads the {object}."),
   LIST: t("Lists the {object} objects."),
+  deleteCollection: t("Asks to delete the {object} objects."),
   status: t("Reports the status of the {object}."),
   binding: t("Assigns the Pod to a node."),
   eviction: t("Asks to evict the Pod."),
   scale: t("Changes the number of replicas of the {object}."),
-  ADDED: t("A watch event reports a new {object}."),
-  MODIFIED: t("A watch event reports that the {object} has changed."),
-  DELETED: t("A watch event reports that the {object} is gone."),
   Schedule: t("The scheduler filters and scores the nodes for a Pod."),
   RunPodSandbox: t("The runtime prepares the Pod and its network."),
   PullImage: t("The runtime pulls an image."),
@@ -97,6 +99,18 @@ const MESSAGES = {
   Exit: t("The member cannot continue and exits."),
 };
 
+/** Those that have a sentence in `MESSAGES`. */
+const SUBRESOURCES = ["status", "binding", "eviction", "scale"];
+
+/** @type {Record<string, string>} By the first word of a watch event. Those of etcd begin like HTTP requests. */
+const WATCH_EVENTS = {
+  ADDED: t("A watch event reports a new {object}."),
+  MODIFIED: t("A watch event reports that the {object} has changed."),
+  DELETED: t("A watch event reports that the {object} is gone."),
+  PUT: t("A watch event reports that the key was written."),
+  DELETE: t("A watch event reports that the key was deleted."),
+};
+
 /** @type {Record<string, string>} By the first word of an event inside a program. */
 const PROGRAM_EVENTS = {
   Call: t("labkit calls a function of the program."),
@@ -108,6 +122,7 @@ const PROGRAM_EVENTS = {
 /** @type {Partial<Record<Frame["kind"], string>>} */
 const OTHER_FRAMES = {
   reply: t("The request has succeeded."),
+  notice: t("A watch delivers its next response."),
   failure: t("The request has failed."),
 };
 
@@ -124,6 +139,9 @@ export function nameOf(id, roster) {
   if (!NAMES[kind]) return instanceOf(id);
   return roster?.ids[kind].length === 1 ? NAMES[kind] : `${NAMES[kind]} ${instanceOf(id)}`;
 }
+
+/** @type {(kind: string) => string} Returns the common name of a component's replicas. */
+export const nameOfKind = (kind) => (kind === "etcd" ? kind : (NAMES[kind] ?? ""));
 
 /**
  * Leaves out the hash of a pod's template.
@@ -154,13 +172,18 @@ export function explain({ kind, from = "", to = "", text = "", error }) {
   if (kind === "event" && kindOf(from) === "program") return PROGRAM_EVENTS[verb] ?? "";
   if (kind === "request" && kindOf(to) === "program") return t("Asks the webhook whether to admit a request.");
   const [resource, name, subresource] = path.split("/");
-  const isHttp = /^(POST|PUT|PATCH|DELETE|GET)$/.test(verb);
-  if (isHttp && (resource === "" || resource.endsWith(":"))) return "";
-  const action = verb === "GET" && !name ? "LIST" : verb;
-  const key = isHttp && verb !== "GET" && Object.hasOwn(MESSAGES, subresource) ? subresource : action;
-  if (!Object.hasOwn(MESSAGES, key) || kind === "command" || kind === "healed") return OTHER_FRAMES[kind] ?? "";
-  const object = OBJECT_KINDS.find((known) => `${known.toLowerCase()}s` === resource) ?? resource;
-  return fillIn(MESSAGES[key], { object: key === verb && isHttp && name ? `${object} ${name}` : object });
+  const object = OBJECT_KINDS.find((known) => resourceOf(known) === resource) ?? resource;
+  const sentence = (/** @type {Record<string, string>} */ sentences, /** @type {string} */ key, subject = object) =>
+    Object.hasOwn(sentences, key) ? fillIn(sentences[key], { object: subject }) : (OTHER_FRAMES[kind] ?? "");
+  if (kind === "notice") return sentence(WATCH_EVENTS, verb);
+  if (kind === "command" || kind === "healed") return "";
+  if (!/^(POST|PUT|PATCH|DELETE|GET)$/.test(verb)) return sentence(MESSAGES, verb);
+  // Only a request to the API server is about an object.
+  if (kind !== "request" || kindOf(to) !== "apiServer" || resource === "") return OTHER_FRAMES[kind] ?? "";
+  if (!name) return sentence(MESSAGES, { GET: "LIST", DELETE: "deleteCollection" }[verb] ?? verb);
+  if (!subresource) return sentence(MESSAGES, verb, `${object} ${name}`);
+  if (verb !== "GET" && SUBRESOURCES.includes(subresource)) return sentence(MESSAGES, subresource);
+  return t("Uses the subresource {subresource} of the {object}.", { subresource, object: `${object} ${name}` });
 }
 
 /**

@@ -20,6 +20,9 @@ export const AGENT_ROWS = [
 ];
 export const AGENTS = AGENT_ROWS.flat();
 
+/** The kinds whose replicas share a name. */
+export const REPLICATED = ["apiServer", "etcd", "controllerManager", "scheduler", "cloudControllerManager"];
+
 const PROGRAMS = ["apiServer", "controllerManager", "scheduler", "program", "cloudControllerManager", "cloud"];
 const KINDS = [...PROGRAMS, "node", ...AGENTS, "pod", "fault", "more"];
 

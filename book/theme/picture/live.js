@@ -55,7 +55,7 @@ class LiveView {
     this.#dashboard = new Dashboard(request, () => this.#restart());
     const bar = element("div", { class: "views" }, ...this.#switches, this.#dashboard.filters);
     root.replaceChildren(
-      element("div", { class: "live-picture" }, bar, this.#problem, this.#figure, this.#dashboard.root),
+      element("div", { class: "live-picture fits-picture" }, bar, this.#problem, this.#figure, this.#dashboard.root),
     );
     for (const button of this.#switches)
       button.addEventListener("click", () => this.#show(button === this.#switches[1]));

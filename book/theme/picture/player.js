@@ -17,25 +17,28 @@ const FRAME_MS = 1500;
 /** A live picture plays faster when it is behind, and skips the frames that it cannot show within this time. */
 const LAG_MAX_MS = 9000;
 const FRAME_MIN_MS = 150;
+/** A picture that plays by itself hurries through the messages that change nothing, and rests at its end. */
+const AUTOPLAY_MS = { message: 650, change: 2000, end: 3000 };
 const CHANGES_MAX = 3;
 
 const PLAY = "M8 5v14l11-7z";
 const PAUSE = "M8 5v14M16 5v14";
 
 /**
- * Plays the picture that an element of the book contains.
+ * Shows the picture that an element of the book contains. Within `data-autoplay`, it plays in a loop while it is visible,
+ * until the reader takes over.
  * @param {HTMLElement} figure
  */
 export function mount(figure) {
   const picture = JSON.parse(figure.querySelector("script")?.textContent ?? "");
   const player = new Player(figure, picture);
   if (!figure.closest("[data-autoplay]") || matchMedia("(prefers-reduced-motion: reduce)").matches) return;
-  const observer = new IntersectionObserver(([{ isIntersecting }]) => {
-    if (!isIntersecting) return;
-    observer.disconnect();
-    player.play();
-  });
-  observer.observe(figure);
+  let isTakenOver = false;
+  for (const type of ["click", "input", "keydown"]) figure.addEventListener(type, () => (isTakenOver = true));
+  new IntersectionObserver((entries) => {
+    if (!entries.at(-1)?.isIntersecting) player.pause();
+    else if (!isTakenOver) player.loop();
+  }).observe(figure);
 }
 
 /** @type {(label: string, path: string, run: () => void) => HTMLButtonElement} */
@@ -54,9 +57,11 @@ export class Player {
   #slider = element("input", { type: "range", min: "0", "aria-label": t("Step") });
   #counter = element("span", { class: "counter" });
   #toggle = iconButton("", PLAY, () => (this.#isPlaying ? this.pause() : this.play()));
-  #resizes = new ResizeObserver(() => this.#layOut() && this.#draw());
+  #refit = () => this.#layOut() && this.#draw();
+  #resizes = new ResizeObserver(this.#refit);
   #position = 0;
   #isPlaying = false;
+  #loops = false;
   #timer = 0;
   #selected = "";
   #inspected = "";
@@ -85,20 +90,27 @@ export class Player {
       document.fullscreenEnabled
         ? iconButton(t("Full screen"), "M4 9V4h5M15 4h5v5M20 15v5h-5M9 20H4v-5", fullScreen)
         : "",
+      this.#faults,
     ];
     this.#toggle.className = "toggle";
     this.#view.ariaLabel = t(
       "The cluster. The left and right arrow keys step through the run; up and down select a part.",
     );
     const bar = element("div", { class: "controls" }, ...controls);
-    root.replaceChildren(this.#view, this.#inspector, this.#caption, bar, this.#faults);
-    this.#layout = layOut(this.#roster, this.#view.clientWidth);
+    root.replaceChildren(this.#view, this.#inspector, this.#caption, bar);
+    this.#layout = layOut(this.#roster, this.#room());
     this.#slider.addEventListener("input", () => this.#step(this.#slider.valueAsNumber - this.#position));
     this.#view.addEventListener("click", ({ target }) =>
       this.#select(/** @type {Element} */ (target).closest(".part")),
     );
+    // A low caption may end with an ellipsis.
+    if (root.matches(".fits-picture > *"))
+      this.#caption.addEventListener("pointerenter", () =>
+        this.#caption.setAttribute("title", this.#caption.textContent),
+      );
     root.onkeydown = (event) => this.#pressKey(event);
     this.#resizes.observe(this.#view);
+    addEventListener("resize", this.#refit);
     this.pause();
     this.#draw();
   }
@@ -128,13 +140,21 @@ export class Player {
     this.#advance();
   }
 
+  loop() {
+    this.#loops = true;
+    this.#setPlaying(true);
+    this.#timer = window.setTimeout(() => this.#advance(), AUTOPLAY_MS.change / 2);
+  }
+
   pause() {
+    this.#loops = false;
     this.#setPlaying(false);
   }
 
   destroy() {
     this.pause();
     this.#resizes.disconnect();
+    removeEventListener("resize", this.#refit);
   }
 
   /** @param {boolean} isPlaying */
@@ -150,12 +170,27 @@ export class Player {
   #advance() {
     const left = this.#picture.frames.length - this.#position;
     this.#timer = 0;
+    if (left === 0 && this.#loops) {
+      this.seek(0);
+      return this.loop();
+    }
     if (left === 0) return this.#actions ? undefined : this.pause();
-    const duration = this.#actions ? Math.max(FRAME_MIN_MS, Math.min(FRAME_MS / 2, LAG_MAX_MS / 3 / left)) : FRAME_MS;
+    const duration = this.#duration(left);
     const skipped = this.#actions ? Math.max(0, left - LAG_MAX_MS / FRAME_MIN_MS) : 0;
     this.#view.style.setProperty("--pace", `${Math.min(600, duration * 0.7)}ms`);
     this.seek(this.#position + 1 + skipped);
     this.#timer = window.setTimeout(() => this.#advance(), duration);
+  }
+
+  /**
+   * Returns the time for the next frame, in milliseconds.
+   * @param {number} left The number of frames that have not been shown.
+   */
+  #duration(left) {
+    if (this.#actions) return Math.max(FRAME_MIN_MS, Math.min(FRAME_MS / 2, LAG_MAX_MS / 3 / left));
+    if (!this.#loops) return FRAME_MS;
+    const { from, set } = this.#picture.frames[this.#position];
+    return AUTOPLAY_MS[left === 1 ? "end" : from && !set ? "message" : "change"];
   }
 
   /** @param {number} by */
@@ -213,11 +248,19 @@ export class Player {
     this.#inspected = inspected;
   }
 
+  /** A stage with a `max-height` is as high as the picture needs. Any other stage has a given height. */
+  #room() {
+    const height = Number.parseFloat(getComputedStyle(this.#view).maxHeight) || this.#view.clientHeight;
+    // The browser rounds these sizes, and half a pixel too much would show scroll bars.
+    return { width: this.#view.clientWidth - 1, height: height - 1 };
+  }
+
   /** Returns whether anything has moved. */
   #layOut() {
-    const [before, width] = [this.#layout, this.#view.clientWidth];
-    const summary = (/** @type {typeof before} */ layout) => JSON.stringify([...layout.boxes]);
-    if (width > 0) this.#layout = layOut(this.#roster, width);
+    const before = this.#layout;
+    const summary = (/** @type {typeof before} */ { boxes, width, height, scale }) =>
+      JSON.stringify([[...boxes], width, height, scale]);
+    if (this.#view.clientWidth > 0) this.#layout = layOut(this.#roster, this.#room());
     return summary(before) !== summary(this.#layout);
   }
 
@@ -226,10 +269,13 @@ export class Player {
     const [scene, frame] = [sceneAt(this.#picture, this.#position), frames[this.#position - 1]];
     const number = frames.slice(0, this.#position).filter((frame) => frame.from).length;
     this.#stage.draw(this.#layout, scene, frame, number);
+    this.#view.dataset.shape = this.#layout.shape;
     const isLost = linkFault(scene, frame?.from ?? "", frame?.to ?? "") === "partition";
     this.#caption.dataset.kind = isLost ? "failure" : (frame?.kind ?? "start");
     this.#caption.replaceChildren(...(frame ? this.#describe(frame, number, isLost) : this.#introduce()));
-    const faults = faultsOf(scene).map(({ verb, target }) => element("span", {}, element("b", {}, verb), ` ${target}`));
+    const faults = faultsOf(scene).map(({ verb, target }) =>
+      element("span", { title: `${verb} ${target}` }, element("b", {}, verb), ` ${target}`),
+    );
     const [nodes, pods] = ["node", "pod"].map((kind) => scene.get(`more/${kind}`)?.count ?? 0);
     const more = t("Not drawn: {nodes} nodes, {pods} Pods", { nodes, pods });
     this.#faults.replaceChildren(...faults, nodes + pods > 0 ? element("small", {}, more) : "");

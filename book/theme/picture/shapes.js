@@ -1,11 +1,13 @@
 // Draws single parts of the picture as SVG, each around its own centre.
 
 import { t } from "../book/messages.js";
-import { nameOf, shortPodName, stateOf } from "./captions.js";
+import { nameOf, nameOfKind, stateOf } from "./captions.js";
 import { instanceOf, kindOf } from "./frames.js";
+import { FONT_MIN, fitsInto, shorten, widthOf } from "./labels.js";
+import { hasPodIcon } from "./pods.js";
 
 /** @typedef {import("./frames.js").Part} Part */
-/** @typedef {{width: number, height: number}} Size */
+/** @typedef {Omit<import("./layout.js").Box, "x" | "y">} Size */
 
 const CLOUD = "M7 19a4.5 4.5 0 01-.5-9 6 6 0 0111.5 1 4 4 0 010 8z";
 
@@ -50,35 +52,23 @@ const symbol = (name, x, y, size) =>
   });
 
 /**
- * Estimates the width of a text.
- * @param {string} text
- * @param {number} fontSize
- */
-export function widthOf(text, fontSize) {
-  const em = (/** @type {string} */ letter) => (letter > "\u2e80" ? 0.92 : " .·filrt".includes(letter) ? 0.33 : 0.63);
-  return [...text].reduce((sum, letter) => sum + em(letter), 0) * fontSize;
-}
-
-/**
- * Writes a line of text. One that is too long gets a smaller font, and then loses its middle.
+ * Writes a line of text. One that is too long gets a smaller font, and is then shortened.
  * @param {string} style
  * @param {string} text
  * @param {{x: number, y: number, size: number, room: number}} place
  */
 export function caption(style, text, { x, y, size, room }) {
-  const fitted = Math.max(size * 0.82, Math.min(size, room / widthOf(text, 1)));
-  const kept = Math.floor((text.length * (room + 1)) / widthOf(text, fitted));
-  const tail = Math.min(5, kept >> 1);
-  const shown = text === "" || kept >= text.length ? text : `${text.slice(0, kept - tail - 1)}…${text.slice(-tail)}`;
+  const fitted = Math.max(FONT_MIN, Math.min(size, room / widthOf(text, 1)));
+  const shown = shorten(text, room);
   // The reader's font may be wider than the estimate.
   const width = widthOf(shown, fitted);
   const limit = width > room * 0.9 && { textLength: Math.min(width, room), lengthAdjust: "spacingAndGlyphs" };
   return shape("text", { class: style, x, y: y + fitted * 0.35, "font-size": fitted.toFixed(1), ...limit }, shown);
 }
 
-/** @type {(name: string, x: number, y: number) => SVGElement} */
-const badge = (name, x, y) =>
-  shape("g", { class: `sign is-${name}` }, shape("circle", { cx: x, cy: y, r: 11 }), symbol(name, x, y, 14));
+/** @type {(name: string, x: number, y: number, r: number) => SVGElement} */
+const badge = (name, x, y, r) =>
+  shape("g", { class: `sign is-${name}` }, shape("circle", { cx: x, cy: y, r }), symbol(name, x, y, r * 1.25));
 
 /**
  * Draws a client, an etcd member, or a program of the control plane.
@@ -86,18 +76,31 @@ const badge = (name, x, y) =>
  * @param {{id: string, part: Part, name: string, agent?: string, hasFault: boolean}} view
  */
 export function drawComponent(size, { id, part, name, agent, hasFault }) {
-  const { width, height } = size;
-  const isLarge = width >= 140 && height >= 54;
-  const hasIcon = width >= 124 || kindOf(id) === "client";
-  const x = -width / 2 + (hasIcon ? (isLarge ? 44 : 37) : 10);
-  const [room, detail] = [width / 2 - x - 6, agent ?? stateOf(id, part)];
+  const { width, height, isPlain, isReplica } = size;
+  const [radius, corner] = height < 44 ? [7, 2] : [11, 1];
+  const signs = [
+    part.role === "leader" && badge("leader", width / 2 - (isReplica ? 2 : 8), corner - height / 2, radius),
+    hasFault && badge("fault", (isReplica ? 2 : 4) - width / 2, corner - height / 2, radius),
+  ];
+  if (isReplica) {
+    const number = id.match(/\d+$/)?.[0] ?? instanceOf(id);
+    return [outline(size, 4), caption("name centred", number, { x: 0, y: 0, size: FONT_MIN, room: width }), ...signs];
+  }
+  const icon = width >= 130 && height >= 54 ? 24 : height >= 34 ? 20 : 14;
+  const [nameSize, detailSize, offset] = height >= 44 ? [15, 12.5, 9.5] : [height >= 34 ? 13 : 12, FONT_MIN, 7.5];
+  const hasIcon = !isPlain && widthOf(name, nameSize - 1.5) < width - icon * 1.8 - 6;
+  const x = -width / 2 + (hasIcon ? icon * 1.8 : 7);
+  const [room, detail] = [width / 2 - x - (hasIcon ? 8 : 5), agent ?? stateOf(id, part)];
+  // A flat box shows the state after the name, if there is room.
+  const after = widthOf(name, nameSize) + 8;
+  const place = height >= 34 ? { x, y: offset, room } : { x: x + after, y: 0, room: room - after };
+  const state = fitsInto(detail, place.room) ? detail : detail.split(" · ")[0];
   return [
-    outline(size, 10),
-    hasIcon && symbol(kindOf(id), -width / 2 + (isLarge ? 23 : 20), 0, isLarge ? 24 : 20),
-    caption("name", name, { x, y: detail ? -9 : 0, size: 15, room }),
-    caption("detail", detail, { x, y: 10, size: 12.5, room }),
-    part.role === "leader" && badge("leader", width / 2 - 8, -height / 2 + 1),
-    hasFault && badge("fault", -width / 2 + 4, -height / 2 + 1),
+    outline(size, Math.min(10, height / 4)),
+    hasIcon && symbol(kindOf(id), icon - width / 2, 0, icon),
+    caption("name", name, { x, y: detail && height >= 34 ? -offset : 0, size: nameSize, room }),
+    (height >= 34 || fitsInto(state, place.room)) && caption("detail", state, { ...place, size: detailSize }),
+    ...signs,
   ];
 }
 
@@ -107,56 +110,65 @@ export function drawComponent(size, { id, part, name, agent, hasFault }) {
  * @param {{id: string}} view
  */
 export function drawAgent(size, { id }) {
-  const kind = kindOf(id);
-  const name = { kubelet: "kubelet", kubeProxy: "kube-proxy", devicePlugin: "GPU" }[kind] ?? kind.toUpperCase();
-  return [outline(size, 6), caption("name centred", name, { x: 0, y: 0, size: 12.5, room: size.width - 8 })];
+  const [kind, room] = [kindOf(id), size.width - (size.height > 20 ? 10 : 3)];
+  const proxy = fitsInto("kube-proxy", room - 3) ? "kube-proxy" : "proxy";
+  const name = { kubelet: "kubelet", kubeProxy: proxy, devicePlugin: "GPU" }[kind] ?? kind.toUpperCase();
+  const place = { x: 0, y: 0, size: size.height > 20 ? 12.5 : FONT_MIN, room };
+  return [outline(size, Math.min(6, size.height / 4)), caption("name centred", name, place)];
 }
 
 /**
- * Draws a node, or the place of the pods without one.
+ * Draws a node, or the place of the pods without one. If its name leaves no room for its status, a dot shows that.
  * @param {Size} size
  * @param {{id: string, part: Part, hasFault: boolean}} view
  */
 export function drawNode(size, { id, part, hasFault }) {
-  const [left, top] = [-size.width / 2, -size.height / 2];
-  const status = (part.status ?? "").replace("Ready,SchedulingDisabled", "Ready, cordoned").replace(/^Ready, /, "");
-  const statusWidth = Math.min(size.width * 0.46, widthOf(status, 12));
+  const { width, height, head = 0 } = size;
+  const [nameSize, statusSize, padding] = head > 30 ? [15, 12, 10] : [head > 20 ? 13 : 12, FONT_MIN, 6];
+  const [x, y] = [width / 2 - padding, head * 0.55 - height / 2];
+  const status = (part.status ?? "").replace("SchedulingDisabled", " cordoned").replace(/^Ready, /, "");
   const name = id === "node/" ? nameOf(id) : instanceOf(id);
+  const hasText = status === "" || fitsInto(`${name}  ${status}`, 2 * x - 6);
+  const statusWidth = hasText ? Math.min(widthOf(status, statusSize), 2 * x - 4 - widthOf(name, FONT_MIN) * 0.92) : 8;
+  const style = `status is-${toneOf(status)}`;
   return [
-    outline(size, 12),
-    caption("name", name, { x: left + 10, y: top + 20, size: 15, room: size.width - 22 - statusWidth }),
-    caption(`status is-${toneOf(status)}`, status, { x: -left - 10, y: top + 20, size: 12, room: statusWidth + 1 }),
-    hasFault && badge("fault", left + 4, top + 1),
+    outline(size, head / 3),
+    caption("name", name, { x: -x, y, size: nameSize, room: 2 * x - 3 - Math.max(0, statusWidth) }),
+    hasText
+      ? status !== "" && caption(style, status, { x, y, size: statusSize, room: statusWidth })
+      : shape("circle", { class: style, cx: x - 3, cy: y, r: 4 }),
+    hasFault && badge("fault", 3 - width / 2, 1 - height / 2, head > 30 ? 11 : 7),
   ];
 }
 
 /**
- * @param {Size} size
- * @param {{id: string, part: Part}} view
+ * @param {Size & {label: string}} size
+ * @param {Part} part
  */
-export function drawPod(size, { id, part }) {
-  const { width, height } = size;
-  if (width < 60) return [outline(size, 6), symbol("pod", 0, 0, height - 4)];
-  const [x, hasStatus] = [-width / 2 + (height > 30 ? 31 : 24), height > 30];
-  const room = width / 2 - x - 3;
+export function drawPod(size, part) {
+  const { width, height, label } = size;
+  if (!label) return [outline(size, 3)];
+  const [hasStatus, hasIcon] = [height >= 30, hasPodIcon(size)];
+  const x = -width / 2 + (hasIcon ? (hasStatus ? 30 : 22) : 4);
+  const room = width / 2 - x - 2;
   return [
-    outline(size, 7),
-    symbol("pod", (x - width / 2) / 2, 0, hasStatus ? 19 : 14),
-    caption("name", shortPodName(id), { x, y: hasStatus ? -7 : 0, size: 12.5, room }),
+    outline(size, Math.min(7, height / 4)),
+    hasIcon && symbol("pod", (x - width / 2) / 2, 0, hasStatus ? 19 : Math.min(14, height - 2)),
+    caption("name", label, { x, y: hasStatus ? -7 : 0, size: height < 19 || !hasIcon ? FONT_MIN : 12.5, room }),
     hasStatus && caption("detail", part.status ?? "", { x, y: 8, size: 11.5, room }),
   ];
 }
 
 /**
- * Draws the frame of the control plane, or of the API servers.
- * @param {string} id
- * @param {import("./layout.js").Box | undefined} box
+ * Draws the frame of the control plane, or of a component's replicas.
+ * @param {import("./layout.js").Group} group
  */
-export function drawGroup(id, box) {
-  if (!box) return [];
-  const place = { x: 14 - box.width / 2, y: 16 - box.height / 2, size: 12, room: 200 };
-  const title = id === "plane" && caption("detail", t("Control plane"), place);
-  return [shape("g", { class: `${id}-group`, transform: `translate(${box.x} ${box.y})` }, outline(box, 15), title)];
+export function drawGroup({ kind, box, title }) {
+  const frame = outline(box, Math.min(15, box.height / 5));
+  frame.setAttribute("transform", `translate(${box.x} ${box.y})`);
+  const [style, name] = nameOfKind(kind) ? ["name", nameOfKind(kind)] : ["detail", t("Control plane")];
+  const heading = title && caption(style, name, { x: title[0], y: title[1], size: 12, room: title[2] });
+  return shape("g", { class: `group ${kind}` }, frame, heading);
 }
 
 /**

@@ -2,25 +2,16 @@
 // the focus stays where it is.
 
 import { nameOf, stateOf } from "./captions.js";
-import { AGENTS, faultsOf, instanceOf, kindOf, linkFault, podsByNode } from "./frames.js";
-import { linksOf, podBox, pointOn, route } from "./layout.js";
-import {
-  caption,
-  drawAgent,
-  drawComponent,
-  drawGroup,
-  drawNode,
-  drawPod,
-  outline,
-  shape,
-  toneOf,
-  widthOf,
-} from "./shapes.js";
+import { AGENTS, faultsOf, instanceOf, kindOf, linkFault, podsByNode, REPLICATED } from "./frames.js";
+import { FONT_MIN, widthOf } from "./labels.js";
+import { placePods } from "./pods.js";
+import { linksOf, pointOn, route } from "./routes.js";
+import { caption, drawAgent, drawComponent, drawGroup, drawNode, drawPod, outline, shape, toneOf } from "./shapes.js";
 
 /** @typedef {import("./frames.js").Frame} Frame */
 /** @typedef {import("./frames.js").Scene} Scene */
 /** @typedef {import("./layout.js").Box} Box */
-/** @typedef {import("./layout.js").Curve} Curve */
+/** @typedef {import("./routes.js").Curve} Curve */
 /** @typedef {import("./layout.js").Layout} Layout */
 
 /** @type {(curve: Curve) => string} */
@@ -40,10 +31,22 @@ export class Stage {
   #links = shape("g");
   #parts = shape("g");
   #pods = shape("g");
+  #headings = shape("g");
+  #crosses = shape("g");
   #flight = shape("g", { "aria-hidden": "true" });
   /** @type {Map<string, {group: SVGElement, drawn: string}>} */
   #drawn = new Map();
-  svg = shape("svg", { role: "group" }, this.#plane, this.#links, this.#parts, this.#pods, this.#flight);
+  svg = shape(
+    "svg",
+    { role: "group" },
+    this.#plane,
+    this.#links,
+    this.#parts,
+    this.#headings,
+    this.#pods,
+    this.#crosses,
+    this.#flight,
+  );
 
   /**
    * @param {Layout} layout
@@ -53,10 +56,12 @@ export class Stage {
    */
   draw(layout, scene, frame, number) {
     this.svg.setAttribute("viewBox", `0 0 ${layout.width} ${layout.height}`);
-    this.svg.parentElement?.style.setProperty("--height", `${layout.height}px`);
-    const groups = layout.roster.ids.apiServer.length > 1 ? ["plane", "apiServer"] : ["plane"];
-    this.#plane.replaceChildren(...groups.flatMap((id) => drawGroup(id, layout.boxes.get(id))));
-    this.#links.replaceChildren(...linksOf(layout).flatMap(([one, other]) => drawLink(layout, scene, one, other)));
+    this.svg.setAttribute("width", `${layout.width * layout.scale}`);
+    this.svg.setAttribute("height", `${Math.floor(layout.height * layout.scale)}`);
+    this.#plane.replaceChildren(...layout.groups.map(drawGroup));
+    const links = linksOf(layout).map(([one, other]) => drawLink(layout, scene, one, other));
+    this.#links.replaceChildren(...links.flatMap((link) => link.slice(0, 1)));
+    this.#crosses.replaceChildren(...links.flatMap((link) => link.slice(1)));
     const shown = new Set([...this.#drawParts(layout, scene, frame), ...this.#drawPods(layout, scene, frame)]);
     for (const [id, { group }] of this.#drawn) {
       if (shown.has(id)) continue;
@@ -69,7 +74,7 @@ export class Stage {
   /** @type {(layout: Layout, scene: Scene, frame?: Frame) => string[]} */
   #drawParts({ boxes, roster }, scene, frame) {
     const faulty = faultsOf(scene).map(({ target }) => target.replace(/^etcd\//, ""));
-    const placed = [...boxes].filter(([id]) => !["plane", "apiServer", "etcd"].includes(id));
+    const placed = [...boxes].filter(([id]) => !REPLICATED.includes(id));
     return placed.map(([id, box]) => {
       const [kind, part] = [kindOf(id), scene.get(id) ?? {}];
       const isActive = frame?.from !== undefined && [frame.from, frame.to].includes(id);
@@ -79,6 +84,7 @@ export class Stage {
       const isAbsent = part.state === undefined && kind !== "client";
       const classes = [kind, isAbsent ? "is-absent" : `is-${part.state}`, isActive ? "is-active" : ""];
       if (AGENTS.includes(kind)) classes.push("in-node");
+      if (box.isReplica) classes.push("is-replica");
       this.#update(this.#parts, box, classes, view, () => draw(box, view));
       return id;
     });
@@ -86,16 +92,22 @@ export class Stage {
 
   /** @type {(layout: Layout, scene: Scene, frame?: Frame) => string[]} */
   #drawPods(layout, scene, frame) {
-    return [...podsByNode(scene)].flatMap(([node, ids]) =>
-      ids.filter((id, index) => {
-        const [box, part] = [podBox(layout, node, index), scene.get(id) ?? {}];
+    this.#headings.replaceChildren();
+    return [...podsByNode(scene)].flatMap(([node, ids]) => {
+      const area = layout.podAreas.get(node);
+      if (!area) return [];
+      const { pods, headings } = placePods(area, node, ids, layout.roster.pods[node]);
+      for (const { label, x, y, width } of headings)
+        this.#headings.append(caption("heading", label, { x: x - width / 2 + 4, y, size: FONT_MIN, room: width - 4 }));
+      for (const [id, box] of pods) {
+        const part = scene.get(id) ?? {};
         const classes = ["pod", `is-${toneOf(part.status ?? "")}`, frame?.set?.[id] ? "is-active" : ""];
         if (scene.get(`node/${node}`)?.state === "down") classes.push("is-lost");
-        if (box)
-          this.#update(this.#pods, box, classes, { id, part, name: nameOf(id) }, () => drawPod(box, { id, part }));
-        return box;
-      }),
-    );
+        if (!box.label) classes.push("is-square");
+        this.#update(this.#pods, box, classes, { id, part, name: nameOf(id) }, () => drawPod(box, part));
+      }
+      return [...pods.keys()];
+    });
   }
 
   /**
@@ -109,7 +121,7 @@ export class Stage {
     const { id, part, name } = view;
     const known = this.#drawn.get(id);
     const group = known?.group ?? shape("g", { "data-part": id, role: "button", tabindex: -1 });
-    const drawn = JSON.stringify([view, box.width, box.height]);
+    const drawn = JSON.stringify([view, { ...box, x: 0, y: 0 }]);
     group.setAttribute("class", `part ${classes.join(" ")}`);
     group.style.transform = `translate(${box.x}px, ${box.y}px)`;
     if (known?.drawn !== drawn) {
@@ -121,12 +133,17 @@ export class Stage {
   }
 }
 
-/** @type {(layout: Layout, scene: Scene, one: string, other: string) => SVGElement[]} */
+/**
+ * Returns a link, and the cross on it if it is cut.
+ * @type {(layout: Layout, scene: Scene, one: string, other: string) => SVGElement[]}
+ */
 function drawLink(layout, scene, one, other) {
   const curve = route(layout, one, other);
   if (!curve) return [];
   const replicas = layout.roster.ids[other] ?? [other];
   const fault = replicas.map((replica) => linkFault(scene, one, replica)).find(Boolean);
+  // Replicas that share a box need no link to show that they belong together.
+  if (!fault && layout.boxes.get(other)?.isReplica && kindOf(one) === kindOf(other)) return [];
   const isDead = [[one], replicas].some((ids) => ids.every((id) => scene.get(id)?.state === "down"));
   const link = shape("path", { class: `link is-${fault ?? (isDead ? "dead" : "open")}`, d: pathOf(curve) });
   return fault === "partition" ? [link, cross(pointOn(curve, 0.5))] : [link];
@@ -140,18 +157,26 @@ function drawFlight(layout, scene, { from = "", to = "", kind, text = "" }, numb
   const curve = route(layout, from, to);
   const isLost = linkFault(scene, from, to) === "partition";
   const flight = shape("g", { class: `flight is-${isLost ? "failure" : kind}` });
+  const isCompact = layout.shape === "compact";
   if (!curve) {
     const box = layout.boxes.get(AGENTS.includes(kindOf(from)) ? `node/${instanceOf(from)}` : from);
     if (!box) return flight;
-    const place = `translate(${Math.max(80, Math.min(box.x, layout.width - 80))} ${box.y - box.height / 2 - 4})`;
-    flight.append(shape("g", { transform: place }, drawTag(number, text, 140)));
+    const [x, y] = isCompact
+      ? [box.x + (box.head ? 0 : box.width / 2 - 22), Math.max(10, box.y - box.height / 2)]
+      : [Math.max(80, Math.min(box.x, layout.width - 80)), Math.max(13, box.y - box.height / 2 - 4)];
+    flight.append(
+      shape("g", { transform: `translate(${x} ${y})` }, drawTag(number, text, isCompact ? 0 : 140, isCompact)),
+    );
     return flight;
   }
   const [[x, y], [nearX, nearY]] = [pointOn(curve, 1), pointOn(curve, 0.93)];
   const turn = `translate(${x} ${y}) rotate(${(Math.atan2(y - nearY, x - nearX) * 180) / Math.PI})`;
   const [dx, dy] = [Math.abs(x - curve[0][0]), Math.abs(y - curve[0][1])];
-  const isTight = layout.shape === "narrow" || (layout.shape === "wide" && kindOf(to) === kindOf(from) && dx < 1);
-  const tag = drawTag(number, text, isTight ? 0 : dy > 40 ? 200 : dx - 40);
+  const isTight = (isCompact && dy < 40) || (layout.shape === "wide" && kindOf(to) === kindOf(from) && dx < 1);
+  const tag = drawTag(number, text, isTight ? 0 : dy > 40 ? 200 : dx - 40, isCompact);
+  // The tag would hide a short arrow.
+  const isBelow = isCompact && kindOf(from) === kindOf(to);
+  if (Math.hypot(dx, dy) < 44) tag.style.translate = isBelow ? "0 14px" : dy > 2 * dx ? "22px 0" : "0 -17px";
   tag.style.offsetPath = `path("${pathOf(curve)}")`;
   flight.append(
     shape("path", { class: "trail", d: pathOf(curve), pathLength: 1, "stroke-dasharray": isLost ? "0.5 1" : "0.97 1" }),
@@ -163,16 +188,17 @@ function drawFlight(layout, scene, { from = "", to = "", kind, text = "" }, numb
 
 /**
  * Draws the number of a message, and its first word if there is room.
- * @type {(number: number, text: string, room: number) => SVGElement}
+ * @type {(number: number, text: string, room: number, isSmall: boolean) => SVGElement}
  */
-function drawTag(number, text, room) {
+function drawTag(number, text, room, isSmall) {
+  const [font, height] = isSmall ? [FONT_MIN, 18] : [13, 24];
   const full = `${number} ${text.split(" ")[0]}`;
-  const shown = widthOf(full, 13) < room ? full : `${number}`;
-  const size = { width: Math.max(24, widthOf(shown, 14) + 16), height: 24 };
+  const shown = widthOf(full, font) < room ? full : `${number}`;
+  const size = { width: Math.max(height, widthOf(shown, font + 1) + height / 2), height };
   return shape(
     "g",
     { class: "tag" },
-    outline(size, 12),
-    caption("centred", shown, { x: 0, y: 0, size: 13, room: 400 }),
+    outline(size, height / 2),
+    caption("centred", shown, { x: 0, y: 0, size: font, room: 400 }),
   );
 }
