@@ -82,6 +82,7 @@ function renderContinue() {
   if (latest === 0 || !next || !button) return;
   const name = (next.querySelector(".number") ?? next.querySelector(".title"))?.textContent;
   button.setAttribute("href", next.getAttribute("href") ?? "");
+  button.classList.add("continues");
   button.textContent = t("Continue with lab {name}", { name });
 }
 

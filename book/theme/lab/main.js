@@ -83,12 +83,12 @@ function offerStart(place, host) {
 function embed(place, host) {
   const start = button(t("Start a cluster"), () => open(), "primary", "play");
   const open = opener(start, { host, lab: null, container: place, onClose: () => start.focus() });
-  const suggestions = [...place.querySelectorAll("code")].map((code) => {
+  const suggestions = [...place.querySelectorAll(":scope > code")].map((code) => {
     const suggestion = element("button", { type: "button" }, code);
     suggestion.addEventListener("click", () => open(code.textContent ?? ""));
     return suggestion;
   });
-  place.replaceChildren(
+  place.append(
     element("div", { class: "invitation" }, start, element("p", {}, describe(host))),
     element("div", { class: "suggestions" }, ...suggestions),
   );

@@ -182,8 +182,21 @@ mod tests {
         Path::new(env!("CARGO_MANIFEST_DIR")).join("../../book")
     }
 
+    /// The sample course, with the labs that the home page shows and links to.
+    fn contents(language: Language) -> Contents {
+        let mut contents = sample::contents(language);
+        let labs = &mut contents.course.sessions[0].labs;
+        for (id, number) in [("basics", "0.1"), ("the-first-pod", "1.1"), ("a-node-dies", "5.7")] {
+            let mut lab = labs[0].clone();
+            (lab.id, lab.folder, lab.number) = (id.to_owned(), id.to_owned(), Some(number.to_owned()));
+            lab.prose = format!("# {id}\n");
+            labs.push(lab);
+        }
+        contents
+    }
+
     fn built(out: &Path) -> Result<PathBuf, BookError> {
-        build(&book(), out, Language::built_in().map(sample::contents).collect(), None)
+        build(&book(), out, Language::built_in().map(contents).collect(), None)
     }
 
     fn pages(folder: &Path) -> Vec<PathBuf> {
@@ -203,6 +216,12 @@ mod tests {
         assert!(out.join(MARKER).is_file() && !out.join("en/stale.html").exists());
         assert_eq!(pages(&out.join("en")), pages(&out.join("ko")), "both languages have the same pages");
         assert!(out.join("ko/labs/session-2/kill-the-leader/index.html").is_file());
+        for tag in ["en", "ko"] {
+            let home = fs::read_to_string(out.join(tag).join("index.html")).unwrap();
+            for part in ["basics/index.html\">0.1</a>", "the-first-pod/index.html\">1.1</a>", "player.js"] {
+                assert!(home.contains(part), "the home page in {tag} lacks {part}");
+            }
+        }
         needs_no_network(&out);
         every_link_leads_somewhere(&out);
         released_addresses_lead_somewhere(&out);
@@ -298,7 +317,7 @@ mod tests {
     #[test]
     fn a_failed_build_leaves_no_files() {
         let folder = tempfile::tempdir().unwrap();
-        let mut contents = sample::contents(Language::En);
+        let mut contents = contents(Language::En);
         contents.course.sessions[0].labs[0].prose = "{{task nope}}".to_owned();
         let error = build(&book(), &folder.path().join("book"), vec![contents], None).unwrap_err();
         assert_eq!(
