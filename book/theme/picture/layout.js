@@ -146,7 +146,7 @@ function shareRow({ width, roster }, row, linesMax, { margin, gap, card, padding
   // Most pods are unscheduled only for a moment, so they get no more room than those of a node.
   const busiest = Math.max(4, ...roster.ids.node.map((id) => roster.pods[instanceOf(id)] ?? 0));
   const counts = row.map((id) =>
-    clamp(roster.pods[instanceOf(id)] ?? 0, 1, id === "node/" ? Math.min(busiest, Math.max(4, linesMax)) : Infinity),
+    clamp(roster.pods[instanceOf(id)] ?? 0, 1, id === "node/" ? Math.min(busiest, linesMax) : Infinity),
   );
   const columns = counts.map((count) => Math.ceil(count / linesMax));
   const spare = width - 2 * margin + gap - row.length * (card + gap);
