@@ -3,6 +3,7 @@
 import { t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { toneOf } from "./shapes.js";
+import { whyControls } from "./why.js";
 
 /** @import { ObjectRow, Objects } from "../lab/protocol" */
 
@@ -46,12 +47,18 @@ export class Dashboard {
    * @param {string} resource
    * @param {string | null} [namespace]
    * @param {string} [name]
+   * @param {boolean} [asksWhy]
    */
-  open(resource, namespace = null, name = undefined) {
+  open(resource, namespace = null, name = undefined, asksWhy = false) {
     this.#resource.value = resource;
     [this.#object, this.#shown] = [name ? { namespace, name } : undefined, ""];
     const hadFocus = this.root.contains(document.activeElement);
-    this.root.replaceChildren(...(name ? [this.#heading(name), element("pre")] : []));
+    this.root.replaceChildren();
+    if (name) {
+      const why = whyControls(this.#request, `${resource}/${name}`, namespace);
+      this.root.append(this.#heading(name, why.button), why.answer, element("pre"));
+      if (asksWhy) why.button.click();
+    }
     if (hadFocus) this.root.focus();
     this.#onChange();
   }
@@ -71,11 +78,11 @@ export class Dashboard {
       ?.focus({ preventScroll: true });
   }
 
-  /** @param {string} name */
-  #heading(name) {
+  /** @param {string} name @param {HTMLElement} why */
+  #heading(name, why) {
     const back = element("button", { type: "button", class: "button small" }, t("Back to the list"));
     back.addEventListener("click", () => this.open(this.#resource.value));
-    return element("p", {}, back, element("strong", {}, name));
+    return element("p", {}, back, element("strong", {}, name), why);
   }
 
   /** @param {Exclude<Objects, { yaml: string }>} table */

@@ -147,13 +147,15 @@ class LiveView {
   #actions(id) {
     const scene = sceneAt(this.#picture, Infinity);
     const [kind, state] = [kindOf(id), scene.get(id)?.state];
-    if (kind === "pod") {
-      const open = () => {
-        this.#dashboard.open("pods", id.split("/")[1], instanceOf(id));
+    const open = (/** @type {string} */ label, /** @type {boolean} */ asksWhy) => ({
+      label,
+      run: () => {
+        this.#dashboard.open(`${kind}s`, kind === "pod" ? id.split("/")[1] : null, instanceOf(id), asksWhy);
         this.#show(true);
-      };
-      return scene.has(id) ? [{ label: t("Show the object"), run: open }] : [];
-    }
+      },
+    });
+    const why = kind === "pod" || kind === "node" ? [open(t("Why?"), true)] : [];
+    if (kind === "pod") return scene.has(id) ? [...why, open(t("Show the object"), false)] : why;
     if (!state) return [];
     const action = (/** @type {string} */ label, /** @type {Request} */ request) => ({
       label,
@@ -164,10 +166,11 @@ class LiveView {
     const names = [id, `etcd/${id}`, id.replace(/^node\//, "kubelet/")];
     const own = faultsOf(scene).filter(({ target }) => target.split(" | ").some((side) => names.includes(side)));
     const heals = own.map(({ id, verb }) => action(t("Heal {verb}", { verb }), { verb: "heal", id }));
-    if (state === "down" && heals.length === 0) return [action(t("Start"), { verb: "startComponent", target: id })];
-    if (state === "down" || state === "paused") return heals;
+    if (state === "down" && heals.length === 0) return [...why, action(t("Start"), { verb: "startComponent", target: id })];
+    if (state === "down" || state === "paused") return [...why, ...heals];
     const peers = peersOf(id, scene);
     return [
+      ...why,
       ...heals,
       kind === "node" ? inject(t("Power off"), { powerOff: id }) : inject(t("Kill"), { kill: id }),
       ...(kind === "node" ? [] : [inject(t("Pause"), { pause: id })]),

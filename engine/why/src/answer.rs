@@ -21,6 +21,8 @@ pub struct Explanation {
     pub cause: Option<String>,
     /// From the object to the cause.
     pub links: Vec<Link>,
+    /// The command that shows the cause on a real cluster.
+    pub command: Option<String>,
     /// The number of further links, which count as hints.
     pub withheld: usize,
     /// The writes to the object, oldest first, if the question asks for them.
@@ -95,7 +97,15 @@ impl Explanation {
         if links.len() > LINKS_MAX {
             links.drain(1..=links.len() - LINKS_MAX);
         }
-        Explanation { object, state, cause: None, links, withheld: 0, history: Vec::new() }
+        let command = command_of(&links);
+        Explanation { object, state, cause: None, links, command, withheld: 0, history: Vec::new() }
+    }
+
+    /// Keeps only the first links.
+    pub fn withhold_after(&mut self, count: usize) {
+        self.withheld = self.links.drain(count..).count();
+        self.cause.take_if(|_| self.withheld > 0);
+        self.command = command_of(&self.links);
     }
 }
 
@@ -120,6 +130,12 @@ impl Link {
     pub(crate) fn open(self) -> Link {
         Link { is_open: true, ..self }
     }
+}
+
+/// The events behind a past write may have expired, so a command about the present comes first.
+fn command_of(links: &[Link]) -> Option<String> {
+    let commands = || links.iter().filter(|link| !link.command.is_empty());
+    Some(commands().rfind(|link| link.at_ms.is_none()).or_else(|| commands().next())?.command.clone())
 }
 
 pub(crate) fn chain(first: Link, rest: impl IntoIterator<Item = Link>) -> Chain {

@@ -15,7 +15,8 @@ fn ask(drill: &Drill<'_>, object: &str) -> Explanation {
     in_session(&lab, Pace::Virtual, 1, async |session| {
         session.check().await;
         loop {
-            let answer = session.why(Question { object, namespace: None, history: false }).await.unwrap();
+            let answer =
+                session.why(Question { object, namespace: None, history: false }, false).await.unwrap();
             if answer.withheld == 0 {
                 return answer;
             }
@@ -23,37 +24,44 @@ fn ask(drill: &Drill<'_>, object: &str) -> Explanation {
     })
 }
 
-/// `LABKIT_CAUSES=all` tries every cause, and a list of names tries those.
+/// `LABKIT_CAUSES=all` tries every cause and every healthy application, and a list of names tries those.
 #[test]
 fn why_names_the_broken_part_of_a_drill_and_blames_no_other() {
-    let catalogue = load_drills(&course_files()).unwrap().unwrap();
-    let chosen = std::env::var("LABKIT_CAUSES").unwrap_or("none,role-verb,etcd-manifest".to_owned());
+    let drills = load_drills(&course_files()).unwrap().unwrap();
+    let chosen =
+        std::env::var("LABKIT_CAUSES").unwrap_or("main,role-verb,etcd-manifest,namespace-label".to_owned());
     let is_chosen = |name: &str| chosen == "all" || chosen.split(',').any(|own| own == name);
-    let rows = EXPECTED.lines().skip(1).map(|line| Vec::from_iter(line.split(' ')));
-    let rows = Vec::from_iter(rows);
+    let rows = Vec::from_iter(EXPECTED.lines().skip(1).map(|line| Vec::from_iter(line.split(' '))));
+    let row = |name: &str| {
+        rows.iter().find(|row| row[0] == name).unwrap_or_else(|| panic!("drills.txt lacks {name}"))
+    };
     let mut misses = Vec::new();
-    for (name, cause) in catalogue.causes.iter() {
-        let row = rows.iter().find(|row| row[0] == name).unwrap_or_else(|| panic!("drills.txt lacks {name}"));
-        if !is_chosen(name) {
-            continue;
-        }
+    for catalogue in &drills.catalogues {
         let mut drill = catalogue.draw(1);
-        drill.causes = vec![(name, cause)];
-        let (answer, broken) = (ask(&drill, row[1]), row[2]);
-        let lines =
-            Vec::from_iter(answer.links.iter().map(|link| format!("  {}: {}", link.subject, link.text.en)));
-        println!("{name}: {:?}\n{}", answer.cause, lines.join("\n"));
-        let in_text = |text: &str| broken.strip_prefix("node/").is_some_and(|node| text.contains(node));
-        let is_named = answer.links.iter().any(|link| link.subject == broken || in_text(&link.text.en));
-        if answer.state != State::Stuck || !is_named || answer.cause.is_some_and(|cause| cause != broken) {
-            misses.push(name);
+        let object = row(drill.causes[0].0)[1];
+        for (name, cause) in &catalogue.causes {
+            let broken = row(name)[2];
+            if !is_chosen(name) {
+                continue;
+            }
+            drill.causes = vec![(name, cause)];
+            let answer = ask(&drill, object);
+            let in_text = |text: &str| broken.strip_prefix("node/").is_some_and(|node| text.contains(node));
+            let is_named = answer
+                .links
+                .iter()
+                .skip(1)
+                .any(|link| link.subject.starts_with(broken) || in_text(&link.text.en))
+                || (answer.state == State::Stuck && answer.links[0].subject == broken);
+            if !is_named || answer.cause.as_ref().is_some_and(|cause| cause != broken) {
+                misses.push((name, Vec::from_iter(answer.links.into_iter().map(|link| link.text.en))));
+            }
+        }
+        if is_chosen(&catalogue.application) {
+            drill.causes.clear();
+            let answer = ask(&drill, object);
+            assert_eq!((answer.state, answer.links.len()), (State::Healthy, 1), "{answer:?}");
         }
     }
-    assert_eq!(misses, [""; 0]);
-    if is_chosen("none") {
-        let mut healthy = catalogue.draw(1);
-        healthy.causes.clear();
-        let answer = ask(&healthy, "service/frontend");
-        assert_eq!(answer.state, State::Healthy, "{answer:?}");
-    }
+    assert!(misses.is_empty(), "{misses:#?}");
 }

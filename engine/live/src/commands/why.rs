@@ -51,7 +51,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, arguments: &WhyArguments) ->
     Ok(Exit::Passed)
 }
 
-fn page(screen: &Screen, Explanation { links, withheld, .. }: &Explanation) -> Vec<String> {
+fn page(screen: &Screen, Explanation { links, command, withheld, .. }: &Explanation) -> Vec<String> {
     let mut lines = Vec::new();
     for (index, Link { text, at_ms, .. }) in links.iter().enumerate() {
         let mark = at_ms.map_or_else(|| if index == 0 { String::new() } else { "  - ".to_owned() }, time);
@@ -61,10 +61,7 @@ fn page(screen: &Screen, Explanation { links, withheld, .. }: &Explanation) -> V
         }
         lines.extend(wrapped);
     }
-    // The events behind a past write may have expired, so a command about the present comes first.
-    let has_command = |link: &&Link| !link.command.is_empty();
-    let present = links.iter().skip(1).filter(has_command).rfind(|link| link.at_ms.is_none());
-    if let Some(Link { command, .. }) = present.or_else(|| links.iter().find(has_command)) {
+    if let Some(command) = command {
         lines.push(screen.localize(text!(
             "On a real cluster: {command}",
             command = screen.paint(Style::Cyan, command.as_str())

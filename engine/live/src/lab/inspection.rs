@@ -5,16 +5,18 @@ use labkit_cluster::{Cluster, ExplainError, PacketReport, RequestReport};
 use labkit_lab::why::{Explanation, Question};
 use labkit_lab::{Session, StoreAtRevision, text};
 
+use super::LiveLab;
 use crate::failure::Failure;
 use crate::protocol::requests::{ExplainPacket, ExplainSchedule, Past, Why};
 
-pub(super) async fn why(session: &Session, request: &Why) -> Result<Explanation, Failure> {
+pub(super) async fn why(live: &LiveLab, request: &Why) -> Result<Explanation, Failure> {
     let question = Question {
         object: &request.object,
         namespace: request.namespace.as_deref(),
         history: request.history,
     };
-    session.why(question).await.map_err(Failure::usage)
+    let has_given_up = live.state().gave_up;
+    live.session.why(question, has_given_up).await.map_err(Failure::usage)
 }
 
 pub(super) fn schedule(cluster: &Cluster, pod: &ExplainSchedule) -> Result<Decision, Failure> {

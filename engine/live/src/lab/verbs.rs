@@ -68,7 +68,7 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
             it.reply(clock(live))
         }
         Request::Raft(it) => it.reply(raft(live, it.raft).await?),
-        Request::Why(it) => it.reply(inspection::why(session, it).await?),
+        Request::Why(it) => it.reply(inspection::why(live, it).await?),
         Request::ExplainSchedule(it) => it.reply(inspection::schedule(cluster, it)?),
         Request::ExplainPacket(it) => {
             it.reply(live.with_host_timeout(inspection::packet(cluster, it)).await??)

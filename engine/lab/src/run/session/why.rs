@@ -19,13 +19,13 @@ pub(super) fn has_stored_objects(cluster: &Cluster) -> bool {
 impl Session {
     /// Explains an object. While the student is meant to find the cause alone, each call adds one link, which counts as a
     /// hint.
-    pub async fn why(&self, question: Question<'_>) -> Result<Explanation, Text> {
+    pub async fn why(&self, question: Question<'_>, has_given_up: bool) -> Result<Explanation, Text> {
         let no_objects =
             || text!("this lab has no API server, and so no objects; labkit timeline shows what happened");
         let log = self.inner.changes.as_ref().ok_or_else(no_objects)?;
         let answer = labkit_why::why(self.cluster(), log, &self.circumstances(), question).await;
         let mut explanation = answer.map_err(|error| not_found(question.object, error))?;
-        if !question.history && self.is_puzzle() {
+        if !question.history && !has_given_up && self.is_puzzle() {
             self.ration(&mut explanation);
         }
         Ok(explanation)
@@ -39,7 +39,7 @@ impl Session {
     }
 
     fn ration(&self, explanation: &mut Explanation) {
-        let (task, links) = (&self.task().id, &mut explanation.links);
+        let (task, links) = (&self.task().id, &explanation.links);
         let mut state = self.locked();
         let index = state.task;
         // A text can contain a time, which is different in the next call.
@@ -51,8 +51,7 @@ impl Session {
         };
         state.effort.count_hint(task);
         self.inner.recorder.changed();
-        explanation.withheld = links.drain(new + 1..).count();
-        explanation.cause.take_if(|_| explanation.withheld > 0);
+        explanation.withhold_after(new + 1);
     }
 
     fn circumstances(&self) -> Circumstances {
