@@ -133,13 +133,16 @@ fn next(course: &course::Outline, student: &StudentProgress, start: &str) -> Str
 }
 
 /// Returns the lab that was interrupted last, else the first one without full marks. The search begins at the lab of this
-/// terminal.
+/// terminal, or else at the first one with a score: a student who began with session 1 does not need session 0.
 fn open_lab(course: &course::Outline, student: &StudentProgress) -> Option<String> {
     if let Some((_, found)) = student.unfinished.first() {
         return Some(found.header.lab_argument.clone());
     }
     let (own, labs) = (variable(LAB_VARIABLE), || course.labs().map(|(_, lab)| lab));
-    let mut labs = labs().skip_while(|lab| Some(lab.name()) != own.as_deref()).chain(labs());
+    let is_start = |lab: &LabOutline| {
+        own.as_deref().map_or_else(|| student.points(lab).is_some(), |own| own == lab.name())
+    };
+    let mut labs = labs().skip_while(|lab| !is_start(lab)).chain(labs());
     let open = labs.find(|lab| student.points(lab).is_none_or(|points| points < lab.lab.points_max()));
     open.map(|lab| lab.name().to_owned())
 }
