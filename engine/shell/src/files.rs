@@ -214,7 +214,7 @@ impl Files {
     }
 
     /// Returns a node without following a link at the end of the path.
-    pub(crate) fn node_itself(&self, path: &str) -> Option<Node> {
+    pub fn node_itself(&self, path: &str) -> Option<Node> {
         let path = self.resolve(path, false).ok()?;
         let (volume, inner, _) = self.locate(&path);
         volume.node(&inner)

@@ -26,10 +26,10 @@ pub(super) async fn load(live: &LiveLab, request: &Load) -> Result<ProgramLoad, 
 }
 
 /// Loads a file that the editor has saved, if it is named after a program that runs another source.
-pub(super) async fn load_saved(live: &LiveLab, path: &str, text: &str) -> Option<ProgramLoad> {
+pub(super) async fn load_saved(live: &LiveLab, path: &str, bytes: &[u8]) -> Option<ProgramLoad> {
     let file = path.rsplit('/').next()?;
     let name = list(live).names.into_iter().find(|name| file_of(name) == file)?;
-    let source = decode_source(file, text.as_bytes());
+    let source = decode_source(file, bytes);
     let running = live.session.cluster().programs().source(&name);
     if running.is_some_and(|running| source.as_ref().is_ok_and(|source| source.as_str() == &*running)) {
         return None;

@@ -90,8 +90,15 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
         Request::ReadFile(it) => it.reply(files::read(live, &it.path)?),
         Request::WriteFile(it) => {
             files::write(live, &it.path, &it.text)?;
-            it.reply(programs::load_saved(live, &it.path, &it.text).await)
+            it.reply(programs::load_saved(live, &it.path, it.text.as_bytes()).await)
         }
+        Request::UploadFile(it) => {
+            let bytes = files::upload(live, &it.path, &it.base64)?;
+            it.reply(programs::load_saved(live, &it.path, &bytes).await)
+        }
+        Request::DownloadFile(it) => it.reply(files::download(live, &it.path)?),
+        Request::RenameFile(it) => files::rename(live, &it.path, &it.to).map(|()| Value::Null)?,
+        Request::DeleteFile(it) => files::delete(live, &it.path).map(|()| Value::Null)?,
         Request::Snapshot(it) => it.reply(session.snapshot(live.options.lab.digest())),
         Request::Export(it) => it.reply(live.export()),
         Request::Node(_)

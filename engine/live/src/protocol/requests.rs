@@ -187,6 +187,13 @@ requests! {
     "readFile": ReadFile { path: String } -> String, DefersSaving;
     /// Saves a file. If it is the changed source of a program, also loads it.
     "writeFile": WriteFile { path: String, text: String } -> Option<replies::ProgramLoad>, DefersSaving;
+    /// Like `writeFile`, for a file with any content.
+    "uploadFile": UploadFile { path: String, base64: String } -> Option<replies::ProgramLoad>;
+    /// Returns the content of a file in Base64.
+    "downloadFile": DownloadFile { path: String } -> String, DefersSaving;
+    /// Moves a file to a path that does not exist.
+    "renameFile": RenameFile { path: String, to: String } -> ();
+    "deleteFile": DeleteFile { path: String } -> ();
 
     // Streams, which the daemon serves
 

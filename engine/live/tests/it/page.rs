@@ -198,6 +198,35 @@ fn large_files_are_named_when_they_are_not_saved_or_opened() {
 }
 
 #[test]
+fn a_file_keeps_its_bytes_and_its_mode_from_upload_to_download() {
+    with_terminal(async |page| {
+        // 한 in CP949, a zero, and the line end of Windows.
+        page.request(json!({"verb": "uploadFile", "path": "a", "base64": "x9EADQo="})).await;
+        page.check("chmod 700 a; ln -s a link; wc -c a", "5 a").await;
+        page.request(json!({"verb": "renameFile", "path": "a", "to": "new/b"})).await;
+        assert_eq!(page.request(json!({"verb": "downloadFile", "path": "new/b"})).await["done"], "x9EADQo=");
+        page.request(json!({"verb": "renameFile", "path": "link", "to": "dangling"})).await;
+        page.check("ls -l new/b", "-rwx------").await;
+        page.check("ls -l", "dangling -> a").await;
+        page.request(json!({"verb": "deleteFile", "path": "dangling"})).await;
+        assert_eq!(
+            page.request(json!({"verb": "listFiles"})).await["done"],
+            json!([{"path": "new/b", "size": 5}])
+        );
+        for (request, reason) in [
+            (json!({"verb": "renameFile", "path": "new/b", "to": "new"}), "File exists"),
+            (json!({"verb": "renameFile", "path": "a", "to": "c"}), "No such file"),
+            (json!({"verb": "deleteFile", "path": "new"}), "not empty"),
+            (json!({"verb": "uploadFile", "path": "c", "base64": "?"}), "cannot read c"),
+            (json!({"verb": "uploadFile", "path": "c", "base64": "AAAA".repeat(350_000)}), "limit of 1 MiB"),
+        ] {
+            let refused = page.request(request).await;
+            assert!(refused["failed"]["message"].as_str().unwrap().contains(reason), "{refused}");
+        }
+    });
+}
+
+#[test]
 fn requests_and_commands_for_the_host_are_refused() {
     with_terminal(async |page| {
         let node = json!({"verb": "node", "node": "workstation", "command": [], "tty": false});
