@@ -52,7 +52,8 @@ for (const { language, colorScheme, width } of VARIANTS) {
     await student.run("kubectl get nodes -o yaml | head > node.yaml; labkit answer missing etcd");
     for (const tab of await page.locator(".lab-tabs [role=tab]").all()) {
       await tab.click();
-      await page.locator(".lab-panes > :visible :is(.xterm, .cm-line, svg[role])").first().waitFor();
+      const content = page.locator(`#${await tab.getAttribute("aria-controls")}`);
+      await content.locator(".xterm, .cm-line, svg[role]").first().waitFor();
       found.push(...(await findings(page)));
     }
     await page.close();
@@ -91,9 +92,10 @@ test("a lab works with the keyboard alone", async () => {
   // Back past the two menus and a setting, to the button for a new terminal.
   await press(...Array(4).fill("Shift+Tab"), "Enter");
   await student.sees("[aria-selected=true]", "Terminal 2");
-  await press(...Array(5).fill("Shift+Tab"), "ArrowRight");
+  await press("F6", "ArrowRight");
   await student.sees("[aria-selected=true]", "Files");
-  await press("ArrowLeft", "Delete");
+  // Back past the button that closes the terminal's pane, to its tab.
+  await press("Shift+F6", "Shift+Tab", "Shift+Tab", "Delete");
   await page.getByRole("tab", { name: "Terminal 2" }).waitFor({ state: "detached" });
   await page.close();
 });

@@ -64,7 +64,7 @@ test("a program that hangs is stopped, keeps its file, and does not run after a 
   await openFile(student, "Copy the ConfigMap here.");
   await save(student, HANGING);
   await student.sees(".lab-notice", "Your program computed for 10 seconds without a pause");
-  await student.page.locator(".lab-bar:not([inert])").waitFor();
+  await student.page.locator(".lab-bar:not([inert])").first().waitFor();
 
   await student.page.reload();
   await student.waitForPrompt();

@@ -2,6 +2,7 @@
 // engine/cli/tests/it/book.rs runs it with the address that the command has printed.
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 import { launch } from "./browser.js";
 import { Student } from "./student.js";
 
@@ -43,6 +44,29 @@ async function markupStaysText() {
   await page.getByRole("tab", { name: "Terminal 1" }).click();
 }
 
+async function filesKeepTheirBytes() {
+  const buffer = Buffer.from(Array.from({ length: 2 ** 20 }, (_, index) => index % 251));
+  const [chooser] = await Promise.all([page.waitForEvent("filechooser"), student.press("Upload files")]);
+  await chooser.setFiles([
+    { name: "large", mimeType: "text/plain", buffer: Buffer.alloc(2 ** 20 + 1) },
+    { name: "자료.bin".normalize("NFD"), mimeType: "text/plain", buffer },
+  ]);
+  await student.sees(".lab-notice", "large exceeds the limit of 1 MiB");
+  await student.sees(".lab-empty", "자료.bin is not a text file");
+  await student.press("Rename the file");
+  await page.getByLabel("File name").fill("new/data");
+  await student.press("Rename");
+  await student.sees(".lab-empty", "new/data is not a text file");
+  const [download] = await Promise.all([page.waitForEvent("download"), student.press("Download the file")]);
+  assert.ok(buffer.equals(await readFile(await download.path())));
+  await student.press("Delete the file");
+  await student.press("Delete");
+  await student.sees(".cm-line", "<img");
+  await page.getByRole("tab", { name: "Terminal 1" }).click();
+  await student.run("echo files: $(ls new | wc -l) | tee *.yaml");
+  await student.sees(".cm-line", "files: 0");
+}
+
 async function endlessOutputCanBeInterrupted() {
   await student.enter("while true; do seq 1000; done");
   await student.reads(/^\d+\s*$/);
@@ -69,6 +93,7 @@ async function anInterruptedEditSurvivesAReload() {
 try {
   await start();
   await markupStaysText();
+  await filesKeepTheirBytes();
   await endlessOutputCanBeInterrupted();
   await anInterruptedEditSurvivesAReload();
   await student.run("labkit answer who-made-them controller-manager");

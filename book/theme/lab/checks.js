@@ -1,12 +1,15 @@
-// The panel with the current task, its checks and its hints. It also marks the checks in the text of the page.
+// The panel with the current task, its checks and its hints. It also marks the checks in the text of the page. Folded, it
+// is a line with the next check, and unfolds by itself for a hint, a failure or an explanation.
 
 import { localized, t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { recordProgress } from "../book/progress.js";
 import { answerButton, checkList, verdictOf } from "./check-list.js";
 import { button, icon, prose } from "./controls.js";
+import { Divider } from "./divider.js";
 import { GiveUp } from "./give-up.js";
 import { followChecks } from "./news.js";
+import { followPreferences, prefer, preference } from "./preferences.js";
 import { submit } from "./submit.js";
 import { showTrial } from "./trial.js";
 
@@ -14,11 +17,16 @@ import { showTrial } from "./trial.js";
 /** @import { CheckResults, CheckView, Hints, TaskView } from "./protocol" */
 /** @import { Session } from "./session.js" */
 
+/** In a lower window, the checks are folded until the reader chooses. */
+const UNFOLDED_HEIGHT_PX = 850;
+
 export class Checks {
+  element = element("div", { class: "lab-checks", hidden: "" });
   #session;
-  #insert;
+  #actions;
   #meter = element("div", { class: "lab-meter", "aria-hidden": "true" });
   #task = element("a", { class: "lab-task" }, t("Checks"));
+  #next = element("div", { class: "lab-next-check" });
   #busy = element("span", { class: "lab-checking", hidden: "" }, t("Checking…"));
   #points = element("span", { class: "badge lab-points", role: "status" });
   #body = element("div", { class: "lab-checks-body", tabindex: "0", role: "group" });
@@ -31,27 +39,29 @@ export class Checks {
   /** @type {string | undefined} */
   #taskId;
   #lastPoints = 0;
+  /** Identifies what the reader should see although the panel is folded. */
+  #news = "";
 
   /** @param {Session} session @param {Notices} notices @param {(command: string) => void} insert */
   constructor(session, notices, insert) {
     this.#session = session;
-    this.#insert = insert;
+    this.#actions = { insert, openTrial: (/** @type {CheckView} */ check) => this.#openTrial(check) };
     const showHint = () => notices.attempt(async () => this.#showHints(await session.request({ verb: "hint" })));
     this.#hintButton = button(t("Hint"), showHint, "small", "hint");
     this.#giveUp = new GiveUp(session, notices);
     this.#submitButton = button(t("Submit"), () => submit(session), "small", "download");
-    const label = t("Checks");
-    const toggle = button(
-      label,
-      () => this.#expand(this.#body.hidden === true),
-      "small quiet icon lab-fold",
-      "chevron",
-    );
+    const flip = () => {
+      const isExpanded = this.#body.hidden === true;
+      prefer("checks", isExpanded ? "unfolded" : "folded");
+      this.#expand(isExpanded);
+    };
+    const toggle = button(t("Checks"), flip, "small quiet icon lab-fold", "chevron");
     const head = element(
       "div",
       { class: "lab-checks-head" },
       toggle,
       this.#task,
+      this.#next,
       this.#busy,
       this.#points,
       this.#hintButton,
@@ -60,8 +70,22 @@ export class Checks {
     );
     this.#body.append(this.#note, this.#list, this.#hints);
     this.#body.setAttribute("aria-label", t("Checks of the current task"));
-    this.element = element("div", { class: "lab-checks", hidden: "" }, this.#meter, head, this.#body);
-    this.#expand(true);
+    const divider = new Divider(t("Height of the checks"), () =>
+      (this.element.parentElement ?? head).getBoundingClientRect(),
+    );
+    this.element.append(divider.element, this.#meter, head, this.#body);
+    /** @type {string | null | undefined} */
+    let chosen;
+    followPreferences(() => {
+      const percent = divider.control({
+        name: "checks-height",
+        edge: "top",
+        percent: [15, innerHeight < UNFOLDED_HEIGHT_PX ? 32 : 20, 60],
+      });
+      this.element.style.setProperty("--share", `${percent}%`);
+      if (chosen !== preference("checks")) this.#expand(prefersUnfolded());
+      chosen = preference("checks");
+    });
     session.on("started", () => this.#hints.replaceChildren());
     this.refresh = followChecks(session, {
       onResults: (results) => this.#show(results),
@@ -73,6 +97,7 @@ export class Checks {
   /** @param {boolean} isExpanded */
   #expand(isExpanded) {
     this.#body.hidden = !isExpanded;
+    this.element.classList.toggle("folded", !isExpanded);
     this.element.querySelector(".lab-fold")?.setAttribute("aria-expanded", String(isExpanded));
   }
 
@@ -80,6 +105,8 @@ export class Checks {
   #showNote(message) {
     if (message) this.element.hidden = false;
     if (this.#note.textContent !== message) this.#note.textContent = message;
+    // Folded, the line shows the note instead of the next check.
+    this.#next.title = message;
   }
 
   /** @param {CheckResults} results */
@@ -88,7 +115,8 @@ export class Checks {
     const minutes = exam && Math.ceil(exam.secondsLeft / 60);
     const task = currentTask === null ? undefined : tasks[currentTask];
     // The hints may be about a check that has just passed. The button shows them again.
-    if (task?.id !== this.#taskId || points > this.#lastPoints) {
+    const hasProgress = task?.id !== this.#taskId || points > this.#lastPoints;
+    if (hasProgress) {
       this.#hints.replaceChildren();
       this.#body.scrollTop = 0;
     }
@@ -102,24 +130,59 @@ export class Checks {
     this.#giveUp.update(results);
     this.#showTitle(tasks, task);
     this.#meter.replaceChildren(...tasks.map(meterOf));
-    const focused = this.#list.querySelector("button:focus")?.getAttribute("value");
+    const focused = this.element.querySelector("button:focus")?.getAttribute("value");
     this.#list.replaceChildren(...this.#describe(results, task));
+    this.#showNext(results, task);
+    this.#unfoldForNews(results, task, hasProgress);
     this.#findButton(focused)?.focus({ preventScroll: true });
     this.element.hidden = false;
     markText(tasks);
     if (!exam && this.#session.lab) recordProgress(this.#session.lab, points, pointsMax, results.gaveUp);
   }
 
+  /** Shows the first open check in the line. @param {CheckResults} results @param {TaskView | undefined} task */
+  #showNext({ questions, exam }, task) {
+    const next = exam ? undefined : task?.checks.find(({ verdict }) => verdict !== "passed" && verdict !== "soFar");
+    const insert = (/** @type {string} */ command) => {
+      // The reader must know that a wrong answer has a cost.
+      if (questions.find(({ id }) => id === (next?.question ?? next?.unanswered))?.limit) this.#expand(true);
+      this.#actions.insert(command);
+    };
+    const checks = next ? [next] : [];
+    this.#next.replaceChildren(checkList({ id: "next", checks }, questions, { ...this.#actions, insert }));
+  }
+
+  /**
+   * The panel folds again when the reader has made progress.
+   * @param {CheckResults} results @param {TaskView | undefined} task @param {boolean} hasProgress
+   */
+  #unfoldForNews({ questions, bugs, exam }, task, hasProgress) {
+    const failures = exam
+      ? []
+      : (task?.checks ?? []).filter((check) => verdictOf(check) === "failed" && !check.unanswered);
+    const news = [
+      task ? (this.#list.querySelector(".lab-explanation")?.textContent ?? "") : "done",
+      ...failures.map(({ id }) => id),
+      ...questions.filter(({ isWrong, isOver }) => isWrong && !isOver).map(({ id, answer }) => `${id}=${answer}`),
+      ...bugs,
+    ].join("");
+    if (news && news !== this.#news) this.#expand(true);
+    else if (!news && hasProgress) this.#expand(prefersUnfolded());
+    this.#news = news;
+  }
+
   /** @param {string | null | undefined} wanted */
   #findButton(wanted) {
-    return [...this.#list.querySelectorAll("button")].find(({ value }) => value === wanted);
+    return [...(this.#body.hidden ? this.#next : this.#list).querySelectorAll("button")].find(
+      ({ value }) => value === wanted,
+    );
   }
 
   /** @param {CheckView} check */
   async #openTrial(check) {
     await showTrial(this.#session, check);
     // The list has been drawn again in the meantime, so the browser cannot return the focus.
-    (this.#findButton(`labkit trial ${check.id}`) ?? this.#body).focus();
+    (this.#findButton(`labkit trial ${check.id}`) ?? this.#task).focus();
   }
 
   /** @param {TaskView[]} tasks @param {TaskView | undefined} task */
@@ -147,7 +210,7 @@ export class Checks {
       return [
         ...lines,
         ...previousTask(tasks, tasks.indexOf(task)),
-        checkList(task, questions, { insert: this.#insert, openTrial: (check) => this.#openTrial(check) }),
+        checkList(task, questions, this.#actions),
         explanationOf(task),
       ];
     const rows = questions
@@ -157,7 +220,7 @@ export class Checks {
           "li",
           {},
           element("span", { class: "title" }, ...prose(localized(title))),
-          answerButton(id, this.#insert),
+          answerButton(id, this.#actions.insert),
         ),
       );
     const rule = t("An exam shows no checks. When you have finished a task, run `labkit next`.");
@@ -176,6 +239,9 @@ export class Checks {
     this.#body.scrollTop = this.#body.scrollHeight;
   }
 }
+
+const prefersUnfolded = () =>
+  preference("checks") ? preference("checks") === "unfolded" : innerHeight >= UNFOLDED_HEIGHT_PX && innerWidth > 600;
 
 /** Draws one segment for each check of a task. @param {TaskView} task */
 function meterOf({ checks, begun }) {

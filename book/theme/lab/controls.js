@@ -10,12 +10,18 @@ const ICONS = {
   close: "M6 6l12 12M18 6L6 18",
   cluster: "M9 3h6v6H9zM2.5 15h6v6h-6zm13 0h6v6h-6zM12 9v3m-6.5 3v-3h13v3",
   download: "M12 4v11m-5-5l5 5 5-5M5 20h14",
+  edit: "M4 20l1-4.5L16.5 4 20 7.5 8.5 19zM14 6.5l3.5 3.5",
   file: "M14 3H6v18h13V8zm0 0v5h5",
   hint: "M9.5 21h5M9 17c0-3-3-4-3-8a6 6 0 0 1 12 0c0 4-3 5-3 8z",
+  join: "M5 12h14",
   more: "M4.5 12a.5.5 0 1 0 1 0 .5.5 0 0 0-1 0m7 0a.5.5 0 1 0 1 0 .5.5 0 0 0-1 0m7 0a.5.5 0 1 0 1 0 .5.5 0 0 0-1 0",
   play: "M7 4.5v15L19.5 12z",
   plus: "M12 5v14M5 12h14",
+  split: "M4 5h16v14H4zm8 0v14",
   terminal: "M4 6l6 6-6 6m9 0h7",
+  trash: "M4 7h16M9 7V4h6v3M6 7l1 13h10l1-13",
+  turn: "M4 11h9v9H4zm6-6h4a5 5 0 0 1 5 5v4m-2.5-2.5L19 14l2.5-2.5",
+  upload: "M12 15V4M7 9l5-5 5 5M5 20h14",
   wrap: "M4 6h16M4 12h13a3 3 0 0 1 0 6h-4m2-2.5L12.5 18l2.5 2.5M4 18h5",
 };
 
@@ -100,9 +106,9 @@ export function proseWithLines(text) {
   return [...prose(first), rest.length > 0 ? element("samp", { class: "lab-lines" }, rest.join("\n")) : ""];
 }
 
-/** @param {string} name @param {string} text */
-export function download(name, text) {
-  const href = URL.createObjectURL(new Blob([text], { type: "application/octet-stream" }));
+/** @param {string} name @param {BlobPart} content */
+export function download(name, content) {
+  const href = URL.createObjectURL(new Blob([content], { type: "application/octet-stream" }));
   element("a", { href, download: name }).click();
   setTimeout(() => URL.revokeObjectURL(href), 60_000);
 }

@@ -6,11 +6,12 @@ import { button } from "./controls.js";
 import { createEditor } from "./editor.js";
 
 /** @import { Drafts } from "./drafts.js" */
+/** @import { Panes } from "./panes.js" */
 /** @import { Session } from "./session.js" */
-/** @import { Pane, Tabs } from "./tabs.js" */
+/** @import { Pane } from "./tabs.js" */
 
-/** @param {Session} session @param {Tabs} tabs @param {Drafts} drafts */
-export function serveEdits(session, tabs, drafts) {
+/** @param {Session} session @param {Panes} panes @param {Drafts} drafts */
+export function serveEdits(session, panes, drafts) {
   /** Closes each open edit and keeps its text. @type {Map<number, () => void>} */
   const interrupts = new Map();
   session.on("editCancelled", ({ id }) => interrupts.get(id)?.());
@@ -23,7 +24,7 @@ export function serveEdits(session, tabs, drafts) {
     const draft = `unsaved-${name}`;
     const remove = () => {
       interrupts.delete(id);
-      tabs.remove(pane);
+      panes.remove(pane);
       editor.destroy();
     };
     const finish = (/** @type {string | null} */ text) => {
@@ -59,7 +60,7 @@ export function serveEdits(session, tabs, drafts) {
       drafts.release(draft);
       remove();
     });
-    tabs.add(pane);
-    tabs.select(pane);
+    panes.add(pane, "active");
+    panes.select(pane);
   });
 }

@@ -3,8 +3,9 @@
 
 import { localized, t } from "../book/messages.js";
 import { element } from "../book/page.js";
-import { button, messageOf, openDialog, proseWithLines } from "./controls.js";
+import { button, messageOf, proseWithLines } from "./controls.js";
 import { createEditor, isScript } from "./editor.js";
+import { FileActions, UPLOAD_MIB_MAX } from "./file-actions.js";
 
 /** @import { Drafts } from "./drafts.js" */
 /** @import { Notices } from "./notices.js" */
@@ -19,6 +20,9 @@ export class Files {
   #session;
   #notices;
   #drafts;
+  #actions;
+  /** The buttons that need a file. */
+  #fileButtons;
   #list = element("select", { "aria-label": t("File") });
   #status = element("span", { class: "path" });
   #content = element("div", { class: "lab-editor-content" });
@@ -38,8 +42,24 @@ export class Files {
     this.#session = session;
     this.#notices = notices;
     this.#drafts = drafts;
-    const create = button(t("New file"), () => this.#askForName(), "small quiet", "plus");
-    const bar = element("div", { class: "lab-editor-bar" }, this.#list, this.#status, create, this.#saveButton);
+    const actions = new FileActions(session, notices, drafts, (path) => this.#read(path).then(() => this.focus()));
+    this.#actions = actions;
+    /** @param {string} label @param {import("./controls.js").Icon} image @param {(path: string) => unknown} run */
+    const action = (label, image, run) =>
+      button(label, () => notices.attempt(() => run(this.#list.value)), "small quiet icon", image);
+    this.#fileButtons = [
+      action(t("Download the file"), "download", (path) => actions.download(path)),
+      action(t("Rename the file"), "edit", (path) => actions.rename(path)),
+      action(t("Delete the file"), "trash", (path) => actions.delete(path)),
+    ];
+    const buttons = element(
+      "div",
+      { class: "lab-file-actions" },
+      action(t("New file"), "plus", () => actions.create()),
+      action(t("Upload files"), "upload", () => actions.chooseUploads()),
+      ...this.#fileButtons,
+    );
+    const bar = element("div", { class: "lab-editor-bar" }, this.#list, this.#status, buttons, this.#saveButton);
     this.element = element("div", { class: "lab-editor" }, bar, this.#content, this.#outcome);
     Object.assign(this.#saveButton, { title: "Ctrl+S", hidden: true });
     // The editor keeps the focus, because losing it would save a second time.
@@ -54,7 +74,7 @@ export class Files {
       this.#loads.clear();
       this.#showOutcome();
       this.#showStatus();
-      this.setVisible(!this.element.hidden);
+      this.refresh();
     });
   }
 
@@ -62,20 +82,46 @@ export class Files {
     this.#open?.editor.focus();
   }
 
-  /** Reads the files again, because commands may have changed them. @param {boolean} isVisible */
+  /** @param {boolean} isVisible */
   setVisible(isVisible) {
-    if (!isVisible) return;
-    this.#reminder?.remove();
-    this.#notices.attempt(() => this.#refresh(this.#list.value || this.#programs[0]));
+    if (isVisible) this.#reminder?.remove();
+    this.refresh();
   }
 
-  /** @param {string | undefined} wanted */
-  async #refresh(wanted) {
+  /** Reads the files again, because commands may have changed them. */
+  refresh() {
+    if (!this.element.hidden) this.#notices.attempt(() => this.#read());
+  }
+
+  /** Uploads the files that the reader drops on an element. @param {HTMLElement} target @param {() => void} reveal */
+  acceptDrops(target, reveal) {
+    /** @param {DragEvent} event */
+    const accept = (event) => {
+      if (!event.dataTransfer?.types.includes("Files")) return;
+      event.preventDefault();
+      // The editor would insert the file as text.
+      event.stopPropagation();
+      if (event.type !== "drop") return;
+      const files = [...event.dataTransfer.files];
+      reveal();
+      this.#notices.attempt(() => this.#actions.upload(files));
+    };
+    target.addEventListener("dragover", accept, true);
+    target.addEventListener("drop", accept, true);
+  }
+
+  /** Lists the files, and opens one. @param {string} [path] By default, the open one. */
+  async #read(path) {
     const paths = (await this.#session.request({ verb: "listFiles" })).map(({ path }) => path);
+    const wanted = path ?? (this.#list.value || this.#programs[0]);
     this.#list.replaceChildren(...paths.map((path) => new Option(path, path, false, path === wanted)));
-    this.#list.hidden = paths.length === 0;
+    for (const control of [this.#list, ...this.#fileButtons]) control.hidden = paths.length === 0;
     if (paths.length > 0) return this.#show(this.#list.value);
-    this.#showMessage(t("Your home folder is empty. Create a file here, or with a command in the terminal."));
+    this.#showMessage(
+      t("Your home folder is empty. Create a file, or drop files here to upload them, up to {limit} MiB each.", {
+        limit: UPLOAD_MIB_MAX,
+      }),
+    );
   }
 
   /** @param {string} path */
@@ -84,7 +130,8 @@ export class Files {
       const read = await this.#session.request({ verb: "readFile", path });
       const text = this.#drafts.get(path) ?? read;
       if (this.#loads.get(path)?.text !== read) this.#loads.delete(path);
-      const isShown = this.#open?.path === path && this.#open.editor.state.doc.toString() === text;
+      const isShown =
+        this.#open?.path === path && this.#open.editor.state.doc.toString() === text.replace(/\r\n?/g, "\n");
       if (isShown || path !== this.#list.value) return;
       const onChange = (/** @type {string} */ text) => this.#drafts.set(path, { text, waits: isScript(path) });
       const editor = createEditor({ file: path, text, onChange, onSave: () => this.#save() });
@@ -92,7 +139,7 @@ export class Files {
       this.#replace(editor.dom, { path, editor });
       if (hadFocus) editor.focus();
     } catch (error) {
-      this.#showMessage(messageOf(error));
+      if (path === this.#list.value) this.#showMessage(messageOf(error));
     }
   }
 
@@ -143,35 +190,6 @@ export class Files {
     this.subtitle.textContent = this.#programs.length > 0 ? (path ?? this.#programs[0]) : "";
     this.#saveButton.hidden = !path || !isScript(path);
     this.#saveButton.textContent = path && this.#programs.includes(path) ? t("Save and run") : t("Save");
-  }
-
-  #askForName() {
-    const name = element("input", {
-      required: "",
-      placeholder: "pod.yaml",
-      autocapitalize: "off",
-      spellcheck: "false",
-    });
-    const form = element(
-      "form",
-      { method: "dialog" },
-      element("label", {}, t("File name"), name),
-      element("button", { class: "button primary" }, t("Create")),
-    );
-    form.addEventListener("submit", () => this.#notices.attempt(() => this.#create(name.value.trim())));
-    openDialog(t("New file"), form);
-  }
-
-  /** Creates a file, or opens it if it exists. @param {string} name */
-  async #create(name) {
-    const path = name.replace(/^[~.]\//, "");
-    if (/(^|\/)(\.|\/|$)/.test(path)) {
-      throw new Error(t("Use a name in the home folder, such as `pod.yaml`."));
-    }
-    const files = await this.#session.request({ verb: "listFiles" });
-    if (!files.some((file) => file.path === path)) await this.#session.request({ verb: "writeFile", path, text: "" });
-    await this.#refresh(path);
-    this.focus();
   }
 }
 

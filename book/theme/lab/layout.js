@@ -1,11 +1,12 @@
 // Places the workbench beside the text. On a narrow screen it covers the text, and a button switches between the two.
 
 import { t } from "../book/messages.js";
-import { element, store, stored } from "../book/page.js";
 import { button } from "./controls.js";
+import { Divider } from "./divider.js";
+import { followPreferences } from "./preferences.js";
 
-const WIDTH = "labkit-workbench-width";
-const [PERCENT_MIN, PERCENT_DEFAULT, PERCENT_MAX] = [30, 54, 70];
+/** The text keeps at least the width of a phone by default. */
+const TEXT_MIN_PX = 400;
 const root = document.documentElement;
 
 /** @param {HTMLElement} bench @param {() => void} focus Moves the focus into the workbench. */
@@ -29,7 +30,7 @@ export function dock(bench, focus) {
   );
   switchTo(false);
   bench.classList.add("docked");
-  bench.prepend(separator());
+  bench.prepend(divider());
   bench.append(toggle);
   bench.addEventListener(
     "click",
@@ -60,32 +61,33 @@ export function showDocked(bench, isShown) {
   if (scrollY > 0) scrollBy({ top: top() - before, behavior: "instant" });
 }
 
-function separator() {
-  const handle = element("div", {
-    class: "lab-separator",
-    role: "separator",
-    tabindex: "0",
-    "aria-orientation": "vertical",
-    "aria-label": t("Width of the terminal"),
-  });
-  let percent = PERCENT_DEFAULT;
-  /** @param {number} wanted */
-  const resize = (wanted) => {
-    percent = Math.min(Math.max(wanted, PERCENT_MIN), PERCENT_MAX);
-    root.style.setProperty("--lab-width", `${percent}vw`);
-    handle.setAttribute("aria-valuenow", percent.toFixed());
-    store(WIDTH, String(percent));
+function divider() {
+  const made = new Divider(t("Width of the workbench"), () => new DOMRect(0, 0, root.clientWidth, innerHeight));
+  const apply = () => {
+    const initial = Math.min(innerWidth < 1600 ? 70 : 66, 100 * (1 - TEXT_MIN_PX / innerWidth));
+    root.style.setProperty(
+      "--lab-width",
+      `${made.control({ name: "width", edge: "left", percent: [30, initial, 80] })}vw`,
+    );
   };
-  resize(Number(stored(WIDTH)) || PERCENT_DEFAULT);
-  handle.addEventListener("keydown", ({ key }) => resize(percent + ({ ArrowLeft: 2, ArrowRight: -2 }[key] ?? 0)));
-  handle.addEventListener("pointerdown", (event) => {
+  followPreferences(apply);
+  addEventListener("resize", apply);
+  return made.element;
+}
+
+/** Lets F6 and Shift+F6 move the focus through the panes and the checks, because a terminal takes Tab. @param {HTMLElement} bench */
+export function cycleFocus(bench) {
+  bench.addEventListener("keydown", (event) => {
+    if (event.key !== "F6") return;
     event.preventDefault();
-    handle.setPointerCapture(event.pointerId);
+    const parts = [...bench.querySelectorAll(".lab-group:not([hidden]), .lab-checks:not([hidden])")];
+    const index = parts.findIndex((part) => part.contains(document.activeElement));
+    const next = parts.at((index + (event.shiftKey ? -1 : 1)) % parts.length);
+    const target =
+      next?.querySelector(".lab-panes > :not([hidden]) :is(.xterm textarea, .cm-content)") ??
+      next?.querySelector("[aria-selected=true], .lab-fold");
+    if (target instanceof HTMLElement) target.focus();
   });
-  handle.addEventListener("pointermove", ({ pointerId, clientX }) => {
-    if (handle.hasPointerCapture(pointerId)) resize(100 * (1 - clientX / innerWidth));
-  });
-  return handle;
 }
 
 /** Keeps the prompt above the keyboard of a phone, which covers the page instead of resizing it. @param {HTMLElement} bench */

@@ -2,6 +2,7 @@
 
 import { t } from "../book/messages.js";
 import { element } from "../book/page.js";
+import { followInputMethod } from "./composition.js";
 import { FitAddon, Terminal as Xterm } from "./vendor/xterm.js";
 
 /** @import { Session } from "./session.js" */
@@ -39,37 +40,43 @@ export class Terminal {
   element = element("div", { class: "lab-terminal" });
   /** @type {"starting" | "prompt" | "busy"} */
   state = "starting";
+  wraps = true;
   #session;
   #number;
   #xterm;
   #fit = new FitAddon();
-  #resizes = new ResizeObserver(() => this.#resize());
+  #resizes = new ResizeObserver(() => {
+    this.#noteLongLines();
+    this.#resize();
+  });
   #onState;
-  #onLongLines;
+  #onWrap;
   /** Counts the shells of this terminal. Output of an earlier shell must not be acknowledged to the next one. */
   #shell = 0;
   /** A command to insert at the next prompt. @type {string | undefined} */
   #pending;
   #isPromptNoted = false;
-  #wraps = true;
+  /** The reader's choice. Without one, tables scroll and prose wraps. @type {boolean | undefined} */
+  #choiceToWrap;
+  #forgetComposition = () => {};
   #viewport = element("div", { class: "lab-viewport" });
 
   /**
    * @param {Session} session
-   * @param {{ number: number, title: string, onState(): void, onLongLines(areTable: boolean): void, close(): void }} options
+   * @param {{ number: number, title: string, onState(): void, onWrap(): void, close(): void }} options
    */
-  constructor(session, { number, title, onState, onLongLines, close }) {
+  constructor(session, { number, title, onState, onWrap, close }) {
     this.title = title;
     this.close = close;
     this.#session = session;
     this.#number = number;
     this.#onState = onState;
-    this.#onLongLines = onLongLines;
+    this.#onWrap = onWrap;
     const style = getComputedStyle(document.documentElement);
     this.#xterm = new Xterm({
       fontFamily: style.getPropertyValue("--font-mono"),
-      fontSize: innerWidth < 1400 ? 12 : 13,
-      lineHeight: 1.2,
+      fontSize: innerWidth < 1600 ? 12 : 13,
+      lineHeight: 1.1,
       scrollback: 5000,
       cursorStyle: "bar",
       cursorWidth: 2,
@@ -84,7 +91,10 @@ export class Terminal {
       ({ cols, rows }) =>
         this.#shell > 0 && this.#session.send({ type: "resize", terminal: this.#number, columns: cols, rows }),
     );
-    this.#xterm.onWriteParsed(() => this.#notePrompt());
+    this.#xterm.onWriteParsed(() => {
+      if (this.state === "busy") this.#noteLongLines();
+      this.#notePrompt();
+    });
     this.#xterm.onCursorMove(() => this.#followCursor());
     for (const final of ["h", "l"]) {
       this.#xterm.parser.registerCsiHandler({ prefix: "?", final }, (modes) => {
@@ -98,11 +108,14 @@ export class Terminal {
   /** Draws the terminal. Its element must be visible. */
   attach() {
     this.#xterm.open(this.element.appendChild(this.#viewport));
-    const help = t("Press Shift+Tab to leave the terminal.");
+    const help = t("Press F6 or Shift+Tab to leave the terminal.");
     this.#xterm.textarea?.setAttribute("aria-label", `${this.title}. ${help}`);
     this.#resizes.observe(this.element);
     scrollByTouch(this.#viewport, this.#xterm);
-    keepComposedText(this.#viewport, this.#xterm);
+    this.#forgetComposition = followInputMethod(this.#viewport, this.#xterm, (text) => {
+      this.#xterm.scrollToBottom();
+      this.#send(text);
+    });
   }
 
   /** Opens a shell. The output of the previous one stays on the screen. */
@@ -126,6 +139,12 @@ export class Terminal {
 
   /** @param {string} text */
   input(text) {
+    this.#forgetComposition();
+    this.#send(text);
+  }
+
+  /** @param {string} text */
+  #send(text) {
     if (text === "\r") this.#noteEnter();
     delete this.element.dataset.advice;
     this.#session.send({ type: "input", terminal: this.#number, text });
@@ -138,6 +157,8 @@ export class Terminal {
     this.#pending = undefined;
     this.input(`${CLEAR_LINE}\x1b[200~${command}\x1b[201~`);
     this.element.dataset.advice = t("Press Enter to run the command");
+    // The advice must not cover the command.
+    this.element.classList.toggle("advice-on-top", this.#xterm.buffer.active.cursorY > this.#xterm.rows / 2);
     this.#xterm.scrollToBottom();
   }
 
@@ -151,11 +172,11 @@ export class Terminal {
     this.#xterm.options.theme = { ...COLORS, background, foreground };
   }
 
-  /** @param {{ wrapsLines: boolean, supportsScreenReader: boolean }} settings */
+  /** @param {{ wrapsLines: boolean | undefined, supportsScreenReader: boolean }} settings */
   configure({ wrapsLines, supportsScreenReader }) {
     this.#xterm.options.screenReaderMode = supportsScreenReader;
-    this.#wraps = wrapsLines;
-    this.#viewport.classList.toggle("wide", !wrapsLines);
+    this.#choiceToWrap = wrapsLines;
+    this.#wrap(this.wraps);
     this.#resize();
   }
 
@@ -165,12 +186,22 @@ export class Terminal {
     this.#xterm.dispose();
   }
 
+  /** @param {boolean} suitsText */
+  #wrap(suitsText) {
+    const wraps = this.#choiceToWrap ?? suitsText;
+    if (wraps === this.wraps) return;
+    this.wraps = wraps;
+    this.#viewport.classList.toggle("wide", !wraps);
+    this.#resize();
+    this.#onWrap();
+  }
+
   #resize() {
     const size = this.element.clientHeight > 0 && this.#fit.proposeDimensions();
     if (!size) return;
     const buffer = this.#xterm.buffer.active;
     const top = buffer.cursorY < this.#xterm.rows - 1 && this.#xterm.registerMarker(-buffer.cursorY);
-    this.#xterm.resize(Math.max(size.cols, this.#wraps ? 0 : WIDE_COLUMNS), size.rows);
+    this.#xterm.resize(Math.max(size.cols, this.wraps ? 0 : WIDE_COLUMNS), size.rows);
     if (!top) return;
     // When lines are no longer wrapped, xterm.js fills the screen with earlier lines, even if the reader cleared them.
     const returned = top.line - buffer.baseY;
@@ -179,7 +210,7 @@ export class Terminal {
   }
 
   #followCursor() {
-    if (this.#wraps || this.state !== "prompt") return;
+    if (this.wraps || this.state !== "prompt") return;
     const { scrollWidth, clientWidth } = this.#viewport;
     this.#viewport.scrollLeft =
       (scrollWidth * (this.#xterm.buffer.active.cursorX + 8)) / this.#xterm.cols - clientWidth;
@@ -188,8 +219,7 @@ export class Terminal {
   /** labkit wraps its own prose to the width of the terminal, so that must be the visible width. */
   #noteEnter() {
     const line = this.#cursorLine().trimEnd();
-    if (line.replace(PROMPT, "").startsWith("labkit ") && line.length < this.#visibleColumns())
-      this.#onLongLines(false);
+    if (line.replace(PROMPT, "").startsWith("labkit ") && line.length < this.#visibleColumns()) this.#wrap(true);
     this.#setState("busy");
   }
 
@@ -202,7 +232,7 @@ export class Terminal {
     return this.#fit.proposeDimensions()?.cols ?? Infinity;
   }
 
-  /** Colors a new prompt, and reports the lines above it that do not fit. */
+  /** Colors a new prompt. */
   #notePrompt() {
     if (this.state !== "prompt" || this.#isPromptNoted) return;
     const prompt = this.#cursorLine().match(PROMPT)?.[0];
@@ -210,9 +240,15 @@ export class Terminal {
     this.#isPromptNoted = true;
     const marker = this.#xterm.registerMarker();
     this.#xterm.registerDecoration({ marker, width: prompt.length, foregroundColor: COLORS.blue });
+    this.#noteLongLines();
+  }
+
+  /** Chooses between wrapping and scrolling by the lines of the last command that do not fit. */
+  #noteLongLines() {
+    if (this.#xterm.buffer.active.type === "alternate" || this.element.clientWidth === 0) return;
     const columns = this.#visibleColumns();
     const longLines = this.#lastOutput().filter((line) => line.length > columns);
-    if (longLines.length > 0) this.#onLongLines(longLines.every((line) => TABLE_ROW.test(line)));
+    if (longLines.length > 0) this.#wrap(!longLines.every((line) => TABLE_ROW.test(line)));
   }
 
   /** Returns the lines on the screen between the previous prompt and the cursor, last line first. */
@@ -241,6 +277,7 @@ export class Terminal {
   /** Whether a key leaves the terminal, copies the selection or pastes. @param {KeyboardEvent} event */
   #isForBrowser({ code, key, ctrlKey, shiftKey }) {
     if (key === "Tab") return shiftKey;
+    if (key === "F6") return true;
     return ctrlKey && (code === "KeyV" || code === "Backquote" || (code === "KeyC" && this.#xterm.hasSelection()));
   }
 }
@@ -264,36 +301,4 @@ function scrollByTouch(viewport, xterm) {
     const rows = ((start.y - clientY) * xterm.rows) / viewport.clientHeight;
     if (pointerType === "touch") xterm.scrollToLine(Math.max(0, Math.round(start.row + rows)));
   });
-}
-
-/** The key codes that do not end a composition: Shift, Ctrl, Alt, Caps Lock, and any key that the input method takes. */
-const COMPOSING_KEYS = [16, 17, 18, 20, 229];
-
-/**
- * xterm.js sends each composed syllable from a timer, and drops it if another key overtakes the timer, as it does on a
- * busy computer. This sends the waiting text before xterm.js sees that key.
- * @param {HTMLElement} viewport @param {Xterm} xterm
- */
-function keepComposedText(viewport, xterm) {
-  const field = /** @type {HTMLTextAreaElement} */ (xterm.textarea);
-  let start = 0;
-  /** Where the text begins that is composed but not sent. @type {number | undefined} */
-  let waiting;
-  field.addEventListener("compositionstart", () => {
-    start = field.value.length;
-  });
-  field.addEventListener("compositionend", () => {
-    waiting ??= start;
-  });
-  xterm.onData(() => {
-    waiting = undefined;
-  });
-  /** @param {KeyboardEvent} event */
-  const flush = ({ isComposing, keyCode }) => {
-    if (waiting === undefined || isComposing || COMPOSING_KEYS.includes(keyCode)) return;
-    const text = field.value.slice(waiting);
-    field.value = "";
-    xterm.input(text);
-  };
-  viewport.addEventListener("keydown", flush, { capture: true });
 }

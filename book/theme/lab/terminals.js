@@ -5,8 +5,8 @@ import { element, store, stored } from "../book/page.js";
 import { button } from "./controls.js";
 import { Terminal } from "./terminal.js";
 
+/** @import { Panes } from "./panes.js" */
 /** @import { Session } from "./session.js" */
-/** @import { Tabs } from "./tabs.js" */
 
 const COUNT_MAX = 8;
 /** How long a clicked command waits for a busy terminal before it goes to another one. */
@@ -25,24 +25,26 @@ const TOUCH_KEYS = {
 
 export class Terminals {
   addButton = button(t("New terminal"), () => this.#add(), "small quiet icon", "plus");
-  wrapButton = button(t("Wrap long lines"), () => this.#flip(this.wrapButton), "small quiet icon", "wrap");
-  screenReaderButton = button(t("Screen reader mode"), () => this.#flip(this.screenReaderButton), "quiet");
+  wrapButton = button(t("Wrap long lines"), () => this.#flipWrapping(), "small quiet icon", "wrap");
+  screenReaderButton = button(t("Screen reader mode"), () => this.#flipScreenReader(), "quiet");
   /** Called when a command has ended. */
   onPrompt = () => {};
   #session;
-  #tabs;
+  #panes;
   /** @type {Map<number, Terminal>} */
   #terminals = new Map();
   #lastNumber = 0;
-  #choosesWrapping = false;
+  /** @type {Map<Terminal, HTMLElement>} */
+  #tabs = new Map();
+  /** The reader's choice for all terminals. @type {boolean | undefined} */
+  #wrapsLines;
   /** @type {Terminal | undefined} */
   #lastUsed;
 
-  /** @param {Session} session @param {Tabs} tabs */
-  constructor(session, tabs) {
+  /** @param {Session} session @param {Panes} panes */
+  constructor(session, panes) {
     this.#session = session;
-    this.#tabs = tabs;
-    this.wrapButton.ariaPressed = "true";
+    this.#panes = panes;
     this.screenReaderButton.ariaPressed = stored(SCREEN_READER) ?? "false";
     session.on("started", () => {
       for (const terminal of this.#terminals.values()) terminal.openShell();
@@ -63,7 +65,7 @@ export class Terminals {
     const free = [this.#lastUsed, ...this.#terminals.values()].find((other) => other && other.state !== "busy");
     const terminal = free ?? this.#add() ?? this.#lastUsed;
     if (!terminal) return;
-    this.#tabs.select(terminal);
+    this.#panes.select(terminal);
     terminal.insert(command);
   }
 
@@ -76,27 +78,24 @@ export class Terminals {
       number,
       title: titles.find((title) => ![...this.#terminals.values()].some((other) => other.title === title)) ?? "",
       onState: () => {
-        tab.dataset.state = terminal.state;
+        this.#showStates();
         if (terminal.state === "prompt") this.onPrompt();
       },
-      // Until the reader chooses, tables scroll and prose wraps.
-      onLongLines: (areTable) => {
-        if (!this.#choosesWrapping) this.wrapButton.ariaPressed = String(!areTable);
-        this.#configure();
-      },
+      onWrap: () => this.#showStates(),
       close: () => {
         this.#session.send({ type: "close", terminal: number });
         this.#remove(number);
       },
     });
-    const tab = this.#tabs.add(terminal);
+    this.#tabs.set(terminal, this.#panes.add(terminal, this.#terminals.size === 0 ? "main" : "apart"));
     this.#terminals.set(number, terminal);
     this.addButton.disabled = this.#terminals.size >= COUNT_MAX;
     this.#lastUsed = terminal;
     terminal.element.addEventListener("focusin", () => {
       this.#lastUsed = terminal;
+      this.#showStates();
     });
-    this.#tabs.select(terminal);
+    this.#panes.select(terminal);
     terminal.attach();
     terminal.element.append(touchKeys(terminal));
     this.#configure();
@@ -110,25 +109,36 @@ export class Terminals {
     const terminal = this.#terminals.get(number);
     if (!terminal) return;
     this.#terminals.delete(number);
+    this.#tabs.delete(terminal);
     this.addButton.disabled = false;
     if (this.#lastUsed === terminal) this.#lastUsed = [...this.#terminals.values()].at(-1);
     if (this.#terminals.size === 0) this.#add();
-    this.#tabs.remove(terminal);
+    this.#panes.remove(terminal);
     terminal.dispose();
+    this.#showStates();
   }
 
-  /** @param {HTMLButtonElement} setting */
-  #flip(setting) {
-    setting.ariaPressed = String(setting.ariaPressed !== "true");
-    this.#choosesWrapping ||= setting === this.wrapButton;
+  /** Only the terminal that gets the next clicked command has the state `prompt`. */
+  #showStates() {
+    for (const [terminal, tab] of this.#tabs) {
+      tab.dataset.state = terminal.state === "prompt" && terminal !== this.#lastUsed ? "idle" : terminal.state;
+    }
+    this.wrapButton.ariaPressed = String(this.#lastUsed?.wraps ?? true);
+  }
+
+  #flipWrapping() {
+    this.#wrapsLines = !this.#lastUsed?.wraps;
+    this.#configure();
+  }
+
+  #flipScreenReader() {
+    this.screenReaderButton.ariaPressed = String(this.screenReaderButton.ariaPressed !== "true");
     store(SCREEN_READER, this.screenReaderButton.ariaPressed);
     this.#configure();
   }
 
   #configure() {
-    const [wrapsLines, supportsScreenReader] = [this.wrapButton, this.screenReaderButton].map(
-      ({ ariaPressed }) => ariaPressed === "true",
-    );
+    const [wrapsLines, supportsScreenReader] = [this.#wrapsLines, this.screenReaderButton.ariaPressed === "true"];
     for (const terminal of this.#terminals.values()) terminal.configure({ wrapsLines, supportsScreenReader });
   }
 }

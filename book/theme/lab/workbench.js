@@ -4,16 +4,17 @@ import { t } from "../book/messages.js";
 import { element, loadStyle } from "../book/page.js";
 import { Checks } from "./checks.js";
 import { clockMenu } from "./clock.js";
-import { download, menu } from "./controls.js";
+import { button, download, menu } from "./controls.js";
 import { cover } from "./cover.js";
 import { Drafts } from "./drafts.js";
 import { serveEdits } from "./edits.js";
 import { Files } from "./files.js";
-import { dock, showDocked } from "./layout.js";
+import { cycleFocus, dock, showDocked } from "./layout.js";
 import { Notices } from "./notices.js";
+import { Panes } from "./panes.js";
 import { picturePane } from "./picture.js";
+import { resetPreferences } from "./preferences.js";
 import { Session } from "./session.js";
-import { Tabs } from "./tabs.js";
 import { Terminals } from "./terminals.js";
 import { watchStorage, workItems } from "./work.js";
 
@@ -47,16 +48,17 @@ class Workbench {
   /** @param {Options} options */
   constructor(options) {
     const { lab, container, onClose } = options;
-    const [notices, tabs] = [new Notices(), new Tabs()];
+    const [notices, panes] = [new Notices(), new Panes(this.#element, Boolean(container))];
     const session = new Session(options, notices);
-    const terminals = new Terminals(session, tabs);
+    const terminals = new Terminals(session, panes);
     this.#session = session;
     this.#terminals = terminals;
     const drafts = new Drafts(session, notices);
     const files = new Files(session, notices, drafts);
-    tabs.add(files).append(files.subtitle);
-    tabs.add(picturePane(session, notices));
-    serveEdits(session, tabs, drafts);
+    panes.add(picturePane(session, notices), "picture-pane");
+    panes.add(files, "files-pane").append(files.subtitle);
+    files.acceptDrops(this.#element, () => panes.select(files));
+    serveEdits(session, panes, drafts);
     watchStorage(session, notices);
 
     const close = () => {
@@ -69,44 +71,38 @@ class Workbench {
       clock.refresh();
       checks?.refresh();
     };
-    terminals.onPrompt = refresh;
+    terminals.onPrompt = () => {
+      refresh();
+      files.refresh();
+    };
     this.#element.addEventListener("click", ({ target, pointerType }) => {
       refresh();
       // After a click with the mouse, the reader can go on typing.
       const isAction = target instanceof Element && target.closest(".lab-bar button.button, .lab-checks-head button");
-      if (isAction && pointerType === "mouse") tabs.current?.focus?.();
+      if (isAction && pointerType === "mouse") panes.focus();
     });
     const more = menu(
       t("More"),
       "more",
       ...workItems(session, notices),
       element("hr", {}),
+      button(t("Reset the layout"), resetPreferences, "quiet"),
       terminals.screenReaderButton,
     );
-    const bar = element(
-      "div",
-      { class: "lab-bar" },
-      tabs.list,
-      terminals.addButton,
-      terminals.wrapButton,
-      clock.element,
-      more,
-    );
+    panes.addControls(terminals.addButton, terminals.wrapButton, clock.element, more);
     this.#element.append(
-      element("div", { class: "lab-screen" }, bar, tabs.panes, cover(session, close), notices.element),
+      element("div", { class: "lab-screen" }, panes.element, cover(session, close), notices.element),
     );
+    cycleFocus(this.#element);
     if (checks) this.#element.append(checks.element);
-    this.#dock = container ? undefined : dock(this.#element, () => tabs.current?.focus?.());
+    this.#dock = container ? undefined : dock(this.#element, () => panes.focus());
     container?.append(this.#element);
 
-    const setInert = (/** @type {boolean} */ isInert) => {
-      bar.inert = tabs.panes.inert = isInert;
-    };
-    setInert(true);
-    session.on("interrupted", () => setInert(true));
+    panes.setInert(true);
+    session.on("interrupted", () => panes.setInert(true));
     session.on("started", () => {
-      setInert(false);
-      tabs.current?.focus?.();
+      panes.setInert(false);
+      panes.focus();
       if (this.#pending) this.insert(this.#pending);
     });
     session.on("halted", ({ reason }) => reason === "stopped" && close());

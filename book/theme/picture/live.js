@@ -166,7 +166,8 @@ class LiveView {
     const names = [id, `etcd/${id}`, id.replace(/^node\//, "kubelet/")];
     const own = faultsOf(scene).filter(({ target }) => target.split(" | ").some((side) => names.includes(side)));
     const heals = own.map(({ id, verb }) => action(t("Heal {verb}", { verb }), { verb: "heal", id }));
-    if (state === "down" && heals.length === 0) return [...why, action(t("Start"), { verb: "startComponent", target: id })];
+    if (state === "down" && heals.length === 0)
+      return [...why, action(t("Start"), { verb: "startComponent", target: id })];
     if (state === "down" || state === "paused") return [...why, ...heals];
     const peers = peersOf(id, scene);
     return [

@@ -33,7 +33,11 @@ function describe({ links, command, withheld }) {
   const steps = links.map(({ text, atMs }) =>
     element("li", {}, ...(typeof atMs === "number" ? [element("time", {}, minutes(atMs))] : []), localized(text)),
   );
-  const more = plural("{count} more step. Each counts as a hint.", "{count} more steps. Each counts as a hint.", withheld);
+  const more = plural(
+    "{count} more step. Each counts as a hint.",
+    "{count} more steps. Each counts as a hint.",
+    withheld,
+  );
   return [
     element("ol", {}, ...steps),
     ...(command ? [element("p", {}, t("On a real cluster:"), element("code", {}, command))] : []),

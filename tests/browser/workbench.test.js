@@ -1,0 +1,70 @@
+// The panes of the workbench on a laptop, and its terminal under the key events of WebKit.
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { launch, serveFolder } from "./browser.js";
+import { SITE } from "./site.js";
+import { Student } from "./student.js";
+
+const [browser, site] = await Promise.all([launch(), serveFolder(SITE)]);
+const student = new Student(await browser.newPage({ viewport: { width: 1366, height: 657 } }));
+const { page } = student;
+after(() => {
+  site.close();
+  return browser.close();
+});
+await student.start(`${site.url}en/playground.html`);
+
+const visibleTabs = () => page.locator("[role=tab][aria-selected=true]").allInnerTexts();
+/** @param {string} selector */
+const widthOf = (selector) => page.locator(selector).evaluate((found) => Math.round(found.clientWidth / 10) * 10);
+
+test("Hangul arrives when the input method edits the field without composition events", async () => {
+  await student.paste("echo said:");
+  await page.locator(".xterm textarea").evaluate((/** @type {HTMLTextAreaElement} */ field) => {
+    // The last consonant of 갓 moves to the next syllable.
+    for (const value of ["ㅎ", "하", "한", "한ㄱ", "한가", "한갓", "한가", "한가스"]) {
+      const inputType = value.length > field.value.length ? "insertText" : "insertReplacementText";
+      field.value = value;
+      field.dispatchEvent(new InputEvent("input", { inputType, data: value.at(-1), bubbles: true }));
+      for (const type of ["keydown", "keyup"]) field.dispatchEvent(new KeyboardEvent(type, { keyCode: 229 }));
+    }
+  });
+  await page.keyboard.type(" Ok");
+  await student.run();
+  await student.reads(/^said:한가스 Ok\s*$/);
+});
+
+test("a watch keeps its table and its pane, and the next command gets another pane", async () => {
+  assert.deepEqual(await visibleTabs(), ["Terminal 1", "Cluster"]);
+  assert.ok((await page.locator(".xterm-rows > div").count()) >= 30);
+  await student.enter("kubectl get nodes -o wide --watch");
+  await student.reads(/^NAME .* CONTAINER-RUNTIME/);
+  await student.click(page.locator(".lab-insert").first());
+  assert.deepEqual(await visibleTabs(), ["Terminal 1", "Terminal 2", "Cluster"]);
+  await page.getByRole("tab", { name: "Terminal 1" }).press("Delete");
+  assert.deepEqual(await visibleTabs(), ["Terminal 2", "Cluster"]);
+});
+
+test("dividers and tabs stay where the reader has put them, and so does the width of a released version", async () => {
+  await page.getByRole("separator", { name: "Size of the side pane" }).hover();
+  await page.mouse.down();
+  await page.mouse.move(1366 - 300, 300);
+  await page.mouse.up();
+  await page.getByRole("separator", { name: "Size of the side pane" }).press("ArrowLeft");
+  assert.equal(await widthOf(".lab-picture"), 320);
+  await page.getByRole("tab", { name: "Files" }).click();
+  await student.press("Move this tab to another pane");
+  await page.reload();
+  await student.waitForPrompt();
+  assert.deepEqual(await visibleTabs(), ["Terminal 1", "Files", "Cluster"]);
+  assert.equal(await widthOf(".lab-picture"), 320);
+
+  await student.choose("Reset the layout");
+  assert.deepEqual(await visibleTabs(), ["Terminal 1", "Cluster"]);
+  await page.evaluate(() => localStorage.setItem("labkit-workbench-width", "40"));
+  await page.reload();
+  await student.waitForPrompt();
+  assert.equal(await widthOf(".lab-bench"), 550);
+  assert.deepEqual(student.errors, []);
+});
