@@ -191,7 +191,7 @@ check("the terminal takes a large paste, and text from an input method", async (
     const work = () => {
       for (const end = Date.now() + 200; Date.now() < end; );
     };
-    document.addEventListener("compositionstart", work, { once: true });
+    document.addEventListener("compositionstart", work, { once: true, capture: true });
   });
   const typed = ["ㅎ하한", "ㄱ그글"].flatMap((steps) => [
     ...[...steps].map((text) => devtools.send("Input.imeSetComposition", { text, selectionStart: 1, selectionEnd: 1 })),

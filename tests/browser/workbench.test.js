@@ -35,6 +35,15 @@ test("Hangul arrives when the input method edits the field without composition e
   await student.reads(/^said:한가스 Ok\s*$/);
 });
 
+test("in screen reader mode, where keys also edit the field, each key arrives once", async () => {
+  await student.choose("Screen reader mode");
+  await page.keyboard.type("echo Once onlx");
+  await page.keyboard.press("Backspace");
+  await student.run("y");
+  await student.reads(/^Once only\s*$/);
+  await student.choose("Screen reader mode");
+});
+
 test("a watch keeps its table and its pane, and the next command gets another pane", async () => {
   assert.deepEqual(await visibleTabs(), ["Terminal 1", "Cluster"]);
   assert.ok((await page.locator(".xterm-rows > div").count()) >= 30);

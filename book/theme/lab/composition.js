@@ -31,7 +31,7 @@ export function followInputMethod(viewport, xterm, send) {
   };
   /** @param {KeyboardEvent} event */
   const hideTakenKey = (event) => {
-    sentKey = undefined;
+    if (event.type !== "keypress") sentKey = undefined;
     // On iOS, the letters of Hangul have no special key code.
     if (event.isComposing || event.keyCode === TAKEN || /^\p{Script=Hangul}$/u.test(event.key)) event.stopPropagation();
   };
