@@ -66,7 +66,7 @@ async function play(student, url, lab) {
     if (buttons.length > 0) await runInstead(student, buttons[0], READ_ON);
   }
   if (await student.page.locator("#task-your-turn").count()) await student.sees(".lab-task", /Your turn|직접 해 보기/);
-  await student.page.locator(".xterm:visible").last().click();
+  await student.page.locator("[role=tab][data-state=prompt]").click();
   const read = (/** @type {string} */ file) => readFileSync(`labs/${lab}/solution/${file}`, "utf8");
   const program = readdirSync(`labs/${lab}/solution`).find((file) => file.endsWith(".js"));
   await student.run(
