@@ -63,8 +63,8 @@ mod tests {
         book.config.build.build_dir = site.path().join("en");
         let context = PreprocessorContext::new(book.root.clone(), book.config.clone(), "html".to_owned());
         let sent = serde_json::to_string(&(context, &book.book)).unwrap();
-        let answered = process(&sent, sample::contents).unwrap();
-        let completed = complete(book.book, &sample::contents(Language::En)).unwrap();
+        let answered = process(&sent, sample::contents_for_home).unwrap();
+        let completed = complete(book.book, &sample::contents_for_home(Language::En)).unwrap();
         assert_eq!(answered, serde_json::to_string(&completed).unwrap());
         assert!(answered.contains("labkit shell kill-the-leader"));
         assert!(

@@ -28,6 +28,19 @@ pub(crate) fn contents(language: Language) -> Contents {
     }
 }
 
+/// The sample course, with the labs that the home page shows and links to.
+pub(crate) fn contents_for_home(language: Language) -> Contents {
+    let mut contents = contents(language);
+    let labs = &mut contents.course.sessions[0].labs;
+    for (id, number) in [("basics", "0.1"), ("the-first-pod", "1.1"), ("a-node-dies", "5.7")] {
+        let mut lab = labs[0].clone();
+        (lab.id, lab.folder, lab.number) = (id.to_owned(), id.to_owned(), Some(number.to_owned()));
+        lab.prose = format!("# {id}\n");
+        labs.push(lab);
+    }
+    contents
+}
+
 fn schemas() -> BTreeMap<String, Value> {
     let schema = json!({
         "title": "Lab",

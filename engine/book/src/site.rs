@@ -182,21 +182,8 @@ mod tests {
         Path::new(env!("CARGO_MANIFEST_DIR")).join("../../book")
     }
 
-    /// The sample course, with the labs that the home page shows and links to.
-    fn contents(language: Language) -> Contents {
-        let mut contents = sample::contents(language);
-        let labs = &mut contents.course.sessions[0].labs;
-        for (id, number) in [("basics", "0.1"), ("the-first-pod", "1.1"), ("a-node-dies", "5.7")] {
-            let mut lab = labs[0].clone();
-            (lab.id, lab.folder, lab.number) = (id.to_owned(), id.to_owned(), Some(number.to_owned()));
-            lab.prose = format!("# {id}\n");
-            labs.push(lab);
-        }
-        contents
-    }
-
     fn built(out: &Path) -> Result<PathBuf, BookError> {
-        build(&book(), out, Language::built_in().map(contents).collect(), None)
+        build(&book(), out, Language::built_in().map(sample::contents_for_home).collect(), None)
     }
 
     fn pages(folder: &Path) -> Vec<PathBuf> {
@@ -317,7 +304,7 @@ mod tests {
     #[test]
     fn a_failed_build_leaves_no_files() {
         let folder = tempfile::tempdir().unwrap();
-        let mut contents = contents(Language::En);
+        let mut contents = sample::contents_for_home(Language::En);
         contents.course.sessions[0].labs[0].prose = "{{task nope}}".to_owned();
         let error = build(&book(), &folder.path().join("book"), vec![contents], None).unwrap_err();
         assert_eq!(
