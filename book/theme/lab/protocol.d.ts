@@ -65,6 +65,8 @@ export type Requests = {
       deliver: number;
     } | null;
   };
+  /** Explains why an object such as `pod/web` is stuck, or else its latest event. With `history`, lists its writes. */
+  why: { object: string; namespace?: string | null; history?: boolean };
   /** Returns the scheduler's last decision about a pod. */
   explainSchedule: { namespace: string; name: string };
   /** Explains the route of the next packet from a pod. */
@@ -87,13 +89,6 @@ export type Requests = {
   readFile: { path: string };
   /** Saves a file. If it is the changed source of a program, also loads it. */
   writeFile: { path: string; text: string };
-  /** Like `writeFile`, for a file with any content. */
-  uploadFile: { path: string; base64: string };
-  /** Returns the content of a file in Base64. */
-  downloadFile: { path: string };
-  /** Moves a file to a path that does not exist. */
-  renameFile: { path: string; to: string };
-  deleteFile: { path: string };
   /** Starts a session on a node. The rest of the connection belongs to it. */
   node: {
     node: string;
@@ -155,6 +150,7 @@ export type Results = {
   resume: Clock;
   step: Clock;
   raft: unknown;
+  why: Explanation;
   explainSchedule: unknown;
   explainPacket: unknown;
   explainApiCall: unknown;
@@ -167,10 +163,6 @@ export type Results = {
   listFiles: Array<FileView>;
   readFile: string;
   writeFile: ProgramLoad | null;
-  uploadFile: ProgramLoad | null;
-  downloadFile: string;
-  renameFile: null;
-  deleteFile: null;
   node: null;
   page: null;
   snapshot: unknown;
@@ -472,6 +464,47 @@ export type Clock = {
   /** Whether the lab's time is paused. */
   paused: boolean;
 };
+
+export type Explanation = {
+  /** Such as `pod/web`. */
+  object: string;
+  state: ObjectState;
+  /** The object or component at which the chain of a stuck object ends, if labkit knows the cause. */
+  cause: string | null;
+  /** From the object to the cause. */
+  links: Array<Link>;
+  /** The command that shows the cause on a real cluster. */
+  command: string | null;
+  /** The number of further links, which count as hints. */
+  withheld: number;
+  /** The writes to the object, oldest first, if the question asks for them. */
+  history: Array<PastWrite>;
+};
+
+export type ObjectState = "healthy" | "stuck" | "deleted" | "unexamined";
+
+/** One step of an explanation. */
+export type Link = {
+  /** The object or the component that the step is about: `service/web`, `kubelet/worker1`. */
+  subject: string;
+  text: Text;
+  /** When it happened, in milliseconds since the cluster started. A step about the present has no time. */
+  atMs: number | null;
+  /** The command that shows it on a real cluster. */
+  command: string;
+};
+
+/** A write to an object. */
+export type PastWrite = {
+  atMs: number;
+  revision: number | null;
+  /** Who did what. */
+  text: Text;
+  fields: Array<FieldChange>;
+};
+
+/** A field that a write changed. A missing value means that the field was added or removed. */
+export type FieldChange = { path: string; before: string | null; after: string | null };
 
 /** The frames of a live lab since a position. */
 export type NewFrames = {
