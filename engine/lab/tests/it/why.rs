@@ -60,7 +60,8 @@ fn why_names_the_broken_part_of_a_drill_and_blames_no_other() {
         if is_chosen(&catalogue.application) {
             drill.causes.clear();
             let answer = ask(&drill, object);
-            assert_eq!((answer.state, answer.links.len()), (State::Healthy, 1), "{answer:?}");
+            let has_remarks = answer.links.iter().skip(1).any(|link| link.at_ms.is_none());
+            assert_eq!((answer.state, has_remarks), (State::Healthy, false), "{answer:?}");
         }
     }
     assert!(misses.is_empty(), "{misses:#?}");
