@@ -89,6 +89,13 @@ export type Requests = {
   readFile: { path: string };
   /** Saves a file. If it is the changed source of a program, also loads it. */
   writeFile: { path: string; text: string };
+  /** Like `writeFile`, for a file with any content. */
+  uploadFile: { path: string; base64: string };
+  /** Returns the content of a file in Base64. */
+  downloadFile: { path: string };
+  /** Moves a file to a path that does not exist. */
+  renameFile: { path: string; to: string };
+  deleteFile: { path: string };
   /** Starts a session on a node. The rest of the connection belongs to it. */
   node: {
     node: string;
@@ -163,6 +170,10 @@ export type Results = {
   listFiles: Array<FileView>;
   readFile: string;
   writeFile: ProgramLoad | null;
+  uploadFile: ProgramLoad | null;
+  downloadFile: string;
+  renameFile: null;
+  deleteFile: null;
   node: null;
   page: null;
   snapshot: unknown;

@@ -3,18 +3,27 @@
 use std::time::Duration;
 
 use labkit_api::ObjectKey;
+use labkit_cluster::CallEnd;
 use labkit_text::text;
 
 use crate::Inquiry;
 use crate::answer::{Chain, quote};
 use crate::objects::{Object, Pointers};
 
+const API_SERVER_PORT: u16 = 6443;
+
 impl Inquiry<'_> {
     /// Explains a request of a pod's service account whose latest try was forbidden.
     pub(super) fn forbidden(&self, pod: &Object, since: Duration) -> Option<Chain> {
         let (id, name) = (&pod.id, pod.text("/spec/serviceAccountName"));
         let forbidden = self.cluster.forbidden_request(&ObjectKey::new(&id.namespace, &id.name));
-        let request = quote(&forbidden.filter(|(at, _)| *at >= since)?.1);
+        // kubectl keeps a connection, and other programs send single messages.
+        let calls = self.cluster.calls_from(pod.text("/status/podIP").parse().ok()?);
+        let call = calls
+            .into_iter()
+            .rfind(|call| call.end == CallEnd::Http(403) && call.route.packet.port == API_SERVER_PORT);
+        let forbidden = forbidden.into_iter().chain(call.and_then(|call| Some((call.at, call.asked?))));
+        let request = quote(&forbidden.max().filter(|(at, _)| *at >= since)?.1);
         let user = format!("system:serviceaccount:{}:{name}", id.namespace);
         let account = self.objects.id("ServiceAccount", &id.namespace, name);
         let link = account.link(text!("The API server forbids the {account} the request {request}."));
