@@ -386,6 +386,9 @@ tasks:
                 cel: pod.spec.containers.size() == 1 && has(pod.spec.initContainers)
                 objects: {pod: {kind: Pod, name: init-shipper}}
               says:
+                - when: pod == null
+                  en: The pod init-shipper, which has an init container named shipper, could not be created.
+                  ko: 이름이 shipper인 init 컨테이너가 있는 Pod init-shipper를 만들지 못했습니다.
                 - en: The pod init-shipper came with an init container named shipper, and the webhook changed its containers.
                   ko: Pod init-shipper에는 이름이 shipper인 init 컨테이너가 이미 있었는데 웹훅이 컨테이너 구성을 바꿨습니다.
             - id: annotation
