@@ -219,7 +219,7 @@ fn a_trial_names_the_moment_at_which_a_program_fails() {
     check_trial(
         "quiet: true",
         "await create({ name: 'A' });",
-        "\nThe program's last error: line 4, called from line 7: Invalid",
+        "\nThe program's last error, which may be unrelated: line 4, called from line 7: Invalid",
     );
     check_trial("quiet: true", "for (;;);", "Result: near line 6: The program has exceeded the limit");
     check_trial("quiet: true", "}}", "keys.js could not be loaded: line 7: SyntaxError");

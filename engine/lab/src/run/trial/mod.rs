@@ -246,7 +246,10 @@ fn result_of(trial: &TrialCheck, Outcome { run, checks, does }: Outcome) -> Chec
         .filter(|(programs, name)| programs.end(name).is_none())
         .and_then(|(programs, name)| programs.last_error(name));
     let last_error = last_error.map(|error| {
-        text!("The program's last error: {error}", error = error.map(|error| secrets.found(error)))
+        text!(
+            "The program's last error, which may be unrelated: {error}",
+            error = error.map(|error| secrets.found(error))
+        )
     });
     let failed = |title, followed| {
         CheckResult::one(false, title, Text::joined([&done(followed)].into_iter().chain(&last_error), "\n"))
