@@ -1,6 +1,6 @@
 //! The requests of an exam, which has questions and a time limit, but no checks and no hints.
 
-use labkit_lab::{Lab, Report, Session, Text, text};
+use labkit_lab::{Lab, Mode, Report, Session, Text, text};
 
 use super::LiveLab;
 use crate::failure::Failure;
@@ -26,7 +26,7 @@ impl LiveLab {
 /// Rejects the requests that an exam does not allow.
 pub(super) fn permit(live: &LiveLab, request: &Request) -> Result<(), Failure> {
     match request {
-        Request::Hint(_) | Request::Why(_) if !live.session.mode().gives_hints() => {
+        Request::Hint(_) | Request::Why(_) if live.session.mode() == Mode::Exam => {
             Err(Failure::usage(text!("an exam has no hints"))
                 .next(text!("labkit task shows the current task")))
         }

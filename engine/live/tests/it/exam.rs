@@ -41,6 +41,8 @@ fn an_exam_shows_no_verdicts_and_records_nothing_after_its_time() {
             student.check(check::run(screen, lab), Passed, &["30m00s left", "Do put.", "labkit next"]).await;
         assert!(!page.contains("points"), "{page}");
         student.check(hint::run(screen, lab), Usage, &["no hints"]).await;
+        let why = requests::Why { object: "pod/web".to_owned(), namespace: None, history: false };
+        assert!(format!("{:?}", lab.execute(why.into(), &|_| {}).await).contains("no hints"));
         student.check(quiz::run(screen, lab, &[]), Usage, &["no outcomes"]).await;
         student.check(lesson::run(screen, lab, true), Usage, &["no outcomes"]).await;
         student.check(student.answer("members", "1"), Usage, &["labkit next"]).await;
