@@ -211,15 +211,21 @@ impl Change {
         !self.is_creation() && !is_marked(before) && (self.after.is_none() || is_marked(after))
     }
 
+    pub fn is_update(&self) -> bool {
+        self.before.is_some() && self.after.is_some()
+    }
+
     /// Empty for a creation or a removal.
     pub fn fields(&self) -> Vec<FieldChange> {
-        let (before, after) = self.decoded();
-        let is_update = self.before.is_some() && self.after.is_some();
-        if is_update {
-            changed_fields(before, after, self.key.starts_with("/registry/secrets/"))
-        } else {
-            Vec::new()
+        self.fields_since(self)
+    }
+
+    /// Compares the result of this write with the object before an earlier one.
+    pub fn fields_since(&self, first: &Change) -> Vec<FieldChange> {
+        if !self.is_update() {
+            return Vec::new();
         }
+        changed_fields(&first.decoded().0, &self.decoded().1, self.key.starts_with("/registry/secrets/"))
     }
 
     /// The fields that express somebody's intent, and not the status.

@@ -23,6 +23,10 @@ const BOOKKEEPING: [&str; 9] = [
 pub(crate) fn changed_fields(before: &Value, after: &Value, is_secret: bool) -> Vec<FieldChange> {
     let mut changes = Vec::new();
     compare(String::new(), before, after, &mut changes);
+    // A condition's status and reason say enough.
+    changes.retain(|FieldChange { path, .. }| {
+        !(path.starts_with("status.conditions") && (path.ends_with(".type") || path.ends_with(".message")))
+    });
     for change in changes.iter_mut().filter(|change| is_secret && !change.path.starts_with("metadata.labels"))
     {
         [&mut change.before, &mut change.after].into_iter().flatten().for_each(|value| *value = "...".into());

@@ -74,8 +74,17 @@ impl Inquiry<'_> {
     pub(crate) fn writes_to(&self, id: &Id) -> (Vec<PastWrite>, Chain) {
         let (hidden, shown): (Vec<_>, Vec<_>) =
             self.changes.of(&id.key).partition(|change| self.is_hidden(change));
-        let writes = shown.iter().filter_map(|change| {
-            let (fields, who) = (change.fields(), self.who(change));
+        // A component reports its progress in many small writes.
+        let is_report = |change: &Change| {
+            matches!(change.author, Author::Component(_))
+                && change.is_update()
+                && change.settings().is_empty()
+        };
+        let runs = shown
+            .chunk_by(|newer, older| is_report(newer) && is_report(older) && newer.author == older.author);
+        let writes = runs.filter_map(|run| {
+            let change = run[0];
+            let (fields, who) = (change.fields_since(run[run.len() - 1]), self.who(change));
             let text = match () {
                 () if change.is_creation() => text!("{who} created it."),
                 () if change.is_deletion() => text!("{who} deleted it."),
@@ -154,7 +163,8 @@ impl Inquiry<'_> {
         if fields.is_empty() {
             fields = change.fields();
         }
-        fields.sort_by_key(|own| !own.path.contains(field));
+        // The name of an item in a list is already in the paths of its other fields.
+        fields.sort_by_key(|own| (!own.path.contains(field), own.path.ends_with("].name")));
         let taints = change.object().items("/spec/taints").iter().map(|taint| taint.text("/key"));
         match fields.first().map(|own| (&own.path, &own.after)) {
             _ if change.is_creation() => text!("{who} created the {id}."),
@@ -166,6 +176,7 @@ impl Inquiry<'_> {
                     taint = some_of(std::collections::BTreeSet::from_iter(taints))
                 )
             }
+            Some((path, Some(_))) if id.kind == "Secret" => text!("{who} changed {path} of the {id}."),
             Some((path, Some(value))) => text!("{who} set {path} of the {id} to `{value}`."),
             Some((path, None)) => text!("{who} removed {path} from the {id}."),
             None => text!("{who} changed the {id}."),

@@ -151,3 +151,17 @@ fn odd_questions_and_objects_get_a_short_answer() {
         check(student, "cm/a", Passed, &["is Terminating", "You deleted the ConfigMap a."]).await;
     });
 }
+
+#[test]
+fn a_budget_and_a_probe_lead_to_what_they_depend_on() {
+    let setup = "{kubectl: create deployment db --image=ngnix}, {kubectl: expose deployment db --port=80}, \
+        {kubectl: create pdb db --selector=app=db --min-available=1}, \
+        {create: {manifest: {apiVersion: v1, kind: Pod, metadata: {name: app}, spec: {terminationGracePeriodSeconds: 0, \
+        containers: [{name: app, image: nginx, livenessProbe: {periodSeconds: 2, exec: {command: [curl, -f, db]}}}]}}}}";
+    play(&lab(setup, "look").replace("nodes:", "network: {}, nodes:"), None, async |student| {
+        wait(student, 25).await;
+        let cause = "the template of the Deployment db";
+        check(student, "pdb/db", Passed, &["allows no eviction", cause]).await;
+        check(student, "pod/app", Passed, &["livenessProbe fails", "calls Service db", cause]).await;
+    });
+}

@@ -250,9 +250,12 @@ impl Inquiry<'_> {
             return self.about(target, text);
         };
         let link = self.about(target, Text::joined([&text, &text!("Its log says: \"{line}\"")], " "));
-        link.command(format!(
-            "ssh {node} sudo crictl logs $(ssh {node} sudo crictl ps -a -q --name {program} | head -1)"
-        ))
+        link.command(match target {
+            Target::Etcd(_) | Target::ApiServer(_) => {
+                format!("ssh {node} sudo crictl ps -a --name {program}")
+            }
+            _ => format!("kubectl logs {program}-{node} -n kube-system"),
+        })
     }
 
     fn is_cut_off(&self, target: &Target) -> bool {

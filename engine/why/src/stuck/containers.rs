@@ -128,7 +128,13 @@ impl Inquiry<'_> {
     async fn ended(&self, container: Container<'_>, end: &Value) -> Chain {
         let Container { pod, name, .. } = container;
         let (id, code) = (&pod.id, end.number("/exitCode").unwrap_or_default());
-        if let Some(chain) = self.killed(container, end) {
+        if let Some(mut chain) = self.killed(container, end) {
+            // A probe can fail because of something that it calls.
+            if end["reason"] != "OOMKilled"
+                && let Some(rest) = self.dependencies(pod, &[]).await
+            {
+                chain.splice(1.., rest);
+            }
             return chain;
         }
         if end["reason"] == "StartError" || end["reason"] == "ContainerCannotRun" {

@@ -1,6 +1,7 @@
 //! Why an object is stuck: walks from it to whatever it waits for, until it reaches a setting, a missing object or a
 //! component. Each function returns the links from its object to the cause, or `None` if it finds nothing wrong.
 
+mod budgets;
 mod calls;
 mod components;
 mod containers;
@@ -26,13 +27,12 @@ use crate::answer::{Chain, Link, Origin, chain, quote, some_of};
 use crate::objects::{Id, Object, Pointers};
 
 /// Conditions that say that an object of any kind does not work, with their status in that case.
-const BAD_CONDITIONS: [(&str, &str); 8] = [
+const BAD_CONDITIONS: [(&str, &str); 7] = [
     ("Ready", "False"),
     ("Available", "False"),
     ("Established", "False"),
     ("AbleToScale", "False"),
     ("ScalingActive", "False"),
-    ("DisruptionAllowed", "False"),
     ("Denied", "True"),
     ("Failed", "True"),
 ];
@@ -59,6 +59,8 @@ impl Inquiry<'_> {
                 "PersistentVolumeClaim" => self.claim(object),
                 "PersistentVolume" => storage::volume(object),
                 "Node" => self.node(object).or_else(|| scheduling::cordon(object)),
+                "HorizontalPodAutoscaler" => self.autoscaling(object).await,
+                "PodDisruptionBudget" => self.budget(object).await,
                 _ => bad_condition(object),
             }
         })
@@ -125,9 +127,10 @@ impl Inquiry<'_> {
             return chain(deleted(text!("The {id} is Terminating.")), rest);
         }
         if let Some(user) = self.user_of_storage(object) {
-            return vec![deleted(text!(
+            let link = deleted(text!(
                 "The {id} is Terminating, and a finalizer keeps it as long as the {user} uses it."
-            ))];
+            ));
+            return vec![Link { subject: user.reference(), ..link }];
         }
         match finalizers[..] {
             [] => vec![deleted(text!(
@@ -193,7 +196,7 @@ impl Inquiry<'_> {
 
 fn bad_condition(object: &Object) -> Option<Chain> {
     let bad = BAD_CONDITIONS.iter().find(|(name, status)| object.condition(name)["status"] == *status)?;
-    Some(vec![says(&object.id, object.condition(bad.0))])
+    Some(vec![says(&object.id, object.condition(bad.0)).open()])
 }
 
 fn says(id: &Id, condition: &serde_json::Value) -> Link {

@@ -36,6 +36,7 @@ impl Inquiry<'_> {
             .id
             .link(Text::joined([&symptom].into_iter().chain(&logged), " "))
             .command(container.logs_command());
+        let has_said_nothing = line.is_none() && calls.is_empty();
         let said =
             format!("{} {}", symptom.en.split_once('"').unwrap_or_default().1, line.unwrap_or_default());
 
@@ -45,10 +46,11 @@ impl Inquiry<'_> {
         match self.path_in(container, &said) {
             Some(rest) => chain(link, rest),
             None => {
-                let unknown = pod
-                    .id
-                    .link(text!("labkit does not know more than the program says."))
-                    .command(container.logs_command());
+                let unknown = match has_said_nothing {
+                    true => text!("Its log is empty, so labkit does not know why."),
+                    false => text!("labkit does not know more than the program says."),
+                };
+                let unknown = pod.id.link(unknown).command(container.logs_command());
                 chain(link, self.in_template(unknown.open(), pod, "spec"))
             }
         }
