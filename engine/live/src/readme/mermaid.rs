@@ -42,7 +42,10 @@ fn node<'a>(text: &'a str, labels: &mut Labels<'a>) -> Option<(&'a str, &'a str)
     let (id, mut rest) = text.split_at(text.find(|c: char| !c.is_alphanumeric()).unwrap_or(text.len()));
     if let Some(inside) = rest.strip_prefix('[') {
         let (label, after) = inside.split_once(']')?;
-        labels.insert(id, label.trim_matches('"'));
+        labels.insert(
+            id,
+            label.strip_prefix('(').and_then(|own| own.strip_suffix(')')).unwrap_or(label).trim_matches('"'),
+        );
         rest = after;
     }
     (!id.is_empty()).then(|| (labels.get(id).copied().unwrap_or(id), rest.trim_start()))

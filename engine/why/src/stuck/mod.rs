@@ -127,9 +127,8 @@ impl Inquiry<'_> {
             return chain(deleted(text!("The {id} is Terminating.")), rest);
         }
         if let Some(user) = self.user_of_storage(object) {
-            let link = deleted(text!(
-                "The {id} is Terminating, and a finalizer keeps it as long as the {user} uses it."
-            ));
+            let link =
+                deleted(text!("The {id} is Terminating. Its deletion waits as long as the {user} uses it."));
             return vec![Link { subject: user.reference(), ..link }];
         }
         match finalizers[..] {

@@ -14,7 +14,7 @@ impl Inquiry<'_> {
             "Service" => source_ranges(object),
             "Deployment" => self.autoscaler(object),
             "StatefulSet" => self.autoscaler(object).or_else(|| self.governing_service(object)),
-            "Pod" => self.claims(object),
+            "Pod" => self.claims(object).or_else(|| self.outdated_variables(object)),
             _ => None,
         };
         self.remarks().extend(found);

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use labkit_cluster::Cluster;
-use labkit_why::{Circumstances, Explanation, Fault, NotFound, Question};
+use labkit_why::{Circumstances, Explanation, Fault, NotFound, Question, State};
 
 use super::Session;
 use crate::files::lab::YOUR_TURN;
@@ -51,7 +51,12 @@ impl Session {
         };
         state.effort.count_hint(task);
         self.inner.recorder.changed();
-        explanation.withhold_after(new + 1);
+        // The past of an object that works leads to no cause.
+        if explanation.state == State::Healthy && links.iter().skip(1).all(|link| link.at_ms.is_some()) {
+            state.told_links.extend(links.iter().map(|link| (index, name(link))));
+        } else {
+            explanation.withhold_after(new + 1);
+        }
     }
 
     fn circumstances(&self) -> Circumstances {
