@@ -126,9 +126,7 @@ fn advice(error: &str, line: &str) -> Option<Text> {
     } else if has(&["is read-only", "is not extensible", "could not delete property"]) && !is_constant {
         text!("Objects from the cache are read-only. Change a copy: const copy = structuredClone(object).")
     } else if has(&["of undefined", "to undefined"]) {
-        text!(
-            "The API server leaves out empty fields. Read them with ?. and ??, as in object.status?.ready ?? 0."
-        )
+        text!("The API server leaves out empty fields. Read them with ?. and ??, as in a.b?.c ?? 0.")
     } else if has(&["of null"]) {
         text!("api.get returns null if the object does not exist, for example after its deletion.")
     } else if error.starts_with("SyntaxError") && line.trim_start().starts_with("import ") {

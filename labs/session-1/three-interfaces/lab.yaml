@@ -197,8 +197,8 @@ tasks:
       - wait: 40s
     hints:
       - afterFailed: broken
-        en: "Name one of cri, cni and csi for worker1, and then one for worker2. They can be the same."
-        ko: "cri, cni, csi 중에서 worker1의 것을 먼저, worker2의 것을 다음에 쓰세요. 둘이 같을 수도 있습니다."
+        en: "The answer has one of cri, cni and csi for worker1, and then one for worker2. They can be the same."
+        ko: "답은 cri, cni, csi 중에서 worker1의 것이 먼저, worker2의 것이 다음입니다. 둘이 같을 수도 있습니다."
       - afterFailed: recording
         en: "How far did each pod get in the order of calls?"
         ko: "각 Pod는 호출 순서에서 어디까지 갔나요?"

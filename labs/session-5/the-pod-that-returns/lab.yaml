@@ -110,7 +110,7 @@ tasks:
       - id: file
         title: {en: You found the file that brings the pod back, ko: Pod를 되살리는 파일을 찾았다}
         points: 2
-        answer: {id: file, oneOf: [half-price.yaml, /etc/kubernetes/manifests/half-price.yaml, /host/etc/kubernetes/manifests/half-price.yaml]}
+        answer: {id: file, oneOf: [half-price.yaml, manifests/half-price.yaml, /etc/kubernetes/manifests/half-price.yaml, /host/etc/kubernetes/manifests/half-price.yaml]}
   - id: stop
     title: {en: End the sale, ko: 할인 끝내기}
     hints:

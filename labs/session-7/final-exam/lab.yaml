@@ -156,18 +156,25 @@ tasks:
             - {prefix: /batches/1/input, count: 1}
         says:
           - {en: A key of another batch was deleted too., ko: 다른 배치의 키까지 지워졌습니다.}
-      - id: removed
-        title: {en: Only the keys of your batch are gone, ko: 지정된 배치의 키만 지웠다}
-        points: 3
+      - id: other-values
+        title: {en: The keys of the other batches still have their values, ko: 다른 배치의 키 값이 그대로다}
+        points: 0
         after: [other-batches]
         etcd:
           keys:
-            - {prefix: "/batches/${batch}/", count: 0}
             - {key: "/batches/${batch}0/input", value: waiting}
             - {key: /batches/1/input, value: waiting}
         says:
-          - en: A key of your batch is still in etcd, or the value of another batch's key has changed.
-            ko: 지정된 배치의 키가 etcd에 남아 있거나, 다른 배치의 키 값이 바뀌었습니다.
+          - {en: The value of another batch's key has changed., ko: 다른 배치의 키 값이 바뀌었습니다.}
+      - id: removed
+        title: {en: Only the keys of your batch are gone, ko: 지정된 배치의 키만 지웠다}
+        points: 3
+        after: [other-values]
+        etcd:
+          keys:
+            - {prefix: "/batches/${batch}/", count: 0}
+        says:
+          - {en: A key of your batch is still in etcd., ko: 지정된 배치의 키가 etcd에 남아 있습니다.}
   - id: access
     title: {en: Limit a service account, ko: 서비스 어카운트의 권한 줄이기}
     setup:

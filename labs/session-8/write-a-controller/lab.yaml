@@ -448,8 +448,8 @@ tasks:
         en: "A Deployment without ready pods has no `readyReplicas`, so read `deployment.status?.readyReplicas ?? 0`. Use `api.updateStatus` or `api.patchStatus`, because `api.update` ignores the status."
         ko: "준비된 Pod가 없는 Deployment에는 `readyReplicas`가 없으니 `deployment.status?.readyReplicas ?? 0`으로 읽으세요. `api.update`는 status를 무시하므로 `api.updateStatus`나 `api.patchStatus`를 써야 합니다."
       - afterFailed: truthful
-        en: "Run `labkit trial`. Was the status written although an earlier write had failed? Or did the write of the status fail, and the next call did not repeat it?"
-        ko: "`labkit trial`을 실행하세요. 앞선 쓰기가 실패했는데도 status를 썼나요? 아니면 status 쓰기가 실패했는데 다음 호출에서 다시 쓰지 않았나요?"
+        en: "Run `labkit trial`. Was the status written although an earlier write had failed? Or did the write of the status fail, and the next call did not repeat it? Or was the Deployment in the cache out of date?"
+        ko: "`labkit trial`을 실행하세요. 앞선 쓰기가 실패했는데도 status를 썼나요? 아니면 status 쓰기가 실패했는데 다음 호출에서 다시 쓰지 않았나요? 캐시의 Deployment가 뒤처져 있지는 않았나요?"
       - en: "At the end of every call, build `const status = { readyReplicas: ..., observedGeneration: site.metadata.generation }`, and write it if `!equal(status, site.status)`. Catch no errors on the way there."
         ko: "매 호출의 끝에서 `const status = { readyReplicas: ..., observedGeneration: site.metadata.generation }`을 만들고, `!equal(status, site.status)`이면 쓰세요. 그 앞에서 난 오류는 catch하지 마세요."
       - afterFailed: truthful

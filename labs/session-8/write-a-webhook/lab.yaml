@@ -343,8 +343,8 @@ tasks:
                   en: The pod annotated, which has the label logs=ship and an annotation of its own, could not be created. labkit trial shows the error.
                   ko: logs=ship 레이블과 자기 어노테이션이 있는 Pod annotated를 만들지 못했습니다. 오류는 labkit trial로 볼 수 있습니다.
                 - when: "!pods.exists(p, p.metadata.name == 'plain')"
-                  en: The pod plain, which has no annotations, could not be created, although a pod with annotations could.
-                  ko: 어노테이션이 있는 Pod는 만들어졌지만 어노테이션이 없는 Pod plain은 만들지 못했습니다.
+                  en: The pod plain, which has no annotations, could not be created, although a pod with annotations could. A patch cannot add a key below metadata.annotations if that field is missing.
+                  ko: 어노테이션이 있는 Pod는 만들어졌지만 어노테이션이 없는 Pod plain은 만들지 못했습니다. metadata.annotations 필드가 없으면 패치로 그 아래에 키를 추가할 수 없습니다.
                 - when: "pods.filter(p, p.metadata.name in ['copy', 'own-shipper']).size() < 2"
                   en: "The pod ${pods.exists(p, p.metadata.name == 'copy') ? 'own-shipper' : 'copy'}, which already has a container named shipper, could not be created."
                   ko: "shipper 컨테이너가 이미 있는 Pod ${pods.exists(p, p.metadata.name == 'copy') ? 'own-shipper' : 'copy'}의 생성이 실패했습니다."

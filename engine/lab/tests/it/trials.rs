@@ -73,7 +73,7 @@ fn a_trial_that_cannot_end_or_begin_gives_its_reason() {
             .ends_with("the trial had not ended after 10 minutes, so labkit stopped it")
     );
     assert!(reason("{start: etcd1}", " []").contains("` did not work: "));
-    assert!(reason("{wait: {until: 'false', atMost: 1s}}", " []").ends_with(
+    assert!(reason("{wait: {until: 'false', atMost: 1s}}, {etcdctl: put a 1}", " []").ends_with(
         "D. That was the plan, but the run did not get that far. Result: the cluster did not reach the state that the next step needs"
     ));
     let no_quorum = reason("{etcdctl: put a 1}", " [{stop: etcd1}, {stop: etcd2}, {wait: 10s}]");

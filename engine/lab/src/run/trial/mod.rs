@@ -184,7 +184,7 @@ async fn boot(world: &World, origin: &Origin, trial: &TrialCheck) -> Result<Clus
     Ok(cluster)
 }
 
-/// Sets `is_played_out` once the steps have run, unless one of them has waited in vain.
+/// Sets `is_played_out` when the last step other than a wait begins, unless an earlier one has waited in vain.
 async fn steps_and_checks(
     run: &Arc<Run>,
     trial: &TrialCheck,
@@ -203,11 +203,13 @@ async fn steps_and_checks(
     if let Some(tested) = tested {
         tested.start().await?;
     }
-    let mut has_waited_in_vain = false;
+    let (mut has_waited_in_vain, last) = (false, trial.steps.iter().rposition(|step| step.wait.is_none()));
+    *is_played_out = last.is_none();
     for (index, step) in trial.steps.iter().enumerate() {
         if let Some(tested) = tested {
             tested.before_step(index).await;
         }
+        *is_played_out |= Some(index) == last && !has_waited_in_vain;
         match run_step(run, step, true, None).await {
             Ok(_) => {}
             Err(_) if trial.may_fail => has_waited_in_vain |= step.wait.is_some(),
@@ -220,7 +222,6 @@ async fn steps_and_checks(
             }
         }
     }
-    *is_played_out = !has_waited_in_vain;
     if let Some(tested) = tested {
         tested.settle().await;
     }
