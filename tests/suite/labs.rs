@@ -87,7 +87,7 @@ test_labs! {
 fn drills_are_broken_and_their_repairs_earn_all_points() {
     let is_quick = seeds() < 5;
     for (index, catalogue) in drills().catalogues.iter().enumerate() {
-        let causes = catalogue.causes.keys().map(String::as_str).step_by(if is_quick { 10 } else { 1 });
+        let causes = catalogue.causes.keys().map(String::as_str).step_by(if is_quick { 20 } else { 1 });
         let drawn = if is_quick && index > 0 { 0 } else { seeds().try_into().unwrap() };
         let result = lint_drills(catalogue, &Vec::from_iter(causes), drawn, &in_order);
         assert_eq!(result.problems, [], "{}", result.lab);
