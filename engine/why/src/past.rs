@@ -291,9 +291,20 @@ impl Inquiry<'_> {
         let adds_taint =
             |node: &Change| node.fields().iter().any(|field| field.after.as_deref() == Some("NoExecute"));
         let tainted = self.earlier(change, &node, adds_taint)?;
-        let reason = match change.at.saturating_sub(tainted.at).as_secs_f64().round() as u64 {
-            0 => text!("It does not tolerate a taint of its node."),
-            seconds => text!("It had tolerated a taint of its node for {seconds} s, and that time was up."),
+        let taints = tainted.object().items("/spec/taints");
+        let applies = |toleration: &&Value| {
+            taints.iter().any(|taint| {
+                taint["effect"] == "NoExecute"
+                    && (toleration["key"].is_null() || toleration["key"] == taint["key"])
+            })
+        };
+        let tolerations = change.object().items("/spec/tolerations").iter().filter(applies);
+        let reason = match tolerations.filter_map(|toleration| toleration.number("/tolerationSeconds")).min()
+        {
+            None => text!("It does not tolerate a taint of its node."),
+            Some(seconds) => {
+                text!("It had tolerated a taint of its node for {seconds} s, and that time was up.")
+            }
         };
         Some(Trigger::Write(reason, tainted))
     }

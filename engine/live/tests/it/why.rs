@@ -165,3 +165,15 @@ fn a_budget_and_a_probe_lead_to_what_they_depend_on() {
         check(student, "pod/app", Passed, &["livenessProbe fails", "calls Service db", cause]).await;
     });
 }
+
+#[test]
+fn a_taint_and_a_refusal_are_told_as_they_happened() {
+    let setup = "{kubectl: run guest --image=nginx}, {kubectl: create deployment web --image=nginx}, {wait: 5s}, \
+        {kubectl: set serviceaccount deployment web gone}, {kubectl: taint node worker1 repair=yes:NoExecute}";
+    play(&lab(setup, "your-turn"), None, async |student| {
+        wait(student, 5).await;
+        student.answer("a", "1").await.unwrap();
+        check(student, "pod/guest", Passed, &["does not tolerate", "The lab tainted the Node worker1"]).await;
+        check(student, "deploy/web", Passed, &["needs 1 new pod", "There is no ServiceAccount gone"]).await;
+    });
+}

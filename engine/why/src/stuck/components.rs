@@ -236,7 +236,11 @@ impl Inquiry<'_> {
 
     fn about(&self, target: &Target, text: Text) -> Link {
         let origin = Origin::Fault { components: vec![target.to_string(), target.component()] };
-        Link::new(target, text, "kubectl get pods -n kube-system").origin(origin)
+        let command = match target {
+            Target::Plugin(_, node) => format!("kubectl describe node {node}"),
+            _ => "kubectl get pods -n kube-system".to_owned(),
+        };
+        Link::new(target, text, command).origin(origin)
     }
 
     /// Adds the last error in the log of a component's static pod.

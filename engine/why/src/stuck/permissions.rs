@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use labkit_api::ObjectKey;
+use labkit_api::resource_path::{self, ResourcePath};
 use labkit_cluster::CallEnd;
 use labkit_text::text;
 
@@ -23,7 +24,7 @@ impl Inquiry<'_> {
             .into_iter()
             .rfind(|call| call.end == CallEnd::Http(403) && call.route.packet.port == API_SERVER_PORT);
         let forbidden = forbidden.into_iter().chain(call.and_then(|call| Some((call.at, call.asked?))));
-        let request = quote(&forbidden.max().filter(|(at, _)| *at >= since)?.1);
+        let request = quote(&with_verb(forbidden.max().filter(|(at, _)| *at >= since)?.1));
         let user = format!("system:serviceaccount:{}:{name}", id.namespace);
         let account = self.objects.id("ServiceAccount", &id.namespace, name);
         let link = account.link(text!("The API server forbids the {account} the request {request}."));
@@ -84,4 +85,12 @@ impl Inquiry<'_> {
         };
         Some(vec![link, cause])
     }
+}
+
+/// Replaces the method in `GET /api/v1/pods` with the verb that a role needs, which is `list`.
+fn with_verb(request: String) -> String {
+    let Some((method, path)) = request.split_once(' ') else { return request };
+    let segments = Vec::from_iter(resource_path::segments(path));
+    let verb = ResourcePath::parse(&segments).and_then(|parsed| parsed.verb(method, false));
+    verb.map_or_else(|| request.clone(), |verb| format!("{} {path}", verb.as_str()))
 }

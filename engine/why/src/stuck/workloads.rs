@@ -4,8 +4,8 @@ use labkit_text::text;
 use serde_json::Value;
 
 use crate::Inquiry;
-use crate::answer::{Chain, chain, quote};
-use crate::objects::{Object, Pointers, as_selector};
+use crate::answer::{Chain, Link, chain, quote};
+use crate::objects::{Id, Object, Pointers, as_selector};
 
 impl Inquiry<'_> {
     pub(super) async fn deployment(&self, deployment: &Object) -> Option<Chain> {
@@ -56,7 +56,6 @@ impl Inquiry<'_> {
         // Only a StatefulSet waits until a pod is gone before it replaces it.
         pods.retain(|pod| is_stateful || !(pod.is_terminating() || pod.has_ended()));
         pods.sort_by_key(|pod| pod.is("Ready") && !pod.is_terminating());
-        let ready = pods.iter().filter(|pod| pod.is("Ready") && !pod.is_terminating()).count();
         let revision = set.text("/status/updateRevision");
         let is_old =
             |pod: &Object| is_stateful && pod.text("/metadata/labels/controller-revision-hash") != revision;
@@ -71,9 +70,7 @@ impl Inquiry<'_> {
             return Some(found);
         }
         if (pods.len() as i64) < wanted {
-            let link = id
-                .link(text!("The {id} has {ready} of {wanted} pods, and the others have not been created."));
-            return Some(chain(link, self.creation(set).await));
+            return Some(chain(uncreated(id, wanted - pods.len() as i64), self.creation(set).await));
         }
         let old = pods.iter().filter(|pod| is_old(pod)).count();
         let strategy = &set["spec"]["updateStrategy"];
@@ -111,11 +108,7 @@ impl Inquiry<'_> {
                 Some(vec![id.setting("nodeSelector", text)])
             }
             wanted if (pods.len() as i64) < wanted => {
-                let text = text!(
-                    "The {id} has {ready} of {wanted} pods, and the others have not been created.",
-                    ready = pods.len()
-                );
-                Some(chain(id.link(text), self.creation(set).await))
+                Some(chain(uncreated(id, wanted - pods.len() as i64), self.creation(set).await))
             }
             _ => None,
         }
@@ -136,9 +129,8 @@ impl Inquiry<'_> {
             return vec![owner.id.link(text).open()];
         };
         let reason = message.split_once("is forbidden: ").map_or(message, |(_, reason)| reason);
-        let link = owner
-            .id
-            .link(text!("The API server refuses to create them: \"{reason}\"", reason = quote(reason)));
+        let link =
+            owner.id.link(text!("The API server refuses the creation: \"{reason}\"", reason = quote(reason)));
         self.refusal(link, message, owner).await
     }
 
@@ -151,6 +143,14 @@ impl Inquiry<'_> {
         let rest = self.controller(&controller_of_kind(object))?;
         Some(chain(id.link(text!("No controller has acted on the latest version of the {id}.")), rest))
     }
+}
+
+fn uncreated(id: &Id, missing: i64) -> Link {
+    let count = missing.unsigned_abs();
+    id.link(text!(
+        "The {id} needs {count} new pod, which has not been created."
+            | "The {id} needs {count} new pods, which have not been created."
+    ))
 }
 
 fn controller_of_kind(object: &Object) -> String {
