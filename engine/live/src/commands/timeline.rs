@@ -225,15 +225,17 @@ fn message(screen: &Screen, time: &str, entry: &TimelineEntry, columns: usize) {
         entry.from.starts_with("program/") && matches!(entry.kind.as_str(), "Log" | "Error" | "Fault");
     let is_cut = screen.is_terminal && !is_log;
     let room = |used: usize| if is_cut { screen.width.saturating_sub(used) } else { usize::MAX };
+    // A program that reads the output needs each message on one line.
+    let is_narrow = screen.is_terminal && screen.width < WIDE_MIN;
     let ends = if entry.from == entry.to {
         entry.from.clone()
-    } else if screen.width >= WIDE_MIN {
+    } else if !is_narrow {
         format!("{} → {}", pad(&entry.from, columns), entry.to)
     } else {
         format!("{} → {}", entry.from, entry.to)
     };
     let style = if is_refusal(entry) || (is_log && entry.kind != "Log") { Style::Red } else { Style::Dim };
-    if screen.width < WIDE_MIN {
+    if is_narrow {
         screen.print(format!("{time} {}", truncate(&ends, room(10))));
         screen.print(format!("    {}", screen.paint(style, truncate(&entry.text, room(4)))));
         return;
