@@ -217,8 +217,8 @@ tasks:
                   en: "orders has lost the finalizer billing.example/invoice."
                   ko: "orders에서 파이널라이저 billing.example/invoice가 없어졌습니다."
                 - when: "instances.size() > 0"
-                  en: "orders is being deleted, but the provider still bills you for ${instances.map(i, i.metadata.name)}."
-                  ko: "orders는 삭제 중인데 인스턴스(${instances.map(i, i.metadata.name)})에는 계속 요금이 나갑니다."
+                  en: "orders is being deleted, but its instance ${instances.map(i, i.metadata.name)} still exists. Delete it without waiting for the other finalizers."
+                  ko: "orders는 삭제 중인데 인스턴스(${instances.map(i, i.metadata.name)})가 아직 남아 있습니다. 다른 파이널라이저를 기다리지 말고 지우세요."
                 - en: "The instance is gone, but orders has the finalizers ${orders.metadata.finalizers}; expected only those of audit and billing."
                   ko: "인스턴스는 사라졌는데 orders의 파이널라이저가 ${orders.metadata.finalizers}입니다. audit과 billing의 것만 남아야 합니다."
   - id: retain
