@@ -5,6 +5,7 @@ use std::net::Ipv4Addr;
 use std::sync::{Arc, Mutex};
 
 use jiff::Timestamp;
+use k8s_openapi::api::core::v1::Pod;
 use labkit_client::HostPort;
 use labkit_sim::seed::{Rng, Seed};
 use tokio::sync::Notify;
@@ -16,7 +17,7 @@ use crate::ipvs::{Ipvs, VirtualAddress, VirtualServer};
 use crate::nftables::{self, Listed};
 use crate::packet::Packet;
 use crate::passage::{Hook, Origin, Outcome, Passage, RecentSources, Walk};
-use crate::policy::{Direction, PolicySet, PolicyStep};
+use crate::policy::{Direction, PodFacts, PolicySet, PolicyStep};
 
 /// A handle to the kernel's state. Clones share it.
 #[derive(Debug, Clone)]
@@ -60,6 +61,8 @@ struct Volatile {
     ipvs: Ipvs,
     recent: RecentSources,
     policies: Arc<PolicySet>,
+    /// The pod that last got each address of the node's range.
+    pods: BTreeMap<Ipv4Addr, Arc<PodFacts>>,
     /// The ports that kube-proxy listens on.
     health_checks: BTreeMap<u16, HealthCheck>,
 }
@@ -99,6 +102,15 @@ impl Kernel {
         if volatile.host_ports.remove(sandbox).is_some() {
             volatile.add_host_ports();
         }
+    }
+
+    /// Notes the pod of a new sandbox, so that policies apply to its first packets.
+    pub fn add_pod(&self, address: Ipv4Addr, pod: &Pod) {
+        self.locked().volatile.pods.insert(address, Arc::new(PodFacts::of(pod)));
+    }
+
+    pub(crate) fn pod_at(&self, address: Ipv4Addr) -> Option<Arc<PodFacts>> {
+        self.locked().volatile.pods.get(&address).cloned()
     }
 
     pub fn set_policies(&self, policies: PolicySet) {
@@ -176,9 +188,14 @@ impl Kernel {
     }
 
     /// Returns the decision of the policies about a packet, or `None` if none selects the pod.
-    pub fn decide(&self, packet: &Packet, direction: Direction) -> Option<PolicyStep> {
+    pub fn decide(
+        &self,
+        packet: &Packet,
+        direction: Direction,
+        sender: Option<&PodFacts>,
+    ) -> Option<PolicyStep> {
         let policies = self.locked().volatile.policies.clone();
-        policies.decide(packet, direction)
+        policies.decide(packet, direction, sender)
     }
 
     /// Returns a copy that predicts what this kernel will do with its next packets.

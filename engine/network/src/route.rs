@@ -85,6 +85,7 @@ pub fn route(topology: &dyn Topology, from: &Sender, packet: Packet, now: Timest
     let (mut node, mut packet) = (from.node.clone(), packet);
     let mut origin = if from.has_host_network { Origin::Host } else { Origin::Interface };
     let mut hops = Vec::new();
+    let pod = topology.kernel(&node).and_then(|kernel| kernel.pod_at(from.address));
     while hops.len() < HOPS_MAX {
         let Some(kernel) = topology.kernel(&node) else { return Route { hops, packet, end: End::NoRoute } };
         let mut walk = kernel.pass(packet, origin, now);
@@ -103,7 +104,9 @@ pub fn route(topology: &dyn Topology, from: &Sender, packet: Packet, now: Timest
         let mut policies: Vec<PolicyStep> = Vec::new();
         if walk.outcome == Outcome::Passed {
             let restricted = directions.into_iter().filter(|(_, is_restricted)| *is_restricted);
-            policies.extend(restricted.filter_map(|(direction, _)| kernel.decide(&filtered, direction)));
+            let sender = pod.as_deref().filter(|_| packet.source == from.address);
+            policies
+                .extend(restricted.filter_map(|(direction, _)| kernel.decide(&filtered, direction, sender)));
         }
         let is_denied = policies.iter().any(|step| !step.is_allowed);
         hops.push(Hop { node: node.clone(), rules: walk.steps, policies, conntrack });

@@ -296,6 +296,28 @@ fn a_network_policy_drops_connections() {
 }
 
 #[test]
+fn policies_apply_to_the_first_connection_of_a_new_pod() {
+    run(NetworkSpec::default(), |network| async move {
+        network.web_servers().await;
+        network.service("web", json!({"clusterIP": "10.96.0.80"})).await;
+        network.until_prints("client1", "wget -qO- web", PAGE).await;
+        let role = |role: &str| json!({"matchLabels": {"role": role}});
+        let egress = json!({"podSelector": role("isolated"), "policyTypes": ["Egress"]});
+        let friends = json!({"from": [{"podSelector": role("friend")}, {"podSelector": role("isolated")}]});
+        let ingress = json!({"podSelector": {"matchLabels": {"app": "web"}}, "ingress": [friends]});
+        create(&network.cluster, "NetworkPolicy", "egress", json!({"spec": egress})).await;
+        create(&network.cluster, "NetworkPolicy", "ingress", json!({"spec": ingress})).await;
+        wait(1).await;
+        let script = "wget -qT 2 -O- 10.96.0.80 > /tmp/first 2>&1; sleep 1d";
+        let container = json!({"name": "c", "image": "busybox", "command": ["sh", "-c", script]});
+        for (name, expected) in [("isolated", "wget: download timed out\n"), ("friend", PAGE)] {
+            network.pod(name, &json!({"role": name}), json!({"containers": [container]})).await;
+            network.until_prints(name, "cat /tmp/first", expected).await;
+        }
+    });
+}
+
+#[test]
 fn the_way_of_a_packet_can_be_explained() {
     run(NetworkSpec::default(), |network| async move {
         network.web_servers().await;

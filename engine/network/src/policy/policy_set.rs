@@ -72,20 +72,28 @@ impl PolicySet {
         }
     }
 
-    /// Returns the decision about a packet from or to a pod, or `None` if no policy selects the pod.
-    pub fn decide(&self, packet: &Packet, direction: Direction) -> Option<PolicyStep> {
+    /// Returns the decision about a packet from or to a pod, or `None` if no policy selects the pod. `sender` is the
+    /// pod at the packet's source, for the time until its status has that address.
+    pub fn decide(
+        &self,
+        packet: &Packet,
+        direction: Direction,
+        sender: Option<&PodFacts>,
+    ) -> Option<PolicyStep> {
+        let pod_at =
+            |address: Ipv4Addr| self.pods.get(&address).or(sender.filter(|_| address == packet.source));
         let (own, other) = match direction {
             Direction::Ingress => (packet.destination, packet.source),
             Direction::Egress => (packet.source, packet.destination),
         };
-        let pod = self.pods.get(&own)?;
+        let pod = pod_at(own)?;
         let selecting: Vec<&Policy> =
             self.policies.iter().filter(|policy| policy.isolates(pod, direction)).collect();
         // A pod can always reach itself.
         if selecting.is_empty() || own == other {
             return None;
         }
-        let other_pod = self.pods.get(&other);
+        let other_pod = pod_at(other);
         let no_labels = BTreeMap::new();
         let namespace = other_pod.and_then(|pod| self.namespaces.get(&pod.namespace));
         let side =
@@ -110,18 +118,23 @@ fn facts(pod: &Pod) -> Option<(Ipv4Addr, PodFacts)> {
     if spec.host_network == Some(true) || has_ended {
         return None;
     }
-    let ports = spec.containers.iter().flat_map(|container| container.ports.iter().flatten());
-    let named = ports.filter_map(|port| {
-        let number = u16::try_from(port.container_port).ok()?;
-        Some((port.name.clone()?, (Protocol::of_port(port.protocol.as_deref())?, number)))
-    });
-    let facts = PodFacts {
-        namespace: pod.metadata.namespace.clone().unwrap_or_default(),
-        name: pod.metadata.name.clone().unwrap_or_default(),
-        labels: pod.metadata.labels.clone().unwrap_or_default(),
-        ports: named.collect(),
-    };
-    Some((status.pod_ip.as_deref()?.parse().ok()?, facts))
+    Some((status.pod_ip.as_deref()?.parse().ok()?, PodFacts::of(pod)))
+}
+
+impl PodFacts {
+    pub(crate) fn of(pod: &Pod) -> PodFacts {
+        let containers = pod.spec.iter().flat_map(|spec| &spec.containers);
+        let named = containers.flat_map(|container| container.ports.iter().flatten()).filter_map(|port| {
+            let number = u16::try_from(port.container_port).ok()?;
+            Some((port.name.clone()?, (Protocol::of_port(port.protocol.as_deref())?, number)))
+        });
+        PodFacts {
+            namespace: pod.metadata.namespace.clone().unwrap_or_default(),
+            name: pod.metadata.name.clone().unwrap_or_default(),
+            labels: pod.metadata.labels.clone().unwrap_or_default(),
+            ports: named.collect(),
+        }
+    }
 }
 
 #[cfg(test)]
@@ -160,7 +173,8 @@ mod tests {
         let packet =
             Packet { protocol: Protocol::Tcp, source: address(from), destination: address(to), port };
         let set = set(policies);
-        let steps = [Direction::Egress, Direction::Ingress].map(|direction| set.decide(&packet, direction));
+        let steps =
+            [Direction::Egress, Direction::Ingress].map(|direction| set.decide(&packet, direction, None));
         let found = steps.into_iter().flatten().map(|step| step.is_allowed).reduce(|one, other| one && other);
         assert_eq!(found, expected, "{from} -> {to}:{port} with {policies:?}");
     }

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{Pod, PodStatus};
-use labkit_client::{EventType, HostPort};
+use labkit_client::EventType;
 use labkit_sim::{RecordId, caused_by, current_cause};
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
@@ -299,7 +299,7 @@ impl PodWorker {
                     let message = "Pod sandbox changed, it will be killed and re-created.".to_owned();
                     self.kubelet.events.pod(&self.pod, EventType::Normal, "SandboxChanged", message);
                 }
-                if let Err(why) = machine.run_pod_sandbox(&self.id, HostPort::of_pod(&self.pod)).await {
+                if let Err(why) = machine.run_pod_sandbox(&self.id, &self.pod).await {
                     self.warn_once("FailedCreatePodSandBox", format!("Failed to create pod sandbox: {why}"));
                     return Some(Instant::now() + plugins::PERIOD);
                 }

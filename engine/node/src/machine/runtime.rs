@@ -3,13 +3,13 @@
 //! Each call first waits for its simulated duration and then changes the state at once. A kubelet that is killed during
 //! the call leaves no partial state.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use jiff::Timestamp;
-use k8s_openapi::api::core::v1::ResourceRequirements;
+use k8s_openapi::api::core::v1::{Pod as PodObject, ResourceRequirements};
 use labkit_api::ObjectKey;
 use labkit_client::HostPort;
 use labkit_sim::watch;
@@ -59,6 +59,8 @@ pub(super) struct Sandbox {
     pub created: Timestamp,
     /// Number of earlier sandboxes of the pod.
     pub attempt: u32,
+    /// The pod's labels when the sandbox was created.
+    pub labels: BTreeMap<String, String>,
     /// The process table, if the containers share it.
     pub processes: Option<Processes>,
 }
@@ -235,7 +237,7 @@ impl Machine {
     }
 
     /// Creates the pod's sandbox, allocates its address and opens its host ports. The error is containerd's.
-    pub(crate) async fn run_pod_sandbox(&self, pod: &PodId, ports: BTreeSet<HostPort>) -> Result<(), String> {
+    pub(crate) async fn run_pod_sandbox(&self, pod: &PodId, object: &PodObject) -> Result<(), String> {
         let record = self.record("RunPodSandbox", &pod.key.to_string(), "", "");
         caused_by(Some(record), self.add_network(pod)).await?;
         tokio::time::sleep(self.inner.config.sandbox_start).await;
@@ -250,12 +252,14 @@ impl Machine {
             self.kernel().close_host_ports(&before.id);
         }
         if let Some(address) = address.filter(|_| !pod.host_network) {
-            self.kernel().open_host_ports(&id, address, ports);
+            self.kernel().open_host_ports(&id, address, HostPort::of_pod(object));
+            self.kernel().add_pod(address, object);
             self.record_address(pod, address);
         }
         let attempt = known.sandbox.as_ref().map_or(0, |before| before.attempt + 1);
         let created = self.world().clock().now();
-        known.sandbox = Some(Sandbox { id, address, ready: true, created, attempt, processes: None });
+        let labels = object.metadata.labels.clone().unwrap_or_default();
+        known.sandbox = Some(Sandbox { id, address, ready: true, created, attempt, labels, processes: None });
         state.notify(&pod.uid, Some(record));
         Ok(())
     }
