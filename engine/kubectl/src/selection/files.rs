@@ -30,7 +30,7 @@ pub(super) fn expand(kubectl: &Kubectl, selection: &Selection) -> Result<Vec<Str
             _ if path == "-" && paths.contains(path) => {
                 errors.push(error!("standard input cannot be used for multiple arguments"));
             }
-            _ if path == "-" || is_url(path) => paths.push(path.clone()),
+            _ if path == "-" || path == "/dev/stdin" || is_url(path) => paths.push(path.clone()),
             Ok(info) if info.is_directory => {
                 walk(kubectl, path, if selection.recursive { DEPTH_MAX } else { 0 }, &mut paths)?;
             }
@@ -118,7 +118,7 @@ fn labels(object: &Value) -> BTreeMap<String, String> {
 /// Returns the objects in a file, with the items of lists in place of the lists.
 async fn read(kubectl: &Kubectl, path: &str, source: &str) -> Vec<Result<Value>> {
     let bytes = match path {
-        "-" => kubectl.read_stdin().await,
+        "-" | "/dev/stdin" => kubectl.read_stdin().await,
         url if is_url(url) => download(kubectl, url).await,
         _ => kubectl.read_file(path),
     };
