@@ -35,6 +35,12 @@ pub struct NodeConfig {
     pub plugins: BTreeSet<Plugin>,
     /// Directory of the static pods' manifests. Empty for none.
     pub static_pod_path: String,
+    /// The name servers of pods (`clusterDNS`).
+    pub cluster_dns: Vec<String>,
+    /// Whether the kubelet's API accepts requests without credentials (`authentication.anonymous.enabled`).
+    pub allows_anonymous: bool,
+    /// Whether the kubelet's API skips authorization (`authorization.mode: AlwaysAllow`).
+    pub always_allows: bool,
     /// Time to pull an image that is not on the node yet.
     pub image_pull: Duration,
     /// Time to create a pod's sandbox and its network.
@@ -63,6 +69,9 @@ impl Default for NodeConfig {
             taints: Vec::new(),
             plugins: BTreeSet::new(),
             static_pod_path: STATIC_POD_PATH.to_owned(),
+            cluster_dns: vec!["10.96.0.10".to_owned()],
+            allows_anonymous: false,
+            always_allows: false,
             image_pull: Duration::from_secs(1),
             sandbox_start: Duration::from_millis(200),
             container_start: Duration::from_millis(100),

@@ -132,7 +132,7 @@ fn no_program_of_a_node_ignores_an_argument() {
         let unknown = "for tool in $(ls /bin | grep -vxE '\\[+|echo|expr|false|printf|test|true|yes'); do
             $tool --surplus < /dev/null > /dev/null 2>&1 && echo $tool; done";
         assert_eq!(on_node(&cluster, "master", unknown).await, "");
-        let commands = "crictl ps,crictl pods,crictl images,crictl logs $id,crictl inspect $id,free,iptables-save,\
+        let commands = "crictl ps,crictl pods,crictl images etcd,crictl logs $id,crictl inspect $id,free,iptables-save,\
             ipvsadm -Ln,journalctl,netstat,nft list ruleset,pgrep kubelet,ps aux,ss,\
             su -c true root,sudo hostname";
         for command in commands.split(',') {
@@ -153,6 +153,12 @@ fn crictl_shows_and_changes_the_runtime() {
         on_worker("crictl pods --namespace default", &["POD ID ", " Ready ", " web "]).await;
         assert_eq!(on_worker("crictl pods -q --name other", &[]).await, "");
         on_worker("crictl images", &["docker.io/library/nginx ", " latest "]).await;
+        let images = "crictl images -q nginx | wc -l; crictl images -q nginx:1 | wc -l";
+        assert_eq!(on_worker(images, &[]).await, "1\n0\n");
+        assert_eq!(on_node(&cluster, "master", "crictl pods -q --label component=etcd | wc -l").await, "1\n");
+        let endpoints = "echo 'runtime-endpoint: unix:///a' > /etc/crictl.yaml; crictl ps; \
+            crictl -r unix:///run/containerd/containerd.sock pods; rm /etc/crictl.yaml";
+        on_worker(endpoints, &["dial unix /a: ", " web "]).await;
         let id = on_worker("crictl ps -q --pod $(crictl pods -q)", &[]).await;
         let id = id.trim();
         let details: Value =

@@ -97,14 +97,28 @@ pub(super) fn load(
             }
             "staticPodPath" if text.is_empty() => {}
             "staticPodPath" => config.static_pod_path = absolute("/", text),
-            "containerRuntimeEndpoint" => {
-                let socket = text.trim_start_matches("unix://");
-                if !text.is_empty() && !RUNTIME_SOCKETS.contains(&socket) {
-                    return Err(format!(
-                        "failed to run Kubelet: validate service connection: validate CRI v1 runtime API for endpoint \
-                         {text:?}: dial unix {socket}: connect: no such file or directory"
-                    ));
+            "clusterDNS" if value[0].is_string() => {
+                let servers = value.as_array().into_iter().flatten();
+                config.cluster_dns = servers.filter_map(Value::as_str).map(str::to_owned).collect();
+            }
+            "authentication" => {
+                let enabled = &value["anonymous"]["enabled"];
+                if !enabled.is_null() && !enabled.is_boolean() {
+                    return invalid("authentication.anonymous.enabled must be true or false");
                 }
+                config.allows_anonymous = *enabled == true;
+                if value["webhook"]["enabled"] == false {
+                    warnings
+                        .push(format!("labkit: the field authentication.webhook of {path} has no effect"));
+                }
+            }
+            "authorization" => match value["mode"].as_str().unwrap_or_default() {
+                "" | "Webhook" => {}
+                "AlwaysAllow" => config.always_allows = true,
+                mode => return Err(format!("failed to run Kubelet: unknown authorization mode {mode}")),
+            },
+            "containerRuntimeEndpoint" => {
+                check_runtime_endpoint(text).map_err(|why| format!("failed to run Kubelet: {why}"))?;
             }
             _ if kind_in(FIELDS, name).is_none() => warnings.push(format!(
                 "\"Using lenient decoding as strict decoding failed\" err={:?}",
@@ -118,6 +132,18 @@ pub(super) fn load(
     warnings
         .extend(removed.map(|name| format!("labkit: removing the field {name} from {path} has no effect")));
     Ok(Loaded { config, client_ca_file, warnings })
+}
+
+/// Checks that containerd listens at an endpoint. An empty one stands for the default.
+pub(super) fn check_runtime_endpoint(endpoint: &str) -> Result<(), String> {
+    let socket = endpoint.trim_start_matches("unix://");
+    if endpoint.is_empty() || RUNTIME_SOCKETS.contains(&socket) {
+        return Ok(());
+    }
+    Err(format!(
+        "validate service connection: validate CRI v1 runtime API for endpoint {endpoint:?}: \
+         dial unix {socket}: connect: no such file or directory"
+    ))
 }
 
 fn read(path: &str, text: Result<String, String>) -> Result<Map<String, Value>, String> {
@@ -220,6 +246,8 @@ mod tests {
         check(&with("maxPod: 3"), Ok("unknown field \\\"maxPod\\\"\""));
         check(&with("failSwapOn: false"), Ok("labkit: the field failSwapOn of /c has no effect"));
         check(&with("nodeStatusUpdateFrequency: 1ns"), Ok("has no effect unless it is from 1s to 24h"));
-        check(&DEFAULT.replace("10.96.0.10", "1.1.1.1"), Ok("the field clusterDNS of /c has no effect"));
+        check(&DEFAULT.replace("true", "false"), Ok("the field authentication.webhook of /c has no effect"));
+        check(&DEFAULT.replace("false", "'true'"), Err("anonymous.enabled must be true or false"));
+        check(&DEFAULT.replace("Webhook", "RBAC"), Err("unknown authorization mode RBAC"));
     }
 }

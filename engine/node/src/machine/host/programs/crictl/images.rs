@@ -1,18 +1,28 @@
 //! `crictl images`: lists the images.
 
+use super::super::outcome::{ProgramError, failure};
 use super::output::{short, table};
 use crate::machine::{Machine, digest};
+use labkit_images::ImageName;
 use labkit_shell::Options;
 
-pub(super) fn list(machine: &Machine, options: &Options) -> String {
-    let rows = machine.images().into_iter().map(|(name, image)| {
+pub(super) fn list(machine: &Machine, options: &Options) -> Result<String, ProgramError> {
+    let mut images = machine.images();
+    if let Some(text) = options.operands.first() {
+        let wanted = ImageName::parse(text).or_else(|why| failure(1, why))?;
+        let has_tag = text.rsplit('/').next().is_some_and(|last| last.contains(':'));
+        images.retain(
+            |_, own| if has_tag { own.name == wanted } else { own.name.repository == wanted.repository },
+        );
+    }
+    let rows = images.into_iter().map(|(name, image)| {
         let (id, tag) = (digest(&name), image.name.tag().unwrap_or("<none>").to_owned());
         (
             format!("sha256:{id}"),
             vec![image.name.repository, tag, short(&id), size(image.declared.size_bytes)],
         )
     });
-    table(options, &["IMAGE", "TAG", "IMAGE ID", "SIZE"], rows.collect())
+    Ok(table(options, &["IMAGE", "TAG", "IMAGE ID", "SIZE"], rows.collect()))
 }
 
 /// Formats a size with three digits and a decimal unit.

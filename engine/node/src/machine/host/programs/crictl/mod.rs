@@ -8,15 +8,17 @@ mod images;
 mod output;
 mod pods;
 
+use super::super::kubelet_config::check_runtime_endpoint;
 use super::outcome::{ProgramResult, failure};
 use crate::machine::Machine;
 use labkit_shell::{Call, OptionError, OptionSpec, Options};
 
 const USAGE: &str = "\
 labkit: crictl supports only these commands and flags.
-Usage: crictl ps [-a] [-q] [--name NAME] [--pod ID] [--id ID] [--state STATE]
-       crictl pods [-q] [--name NAME] [--namespace NAMESPACE]
-       crictl images [-q]
+Usage: crictl [--runtime-endpoint URL] COMMAND
+       crictl ps [-a] [-q] [--name NAME] [--pod ID] [--id ID] [--state STATE]
+       crictl pods [-q] [--name NAME] [--namespace NAMESPACE] [--label KEY=VALUE]
+       crictl images [-q] [NAME]
        crictl inspect [-o json] ID...
        crictl logs [--tail N] ID
        crictl exec [-i] [-t] ID COMMAND...
@@ -29,13 +31,23 @@ const NAME: OptionSpec = ("", "name", true);
 
 pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
     let (arguments, context, io) = (call.arguments(), call.context, &call.io);
+    let (endpoint, arguments) = match arguments {
+        [flag, url, rest @ ..] if flag == "-r" || flag == "--runtime-endpoint" => (Some(url.as_str()), rest),
+        [flag, rest @ ..] if let Some(url) = flag.strip_prefix("--runtime-endpoint=") => (Some(url), rest),
+        all => (None, all),
+    };
     let Some((verb, arguments)) = arguments.split_first() else { return failure(1, USAGE) };
+    let file = machine.read_file("/etc/crictl.yaml").unwrap_or_default();
+    let config: serde_json::Value = serde_yaml::from_str(&file).unwrap_or_default();
+    if let Some(Err(why)) = endpoint.or(config["runtime-endpoint"].as_str()).map(check_runtime_endpoint) {
+        return failure(1, format!("FATA[0000] {why}"));
+    }
     if let Some(why) = machine.runtime_error() {
         return failure(1, format!("FATA[0000] validate service connection: {why}"));
     }
     let specs: &[OptionSpec] = match verb.as_str() {
         "ps" => &[ALL, QUIET, NAME, ("p", "pod", true), ("", "id", true), ("s", "state", true)],
-        "pods" => &[QUIET, NAME, ("", "namespace", true)],
+        "pods" => &[QUIET, NAME, ("", "namespace", true), ("", "label", true)],
         "images" | "image" | "img" => &[QUIET],
         "inspect" => &[("o", "output", true)],
         "logs" => &[("", "tail", true)],
@@ -52,16 +64,16 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
         OptionError::ValueMissing(flag) => failure(1, format!("flag needs an argument: {flag}")),
     })?;
     let text = match verb.as_str() {
-        "ps" | "pods" | "images" | "image" | "img" if !options.operands.is_empty() => {
+        "ps" | "pods" if !options.operands.is_empty() => {
             return failure(1, USAGE);
         }
-        "logs" if options.operands.len() > 1 => return failure(1, USAGE),
+        "logs" | "images" | "image" | "img" if options.operands.len() > 1 => return failure(1, USAGE),
         "inspect" if let Some(format) = options.value("o").filter(|format| *format != "json") => {
             return failure(1, format!("labkit: `crictl inspect` has only the format json, not {format}"));
         }
         "ps" => containers::list(machine, &options)?,
         "pods" => pods::list(machine, &options)?,
-        "images" | "image" | "img" => images::list(machine, &options),
+        "images" | "image" | "img" => images::list(machine, &options)?,
         _ if options.operands.is_empty() && !options.has("a") => return failure(1, "ID cannot be empty"),
         "inspect" => containers::inspect(machine, &options)?,
         "logs" => containers::logs(machine, &options)?,
