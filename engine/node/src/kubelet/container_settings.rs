@@ -73,7 +73,9 @@ impl PodWorker {
         let settings = Settings {
             hosts: spec.map(|spec| hosts_file(spec, host, &machine.hosts_file())).unwrap_or_default(),
             sysctls: spec.map(sysctls::values).unwrap_or_default(),
-            resolv_conf: spec.map(|spec| resolv_conf(spec, &self.id.key.namespace)).unwrap_or_default(),
+            resolv_conf: spec
+                .map(|spec| resolv_conf(spec, host.namespace, &machine.config().cluster_dns))
+                .unwrap_or_default(),
             mounts,
             resources: with_pod_limits(spec, container),
             oom_score_adjustment: oom_score_adjustment(&self.pod, container, &machine.config().memory),

@@ -2,13 +2,11 @@
 
 use k8s_openapi::api::core::v1::PodSpec;
 
-/// Address of the cluster's DNS service, as kubeadm configures it (`--cluster-dns`).
-const CLUSTER_DNS: &str = "10.96.0.10";
 pub(super) const CLUSTER_DOMAIN: &str = "cluster.local";
 /// The name server of the machine itself. Nothing outside of the cluster answers.
 const MACHINE_DNS: &str = "8.8.8.8";
 
-pub(super) fn resolv_conf(spec: &PodSpec, namespace: &str) -> String {
+pub(super) fn resolv_conf(spec: &PodSpec, namespace: &str, cluster_dns: &[String]) -> String {
     let has_host_network = spec.host_network == Some(true);
     let (mut servers, mut search, mut options) = match spec.dns_policy.as_deref() {
         Some("None") => (Vec::new(), Vec::new(), Vec::new()),
@@ -19,7 +17,7 @@ pub(super) fn resolv_conf(spec: &PodSpec, namespace: &str) -> String {
         _ => {
             let services = format!("svc.{CLUSTER_DOMAIN}");
             let search = vec![format!("{namespace}.{services}"), services, CLUSTER_DOMAIN.to_owned()];
-            (vec![CLUSTER_DNS.to_owned()], search, vec![("ndots".to_owned(), Some("5".to_owned()))])
+            (cluster_dns.to_vec(), search, vec![("ndots".to_owned(), Some("5".to_owned()))])
         }
     };
     if let Some(own) = &spec.dns_config {
@@ -61,7 +59,7 @@ mod tests {
     fn check(spec: Value, expected: &str) {
         let pod = json!({"metadata": {"name": "web"}, "spec": spec});
         let pod = k8s_openapi::api::core::v1::Pod::from_value(&pod).unwrap();
-        assert_eq!(resolv_conf(&pod.spec.unwrap(), "shop"), expected);
+        assert_eq!(resolv_conf(&pod.spec.unwrap(), "shop", &["10.96.0.10".to_owned()]), expected);
     }
 
     #[test]

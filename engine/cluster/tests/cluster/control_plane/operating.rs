@@ -206,3 +206,29 @@ fn the_kubelet_reads_its_unit_and_its_configuration_when_it_starts() {
         assert!(said.contains("status=203/EXEC"), "{said}");
     });
 }
+
+#[test]
+fn a_setting_of_the_kubelet_takes_effect_or_the_restart_says_that_it_does_not() {
+    run(1, |cluster| async move {
+        let change = async |edit: &str, then: &str| {
+            let restart = format!("sed -i '{edit}' /var/lib/kubelet/config.yaml; systemctl restart kubelet");
+            on_node(&cluster, "master", &format!("{restart}; sleep 5; {then}")).await
+        };
+        let get = "curl -sk https://localhost:10250/pods";
+        assert!(change("s/false/true/", get).await.starts_with("Forbidden (user=system:anonymous"));
+        assert!(change("s/Webhook/AlwaysAllow/", get).await.contains("PodList"));
+        let pod = r#"kubectl run a --image=nginx --overrides '{"spec": {"nodeName": "master"}}'
+            sleep 10; kubectl exec a -- cat /etc/resolv.conf"#;
+        assert!(change("s/10.96.0.10/10.96.0.53/", pod).await.contains("nameserver 10.96.0.53\n"));
+        let said = change("s/systemd/cgroupfs/", "true").await;
+        assert_eq!(said, "labkit: the field cgroupDriver of /var/lib/kubelet/config.yaml has no effect\n");
+    });
+}
+
+#[test]
+fn kubectl_reads_a_manifest_from_dev_stdin() {
+    run(1, |cluster| async move {
+        let create = "kubectl create namespace a --dry-run=client -o yaml | kubectl create -f /dev/stdin";
+        assert_eq!(on_node(&cluster, "master", create).await, "namespace/a created\n");
+    });
+}

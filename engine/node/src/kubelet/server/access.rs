@@ -1,19 +1,28 @@
-//! Checks the token of a request with a TokenReview, and its permission with SubjectAccessReviews. Anonymous requests
-//! are refused, as kubeadm sets it up. Counterpart: `pkg/kubelet/server/auth.go`.
+//! Checks the token of a request with a TokenReview, and its permission with SubjectAccessReviews, unless the
+//! configuration allows more. Counterpart: `pkg/kubelet/server/auth.go`.
 
 use http::Method;
 use http::header::AUTHORIZATION;
 use labkit_client::{Client, Request};
 use serde_json::{Value, json};
 
+use crate::config::NodeConfig;
+
 /// Returns the status code and the text for a request that is refused.
 pub(super) async fn check(
     client: &Client,
-    node: &str,
+    config: &NodeConfig,
     request: &Request,
     path: &str,
 ) -> Result<(), (u16, String)> {
-    let user = authenticate(client, request).await.ok_or_else(|| (401, "Unauthorized".to_owned()))?;
+    let user = if config.allows_anonymous && !request.headers().contains_key(AUTHORIZATION) {
+        json!({"username": "system:anonymous", "groups": ["system:unauthenticated"]})
+    } else {
+        authenticate(client, request).await.ok_or_else(|| (401, "Unauthorized".to_owned()))?
+    };
+    if config.always_allows {
+        return Ok(());
+    }
     let verb = match *request.method() {
         Method::GET => "get",
         Method::POST => "create",
@@ -29,7 +38,7 @@ pub(super) async fn check(
         let spec = json!({
             "user": user["username"], "uid": user["uid"], "groups": user["groups"], "extra": user["extra"],
             "resourceAttributes": {
-                "verb": verb, "version": "v1", "resource": "nodes", "subresource": subresource, "name": node,
+                "verb": verb, "version": "v1", "resource": "nodes", "subresource": subresource, "name": config.name,
             },
         });
         match review(client, "authorization.k8s.io/v1", "SubjectAccessReview", spec).await {

@@ -40,8 +40,9 @@ pub(super) struct Server {
 impl Server {
     pub async fn respond(&self, request: Request, is_trusted: bool) -> Response {
         let path = percent_decode_str(request.uri().path()).decode_utf8_lossy().into_owned();
-        let node = &self.machine.config().name;
-        if !is_trusted && let Err((code, message)) = access::check(&self.client, node, &request, &path).await
+        let config = self.machine.config();
+        if !is_trusted
+            && let Err((code, message)) = access::check(&self.client, config, &request, &path).await
         {
             return response(code, TEXT, message).map(Body::Full);
         }
@@ -93,8 +94,9 @@ fn configuration(config: &NodeConfig) -> Value {
         "staticPodPath": config.static_pod_path,
         "podLogsDir": "/var/log/pods",
         "port": KUBELET_PORT,
-        "authentication": {"webhook": {"enabled": true}, "anonymous": {"enabled": false}},
-        "authorization": {"mode": "Webhook"},
+        "authentication": {"webhook": {"enabled": true}, "anonymous": {"enabled": config.allows_anonymous}},
+        "authorization": {"mode": if config.always_allows { "AlwaysAllow" } else { "Webhook" }},
+        "clusterDNS": config.cluster_dns,
         "nodeStatusUpdateFrequency": format_duration(config.node_status_update_frequency),
         "nodeStatusReportFrequency": format_duration(config.node_status_report_frequency),
         "nodeLeaseDurationSeconds": config.node_lease_duration.as_secs(),

@@ -10,6 +10,8 @@ pub(in crate::machine) struct KubeletUnit {
     pub(super) boot_id: String,
     /// The words of the last start.
     pub(super) command: Vec<String>,
+    /// The warnings of the last start.
+    pub(super) warnings: Vec<String>,
     /// Why the last start failed.
     pub(super) failure: Option<StartError>,
 }

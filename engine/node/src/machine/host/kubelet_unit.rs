@@ -75,7 +75,9 @@ impl Machine {
         }
         let start = move |machine: &Machine| {
             let started = machine.start_kubelet(&connect);
-            machine.kubelet_unit().failure = started.as_ref().err().cloned();
+            let mut unit = machine.kubelet_unit();
+            unit.failure = started.as_ref().err().cloned();
+            unit.warnings = started.as_ref().map(|(_, loaded)| loaded.warnings.clone()).unwrap_or_default();
             started
         };
         // The next command must already see whether this start fails.

@@ -116,7 +116,9 @@ async fn act(
             let advice = format!("use `labkit fault stop|start {target}`");
             return failure(1, format!("labkit: systemctl cannot {verb} containerd; {advice}"));
         }
-        "start" | "stop" | "restart" if is_kubelet => return control_kubelet(machine, verb, state).await,
+        "start" | "stop" | "restart" if is_kubelet => {
+            return control_kubelet(machine, call, verb, state).await;
+        }
         "start" | "stop" | "restart" => {
             let why = "labkit starts and stops only the unit kubelet.service";
             return failure(1, format!("Failed to {verb} {unit}: {why}"));
@@ -130,7 +132,7 @@ async fn act(
     Ok(code)
 }
 
-async fn control_kubelet(machine: &Machine, verb: &str, state: &str) -> ProgramResult {
+async fn control_kubelet(machine: &Machine, call: &Call<'_>, verb: &str, state: &str) -> ProgramResult {
     let Some(cluster) = machine.cluster() else { return Ok(1) };
     let bad_setting = machine.kubelet_unit().bad_setting();
     if let Some(why) = bad_setting.filter(|_| verb != "stop") {
@@ -151,6 +153,11 @@ async fn control_kubelet(machine: &Machine, verb: &str, state: &str) -> ProgramR
         }
         if verb != "stop" {
             cluster.start_kubelet(node).await;
+            // Nobody reads the journal of a kubelet that seems to work.
+            let warnings = machine.kubelet_unit().warnings.clone();
+            for warning in warnings.iter().filter(|warning| warning.contains("has no effect")) {
+                call.io.stderr.write(format!("{warning}\n")).await?;
+            }
         }
     }
     Ok(0)
