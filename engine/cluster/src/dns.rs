@@ -60,7 +60,7 @@ fn deployment(metadata: Value) -> Value {
     let labels = json!({"k8s-app": SERVICE});
     let port = |name: &str, protocol: &str| json!({"name": name, "containerPort": 53, "protocol": protocol});
     let container = json!({
-        "name": NAME, "image": format!("registry.k8s.io/coredns/coredns:v{COREDNS_VERSION}"),
+        "name": NAME, "image": image(),
         "args": ["-conf", "/etc/coredns/Corefile"],
         "volumeMounts": [{"name": "config-volume", "mountPath": "/etc/coredns", "readOnly": true}],
         "ports": [port("dns", "UDP"), port("dns-tcp", "TCP")],
@@ -83,4 +83,8 @@ fn deployment(metadata: Value) -> Value {
             },
         },
     })
+}
+
+pub(crate) fn image() -> String {
+    format!("registry.k8s.io/coredns/coredns:v{COREDNS_VERSION}")
 }

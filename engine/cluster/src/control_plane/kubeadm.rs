@@ -1,4 +1,4 @@
-//! `kubeadm certs check-expiration` and `kubeadm certs renew`. Counterpart: `cmd/kubeadm/app/cmd/certs.go`.
+//! `kubeadm`: its commands for certificates and its list of images. Counterpart: `cmd/kubeadm/app/cmd`.
 
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -14,16 +14,18 @@ use serde_json::{Value, json};
 
 use super::Caller;
 use super::certificates::list::KUBERNETES;
-use super::certificates::{Expiration, Renewal, expirations, renew, renewable};
-use super::manifests::NAMESPACE;
+use super::certificates::{Expiration, Renewal, create_missing, expirations, renew, renewable};
+use super::manifests::{NAMESPACE, image};
 use crate::add_on;
 use crate::cluster::Cluster;
 use crate::container_programs::Placement;
-use crate::layout::{has_authorization_mode, kubernetes_service_range, pod_range};
+use crate::layout::{SystemComponent, has_authorization_mode, kubernetes_service_range, pod_range};
 use crate::spec::ClusterSpec;
 
 const CONFIG: &str = "kubeadm-config";
-const SUPPORTED: &str = "labkit has only `kubeadm certs check-expiration` and `kubeadm certs renew`";
+const SUPPORTED: &str = "labkit has only `kubeadm certs check-expiration`, `kubeadm certs renew`, \
+                         `kubeadm init phase certs` and `kubeadm config images list`";
+const PAUSE_IMAGE: &str = "registry.k8s.io/pause:3.10.2";
 const DONE: &str = "\nDone renewing certificates. You must restart the kube-apiserver, kube-controller-manager, \
                     kube-scheduler and etcd, so that they can use the new certificates.\n";
 /// kubeadm's limit for reading its configuration.
@@ -46,6 +48,15 @@ async fn run(cluster: &Cluster, node: &str, call: &Call<'_>) -> CommandResult {
             expirations(machine).map(|[certificates, authorities]| {
                 stdout = format!("{:#}\n", expiration_info(&certificates, &authorities, now));
             })
+        }
+        ["init", "phase", "certs", ..] => {
+            create_missing(&cluster.inner.world, machine, &call.arguments()[3..], &mut stdout)
+        }
+        ["config", "images", "list"] => {
+            use SystemComponent::{ApiServer, ControllerManager, Etcd, KubeProxy, Scheduler};
+            let components = [ApiServer, ControllerManager, Scheduler, KubeProxy].map(image).join("\n");
+            stdout = format!("{components}\n{}\n{PAUSE_IMAGE}\n{}\n", crate::dns::image(), image(Etcd));
+            Ok(())
         }
         [_, .., flag] | [flag] if flag.starts_with('-') => Err(format!("unknown flag: {flag}")),
         ["certs", "check-expiration"] => {

@@ -1,6 +1,6 @@
 //! The certificates of the control plane: kubeadm's files, and certificate checks without real TLS handshakes.
 //!
-//! - `list`: the certificates with kubeadm's names. `install`: writes them to new nodes.
+//! - `list`: the certificates with kubeadm's names. `install`: writes them to new nodes. `phase`: writes missing ones.
 //! - `renewal`: their expiry dates, and new ones. `credentials`: reads them for a component.
 //! - `to_api_servers`, `to_etcd`, `to_kubelets`: the connections that they protect. `of_programs`: those of kubectl.
 //! - `replacement`: wrong certificates, for faults.
@@ -15,6 +15,7 @@ mod edge;
 mod install;
 pub(super) mod list;
 mod of_programs;
+mod phase;
 mod renewal;
 mod replacement;
 mod rotation;
@@ -36,6 +37,7 @@ pub(super) use self::credentials::{Credentials, ETCD_LISTENER};
 pub(crate) use self::edge::server_tls;
 pub(super) use self::install::install;
 pub(crate) use self::of_programs::{user_of, verify_api_server};
+pub(super) use self::phase::create_missing;
 pub(super) use self::renewal::{Expiration, Renewal, expirations, renew, renewable};
 pub(crate) use self::replacement::{SavedFile, expire, readers, restore, set_wrong_names, swap_authority};
 pub(crate) use self::to_api_servers::{Caller, SecuredServers, unauthorized};

@@ -78,10 +78,7 @@ pub(in crate::control_plane) fn renew(
             "labkit cannot renew a certificate with more than {ORGANIZATIONS_MAX} organizations"
         ));
     }
-    let [certificate, key] =
-        ["crt", "key"].map(|ending| machine.read_file(&format!("{PKI}/{file}.{ending}")));
-    let authority = Authority::load(world, &certificate?, &key?)
-        .map_err(|why| format!("failure loading {file} certificate authority: {why}"))?;
+    let authority = load_authority(world, machine, file)?;
     let leaf = authority.issue(&LeafSpec::of(&old));
     let path = entry.path();
     if entry.file.is_some() {
@@ -92,6 +89,13 @@ pub(in crate::control_plane) fn renew(
         machine.write_file(&path, &config.with_credentials(authority.cert_pem(), &leaf))?;
     }
     Ok(Renewal::Renewed)
+}
+
+pub(super) fn load_authority(world: &World, machine: &Machine, file: &str) -> Result<Authority, String> {
+    let [certificate, key] =
+        ["crt", "key"].map(|ending| machine.read_file(&format!("{PKI}/{file}.{ending}")));
+    Authority::load(world, &certificate?, &key?)
+        .map_err(|why| format!("failure loading {file} certificate authority: {why}"))
 }
 
 /// Returns a certificate, or `None` if its file is missing.

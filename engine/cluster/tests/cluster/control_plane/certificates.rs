@@ -47,6 +47,28 @@ server.key\n";
 }
 
 #[test]
+fn kubeadm_creates_a_missing_certificate_and_lists_its_images() {
+    run(1, |cluster| async move {
+        let master =
+            async |command: &str, expected: &str| check(&cluster, "master", command, &[expected]).await;
+        let (phase, file) = ("kubeadm init phase certs", "/etc/kubernetes/pki/apiserver");
+        master(&format!("{phase} all"), "Using existing etcd/peer certificate").await;
+        master(&format!("{phase} ca"), "labkit has only these phases").await;
+        master(&format!("rm {file}.crt; {phase} apiserver"), "failure loading apiserver certificate").await;
+        let create = format!("{phase} apiserver --apiserver-cert-extra-sans");
+        master(&format!("rm {file}.key; {create}=é"), "Invalid value").await;
+        master(
+            &format!("{create} api.example --service-cidr 10.7.0.0/24"),
+            "api.example] and IPs [10.7.0.1 ",
+        )
+        .await;
+        master(&format!("openssl x509 -in {file}.crt -text"), "DNS:api.example").await;
+        master("crictl stop $(crictl ps -q --name apiserver); sleep 60; kubectl get nodes", " Ready ").await;
+        master("kubeadm config images list", "\nregistry.k8s.io/kube-proxy:v1.").await;
+    });
+}
+
+#[test]
 fn after_a_year_the_control_plane_needs_new_certificates() {
     run(1, |cluster| async move {
         assert_eq!(kubectl_error(&cluster).await, "");
