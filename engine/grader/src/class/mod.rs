@@ -183,6 +183,9 @@ fn with_owners(mut upload: Upload, roster: &Roster, rules: &Rules) -> Vec<(Uploa
     if let Some(members) = teams::of_named_team(&upload, roster) {
         return members;
     }
+    if let Some(member) = teams::of_member(&upload, roster) {
+        return vec![member];
+    }
     if teams::is_in_any_worksheet(&upload, roster) {
         (upload.source.number, upload.is_anonymous) = (None, false);
     }

@@ -33,6 +33,27 @@ pub(super) fn of_named_team(upload: &Upload, roster: &Roster) -> Option<Vec<(Upl
     (!members.is_empty()).then(|| members.iter().map(copy).collect())
 }
 
+/// Recognizes `TEAM-NAME`. Up to version 4.0, Moodle downloads a team's submission once for each member, under such a name.
+pub(super) fn of_member(upload: &Upload, roster: &Roster) -> Option<(Upload, Owner)> {
+    let source = Some(&upload.source).filter(|source| source.platform == Some(Platform::Moodle))?;
+    source.name.match_indices('-').find_map(|(at, _)| {
+        let (team, name) = (&source.name[..at], &source.name[at + 1..]);
+        let in_worksheet = roster.worksheets.iter().rev().find_map(|worksheet| {
+            let numbers = worksheet.members(team)?;
+            let own = roster.receipt_of(source)?.student?;
+            let members = numbers.iter().filter_map(|number| Some((roster.receipt(number)?.student?, None)));
+            numbers.contains(source.number.as_ref()?).then(|| (own, members.collect()))
+        });
+        let (own, members): (usize, Vec<Member>) = in_worksheet.or_else(|| {
+            let (members, own) = (roster.team(team, true)?, roster.find_label(name).index()?);
+            members.contains(&own).then(|| (own, members.iter().map(|index| (*index, None)).collect()))
+        })?;
+        let mut upload = for_member(upload, &(own, source.number.clone()), &members, roster);
+        upload.source.group = Some(team.to_owned());
+        Some((upload, Owner::Known(own, Evidence::Name)))
+    })
+}
+
 /// Whether an upload has the name of a team in a worksheet. Its number is then not that of a participant.
 pub(super) fn is_in_any_worksheet(upload: &Upload, roster: &Roster) -> bool {
     let has_team = |worksheet: &Worksheet| worksheet.members(&upload.source.name).is_some();
