@@ -93,7 +93,10 @@ impl CourseDownloads {
                 let _ =
                     File::open(&path).and_then(|file| file.take(TABLE_BYTES_MAX + 1).read_to_end(&mut bytes));
             }
-            if !roster.add_receipts(&path.to_string_lossy(), &bytes, enrolls)? {
+            if roster.lacks_grades_of(&path.to_string_lossy(), &bytes) {
+                let name = readable(path.file_name().unwrap_or_default());
+                self.warnings.push(text!("{name} has grades from your platform, which labkit reads only from a roster; pass it as --roster, or the import may replace grades that you entered by hand"));
+            } else if !roster.add_receipts(&path.to_string_lossy(), &bytes, enrolls)? {
                 self.ignored.push(path);
             }
         }

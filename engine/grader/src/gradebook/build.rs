@@ -149,8 +149,15 @@ fn mark(
             let now = grade.score.map(|score| lab.percent(score));
             grade.earlier_percents.retain(|percent| Some(*percent) != now);
         }
-        column.compare(student, lab, grade, last, context.may_replace_zeros);
-        is_export_old |= last.is_some() && column.lacks(student, lab);
+        column.compare(
+            student,
+            lab,
+            grade,
+            earlier.map(|(earlier, _)| earlier),
+            last,
+            context.may_replace_zeros,
+        );
+        is_export_old |= last.is_some_and(|last| column.lacks(student, lab, grade, last));
         has_changed |= grade.score != earlier.and_then(|(earlier, _)| earlier.score);
     }
     let mut warnings = deadlines.warnings();

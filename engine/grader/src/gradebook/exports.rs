@@ -25,6 +25,8 @@ pub(super) struct Export {
     pub text: String,
     /// Whether worksheets have the same grades.
     pub is_alternative: bool,
+    /// Whether the platform's grades are known, so that the file leaves out those that somebody else has entered.
+    pub is_compared: bool,
 }
 
 /// A lab as a platform names it.
@@ -78,11 +80,12 @@ impl Gradebook {
                 grade.is_exported() || (platform == Platform::Canvas && grade.status == Status::Excused)
             };
             let tables = if is_used { tables(name, &columns, &rows, &has_cell) } else { Vec::new() };
-            files.extend(tables.iter().map(|table| Export {
-                name: table.file_name.clone(),
-                text: format(table),
-                is_alternative: platform == Platform::Moodle
-                    && table.columns.iter().all(|column| !column.platform.worksheets.is_empty()),
+            let has_export = roster.assignments.iter().any(|assignment| assignment.platform == platform);
+            files.extend(tables.iter().map(|table| {
+                let is_alternative = platform == Platform::Moodle
+                    && table.columns.iter().all(|column| !column.platform.worksheets.is_empty());
+                let is_compared = is_alternative || has_export;
+                Export { name: table.file_name.clone(), text: format(table), is_alternative, is_compared }
             }));
         }
         for column in &columns {
@@ -91,6 +94,7 @@ impl Gradebook {
                 name: own.file_name.clone(),
                 text: worksheet(own, column, &rows, roster, language),
                 is_alternative: false,
+                is_compared: true,
             }));
         }
         files

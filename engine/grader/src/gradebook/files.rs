@@ -37,6 +37,8 @@ pub struct WrittenFiles {
     pub answer_sheet: Option<PathBuf>,
     /// Each with whether it differs from that of the previous run.
     pub imports: Vec<(PathBuf, bool)>,
+    /// Names the imports that replace whatever the platform has.
+    pub warning: Option<Text>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -111,6 +113,11 @@ impl Gradebook {
         let (pages, zips) = self.feedback(language);
         let (alternatives, exports): (Vec<_>, Vec<_>) =
             self.exports(roster, rules, language).into_iter().partition(|export| export.is_alternative);
+        let uncompared = exports.iter().filter(|export| !export.is_compared);
+        let names: Vec<&str> = uncompared.map(|export| export.name.as_str()).collect();
+        let warning = (!names.is_empty()).then(|| {
+            text!("{files}: importing also replaces the grades that you entered by hand, because labkit cannot see the platform's grades. To keep them, add each assignment's Moodle worksheet to the downloads, or pass the grades from Canvas or Brightspace as --roster, and grade again", files = names.join(", "))
+        });
         let file = |export: Export| (out.join("import").join(export.name), export.text.into_bytes());
         let zips = zips.into_iter().map(|(name, content)| (out.join(name), content));
         let mut files: Vec<_> = exports.into_iter().map(file).chain(zips).collect();
@@ -133,7 +140,7 @@ impl Gradebook {
             .filter(|path| !current.contains(path) && path.exists())
             .try_for_each(fs::remove_file)?;
         let imports = files.into_iter().map(|(path, _)| path).zip(has_changed).take(imports).collect();
-        Ok(WrittenFiles { gradebook, answer_sheet, imports })
+        Ok(WrittenFiles { gradebook, answer_sheet, imports, warning })
     }
 
     /// Returns the tables and the feedback that any run for these labs may have written.

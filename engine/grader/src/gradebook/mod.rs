@@ -129,6 +129,9 @@ pub struct Grade {
     /// A grade that somebody else has entered in the platform. The files to import leave it as it is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kept_in_platform: Option<String>,
+    /// The time at which Moodle got a zero that an import may replace. It identifies that zero if the worksheet is read again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replaceable_zero: Option<String>,
     /// Whether the import replaces a zero that labkit has not given.
     #[serde(skip)]
     pub replaces_zero: bool,

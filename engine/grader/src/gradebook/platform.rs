@@ -86,21 +86,29 @@ impl<'a> PlatformColumn<'a> {
         student: &Student,
         lab: &GradedLab,
         grade: &mut Grade,
+        earlier: Option<&Grade>,
         last: Option<f64>,
         may_replace_zero: bool,
     ) {
-        let Some((cell, most, can_excuse)) = self.cell(student, lab) else { return };
-        // The platform may show fewer decimals.
-        let (points, tolerance) = (parse_number(cell), if cell.contains(['.', ',']) { 0.06 } else { 0.51 });
-        let shows =
-            |percent: f64| points.is_some_and(|points| (percent * most / 100.0 - points).abs() <= tolerance);
+        let Some((cell, most, can_excuse)) = self.cell(student, lab) else {
+            // The downloads may have only this week's worksheet.
+            if self.worksheets.is_empty() && self.assignments.is_empty() && grade.status != Status::Overridden
+            {
+                let kept = earlier.and_then(|earlier| earlier.kept_in_platform.clone());
+                grade.kept_in_platform =
+                    kept.filter(|cell| !may_replace_zero || parse_number(cell) != Some(0.0));
+            }
+            return;
+        };
         // Canvas exports `N/A` for a student who does not have the assignment. Other words and letters are grades.
         let is_grade = !matches!(cell.as_str(), "N/A" | "-");
         let now = grade.score.map(|score| lab.percent(score));
         let lower =
             grade.earlier_percents.iter().copied().filter(|earlier| *earlier > 0.0 && Some(*earlier) < now);
-        let is_own = lower.chain(now).chain(last).any(shows);
-        let is_zero = points == Some(0.0);
+        let is_zero = parse_number(cell) == Some(0.0);
+        let zero = self.receipt(student).and_then(|receipt| receipt.graded.clone()).filter(|_| is_zero);
+        let is_known_zero = zero.is_some() && earlier.is_some_and(|earlier| earlier.replaceable_zero == zero);
+        let is_own = is_known_zero || lower.chain(now).chain(last).any(|percent| shows(cell, most, percent));
         let is_kept = match grade.status {
             Status::Overridden | Status::Pending => false,
             Status::Excused => !can_excuse && is_grade,
@@ -109,12 +117,17 @@ impl<'a> PlatformColumn<'a> {
         };
         grade.kept_in_platform = is_kept.then(|| cell.clone());
         grade.replaces_zero = grade.status == Status::Graded && is_zero && !is_own && !is_kept;
+        grade.replaceable_zero = zero.filter(|_| is_own || grade.replaces_zero);
     }
 
-    /// Whether the lab has a place in an export, which has no grade for a student.
-    pub fn lacks(&self, student: &Student, lab: &GradedLab) -> bool {
+    /// Whether an export is from before the import of a student's `last` score: it has no grade, or an earlier score.
+    pub fn lacks(&self, student: &Student, lab: &GradedLab, grade: &Grade, last: f64) -> bool {
         let has_points = self.worksheets.iter().any(|worksheet| worksheet.points_max.is_some());
-        (has_points || !self.assignments.is_empty()) && self.cell(student, lab).is_none()
+        let Some((cell, most, _)) = self.cell(student, lab) else {
+            return has_points || !self.assignments.is_empty();
+        };
+        let is_earlier = grade.earlier_percents.iter().any(|percent| shows(cell, most, *percent));
+        is_earlier && grade.kept_in_platform.is_none() && !shows(cell, most, last)
     }
 
     pub fn warnings(&self, lab: &str) -> impl Iterator<Item = Text> {
@@ -126,4 +139,10 @@ impl<'a> PlatformColumn<'a> {
         });
         scale.into_iter().chain(missing)
     }
+}
+
+/// Whether a cell has a percentage of the maximum. The platform may show fewer decimals.
+fn shows(cell: &str, points_max: f64, percent: f64) -> bool {
+    let tolerance = if cell.contains(['.', ',']) { 0.06 } else { 0.51 };
+    parse_number(cell).is_some_and(|points| (percent * points_max / 100.0 - points).abs() <= tolerance)
 }

@@ -9,7 +9,7 @@ use super::student::id_key;
 use super::table::{Record, parse_number};
 
 /// A column of a platform's gradebook.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Assignment {
     pub platform: Platform,
     /// The header that the platform imports: `Lab 1 (4711)` or `Lab 1 Points Grade`.

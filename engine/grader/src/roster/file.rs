@@ -74,6 +74,7 @@ fn entry(row: &Record, columns: &Columns, worksheet: Option<&Worksheet>) -> Rost
         submitted: filled(columns.submitted),
         due: worksheet.and_then(|worksheet| worksheet.deadline(row)),
         grade: worksheet.and_then(|worksheet| filled(Some(worksheet.grade))),
+        graded: worksheet.and_then(|worksheet| filled(Some(worksheet.graded_column()))),
     };
     let submission =
         if worksheet.is_some() { participant(row).map(str::to_owned) } else { filled(columns.repository) };

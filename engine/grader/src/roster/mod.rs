@@ -55,6 +55,8 @@ pub(crate) struct Receipt {
     pub due: Option<String>,
     /// The grade that the platform has.
     pub grade: Option<String>,
+    /// When the grade was entered, as Moodle writes it.
+    pub graded: Option<String>,
 }
 
 impl Receipt {
@@ -91,6 +93,12 @@ impl Roster {
             }
             _ => Ok(false),
         }
+    }
+
+    /// Whether a file is an export of Canvas or Brightspace with grades that no roster has.
+    pub(crate) fn lacks_grades_of(&self, file: &str, bytes: &[u8]) -> bool {
+        let is_new = |assignment: &Assignment| !self.assignments.contains(assignment);
+        RosterFile::read(file, bytes).is_ok_and(|read| read.assignments.iter().any(is_new))
     }
 
     /// Adds the students of an earlier run who are not listed in any file. Returns their number.

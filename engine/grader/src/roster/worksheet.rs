@@ -105,6 +105,10 @@ impl Worksheet {
         self.times[0]
     }
 
+    pub(super) fn graded_column(&self) -> usize {
+        self.times[1]
+    }
+
     /// Returns a participant's extension, which is a part of the status, or else the due date.
     pub(super) fn deadline(&self, row: &Record) -> Option<String> {
         let details = row.cells.iter().take(self.grade).flat_map(|cell| cell.split(" - ").skip(1));

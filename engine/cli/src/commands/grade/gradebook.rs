@@ -111,6 +111,7 @@ impl CourseRun {
             .iter()
             .chain(&self.gradebook.warnings)
             .chain(&variants)
+            .chain(self.written.iter().flatten().filter_map(|files| files.warning.as_ref()))
             .for_each(|warning| screen.warn(warning));
     }
 
@@ -151,7 +152,7 @@ fn print_files(screen: &Screen, files: &WrittenFiles) {
         .map(|(path, _)| path.display().to_string());
     let paths = unchanged.collect::<Vec<_>>().join(", ");
     if !paths.is_empty() {
-        screen.print_prose(text!("Unchanged, so import these only if you have not yet: {paths}"));
+        screen.print(text!("Unchanged, so import these only if you have not yet: {paths}"));
     }
 }
 

@@ -142,6 +142,81 @@ fn teams_in_a_korean_moodle_get_their_own_points_deadlines_and_feedback() {
 }
 
 #[test]
+fn the_members_of_a_team_are_one_team_if_moodle_has_a_folder_for_each() {
+    let played = "played: {student: '1001', chance: 17, tasks: [{id: find, lasted: 1ms}]}\n";
+    for has_worksheet in [true, false] {
+        let home = course("labs: {one: {due: 2026-10-05}}");
+        for member in ["소라 한_17", "준 이_19"] {
+            let path = format!("in/K-1/A-1-{member}_assignsubmission_file_/submission.yaml");
+            home.write(&path, submission("one", RIGHT) + played);
+        }
+        if has_worksheet {
+            let extended = (" - 2026년 10월 7일, 수요일, 오후 11:59 까지", "A-1", "", 7, "");
+            let other = ("", "B", "", 1, "");
+            worksheet(&home, "in/w.csv", 17, [extended, other, ("", "A-1", "", 7, ""), other]);
+        } else {
+            let roster = KOREAN_ROSTER.replace("sora@x.example,", "sora@x.example,A-1");
+            home.write("roster.csv", roster.replace("jun@x.example,", "jun@x.example,A-1"));
+        }
+        let out = grade(&home, "in").exits_with(0).out;
+        assert!(!out.contains("To review") && !out.contains("Possible copies"), "{out}");
+        check_scores(&home, "10 absent 10 absent");
+        assert_eq!(unzipped(&home, "grades/feedback/moodle-one.zip").len(), 2);
+    }
+}
+
+/// Writes the uploads of the students 1001 and 1002 for the first lab, and a worksheet with their grades and a time of grading.
+fn moodle_download(home: &Home, answers: &str, grades: [&str; 2], graded: &str) {
+    for student in ["소라 한_17", "보미 고_18"] {
+        home.write(
+            &format!("in/K-1/{student}_assignsubmission_file/submission.yaml"),
+            submission("one", answers),
+        );
+    }
+    worksheet(home, "in/w.csv", 17, [grades[0], grades[1], "", ""].map(|grade| ("", "", grade, 1, "")));
+    home.write("in/w.csv", home.read("in/w.csv").replace(",-,", &format!(",{graded},")));
+}
+
+#[test]
+fn an_import_without_the_platforms_grades_has_a_warning_and_spares_the_known_ones() {
+    let home = course("");
+    moodle_download(&home, RIGHT, ["70.00", ""], "-");
+    assert!(!grade(&home, "in").exits_with(0).err.contains("by hand"));
+    for _ in 0..2 {
+        let ran = grade(&home, "empty").exits_with(0).out_has(&["has the grade 70.00"]);
+        ran.err_has(&["moodle.csv: importing also replaces the grades that you entered by hand"]);
+        let file = home.read("grades/import/moodle.csv");
+        assert!(file.contains("1002") && !file.contains("1001"), "{file}");
+    }
+}
+
+#[test]
+fn an_export_among_the_downloads_is_named() {
+    let home = course("");
+    canvas_export(&home, &["7"]);
+    home.write("in/Grades.csv", home.read("roster.csv"));
+    home.write("in/one/1001.yaml", submission("one", RIGHT));
+    assert!(!grade(&home, "in").exits_with(0).err.contains("pass it as --roster"));
+    canvas_export(&home, &[""]);
+    grade(&home, "in").exits_with(0).err_has(&["Grades.csv has grades", "pass it as --roster"]);
+}
+
+#[test]
+fn an_old_worksheet_does_not_bring_labkits_own_zero_back() {
+    let home = course("");
+    moodle_download(&home, "word: paxos", ["", ""], "-");
+    grade(&home, "in").exits_with(0);
+    moodle_download(&home, RIGHT, ["0.00", "0.00"], "2026-10-06 9:00");
+    grade(&home, "in").exits_with(0).out_has(&["To import"]);
+    let out = grade(&home, "in").exits_with(0).out;
+    assert!(!out.contains("To import") && !out.contains("--replace-zeros"), "{out}");
+    moodle_download(&home, PARTLY, ["0.00", "0.00"], "2026-10-06 9:00");
+    grade(&home, "in").exits_with(0).err_has(&["does not have the grades of the previous run"]);
+    moodle_download(&home, PARTLY, ["0.00", "60.00"], "2026-10-09 9:00");
+    grade(&home, "in").exits_with(0).out_has(&["one: 1001\n", "--replace-zeros"]);
+}
+
+#[test]
 fn a_time_is_kept_whether_its_worksheet_comes_before_or_after_the_work() {
     let home = course("labs: {one: {due: 2026-10-05}}");
     let upload = |week: &str, answers| {
