@@ -2,8 +2,8 @@
 
 use labkit_cluster::Cluster;
 
-use super::{MANIFESTS, TLS, log, on_node, run};
-use crate::wait;
+use super::{MANIFESTS, TLS, log, on_node, run, spec};
+use crate::{RBAC, wait, with_cluster, with_flags};
 
 async fn deployments(cluster: &Cluster, node: &str) -> String {
     on_node(cluster, node, "kubectl get deployments --no-headers | awk '{print $1, $2}'").await
@@ -209,7 +209,7 @@ fn the_kubelet_reads_its_unit_and_its_configuration_when_it_starts() {
 
 #[test]
 fn a_setting_of_the_kubelet_takes_effect_or_the_restart_says_that_it_does_not() {
-    run(1, |cluster| async move {
+    with_cluster(1, with_flags(spec(1), &[RBAC]), |cluster| async move {
         let change = async |edit: &str, then: &str| {
             let restart = format!("sed -i '{edit}' /var/lib/kubelet/config.yaml; systemctl restart kubelet");
             on_node(&cluster, "master", &format!("{restart}; sleep 5; {then}")).await
