@@ -130,24 +130,23 @@ impl Binder {
         }
     }
 
-    /// Explains why a claim of the default class did not get a free volume without a class. Exercises that bind volumes
+    /// Explains why a claim of the default class did not get a fitting volume without a class. Exercises that bind volumes
     /// by hand assume kubeadm's cluster, which has no default class.
     fn report_bypassed_volume(&self, claim: &PersistentVolumeClaim, class: &StorageClass) {
         if default_class(&self.classes.list()).map(name) != Some(name(class)) {
             return;
         }
-        let is_free = |spec: &PersistentVolumeSpec| {
-            spec.claim_ref.is_none() && spec.storage_class_name.as_deref().unwrap_or_default().is_empty()
-        };
-        let volumes = self.volumes.list();
-        let Some(free) = volumes.iter().find(|volume| volume.spec.as_ref().is_some_and(is_free)) else {
+        let mut classless = claim.clone();
+        classless.spec.get_or_insert_default().storage_class_name = Some(String::new());
+        let Some(free) = matching::best_match(&classless, &self.volumes.list(), matching::Candidates::All)
+        else {
             return;
         };
         let message = format!(
             "labkit: the default storage class {} created a volume, so the volume {} was not considered. kubeadm installs \
              no default class. To use volumes without a class, set storageClassName: \"\" in the claim, or delete the class",
             name(class),
-            name(&**free)
+            name(&*free)
         );
         self.context.event(reference(claim), EventType::Warning, "Simulated", message);
     }

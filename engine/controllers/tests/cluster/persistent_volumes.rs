@@ -179,6 +179,9 @@ fn an_event_says_that_the_default_class_bypassed_a_volume() {
         wait_for_claim(&cluster, "first", "Bound").await;
         create_volume(&cluster, "manual", json!({"storageClassName": null})).await;
         wait_for_volume(&cluster, "manual", "Available").await;
+        let too_large = json!({"storageClassName": null, "resources": {"requests": {"storage": "3Gi"}}});
+        create_claim(&cluster, "large", too_large).await;
+        wait_for_claim(&cluster, "large", "Bound").await;
         assert!(cluster.messages("Simulated").await.is_empty());
         create_claim(&cluster, "second", json!({"storageClassName": null})).await;
         wait_for_event(&cluster, "Simulated", "the volume manual was not considered").await;
