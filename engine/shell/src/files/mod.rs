@@ -1,12 +1,17 @@
 //! The file system of a container: its root and the volumes that are mounted in it. All functions take absolute paths
 //! without `.` and `..`, which [`absolute`] returns. They check the permissions of the process, as Linux does.
 
+mod file_systems;
+mod paths;
+
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use jiff::Timestamp;
 
+pub use self::paths::{absolute, parent};
+pub(crate) use self::paths::{base, inside};
 pub use super::volume::{Content, FileError, Node};
 use crate::credentials::{Capabilities, Credentials, EXECUTE, Owner, Permissions, READ, STICKY, WRITE};
 use crate::volume::{BYTES_MAX, Volume};
@@ -54,52 +59,8 @@ pub struct Mount {
     pub is_read_only: bool,
 }
 
-/// A mounted file system, as `df` and `mount` show it.
-#[derive(Debug)]
-pub(crate) struct FileSystem {
-    pub device: &'static str,
-    pub kind: &'static str,
-    pub path: String,
-    pub is_read_only: bool,
-    /// In bytes, as is `used`.
-    pub capacity: usize,
-    pub used: usize,
-}
-
 /// A path's volume, the path within it, and whether the volume is read-only.
 type Location<'a> = (&'a Volume, String, bool);
-
-/// Returns the absolute form of `path`, which is relative to `directory`.
-pub fn absolute(directory: &str, path: &str) -> String {
-    let whole = if path.starts_with('/') { path.to_owned() } else { format!("{directory}/{path}") };
-    let mut parts: Vec<&str> = Vec::new();
-    for part in whole.split('/') {
-        match part {
-            "" | "." => {}
-            ".." => drop(parts.pop()),
-            part => parts.push(part),
-        }
-    }
-    format!("/{}", parts.join("/"))
-}
-
-/// Returns the parent directory of a path.
-pub fn parent(path: &str) -> &str {
-    match path.rfind('/') {
-        None | Some(0) => "/",
-        Some(end) => &path[..end],
-    }
-}
-
-/// Returns the last component of a path.
-pub(crate) fn base(path: &str) -> &str {
-    path.trim_end_matches('/').rsplit('/').next().unwrap_or_default()
-}
-
-/// Returns the prefix that all paths in a directory share: `/etc/` for `/etc`.
-pub(crate) fn inside(directory: &str) -> String {
-    if directory == "/" { "/".to_owned() } else { format!("{directory}/") }
-}
 
 /// Creates a directory and all its missing parents. An existing directory is not an error.
 pub(crate) fn make_missing_directories(
@@ -362,36 +323,6 @@ impl Files {
         volume.node(&inner).ok_or(FileError::NotFound)
     }
 
-    /// Returns the root file system, followed by the mounts.
-    pub(crate) fn file_systems(&self) -> Vec<FileSystem> {
-        let own = self.mounts.iter().filter(|mount| !mount.path.starts_with("/proc/1/"));
-        [None].into_iter().chain(own.map(Some)).map(|mount| self.file_system(mount)).collect()
-    }
-
-    /// Returns the file system of a path that exists.
-    pub(crate) fn file_system_of(&self, path: &str) -> Option<FileSystem> {
-        self.node(path)?;
-        let path = self.resolve(path, true).ok()?;
-        Some(self.file_system(self.mounts.iter().rev().find(|mount| mount.inner(&path).is_some())))
-    }
-
-    fn file_system(&self, mount: Option<&Mount>) -> FileSystem {
-        let (path, volume, is_read_only) = mount
-            .map_or(("/", &self.root, self.is_read_only), |own| (&own.path, &own.volume, own.is_read_only));
-        let (device, kind) = match mount {
-            None => ("overlay", "overlay"),
-            Some(_) if volume.is_in_memory() => ("tmpfs", "tmpfs"),
-            Some(_) => ("/dev/sda1", "ext4"),
-        };
-        let (capacity, used) = (volume.bytes_max(), volume.bytes());
-        FileSystem { device, kind, path: path.to_owned(), is_read_only, capacity, used }
-    }
-
-    /// Whether the path is in a tmpfs.
-    pub(crate) fn is_in_memory(&self, path: &str) -> bool {
-        self.resolve(path, true).is_ok_and(|path| self.locate(&path).0.is_in_memory())
-    }
-
     /// Returns whether the path is a directory, or `None` if it does not exist.
     pub fn is_directory(&self, path: &str) -> Option<bool> {
         let path = self.resolve(path, true).ok()?;
@@ -601,16 +532,6 @@ mod tests {
     use super::*;
 
     const NOW: Timestamp = Timestamp::UNIX_EPOCH;
-
-    #[test]
-    fn paths_are_made_absolute() {
-        for (path, expected) in
-            [("a", "/tmp/a"), ("../a/./b", "/a/b"), ("/x/../../y/", "/y"), (".", "/tmp"), ("/", "/")]
-        {
-            assert_eq!(absolute("/tmp", path), expected);
-        }
-        assert_eq!((parent("/a"), parent("/a/b"), base("/a/b/"), base("/")), ("/", "/a", "b", ""));
-    }
 
     fn mount(path: &str, volume: &Volume, source: &str, is_read_only: bool) -> Mount {
         Mount { path: path.to_owned(), volume: volume.clone(), source: source.to_owned(), is_read_only }
