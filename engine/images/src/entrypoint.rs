@@ -227,6 +227,14 @@ pub(crate) mod tests {
     }
 
     #[test]
+    fn minimal_images_have_no_shell() {
+        for name in ["pause:3.1", "coredns/coredns", "metrics-server/metrics-server"] {
+            let entrypoint = of(&format!("registry.k8s.io/{name}"), &[], &[], false);
+            assert!(!entrypoint.has_shell() && entrypoint.find("sh", Caller::Session).is_none(), "{name}");
+        }
+    }
+
+    #[test]
     fn only_known_images_lack_programs() {
         let find = |image: &str, name: &str| of(image, &[], &[], false).find(name, Caller::Command);
         assert!(matches!(find("nginx", "/usr/sbin/nginx"), Some(ImageProgram::Own)));

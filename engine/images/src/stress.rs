@@ -20,7 +20,9 @@ pub(crate) fn usage(words: &[String], cpu_limit_milli: Option<i64>) -> Option<Us
     let per_worker = flag(words, "vm-bytes").and_then(bytes).unwrap_or(256 << 20);
     let total =
         flag(words, "mem-total").and_then(|text| i64::try_from(Quantity::parse(text).ok()?.value()).ok());
-    let cpu_milli = ((cpus + workers) * 1000).min(cpu_limit_milli.unwrap_or(i64::MAX));
+    // With `--vm-hang`, a worker sleeps most of the time.
+    let worker_milli = if flag(words, "vm-hang").is_some() { 50 } else { 1000 };
+    let cpu_milli = (cpus * 1000 + workers * worker_milli).min(cpu_limit_milli.unwrap_or(i64::MAX));
     Some(Uses::new(cpu_milli, total.unwrap_or(workers.saturating_mul(per_worker)).max(0)))
 }
 
@@ -31,7 +33,8 @@ mod tests {
     #[test]
     fn stress_uses_what_its_arguments_say_up_to_the_cpu_limit() {
         let uses = |line: &str, limit| usage(&Vec::from_iter(line.split(' ').map(str::to_owned)), limit);
-        assert_eq!(uses("stress --vm 1 --vm-bytes 250M --vm-hang 1", None), Some(Uses::new(1000, 250 << 20)));
+        assert_eq!(uses("stress --vm 1 --vm-bytes 250M --vm-hang 1", None), Some(Uses::new(50, 250 << 20)));
+        assert_eq!(uses("stress --vm 1", None), Some(Uses::new(1000, 256 << 20)));
         assert_eq!(uses("stress -c 2", None), Some(Uses::new(2000, 0)));
         assert_eq!(uses("/stress -cpus 2 -mem-total 1Gi", Some(500)), Some(Uses::new(500, 1 << 30)));
         assert_eq!(uses("sleep 1", None), None);

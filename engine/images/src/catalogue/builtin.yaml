@@ -236,14 +236,14 @@ registry.k8s.io/pause: &pause
   sizeBytes: 320000
   uses: {cpu: "0", memory: 1Mi}
   user: 0
-  shell: sh
+  shell: none
   programs: [pause]
 
 registry.k8s.io/coredns/coredns:
   sizeBytes: 22400000
   uses: {cpu: 2m, memory: 14Mi}
   user: 65532
-  shell: sh
+  shell: none
   programs: [coredns]
   runs: coreDns
   serves:
@@ -255,7 +255,7 @@ registry.k8s.io/metrics-server/metrics-server:
   sizeBytes: 19500000
   uses: {cpu: 4m, memory: 18Mi}
   user: 65534
-  shell: sh
+  shell: none
   programs: [metrics-server]
   runs: metricsServer
 
