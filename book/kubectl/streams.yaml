@@ -77,6 +77,8 @@ rows:
 - run: kubectl debug web --image=busybox:1.36 --target=web --container=probe --profile=general -- sleep 1d
   out: |
     Targeting container "web". If you don't see processes from this container it may be because the container runtime doesn't support this feature.
+  err: |
+    Warning: labkit: spec.ephemeralContainers[0].targetContainerName does not have its full effect. The container sees the target's processes, but a server such as nginx is one process without workers.
 - before: kubectl wait --for=jsonpath='{.status.ephemeralContainerStatuses[0].state.running.startedAt}' pod/web --timeout=30s
   run: kubectl exec web -c probe -- hostname
   out: |

@@ -73,6 +73,9 @@ where
             Some(Subresource::Status) if request.reads_warnings() => {
                 strategy.status_warnings(object, present)
             }
+            Some(Subresource::EphemeralContainers) if request.reads_warnings() => {
+                labkit_kinds::pod_spec::effects::ephemeral_container_warnings(object, present)
+            }
             _ => Vec::new(),
         };
         warnings.iter().for_each(|warning| request.warnings.add(warning));

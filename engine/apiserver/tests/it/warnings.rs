@@ -37,3 +37,23 @@ fn deprecated_fields_cause_warnings() {
     );
     check("Service", json!({"spec": {"type": "ClusterIP"}}), &[]);
 }
+
+#[test]
+fn settings_that_the_simulation_ignores_cause_warnings() {
+    let annotations = json!({"nginx.ingress.kubernetes.io/rewrite-target": "/", "team": "shop"});
+    check(
+        "Ingress",
+        json!({"metadata": {"annotations": annotations}, "spec": {"tls": [{"secretName": "shop"}]}}),
+        &[
+            "labkit: the built-in ingress controller ignores nginx.ingress.kubernetes.io/rewrite-target",
+            "labkit: the built-in ingress controller ignores spec.tls, and serves only HTTP",
+        ],
+    );
+    check(
+        "PersistentVolume",
+        json!({"metadata": {"annotations": {"pv.beta.kubernetes.io/gid": "1234"}}, "spec": {}}),
+        &[
+            "labkit: the annotation pv.beta.kubernetes.io/gid has no effect. Set supplementalGroups in the pod instead.",
+        ],
+    );
+}

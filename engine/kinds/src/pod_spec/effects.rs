@@ -2,10 +2,13 @@
 
 use std::sync::LazyLock;
 
+use k8s_openapi::api::core::v1;
+use labkit_api::Object;
 use serde::Deserialize;
-use serde_json::Value;
+use serde_json::{Value, json};
 
-use crate::validation::cursor::Place;
+use crate::json::{list, spec_of};
+use crate::validation::cursor::{Field, Place, at, warnings_of};
 
 pub static EFFECTS: LazyLock<Effects> =
     LazyLock::new(|| serde_yaml::from_str(include_str!("effects.yaml")).expect("a test reads the file"));
@@ -44,6 +47,20 @@ pub(super) fn warn(spec: &Place<'_>) {
     }
 }
 
+/// Returns the warnings about the ephemeral containers that an update adds to a pod.
+pub fn ephemeral_container_warnings(pod: &Object, old: &Object) -> Vec<String> {
+    let existing = list(spec_of(old), "ephemeralContainers");
+    // `null` matches no field, and keeps the indexes of the other containers.
+    let added: Vec<_> = list(spec_of(pod), "ephemeralContainers")
+        .iter()
+        .map(|container| (!existing.contains(container)).then_some(container))
+        .collect();
+    let Ok(pod) = Object::from_value(json!({"spec": {"ephemeralContainers": added}})) else {
+        return Vec::new();
+    };
+    warnings_of(&pod, |pod: Field<v1::Pod>| warn(&at!(pod.spec)))
+}
+
 /// Returns the path of the first field that matches.
 fn find(value: &Value, steps: &[&str], wanted: Option<&str>) -> Option<String> {
     match (value, steps) {
@@ -74,12 +91,7 @@ fn is_named(name: &str, step: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use k8s_openapi::api::core::v1;
-    use labkit_api::Object;
-    use serde_json::json;
-
     use super::*;
-    use crate::validation::cursor::{Field, at, warnings_of};
 
     #[test]
     fn the_list_has_every_field() {
@@ -107,6 +119,18 @@ mod tests {
             missing.extend(fields.filter(|name| !is_listed(name)).map(|name| format!("{parent:?} {name}")));
         }
         assert_eq!(missing, [""; 0]);
+    }
+
+    #[test]
+    fn only_new_ephemeral_containers_cause_warnings() {
+        let pod = |names: &[&str]| {
+            let containers =
+                Vec::from_iter(names.iter().map(|name| json!({"name": name, "targetContainerName": "app"})));
+            Object::from_value(json!({"spec": {"hostPID": true, "ephemeralContainers": containers}})).unwrap()
+        };
+        let warnings = ephemeral_container_warnings(&pod(&["a", "b"]), &pod(&["a"]));
+        assert_eq!(warnings.len(), 1);
+        assert!(warnings[0].starts_with("labkit: spec.ephemeralContainers[1].targetContainerName does not"));
     }
 
     #[test]

@@ -11,7 +11,7 @@ complete: >-
   containers.args containers.command containers.envFrom containers.image containers.imagePullPolicy containers.name
   containers.ports containers.resizePolicy containers.restartPolicy containers.securityContext containers.stdin
   containers.stdinOnce containers.terminationMessagePath containers.terminationMessagePolicy containers.tty
-  containers.targetContainerName containers.workingDir
+  containers.workingDir
   securityContext.allowPrivilegeEscalation securityContext.fsGroup securityContext.fsGroupChangePolicy
   securityContext.readOnlyRootFilesystem securityContext.runAsGroup securityContext.runAsNonRoot securityContext.runAsUser
   securityContext.seLinuxChangePolicy securityContext.supplementalGroups securityContext.supplementalGroupsPolicy
@@ -38,6 +38,9 @@ warned:
   - fields: [shareProcessNamespace=true]
     en: Containers see and signal each other's processes, but a server has no workers, and `/proc/PID/root` is missing.
     ko: 컨테이너끼리 프로세스를 보고 시그널을 보낼 수 있지만, 서버에 워커 프로세스가 없고 `/proc/PID/root`도 없습니다.
+  - fields: [containers.targetContainerName]
+    en: The container sees the target's processes, but a server such as nginx is one process without workers.
+    ko: 대상 컨테이너의 프로세스는 보이지만, nginx 같은 서버는 워커가 없는 프로세스 하나로 나옵니다.
   - fields: [resourceClaims]
     en: No devices are allocated, and no claims are created from templates.
     ko: 디바이스를 할당하지 않으며, 템플릿에서 클레임을 만들지도 않습니다.

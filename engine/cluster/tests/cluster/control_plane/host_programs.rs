@@ -145,6 +145,14 @@ fn no_program_of_a_node_ignores_an_argument() {
 }
 
 #[test]
+fn the_directories_of_the_network_plugin_say_that_it_is_simulated() {
+    run(1, |cluster| async move {
+        let command = "cat /etc/cni/net.d/* /opt/cni/bin/* | grep -c labkit:";
+        assert_eq!(on_node(&cluster, "worker1", command).await, "2\n");
+    });
+}
+
+#[test]
 fn crictl_shows_and_changes_the_runtime() {
     run(1, |cluster| async move {
         start_pod(&cluster, "web", nginx()).await;

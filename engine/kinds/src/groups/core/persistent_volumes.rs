@@ -120,6 +120,8 @@ impl Strategy for PersistentVolumes {
 
 /// Deprecated annotation for the storage class.
 pub const CLASS_ANNOTATION: &str = "volume.beta.kubernetes.io/storage-class";
+/// Names a group that upstream's kubelet adds to the pods that use the volume.
+const GROUP_ANNOTATION: &str = "pv.beta.kubernetes.io/gid";
 
 fn warn(volume: Field<PersistentVolume>, object: &Object) {
     let annotations = [
@@ -133,6 +135,11 @@ fn warn(volume: Field<PersistentVolume>, object: &Object) {
         annotations.into_iter().filter(|(name, _)| object.metadata.annotations.contains_key(*name))
     {
         at!(volume.metadata.annotations).key(name).warn(why);
+    }
+    if object.metadata.annotations.contains_key(GROUP_ANNOTATION) {
+        volume.warn_verbatim(format!(
+            "labkit: the annotation {GROUP_ANNOTATION} has no effect. Set supplementalGroups in the pod instead."
+        ));
     }
     let spec = at!(volume.spec);
     if at!(spec.persistent_volume_reclaim_policy).is("Recycle") {

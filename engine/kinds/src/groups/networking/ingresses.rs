@@ -94,6 +94,11 @@ fn warnings(ingress: &Object) -> Vec<String> {
         let why = "is deprecated, please use 'spec.ingressClassName' instead";
         warnings.push(format!("annotation {CLASS_ANNOTATION:?} {why}"));
     }
+    let annotations = ingress.metadata.annotations.keys().map(String::as_str);
+    let tls = (!list(spec_of(ingress), "tls").is_empty()).then_some("spec.tls, and serves only HTTP");
+    let ignored = annotations.filter(|name| name.contains("ingress.kubernetes.io/")).chain(tls);
+    warnings
+        .extend(ignored.map(|setting| format!("labkit: the built-in ingress controller ignores {setting}")));
     warnings
 }
 

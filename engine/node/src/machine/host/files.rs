@@ -11,6 +11,9 @@ use labkit_shell::{FileError, Files, Volume, absolute, parent};
 
 const BASH: &str = "/bin/bash";
 
+const CNI_NOTE: &str =
+    "labkit: the network plugin is built in, and has no pods. Files here have no effect.\n";
+
 impl Machine {
     /// Returns the machine's own files.
     pub fn system_files(&self) -> SystemFiles {
@@ -64,6 +67,9 @@ impl Machine {
         let usual = [
             ("/etc/hostname", format!("{name}\n")),
             ("/etc/hosts", format!("127.0.0.1\tlocalhost\n{address}\t{name}\n")),
+            // Missing directories would suggest that the node has no network plugin.
+            ("/etc/cni/net.d/labkit-simulates-cni.txt", CNI_NOTE.to_owned()),
+            ("/opt/cni/bin/labkit-simulates-cni.txt", CNI_NOTE.to_owned()),
             (kubelet_unit::PATH, kubelet_unit::DEFAULT.to_owned()),
             (kubelet_unit::PROGRAM, kubelet_unit::PROGRAM_FILE.to_owned()),
             (kubelet_config::PATH, kubelet_config::DEFAULT.to_owned()),
