@@ -137,25 +137,22 @@ impl StatusManager {
     pub async fn run(self) {
         loop {
             let (key, cause) = self.queue.next().await;
-            let written = caused_by(cause, self.write(&key)).await;
+            let Some(desired) = self.locked().get(&key).cloned() else {
+                self.queue.done(&key);
+                continue;
+            };
+            let written = caused_by(cause, self.write(&key, &desired)).await;
             self.queue.done(&key);
             match written {
-                Ok(()) => {}
-                Err(error) if error.is_not_found() => self.forget_removed(&key),
-                Err(_) => self.queue.add_after(key, SYNC_PERIOD),
+                Err(error) if !error.is_not_found() => self.queue.add_after(key, SYNC_PERIOD),
+                // By the time of the reply, another pod may have the name.
+                Err(_) if !desired.is_static => self.forget(&key, &desired.uid),
+                _ => {}
             }
         }
     }
 
-    fn forget_removed(&self, key: &ObjectKey) {
-        let mut all = self.locked();
-        if all.get(key).is_some_and(|desired| !desired.is_static) {
-            all.remove(key);
-        }
-    }
-
-    async fn write(&self, key: &ObjectKey) -> Result<(), Error> {
-        let Some(desired) = self.locked().get(key).cloned() else { return Ok(()) };
+    async fn write(&self, key: &ObjectKey, desired: &DesiredStatus) -> Result<(), Error> {
         let pods = Pod::resource();
         let live: Live<Map<String, Value>> =
             decode(&self.client.get_json(&pods, &key.namespace, &key.name).await?)?;
@@ -177,7 +174,7 @@ impl StatusManager {
         if desired.has_ended && !desired.is_static && metadata.deletion_timestamp.is_some() {
             let options = DeleteOptions {
                 grace_period_seconds: Some(0),
-                uid: Some(desired.uid),
+                uid: Some(desired.uid.clone()),
                 ..DeleteOptions::default()
             };
             self.client.delete(&pods, &key.namespace, &key.name, &options).await?;

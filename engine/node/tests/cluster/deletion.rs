@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use labkit_sim::Rule;
 use serde_json::{Value, json};
 
 use crate::test_cluster::{self, field};
@@ -61,6 +62,29 @@ fn a_force_deleted_pod_disappears_at_once_and_its_containers_stop() {
         cluster.delete("web", Some(0)).await;
         assert_eq!(cluster.get("web").await, Value::Null);
         cluster.until_records("ContainerDied", 1).await;
+    });
+}
+
+#[test]
+fn a_late_reply_about_a_deleted_pod_does_not_drop_the_status_of_its_successor() {
+    test_cluster::run(1, 1, |cluster| async move {
+        let to = Some("apiServer/0".to_owned());
+        let (from, by) = (Some("kubelet/worker1".to_owned()), Duration::from_secs(5));
+        let slow_requests =
+            cluster.world.network().add(Rule::Delay { from: from.clone(), to: to.clone(), by });
+        cluster.container("web", "nginx", json!({})).await;
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        cluster.world.network().remove(slow_requests);
+        cluster.delete("web", Some(0)).await;
+        // The kubelet's first read of the pod is still on its way. Its reply, a 404, takes 30 seconds.
+        tokio::time::sleep(Duration::from_secs(3)).await;
+        let by = Duration::from_secs(30);
+        let slow_replies = cluster.world.network().add(Rule::Delay { from: to, to: from, by });
+        tokio::time::sleep(Duration::from_secs(2)).await;
+        cluster.world.network().remove(slow_replies);
+        cluster.container("web", "nginx", json!({})).await;
+        tokio::time::sleep(Duration::from_secs(45)).await;
+        assert_eq!(cluster.get("web").await["status"]["phase"], "Running");
     });
 }
 
