@@ -99,14 +99,12 @@ fn attack_by_files(attacks: &mut Attacks) {
     attacks.folder("nothing-in-it", Refused);
     let folder = attacks.folder("submission-of-a-terabyte", Refused);
     fs::File::create(folder.join("submission.yaml")).unwrap().set_len(1 << 40).unwrap();
-    let files: Vec<String> = (0..12).map(|index| format!("{{create: {{file: {index}.yaml}}}}")).collect();
-    let folder =
-        attacks.submission("nine-megabytes-of-manifests", Refused, format!("steps: [{}]", files.join(", ")));
-    let padding = "#".repeat((1 << 20) - 100);
-    for index in 0..12 {
-        let text = format!("{{apiVersion: v1, kind: ConfigMap, metadata: {{name: c{index}}}}}\n{padding}");
-        fs::write(folder.join(format!("{index}.yaml")), text).unwrap();
-    }
+    // The first file is small, because parsing megabytes can exceed the time limit on a slow machine.
+    let steps = "steps: [{create: {file: small.yaml}}, {create: {file: large.yaml}}]";
+    let folder = attacks.submission("manifests-that-are-too-large-together", Refused, steps);
+    let object = "{apiVersion: v1, kind: ConfigMap, metadata: {name: c}}\n";
+    fs::write(folder.join("small.yaml"), object).unwrap();
+    fs::write(folder.join("large.yaml"), object.to_owned() + &"#".repeat((8 << 20) - object.len())).unwrap();
 }
 
 fn attack_by_text(attacks: &mut Attacks) {
