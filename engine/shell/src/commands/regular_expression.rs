@@ -1,9 +1,19 @@
 //! POSIX regular expressions, which `grep` and `sed` share.
 
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+
 use regex::bytes::{Regex, RegexBuilder};
 
 /// Maximum size of a compiled pattern.
 const PATTERN_MAX: usize = 1 << 20;
+
+const COMPILED_MAX: usize = 16;
+
+thread_local! {
+    /// Probes and loops repeat their patterns, and compiling one costs far more than searching a few lines.
+    static COMPILED: RefCell<BTreeMap<(String, bool), Option<Regex>>> = RefCell::default();
+}
 
 /// Compiles a basic or extended regular expression. Returns `None` if it is invalid.
 pub(super) fn compile(pattern: &str, is_extended: bool, ignores_case: bool) -> Option<Regex> {
@@ -12,6 +22,18 @@ pub(super) fn compile(pattern: &str, is_extended: bool, ignores_case: bool) -> O
 
 /// Compiles a pattern in the syntax of the `regex` crate.
 pub(super) fn compile_translated(pattern: &str, ignores_case: bool) -> Option<Regex> {
+    COMPILED.with_borrow_mut(|compiled| {
+        if compiled.len() > COMPILED_MAX {
+            compiled.clear();
+        }
+        compiled
+            .entry((pattern.to_owned(), ignores_case))
+            .or_insert_with(|| build(pattern, ignores_case))
+            .clone()
+    })
+}
+
+fn build(pattern: &str, ignores_case: bool) -> Option<Regex> {
     let mut builder = RegexBuilder::new(pattern);
     // Case-insensitive matching in Unicode mode needs tables that are not compiled into the binary.
     builder.case_insensitive(ignores_case).unicode(!ignores_case).size_limit(PATTERN_MAX).build().ok()
@@ -73,6 +95,13 @@ mod tests {
     fn check(pattern: &str, is_extended: bool, text: &str, expected: bool) {
         let found = Regex::new(&translate(pattern, is_extended)).unwrap().is_match(text.as_bytes());
         assert_eq!(found, expected, "{pattern} {text}");
+    }
+
+    #[test]
+    fn a_repeated_pattern_has_its_own_options() {
+        let found = [false, true, false]
+            .map(|ignores_case| compile("a", false, ignores_case).unwrap().is_match(b"A"));
+        assert_eq!(found, [false, true, false]);
     }
 
     #[test]

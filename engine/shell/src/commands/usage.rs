@@ -20,8 +20,8 @@ impl Usage {
     }
 
     fn colons(self, letter: &str) -> usize {
-        let rest = self.letters.split_once(letter).map_or("", |(_, rest)| rest);
-        rest.bytes().take_while(|byte| *byte == b':').count()
+        let rest = self.letters.bytes().skip_while(|own| letter.as_bytes() != [*own]).skip(1);
+        rest.take_while(|byte| *byte == b':').count()
     }
 
     /// Returns the letter, the name and the number of colons of each long option.

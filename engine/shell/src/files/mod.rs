@@ -279,24 +279,27 @@ impl Files {
 
     /// Returns the path without symbolic links. `follows_last` also replaces a link at the end of the path.
     pub fn resolve(&self, path: &str, follows_last: bool) -> Result<String, FileError> {
-        let parts = |path: &str| path.split('/').rev().map(str::to_owned).collect::<Vec<String>>();
-        let (mut resolved, mut rest, mut links) = ("/".to_owned(), parts(path), 0);
-        while let Some(part) = rest.pop() {
-            if !part.is_empty() {
-                self.check_directory(&resolved, EXECUTE)?;
+        self.resolve_within(path, follows_last, LINKS_MAX)
+    }
+
+    fn resolve_within(&self, path: &str, follows_last: bool, links_max: usize) -> Result<String, FileError> {
+        let mut resolved = String::with_capacity(path.len() + 1) + "/";
+        let mut parts = path.split('/').peekable();
+        while let Some(part) = parts.next() {
+            if part.is_empty() {
+                continue;
             }
-            let next = absolute(&resolved, &part);
-            let (volume, inner, _) = self.locate(&next);
-            match volume.link(&inner).filter(|_| follows_last || !rest.is_empty()) {
-                None => resolved = next,
-                Some(_) if links == LINKS_MAX => return Err(FileError::LinkLoop),
-                Some(target) => {
-                    links += 1;
-                    rest.extend(parts(&target));
-                    if target.starts_with('/') {
-                        resolved = "/".to_owned();
-                    }
-                }
+            self.check_directory(&resolved, EXECUTE)?;
+            paths::enter(&mut resolved, part);
+            let (volume, inner, _) = self.locate(&resolved);
+            if let Some(target) = volume.link(&inner).filter(|_| follows_last || parts.peek().is_some()) {
+                let directory = if target.starts_with('/') { "" } else { parent(&resolved) };
+                let path = Vec::from_iter([directory, &target].into_iter().chain(parts)).join("/");
+                return self.resolve_within(
+                    &path,
+                    follows_last,
+                    links_max.checked_sub(1).ok_or(FileError::LinkLoop)?,
+                );
             }
         }
         Ok(resolved)

@@ -2,16 +2,20 @@
 
 /// Returns the absolute form of `path`, which is relative to `directory`.
 pub fn absolute(directory: &str, path: &str) -> String {
-    let whole = if path.starts_with('/') { path.to_owned() } else { format!("{directory}/{path}") };
-    let mut parts: Vec<&str> = Vec::new();
-    for part in whole.split('/') {
-        match part {
-            "" | "." => {}
-            ".." => drop(parts.pop()),
-            part => parts.push(part),
-        }
+    let directory = if path.starts_with('/') { "" } else { directory };
+    let mut whole = String::with_capacity(directory.len() + path.len() + 2) + "/";
+    directory.split('/').chain(path.split('/')).for_each(|part| enter(&mut whole, part));
+    whole
+}
+
+/// Appends one component to an absolute path, or removes one for `..`.
+pub(super) fn enter(path: &mut String, part: &str) {
+    match part {
+        "" | "." => {}
+        ".." => path.truncate(parent(path).len()),
+        _ if path == "/" => path.push_str(part),
+        _ => path.extend(["/", part]),
     }
-    format!("/{}", parts.join("/"))
 }
 
 /// Returns the parent directory of a path.
