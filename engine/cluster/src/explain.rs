@@ -72,6 +72,10 @@ impl Topology for Preview<'_> {
     fn has_route(&self, node: &str) -> bool {
         self.0.has_route(node)
     }
+
+    fn lists_rules(&self) -> bool {
+        true
+    }
 }
 
 impl Cluster {

@@ -105,7 +105,7 @@ mod tests {
         let arrives = |destination, port| {
             let packet =
                 Packet { protocol: Protocol::Tcp, source: Ipv4Addr::new(10, 0, 0, 12), destination, port };
-            let walk = kernel.pass(packet, Origin::Interface, jiff::Timestamp::UNIX_EPOCH);
+            let walk = kernel.pass(packet, Origin::Interface, jiff::Timestamp::UNIX_EPOCH, true);
             (walk.packet.destination, walk.packet.port)
         };
         kernel.open_host_ports("a1", pod, BTreeSet::from([port("0.0.0.0", 8080), port("127.0.0.1", 8081)]));

@@ -71,7 +71,7 @@ impl Ipvs {
         };
         let next = next.or(real_servers.first());
         let Some(&real) = known.or(next) else {
-            passage.add_step(TABLE, &title, String::new());
+            passage.add_step(TABLE, &title, "");
             return Some(Outcome::Refused);
         };
         if known.is_none() {
@@ -83,7 +83,7 @@ impl Ipvs {
         let connections = &mut balancer.connections;
         connections.drain(..connections.partition_point(|(at, _)| has_expired(address.0, *at, passage.now)));
         connections.push_back((passage.now, real));
-        passage.add_step(TABLE, &title, format!("-> {real} Masq"));
+        passage.add_step(TABLE, &title, format_args!("-> {real} Masq"));
         passage.redirect(*real.ip(), real.port());
         Some(Outcome::Passed)
     }

@@ -165,14 +165,15 @@ impl Kernel {
         volatile.proxy.nftables.as_ref()?.list(listed, &volatile.recent, now)
     }
 
-    /// Passes the first packet of a connection through the rules.
-    pub fn pass(&self, packet: Packet, origin: Origin, now: Timestamp) -> Walk {
+    /// Passes the first packet of a connection through the rules. The walk has steps only with `lists_rules`.
+    pub fn pass(&self, packet: Packet, origin: Origin, now: Timestamp, lists_rules: bool) -> Walk {
         let State { address, rng, endpoint, volatile, .. } = &mut *self.locked();
         let Volatile { proxy, with_host_ports, ipvs, recent, .. } = volatile;
         let mut passage = Passage {
             packet,
             is_marked: false,
             has_new_destination: false,
+            lists_rules,
             steps: Vec::new(),
             now,
             node: *address,

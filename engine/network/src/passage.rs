@@ -1,6 +1,7 @@
 //! A packet on its way through the rules of one node, and what the kernel remembers from one packet to the next.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Display;
 use std::net::Ipv4Addr;
 
 use jiff::Timestamp;
@@ -66,6 +67,7 @@ pub(crate) struct Passage<'a> {
     /// Whether the packet is marked for a new source address.
     pub is_marked: bool,
     pub has_new_destination: bool,
+    pub lists_rules: bool,
     pub steps: Vec<RuleStep>,
     pub now: Timestamp,
     /// Address of the node.
@@ -111,8 +113,14 @@ impl Passage<'_> {
         }
     }
 
-    pub fn add_step(&mut self, table: &str, chain: &str, rule: String) {
-        self.steps.push(RuleStep { table: table.to_owned(), chain: chain.to_owned(), rule });
+    pub fn add_step(&mut self, table: impl Display, chain: &str, rule: impl Display) {
+        if self.lists_rules {
+            self.steps.push(RuleStep {
+                table: table.to_string(),
+                chain: chain.to_owned(),
+                rule: rule.to_string(),
+            });
+        }
     }
 
     pub fn redirect(&mut self, address: Ipv4Addr, port: u16) {

@@ -23,6 +23,11 @@ pub trait Topology {
 
     /// Whether the network between the nodes knows the way to the pods of this node.
     fn has_route(&self, node: &str) -> bool;
+
+    /// Whether a route lists the rules that applied. Their text costs much more than the route itself.
+    fn lists_rules(&self) -> bool {
+        false
+    }
 }
 
 /// What an address belongs to.
@@ -51,7 +56,7 @@ pub struct Sender {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hop {
     pub node: String,
-    /// Rules of the node that applied.
+    /// Rules of the node that applied, with [`Topology::lists_rules`].
     pub rules: Vec<RuleStep>,
     /// Decisions of network policies about the node's pods.
     pub policies: Vec<PolicyStep>,
@@ -88,7 +93,7 @@ pub fn route(topology: &dyn Topology, from: &Sender, packet: Packet, now: Timest
     let pod = topology.kernel(&node).and_then(|kernel| kernel.pod_at(from.address));
     while hops.len() < HOPS_MAX {
         let Some(kernel) = topology.kernel(&node) else { return Route { hops, packet, end: End::NoRoute } };
-        let mut walk = kernel.pass(packet, origin, now);
+        let mut walk = kernel.pass(packet, origin, now, topology.lists_rules());
         let is_translated = walk.outcome == Outcome::Passed && walk.packet != packet;
         let conntrack = is_translated.then(|| conntrack_entry(&packet, &walk.packet));
         // A process that listens on the node's address listens on its loopback address, too.

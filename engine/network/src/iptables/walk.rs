@@ -15,7 +15,7 @@ impl Tables {
                 return None;
             }
             let before = passage.steps.len();
-            passage.add_step(&table.to_string(), chain, rule.to_string());
+            passage.add_step(table, chain, rule);
             match target {
                 Target::Jump(next) => {
                     let outcome = self.walk(table, next, passage);

@@ -25,7 +25,7 @@ fn kernel(mode: ProxyMode, port: &ServicePort) -> Kernel {
 fn send(kernel: &Kernel, source: &str, to: &str) -> Walk {
     let (source, to): (Ipv4Addr, std::net::SocketAddrV4) = (source.parse().unwrap(), to.parse().unwrap());
     let packet = Packet { protocol: Protocol::Tcp, source, destination: *to.ip(), port: to.port() };
-    kernel.pass(packet, if source == NODE { Origin::Host } else { Origin::Interface }, NOW)
+    kernel.pass(packet, if source == NODE { Origin::Host } else { Origin::Interface }, NOW, true)
 }
 
 /// Compares what happens to a packet in the modes iptables, ipvs and nftables.

@@ -34,7 +34,7 @@ impl Table {
             let before = passage.steps.len();
             // The rule alone does not show where a map sends the packet.
             let found = element.map(|element| format!(" # {element}")).unwrap_or_default();
-            passage.add_step(TABLE, chain, format!("{rule}{found}"));
+            passage.add_step(TABLE, chain, format_args!("{rule}{found}"));
             match next {
                 Next::Rule => {}
                 Next::End(outcome) => return Some(outcome),
