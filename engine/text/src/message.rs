@@ -107,10 +107,10 @@ pub fn placeholders(template: &str) -> Vec<&str> {
 }
 
 fn fill(template: &str, values: &[(&str, Cow<'_, Text>)], language: Language) -> String {
-    let mut text = String::new();
+    let (mut text, is_korean) = (String::with_capacity(2 * template.len()), language.primary() == "ko");
     for piece in pieces(template) {
         match piece {
-            Piece::Literal(literal) if language.primary() == "ko" => particles::append(&mut text, literal),
+            Piece::Literal(literal) if is_korean => particles::append(&mut text, literal),
             Piece::Literal(literal) | Piece::Brace(literal) => text.push_str(literal),
             Piece::Placeholder(placeholder) => match values.iter().find(|(name, _)| *name == placeholder) {
                 Some((_, value)) => text.push_str(value.for_language(language)),

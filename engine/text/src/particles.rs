@@ -32,7 +32,9 @@ const EXCEPTIONS: [(Sound, &[&str]); 2] = [
 pub(crate) fn append(text: &mut String, mut template: &str) {
     let first =
         |template: &str| PARTICLES.iter().filter_map(|forms| Some((template.find(forms.0)?, forms))).min();
-    while let Some((start, (open, after_consonant, after_vowel))) = first(template) {
+    while template.contains('(')
+        && let Some((start, (open, after_consonant, after_vowel))) = first(template)
+    {
         text.push_str(&template[..start]);
         text.push_str(match last_sound(text) {
             Vowel => after_vowel,

@@ -62,6 +62,9 @@ impl Text {
 
     /// The translation into this language or the closest one, else English.
     pub fn for_language(&self, language: Language) -> &str {
+        if language == Language::En || self.translations.is_empty() {
+            return &self.en;
+        }
         let closest = language.closest([Language::En].into_iter().chain(self.languages()));
         closest.and_then(|language| self.translations.get(&language)).unwrap_or(&self.en)
     }
