@@ -67,11 +67,18 @@ impl Key {
             Ok(PrivateKeyDer::Sec1(key)) => p256::SecretKey::from_sec1_der(key.secret_sec1_der())
                 .ok()
                 .map(|key| SigningKey::from(key).into()),
+            Ok(key) if let Some(own) = Key::of_own_pkcs8(key.secret_der()) => Some(own),
             Ok(key) => SigningKey::from_pkcs8_der(key.secret_der())
                 .map_or_else(|_| Key::of_rsa(key.secret_der().to_vec()), |key| Some(key.into())),
             Err(_) => return Err("data does not contain a valid RSA or ECDSA private key".to_owned()),
         };
         key.ok_or_else(|| "labkit reads only P-256 keys, and RSA keys of 2048, 3072 or 4096 bits".to_owned())
+    }
+
+    /// Reads a P-256 key as [`Key::pkcs8_der`] writes it. The decoder of `p256` would compute the public key twice.
+    fn of_own_pkcs8(der: &[u8]) -> Option<Key> {
+        let key = Key::from(SigningKey::from_slice(der.strip_prefix(BEFORE_PRIVATE_KEY)?.get(..32)?).ok()?);
+        (key.pkcs8_der() == der).then_some(key)
     }
 
     fn of_pkcs1(key: &[u8]) -> Option<Key> {

@@ -23,7 +23,7 @@ pub(crate) struct Credentials {
     pub serving: Option<Certificate>,
     /// The CAs that the component trusts for client certificates.
     pub client_authorities: Vec<Certificate>,
-    pub for_api_servers: Option<ClientIdentity>,
+    pub for_api_servers: Option<Arc<ClientIdentity>>,
     pub for_etcd: Option<ClientIdentity>,
     pub for_kubelets: Option<ClientIdentity>,
     /// The certificate of an etcd member for the other members, as their client and as their server.
@@ -54,7 +54,7 @@ impl Credentials {
             leaf.map(|leaf| ClientIdentity::new(&leaf, server_authorities)).transpose()
         };
         let with_kubeconfig = |config: Kubeconfig, rest: Credentials| {
-            let for_api_servers = Some(ClientIdentity::from_kubeconfig(&config)?);
+            let for_api_servers = Some(Arc::new(ClientIdentity::from_kubeconfig(&config)?));
             let api_server = Some(find_api_server(inner, &node, &config.server));
             Ok::<_, String>(Credentials { for_api_servers, api_server, ..rest })
         };

@@ -39,7 +39,7 @@ pub(crate) enum Caller {
 impl Caller {
     /// Returns a program that uses this kubeconfig.
     pub fn from_kubeconfig(text: &str) -> Result<Caller, String> {
-        let identity = ClientIdentity::from_kubeconfig(&Kubeconfig::parse(text)?)?;
+        let identity = Arc::new(ClientIdentity::from_kubeconfig(&Kubeconfig::parse(text)?)?);
         let credentials = Credentials { for_api_servers: Some(identity), ..Credentials::default() };
         Ok(Caller::Program(Arc::new(credentials)))
     }
@@ -98,7 +98,7 @@ fn index_of(component: &Component) -> u8 {
 struct Connection {
     cluster: Weak<Inner>,
     client: Arc<Credentials>,
-    identity: ClientIdentity,
+    identity: Arc<ClientIdentity>,
     server: Arc<Credentials>,
     transport: Transport,
 }
