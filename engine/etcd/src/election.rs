@@ -4,6 +4,7 @@
 //! the term.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
@@ -28,6 +29,9 @@ pub(crate) async fn run(cluster: Arc<Cluster>, member: Arc<Member>) {
     let mut last = cluster.world.clock().elapsed();
     let mut ticked = last;
     loop {
+        while let Some(spared) = sleep_through_spare_ticks(&member, last, heartbeat).await {
+            (last, ticked) = (spared, spared);
+        }
         let tick = if member.leads_alone() { cluster.config.election_timeout } else { heartbeat };
         last += tick;
         let now = cluster.world.clock().elapsed();
@@ -49,6 +53,24 @@ pub(crate) async fn run(cluster: Arc<Cluster>, member: Arc<Member>) {
             labkit_sim::spawn(campaign(cluster.clone(), member.clone()));
         }
     }
+}
+
+/// Lets a follower wake once instead of at each tick after `last` that changes nothing, or earlier if its leader changes.
+/// Returns the time of the last tick that has passed, or `None` if the next tick matters.
+async fn sleep_through_spare_ticks(member: &Member, mut last: Duration, tick: Duration) -> Option<Duration> {
+    let spare = Some(member.timer().spare_ticks()).filter(|spare| *spare > 0)?;
+    let end = last + tick * spare;
+    let _ = tokio::time::timeout(end.checked_sub(member.now())?, member.watch_leader().changed()).await;
+    let (now, mut timer) = (member.now(), member.timer());
+    // A member that was paused or starved has not ticked.
+    if now >= end + tick {
+        return None;
+    }
+    while last + tick <= now {
+        last += tick;
+        timer.count_spare_tick(last);
+    }
+    Some(last)
 }
 
 /// Campaigns if a quorum would vote for this member.

@@ -210,6 +210,30 @@ impl Trace {
         payload: Arc<dyn Payload>,
     ) -> RecordId {
         let mut state = self.locked();
+        if std::mem::take(&mut state.is_awaited) {
+            self.inner.recorded.notify_waiters();
+        }
+        self.store(&mut state, (from, to), cause, payload)
+    }
+
+    /// Adds a record that nobody needs to react to. A task that waits in [`Trace::after`] finds it with the next one.
+    pub fn record_quietly(
+        &self,
+        from: &str,
+        to: &str,
+        cause: Option<RecordId>,
+        payload: Arc<dyn Payload>,
+    ) -> RecordId {
+        self.store(&mut self.locked(), (from, to), cause, payload)
+    }
+
+    fn store(
+        &self,
+        state: &mut State,
+        (from, to): (&str, &str),
+        cause: Option<RecordId>,
+        payload: Arc<dyn Payload>,
+    ) -> RecordId {
         if state.records.len() >= state.kept_max {
             state.records.pop_front();
             state.overflowed = state.last_id - state.records.len() as u64;
@@ -218,9 +242,6 @@ impl Trace {
             let at_ns = u64::try_from(self.inner.clock.elapsed().as_nanos()).unwrap_or(u64::MAX);
             let link = state.link(from, to);
             state.records.push_back(Stored { at_ns, link, cause: cause.unwrap_or_default(), payload });
-        }
-        if std::mem::take(&mut state.is_awaited) {
-            self.inner.recorded.notify_waiters();
         }
         state.last_id += 1;
         state.last_id
@@ -292,6 +313,19 @@ mod tests {
         fn fields(&self) -> Value {
             Value::Null
         }
+    }
+
+    #[test]
+    fn a_quiet_record_is_found_with_the_next_one() {
+        crate::run(crate::Pace::Virtual, 1, async |world| {
+            let (trace, awaited) = (world.trace(), world.trace().clone());
+            let reader = crate::spawn(async move { awaited.after(0).await });
+            world.settle().await;
+            trace.record_quietly("a", "b", None, Arc::new(Note("beat")));
+            world.settle().await;
+            trace.record("a", "b", Note("put"));
+            assert_eq!((reader.await.unwrap(), trace.since(0).len()), (2, 2));
+        });
     }
 
     #[test]

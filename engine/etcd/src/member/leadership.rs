@@ -148,7 +148,7 @@ impl Member {
     }
 
     pub fn record_leader_message(&self, leader: u64) {
-        self.timer().record_leader_message(leader);
+        self.timer().record_leader_message(leader, self.now());
         self.publish_leader();
     }
 
@@ -167,7 +167,7 @@ impl Member {
     }
 
     pub fn record_granted_vote(&self) {
-        self.timer().record_granted_vote();
+        self.timer().record_granted_vote(self.now());
         self.publish_leader();
     }
 

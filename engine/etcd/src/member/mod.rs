@@ -285,7 +285,8 @@ impl Member {
 
     /// Returns this member's Raft role. A leader that has lost its quorum is a follower, as in etcd.
     pub fn role(&self) -> &'static str {
-        match self.metrics().state {
+        let state = self.raft_handle().all.borrow().state;
+        match state {
             ServerState::Leader if self.leader().id == Some(self.id) => "leader",
             ServerState::Leader => "follower",
             ServerState::Candidate => "candidate",

@@ -13,6 +13,8 @@ pub(crate) struct Timer {
     election_ticks: u32,
     /// Ticks since the leader's last message or the last granted vote.
     elapsed: u32,
+    /// The time of that message or vote.
+    reset_at: Duration,
     /// Number of ticks after which the member campaigns; drawn again after each timeout.
     timeout: u32,
     /// The current leader, as far as the member knows.
@@ -36,7 +38,15 @@ const SILENCE_MAX: Duration = Duration::from_secs(5);
 impl Timer {
     pub fn new(election_ticks: u32, members: usize, rng: &mut Rng) -> Timer {
         let (leader, led_since, followers) = (None, None, BTreeMap::new());
-        let mut timer = Timer { election_ticks, elapsed: 0, timeout: 0, leader, led_since, followers };
+        let mut timer = Timer {
+            election_ticks,
+            elapsed: 0,
+            reset_at: Duration::ZERO,
+            timeout: 0,
+            leader,
+            led_since,
+            followers,
+        };
         timer.restart(rng);
         if members == 1 {
             // As in `advanceTicks` in `etcdserver/raft.go`: a single member has no other leader to wait for.
@@ -65,17 +75,28 @@ impl Timer {
         true
     }
 
+    /// Returns the number of a follower's next ticks that change nothing, even if its leader stays silent.
+    pub fn spare_ticks(&self) -> u32 {
+        let follows = self.leader.is_some() && self.led_since.is_none();
+        if follows { self.election_ticks.saturating_sub(self.elapsed + 1) } else { 0 }
+    }
+
+    /// Counts a spare tick that was due at an earlier time.
+    pub fn count_spare_tick(&mut self, due: Duration) {
+        self.elapsed += u32::from(due > self.reset_at);
+    }
+
     pub fn leader(&self) -> Option<u64> {
         self.leader
     }
 
-    pub fn record_leader_message(&mut self, leader: u64) {
-        self.elapsed = 0;
+    pub fn record_leader_message(&mut self, leader: u64, now: Duration) {
+        (self.elapsed, self.reset_at) = (0, now);
         self.leader = Some(leader);
     }
 
-    pub fn record_granted_vote(&mut self) {
-        self.elapsed = 0;
+    pub fn record_granted_vote(&mut self, now: Duration) {
+        (self.elapsed, self.reset_at) = (0, now);
         self.leader = None;
     }
 
@@ -140,4 +161,25 @@ impl Timer {
 /// Name of a term's election race in the simulated world.
 pub(crate) fn race_name(term: u64) -> String {
     format!("etcd, term {term}")
+}
+
+#[cfg(test)]
+mod tests {
+    use labkit_sim::Seed;
+
+    use super::*;
+
+    #[test]
+    fn spare_ticks_count_from_the_last_message_and_end_before_the_lease() {
+        let (mut rng, at) = (Seed(1).stream("timer"), Duration::from_millis);
+        let mut timer = Timer::new(10, 3, &mut rng);
+        assert_eq!(timer.spare_ticks(), 0);
+        timer.record_leader_message(7, at(350));
+        assert_eq!(timer.spare_ticks(), 9);
+        (1..=9).for_each(|tick| timer.count_spare_tick(at(100 * tick)));
+        assert_eq!(timer.spare_ticks(), 3);
+        (10..=12).for_each(|tick| timer.count_spare_tick(at(100 * tick)));
+        assert_eq!((timer.spare_ticks(), timer.in_lease()), (0, true));
+        assert_eq!((timer.tick(&mut rng), timer.in_lease()), (false, false));
+    }
 }

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use labkit_sim::ComponentState;
+use labkit_sim::{ComponentState, current_cause};
 
 use crate::cluster::shared::Cluster;
 use crate::member::Member;
@@ -42,12 +42,14 @@ fn quiet_followers(cluster: &Cluster, leader: &Member) -> Option<Vec<Arc<Member>
 /// Records the heartbeats and their responses.
 fn exchange(cluster: &Cluster, leader: &Member, followers: &[Arc<Member>]) {
     let (trace, term, commit) = (cluster.world.trace(), leader.term(), leader.commit_index());
-    let request = || Message::AppendEntries { term, prev_index: commit, entries: 0, commit, heartbeat: true };
-    let sent = Vec::from_iter(followers.iter().map(|to| trace.record(&leader.name, &to.name, request())));
-    for (follower, sent) in followers.iter().zip(sent) {
+    let request =
+        Arc::new(Message::AppendEntries { term, prev_index: commit, entries: 0, commit, heartbeat: true });
+    let response = Arc::new(Message::AppendEntriesResponse { term, success: true, heartbeat: true });
+    let send =
+        |to: &Arc<Member>| trace.record_quietly(&leader.name, &to.name, current_cause(), request.clone());
+    for (follower, sent) in followers.iter().zip(Vec::from_iter(followers.iter().map(send))) {
         follower.record_leader_message(leader.id);
-        let response = Message::AppendEntriesResponse { term, success: true, heartbeat: true };
-        trace.record_caused(&follower.name, &leader.name, Some(sent), response);
+        trace.record_quietly(&follower.name, &leader.name, Some(sent), response.clone());
         leader.counters.round_trips.observe(follower.id, Duration::ZERO);
         leader.record_follower_response(follower.id, None);
     }
