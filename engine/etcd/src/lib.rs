@@ -17,7 +17,7 @@
 //! - [`wal`]: format of a member's log and snapshots, on a simulated disk or in a directory.
 //! - `member`, `server`: a running member, and its handling of requests.
 //! - `peer`: calls between members that run in separate processes.
-//! - `payload`: messages as the trace records them.
+//! - `payload`: messages as the trace records them; [`records`]: reads the most frequent ones.
 //! - [`grpc`]: etcd's gRPC API over sockets, for external clients (feature `grpc`).
 //! - [`process`]: a member in its own process (feature `grpc`).
 //!
@@ -53,6 +53,7 @@ mod peer;
 pub mod process;
 mod proposal;
 mod raft;
+pub mod records;
 mod restore;
 mod runtime;
 mod server;

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use labkit_cluster::etcd::records::is_commit_update;
 use labkit_cluster::timeline::timeline_of;
 use labkit_cluster::{StateChange, TimelineEntry};
 use labkit_sim::{Record, RecordId};
@@ -10,7 +11,7 @@ use labkit_sim::{Record, RecordId};
 use super::label::cut;
 use super::scene::Scene;
 use super::{Frame, FrameKind, Part, Writes, is_program};
-use crate::results::report::{FaultReport, Report, StepReport, is_commit_update};
+use crate::results::report::{FaultReport, Report, StepReport};
 use crate::results::store_history::StoreHistory;
 use crate::run::clients::GRADER;
 use crate::syntax::duration::millis;

@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use labkit_cluster::StateChange;
+use labkit_cluster::etcd::records::{replication_term, watch_events};
 use labkit_sim::{ComponentState, Record};
 use serde_json::Value;
 
@@ -72,7 +73,7 @@ impl Scene {
         if is_etcd(from) && is_etcd(to) {
             self.read_raft(record);
         } else if kind == "WatchResponse" && to.starts_with("apiServer/") {
-            self.read_revisions(&record.payload.fields());
+            self.read_revisions(record);
         } else if kind.starts_with("20") && record.payload.is_routine() {
             self.read_lease_renewal(record);
         } else if !self.inferred.is_empty()
@@ -94,7 +95,11 @@ impl Scene {
             "Exit" => return self.set_state(member, "down"),
             _ => return,
         };
-        if record.payload.is_routine() && self.parts.get(member).is_some_and(|part| part.role == Some(role)) {
+        let is_known = |part: &Part| {
+            let has_term = replication_term(record).is_some_and(|term| part.term == Some(term));
+            part.role == Some(role) && (has_term || record.payload.is_routine())
+        };
+        if self.parts.get(member).is_some_and(is_known) {
             return;
         }
         // A leader also responds to its predecessor, with a refusal.
@@ -124,12 +129,11 @@ impl Scene {
     }
 
     /// Applies the writes up to the revision that an API server has seen.
-    fn read_revisions(&mut self, response: &Value) {
-        for event in response["events"].as_array().into_iter().flatten() {
-            let revision = event["revision"].as_i64().unwrap_or_default();
-            let id = event["key"].as_str().filter(|key| key.starts_with(PODS)).and_then(id_of);
+    fn read_revisions(&mut self, response: &Record) {
+        for &(kind, ref key, revision) in watch_events(response) {
+            let id = str::from_utf8(key).ok().filter(|key| key.starts_with(PODS)).and_then(id_of);
             match id.filter(|_| revision <= self.known.0 || revision > self.known.1) {
-                Some(id) if event["type"] == "DELETE" => self.store(id, None),
+                Some(id) if kind == "DELETE" => self.store(id, None),
                 Some(id) => {
                     if !self.parts.contains_key(&id) {
                         self.set(&id, Some(Part { status: "Pending".to_owned(), ..Part::default() }));

@@ -18,7 +18,7 @@ pub(crate) use bounds::shortened;
 pub use class::{CheckStatistics, ClassReport, GradedSubmission, Outcome};
 pub use gradescope::{Visibility, gradescope_without_points};
 pub use source::{Platform, Source};
-pub(crate) use timeline::{is_commit_update, relevant_messages, timeline_excerpt};
+pub(crate) use timeline::{relevant_messages, timeline_excerpt};
 pub(crate) use translations::is_translated;
 pub use translations::{Translations, Values};
 pub use types::{

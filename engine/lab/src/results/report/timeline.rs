@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_cluster::TimelineEntry;
+use labkit_cluster::etcd::records::is_commit_update;
 use labkit_cluster::timeline::timeline_of;
 use labkit_sim::{Record, RecordId};
 
@@ -121,11 +122,6 @@ fn relevant_records<'a>(
         !hide && !groups.graders.contains(&record.id)
     };
     records.iter().filter(is_kept).collect()
-}
-
-/// Whether an AppendEntries message has no entries and only updates the commit index.
-pub(crate) fn is_commit_update(record: &Record) -> bool {
-    record.payload.kind() == "AppendEntries" && record.payload.fields()["entries"] == 0
 }
 
 /// Groups the records that belong to load writes or to the grader.

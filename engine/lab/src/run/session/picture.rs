@@ -7,6 +7,7 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use labkit_api::UserInfo;
 use labkit_cluster::client::Body;
+use labkit_cluster::etcd::records::watch_events;
 use labkit_sim::{Record, RecordId};
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -146,10 +147,5 @@ impl Session {
 }
 
 fn writes_pictured_key(record: &Record) -> bool {
-    record.payload.kind() == "WatchResponse" && record.to.starts_with("apiServer/") && {
-        let fields = record.payload.fields();
-        let mut keys =
-            fields["events"].as_array().into_iter().flatten().filter_map(|event| event["key"].as_str());
-        keys.any(|key| is_pictured_key(key.as_bytes()))
-    }
+    record.to.starts_with("apiServer/") && watch_events(record).iter().any(|(_, key, _)| is_pictured_key(key))
 }

@@ -4,9 +4,9 @@
 use std::time::Duration;
 
 use labkit_cluster::client::HttpResponse;
+use labkit_cluster::etcd::records::is_commit_update;
 use labkit_sim::{Record, World};
 
-use crate::results::report::is_commit_update;
 use crate::run::clients::GRADER;
 use crate::run::play::LIVE_READ_INTERVAL;
 
