@@ -282,6 +282,7 @@ async fn play(
         report.bugs.push(format!("the run exceeded {RUN_MAX:?} of virtual time"));
     }
     complete_report(&run, &mut report, json!(variants));
+    add_timeline(&run, &mut report);
     let (end, states) = (run.last_message(), run.cluster.state_changes(0));
     report.bugs.extend(run.heal_all().await);
     if let Some(kept) = recording {
@@ -474,7 +475,13 @@ async fn sleep_until(run: &Run, at: Duration) {
     tokio::time::sleep(at.saturating_sub(run.now())).await;
 }
 
-/// Fills in the parts of the report that describe the whole run: points, steps, faults, timeline and tables.
+/// Adds the messages around the steps, faults and checks of a completed report. This reads the whole trace.
+pub(crate) fn add_timeline(run: &Run, report: &mut Report) {
+    let records = run.cluster.world().trace().records();
+    (report.timeline, report.left_out) = timeline_excerpt(&records, &run.load_ids(), report);
+}
+
+/// Fills in the parts of the report that describe the whole run: points, steps, faults and tables.
 pub(crate) fn complete_report(run: &Run, report: &mut Report, variants: Value) {
     let world = run.cluster.world();
     report.points = report.checks().map(|(_, check)| check.points).sum();
@@ -482,8 +489,6 @@ pub(crate) fn complete_report(run: &Run, report: &mut Report, variants: Value) {
     report.faults = run.fault_reports();
     report.virtual_ms = millis(run.now());
     report.bugs.extend(world.bugs());
-
-    (report.timeline, report.left_out) = timeline_excerpt(&world.trace().records(), &run.load_ids(), report);
     let row = |info: labkit_cluster::ComponentInfo| ComponentRow {
         target: info.target.to_string(),
         state: format!("{:?}", info.state),

@@ -220,7 +220,8 @@ impl Session {
         })
     }
 
-    /// Reports the current results. This does not affect the score, because the lab is evaluated in the background.
+    /// Reports the current results, without a timeline. This does not affect the score, because the lab is evaluated in the
+    /// background.
     pub fn check(&self) -> BoxFuture<'_, Report> {
         Box::pin(async move {
             let run = &self.inner.run;
