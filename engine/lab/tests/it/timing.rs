@@ -77,6 +77,21 @@ fn lease_renewals_rarely_wake_a_check_and_a_write_does_at_once() {
 }
 
 #[test]
+fn a_watched_expression_notices_each_change_of_what_it_reads() {
+    let steps = " [{wait: 1s}, {etcdctl: put a 1}, {wait: 5s}]";
+    for (cel, second) in [
+        ("etcd.revision < 2", 1),
+        ("etcd.members.all(m, m['revision'] < 2)", 1),
+        ("etcd.members.all(m, m.running)", 2),
+        ("size(etcd.members) == 3 && !has(faults.crash)", 2),
+    ] {
+        let checks = format!("\n      - {{id: a, title: A, points: 2, throughout: task, cel: \"{cel}\"}}");
+        let report = task(KILL_AND_HEAL, &checks, steps);
+        assert_eq!((only(&report).verdict, only(&report).at_ms / 1000), (Verdict::Failed, second), "{cel}");
+    }
+}
+
+#[test]
 fn a_fault_waits_for_its_condition_or_reports_that_it_never_held() {
     let checks = "\n      - {id: a, title: {en: A, ko: 가}, points: 2, etcd: {members: 2}}";
     let when = |cel: &str| format!("{{id: crash, when: \"{cel}\", at: 500ms, kill: etcd/leader}}");

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use bytes::Bytes;
 use futures::future::BoxFuture;
 use labkit_api::selector::LabelSelector;
 use labkit_cluster::image::is_ready;
@@ -70,6 +71,11 @@ impl CheckVerb for AvailableCheck {
         })
     }
 
+    fn deciding_state(&self, run: &Run) -> Option<Vec<Bytes>> {
+        let [owners, pods] = self.keys().map(|prefix| run.cluster.etcd().peek(&prefix));
+        Some(owners?.into_iter().chain(pods?).flat_map(|kv| [kv.key, kv.value]).collect())
+    }
+
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         validator.api_server(at);
         validator.one_of(
@@ -85,11 +91,17 @@ impl CheckVerb for AvailableCheck {
 }
 
 impl AvailableCheck {
-    /// Returns the selected pods that are not being deleted, or `None` if the object does not exist.
-    fn pods(&self, run: &Run) -> Result<Option<Vec<Arc<Value>>>, Text> {
+    /// Returns the key of the object, and the prefix of the pods in its namespace.
+    fn keys(&self) -> [String; 2] {
         let namespace = self.of.namespace.as_deref().unwrap_or("default");
         let folder = KINDS.iter().find(|(kind, _)| *kind == self.of.kind).map_or("", |(_, folder)| folder);
-        let key = format!("/registry/{folder}/{namespace}/{}", self.of.name.as_deref().unwrap_or_default());
+        let name = self.of.name.as_deref().unwrap_or_default();
+        [format!("/registry/{folder}/{namespace}/{name}"), format!("/registry/pods/{namespace}/")]
+    }
+
+    /// Returns the selected pods that are not being deleted, or `None` if the object does not exist.
+    fn pods(&self, run: &Run) -> Result<Option<Vec<Arc<Value>>>, Text> {
+        let [key, pods] = self.keys();
         let Some(found) = current(&run.cluster, &key)?.into_iter().find(|kv| kv.key == key) else {
             return Ok(None);
         };
@@ -98,7 +110,7 @@ impl AvailableCheck {
             ("Service", labels) => LabelSelector::from_value(&json!({"matchLabels": labels}))?,
             (_, selector) => LabelSelector::from_value(selector)?,
         };
-        let pods = current(&run.cluster, &format!("/registry/pods/{namespace}/"))?;
+        let pods = current(&run.cluster, &pods)?;
         let counts = |pod: &Arc<Value>| {
             pod["metadata"]["deletionTimestamp"].is_null()
                 && selector.matches(&labels(pod))

@@ -137,11 +137,16 @@ async fn evaluate_until(run: &Arc<Run>, check: &Check, at_most: Duration, holds:
     // Longer than any run, but small enough for tokio's timer.
     const FOREVER: Duration = Duration::from_secs(365 * 24 * 3600);
     let deadline = Instant::now() + at_most.min(FOREVER);
+    let mut evaluated = None;
     loop {
         let seen = run.change_count();
-        let result = evaluate(run, check).await;
-        if result.holds() == holds || Instant::now() >= deadline {
-            return judgement(run, result);
+        let state = check.verb().1.deciding_state(run).filter(|_| check.during.is_none());
+        if state.is_none() || state != evaluated || Instant::now() >= deadline {
+            let result = evaluate(run, check).await;
+            if result.holds() == holds || Instant::now() >= deadline {
+                return judgement(run, result);
+            }
+            evaluated = state;
         }
         let next = check.poll_interval().map_or(deadline, |interval| deadline.min(Instant::now() + interval));
         run.wait_for_change_until(seen, next, false).await;

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use bytes::Bytes;
 use labkit_api::json::Fields;
 use labkit_cluster::etcd::MemberStatus;
 use labkit_expr::Expression;
@@ -18,6 +19,9 @@ use crate::text::{Text, text};
 
 /// Polling interval for conditions on `elapsed`, which change without any event.
 const TICK: Duration = Duration::from_millis(100);
+
+/// The fields in the variable `etcd` that every write changes.
+const PROGRESS_FIELDS: [&str; 4] = ["lastIndex", "commitIndex", "appliedIndex", "revision"];
 
 /// The values of an expression's variables, by name.
 pub(crate) type Variables = BTreeMap<String, Value>;
@@ -64,6 +68,24 @@ impl Run {
             variables.insert(name.clone(), value.into());
         }
         Ok(SharedVariables(variables))
+    }
+
+    /// Returns what a condition reads, if that is only the faults and the roles of etcd's members.
+    pub(crate) fn deciding_state(&self, condition: &Condition) -> Option<Vec<Bytes>> {
+        if !condition.objects.is_empty() || !condition.history.is_empty() {
+            return None;
+        }
+        let role = |own: MemberStatus| {
+            (own.name, own.id, own.state == ComponentState::Running, own.is_leader, own.role, own.term)
+        };
+        let state = |name: &String| match name.as_str() {
+            "etcd" if !PROGRESS_FIELDS.iter().any(|field| condition.cel.source().contains(field)) => {
+                serde_json::to_vec(&Vec::from_iter(self.cluster.etcd().members().into_iter().map(role))).ok()
+            }
+            "faults" => serde_json::to_vec(&self.faults_value()).ok(),
+            _ => None,
+        };
+        condition.cel.expression().variables().iter().map(|name| state(name).map(Bytes::from)).collect()
     }
 
     pub(crate) async fn evaluate(&self, condition: &Condition) -> Result<Value, Text> {

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use bytes::Bytes;
 use futures::future::BoxFuture;
 use labkit_cluster::client::HttpRequest;
 use serde_json::Value;
@@ -96,6 +97,12 @@ pub(crate) trait CheckVerb: Send + Sync {
     /// `expected` and `actual` are sentences. Every name and value in `actual` must pass through `secrets`, which
     /// [`Words`] does. The caller hides the rest of the result.
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult>;
+
+    /// Returns everything that decides whether the check holds, if that is cheap and needs no request. While it stays the
+    /// same, a check that waits for another verdict is not evaluated.
+    fn deciding_state(&self, _run: &Run) -> Option<Vec<Bytes>> {
+        None
+    }
 
     /// Returns a more detailed `actual` for a result that fails the check. It is computed only for a report, whereas
     /// `evaluate` runs after every change in the cluster. For a student, it also replaces the result's error.

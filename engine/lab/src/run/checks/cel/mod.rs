@@ -7,6 +7,7 @@ mod findings;
 
 use std::sync::Arc;
 
+use bytes::Bytes;
 use futures::future::BoxFuture;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -47,6 +48,10 @@ impl CheckVerb for CelCheck {
             };
             run.cel_results.get_or_judge((expected, secrets), variables, |variables| self.judge(variables))
         })
+    }
+
+    fn deciding_state(&self, run: &Run) -> Option<Vec<Bytes>> {
+        run.deciding_state(&self.0)
     }
 
     fn explain(&self, result: &CheckResult, words: Words<'_>) -> Option<Text> {
