@@ -167,6 +167,8 @@ fn crictl_shows_and_changes_the_runtime() {
         let endpoints = "echo 'runtime-endpoint: unix:///a' > /etc/crictl.yaml; crictl ps; \
             crictl -r unix:///run/containerd/containerd.sock pods; rm /etc/crictl.yaml";
         on_worker(endpoints, &["dial unix /a: ", " web "]).await;
+        let invalid = "echo 'timeout: [' > /etc/crictl.yaml; crictl ps; rm /etc/crictl.yaml";
+        on_worker(invalid, &["load config file: yaml: "]).await;
         let id = on_worker("crictl ps -q --pod $(crictl pods -q)", &[]).await;
         let id = id.trim();
         let details: Value =

@@ -38,7 +38,8 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
     };
     let Some((verb, arguments)) = arguments.split_first() else { return failure(1, USAGE) };
     let file = machine.read_file("/etc/crictl.yaml").unwrap_or_default();
-    let config: serde_json::Value = serde_yaml::from_str(&file).unwrap_or_default();
+    let config: serde_json::Value = serde_yaml::from_str(&file)
+        .or_else(|why| failure(1, format!("FATA[0000] load config file: yaml: {why}")))?;
     if let Some(Err(why)) = endpoint.or(config["runtime-endpoint"].as_str()).map(check_runtime_endpoint) {
         return failure(1, format!("FATA[0000] {why}"));
     }
