@@ -234,6 +234,12 @@ async fn start(
     let ignored: Flags = settings.flags.extract_if(.., is_ignored).collect();
     flag_files::read(&mut settings.flags, &files)?;
     let launch = Arc::new(Launch { flags: connecting, files });
+    // The manifest of a lab has the text of the scheduler's configuration in place of a path.
+    if program == SystemComponent::Scheduler
+        && let Some(config) = settings.flags.get_mut("config").filter(|value| value.starts_with('/'))
+    {
+        *config = launch.read(config).map_err(Failure::Run)?;
+    }
     if program == SystemComponent::KubeProxy {
         kube_proxy::read_config(&launch, &mut settings.flags)
             .map_err(Failure::Run)?

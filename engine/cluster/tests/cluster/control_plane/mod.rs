@@ -192,6 +192,26 @@ fn a_wrong_flag_crashes_the_component_with_its_reason() {
 }
 
 #[test]
+fn the_scheduler_reads_its_configuration_from_a_mounted_file() {
+    run(1, |cluster| async move {
+        let (file, path) = (format!("{MANIFESTS}/kube-scheduler.yaml"), "/etc/kubernetes/own.yaml");
+        let config = "{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration}";
+        on_node(
+            &cluster,
+            "master",
+            &format!("echo '{config}' > {path}; sed -i 's|--v=2|--config={path}|' {file}"),
+        )
+        .await;
+        wait(20).await;
+        assert!(log(&cluster, "kube-scheduler").contains(&format!("open {path}: no such file")));
+        let mount = "s|ath: /etc/kubernetes/scheduler.conf|ath: /etc/kubernetes|; s/FileOrCreate/Directory/";
+        on_node(&cluster, "master", &format!("sed -i '{mount}' {file}")).await;
+        wait(60).await;
+        assert!(log(&cluster, "kube-scheduler").contains("successfully acquired lease"));
+    });
+}
+
+#[test]
 fn a_killed_component_is_restarted_by_its_kubelet() {
     run(1, |cluster| async move {
         let fault = labkit_cluster::Fault::Kill("controllerManager/0".to_owned());
