@@ -28,7 +28,7 @@ mariadb:
       error: |
         [ERROR] [Entrypoint]: Database is uninitialized and password option is not specified
         Set MARIADB_ROOT_PASSWORD, MARIADB_ALLOW_EMPTY_ROOT_PASSWORD or MARIADB_RANDOM_ROOT_PASSWORD.
-  builtIn: {account: [mysql, 999]}
+  builtIn: {account: [mysql, 999], capabilities: {SETUID: "error: failed switching to 'mysql': operation not permitted"}}
 
 # Shell images with network tools.
 
