@@ -84,7 +84,12 @@ class Streams {
  * @returns {Record<string, ((...values: number[]) => number) | undefined>}
  */
 function systemCalls(memory, streams) {
-  const view = () => new DataView(memory());
+  let lastView = new DataView(new ArrayBuffer(0));
+  // Tokio reads the clock at every timer, and a new view would cost more than the clock.
+  const view = () => {
+    if (lastView.buffer !== memory()) lastView = new DataView(memory());
+    return lastView;
+  };
   /** @type {(list: number, count: number, result: number, transfer: (buffer: Uint8Array) => number) => number} */
   const transferAll = (list, count, result, transfer) => {
     let total = 0;
