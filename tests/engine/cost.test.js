@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import fs from "node:fs";
 import { after, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { launch, serveFolder } from "../browser/browser.js";
+import { launch, serveFolder, TIMEOUT_MS } from "../browser/browser.js";
 import { SITE } from "../browser/site.js";
 import { Student } from "../browser/student.js";
 
@@ -81,4 +81,26 @@ test("labs start from the stored module", async (context) => {
     assert.deepEqual(student.errors, []);
     await student.page.close();
   }
+});
+
+test("a lab resumes after two idle hours", { timeout: TIMEOUT_MS }, async (context) => {
+  const student = new Student(await browser.newPage());
+  await student.start(`${site.url}en/${LABS[1]}`);
+  await student.run("kubectl run early --image=nginx");
+  const started = await usage();
+  await student.run("labkit clock +2h; kubectl run late --image=nginx");
+  await student.reads("pod/late created");
+  const advanced = await usage();
+  const saved = `import("${site.url}assets/lab/storage.js").then(({ readWork }) => readWork("the-first-pod"))`;
+  while (!/\blate\b/.test(await student.page.evaluate(saved))) await sleep(200);
+  await student.page.reload();
+  await student.waitForPrompt();
+  const resumed = await usage();
+  await student.run("kubectl get pods");
+  await student.reads(/^early .* 12\dm/);
+  context.diagnostic(
+    `CPU time of clock +2h: ${(advanced.seconds - started.seconds).toFixed(1)} s; ` +
+      `of the reload after it: ${(resumed.seconds - advanced.seconds).toFixed(1)} s`,
+  );
+  await student.page.close();
 });

@@ -24,10 +24,10 @@ struct Budget {
 
 /// The budgets are for the `release` profile on x86-64. Lower a budget when a change makes its work cheaper.
 const BUDGETS: [Budget; 4] = [
-    Budget { name: "boot", times: 1, thousand_instructions: 125_900, allocations: 97_500 },
-    Budget { name: "idle-minute", times: 2, thousand_instructions: 64_500, allocations: 33_000 },
-    Budget { name: "pod", times: 30, thousand_instructions: 8_280, allocations: 7_600 },
-    Budget { name: "request", times: 200, thousand_instructions: 461, allocations: 300 },
+    Budget { name: "boot", times: 1, thousand_instructions: 121_000, allocations: 96_900 },
+    Budget { name: "idle-minute", times: 2, thousand_instructions: 57_700, allocations: 31_800 },
+    Budget { name: "pod", times: 30, thousand_instructions: 8_100, allocations: 7_600 },
+    Budget { name: "request", times: 200, thousand_instructions: 455, allocations: 300 },
 ];
 
 fn main() -> ExitCode {
