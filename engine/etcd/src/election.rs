@@ -62,7 +62,7 @@ async fn sleep_through_spare_ticks(member: &Member, mut last: Duration, tick: Du
     let end = last + tick * spare;
     let _ = tokio::time::timeout(end.checked_sub(member.now())?, member.watch_leader().changed()).await;
     let (now, mut timer) = (member.now(), member.timer());
-    // A member that was paused or starved has not ticked.
+    // A member that wakes late was paused or starved, so it counts none of these ticks.
     if now >= end + tick {
         return None;
     }
