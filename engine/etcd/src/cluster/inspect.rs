@@ -65,6 +65,11 @@ impl Etcd {
         self.cluster.writes.locked().1.insert(name, Box::new(observer));
     }
 
+    /// Removes the observer of writes with this name, if there is one.
+    pub fn stop_observing_writes(&self, name: &str) {
+        self.cluster.writes.locked().1.remove(name);
+    }
+
     fn most_advanced(&self) -> Option<Arc<Member>> {
         self.cluster.all_running().into_iter().max_by_key(|member| member.locked().store.revision())
     }

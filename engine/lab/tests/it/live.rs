@@ -11,7 +11,7 @@ use labkit_lab::{LabFolder, Report, Session, Verdict};
 use labkit_sim::{Pace, run};
 use serde_json::{Value, json};
 
-use crate::{graded, guided_lab, in_session};
+use crate::{graded, guided_lab, in_session, lab_from_yaml, task};
 
 fn verdicts(report: &Report) -> Vec<(String, Verdict)> {
     report.checks().map(|(_, check)| (check.id.clone(), check.verdict)).collect()
@@ -239,4 +239,30 @@ fn reads_and_refused_requests_are_exported_if_a_check_counts_them() {
     assert_eq!(submission.steps.len(), 3, "{submission:?}");
     let replayed = graded(&lab, &submission, 1);
     assert_eq!(replayed.points, 3, "{:?} {:?}", verdicts(&replayed), submission.steps);
+}
+
+#[test]
+fn deeds_still_count_after_their_writes_and_messages_are_dropped() {
+    let checks = [
+        // The lab evaluates no further checks while this one fails.
+        "changed: {key: never}",
+        "changed: {of: {kind: ConfigMap}, through: api, is: 2}",
+        "sometime: task, while: {down: scheduler}, changed: {of: {kind: ConfigMap, name: early}}",
+        "unchanged: {except: [{kind: ConfigMap, name: late}], nothingAdded: true}",
+    ];
+    let lab =
+        lab_from_yaml("{etcd: {members: 1}, apiServer: {}, scheduler: {}}", " []", &task(&checks), " []");
+    let report = in_session(&lab, Pace::Virtual, 1, async |session| {
+        let kubectl = session.cluster().client("kubectl").unwrap();
+        for name in ["early", "late"] {
+            let object = json!({"metadata": {"name": name}});
+            kubectl.raw(Method::POST, "/api/v1/namespaces/default/configmaps", Some(object)).await.unwrap();
+            session.fast_forward(LabDuration::seconds(300)).await.unwrap();
+        }
+        session.stop("scheduler/0").await.unwrap();
+        session.check().await
+    });
+    let checks: Vec<_> = report.checks().map(|(_, check)| check).collect();
+    assert_eq!(Vec::from_iter(checks.iter().map(|check| check.points)), [0, 1, 1, 0]);
+    assert_eq!(checks[3].actual, "ConfigMap early is new");
 }

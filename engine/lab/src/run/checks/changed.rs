@@ -111,8 +111,8 @@ impl CheckVerb for ChangedCheck {
         Box::pin(async move {
             let seen = run.trace_folds().update(self, |seen: &mut Seen| {
                 let writes = run.store.writes();
-                writes.iter().skip(seen.read).for_each(|write| self.add(run, write, seen));
-                seen.read = writes.len();
+                writes.after(seen.read).iter().for_each(|write| self.add(run, write, seen));
+                seen.read = writes.count();
                 seen.clone()
             });
             let is_any = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();

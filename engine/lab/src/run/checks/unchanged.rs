@@ -1,10 +1,8 @@
 //! `unchanged`: checks that objects are as they were at the start of the task.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
-use labkit_cluster::image::is_routine_key;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -13,7 +11,7 @@ use super::selection::{Selection, covers, differences};
 use super::words::{Words, first_facts};
 use crate::files::variants::Secrets;
 use crate::run::state::Run;
-use crate::run::state::store::{Through, Write};
+use crate::run::state::store::NetChange;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::text::{Text, text};
 
@@ -85,16 +83,9 @@ impl UnchangedCheck {
     /// Describes each forbidden change in a sentence.
     fn changes(&self, run: &Run, words: Words<'_>) -> Vec<Text> {
         let writes = run.store.writes();
-        // For each key: its first and its last write, and whether the student has written it.
-        let mut keys: BTreeMap<_, (&Write, &Write, bool)> = BTreeMap::new();
-        for write in writes.iter().filter(|write| !is_routine_key(write.key())) {
-            let (_, last, is_students) = keys.entry(write.key()).or_insert((write, write, false));
-            (*last, *is_students) = (write, *is_students || write.through != Through::Component);
-        }
-        let counted = keys.into_values().filter(|(.., is_students)| *is_students || !self.of.is_empty());
-        let change = |(first, last, _): (&Write, &Write, bool)| {
-            let [before, after] =
-                [&first.before, &last.after].map(|kv| kv.as_ref().map(|kv| run.store.decode(kv)));
+        let counted = writes.net_changes().filter(|change| change.is_students || !self.of.is_empty());
+        let change = |NetChange { before, after, .. }: &NetChange| {
+            let [before, after] = [before, after].map(|kv| kv.as_ref().map(|kv| run.store.decode(kv)));
             self.change(before.as_deref(), after.as_deref(), words)
         };
         counted.filter_map(change).collect()

@@ -185,6 +185,7 @@ impl Run {
             term: members.iter().map(|member| member.term).max().unwrap_or_default(),
             leader: self.cluster.etcd().leader(),
         };
+        self.store.reset(&self.cluster);
         let mut state = self.locked();
         state.began = began;
         state.trace_folds = Some(Arc::new(TraceFolds::start(self.cluster.world().trace())));

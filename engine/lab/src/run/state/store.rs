@@ -22,6 +22,7 @@ use crate::text::{Text, text};
 /// The keys of Kubernetes begin with this.
 const REGISTRY: &str = "/registry/";
 
+const OBSERVER: &str = "checks";
 const DECODED_MAX: usize = 2000;
 
 /// The way in which a write reaches etcd.
@@ -49,35 +50,63 @@ pub(crate) struct Write {
     pub after: Option<KeyValue>,
 }
 
+/// The result of all writes to one key since the start of the task.
+#[derive(Debug)]
+pub(crate) struct NetChange {
+    pub before: Option<KeyValue>,
+    pub after: Option<KeyValue>,
+    /// Whether the student has made any of the writes.
+    pub is_students: bool,
+}
+
+/// The writes of the current task.
+#[derive(Debug, Default)]
+pub(crate) struct Writes {
+    /// Oldest first.
+    unread: Vec<Write>,
+    /// The number of writes before them.
+    forgotten: usize,
+    /// Routine keys are left out.
+    net: BTreeMap<Bytes, NetChange>,
+}
+
 /// Stored values and what they contain, by key and revision.
 type Decoded = BTreeMap<(Bytes, i64), (Bytes, Arc<Value>)>;
 
 /// The store as checks see it.
 #[derive(Debug, Default)]
 pub(crate) struct Store {
-    writes: Arc<Mutex<Vec<Write>>>,
+    writes: Arc<Mutex<Writes>>,
     decoded: Mutex<Decoded>,
 }
 
 impl Store {
+    /// Drops the writes of the previous task, and collects no more.
+    pub fn reset(&self, cluster: &Cluster) {
+        cluster.etcd().stop_observing_writes(OBSERVER);
+        *self.writes() = Writes::default();
+    }
+
     /// Collects the writes from now on. Of routine keys, it collects only the student's writes.
     pub fn follow(&self, cluster: &Cluster) {
-        locked(&self.writes).clear();
         let (world, writes) = (cluster.world(), self.writes.clone());
         let (trace, clock) = (world.trace().clone(), world.clock().clone());
-        cluster.etcd().observe_writes("checks", move |KeyWrite { before, after, cause }| {
+        cluster.etcd().observe_writes(OBSERVER, move |KeyWrite { before, after, cause }| {
             let (through, client) = origin(&trace, cause).unwrap_or((Through::Component, None));
-            let write =
-                Write { at: clock.elapsed(), record: trace.last_id(), through, client, before, after };
-            if through != Through::Component || !is_routine_key(write.key()) {
-                locked(&writes).push(write);
-            }
+            let (at, record) = (clock.elapsed(), trace.last_id());
+            locked(&writes).add(Write { at, record, through, client, before, after });
         });
     }
 
-    /// The writes since the start of the task, oldest first. No write can be committed while the result is held.
-    pub fn writes(&self) -> MutexGuard<'_, Vec<Write>> {
+    /// No write can be committed while the result is held.
+    pub fn writes(&self) -> MutexGuard<'_, Writes> {
         locked(&self.writes)
+    }
+
+    /// Frees the first `count` writes of the task, which every check has read.
+    pub fn forget(&self, count: usize) {
+        self.writes().forget(count);
+        locked(&self.decoded).clear();
     }
 
     /// Returns the object in a key. Any other value, such as an encrypted one, is returned as `{value: TEXT}`.
@@ -96,6 +125,47 @@ impl Store {
         }
         decoded.insert(version, (kv.value.clone(), value.clone()));
         value
+    }
+}
+
+impl Writes {
+    /// Includes those that are forgotten.
+    pub fn count(&self) -> usize {
+        self.forgotten + self.unread.len()
+    }
+
+    /// Returns the writes that follow the first `count`.
+    pub fn after(&self, count: usize) -> &[Write] {
+        &self.unread
+            [count.checked_sub(self.forgotten).expect("a write is kept until every check has read it")..]
+    }
+
+    /// Sorted by key.
+    pub fn net_changes(&self) -> impl Iterator<Item = &NetChange> {
+        self.net.values()
+    }
+
+    fn add(&mut self, write: Write) {
+        let is_students = write.through != Through::Component;
+        if !is_routine_key(write.key()) {
+            let (before, is_students) = match self.net.remove(write.key()) {
+                Some(earlier) => (earlier.before, earlier.is_students || is_students),
+                None => (write.before.clone(), is_students),
+            };
+            // An object that components have created and deleted again leaves nothing behind.
+            if is_students || before.is_some() || write.after.is_some() {
+                let change = NetChange { before, after: write.after.clone(), is_students };
+                self.net.insert(write.key().clone(), change);
+            }
+        } else if !is_students {
+            return;
+        }
+        self.unread.push(write);
+    }
+
+    fn forget(&mut self, count: usize) {
+        self.unread.drain(..count - self.forgotten);
+        self.forgotten = count;
     }
 }
 
@@ -120,4 +190,29 @@ fn origin(trace: &Trace, cause: Option<RecordId>) -> Option<(Through, Option<Arc
 
 fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().expect("the lock is not poisoned")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pod_that_has_come_and_gone_takes_no_memory_once_it_is_read() {
+        let pod = Some(KeyValue { key: "/registry/pods/default/job".into(), ..KeyValue::default() });
+        let mut writes = Writes::default();
+        for (before, after) in [(None, pod.clone()), (pod.clone(), pod.clone()), (pod, None)] {
+            writes.add(Write {
+                at: Duration::ZERO,
+                record: 0,
+                through: Through::Component,
+                client: None,
+                before,
+                after,
+            });
+        }
+        writes.forget(2);
+        assert_eq!((writes.count(), writes.after(2).len()), (3, 1));
+        writes.forget(3);
+        assert_eq!((writes.count(), writes.unread.len(), writes.net.len()), (3, 0, 0));
+    }
 }
