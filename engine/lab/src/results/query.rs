@@ -9,7 +9,7 @@ use labkit_sim::{Record, RecordId};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::results::report::{FaultReport, relevant_messages};
+use crate::results::report::{FaultReport, TimelineGap, relevant_messages};
 use crate::run::clients::GRADER;
 use crate::syntax::document::suggestion;
 use crate::text::{Text, text};
@@ -133,14 +133,14 @@ fn custom(name: &str, group: &str) -> Option<Resource> {
 
 impl Query {
     /// Returns the matching messages of a running lab, oldest first. Load generator writes and heartbeats are included
-    /// only if the query names their object.
+    /// only if the query names their object. Earlier messages that exceed the limit are returned as a gap.
     pub(crate) fn select(
         &self,
         records: &[Record],
         loads: &BTreeSet<String>,
         faults: &[FaultReport],
         hidden: &BTreeSet<RecordId>,
-    ) -> Vec<TimelineEntry> {
+    ) -> (Vec<TimelineEntry>, Vec<TimelineGap>) {
         let mut entries = if self.object.is_some() {
             without_grader(timeline_of(records))
         } else {
@@ -148,8 +148,14 @@ impl Query {
         };
         entries.retain(|entry| !hidden.contains(&entry.id));
         entries = self.filter(entries);
-        entries.drain(..entries.len().saturating_sub(MESSAGES_MAX));
-        entries
+        let count = entries.len().saturating_sub(MESSAGES_MAX);
+        let gap = (count > 0).then(|| TimelineGap {
+            after: 0,
+            count,
+            from_ms: entries[0].at_ms,
+            to_ms: entries[count - 1].at_ms,
+        });
+        (entries.split_off(count), Vec::from_iter(gap))
     }
 
     /// Filters recorded messages.

@@ -476,7 +476,7 @@ async fn sleep_until(run: &Run, at: Duration) {
 }
 
 /// Adds the messages around the steps, faults and checks of a completed report. This reads the whole trace.
-pub(crate) fn add_timeline(run: &Run, report: &mut Report) {
+fn add_timeline(run: &Run, report: &mut Report) {
     let records = run.cluster.world().trace().records();
     (report.timeline, report.left_out) = timeline_excerpt(&records, &run.load_ids(), report);
 }

@@ -266,3 +266,19 @@ fn deeds_still_count_after_their_writes_and_messages_are_dropped() {
     assert_eq!(Vec::from_iter(checks.iter().map(|check| check.points)), [0, 1, 1, 0]);
     assert_eq!(checks[3].actual, "ConfigMap early is new");
 }
+
+#[test]
+fn a_long_timeline_has_one_gap_before_its_latest_messages() {
+    let lab = lab_from_yaml("{etcd: {members: 1}}", " []", &task(&["changed: {key: never}"]), " []");
+    let report = in_session(&lab, Pace::Virtual, 1, async |session| {
+        let etcdctl = session.cluster().etcd_client("etcdctl");
+        for _ in 0..1000 {
+            etcdctl.put(PutRequest::new("a", "1")).await.unwrap();
+            tokio::time::sleep(Duration::from_millis(10)).await;
+        }
+        session.timeline_report(&Default::default())
+    });
+    let [gap] = report.left_out[..] else { panic!("{:?}", report.left_out) };
+    assert_eq!((gap.after, report.timeline.len()), (0, 1500));
+    assert!(gap.count >= 500 && gap.to_ms <= report.timeline[0].at_ms, "{gap:?}");
+}

@@ -124,7 +124,7 @@ async fn read_run(run: &Run, report: &mut Report, view: View, hides_states: bool
             (excerpt.summary(SUMMARY_LINES_MAX).groups.iter().map(line_of).collect(), Vec::new())
         }
         View::Matching(query) if query == Query::default() => timeline_excerpt(records, &loads, report),
-        View::Matching(query) => (query.select(records, &loads, &report.faults, &hidden), Vec::new()),
+        View::Matching(query) => query.select(records, &loads, &report.faults, &hidden),
     };
     (report.timeline, report.left_out) = (timeline, gaps);
     excerpt.picture(&Selection::default(), FRAMES_MAX).unwrap_or_default()

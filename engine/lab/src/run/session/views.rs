@@ -9,7 +9,7 @@ use serde_json::json;
 use super::Session;
 use crate::results::query::Query;
 use crate::results::report::{FaultReport, Report};
-use crate::run::grade::{add_timeline, complete_report, empty};
+use crate::run::grade::{complete_report, empty};
 use crate::run::hidden_setup::{SetupFilter, hide_in_report};
 
 impl Session {
@@ -24,12 +24,11 @@ impl Session {
     pub fn timeline_report(&self, query: &Query) -> Report {
         let (run, mut report) = (&self.inner.run, empty(self.lab(), self.inner.seed, "live"));
         complete_report(run, &mut report, json!(self.inner.variants));
-        add_timeline(run, &mut report);
         let is_over = self.is_complete() || !self.mode().has_tasks();
         hide_in_report(&mut report, self.lab(), &self.hidden_setups(), is_over);
         let trace = self.cluster().world().trace().records();
         let hidden = self.hidden_records(&mut SetupFilter::default(), &trace);
-        report.timeline = query.select(&trace, &run.load_ids(), &report.faults, &hidden);
+        (report.timeline, report.left_out) = query.select(&trace, &run.load_ids(), &report.faults, &hidden);
         report
     }
 
