@@ -28,6 +28,7 @@ mod manifests;
 mod member_start;
 mod ports;
 pub(crate) mod processes;
+mod scheduler_config;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};

@@ -13,7 +13,7 @@ use labkit_shell::{Call, CommandResult, Port, PortKind, Program, flag_value};
 
 use super::certificates::{self, Credentials};
 use super::endpoints::Endpoint;
-use super::{Launch, Settings, command, flag_files, kube_proxy, manifests, ports};
+use super::{Launch, Settings, command, flag_files, kube_proxy, manifests, ports, scheduler_config};
 use crate::cluster::{Cluster, Inner};
 use crate::container_programs::Placement;
 use crate::layout::{API_SERVER_PORT, SystemComponent, target_of};
@@ -233,19 +233,14 @@ async fn start(
     let is_ignored = |name: &String, _: &mut String| upstream_flags::is_ignored(program.name(), name);
     let ignored: Flags = settings.flags.extract_if(.., is_ignored).collect();
     flag_files::read(&mut settings.flags, &files)?;
-    let launch = Arc::new(Launch { flags: connecting, files });
-    // The manifest of a lab has the text of the scheduler's configuration in place of a path.
-    if program == SystemComponent::Scheduler
-        && let Some(config) = settings.flags.get_mut("config").filter(|value| value.starts_with('/'))
-    {
-        *config = launch.read(config).map_err(Failure::Run)?;
-    }
-    if program == SystemComponent::KubeProxy {
-        kube_proxy::read_config(&launch, &mut settings.flags)
-            .map_err(Failure::Run)?
-            .into_iter()
-            .for_each(log);
-    }
+    let mut launch = Launch { flags: connecting, files };
+    let notices = match program {
+        SystemComponent::Scheduler => scheduler_config::read(&mut launch, &mut settings.flags),
+        SystemComponent::KubeProxy => kube_proxy::read_config(&launch, &mut settings.flags),
+        _ => Ok(Vec::new()),
+    };
+    notices.map_err(Failure::Run)?.into_iter().for_each(log);
+    let launch = Arc::new(launch);
     upstream_flags::parse(program.name(), &settings.flags)?;
     let credentials = Credentials::read(inner, &target, &launch).map_err(Failure::Run)?;
     command::check_files(&launch, &at_start.connecting, &ignored).map_err(Failure::Run)?;

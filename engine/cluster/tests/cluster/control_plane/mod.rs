@@ -195,7 +195,8 @@ fn a_wrong_flag_crashes_the_component_with_its_reason() {
 fn the_scheduler_reads_its_configuration_from_a_mounted_file() {
     run(1, |cluster| async move {
         let (file, path) = (format!("{MANIFESTS}/kube-scheduler.yaml"), "/etc/kubernetes/own.yaml");
-        let config = "{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration}";
+        let config = "{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, \
+                      clientConnection: {kubeconfig: /etc/kubernetes/own.conf, qps: 9}, leaderElection: {leaderElect: false}}";
         on_node(
             &cluster,
             "master",
@@ -206,8 +207,17 @@ fn the_scheduler_reads_its_configuration_from_a_mounted_file() {
         assert!(log(&cluster, "kube-scheduler").contains(&format!("open {path}: no such file")));
         let mount = "s|ath: /etc/kubernetes/scheduler.conf|ath: /etc/kubernetes|; s/FileOrCreate/Directory/";
         on_node(&cluster, "master", &format!("sed -i '{mount}' {file}")).await;
+        wait(20).await;
+        assert!(log(&cluster, "kube-scheduler").contains("stat /etc/kubernetes/own.conf: no such file"));
+        on_node(&cluster, "master", "cp /etc/kubernetes/scheduler.conf /etc/kubernetes/own.conf").await;
+        wait(90).await;
+        let with_flag = log(&cluster, "kube-scheduler");
+        assert!(with_flag.contains(&format!("the field clientConnection.qps of {path} has no effect")));
+        assert!(with_flag.contains("successfully acquired lease"));
+        on_node(&cluster, "master", &format!("sed -i /--leader-elect=/d {file}")).await;
         wait(60).await;
-        assert!(log(&cluster, "kube-scheduler").contains("successfully acquired lease"));
+        let without_flag = log(&cluster, "kube-scheduler");
+        assert!(!without_flag.contains("acquire") && !without_flag.contains("Error"), "{without_flag}");
     });
 }
 
