@@ -1,12 +1,13 @@
 //! Connects a terminal to a running lab. Requests and replies are JSON documents, one per line, on the lab's Unix socket.
 
+use std::convert::Infallible;
 use std::io::{self, ErrorKind};
 use std::os::unix::net::UnixStream;
 use std::sync::OnceLock;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use labkit_lab::{shell_quoted, text};
+use labkit_lab::{Text, shell_quoted, text};
 use labkit_live::arguments::LabSelector;
 use labkit_live::commands::status::UP_FOLDER;
 use labkit_live::layout::format_duration;
@@ -25,6 +26,9 @@ use crate::unfinished::{describe_end, unfinished};
 
 /// Number of connection attempts to a lab that is starting, and the time between them.
 const CONNECT_ATTEMPTS: (u32, Duration) = (2000, Duration::from_millis(5));
+
+/// The time without a reply after which a terminal shows a spinner.
+const PATIENCE: Duration = Duration::from_secs(1);
 
 /// A client of a running lab that prints progress and warnings.
 pub struct Connection<'a> {
@@ -47,23 +51,47 @@ impl<'a> Connection<'a> {
 #[async_trait]
 impl Client for Connection<'_> {
     async fn send(&self, request: Request) -> Result<Value, Failure> {
-        let (screen, lab, progress) = (self.screen, self.lab.clone()?, OnceLock::new());
+        let (screen, lab) = (self.screen, self.lab.clone()?);
+        let progress: OnceLock<Progress> = OnceLock::new();
         let show = |event| match event {
             Reply::Progress { done, total } => {
-                let progress = progress.get_or_init(|| Progress::of_time(screen, total));
+                let progress = progress.get_or_init(|| Progress::without_count(screen, total));
                 progress.set_position(done);
                 if screen.is_terminal {
                     progress.set_message(format!("{} / {}", format_duration(done), format_duration(total)));
                 }
             }
-            Reply::Warning(warning) => screen.warn(warning),
+            Reply::Warning(warning) => match progress.get() {
+                Some(progress) => progress.suspend(|| screen.warn(warning)),
+                None => screen.warn(warning),
+            },
             Reply::Done(_) | Reply::Failed(_) => {}
+        };
+        let spin = async {
+            tokio::time::sleep(PATIENCE).await;
+            if let Some(activity) = activity(&request).filter(|_| screen.is_terminal) {
+                progress.get_or_init(|| Progress::spinning(screen)).set_message(activity);
+            }
+            std::future::pending::<Infallible>().await
         };
         tokio::select! {
             biased;
             result = exchange(&lab, &request, show) => result.map_err(|error| not_responding(&lab, &error))?,
             failure = suspended::wait(&lab) => Err(failure),
+            never = spin => match never {},
         }
+    }
+}
+
+/// Says what a slow request waits for. Returns `None` if the request reports its own progress, or waits for news.
+fn activity(request: &Request) -> Option<Text> {
+    match request {
+        Request::Clock(_) | Request::Step(_) | Request::CheckOnChange(_) | Request::Logs(_) => None,
+        Request::Submit(_) => Some(text!("Replaying your actions on a new cluster…")),
+        Request::Restore(_) | Request::Import(_) | Request::ResetTask(_) | Request::ReturnToTask(_) => {
+            Some(text!("Restoring your work"))
+        }
+        _ => Some(text!("waiting for the lab")),
     }
 }
 

@@ -26,14 +26,14 @@ pub struct Progress {
 impl Progress {
     /// A task with a known number of steps.
     pub fn of_steps(screen: &Screen, total: u64) -> Progress {
-        let style = ProgressStyle::with_template("{bar:20.cyan/dim} {pos}/{len} {wide_msg}");
+        let style = ProgressStyle::with_template("{spinner:.cyan} {bar:20.cyan/dim} {pos}/{len} {wide_msg}");
         Progress::new(screen, ProgressBar::new(total), style.expect("the template is well formed"))
     }
 
-    /// A task that is measured in time. The message shows the position.
-    pub fn of_time(screen: &Screen, total_ms: u64) -> Progress {
-        let style = ProgressStyle::with_template("{bar:20.cyan/dim} {wide_msg}");
-        Progress::new(screen, ProgressBar::new(total_ms), style.expect("the template is well formed"))
+    /// A task whose message shows the position, such as a time.
+    pub fn without_count(screen: &Screen, total: u64) -> Progress {
+        let style = ProgressStyle::with_template("{spinner:.cyan} {bar:20.cyan/dim} {wide_msg}");
+        Progress::new(screen, ProgressBar::new(total), style.expect("the template is well formed"))
     }
 
     /// A task of unknown length.
@@ -68,6 +68,14 @@ impl Progress {
         if self.bar.is_some() || now.duration_since(*last) >= DETAIL_INTERVAL {
             *last = now;
             self.set_message(text);
+        }
+    }
+
+    /// Hides the bar while something else is printed.
+    pub fn suspend(&self, print: impl FnOnce()) {
+        match &self.bar {
+            Some(bar) => bar.suspend(print),
+            None => print(),
         }
     }
 

@@ -52,9 +52,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
         let message = text!("{shown} already exists");
         return Err(Failure::usage(message).next(text!("replace it with --force")));
     }
-    let progress = Progress::spinning(screen);
     let submitted = ask(screen, &running, requests::Submit {})?;
     let snapshot = ask(screen, &running, requests::Snapshot {})?;
+    let progress = Progress::spinning(screen);
     let files = MemoryFiles(
         submitted.files.iter().map(|(name, text)| (name.clone(), text.clone().into_bytes())).collect(),
     );

@@ -1,6 +1,7 @@
 //! Tests `labkit shell` on a computer without kubectl and etcdctl: commands, and bash, zsh and fish in a terminal.
 
 use std::os::unix::fs::PermissionsExt;
+use std::os::unix::net::UnixListener;
 
 use labkit_test_host::{find_program, has};
 
@@ -122,6 +123,28 @@ impl Drop for Terminal<'_> {
         }
         tmux(self.0, &["kill-server"]);
     }
+}
+
+#[test]
+fn a_slow_reply_shows_a_spinner_until_the_command_ends() {
+    if !has("tmux") {
+        return;
+    }
+    let home = home_with_labs();
+    home.run(&["start", "./two"]).exits_with(0);
+    // A socket that never replies makes the wait independent of the machine's speed.
+    let [socket, aside] = ["two/control.sock", "two/aside"].map(|name| home.state().join(name));
+    std::fs::rename(&socket, &aside).unwrap();
+    let silent = UnixListener::bind(&socket).unwrap();
+    let line = format!("cd; {} submit; echo ENDED; read line", env!("CARGO_BIN_EXE_labkit"));
+    let terminal = Terminal(&home);
+    tmux(&home, &["new-session", "-d", &line]);
+    let is_spinning = || terminal.shown().contains("Replaying your actions");
+    wait_for("the spinner appears", is_spinning);
+    std::fs::rename(&aside, &socket).unwrap();
+    drop(silent);
+    terminal.type_in("", "ENDED");
+    assert!(!is_spinning());
 }
 
 /// `start_up` is the student's own file. It sets the prompt `own>`, and points kubectl at another cluster.

@@ -239,9 +239,9 @@ impl Exam {
         } else {
             start::continue_or_start(screen, global, &arguments, found, &place)?;
         }
+        let files = ask(screen, &place, requests::Submit {})?.files.into_iter();
         let spinner = Progress::spinning(screen);
         spinner.set_message(text!("grading {name}", name = lab.name()));
-        let files = ask(screen, &place, requests::Submit {})?.files.into_iter();
         let files = MemoryFiles(files.map(|(name, text)| (name, text.into_bytes())).collect());
         let submission = load_submission(&files, "", &lab.lab).map_err(Failure::diagnostics)?;
         let seed = submission.played.as_ref().map_or(1, |played| played.seed(lab.name()));

@@ -288,7 +288,7 @@ fn show_progress(
     interrupted: &AtomicBool,
 ) -> Result<Option<io::Error>, Failure> {
     let (total, done) = (grading.pending().count(), AtomicUsize::new(0));
-    let progress = Progress::of_steps(screen, total as u64);
+    let progress = Progress::without_count(screen, total as u64);
     let graded = grading.run(pool, interrupted, &|event| match event {
         Event::Graded(graded) => {
             let (count, student) = (done.fetch_add(1, Ordering::Relaxed) + 1, truncate(&graded.student, 40));

@@ -143,7 +143,7 @@ fn foreground(screen: &Screen, arguments: &StartArguments, found: SelectedLab) -
     let (lab, place) = (found.folder.clone(), running.lab().clone());
     let options = start.clone().options(screen, found, place.clone(), true)?;
     let progress = Progress::spinning(screen);
-    progress.set_message(booting(&lab));
+    progress.set_message(booting(&lab, &start));
     daemon::run(options, running, |ready| {
         drop(progress);
         Started::new(&lab, ready.clone(), start).print(screen);
@@ -155,9 +155,12 @@ fn foreground(screen: &Screen, arguments: &StartArguments, found: SelectedLab) -
     })
 }
 
-fn booting(lab: &LabFolder) -> Text {
+fn booting(lab: &LabFolder, start: &StartPoint) -> Text {
     let title = &lab.lab.title;
-    text!("booting {title}")
+    match start.resumed() {
+        None => text!("booting {title}"),
+        Some(_) => text!("booting {title} and replaying your work"),
+    }
 }
 
 /// Starts `labkit daemon` and waits until the lab is ready.
@@ -181,7 +184,7 @@ fn background(
     let spawned = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(log).spawn();
     let mut child = spawned.map_err(|error| Failure::failed(text!("cannot start a process: {error}")))?;
     let progress = Progress::spinning(screen);
-    progress.set_message(booting(lab));
+    progress.set_message(booting(lab, start));
     let line = BufReader::new(child.stdout.take().expect("it is piped")).lines().next();
     drop(progress);
     let announcement = line.and_then(Result::ok).and_then(|line| serde_json::from_str(&line).ok());
