@@ -109,17 +109,16 @@ impl CheckVerb for ChangedCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let seen = run.trace_folds().update(self, |seen: &mut Seen| {
-                let writes = run.store.writes();
-                writes.after(seen.read).iter().for_each(|write| self.add(run, write, seen));
-                seen.read = writes.count();
-                seen.clone()
-            });
+            let seen = self.seen(run);
             let is_any = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();
             let holds = within(seen.count, self.is, self.at_least.or(is_any.then_some(1)), self.at_most);
             // The title says what was wanted.
             CheckResult::one(holds, Text::default(), self.describe(run, &seen, Words::new(run, secrets)))
         })
+    }
+
+    fn read_writes(&self, run: &Run) {
+        self.seen(run);
     }
 
     fn is_prohibition(&self) -> bool {
@@ -145,6 +144,16 @@ impl CheckVerb for ChangedCheck {
 }
 
 impl ChangedCheck {
+    /// Adds the new writes to those that the check has seen.
+    fn seen(&self, run: &Run) -> Seen {
+        run.trace_folds().update(self, |seen: &mut Seen| {
+            let writes = run.store.writes();
+            writes.after(seen.read).iter().for_each(|write| self.add(run, write, seen));
+            seen.read = writes.count();
+            seen.clone()
+        })
+    }
+
     fn add(&self, run: &Run, write: &Write, seen: &mut Seen) {
         let key = String::from_utf8_lossy(write.key());
         if self.key.as_ref().is_some_and(|own| *own != key)

@@ -196,9 +196,9 @@ impl Check {
         }
     }
 
-    /// Whether the check looks at the messages or the writes of its task.
-    pub(crate) fn reads_history(&self) -> bool {
-        matches!(self.verb().1.input(), Input::Store | Input::ComponentMessages | Input::AllMessages)
+    /// Whether the check looks at the messages of its task.
+    pub(crate) fn reads_trace(&self) -> bool {
+        matches!(self.verb().1.input(), Input::ComponentMessages | Input::AllMessages)
     }
 
     /// Whether the check looks for messages that the student's requests may be among.

@@ -15,7 +15,7 @@ use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, Input};
 use crate::text::{Text, text};
 
-/// How often [`follow_history`] looks at the trace, and the number of new records after which it evaluates the checks. The
+/// How often [`follow_trace`] looks at the trace, and the number of new records after which it evaluates the checks. The
 /// trace keeps 200,000.
 const FOLLOW_INTERVAL: Duration = Duration::from_secs(2);
 const UNREAD_RECORDS_MAX: u64 = 50_000;
@@ -80,10 +80,12 @@ pub(crate) fn begin_checks(
     task: &Task,
     unread_time_max: Duration,
 ) -> BTreeMap<String, Watch> {
-    if task.checks.iter().any(|check| check.verb().1.input() == Input::Store) {
-        run.store.follow(&run.cluster);
+    let readers: Vec<Check> =
+        task.checks.iter().filter(|check| check.verb().1.input() == Input::Store).cloned().collect();
+    if !readers.is_empty() {
+        run.store.follow(&run.cluster, readers);
     }
-    follow_history(run, task, unread_time_max);
+    follow_trace(run, task, unread_time_max);
     let watched =
         task.checks.iter().filter(|check| matches!(check.timing(), Timing::Throughout | Timing::Sometime));
     watched.map(|check| (check.id.clone(), watch(run, check))).collect()
@@ -108,9 +110,9 @@ pub(crate) fn watch(run: &Arc<Run>, check: &Check) -> Watch {
     Watch { verdict, _task: Arc::new(AbortOnDrop(task.abort_handle())) }
 }
 
-/// Lets the checks of the task that has just begun read each message and each write before it is dropped.
-fn follow_history(run: &Arc<Run>, task: &Task, unread_time_max: Duration) {
-    let checks: Vec<Check> = task.checks.iter().filter(|check| check.reads_history()).cloned().collect();
+/// Lets the checks of the task that has just begun read each message before the trace drops it.
+fn follow_trace(run: &Arc<Run>, task: &Task, unread_time_max: Duration) {
+    let checks: Vec<Check> = task.checks.iter().filter(|check| check.reads_trace()).cloned().collect();
     if checks.is_empty() {
         return;
     }
@@ -118,21 +120,15 @@ fn follow_history(run: &Arc<Run>, task: &Task, unread_time_max: Duration) {
     let (mut read, mut read_at) = (trace.last_id(), run.now());
     run.component().clone().spawn(async move {
         // The next task has its own folds.
-        let is_current = || Arc::ptr_eq(&folds, &run.trace_folds());
-        while is_current() {
+        while Arc::ptr_eq(&folds, &run.trace_folds()) {
             if trace.last_id() - read > UNREAD_RECORDS_MAX
                 || run.now().saturating_sub(read_at) > unread_time_max
             {
                 (read, read_at) = (trace.last_id(), run.now());
-                let writes = run.store.writes().count();
                 // A check also reads outside the situation in its `while`, because it counts from the start of the task.
                 for check in &checks {
                     check.verb().1.evaluate(&run, &check.secrets).await;
-                    if !is_current() {
-                        return;
-                    }
                 }
-                run.store.forget(writes);
             }
             tokio::time::sleep(FOLLOW_INTERVAL).await;
         }

@@ -156,7 +156,7 @@ impl Session {
             let (drawn, variants) = lab.draw_variants(Seed(seed));
             let changes = why::has_stored_objects(&cluster).then(|| ChangeLog::follow(&cluster));
             let run = Run::new(cluster, false, false, Duration::MAX);
-            run.component().spawn(thinning::thin_out_trace(run.cluster.world().clone()));
+            run.component().spawn(thinning::thin_out(run.clone()));
             let (recorder, mut trouble) = (Recorder::default(), Vec::new());
             if drawn.mode().records_work() {
                 run.cluster.world().clock().run_accelerated(run_setup(&run, &drawn, &mut trouble)).await;

@@ -1,22 +1,28 @@
-//! Limits the trace of a live lab. Most messages are heartbeats and lease renewals, which would fill the memory and
-//! displace the student's own work from the timeline.
+//! Limits the trace and the collected writes of a live lab. Most messages are heartbeats and lease renewals, which would
+//! fill the memory and displace the student's own work from the timeline.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_cluster::client::HttpResponse;
 use labkit_cluster::etcd::records::is_commit_update;
-use labkit_sim::{Record, World};
+use labkit_sim::Record;
 
 use crate::run::clients::GRADER;
 use crate::run::play::LIVE_READ_INTERVAL;
+use crate::run::state::Run;
+use crate::run::state::store::release_writes;
 
 /// The trace has all messages of this time, so that checks read each of them.
 const COMPLETE: Duration = LIVE_READ_INTERVAL.saturating_mul(3);
 
-pub(super) async fn thin_out_trace(world: World) {
+/// Both share one timer, because another timer would change the order of simultaneous events in recorded work.
+pub(super) async fn thin_out(run: Arc<Run>) {
+    let world = run.cluster.world();
     loop {
         tokio::time::sleep(LIVE_READ_INTERVAL).await;
         world.trace().thin_out(world.clock().elapsed().saturating_sub(COMPLETE), keeps);
+        release_writes(&run);
     }
 }
 

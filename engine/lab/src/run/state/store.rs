@@ -16,6 +16,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use super::Run;
+use crate::run::checks::Check;
 use crate::run::clients::is_from_student;
 use crate::text::{Text, text};
 
@@ -77,6 +79,8 @@ type Decoded = BTreeMap<(Bytes, i64), (Bytes, Arc<Value>)>;
 #[derive(Debug, Default)]
 pub(crate) struct Store {
     writes: Arc<Mutex<Writes>>,
+    /// The checks of the task that read its writes.
+    readers: Mutex<Vec<Check>>,
     decoded: Mutex<Decoded>,
 }
 
@@ -85,10 +89,12 @@ impl Store {
     pub fn reset(&self, cluster: &Cluster) {
         cluster.etcd().stop_observing_writes(OBSERVER);
         *self.writes() = Writes::default();
+        locked(&self.readers).clear();
     }
 
     /// Collects the writes from now on. Of routine keys, it collects only the student's writes.
-    pub fn follow(&self, cluster: &Cluster) {
+    pub fn follow(&self, cluster: &Cluster, readers: Vec<Check>) {
+        *locked(&self.readers) = readers;
         let (world, writes) = (cluster.world(), self.writes.clone());
         let (trace, clock) = (world.trace().clone(), world.clock().clone());
         cluster.etcd().observe_writes(OBSERVER, move |KeyWrite { before, after, cause }| {
@@ -101,12 +107,6 @@ impl Store {
     /// No write can be committed while the result is held.
     pub fn writes(&self) -> MutexGuard<'_, Writes> {
         locked(&self.writes)
-    }
-
-    /// Frees the first `count` writes of the task, which every check has read.
-    pub fn forget(&self, count: usize) {
-        self.writes().forget(count);
-        locked(&self.decoded).clear();
     }
 
     /// Returns the object in a key. Any other value, such as an encrypted one, is returned as `{value: TEXT}`.
@@ -163,9 +163,8 @@ impl Writes {
         self.unread.push(write);
     }
 
-    fn forget(&mut self, count: usize) {
-        self.unread.drain(..count - self.forgotten);
-        self.forgotten = count;
+    fn forget(&mut self) {
+        self.forgotten += std::mem::take(&mut self.unread).len();
     }
 }
 
@@ -173,6 +172,13 @@ impl Write {
     pub fn key(&self) -> &Bytes {
         &self.after.as_ref().or(self.before.as_ref()).expect("a write has a value before or after it").key
     }
+}
+
+/// Lets the checks of the task read its new writes, and frees them.
+pub(crate) fn release_writes(run: &Run) {
+    locked(&run.store.readers).iter().for_each(|check| check.verb().1.read_writes(run));
+    run.store.writes().forget();
+    locked(&run.store.decoded).clear();
 }
 
 /// Returns the current keys with a prefix.
@@ -210,9 +216,8 @@ mod tests {
                 after,
             });
         }
-        writes.forget(2);
         assert_eq!((writes.count(), writes.after(2).len()), (3, 1));
-        writes.forget(3);
+        writes.forget();
         assert_eq!((writes.count(), writes.unread.len(), writes.net.len()), (3, 0, 0));
     }
 }

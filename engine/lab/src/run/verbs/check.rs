@@ -98,6 +98,9 @@ pub(crate) trait CheckVerb: Send + Sync {
     /// [`Words`] does. The caller hides the rest of the result.
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult>;
 
+    /// Reads the new writes of the task, which a live lab then drops.
+    fn read_writes(&self, _run: &Run) {}
+
     /// Returns everything that decides whether the check holds, if that is cheap and needs no request. While it stays the
     /// same, a check that waits for another verdict is not evaluated.
     fn deciding_state(&self, _run: &Run) -> Option<Vec<Bytes>> {
