@@ -83,7 +83,11 @@ pub(crate) fn begin_checks(
     let readers: Vec<Check> =
         task.checks.iter().filter(|check| check.verb().1.input() == Input::Store).cloned().collect();
     if !readers.is_empty() {
-        run.store.follow(&run.cluster, readers);
+        let own = Arc::downgrade(run);
+        run.store.follow(&run.cluster, move || {
+            let Some(run) = own.upgrade() else { return };
+            readers.iter().for_each(|check| check.verb().1.read_writes(&run));
+        });
     }
     follow_trace(run, task, unread_time_max);
     let watched =

@@ -11,7 +11,6 @@ use labkit_sim::Record;
 use crate::run::clients::GRADER;
 use crate::run::play::LIVE_READ_INTERVAL;
 use crate::run::state::Run;
-use crate::run::state::store::release_writes;
 
 /// The trace has all messages of this time, so that checks read each of them.
 const COMPLETE: Duration = LIVE_READ_INTERVAL.saturating_mul(3);
@@ -22,7 +21,7 @@ pub(super) async fn thin_out(run: Arc<Run>) {
     loop {
         tokio::time::sleep(LIVE_READ_INTERVAL).await;
         world.trace().thin_out(world.clock().elapsed().saturating_sub(COMPLETE), keeps);
-        release_writes(&run);
+        run.store.release_writes();
     }
 }
 

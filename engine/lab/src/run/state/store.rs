@@ -16,8 +16,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::Run;
-use crate::run::checks::Check;
 use crate::run::clients::is_from_student;
 use crate::text::{Text, text};
 
@@ -76,11 +74,11 @@ pub(crate) struct Writes {
 type Decoded = BTreeMap<(Bytes, i64), (Bytes, Arc<Value>)>;
 
 /// The store as checks see it.
-#[derive(Debug, Default)]
+#[derive(Default)]
 pub(crate) struct Store {
     writes: Arc<Mutex<Writes>>,
-    /// The checks of the task that read its writes.
-    readers: Mutex<Vec<Check>>,
+    /// Makes the checks of the task read its new writes.
+    read: Mutex<Option<Box<dyn Fn() + Send>>>,
     decoded: Mutex<Decoded>,
 }
 
@@ -89,12 +87,12 @@ impl Store {
     pub fn reset(&self, cluster: &Cluster) {
         cluster.etcd().stop_observing_writes(OBSERVER);
         *self.writes() = Writes::default();
-        locked(&self.readers).clear();
+        *locked(&self.read) = None;
     }
 
     /// Collects the writes from now on. Of routine keys, it collects only the student's writes.
-    pub fn follow(&self, cluster: &Cluster, readers: Vec<Check>) {
-        *locked(&self.readers) = readers;
+    pub fn follow(&self, cluster: &Cluster, read: impl Fn() + Send + 'static) {
+        *locked(&self.read) = Some(Box::new(read));
         let (world, writes) = (cluster.world(), self.writes.clone());
         let (trace, clock) = (world.trace().clone(), world.clock().clone());
         cluster.etcd().observe_writes(OBSERVER, move |KeyWrite { before, after, cause }| {
@@ -107,6 +105,13 @@ impl Store {
     /// No write can be committed while the result is held.
     pub fn writes(&self) -> MutexGuard<'_, Writes> {
         locked(&self.writes)
+    }
+
+    /// Lets the checks of the task read its new writes, and frees them.
+    pub fn release_writes(&self) {
+        locked(&self.read).iter().for_each(|read| read());
+        self.writes().forget();
+        locked(&self.decoded).clear();
     }
 
     /// Returns the object in a key. Any other value, such as an encrypted one, is returned as `{value: TEXT}`.
@@ -125,6 +130,12 @@ impl Store {
         }
         decoded.insert(version, (kv.value.clone(), value.clone()));
         value
+    }
+}
+
+impl std::fmt::Debug for Store {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Store").finish_non_exhaustive()
     }
 }
 
@@ -172,13 +183,6 @@ impl Write {
     pub fn key(&self) -> &Bytes {
         &self.after.as_ref().or(self.before.as_ref()).expect("a write has a value before or after it").key
     }
-}
-
-/// Lets the checks of the task read its new writes, and frees them.
-pub(crate) fn release_writes(run: &Run) {
-    locked(&run.store.readers).iter().for_each(|check| check.verb().1.read_writes(run));
-    run.store.writes().forget();
-    locked(&run.store.decoded).clear();
 }
 
 /// Returns the current keys with a prefix.
