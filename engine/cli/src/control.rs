@@ -28,7 +28,7 @@ use crate::unfinished::{describe_end, unfinished};
 const CONNECT_ATTEMPTS: (u32, Duration) = (2000, Duration::from_millis(5));
 
 /// The time without a reply after which a terminal shows a spinner.
-const PATIENCE: Duration = Duration::from_secs(1);
+const SPINNER_DELAY: Duration = Duration::from_secs(1);
 
 /// A client of a running lab that prints progress and warnings.
 pub struct Connection<'a> {
@@ -68,7 +68,7 @@ impl Client for Connection<'_> {
             Reply::Done(_) | Reply::Failed(_) => {}
         };
         let spin = async {
-            tokio::time::sleep(PATIENCE).await;
+            tokio::time::sleep(SPINNER_DELAY).await;
             if let Some(activity) = activity(&request).filter(|_| screen.is_terminal) {
                 progress.get_or_init(|| Progress::spinning(screen)).set_message(activity);
             }

@@ -15,7 +15,7 @@ use crate::run::state::Run;
 /// The trace has all messages of this time, so that checks read each of them.
 const COMPLETE: Duration = LIVE_READ_INTERVAL.saturating_mul(3);
 
-/// Both share one timer, because another timer would change the order of simultaneous events in recorded work.
+/// The trace and the writes share one timer, because another would reorder simultaneous events in recorded work.
 pub(super) async fn thin_out(run: Arc<Run>) {
     let world = run.cluster.world();
     loop {

@@ -63,7 +63,7 @@ pub(crate) struct NetChange {
 #[derive(Debug, Default)]
 pub(crate) struct Writes {
     /// Oldest first.
-    unread: Vec<Write>,
+    kept: Vec<Write>,
     /// The number of writes before them.
     forgotten: usize,
     /// Routine keys are left out.
@@ -142,12 +142,12 @@ impl std::fmt::Debug for Store {
 impl Writes {
     /// Includes those that are forgotten.
     pub fn count(&self) -> usize {
-        self.forgotten + self.unread.len()
+        self.forgotten + self.kept.len()
     }
 
     /// Returns the writes that follow the first `count`.
     pub fn after(&self, count: usize) -> &[Write] {
-        &self.unread
+        &self.kept
             [count.checked_sub(self.forgotten).expect("a write is kept until every check has read it")..]
     }
 
@@ -171,11 +171,11 @@ impl Writes {
         } else if !is_students {
             return;
         }
-        self.unread.push(write);
+        self.kept.push(write);
     }
 
     fn forget(&mut self) {
-        self.forgotten += std::mem::take(&mut self.unread).len();
+        self.forgotten += std::mem::take(&mut self.kept).len();
     }
 }
 
@@ -222,6 +222,6 @@ mod tests {
         }
         assert_eq!((writes.count(), writes.after(2).len()), (3, 1));
         writes.forget();
-        assert_eq!((writes.count(), writes.unread.len(), writes.net.len()), (3, 0, 0));
+        assert_eq!((writes.count(), writes.kept.len(), writes.net.len()), (3, 0, 0));
     }
 }
