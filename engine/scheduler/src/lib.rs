@@ -14,8 +14,7 @@
 //! - `diagnosis`: messages for pods that fit no node. `failure`: what the scheduler writes about them.
 //! - [`decisions`]: the last decision per pod, with the results of each plugin. `metrics`: counts attempts and queues.
 //!
-//! Not implemented: limits of volumes per node, extenders, and the sampling of nodes in clusters with 100 or
-//! more nodes (every node is evaluated). The scheduler ignores fields of a pod that need one of them.
+//! Not implemented: limits of volumes per node, and extenders. The scheduler ignores fields of a pod that need them.
 
 mod affinity_terms;
 mod algorithm;

@@ -218,6 +218,11 @@ fn the_scheduler_reads_its_configuration_from_a_mounted_file() {
         wait(60).await;
         let without_flag = log(&cluster, "kube-scheduler");
         assert!(!without_flag.contains("acquire") && !without_flag.contains("Error"), "{without_flag}");
+        let misspell = format!("sed s/Elect:/Elekt:/ {path} > {path}.2; sed -i 's|{path}|{path}.2|' {file}");
+        on_node(&cluster, "master", &misspell).await;
+        wait(20).await;
+        let misspelled = log(&cluster, "kube-scheduler");
+        assert!(misspelled.contains("leaderElection: unknown field `leaderElekt`"), "{misspelled}");
     });
 }
 
