@@ -66,7 +66,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, filter: &TimelineArguments) 
     if json {
         screen.print_json(&json!({
             "lab": report.lab, "submission": report.submission, "faults": report.faults, "steps": report.steps,
-            "timeline": report.timeline, "warnings": report.warnings,
+            "timeline": report.timeline, "leftOut": report.left_out, "warnings": report.warnings,
         }));
     } else {
         print_text(screen, &report, &filter.messages(screen)?, left_out);
@@ -132,7 +132,7 @@ enum Line<'a> {
     FaultHealed(&'a FaultReport),
     Step(&'a StepReport),
     Message(&'a TimelineEntry),
-    /// Number of messages that a long run's report has dropped.
+    /// Number of messages that a long run's report has dropped. In a stored report, they need not match the filter.
     Gap(usize),
 }
 
@@ -184,10 +184,8 @@ fn lines<'a>(report: &'a Report, filter: &MessageFilter, from_first_message: boo
     }
     if filter.query == Query::default() {
         lines.extend(report.steps.iter().map(|step| ((step.at_ms, step.after, 1), Line::Step(step))));
-        // The gaps count all messages, not only those that match the filter.
-        let gaps = report.left_out.iter();
-        lines.extend(gaps.map(|gap| ((gap.from_ms, u64::MAX, 0), Line::Gap(gap.count))));
     }
+    lines.extend(report.left_out.iter().map(|gap| ((gap.from_ms, u64::MAX, 0), Line::Gap(gap.count))));
     if from_first_message {
         lines.retain(|((at_ms, ..), _)| *at_ms >= first);
     }

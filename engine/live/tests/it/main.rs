@@ -16,6 +16,7 @@ mod replay;
 mod reset;
 mod student;
 mod tasks;
+mod timeline;
 mod trial;
 mod tries;
 mod why;
