@@ -3,10 +3,10 @@
 use std::process::{Child, Stdio};
 use std::time::Duration;
 
-use labkit_test_host::isolated;
+use labkit_test_host::{isolated, reserve_port};
 use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::TcpStream;
 
 /// Timeout for starting the member.
 const BEGIN_MAX: Duration = Duration::from_secs(30);
@@ -31,8 +31,8 @@ impl Drop for RealEtcd {
 impl RealEtcd {
     /// Starts the member and waits until it is healthy.
     pub async fn start() -> RealEtcd {
-        let (folder, port) = (TempDir::new().unwrap(), free_port().await);
-        let [url, peer] = [port, free_port().await].map(|port| format!("http://127.0.0.1:{port}"));
+        let (folder, port) = (TempDir::new().unwrap(), reserve_port());
+        let [url, peer] = [port, reserve_port()].map(|port| format!("http://127.0.0.1:{port}"));
         let mut command = isolated("etcd");
         command.arg("--data-dir").arg(folder.path().join("data"));
         command.args(["--listen-client-urls", &url, "--advertise-client-urls", &url]);
@@ -48,11 +48,6 @@ impl RealEtcd {
         tokio::time::timeout(BEGIN_MAX, begun).await.expect("a real etcd begins");
         etcd
     }
-}
-
-async fn free_port() -> u16 {
-    let listener = TcpListener::bind("127.0.0.1:0").await.expect("loopback has a free port");
-    listener.local_addr().expect("it is bound").port()
 }
 
 async fn is_healthy(port: u16) -> bool {

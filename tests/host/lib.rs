@@ -9,6 +9,7 @@ use std::env;
 use std::ffi::OsStr;
 use std::fs::File;
 use std::io::Write;
+use std::net::{TcpListener, UdpSocket};
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
 use std::process::Command;
@@ -32,6 +33,23 @@ pub fn isolated(program: impl AsRef<OsStr>) -> Command {
     // This is the default since kubectl 1.31.
     command.env("KUBECTL_PORT_FORWARD_WEBSOCKETS", "true");
     command
+}
+
+/// Reserves a port on the loopback until this process ends, for a program that listens later, or restarts.
+///
+/// The port is outside the range of node ports, and the range from which the system assigns ports. A UDP socket with the
+/// same number tells other tests that it is taken.
+pub fn reserve_port() -> u16 {
+    let ports = 20_000..30_000;
+    // Each process starts elsewhere, so that the clients of a finished test do not reach the server of the next one.
+    let start = std::process::id() as usize % ports.len();
+    let reserve = |port| {
+        let marker = UdpSocket::bind(("127.0.0.1", port)).ok()?;
+        TcpListener::bind(("127.0.0.1", port)).ok()?;
+        std::mem::forget(marker);
+        Some(port)
+    };
+    ports.clone().skip(start).chain(ports).find_map(reserve).expect("the loopback has a free port")
 }
 
 /// Returns the path of a program in `PATH`.

@@ -3,13 +3,12 @@
 //! in grading. The student with the built-in clients works in Korean.
 
 use std::fs::File;
-use std::net::TcpListener;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-use labkit_test_host::{has, isolated};
+use labkit_test_host::{has, isolated, reserve_port};
 use serde_json::Value;
 
 use crate::home::{CommandOutput, Home, wait_for};
@@ -264,7 +263,7 @@ fn follow_readme(lab: &Path, clients: Clients) {
     let home = Home::new();
     let env = connect(&home, name, clients);
     let answers = solution["answers"].clone();
-    let etcd_url = format!("http://{}", TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap());
+    let etcd_url = format!("http://127.0.0.1:{}", reserve_port());
     let (solution, watching) = (lab.join("solution"), Vec::new());
     let mut play = Walkthrough { home, clients, env, solution, answers, etcd_url, watching, has_job: false };
     for block in blocks(&read(if clients == Clients::BuiltIn { "README.ko.md" } else { "README.md" })) {

@@ -5,7 +5,7 @@
 
 use std::process::Stdio;
 
-use labkit_test_host::{has, isolated};
+use labkit_test_host::{has, isolated, reserve_port};
 use serde_json::json;
 
 use crate::home::{Home, wait_for};
@@ -59,8 +59,7 @@ fn a_data_directory_of_etcd_is_served() {
         return;
     }
     let home = Home::with_samples("b510a86a");
-    let sockets = [(); 2].map(|()| std::net::TcpListener::bind("127.0.0.1:0").unwrap());
-    let [client, peer] = sockets.map(|socket| format!("http://{}", socket.local_addr().unwrap()));
+    let [client, peer] = [(); 2].map(|()| format!("http://127.0.0.1:{}", reserve_port()));
     let urls =
         ["--listen-client-urls", &client, "--advertise-client-urls", &client, "--listen-peer-urls", &peer];
     let mut member =

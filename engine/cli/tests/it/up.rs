@@ -7,7 +7,7 @@ use std::process::Stdio;
 use crate::home::{Home, interrupt, send_signal, wait_for};
 use crate::live::start;
 use crate::playground::Playground;
-use labkit_test_host::{has, isolated, skip};
+use labkit_test_host::{has, isolated, reserve_port, skip};
 use nix::sys::signal::Signal;
 
 #[test]
@@ -96,7 +96,7 @@ fn up_runs_on_the_external_etcd_of_a_kubeadm_file() {
         return;
     }
     let home = Home::new();
-    let (client, peer) = (free_port(), free_port());
+    let (client, peer) = (reserve_port(), reserve_port());
     let (client, peer) = (format!("http://127.0.0.1:{client}"), format!("http://127.0.0.1:{peer}"));
     let mut etcd = isolated("etcd");
     etcd.args(["--data-dir"]).arg(home.path().join("etcd-data"));
@@ -211,10 +211,6 @@ fn invalid_kubeadm_files_are_refused_and_unsupported_fields_are_warnings() {
         networking: {serviceSubnet: nowhere}\n";
     home.write("kubeadm.yaml", text);
     home.run(&["up", "--config", "kubeadm.yaml"]).exits_with(2).err_has(&["want an IPv4 range"]);
-}
-
-fn free_port() -> u16 {
-    std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port()
 }
 
 #[test]

@@ -8,7 +8,7 @@ use std::sync::LazyLock;
 use labkit_etcd::grpc;
 use labkit_etcd::process::tls::TlsFiles;
 use labkit_etcd::process::{Listeners, MemberConfig, Process};
-use labkit_test_host::{has, isolated};
+use labkit_test_host::{has, isolated, reserve_port};
 use regex::{Captures, Regex};
 use tempfile::TempDir;
 use tokio::net::TcpListener;
@@ -88,10 +88,6 @@ impl Drop for TestCluster {
     }
 }
 
-pub(super) async fn free_port() -> u16 {
-    TcpListener::bind("127.0.0.1:0").await.unwrap().local_addr().unwrap().port()
-}
-
 impl TestCluster {
     fn new(driver: Driver, members: Vec<(String, String)>, directory: TempDir) -> TestCluster {
         TestCluster {
@@ -162,7 +158,7 @@ impl TestCluster {
         let directory = tempfile::tempdir().unwrap();
         let mut ports = Vec::new();
         for _ in names {
-            ports.push((free_port().await, free_port().await));
+            ports.push((reserve_port(), reserve_port()));
         }
         let url = |port: u16| format!("http://127.0.0.1:{port}");
         let cluster: Vec<String> =

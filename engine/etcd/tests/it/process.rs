@@ -8,7 +8,7 @@ use labkit_etcd::grpc::{Endpoints, Watcher};
 use labkit_etcd::process::tls::TlsFiles;
 use labkit_etcd::process::{Listeners, MemberConfig, Process, ProcessError, StopReason};
 use labkit_etcd::{LeaseTimeToLiveResponse, MemberChange, WatchRequest};
-use labkit_test_host::{has, isolated};
+use labkit_test_host::{has, isolated, reserve_port};
 use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
@@ -28,7 +28,7 @@ async fn founders(names: &[&str], tls: bool) -> (Founders, BTreeMap<String, TcpL
     let scheme = if tls { "https" } else { "http" };
     let (mut peers, mut listeners) = (BTreeMap::new(), BTreeMap::new());
     for name in names {
-        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let listener = TcpListener::bind(("127.0.0.1", reserve_port())).await.unwrap();
         peers.insert((*name).to_owned(), vec![format!("{scheme}://{}", listener.local_addr().unwrap())]);
         listeners.insert((*name).to_owned(), listener);
     }
@@ -476,7 +476,7 @@ async fn ids_of_real(
     token: &str,
     folder: &Path,
 ) -> (u64, Vec<(String, u64)>) {
-    let client = format!("http://127.0.0.1:{}", super::golden::free_port().await);
+    let client = format!("http://127.0.0.1:{}", reserve_port());
     let (name, urls) = peers.first_key_value().unwrap();
     let listed = |urls: &Vec<String>| urls.join(",");
     let all = peers.iter().flat_map(|(name, urls)| urls.iter().map(move |url| format!("{name}={url}")));

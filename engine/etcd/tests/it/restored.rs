@@ -5,10 +5,9 @@ use std::path::Path;
 
 use labkit_etcd::process::tls::TlsFiles;
 use labkit_etcd::process::{Listeners, MemberConfig, Process, ProcessError, RestoredError};
-use labkit_test_host::{has, isolated};
+use labkit_test_host::{has, isolated, reserve_port};
 use tokio::net::TcpListener;
 
-use super::golden::free_port;
 use super::*;
 
 #[track_caller]
@@ -59,7 +58,7 @@ fn members_start_on_directories_restored_by_etcdctl() {
 
         let mut peers = BTreeMap::new();
         for name in ["r1", "r2", "r3"] {
-            peers.insert(name, format!("http://127.0.0.1:{}", free_port().await));
+            peers.insert(name, format!("http://127.0.0.1:{}", reserve_port()));
         }
         let cluster: Vec<String> = peers.iter().map(|(name, url)| format!("{name}={url}")).collect();
         let cluster = cluster.join(",");
@@ -101,7 +100,7 @@ fn a_directory_used_by_etcd_is_rejected_and_not_changed() {
     }
     labkit_sim::run(Pace::Wall, 1, |world| async move {
         let folder = tempfile::tempdir().unwrap();
-        let (client, peer) = (free_port().await, free_port().await);
+        let (client, peer) = (reserve_port(), reserve_port());
         let (client, peer) = (format!("http://127.0.0.1:{client}"), format!("http://127.0.0.1:{peer}"));
         let mut etcd = isolated("etcd");
         etcd.args(["--name", "used", "--data-dir", "used", "--listen-client-urls", &client]);
@@ -112,7 +111,7 @@ fn a_directory_used_by_etcd_is_rejected_and_not_changed() {
             etcd.current_dir(folder.path()).stdout(log.try_clone().unwrap()).stderr(log).spawn().unwrap();
         run(folder.path(), &format!("until etcdctl --endpoints {client} put k v; do sleep 0.1; done"));
         let used = folder.path().join("used");
-        let elsewhere = format!("http://127.0.0.1:{}", free_port().await);
+        let elsewhere = format!("http://127.0.0.1:{}", reserve_port());
         let refused = start(&world, &used, &elsewhere).await.unwrap_err();
         assert!(refused.to_string().starts_with("lock "), "{refused}");
         etcd.kill().unwrap();

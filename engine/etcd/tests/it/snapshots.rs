@@ -3,10 +3,9 @@
 use std::process::Stdio;
 
 use labkit_etcd::{DeleteRangeRequest, grpc};
-use labkit_test_host::{has, isolated};
+use labkit_test_host::{has, isolated, reserve_port};
 use tokio::net::TcpListener;
 
-use super::golden::free_port;
 use super::*;
 
 struct RunningEtcd(std::process::Child);
@@ -55,7 +54,7 @@ fn a_real_etcd_restores_a_labkit_snapshot() {
         let status = sh(directory, "etcdctl snapshot status snap.db -w json".to_owned()).await;
         assert!(status.1 && status.0.contains(&format!("\"revision\":{revision}")), "{}", status.0);
 
-        let (peer, port) = (free_port().await, free_port().await);
+        let (peer, port) = (reserve_port(), reserve_port());
         let (peer, real) = (format!("http://127.0.0.1:{peer}"), format!("http://127.0.0.1:{port}"));
         let restore = format!(
             "etcdctl snapshot restore snap.db --name n1 --data-dir d --initial-cluster n1={peer} \

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use labkit_test_host::{has, isolated};
+use labkit_test_host::{has, isolated, reserve_port};
 use nix::sys::signal::Signal;
 use serde_json::Value;
 
@@ -39,10 +39,8 @@ impl Members {
     fn new(count: usize, snapshots: u64) -> Members {
         let home = Home::new();
         let names: Vec<String> = (1..=count).map(|n| format!("etcd{n}")).collect();
-        // All sockets are open at the same time, so that the ports are different.
-        let sockets: Vec<_> =
-            (0..2 * count).map(|_| std::net::TcpListener::bind("127.0.0.1:0").unwrap()).collect();
-        let url = |n: usize| format!("http://{}", sockets[n].local_addr().unwrap());
+        let ports: Vec<_> = (0..2 * count).map(|_| reserve_port()).collect();
+        let url = |n: usize| format!("http://127.0.0.1:{}", ports[n]);
         let founders: Vec<String> =
             names.iter().enumerate().map(|(n, name)| format!("{name}={}", url(2 * n))).collect();
         let (mut flags, mut endpoints) = (BTreeMap::new(), BTreeMap::new());
@@ -124,6 +122,9 @@ impl Drop for Members {
         for child in self.running.values_mut() {
             let _ = child.kill();
             let _ = child.wait();
+        }
+        if std::thread::panicking() {
+            self.flags.keys().for_each(|name| eprintln!("log of {name}:\n{}", self.log(name)));
         }
     }
 }
