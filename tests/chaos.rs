@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 use std::future::Future;
 use std::ops::Range;
-use std::sync::Mutex;
 use std::time::Duration;
 
 use labkit_cluster::{Cluster, ClusterSpec};
 use labkit_etcd::{Etcd, EtcdConfig};
 use labkit_sim::{Pace, Rng, Rule, World, run};
+use parking_lot::Mutex;
 use rand::Rng as _;
 
 /// Returns the number of seeds for a randomised test: `LABKIT_SEEDS`, else 10.
@@ -24,7 +24,7 @@ pub fn setting(variable: &str, default: u64) -> u64 {
 /// Calls `body` for each seed, with one thread for each processor core. A panic reports its seed.
 pub fn for_seeds_in_parallel(seeds: Range<u64>, body: &(dyn Fn(u64) + Sync)) {
     let seeds = Mutex::new(seeds);
-    let next = || seeds.lock().unwrap().next();
+    let next = || seeds.lock().next();
     std::thread::scope(|scope| {
         for _ in 0..std::thread::available_parallelism().map_or(1, usize::from) {
             scope.spawn(|| {

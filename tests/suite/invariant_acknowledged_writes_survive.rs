@@ -1,11 +1,12 @@
 //! Invariant: an acknowledged write is never lost, whatever faults occur. A write without a response may be lost.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_etcd::{Client, PutRequest, RangeRequest, RangeResponse};
 use labkit_tests::chaos::{for_each_seed, inject_random_faults};
+use parking_lot::Mutex;
 
 #[test]
 fn invariant_acknowledged_writes_survive() {
@@ -17,7 +18,7 @@ fn invariant_acknowledged_writes_survive() {
         }
         inject_random_faults(&world, &etcd, 8).await;
         writers.kill().await;
-        let acknowledged = acknowledged.lock().unwrap().clone();
+        let acknowledged = acknowledged.lock().clone();
         assert!(acknowledged.len() > 100, "the writer got through: {}", acknowledged.len());
         let stored = etcd.client("auditor").range(RangeRequest::prefix("seq/")).await.unwrap();
         assert_stored(&acknowledged, &stored);
@@ -39,7 +40,7 @@ pub(super) async fn write(client: Client, writer: u64, pause_ms: u64, acknowledg
     for number in 0_u64.. {
         let key = format!("seq/{writer}/{number}");
         if let Ok(response) = client.put(PutRequest::new(key.clone(), "x")).await {
-            acknowledged.lock().unwrap().push((key, response.header.revision));
+            acknowledged.lock().push((key, response.header.revision));
         }
         tokio::time::sleep(Duration::from_millis(pause_ms)).await;
     }

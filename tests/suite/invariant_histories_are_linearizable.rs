@@ -1,7 +1,7 @@
 //! Invariant: the store is linearizable under all faults. Checks histories of puts, gets, deletes and
 //! compare-and-swaps.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_etcd::{
@@ -10,6 +10,7 @@ use labkit_etcd::{
 use labkit_sim::{Pace, World, run};
 use labkit_tests::chaos::{for_each_seed, inject_random_faults};
 use labkit_tests::linearizability::{Call, Operation, Outcome, check};
+use parking_lot::Mutex;
 use rand::Rng;
 
 const KEYS: u64 = 5;
@@ -31,7 +32,7 @@ fn invariant_histories_are_linearizable() {
         }
         inject_random_faults(&world, &etcd, 6).await;
         clients.kill().await;
-        let history = history.lock().unwrap().clone();
+        let history = history.lock().clone();
         let answered = history.iter().filter(|call| call.outcome != Outcome::Unknown).count();
         assert!(answered > 200, "the clients got through: {answered}");
         assert_linearizable(&history);
@@ -53,7 +54,7 @@ fn stale_reads_are_detected() {
             }
             inject_random_faults(&world, &etcd, 3).await;
             clients.kill().await;
-            check(&history.lock().unwrap()).is_err()
+            check(&history.lock()).is_err()
         })
     });
     assert!(found);
@@ -84,7 +85,7 @@ pub(super) async fn make_random_calls(
         // The call is recorded before it starts. If the client is killed during the call, it remains in the history
         // without a response.
         let place = {
-            let mut history = history.lock().unwrap();
+            let mut history = history.lock();
             let outcome = Outcome::Unknown;
             history.push(Call {
                 key: key.clone(),
@@ -103,7 +104,7 @@ pub(super) async fn make_random_calls(
             _ => {}
         }
         {
-            let mut history = history.lock().unwrap();
+            let mut history = history.lock();
             history[place].outcome = outcome;
             history[place].ended = world.clock().elapsed();
         }

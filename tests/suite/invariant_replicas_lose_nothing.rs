@@ -2,7 +2,7 @@
 //! watch that resumes at its last resource version reports the creation of each object once.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_api::{Object, Resource};
@@ -11,6 +11,7 @@ use labkit_cluster::{Cluster, Fault};
 use labkit_sim::World;
 use labkit_tests::chaos::{for_each_cluster, seeds};
 use labkit_tests::live::api_servers;
+use parking_lot::Mutex;
 use rand::Rng;
 use serde_json::json;
 
@@ -35,7 +36,7 @@ fn invariant_replicas_lose_nothing() {
         kill_one_each_second(&world, &cluster).await;
         writers.kill().await;
         tokio::time::sleep(Duration::from_secs(5)).await;
-        let acknowledged = std::mem::take(&mut *acknowledged.lock().unwrap());
+        let acknowledged = std::mem::take(&mut *acknowledged.lock());
         check_observations(&cluster, &acknowledged, &watchers).await;
     });
 }
@@ -68,12 +69,12 @@ async fn write(client: Client, writer: u64, acknowledged: Arc<Mutex<Acknowledged
     for number in 0_u64.. {
         let name = format!("write-{writer}-{number}");
         create(&client, &name).await;
-        acknowledged.lock().unwrap().names.push(name);
+        acknowledged.lock().names.push(name);
         let patch = json!({"data": {"number": number.to_string()}});
         while client.patch(&kind, "default", &counter, None, PatchKind::Merge, patch.clone()).await.is_err() {
             tokio::time::sleep(PAUSE).await;
         }
-        acknowledged.lock().unwrap().counters.insert(counter.clone(), number);
+        acknowledged.lock().counters.insert(counter.clone(), number);
         tokio::time::sleep(PAUSE).await;
     }
 }
@@ -121,7 +122,7 @@ async fn watch(client: Client, seen: Arc<Mutex<WatcherState>>) {
     let mut knows = false;
     loop {
         if !knows && let Ok(list) = client.list(&kind, &all).await {
-            let mut seen = seen.lock().unwrap();
+            let mut seen = seen.lock();
             seen.lists += 1;
             list.items.iter().filter(|object| version(object) > last).for_each(|object| seen.note(object));
             last = list.resource_version.parse().unwrap();
@@ -150,7 +151,7 @@ async fn follow(
         assert!(at > *last || event.kind == WatchEventKind::Bookmark, "{at} after {last}");
         *last = at;
         if event.kind != WatchEventKind::Bookmark {
-            seen.lock().unwrap().note(&event.object);
+            seen.lock().note(&event.object);
         }
     }
     Ok(())
@@ -186,7 +187,7 @@ async fn check_observations(
         .collect();
     created.sort_by_key(|(_, revision)| *revision);
     for seen in watchers {
-        let seen = seen.lock().unwrap();
+        let seen = seen.lock();
         let mut observed = seen.created.clone();
         observed.sort_by_key(|(_, revision)| *revision);
         assert_eq!(observed, created, "each once, after {} lists", seen.lists);

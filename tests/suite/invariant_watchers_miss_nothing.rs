@@ -1,10 +1,11 @@
 //! Invariant: a watcher sees every revision of its keys once and in order, even if members crash.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_etcd::{PutRequest, RangeRequest};
 use labkit_tests::chaos::{for_each_seed, inject_random_faults};
+use parking_lot::Mutex;
 
 #[test]
 fn invariant_watchers_miss_nothing() {
@@ -24,7 +25,7 @@ fn invariant_watchers_miss_nothing() {
         inject_random_faults(&world, &etcd, 8).await;
         writer.kill().await;
         tokio::time::sleep(Duration::from_secs(10)).await;
-        let seen = seen.lock().unwrap().clone();
+        let seen = seen.lock().clone();
         assert!(seen.is_sorted_by(|a, b| a < b), "once and in order: {seen:?}");
         let last = etcd.client("auditor").range(RangeRequest::prefix("seq/")).await.unwrap();
         let writes: i64 = last.kvs.iter().map(|kv| kv.version).sum();

@@ -1,13 +1,14 @@
 //! Checks all invariants of the store at once, in short runs over thousands of seeds. Each run has two or three random
 //! faults, a writer, a watcher, a reader, and clients that compete for a few keys.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_etcd::{Client, Etcd, RangeRequest, RangeResponse, WatchRequest};
 use labkit_sim::World;
 use labkit_tests::chaos::{for_seeds, inject_random_fault, seeds};
 use labkit_tests::linearizability::Outcome;
+use parking_lot::Mutex;
 use rand::Rng;
 
 use super::invariant_acknowledged_writes_survive::{assert_stored, write};
@@ -49,7 +50,7 @@ fn short_runs_keep_every_invariant() {
         }
         let stored = wait_until_available(&world, &etcd).await;
         let answered = async {
-            while history.lock().unwrap().iter().all(|call| call.outcome == Outcome::Unknown) {
+            while history.lock().iter().all(|call| call.outcome == Outcome::Unknown) {
                 tokio::time::sleep(Duration::from_millis(200)).await;
             }
         };
@@ -58,22 +59,22 @@ fn short_runs_keep_every_invariant() {
             .expect("a store that is whole answers its clients");
         clients.kill().await;
 
-        assert_linearizable(&history.lock().unwrap());
+        assert_linearizable(&history.lock());
         let stored = read_until_stable(&etcd, stored).await;
-        assert_stored(&acknowledged.lock().unwrap(), &stored);
-        let reads = reads.lock().unwrap().clone();
+        assert_stored(&acknowledged.lock(), &stored);
+        let reads = reads.lock().clone();
         assert!(reads.is_sorted(), "revisions went back: {reads:?}");
         // Each key was written once, so each write causes one event.
         let mut expected: Vec<i64> = stored.kvs.iter().map(|kv| kv.mod_revision).collect();
         expected.sort_unstable();
         let told_all = async {
-            while seen.lock().unwrap().len() < expected.len() {
+            while seen.lock().len() < expected.len() {
                 tokio::time::sleep(Duration::from_millis(200)).await;
             }
         };
         // After a timeout, the assertion below shows the events that did arrive.
         let _ = tokio::time::timeout(RECOVERY_MAX, told_all).await;
-        assert_eq!(*seen.lock().unwrap(), expected, "the watcher's events against the store's");
+        assert_eq!(*seen.lock(), expected, "the watcher's events against the store's");
     });
 }
 
@@ -114,14 +115,14 @@ pub(super) async fn watch(client: Client, seen: Shared<i64>) {
     };
     while let Some(response) = watcher.next().await {
         let events = response.unwrap().events;
-        seen.lock().unwrap().extend(events.into_iter().map(|event| event.kv.mod_revision));
+        seen.lock().extend(events.into_iter().map(|event| event.kv.mod_revision));
     }
 }
 
 async fn read(client: Client, reads: Shared<i64>) {
     loop {
         if let Ok(response) = client.range(RangeRequest::key("seq/0")).await {
-            reads.lock().unwrap().push(response.header.revision);
+            reads.lock().push(response.header.revision);
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 use std::io;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Instant;
 
 use jiff::{SignedDuration, Timestamp};
 use labkit_grader::{Rules, Student};
 use labkit_lab::{Lab, Language, Text};
+use parking_lot::Mutex;
 
 use crate::folder::{ExamTimes, Folder, KEY_LENGTH, Seat, Settings, digest, is_same_token, secret};
 use crate::refusal::Refusal;
@@ -95,11 +96,6 @@ impl Allowance {
     }
 }
 
-/// A panic in one request must not lock a student out.
-pub(crate) fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
 impl ClassLab {
     pub(crate) fn name(&self) -> &str {
         &self.lab.metadata.name
@@ -148,12 +144,12 @@ impl Room {
     }
 
     pub(crate) fn settings(&self) -> Settings {
-        locked(&self.settings).clone()
+        self.settings.lock().clone()
     }
 
     /// Changes the settings. They stay as they were if they cannot be stored.
     pub(crate) fn change_settings(&self, change: impl FnOnce(&mut Settings)) -> io::Result<()> {
-        let mut settings = locked(&self.settings);
+        let mut settings = self.settings.lock();
         let mut changed = settings.clone();
         change(&mut changed);
         self.folder.store_settings(&changed)?;
@@ -172,7 +168,7 @@ impl Room {
     /// Finds the owner of a token, and counts the request.
     pub(crate) fn caller(&self, token: &str) -> Result<Caller, Refusal> {
         {
-            let settings = locked(&self.settings);
+            let settings = self.settings.lock();
             if is_same_token(&settings.staff_token, token) {
                 return Ok(Caller::Staff);
             }
@@ -183,7 +179,7 @@ impl Room {
         let seat = self.folder.seat(token.get(..KEY_LENGTH).unwrap_or_default())?;
         let desk = self
             .desk_of(seat.filter(|seat| is_same_token(&seat.token, token)).ok_or_else(Refusal::dead_link)?)?;
-        locked(&desk).allowance.take()?;
+        desk.lock().allowance.take()?;
         Ok(Caller::Student(desk))
     }
 
@@ -202,8 +198,8 @@ impl Room {
                 allowance,
             }))
         };
-        let shared = Arc::clone(locked(&self.desks).entry(seat.key().to_owned()).or_insert_with(new));
-        let mut desk = locked(&shared);
+        let shared = Arc::clone(self.desks.lock().entry(seat.key().to_owned()).or_insert_with(new));
+        let mut desk = shared.lock();
         // Another token may mean that the student was forgotten and has joined again.
         if desk.seat.token != seat.token {
             let mut work = BTreeMap::new();
@@ -221,13 +217,13 @@ impl Room {
     /// Returns the desks of all students, and drops those of students who were forgotten.
     pub(crate) fn desks(&self) -> io::Result<Vec<Arc<Mutex<Desk>>>> {
         let keys = self.folder.keys()?;
-        locked(&self.desks).retain(|key, _| keys.binary_search(key).is_ok());
+        self.desks.lock().retain(|key, _| keys.binary_search(key).is_ok());
         self.folder.seats()?.into_iter().map(|seat| self.desk_of(seat)).collect()
     }
 
     /// Returns the start and the end of an exam for a student with this extra time. `None` until it is scheduled.
     pub(crate) fn exam_times(&self, lab: &ClassLab, extra_minutes: u32) -> Option<(Timestamp, Timestamp)> {
-        let ExamTimes { opens, closes } = *locked(&self.settings).exams.get(lab.name())?;
+        let ExamTimes { opens, closes } = *self.settings.lock().exams.get(lab.name())?;
         let after =
             |time: Timestamp, minutes: u32| time.checked_add(SignedDuration::from_mins(minutes.into())).ok();
         Some((opens?, after(closes.or_else(|| after(opens?, lab.lab.minutes))?, extra_minutes)?))
@@ -241,7 +237,7 @@ impl Room {
     pub(crate) fn admit_to_exam(&self, lab: &str, credential: &str) -> Result<(), Refusal> {
         let fits = |token: &str| is_same_token(token, credential) || is_same_token(&pass(token), credential);
         let lab = self.lab(lab).ok().filter(|lab| lab.is_exam);
-        if fits(&locked(&self.settings).staff_token) {
+        if fits(&self.settings.lock().staff_token) {
             return lab.map(drop).ok_or_else(Refusal::not_found);
         }
         let seat = self.folder.seat(credential.get(..KEY_LENGTH).unwrap_or_default())?;

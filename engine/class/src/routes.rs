@@ -19,7 +19,7 @@ use warp::reply::{Response, with_header, with_status};
 use warp::{Filter, Rejection, Reply};
 
 use crate::refusal::Refusal;
-use crate::room::{Caller, Room, locked, pass};
+use crate::room::{Caller, Room, pass};
 use crate::site::site;
 use crate::students::WorkQuery;
 
@@ -165,21 +165,21 @@ fn dispatch(room: &Room, caller: &Caller, request: Request, body: &[u8]) -> Resu
     Ok(match (caller, method.as_str(), &path[..]) {
         (Caller::Guest, "POST", ["join"]) => plain(room.join(parse(body)?)?),
         (Caller::Student(desk), "POST", ["join"]) => {
-            with_pass(room, token, plain(room.welcome(&locked(desk).seat)))
+            with_pass(room, token, plain(room.welcome(&desk.lock().seat)))
         }
         (Caller::Student(desk), "POST", ["pulse"]) => {
-            with_pass(room, token, plain(room.pulse(&mut locked(desk), parse(body)?)))
+            with_pass(room, token, plain(room.pulse(&mut desk.lock(), parse(body)?)))
         }
         (Caller::Student(desk), "PUT", ["work", lab]) => {
             let query = WorkQuery { base: query.base, replace: query.replace };
-            plain(room.store_work(&mut locked(desk), lab, &query, body)?)
+            plain(room.store_work(&mut desk.lock(), lab, &query, body)?)
         }
-        (Caller::Student(desk), "GET", ["work", lab]) => journal(room.fetch_work(&locked(desk), lab)?),
+        (Caller::Student(desk), "GET", ["work", lab]) => journal(room.fetch_work(&desk.lock(), lab)?),
         (Caller::Staff, "GET", ["staff", "wall"]) => {
             with_pass(room, token, plain(room.wall(query.lab.as_deref())?))
         }
         (Caller::Staff, "GET", ["staff", "work", key, lab]) => {
-            journal(room.fetch_work(&locked(&*room.desk_of(room.seat(key)?)?), lab)?)
+            journal(room.fetch_work(&room.desk_of(room.seat(key)?)?.lock(), lab)?)
         }
         (Caller::Staff, "GET", ["staff", "gradebook.csv"]) => {
             typed(room.gradebook(language(&headers))?, "text/csv; charset=utf-8")

@@ -11,7 +11,7 @@ use warp::http::StatusCode;
 
 use crate::folder::{Announcement, ExamTimes, Seat};
 use crate::refusal::Refusal;
-use crate::room::{Room, locked};
+use crate::room::Room;
 
 /// Every pulse carries the announcements, so only the latest ones are kept, and they are short.
 const ANNOUNCEMENTS_MAX: usize = 10;
@@ -38,7 +38,7 @@ impl Room {
     pub(crate) fn execute(&self, order: Order) -> Result<Value, Refusal> {
         match order {
             Order::Announce { text } => self.announce(text.trim())?,
-            Order::Hand { key } => locked(&*self.desk_of(self.seat(&key)?)?).hand = None,
+            Order::Hand { key } => self.desk_of(self.seat(&key)?)?.lock().hand = None,
             Order::Exam { opens: Some(opens), closes: Some(closes), .. } if closes <= opens => {
                 return Err(Refusal::invalid(text!("An exam must close after it opens.")));
             }
@@ -80,7 +80,7 @@ impl Room {
     }
 
     pub(crate) fn gradebook(&self, language: Language) -> Result<Vec<u8>, Refusal> {
-        let _alone = locked(&self.grading);
+        let _alone = self.grading.lock();
         (self.course.grade)(language).map_err(|why| Refusal::new(StatusCode::UNPROCESSABLE_ENTITY, why))
     }
 

@@ -11,7 +11,7 @@ use warp::http::StatusCode;
 
 use crate::folder::Seat;
 use crate::refusal::Refusal;
-use crate::room::{ClassLab, Desk, Room, Vote, locked};
+use crate::room::{ClassLab, Desk, Room, Vote};
 use crate::work::Delivery;
 
 /// Maximum length of a name, and of the texts of a vote, in characters.
@@ -61,7 +61,7 @@ impl Room {
         if name.chars().count() > NAME_LENGTH_MAX {
             return Err(Refusal::invalid(text!("A name can have at most {NAME_LENGTH_MAX} characters.")));
         }
-        let mut joining = locked(&self.joining);
+        let mut joining = self.joining.lock();
         joining.take()?;
         if let most @ Room::WORKSHOP_MAX.. = self.folder.keys()?.len() {
             return Err(Refusal::new(

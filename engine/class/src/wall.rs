@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use serde_json::{Value, json};
 
 use crate::refusal::Refusal;
-use crate::room::{ClassLab, Desk, Room, locked};
+use crate::room::{ClassLab, Desk, Room};
 use crate::work::Work;
 
 /// A student counts as active in a lab for this long after a request.
@@ -30,7 +30,7 @@ impl Room {
     pub(crate) fn wall(&self, wanted: Option<&str>) -> Result<Value, Refusal> {
         let (desks, now) = (self.desks()?, Timestamp::now());
         let mut active: BTreeMap<String, usize> = BTreeMap::new();
-        for desk in desks.iter().map(|desk| locked(desk)) {
+        for desk in desks.iter().map(|desk| desk.lock()) {
             if let Some(lab) = desk
                 .open_lab
                 .clone()
@@ -45,7 +45,7 @@ impl Room {
         let lab = wanted.map_or_else(busiest, |name| self.lab(name))?;
         let (mut students, mut wrong, mut polls) =
             (Vec::new(), BTreeMap::new(), BTreeMap::<String, Poll>::new());
-        for desk in desks.iter().map(|desk| locked(desk)) {
+        for desk in desks.iter().map(|desk| desk.lock()) {
             students.push((desk.seat.student.name.clone(), student(&desk, lab, now)));
             for pair in desk
                 .work

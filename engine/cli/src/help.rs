@@ -63,13 +63,13 @@ mod tests {
     }
 
     #[derive(Debug, Default)]
-    struct Errors(std::sync::Mutex<String>);
+    struct Errors(parking_lot::Mutex<String>);
 
     impl labkit_live::Terminal for Errors {
         fn write_output(&self, _: &str) {}
 
         fn write_error(&self, text: &str) {
-            self.0.lock().unwrap().push_str(text);
+            self.0.lock().push_str(text);
         }
     }
 
@@ -80,7 +80,7 @@ mod tests {
         let words: Vec<OsString> =
             std::iter::once("labkit").chain(line.split(' ')).map(OsString::from).collect();
         help::parse::<Arguments>(&screen, &words, command).unwrap_err();
-        let report = errors.0.lock().unwrap();
+        let report = errors.0.lock();
         assert_eq!(report.is_empty(), expected.is_empty(), "{report}");
         for part in expected {
             assert!(report.contains(part), "{part}\n{report}");

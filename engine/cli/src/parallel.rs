@@ -1,8 +1,9 @@
 //! Works on several labs at once. A world runs on one thread and shares nothing with others, so the results do not
 //! depend on the number of cores.
 
-use std::sync::Mutex;
 use std::thread;
+
+use parking_lot::Mutex;
 
 /// Stack of a worker, as large as that of the main thread.
 const STACK_BYTES: usize = 8 << 20;
@@ -21,7 +22,7 @@ pub fn map<T, R: Send>(
     let others = cores().min(items.len()).saturating_sub(1);
     let items = Mutex::new(items.enumerate());
     let worker = || {
-        let next = || items.lock().expect("taking an item does not panic").next();
+        let next = || items.lock().next();
         std::iter::from_fn(next).map(|(index, item)| (index, work(item))).collect::<Vec<_>>()
     };
     let mut results = thread::scope(|scope| {

@@ -2,12 +2,12 @@
 //! `--json`.
 
 use std::io::IsTerminal;
-use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressStyle};
 use labkit_lab::Language;
 use labkit_live::{Localize, Screen};
+use parking_lot::Mutex;
 
 use crate::real_time;
 
@@ -64,7 +64,7 @@ impl Progress {
 
     /// Shows a message that changes often. Without a terminal, most of them are left out.
     pub fn set_detail(&self, text: impl Localize) {
-        let (mut last, now) = (self.last_detail.lock().expect("the lock is not poisoned"), real_time::now());
+        let (mut last, now) = (self.last_detail.lock(), real_time::now());
         if self.bar.is_some() || now.duration_since(*last) >= DETAIL_INTERVAL {
             *last = now;
             self.set_message(text);

@@ -2,7 +2,7 @@
 //! existing one. Events are best effort, like upstream, so errors are ignored.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
@@ -11,6 +11,7 @@ use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{Event, EventSource, ObjectReference};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, Time};
 use labkit_api::ObjectKey;
+use parking_lot::Mutex;
 use serde_json::json;
 use tokio::time::Instant;
 
@@ -126,7 +127,7 @@ impl EventRecorder {
             let about = object.uid.clone().or_else(|| object.name.clone()).unwrap_or_default();
             let part = object.field_path.clone();
             let event_key: EventKey = (about, part, event_type, reason.to_owned(), message.to_owned());
-            let write = self.counts.lock().expect("no panic happens under this lock").count(&event_key);
+            let write = self.counts.lock().count(&event_key);
             if matches!(write, Write::Nothing) {
                 return;
             }
@@ -148,7 +149,7 @@ impl EventRecorder {
             let path = Event::resource().path(&key.namespace, None);
             if self.client.bytes(Method::POST, &path, Some(event.encode()), "application/json").await.is_ok()
             {
-                self.counts.lock().expect("no panic happens under this lock").remember(event_key, key);
+                self.counts.lock().remember(event_key, key);
             }
         })
     }
@@ -162,7 +163,7 @@ impl EventRecorder {
         now: Timestamp,
     ) -> Event {
         let sequence = {
-            let mut counts = self.counts.lock().expect("no panic happens under this lock");
+            let mut counts = self.counts.lock();
             counts.sequence += 1;
             counts.sequence
         };

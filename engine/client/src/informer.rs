@@ -4,12 +4,13 @@
 use std::any::TypeId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::marker::PhantomData;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_api::{GroupVersionKind, Object, ObjectKey, Resource};
 use labkit_sim::watch;
 use labkit_sim::{RecordId, log_error};
+use parking_lot::Mutex;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use tokio::sync::mpsc;
@@ -239,7 +240,7 @@ impl<K: Send + Sync + 'static> Store<K> {
     }
 
     pub fn len(&self) -> usize {
-        self.shared.locked().objects.len()
+        self.shared.state.lock().objects.len()
     }
 
     pub fn is_empty(&self) -> bool {
@@ -248,16 +249,12 @@ impl<K: Send + Sync + 'static> Store<K> {
 }
 
 impl Shared {
-    fn locked(&self) -> std::sync::MutexGuard<'_, State> {
-        self.state.lock().expect("no panic happens under this lock")
-    }
-
     fn get(&self, key: &ObjectKey) -> Option<Arc<AnyObject>> {
-        self.locked().objects.get(key).map(|entry| entry.object.clone())
+        self.state.lock().objects.get(key).map(|entry| entry.object.clone())
     }
 
     fn list(&self, namespace: Option<&str>) -> Vec<Arc<AnyObject>> {
-        let state = self.locked();
+        let state = self.state.lock();
         let Some(namespace) = namespace else {
             return state.objects.values().map(|entry| entry.object.clone()).collect();
         };
@@ -267,7 +264,7 @@ impl Shared {
     }
 
     fn list_by(&self, name: &'static str, value: IndexValue, values: &[&str]) -> Vec<Arc<AnyObject>> {
-        let State { objects, indexes, .. } = &mut *self.locked();
+        let State { objects, indexes, .. } = &mut *self.state.lock();
         let index = indexes.entry(name).or_insert_with(|| {
             let mut index = Index { value, keys: BTreeMap::new() };
             objects.iter().for_each(|(key, entry)| index.update(key, None, Some(&*entry.object)));
@@ -281,7 +278,7 @@ impl Shared {
 
     fn subscribe(&self) -> mpsc::UnboundedReceiver<Arc<Change<AnyObject>>> {
         let (sender, receiver) = mpsc::unbounded_channel();
-        let mut state = self.locked();
+        let mut state = self.state.lock();
         for (key, entry) in &state.objects {
             let new = Some(entry.object.clone());
             let _ = sender.send(Arc::new(Change { key: key.clone(), old: None, new, cause: None }));
@@ -351,7 +348,7 @@ impl Reflector {
 
     fn is_abandoned(&self) -> bool {
         Arc::strong_count(&self.shared) == 1
-            && self.shared.locked().subscribers.iter().all(|one| one.is_closed())
+            && self.shared.state.lock().subscribers.iter().all(|one| one.is_closed())
     }
 
     /// Lists the objects if there is no version to continue from, then watches until the stream ends.
@@ -394,7 +391,7 @@ impl Reflector {
             let (key, version) = head(raw.get().as_bytes())?;
             fresh.insert(key, (version, (self.decoder.decode)(raw.get().as_bytes())?));
         }
-        let mut state = self.shared.locked();
+        let mut state = self.shared.state.lock();
         // An object may have been deleted and created again. Reported as one update, its deletion would go unnoticed.
         let uid = self.decoder.uid;
         let is_gone = |(key, old): &(&ObjectKey, &Entry)| {
@@ -433,10 +430,10 @@ impl Reflector {
             *version = Some(at.clone());
             match event.kind {
                 WatchEventKind::Bookmark => {}
-                WatchEventKind::Deleted => self.shared.locked().remove(key, event.cause),
+                WatchEventKind::Deleted => self.shared.state.lock().remove(key, event.cause),
                 WatchEventKind::Added | WatchEventKind::Modified => {
                     let object = self.decoder.shared(at.parse().unwrap_or_default(), event.object)?;
-                    self.shared.locked().put(key, object, at, event.cause);
+                    self.shared.state.lock().put(key, object, at, event.cause);
                 }
             }
         }
@@ -459,7 +456,7 @@ mod tests {
         let shared = Arc::new(Shared { state: Mutex::new(state), synced: watch::Sender::new(true) });
         let store: Store<(&str, &str)> = Store { shared: shared.clone(), kind: PhantomData };
         let put = |name: &'static str, node: &'static str| {
-            shared.locked().put(ObjectKey::new("", name), Arc::new((name, node)), String::new(), None);
+            shared.state.lock().put(ObjectKey::new("", name), Arc::new((name, node)), String::new(), None);
         };
         let by_node = IndexBy { name: "node", value: |(_, node): &(&str, &str)| (*node).to_owned() };
         let names =
@@ -470,8 +467,8 @@ mod tests {
         put("a", "1");
         assert_eq!(names(&["1", "2", "3"]), "abc");
         put("c", "2");
-        shared.locked().remove(ObjectKey::new("", "a"), None);
+        shared.state.lock().remove(ObjectKey::new("", "a"), None);
         assert_eq!((names(&["1"]), names(&["2"])), (String::new(), "bc".to_owned()));
-        assert_eq!(shared.locked().indexes["node"].keys.len(), 1);
+        assert_eq!(shared.state.lock().indexes["node"].keys.len(), 1);
     }
 }

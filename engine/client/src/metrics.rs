@@ -1,9 +1,10 @@
 //! The metrics of one process, in Prometheus' text format. Counterpart: `component-base/metrics`.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use labkit_sim::prometheus::{self, number};
+use parking_lot::Mutex;
 use tokio::time::Instant;
 
 type LabelNames = &'static [&'static str];
@@ -141,7 +142,7 @@ impl Metrics {
 
     fn change(&self, metric: &'static Metric, labels: &[&str], change: &mut dyn FnMut(&mut Series)) {
         let Some(families) = &self.0 else { return };
-        let mut families = families.lock().expect("no panic happens under this lock");
+        let mut families = families.lock();
         let all = &mut families.entry(metric.name).or_insert(Family { metric, series: Vec::new() }).series;
         let order = |series: &Series| series.labels.iter().map(String::as_str).cmp(labels.iter().copied());
         let index = all.binary_search_by(order).unwrap_or_else(|index| {
@@ -156,7 +157,7 @@ impl Metrics {
     /// Returns the body of `/metrics`.
     pub fn text(&self) -> String {
         let Some(families) = &self.0 else { return String::new() };
-        families.lock().expect("no panic happens under this lock").values().map(Family::text).collect()
+        families.lock().values().map(Family::text).collect()
     }
 }
 

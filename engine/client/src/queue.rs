@@ -3,10 +3,11 @@
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_sim::RecordId;
+use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
@@ -69,13 +70,13 @@ impl<K: Ord + Clone> WorkQueue<K> {
     /// Creates a queue that reports the metrics `workqueue_*` with this name.
     pub fn named(name: &'static str, metrics: &Metrics) -> WorkQueue<K> {
         let queue = WorkQueue::default();
-        queue.locked().metrics = QueueMetrics::new(metrics, name);
+        queue.shared.state.lock().metrics = QueueMetrics::new(metrics, name);
         queue
     }
 
     /// Adds `key`. `cause` is the trace record that led to it. The latest cause replaces earlier ones.
     pub fn add(&self, key: K, cause: Option<RecordId>) {
-        let mut state = self.locked();
+        let mut state = self.shared.state.lock();
         if let Some(cause) = cause {
             state.causes.insert(key.clone(), cause);
         }
@@ -89,7 +90,7 @@ impl<K: Ord + Clone> WorkQueue<K> {
         if delay.is_zero() {
             return self.add(key, None);
         }
-        let mut state = self.locked();
+        let mut state = self.shared.state.lock();
         state.metrics.delayed();
         state.sequence += 1;
         let at = (Instant::now() + delay, state.sequence, key);
@@ -100,7 +101,7 @@ impl<K: Ord + Clone> WorkQueue<K> {
 
     /// Adds `key` after its back-off. Called after a failed reconcile.
     pub fn add_rate_limited(&self, key: K) {
-        let mut state = self.locked();
+        let mut state = self.shared.state.lock();
         let failures = state.failures.entry(key.clone()).or_insert(0);
         let delay = BACKOFF_FIRST.saturating_mul(1 << (*failures).min(20)).min(BACKOFF_MAX);
         *failures += 1;
@@ -110,24 +111,24 @@ impl<K: Ord + Clone> WorkQueue<K> {
 
     /// Resets the back-off of `key`. Called after a successful reconcile.
     pub fn forget(&self, key: &K) {
-        self.locked().failures.remove(key);
+        self.shared.state.lock().failures.remove(key);
     }
 
     /// Number of consecutive failures of `key`.
     pub fn failures(&self, key: &K) -> u32 {
-        self.locked().failures.get(key).copied().unwrap_or_default()
+        self.shared.state.lock().failures.get(key).copied().unwrap_or_default()
     }
 
     /// Number of keys that are ready or will be ready when their processing ends.
     pub fn depth(&self) -> usize {
-        self.locked().dirty.len()
+        self.shared.state.lock().dirty.len()
     }
 
     /// Waits for the next key. The caller must call [`WorkQueue::done`] after processing it.
     pub async fn next(&self) -> (K, Option<RecordId>) {
         loop {
             let wake_at = {
-                let mut state = self.locked();
+                let mut state = self.shared.state.lock();
                 state.promote(Instant::now());
                 if let Some(key) = state.ready.pop_front() {
                     let added = state.dirty.remove(&key).flatten();
@@ -151,7 +152,7 @@ impl<K: Ord + Clone> WorkQueue<K> {
 
     /// Marks `key` as processed. If it was added again in the meantime, it becomes ready.
     pub fn done(&self, key: &K) {
-        let mut state = self.locked();
+        let mut state = self.shared.state.lock();
         let taken = state.processing.remove(key).flatten();
         state.metrics.done(taken);
         if state.dirty.contains_key(key) {
@@ -159,10 +160,6 @@ impl<K: Ord + Clone> WorkQueue<K> {
             drop(state);
             self.shared.changed.notify_one();
         }
-    }
-
-    fn locked(&self) -> std::sync::MutexGuard<'_, State<K>> {
-        self.shared.state.lock().expect("no panic happens under this lock")
     }
 }
 

@@ -2,7 +2,7 @@
 //! It follows the routes, network policies and faults of the cluster, and both sides check certificates without TLS.
 
 use std::net::{IpAddr, Ipv4Addr};
-use std::sync::{Arc, Mutex, Weak};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
@@ -13,6 +13,7 @@ use labkit_network::{ConnectError, Sender};
 use labkit_pki::{Certificate, Leaf};
 use labkit_shell::ProcessContext;
 use labkit_sim::Component;
+use parking_lot::Mutex;
 
 use crate::cluster::{Cluster, Inner};
 use crate::control_plane::{unauthorized, user_of, verify_api_server};
@@ -210,8 +211,7 @@ impl ApiConnection {
 impl Connection for ApiConnection {
     fn send(&self, request: Request) -> BoxFuture<'_, Result<Response, String>> {
         Box::pin(async move {
-            let locked = || self.open.lock().expect("no panic happens under this lock");
-            let kept = locked().clone();
+            let kept = self.open.lock().clone();
             let open = match kept {
                 Some(open) => open,
                 None => self.connect().await?,
@@ -222,7 +222,7 @@ impl Connection for ApiConnection {
                 let inner = self.inner()?;
                 inner.calls.note_request(pod, inner.world.clock().elapsed(), asked, response.status());
             }
-            *locked() = response.is_ok().then_some(open);
+            *self.open.lock() = response.is_ok().then_some(open);
             response
         })
     }

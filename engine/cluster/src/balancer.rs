@@ -1,7 +1,7 @@
 //! The load balancer: connects clients to the API servers that are up.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -9,6 +9,7 @@ use futures::future::join_all;
 use labkit_api::UserInfo;
 use labkit_client::{ApiServers, CONNECTION_REFUSED, RequestFaults, Transport};
 use labkit_sim::Component;
+use parking_lot::Mutex;
 use tokio::sync::oneshot;
 use tower::ServiceExt;
 
@@ -91,27 +92,27 @@ impl std::fmt::Debug for Inner {
 
 impl Balancer {
     pub fn join(&self, index: u8, component: Component, transport: Transport) {
-        let mut inner = self.locked();
+        let mut inner = self.inner.lock();
         inner.running.insert(index, (component, transport));
         inner.unhealthy.remove(&index);
     }
 
     pub fn leave(&self, index: u8) {
-        self.locked().running.remove(&index);
+        self.inner.lock().running.remove(&index);
     }
 
     pub fn is_empty(&self) -> bool {
-        self.locked().running.is_empty()
+        self.inner.lock().running.is_empty()
     }
 
     /// Returns the connection to this server, if it is running.
     pub fn transport(&self, index: u8) -> Option<Transport> {
-        self.locked().running.get(&index).map(|(_, transport)| transport.clone())
+        self.inner.lock().running.get(&index).map(|(_, transport)| transport.clone())
     }
 
     /// Selects the server for a new connection, and returns its index.
     pub(crate) fn pick_index(&self) -> Option<u8> {
-        self.pick().ok().map(|_| self.locked().last)
+        self.pick().ok().map(|_| self.inner.lock().last)
     }
 
     /// Checks the servers' health. Never returns. Unhealthy servers get no new connections, unless all are unhealthy.
@@ -119,7 +120,7 @@ impl Balancer {
         let mut known: BTreeMap<u8, Health> = BTreeMap::new();
         loop {
             tokio::time::sleep(CHECK_PERIOD).await;
-            let running = self.locked().running.clone();
+            let running = self.inner.lock().running.clone();
             known.retain(|index, _| running.contains_key(index));
             for index in running.keys() {
                 known.entry(*index).or_default();
@@ -130,19 +131,15 @@ impl Balancer {
             });
             join_all(checks).await;
             let unhealthy = known.iter().filter(|(_, health)| health.is_unhealthy).map(|(index, _)| *index);
-            self.locked().unhealthy = unhealthy.collect();
+            self.inner.lock().unhealthy = unhealthy.collect();
         }
-    }
-
-    fn locked(&self) -> std::sync::MutexGuard<'_, Inner> {
-        self.inner.lock().expect("no panic happens under this lock")
     }
 }
 
 impl ApiServers for Balancer {
     /// Selects servers in round-robin order.
     fn pick(&self) -> Result<(Component, Transport), String> {
-        let mut inner = self.locked();
+        let mut inner = self.inner.lock();
         let all_unhealthy = inner.running.keys().all(|index| inner.unhealthy.contains(index));
         let is_eligible = |(index, _): &(&u8, _)| all_unhealthy || !inner.unhealthy.contains(*index);
         let next = inner.running.range(inner.last.saturating_add(1)..).find(is_eligible);

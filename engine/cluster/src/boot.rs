@@ -2,7 +2,7 @@
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
@@ -18,6 +18,7 @@ use labkit_pki::Authority;
 use labkit_scheduler::Decisions;
 use labkit_sim::{Pace, SignedDuration, World};
 use labkit_text::text;
+use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use crate::balancer::Balancer;

@@ -3,13 +3,13 @@
 
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
-use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
 use http::StatusCode;
 use labkit_api::ObjectKey;
 use labkit_network::dns::ResponseCode;
 use labkit_network::{ConnectError, Message, Packet, Reply, Route, Sender};
+use parking_lot::Mutex;
 
 use crate::cluster::Cluster;
 
@@ -80,7 +80,7 @@ impl Call {
 
 impl Calls {
     pub fn note(&self, call: Call) {
-        let calls = &mut self.locked().calls;
+        let calls = &mut self.0.lock().calls;
         if calls.len() >= CALLS_MAX {
             let mut times = Vec::from_iter(calls.values().map(|call| call.at));
             let median = *times.select_nth_unstable(CALLS_MAX / 2).1;
@@ -92,7 +92,7 @@ impl Calls {
 
     /// Notes the response to a pod's request to the API server.
     pub fn note_request(&self, pod: &ObjectKey, at: Duration, request: String, status: StatusCode) {
-        let forbidden = &mut self.locked().forbidden;
+        let forbidden = &mut self.0.lock().forbidden;
         if status == StatusCode::FORBIDDEN {
             if forbidden.len() >= CALLS_MAX {
                 forbidden.clear();
@@ -105,23 +105,19 @@ impl Calls {
 
     /// Returns the calls from an address, oldest first.
     pub fn from(&self, source: Ipv4Addr) -> Vec<Call> {
-        let calls = &self.locked().calls;
+        let calls = &self.0.lock().calls;
         let own =
             calls.range((source, Ipv4Addr::UNSPECIFIED, 0, None)..).take_while(|(key, _)| key.0 == source);
         let mut own = Vec::from_iter(own.map(|(_, call)| call.clone()));
         own.sort_by_key(|call| call.at);
         own
     }
-
-    fn locked(&self) -> MutexGuard<'_, State> {
-        self.0.lock().expect("no panic happens under this lock")
-    }
 }
 
 impl Cluster {
     /// Returns the time, the method and the path of a pod's last forbidden request, unless it has succeeded since.
     pub fn forbidden_request(&self, pod: &ObjectKey) -> Option<(Duration, String)> {
-        self.inner.calls.locked().forbidden.get(pod).cloned()
+        self.inner.calls.0.lock().forbidden.get(pod).cloned()
     }
 
     /// Returns the latest call from an address to each destination, oldest first.

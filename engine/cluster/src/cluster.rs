@@ -1,7 +1,7 @@
 //! A running cluster.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use labkit_api::{ObjectKey, UserInfo};
@@ -15,6 +15,7 @@ use labkit_programs::Programs;
 use labkit_scheduler::{Decision, Decisions};
 use labkit_shell::Files;
 use labkit_sim::{Component, ComponentState, SignedDuration, World};
+use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
 use crate::balancer::Balancer;

@@ -1,7 +1,6 @@
 //! The active faults of the links to the API servers, and the requests and watch events that each of them selects.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
 use http::Method;
@@ -9,6 +8,7 @@ use labkit_api::resource_path::{self, ResourcePath};
 use labkit_client::{Disturbance, Request, RequestFaults};
 use labkit_sim::Rng;
 use labkit_text::Text;
+use parking_lot::Mutex;
 use rand::Rng as _;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -81,39 +81,35 @@ struct State {
 
 impl std::fmt::Debug for LinkFaults {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_list().entries(self.locked().rules.keys()).finish()
+        f.debug_list().entries(self.0.lock().rules.keys()).finish()
     }
 }
 
 impl LinkFaults {
     /// Returns the id for [`LinkFaults::remove`].
     pub fn add(&self, targets: Vec<Target>, action: Action) -> u64 {
-        let State { last_id, rules, .. } = &mut *self.locked();
+        let State { last_id, rules, .. } = &mut *self.0.lock();
         *last_id += 1;
         rules.insert(*last_id, (targets, action));
         *last_id
     }
 
     pub fn remove(&self, id: u64) {
-        self.locked().rules.remove(&id);
+        self.0.lock().rules.remove(&id);
     }
 
     pub fn count_program_writes(&self) {
-        self.locked().program_writes = Some(0);
+        self.0.lock().program_writes = Some(0);
     }
 
     /// Whether there is nothing to disturb or to count.
     pub fn is_idle(&self) -> bool {
-        let state = self.locked();
+        let state = self.0.lock();
         state.rules.is_empty() && state.program_writes.is_none()
     }
 
     pub fn sentences(&self) -> Vec<Text> {
-        self.locked().sentences.clone()
-    }
-
-    fn locked(&self) -> MutexGuard<'_, State> {
-        self.0.lock().expect("no panic happens under this lock")
+        self.0.lock().sentences.clone()
     }
 }
 
@@ -121,7 +117,7 @@ impl RequestFaults for LinkFaults {
     fn disturb(&self, from: &str, request: &Request) -> Option<Disturbance> {
         let segments = Vec::from_iter(resource_path::segments(request.uri().path()));
         let path = ResourcePath::parse(&segments).filter(|_| request.method() != Method::GET)?;
-        let State { rules, sentences, program_writes, .. } = &mut *self.locked();
+        let State { rules, sentences, program_writes, .. } = &mut *self.0.lock();
         let of_program = program_writes.as_mut().filter(|_| from.starts_with("program/")).map(|count| {
             *count += 1;
             *count
@@ -161,7 +157,7 @@ impl RequestFaults for LinkFaults {
             }
             _ => Duration::ZERO,
         };
-        self.locked().rules.values().map(of_rule).sum()
+        self.0.lock().rules.values().map(of_rule).sum()
     }
 }
 

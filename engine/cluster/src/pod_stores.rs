@@ -1,9 +1,10 @@
 //! The etcd members that run in ordinary pods, outside of the control plane.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 
 use labkit_etcd::Etcd;
+use parking_lot::{Mutex, MutexGuard};
 
 /// The uid of a pod, and a port of its loopback address.
 pub(crate) type PodPort = (String, u16);
@@ -14,6 +15,6 @@ pub(crate) struct PodStores(Arc<Mutex<BTreeMap<PodPort, Etcd>>>);
 
 impl PodStores {
     pub(crate) fn locked(&self) -> MutexGuard<'_, BTreeMap<PodPort, Etcd>> {
-        self.0.lock().expect("no panic happens under this lock")
+        self.0.lock()
     }
 }

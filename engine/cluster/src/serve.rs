@@ -156,7 +156,7 @@ impl Cluster {
                 reservations: Vec::new(),
                 client_ca_pem: options.client_ca_pem.clone(),
             };
-            *self.serving() = Some(serving);
+            *self.inner.serving.lock() = Some(serving);
             let replicas = self.spec().api_server.as_ref().map_or(0, |spec| spec.replicas);
             let front = match replicas {
                 0 | 1 => None,
@@ -185,7 +185,7 @@ impl Cluster {
                     | Target::Program { .. } => {}
                 }
             }
-            let serving = self.serving();
+            let serving = self.inner.serving.lock();
             let serving = serving.as_ref().expect("set just above");
             let url = |port: &u16| format!("https://{}", SocketAddr::new(options.address, *port));
             let api_server_url = front.as_ref().or(serving.api_ports.get(&0)).map(url);
@@ -209,7 +209,7 @@ impl Cluster {
     /// Opens the port of the load balancer in front of several API servers. It is not a component of the lab, so that
     /// faults cannot affect it.
     async fn open_balancer(&self, port: u16) -> Result<u16, BootError> {
-        let address = self.serving().as_ref().expect("ports are opened while serving").address;
+        let address = self.inner.serving.lock().as_ref().expect("ports are opened while serving").address;
         let (listener, port) = listen(address, port).await?;
         let (world, inner) = (self.world().clone(), Arc::downgrade(&self.inner));
         let pick = move || {
@@ -226,7 +226,8 @@ impl Cluster {
 
     /// Reopens the port of a restarted API server, if it had one.
     pub(crate) async fn reopen_api_server(&self, index: u8) -> Result<(), BootError> {
-        let port = self.serving().as_ref().and_then(|serving| serving.api_ports.get(&index).copied());
+        let port =
+            self.inner.serving.lock().as_ref().and_then(|serving| serving.api_ports.get(&index).copied());
         match port {
             Some(port) => self.open_api_server(index, port).await,
             None => Ok(()),
@@ -235,8 +236,12 @@ impl Cluster {
 
     /// Opens a port for an etcd member that was added later, if etcd members have ports.
     pub(crate) async fn open_added_member(&self, member: &str) -> Result<(), BootError> {
-        let known =
-            self.serving().as_ref().map(|serving| (serving.address, serving.etcd_ports.get(member).copied()));
+        let known = self
+            .inner
+            .serving
+            .lock()
+            .as_ref()
+            .map(|serving| (serving.address, serving.etcd_ports.get(member).copied()));
         match known {
             Some((_, None)) => self.open_etcd(member, 0).await?,
             // It takes over the port of a removed member with the same name.
@@ -253,12 +258,12 @@ impl Cluster {
     /// Opens the port of an etcd member. It stays open: while the member is down, connections are closed at once.
     async fn open_etcd(&self, member: &str, port: u16) -> Result<(), BootError> {
         let (address, tls) = {
-            let serving = self.serving();
+            let serving = self.inner.serving.lock();
             let serving = serving.as_ref().expect("ports are opened while serving");
             (serving.address, serving.etcd_tls.clone())
         };
         let (listener, port) = listen(address, port).await?;
-        if let Some(serving) = self.serving().as_mut() {
+        if let Some(serving) = self.inner.serving.lock().as_mut() {
             serving.etcd_ports.insert(member.to_owned(), port);
         }
         self.advertise_etcd(member, SocketAddr::new(address, port));
@@ -268,7 +273,7 @@ impl Cluster {
 
     /// Returns the TLS configuration of an API server.
     fn api_server_tls(&self, index: u8) -> Result<ServerTls, BootError> {
-        let serving = self.serving();
+        let serving = self.inner.serving.lock();
         let serving = serving.as_ref().expect("ports are opened while serving");
         let tls = match self.spec().control_plane {
             None => Ok(serving.api_tls.clone()),
@@ -287,7 +292,7 @@ impl Cluster {
     /// Reserves a port for an API server and returns it. The server's listener closes when the server stops. Without a
     /// reservation, the system could then give the port to another process, and the server could not start again.
     fn reserve(&self, port: u16) -> u16 {
-        let mut serving = self.serving();
+        let mut serving = self.inner.serving.lock();
         let serving = serving.as_mut().expect("ports are opened while serving");
         // If the port is taken, the listener reports it.
         let Some((socket, port)) = bind_without_listening(serving.address, port) else { return port };
@@ -297,9 +302,9 @@ impl Cluster {
 
     async fn open_api_server(&self, index: u8, port: u16) -> Result<(), BootError> {
         let tls = self.api_server_tls(index)?;
-        let address = self.serving().as_ref().expect("ports are opened while serving").address;
+        let address = self.inner.serving.lock().as_ref().expect("ports are opened while serving").address;
         let (listener, port) = listen(address, port).await?;
-        if let Some(serving) = self.serving().as_mut() {
+        if let Some(serving) = self.inner.serving.lock().as_mut() {
             serving.api_ports.insert(index, port);
         }
         let component =
@@ -307,10 +312,6 @@ impl Cluster {
         let transport = self.inner.balancer.transport(index).expect("the server was started");
         component.spawn(labkit_apiserver::edge::serve(self.world().clone(), transport, listener, tls));
         Ok(())
-    }
-
-    fn serving(&self) -> std::sync::MutexGuard<'_, Option<Serving>> {
-        self.inner.serving.lock().expect("no panic happens under this lock")
     }
 }
 

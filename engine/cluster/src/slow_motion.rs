@@ -168,7 +168,7 @@ impl Cluster {
         self.etcd().members().into_iter().map(shown).collect()
     }
 
-    fn hold_rule(&self) -> std::sync::MutexGuard<'_, Option<labkit_sim::RuleId>> {
-        self.inner.held.lock().expect("no panic happens under this lock")
+    fn hold_rule(&self) -> parking_lot::MutexGuard<'_, Option<labkit_sim::RuleId>> {
+        self.inner.held.lock()
     }
 }

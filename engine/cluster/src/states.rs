@@ -22,7 +22,7 @@ pub struct StateChange {
 impl Cluster {
     /// Returns the changes since the boot, oldest first, without the first `skipped` ones.
     pub fn state_changes(&self, skipped: usize) -> Vec<StateChange> {
-        let changes = self.inner.state_changes.lock().expect("no panic happens under this lock");
+        let changes = self.inner.state_changes.lock();
         changes.get(skipped..).unwrap_or_default().to_vec()
     }
 
@@ -35,6 +35,6 @@ impl Cluster {
         };
         let change =
             StateChange { at: world.clock().elapsed(), after: world.trace().last_id(), component, state };
-        self.inner.state_changes.lock().expect("no panic happens under this lock").push(change);
+        self.inner.state_changes.lock().push(change);
     }
 }

@@ -1,7 +1,7 @@
 //! The context of a controller: its API client, its event recorder, and the informers that all controllers share.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -21,6 +21,7 @@ use k8s_openapi::api::rbac::v1::ClusterRole;
 use k8s_openapi::api::storage::v1::StorageClass;
 use labkit_api::{Object, Resource, UserInfo};
 use labkit_client::{Client, EventRecorder, EventType, Informer, ListParams, WorkQueue};
+use parking_lot::Mutex;
 
 use crate::config::ControllerManagerConfig;
 use crate::pace::{Pace, REQUEST_INTERVAL};
@@ -71,8 +72,7 @@ impl Context {
 
     /// Waits until the workload with this uid may create `count` pods.
     pub async fn wait_to_create(&self, uid: &str, count: usize) {
-        let take_round =
-            || self.creations.lock().expect("no panic happens under this lock").take_round(uid.to_owned());
+        let take_round = || self.creations.lock().take_round(uid.to_owned());
         if count > 0 && !take_round() {
             tokio::time::sleep(REQUEST_INTERVAL * u32::try_from(count).unwrap_or(u32::MAX)).await;
         }
@@ -118,7 +118,7 @@ macro_rules! informers {
             }
 
             pub fn dynamic(&self, resource: &Resource) -> Informer<Object> {
-                let mut dynamic_informers = self.dynamic_informers.lock().expect("no panic happens under this lock");
+                let mut dynamic_informers = self.dynamic_informers.lock();
                 let start = || Informer::start_dynamic(&self.client, resource.clone(), ListParams::default());
                 dynamic_informers.entry(resource.qualified()).or_insert_with(start).clone()
             }

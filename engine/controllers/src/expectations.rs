@@ -2,10 +2,10 @@
 //! controller would create or delete too many objects. Counterpart: `ControllerExpectations`.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Mutex;
 use std::time::Duration;
 
 use labkit_api::ObjectKey;
+use parking_lot::Mutex;
 use tokio::time::Instant;
 
 /// After this time the missing events are considered lost.
@@ -24,34 +24,30 @@ struct Expected {
 
 impl Expectations {
     pub fn expect(&self, owner: &ObjectKey, creations: usize, deletions: BTreeSet<ObjectKey>) {
-        self.locked().insert(owner.clone(), Expected { creations, deletions, since: Instant::now() });
+        self.0.lock().insert(owner.clone(), Expected { creations, deletions, since: Instant::now() });
     }
 
     pub fn creation_observed(&self, owner: &ObjectKey) {
-        if let Some(expected) = self.locked().get_mut(owner) {
+        if let Some(expected) = self.0.lock().get_mut(owner) {
             expected.creations = expected.creations.saturating_sub(1);
         }
     }
 
     pub fn deletion_observed(&self, owner: &ObjectKey, object: &ObjectKey) {
-        if let Some(expected) = self.locked().get_mut(owner) {
+        if let Some(expected) = self.0.lock().get_mut(owner) {
             expected.deletions.remove(object);
         }
     }
 
     pub fn forget(&self, owner: &ObjectKey) {
-        self.locked().remove(owner);
+        self.0.lock().remove(owner);
     }
 
     /// Whether all expected events of the owner have arrived or timed out.
     pub fn are_met(&self, owner: &ObjectKey) -> bool {
-        self.locked().get(owner).is_none_or(|expected| {
+        self.0.lock().get(owner).is_none_or(|expected| {
             expected.creations == 0 && expected.deletions.is_empty() || expected.since.elapsed() > TIMEOUT
         })
-    }
-
-    fn locked(&self) -> std::sync::MutexGuard<'_, BTreeMap<ObjectKey, Expected>> {
-        self.0.lock().expect("no panic happens under this lock")
     }
 }
 

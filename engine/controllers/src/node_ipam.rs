@@ -3,12 +3,12 @@
 
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
-use std::sync::{Mutex, MutexGuard};
 
 use ipnet::Ipv4Net;
 use k8s_openapi::api::core::v1::Node;
 use labkit_api::{ObjectKey, cidr};
 use labkit_client::{Change, EventType, Store, WorkQueue, reference};
+use parking_lot::Mutex;
 use serde_json::json;
 
 use crate::context::Context;
@@ -50,10 +50,10 @@ fn pod_cidr(node: &Node) -> Option<&str> {
 impl NodeRanges {
     fn node_changed(&self, change: &Change<Node>) {
         match change.new.as_deref().map(pod_cidr) {
-            Some(Some(range)) => self.blocks().occupy(&change.key.name, range),
+            Some(Some(range)) => self.blocks.lock().occupy(&change.key.name, range),
             Some(None) => self.queue.add(change.key.clone(), change.cause),
             None => {
-                self.blocks().release(&change.key.name);
+                self.blocks.lock().release(&change.key.name);
                 // Retry the nodes that have no range yet, because they can use the freed one.
                 for node in self.nodes.list().iter().filter(|node| pod_cidr(node).is_none()) {
                     self.queue.add(key(&**node), change.cause);
@@ -64,7 +64,7 @@ impl NodeRanges {
 
     async fn reconcile(&self, key: ObjectKey) -> Result<(), ReconcileError> {
         let Some(node) = self.nodes.get(&key).filter(|node| pod_cidr(node).is_none()) else { return Ok(()) };
-        let Some(range) = self.blocks().allocate(name(&*node)) else {
+        let Some(range) = self.blocks.lock().allocate(name(&*node)) else {
             let message = format!("Node {} status is now: CIDRNotAvailable", key.name);
             self.context.event(reference(&*node), EventType::Normal, "CIDRNotAvailable", message);
             return Err(ReconcileError::Message(
@@ -73,10 +73,6 @@ impl NodeRanges {
         };
         let patch = json!({"spec": {"podCIDR": range, "podCIDRs": [range]}});
         ignore_not_found(self.context.client.api::<Node>().patch("", &key.name, None, patch).await)
-    }
-
-    fn blocks(&self) -> MutexGuard<'_, Blocks> {
-        self.blocks.lock().expect("no panic happens under this lock")
     }
 }
 

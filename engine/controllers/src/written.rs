@@ -1,10 +1,10 @@
 //! The writes of a controller that its cache may not contain yet.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
 use labkit_api::ObjectKey;
+use parking_lot::Mutex;
 use tokio::time::Instant;
 
 /// After this time a write is forgotten. The cache never shows an object that was deleted before the write's response
@@ -17,11 +17,11 @@ pub(crate) struct Written<T>(Mutex<BTreeMap<ObjectKey, (T, Instant)>>);
 
 impl<T> Written<T> {
     pub fn record(&self, key: ObjectKey, write: T) {
-        self.locked().insert(key, (write, Instant::now()));
+        self.0.lock().insert(key, (write, Instant::now()));
     }
 
     pub fn forget(&self, key: &ObjectKey) {
-        self.locked().remove(key);
+        self.0.lock().remove(key);
     }
 
     /// Returns a selected object whose write is missing in the cache. Forgets the selected writes that have arrived.
@@ -30,15 +30,11 @@ impl<T> Written<T> {
         is_selected: impl Fn(&ObjectKey) -> bool,
         is_missing: impl Fn(&ObjectKey, &T) -> bool,
     ) -> Option<ObjectKey> {
-        let mut writes = self.locked();
+        let mut writes = self.0.lock();
         writes.retain(|key, (write, at)| {
             at.elapsed() < TIMEOUT && (!is_selected(key) || is_missing(key, write))
         });
         writes.keys().find(|key| is_selected(key)).cloned()
-    }
-
-    fn locked(&self) -> MutexGuard<'_, BTreeMap<ObjectKey, (T, Instant)>> {
-        self.0.lock().expect("no panic happens under this lock")
     }
 }
 

@@ -1,9 +1,10 @@
 //! Counters and histograms of a member, for `/metrics`.
 
 use std::collections::BTreeMap;
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
+
+use parking_lot::Mutex;
 
 #[cfg(feature = "grpc")]
 use labkit_sim::prometheus::{Family, Labels};
@@ -74,8 +75,8 @@ impl RoundTrips {
         self.locked().entry(peer).or_insert_with(new).observe(took);
     }
 
-    pub fn locked(&self) -> std::sync::MutexGuard<'_, BTreeMap<u64, Histogram>> {
-        self.0.lock().expect("no panic happens under this lock")
+    pub fn locked(&self) -> parking_lot::MutexGuard<'_, BTreeMap<u64, Histogram>> {
+        self.0.lock()
     }
 }
 
@@ -100,8 +101,8 @@ impl PeerCounters {
         }
     }
 
-    pub fn locked(&self) -> std::sync::MutexGuard<'_, BTreeMap<u64, usize>> {
-        self.0.lock().expect("no panic happens under this lock")
+    pub fn locked(&self) -> parking_lot::MutexGuard<'_, BTreeMap<u64, usize>> {
+        self.0.lock()
     }
 }
 

@@ -1,12 +1,13 @@
 //! One run over a class: reuses earlier grades, grades the other submissions, and stores each report when it is done.
 
 use std::io;
+use std::sync::Once;
 use std::sync::atomic::AtomicBool;
-use std::sync::{Mutex, Once};
 
 use labkit_lab::grade::empty;
 use labkit_lab::report::Source;
 use labkit_lab::{ClassReport, GradedSubmission, LabFolder, Outcome, text};
+use parking_lot::Mutex;
 
 use crate::class::StudentSubmission;
 use crate::commit_time::commit_time;
@@ -85,7 +86,7 @@ impl<'a> Grading<'a> {
         let refused = |limits: &[String]| warning.call_once(|| notify(Event::LimitsRefused(limits)));
         pool.grade(&pending, interrupted, &refused, &|index, result, kept| {
             let (graded, error) = store(lab, results, pending[index], result, kept.as_ref());
-            let (grades, write_error) = &mut *collected.lock().expect("no panic happens under this lock");
+            let (grades, write_error) = &mut *collected.lock();
             notify(Event::Graded(&graded));
             grades[indexes[index]] = Some(graded);
             **write_error = write_error.take().or(error);

@@ -69,7 +69,7 @@ impl Declared {
         let (stdout, captured) = Sink::captured();
         let io = Io { stdin: Stdin::from_bytes(b""), stderr: stdout.clone(), stdout };
         match labkit_shell::spawn(words.collect(), context.clone(), io).await {
-            Ok(code) => (code == 0, text(&captured.lock().expect("no panic happens under this lock"))),
+            Ok(code) => (code == 0, text(&captured.lock())),
             Err(why) => (false, why),
         }
     }

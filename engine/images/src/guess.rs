@@ -1,11 +1,12 @@
 //! Stand-ins for programs that labkit does not have. Each one says so, in a line that begins with `labkit:`.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::{BoxFuture, pending, ready};
 use labkit_shell::{Call, CommandResult, Connection, Message, Port, Program, ServeResult, page, program_fn};
+use parking_lot::Mutex;
 
 use crate::web_server::answer_http;
 
@@ -95,7 +96,7 @@ pub(crate) fn in_probe() -> Arc<dyn Program> {
     program_fn(Mutex::new(BTreeSet::new()), |announced, call| {
         let line =
             format!("labkit: {} is not simulated. In probes and hooks, it always succeeds.", call.words[0]);
-        let mut announced = announced.lock().expect("no panic happens under this lock");
+        let mut announced = announced.lock();
         if announced.len() < ANNOUNCED_MAX && announced.insert(call.name().to_owned()) {
             call.context.log(&line);
         }

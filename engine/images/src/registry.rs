@@ -1,7 +1,9 @@
 //! The images that the nodes of one cluster can pull.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
+
+use parking_lot::Mutex;
 
 use crate::catalogue::{Catalogue, Image};
 use crate::image_name::ImageName;
@@ -20,7 +22,7 @@ impl Registry {
 
     /// See [`Catalogue::find`].
     pub fn find(&self, name: &ImageName) -> Arc<Image> {
-        let mut found = self.found.lock().expect("no panic happens under this lock");
+        let mut found = self.found.lock();
         found
             .entry(name.to_string())
             .or_insert_with(|| Arc::new(self.catalogue.find(name).into_owned()))

@@ -4,10 +4,11 @@
 
 use std::collections::BTreeSet;
 use std::fmt;
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use labkit_shell::StreamError;
+use parking_lot::Mutex;
 use tokio::sync::{OnceCell, watch};
 
 use crate::command::parse::{Invocation, parse};
@@ -93,7 +94,7 @@ impl Kubectl {
         let Some(run) = self.flags.run() else { return help::show(self).await };
         self.check_shared_flags().await?;
         run(self).await?;
-        let count = self.warnings.lock().expect("no panic happens under this lock").len();
+        let count = self.warnings.lock().len();
         match count {
             1 if self.flags.bool("warnings-as-errors") => Err(error!("1 warning received")),
             2.. if self.flags.bool("warnings-as-errors") => Err(error!("{count} warnings received")),
@@ -214,7 +215,7 @@ impl Kubectl {
     /// Writes `Warning: TEXT` to the standard error, once for each text.
     pub async fn warn(&self, text: impl AsRef<str>) {
         let text = text.as_ref();
-        let is_new = self.warnings.lock().expect("no panic happens under this lock").insert(text.to_owned());
+        let is_new = self.warnings.lock().insert(text.to_owned());
         if is_new {
             self.eprintln(format!("Warning: {text}")).await;
         }

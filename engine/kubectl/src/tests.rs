@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::io;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::FutureExt;
@@ -11,6 +11,7 @@ use futures::future::BoxFuture;
 use jiff::Timestamp;
 use labkit_client::{Request, Response};
 use labkit_shell::{Sink, Stdin};
+use parking_lot::Mutex;
 
 use crate::command::Command;
 use crate::verbs::ROOT;
@@ -97,7 +98,7 @@ fn check_on(texts: &[(&'static str, &'static str)], line: &str, code: i32, expec
     let host = Arc::new(Offline { texts: texts.iter().copied().collect(), ..Offline::default() });
     let words: Vec<String> = line.split(' ').map(str::to_owned).collect();
     let exit = crate::run(host.clone(), &words).now_or_never();
-    let printed = String::from_utf8(host.printed.lock().unwrap().clone()).unwrap();
+    let printed = String::from_utf8(host.printed.lock().clone()).unwrap();
     assert!(exit == Some(code) && printed.contains(expected), "{line}: {exit:?} {printed}");
 }
 

@@ -2,12 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::Pod;
 use labkit_client::HostPort;
 use labkit_sim::seed::{Rng, Seed};
+use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use crate::health_check::HealthCheck;
@@ -76,12 +77,12 @@ impl Kernel {
     }
 
     pub(crate) fn address(&self) -> Ipv4Addr {
-        self.locked().address
+        self.state.lock().address
     }
 
     /// Replaces the rules of kube-proxy at once. Those for host ports stay.
     pub(crate) fn restore(&self, mut rules: ProxyRules) {
-        let mut state = self.locked();
+        let mut state = self.state.lock();
         state.announce(&rules.node_ports);
         state.volatile.ipvs.configure(std::mem::take(&mut rules.virtual_servers));
         state.volatile.proxy = Arc::new(rules);
@@ -91,14 +92,14 @@ impl Kernel {
     /// Opens the host ports of a pod with this address. `sandbox` is the id of the pod's sandbox.
     pub fn open_host_ports(&self, sandbox: &str, address: Ipv4Addr, ports: BTreeSet<HostPort>) {
         if !ports.is_empty() {
-            let volatile = &mut self.locked().volatile;
+            let volatile = &mut self.state.lock().volatile;
             volatile.host_ports.insert(sandbox.to_owned(), PodPorts { address, ports });
             volatile.add_host_ports();
         }
     }
 
     pub fn close_host_ports(&self, sandbox: &str) {
-        let volatile = &mut self.locked().volatile;
+        let volatile = &mut self.state.lock().volatile;
         if volatile.host_ports.remove(sandbox).is_some() {
             volatile.add_host_ports();
         }
@@ -106,68 +107,68 @@ impl Kernel {
 
     /// Notes the pod of a new sandbox, so that policies apply to its first packets.
     pub fn add_pod(&self, address: Ipv4Addr, pod: &Pod) {
-        self.locked().volatile.pods.insert(address, Arc::new(PodFacts::of(pod)));
+        self.state.lock().volatile.pods.insert(address, Arc::new(PodFacts::of(pod)));
     }
 
     pub(crate) fn pod_at(&self, address: Ipv4Addr) -> Option<Arc<PodFacts>> {
-        self.locked().volatile.pods.get(&address).cloned()
+        self.state.lock().volatile.pods.get(&address).cloned()
     }
 
     pub fn set_policies(&self, policies: PolicySet) {
-        self.locked().volatile.policies = Arc::new(policies);
+        self.state.lock().volatile.policies = Arc::new(policies);
     }
 
     pub(crate) fn set_health_checks(&self, checks: BTreeMap<u16, HealthCheck>) {
-        self.locked().volatile.health_checks = checks;
+        self.state.lock().volatile.health_checks = checks;
     }
 
     /// Returns the health check that kube-proxy serves on a port of the node.
     pub fn health_check(&self, port: u16) -> Option<HealthCheck> {
-        self.locked().volatile.health_checks.get(&port).cloned()
+        self.state.lock().volatile.health_checks.get(&port).cloned()
     }
 
     /// Returns the TCP node ports that the rules serve, each with the name of its service port.
     pub fn node_ports(&self) -> BTreeMap<u16, String> {
-        self.locked().volatile.proxy.node_ports.clone()
+        self.state.lock().volatile.proxy.node_ports.clone()
     }
 
     /// Notifies `observer` whenever the node ports change.
     pub fn observe_node_ports(&self, observer: Arc<Notify>) {
-        self.locked().observer = Some(observer);
+        self.state.lock().observer = Some(observer);
     }
 
     /// Forgets everything, as a reboot does.
     pub fn reset(&self) {
-        let mut state = self.locked();
+        let mut state = self.state.lock();
         state.announce(&BTreeMap::new());
         state.volatile = Volatile::default();
     }
 
     /// Returns what `iptables-save -t <table>` prints.
     pub fn save(&self, table: TableName) -> String {
-        let volatile = &self.locked().volatile;
+        let volatile = &self.state.lock().volatile;
         volatile.with_host_ports.as_deref().unwrap_or(&volatile.proxy.iptables).save(table)
     }
 
     /// Returns what `ipvsadm -Ln` prints for all virtual servers or for one, or `None` if that one does not exist.
     pub fn list_ipvs(&self, only: Option<VirtualAddress>, now: Timestamp) -> Option<String> {
-        self.locked().volatile.ipvs.list(only, now)
+        self.state.lock().volatile.ipvs.list(only, now)
     }
 
     /// Returns the addresses of the interface `kube-ipvs0`.
     pub fn ipvs_addresses(&self) -> BTreeSet<Ipv4Addr> {
-        self.locked().volatile.proxy.bound.clone()
+        self.state.lock().volatile.proxy.bound.clone()
     }
 
     /// Returns what `nft list` prints for kube-proxy's table or a part of it, or `None` if that does not exist.
     pub fn list_nftables(&self, listed: Listed<'_>, now: Timestamp) -> Option<String> {
-        let volatile = &self.locked().volatile;
+        let volatile = &self.state.lock().volatile;
         volatile.proxy.nftables.as_ref()?.list(listed, &volatile.recent, now)
     }
 
     /// Passes the first packet of a connection through the rules. The walk has steps only with `lists_rules`.
     pub fn pass(&self, packet: Packet, origin: Origin, now: Timestamp, lists_rules: bool) -> Walk {
-        let State { address, rng, endpoint, volatile, .. } = &mut *self.locked();
+        let State { address, rng, endpoint, volatile, .. } = &mut *self.state.lock();
         let Volatile { proxy, with_host_ports, ipvs, recent, .. } = volatile;
         let mut passage = Passage {
             packet,
@@ -195,26 +196,22 @@ impl Kernel {
         direction: Direction,
         sender: Option<&PodFacts>,
     ) -> Option<PolicyStep> {
-        let policies = self.locked().volatile.policies.clone();
+        let policies = self.state.lock().volatile.policies.clone();
         policies.decide(packet, direction, sender)
     }
 
     /// Returns a copy that predicts what this kernel will do with its next packets.
     pub fn copy(&self) -> Kernel {
-        let state = self.locked().clone();
+        let state = self.state.lock().clone();
         Kernel { state: Arc::new(Mutex::new(state)) }
     }
 
     /// Returns a copy whose services select the endpoint with this number, regardless of earlier packets. A number
     /// past the last endpoint selects one of the others again.
     pub fn copy_selecting(&self, endpoint: usize) -> Kernel {
-        let mut state = State { endpoint: Some(endpoint), ..self.locked().clone() };
+        let mut state = State { endpoint: Some(endpoint), ..self.state.lock().clone() };
         state.volatile.recent.clear();
         Kernel { state: Arc::new(Mutex::new(state)) }
-    }
-
-    fn locked(&self) -> std::sync::MutexGuard<'_, State> {
-        self.state.lock().expect("no panic happens under this lock")
     }
 }
 

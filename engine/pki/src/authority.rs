@@ -2,10 +2,11 @@
 //! kubeadm: 10 years for a CA and 1 year for a leaf, both starting 5 minutes in the past.
 
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use jiff::Timestamp;
 use labkit_sim::{Rng, World};
+use parking_lot::Mutex;
 use rand::RngCore;
 use rcgen::{
     BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer,
@@ -137,7 +138,7 @@ impl Authority {
         usages: &[String],
         not_after: Timestamp,
     ) -> Result<String, String> {
-        let mut rng = self.rng.lock().expect("no panic happens under this lock");
+        let mut rng = self.rng.lock();
         let mut params = params(&self.world, &mut rng, LEAF_DAYS);
         params.not_after = date(not_after);
         params.is_ca = IsCa::ExplicitNoCa;
@@ -160,13 +161,13 @@ impl Authority {
     ///
     /// Panics if a name is neither an IP address nor ASCII, or if there are more than two organizations.
     pub fn issue(&self, spec: &LeafSpec) -> Leaf {
-        let key = Key::generate(&mut self.rng.lock().expect("no panic happens under this lock"));
+        let key = Key::generate(&mut self.rng.lock());
         self.certify(spec, &key)
     }
 
     /// Issues a certificate for an existing key. Panics like [`Authority::issue`].
     pub fn certify(&self, spec: &LeafSpec, key: &Key) -> Leaf {
-        let mut rng = self.rng.lock().expect("no panic happens under this lock");
+        let mut rng = self.rng.lock();
         let mut params = params(&self.world, &mut rng, LEAF_DAYS);
         assert!(
             spec.organizations.len() <= ORGANIZATIONS_MAX,

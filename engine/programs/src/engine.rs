@@ -1,11 +1,12 @@
 //! QuickJS with one program. It runs until all of the program waits, and returns what the program has asked for.
 
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use jiff::Timestamp;
 use labkit_api::Quantity;
 use labkit_text::Text;
+use parking_lot::Mutex;
 use rquickjs::context::{EvalOptions, intrinsic};
 use rquickjs::{Coerced, Context, Ctx, Function, Runtime};
 use serde::Deserialize;
@@ -125,7 +126,7 @@ impl Engine {
     /// Passes a call or a reply to the program.
     pub fn send(&mut self, message: &Value, now: Timestamp) -> Output {
         let (host, message) = (self.host.clone(), message.to_string());
-        host.locked().now = now;
+        host.state.lock().now = now;
         let receive = move |context: Context| {
             host.enter(&context, |js| js.globals().get::<_, Function>("__receive")?.call((message,)));
             context
@@ -135,15 +136,15 @@ impl Engine {
     }
 
     pub fn count(&self, usage: Usage) -> Result<(), Text> {
-        self.host.locked().meter.add(usage, 1)
+        self.host.state.lock().meter.add(usage, 1)
     }
 
     pub fn reset_meter(&self) {
-        self.host.locked().meter = Meter::default();
+        self.host.state.lock().meter = Meter::default();
     }
 
     fn output(&mut self) -> Output {
-        let (mut state, source) = (self.host.locked(), &self.host.source);
+        let (mut state, source) = (self.host.state.lock(), &self.host.source);
         match (state.end.take(), state.uncaught.take()) {
             (Some(limit), Some(error)) => state.end = Some(diagnosis::near_line(limit, &error, source)),
             (None, Some(error)) => state.end = Some(diagnosis::explain(&error, source)),
@@ -200,13 +201,13 @@ impl Host {
                 let stack = error.as_object().and_then(|error| text(error.get("stack").ok()?));
                 let (text, stack) =
                     (text(error).unwrap_or_else(|| "null".to_owned()), stack.unwrap_or_default());
-                self.locked().uncaught.get_or_insert(Thrown { text, stack, request: None });
+                self.state.lock().uncaught.get_or_insert(Thrown { text, stack, request: None });
             }
         });
     }
 
     fn interrupts(&self) -> bool {
-        let mut state = self.locked();
+        let mut state = self.state.lock();
         state.count(Usage::Steps, STEPS_PER_POLL);
         state.interruptions += u32::from(state.end.is_some());
         let interruptions = state.interruptions;
@@ -219,7 +220,7 @@ impl Host {
 
     /// Returns `{value}` or `{error}`, as JSON.
     fn answer(&self, json: &str) -> String {
-        let mut state = self.locked();
+        let mut state = self.state.lock();
         if json.len() > MESSAGE_MIB_MAX << 20 {
             state.end.get_or_insert_with(limits::message_too_large);
             return json!({"error": "too large"}).to_string();
@@ -269,10 +270,6 @@ impl Host {
         }
         state.messages.push(message);
         Ok(Value::Null)
-    }
-
-    fn locked(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("no panic happens under this lock")
     }
 }
 

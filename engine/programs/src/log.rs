@@ -1,11 +1,12 @@
 //! The log of a program, and the trace records of what happens within it.
 
 use std::collections::{BTreeMap, VecDeque};
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 
 use jiff::Timestamp;
 use labkit_sim::{Component, Payload};
 use labkit_text::{Text, text};
+use parking_lot::{Mutex, MutexGuard};
 use serde_json::{Value, json};
 
 use crate::diagnosis::printable;
@@ -117,7 +118,7 @@ impl Log {
     }
 
     pub fn locked(&self) -> MutexGuard<'_, Entries> {
-        self.0.lock().expect("no panic happens under this lock")
+        self.0.lock()
     }
 }
 

@@ -1,11 +1,12 @@
 //! One run of a replica: calls the program's functions, and carries out its requests and sleeps in tasks of their own.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_sim::{Component, RecordId, caused_by};
 use labkit_text::{Text, text};
+use parking_lot::Mutex;
 use rand::RngCore;
 use serde_json::{Value, json};
 use tokio::sync::{SetOnce, oneshot};
@@ -69,7 +70,7 @@ impl Process {
     }
 
     pub fn defines(&self, function: &str) -> bool {
-        self.locked().functions.iter().any(|name| name == function)
+        self.state.lock().functions.iter().any(|name| name == function)
     }
 
     /// Calls a function, and notes that in the trace. `subject` says what the call is about. An error is logged.
@@ -106,7 +107,7 @@ impl Process {
 
     /// Counts a call that the program has caused itself.
     pub fn count_wakeup(&self) {
-        let counted = self.locked().engine.count(Usage::Wakeups);
+        let counted = self.state.lock().engine.count(Usage::Wakeups);
         counted.unwrap_or_else(|limit| self.stop(limit));
     }
 
@@ -128,7 +129,7 @@ impl Process {
     fn begin(self: &Arc<Self>, function: &str, values: Value) -> oneshot::Receiver<Returned> {
         let (sender, returned) = oneshot::channel();
         let id = {
-            let mut state = self.locked();
+            let mut state = self.state.lock();
             let id = state.last_call + 1;
             state.last_call = id;
             state.calls.insert(id, sender);
@@ -140,7 +141,7 @@ impl Process {
     }
 
     fn send(self: &Arc<Self>, message: &Value) {
-        let mut state = self.locked();
+        let mut state = self.state.lock();
         if state.period_began.elapsed() >= PERIOD {
             state.period_began = Instant::now();
             state.engine.reset_meter();
@@ -153,7 +154,7 @@ impl Process {
     fn carry_out(self: &Arc<Self>, Output { messages, end }: Output) {
         for message in messages {
             match message {
-                Message::Defined { functions, .. } => self.locked().functions = functions,
+                Message::Defined { functions, .. } => self.state.lock().functions = functions,
                 Message::Log { text } => self.log.print(&self.replica, diagnosis::printable(&text)),
                 Message::Request { id, request } if end.is_none() => {
                     if let Some(node) = request.node() {
@@ -175,7 +176,7 @@ impl Process {
             }
         }
         let is_stuck = {
-            let state = self.locked();
+            let state = self.state.lock();
             state.waits == 0 && !state.calls.is_empty()
         };
         let stuck = || text!("The program waits for a promise that nothing will resolve.");
@@ -183,21 +184,21 @@ impl Process {
     }
 
     fn reply_later(self: &Arc<Self>, id: u64, reply: impl Future<Output = Value> + Send + 'static) {
-        self.locked().waits += 1;
+        self.state.lock().waits += 1;
         // The task does not keep a program alive that has ended.
         let process = Arc::downgrade(self);
         self.replica.spawn(async move {
             let mut reply = reply.await;
             reply["id"] = id.into();
             if let Some(process) = process.upgrade() {
-                process.locked().waits -= 1;
+                process.state.lock().waits -= 1;
                 process.send(&reply);
             }
         });
     }
 
     fn finish(&self, call: Option<u64>, returned: Returned) {
-        if let Some(caller) = call.and_then(|id| self.locked().calls.remove(&id)) {
+        if let Some(caller) = call.and_then(|id| self.state.lock().calls.remove(&id)) {
             // The caller of a webhook may have given up.
             let _ = caller.send(returned);
         }
@@ -206,10 +207,6 @@ impl Process {
     fn stop(&self, reason: Text) {
         // The first reason stays.
         let _ = self.end.set(reason);
-        self.locked().calls.clear();
-    }
-
-    fn locked(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("no panic happens under this lock")
+        self.state.lock().calls.clear();
     }
 }

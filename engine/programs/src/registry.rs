@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
-use std::sync::{Arc, Mutex, MutexGuard, Weak};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
@@ -10,6 +10,7 @@ use labkit_api::Resource;
 use labkit_client::Client;
 use labkit_sim::{Component, watch};
 use labkit_text::{Text, text};
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 
 use crate::cache::Cache;
@@ -64,7 +65,7 @@ impl fmt::Debug for Programs {
 impl Programs {
     /// Sets the version that the program's components run from their next start. The log is kept.
     pub fn insert(&self, name: &str, program: Program) {
-        let mut entries = self.locked();
+        let mut entries = self.entries.lock();
         let log = entries.remove(name).map(|entry| entry.log).unwrap_or_default();
         log.locked().last_error = None;
         log.locked().streaks.clear();
@@ -73,36 +74,37 @@ impl Programs {
     }
 
     pub fn all(&self) -> BTreeMap<String, Program> {
-        self.locked().iter().map(|(name, entry)| (name.clone(), entry.program.clone())).collect()
+        self.entries.lock().iter().map(|(name, entry)| (name.clone(), entry.program.clone())).collect()
     }
 
     pub fn names(&self) -> Vec<String> {
-        self.locked().keys().cloned().collect()
+        self.entries.lock().keys().cloned().collect()
     }
 
     pub fn source(&self, name: &str) -> Option<Arc<str>> {
-        self.locked().get(name).map(|entry| entry.program.source.clone())
+        self.entries.lock().get(name).map(|entry| entry.program.source.clone())
     }
 
     /// Returns the last entries of a program's log.
     pub fn log(&self, name: &str) -> Vec<LogLine> {
-        self.locked()
+        self.entries
+            .lock()
             .get(name)
             .map_or_else(Vec::new, |entry| entry.log.locked().lines.iter().cloned().collect())
     }
 
     pub fn last_error(&self, name: &str) -> Option<Text> {
-        self.locked().get(name)?.log.locked().last_error.clone()
+        self.entries.lock().get(name)?.log.locked().last_error.clone()
     }
 
     /// Describes an error that a call has thrown again and again, and from which it has not recovered.
     pub fn lasting_error(&self, name: &str) -> Option<Text> {
-        self.locked().get(name)?.log.locked().lasting_error()
+        self.entries.lock().get(name)?.log.locked().lasting_error()
     }
 
     /// Returns why labkit has last stopped a replica of the program.
     pub fn end(&self, name: &str) -> Option<Text> {
-        self.locked().get(name)?.log.locked().end.clone()
+        self.entries.lock().get(name)?.log.locked().end.clone()
     }
 
     /// Runs a replica of a loaded program in the component `replica`. Returns if the program cannot go on. `built_in`
@@ -116,7 +118,7 @@ impl Programs {
     ) -> BoxFuture<'static, ()> {
         let (programs, name, replica) = (self.clone(), name.to_owned(), replica.clone());
         let (Program { spec, source }, log) = {
-            let entry = &self.locked()[&name];
+            let entry = &self.entries.lock()[&name];
             (entry.program.clone(), entry.log.clone())
         };
         Box::pin(async move {
@@ -155,7 +157,7 @@ impl Programs {
     }
 
     pub(crate) fn running(&self, is_wanted: impl Fn(&str, &ProgramSpec) -> bool) -> Option<Arc<Process>> {
-        let entries = self.locked();
+        let entries = self.entries.lock();
         let wanted = entries.iter().filter(|(name, entry)| is_wanted(name, &entry.program.spec));
         wanted.flat_map(|(_, entry)| &entry.processes).find_map(Weak::upgrade)
     }
@@ -165,15 +167,11 @@ impl Programs {
     }
 
     fn add_process(&self, name: &str, process: &Arc<Process>) {
-        if let Some(Entry { processes, .. }) = self.locked().get_mut(name) {
+        if let Some(Entry { processes, .. }) = self.entries.lock().get_mut(name) {
             processes.retain(|process| process.strong_count() > 0);
             processes.push(Arc::downgrade(process));
         }
         self.starts.send_replace(());
-    }
-
-    fn locked(&self) -> MutexGuard<'_, BTreeMap<String, Entry>> {
-        self.entries.lock().expect("no panic happens under this lock")
     }
 }
 

@@ -1,12 +1,12 @@
 //! The requests of a program to the API server. Counterpart: controller-runtime's client.
 
 use std::collections::BTreeMap;
-use std::sync::Mutex;
 use std::time::Duration;
 
 use http::Method;
 use labkit_api::{Resource, Scope, Status};
 use labkit_client::{Client, Error, discovery};
+use parking_lot::Mutex;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -115,8 +115,7 @@ impl Connection {
             resource.gvk.kind == kind
                 && api_version.is_none_or(|version| resource.gvk.api_version() == version)
         };
-        let custom = || self.custom.lock().expect("no panic happens under this lock");
-        if let Some(known) = self.built_in.iter().chain(&*custom()).find(is_meant) {
+        if let Some(known) = self.built_in.iter().chain(&*self.custom.lock()).find(is_meant) {
             return Ok(known.clone());
         }
         let mut versions = discovery::custom_versions(&self.client, self.built_in).await?;
@@ -124,7 +123,7 @@ impl Connection {
         let found = discovery::find(&self.client, &versions, &|entry| entry["kind"] == kind).await?;
         let version = api_version.map(|version| format!(" in version {version:?}")).unwrap_or_default();
         let found = found.ok_or_else(|| refused(format!("no matches for kind {kind:?}{version}")))?;
-        custom().push(found.clone());
+        self.custom.lock().push(found.clone());
         Ok(found)
     }
 

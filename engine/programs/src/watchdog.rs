@@ -4,7 +4,9 @@
 //! abandoned. A browser has to end the whole worker, so its page does that, with [`on_enter`] and [`forbid`].
 
 use std::collections::BTreeSet;
-use std::sync::{Mutex, MutexGuard, OnceLock};
+use std::sync::OnceLock;
+
+use parking_lot::{Mutex, MutexGuard};
 
 /// The ids of the sources that have hung in this process.
 static FORBIDDEN: Mutex<BTreeSet<u64>> = Mutex::new(BTreeSet::new());
@@ -28,7 +30,7 @@ pub fn on_leave(hook: fn()) {
 }
 
 fn forbidden() -> MutexGuard<'static, BTreeSet<u64>> {
-    FORBIDDEN.lock().expect("no panic happens under this lock")
+    FORBIDDEN.lock()
 }
 
 /// Runs JavaScript of a source. Returns `None` if it hangs.

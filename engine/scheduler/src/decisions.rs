@@ -1,10 +1,11 @@
 //! The scheduler's decisions and their reasons, stored per pod and recorded in the trace.
 
 use std::collections::{BTreeMap, VecDeque};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use labkit_api::ObjectKey;
 use labkit_sim::Payload;
+use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -117,11 +118,11 @@ impl StoredDecision {
 
 impl Decisions {
     pub fn of(&self, pod: &ObjectKey) -> Option<Decision> {
-        self.locked().last.get(pod).map(StoredDecision::expand)
+        self.stored.lock().last.get(pod).map(StoredDecision::expand)
     }
 
     pub(crate) fn store(&self, decision: StoredDecision) {
-        let Stored { last, all, node_results } = &mut *self.locked();
+        let Stored { last, all, node_results } = &mut *self.stored.lock();
         *node_results += decision.size();
         last.insert(decision.pod.clone(), decision.clone());
         all.push_back(decision);
@@ -132,10 +133,6 @@ impl Decisions {
                 last.remove(&oldest.pod);
             }
         }
-    }
-
-    fn locked(&self) -> std::sync::MutexGuard<'_, Stored> {
-        self.stored.lock().expect("no panic happens under this lock")
     }
 }
 

@@ -3,11 +3,12 @@
 
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use http::header::{CONNECTION, CONTENT_LENGTH};
 use labkit_client::Pipe;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::mpsc;
 
 use crate::sockets::{CLIENT_PORTS, ConnectError, Message, Reply};
@@ -70,7 +71,7 @@ impl LocalPorts {
     }
 
     fn locked(&self) -> MutexGuard<'_, BTreeMap<(Ipv4Addr, u16), LocalPort>> {
-        let mut ports = self.0.lock().expect("no panic happens under this lock");
+        let mut ports = self.0.lock();
         ports.retain(|_, open| !open.backlog.is_closed());
         ports
     }

@@ -1,10 +1,11 @@
 //! The processes of a container, and the signals that they receive. Counterpart: a PID namespace.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use jiff::Timestamp;
 use labkit_sim::watch;
+use parking_lot::Mutex;
 use tokio::task::AbortHandle;
 
 use crate::signals::Signal;
@@ -82,14 +83,14 @@ impl Processes {
 
     /// Returns the processes of another container in the same table.
     pub fn join(&self) -> Processes {
-        let mut table = self.locked();
+        let mut table = self.table.lock();
         table.last_container += 1;
         Processes { table: self.table.clone(), container: table.last_container }
     }
 
     /// Adds a process. Returns `None` if there are too many.
     pub fn start(&self, command: String, user: i64, now: Timestamp) -> Option<Arc<Process>> {
-        let mut table = self.locked();
+        let mut table = self.table.lock();
         if table.running.values().filter(|entry| entry.container == self.container).count() >= PROCESSES_MAX {
             return None;
         }
@@ -104,7 +105,7 @@ impl Processes {
 
     /// Returns a table with the same entries. Signals to them do not reach the real processes.
     pub fn copy(&self) -> Processes {
-        let table = self.locked();
+        let table = self.table.lock();
         let entry = |entry: &Entry| Entry {
             info: entry.info.clone(),
             container: entry.container,
@@ -117,7 +118,7 @@ impl Processes {
 
     /// Sends a signal. Returns whether the process exists.
     pub fn signal(&self, id: u32, signal: Signal) -> bool {
-        let signals = self.locked().running.get(&id).map(|entry| entry.signals.clone());
+        let signals = self.table.lock().running.get(&id).map(|entry| entry.signals.clone());
         let exists = signals.is_some();
         if let Some(signals) = signals {
             signals.send_modify(|signals| {
@@ -134,7 +135,8 @@ impl Processes {
     /// Sends SIGTERM to the container's first process.
     pub fn terminate(&self) {
         let first = self
-            .locked()
+            .table
+            .lock()
             .running
             .values()
             .find(|entry| entry.container == self.container)
@@ -145,7 +147,8 @@ impl Processes {
     /// Ends the background jobs. The container's first process has ended.
     pub fn end(&self) {
         let tasks: Vec<AbortHandle> = self
-            .locked()
+            .table
+            .lock()
             .running
             .values_mut()
             .filter(|entry| entry.container == self.container)
@@ -158,16 +161,12 @@ impl Processes {
 
     /// Returns all processes by id.
     pub(crate) fn list(&self) -> Vec<ProcessInfo> {
-        self.locked().running.values().map(|entry| entry.info.clone()).collect()
+        self.table.lock().running.values().map(|entry| entry.info.clone()).collect()
     }
 
     /// Returns the command of a running process.
     pub(crate) fn command(&self, id: u32) -> String {
-        self.locked().running.get(&id).map(|entry| entry.info.command.clone()).unwrap_or_default()
-    }
-
-    fn locked(&self) -> std::sync::MutexGuard<'_, Table> {
-        self.table.lock().expect("no panic happens under this lock")
+        self.table.lock().running.get(&id).map(|entry| entry.info.command.clone()).unwrap_or_default()
     }
 }
 
@@ -175,14 +174,14 @@ impl Process {
     /// Replaces the program, as `exec` does: signals have their default effect again.
     pub(crate) fn replace_program(&self, command: String) {
         self.signals.send_modify(|signals| signals.handled.clear());
-        if let Some(entry) = self.processes.locked().running.get_mut(&self.id) {
+        if let Some(entry) = self.processes.table.lock().running.get_mut(&self.id) {
             entry.info.command = command;
         }
     }
 
     /// Sets the task of a background job, which ends with the container.
     pub(crate) fn set_task(&self, task: AbortHandle) {
-        if let Some(entry) = self.processes.locked().running.get_mut(&self.id) {
+        if let Some(entry) = self.processes.table.lock().running.get_mut(&self.id) {
             entry.task = Some(task);
         }
     }
@@ -231,7 +230,7 @@ impl Process {
 
 impl Drop for Process {
     fn drop(&mut self) {
-        self.processes.locked().running.remove(&self.id);
+        self.processes.table.lock().running.remove(&self.id);
     }
 }
 

@@ -1,13 +1,14 @@
 //! The standard streams of a process, and pipes.
 
 use std::fmt;
-use std::sync::{Arc, Mutex, Weak};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use bytes::{Bytes, BytesMut};
 use futures::future::BoxFuture;
 use jiff::Timestamp;
 use labkit_sim::{current_component, watch};
+use parking_lot::Mutex;
 use rand::RngCore as _;
 use tokio::sync::mpsc;
 
@@ -379,7 +380,7 @@ impl Sink {
                 files.write(path, bytes, true, *now).map_err(|_| StreamError::Full)
             }
             Sink::Captured(captured) => {
-                let mut captured = captured.lock().expect("no panic happens under this lock");
+                let mut captured = captured.lock();
                 if captured.len() + bytes.len() > CAPTURE_MAX {
                     return Err(StreamError::Full);
                 }

@@ -3,10 +3,11 @@
 
 use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
-use std::sync::{Arc, LazyLock, Mutex};
+use std::sync::{Arc, LazyLock};
 
 use jiff::Timestamp;
 use labkit_sim::watch;
+use parking_lot::Mutex;
 
 use crate::credentials::{Owner, Permissions, SETGID, STICKY};
 use crate::files::{inside, make_missing_directories, parent};
@@ -41,7 +42,7 @@ pub trait FileView: std::fmt::Debug + Send + Sync {
 
 impl<T: FileView> FileView for Mutex<T> {
     fn content(&self) -> Vec<u8> {
-        self.lock().expect("no panic happens under this lock").content()
+        self.lock().content()
     }
 }
 
@@ -133,12 +134,12 @@ impl Volume {
         volume
             .set_mode("/", if is_in_memory { STICKY | 0o777 } else { 0o777 })
             .expect("every tree has a root");
-        volume.locked().is_in_memory = is_in_memory;
+        volume.0.lock().is_in_memory = is_in_memory;
         volume
     }
 
     pub(crate) fn is_in_memory(&self) -> bool {
-        self.locked().is_in_memory
+        self.0.lock().is_in_memory
     }
 
     fn of_nodes(nodes: BTreeMap<String, Node>, bytes: usize) -> Volume {
@@ -159,40 +160,40 @@ impl Volume {
 
     /// Returns a tree that `create` makes at the first access.
     pub fn lazy(create: impl FnOnce() -> Volume + Send + 'static) -> Volume {
-        Volume::of(move || create().locked().clone())
+        Volume::of(move || create().0.lock().clone())
     }
 
     /// Makes writes fail once the files have this total size.
     pub fn limit_size(&self, bytes: usize) {
-        self.locked().bytes_max = bytes.min(BYTES_MAX);
+        self.0.lock().bytes_max = bytes.min(BYTES_MAX);
     }
 
     /// Returns the total size at which writes fail.
     pub fn bytes_max(&self) -> usize {
-        self.locked().bytes_max
+        self.0.lock().bytes_max
     }
 
     /// Returns the total size of the files.
     pub fn bytes(&self) -> usize {
-        self.locked().bytes
+        self.0.lock().bytes
     }
 
     /// Signals all further changes of files on this channel, which other trees may share.
     pub fn signal_to(&self, changed: &watch::Sender<()>) {
-        self.locked().changed = Some(changed.clone());
+        self.0.lock().changed = Some(changed.clone());
     }
 
     /// Creates a file that shows the content of `view`, with its missing directories.
     pub fn add_view(&self, path: &str, view: Arc<dyn FileView>, now: Timestamp) -> Result<(), FileError> {
         self.make_directories(parent(path), now)?;
         self.add(path, Node::new(Content::File(Vec::new()), 0o640, now))?;
-        self.locked().views.insert(path.to_owned(), view);
+        self.0.lock().views.insert(path.to_owned(), view);
         Ok(())
     }
 
     /// Signals all further changes of files. Counterpart: inotify.
     pub fn changes(&self) -> watch::Receiver<()> {
-        self.locked().changed.get_or_insert_with(|| watch::Sender::new(())).subscribe()
+        self.0.lock().changed.get_or_insert_with(|| watch::Sender::new(())).subscribe()
     }
 
     /// Replaces all files as the kubelet does: they are in a directory that is named after the time, and are reached
@@ -229,7 +230,7 @@ impl Volume {
 
     fn differs_from(&self, fresh: &Volume) -> bool {
         let is_same = |old: &Node, new: &Node| (&old.content, old.mode) == (&new.content, new.mode);
-        let (tree, fresh) = (self.locked(), fresh.locked());
+        let (tree, fresh) = (self.0.lock(), fresh.0.lock());
         tree.nodes.len() != fresh.nodes.len()
             || fresh
                 .nodes
@@ -238,7 +239,7 @@ impl Volume {
     }
 
     fn take(&self, fresh: &Volume) {
-        let (mut tree, mut fresh) = (self.locked(), fresh.locked());
+        let (mut tree, mut fresh) = (self.0.lock(), fresh.0.lock());
         std::mem::swap(&mut tree.nodes, &mut fresh.nodes);
         std::mem::swap(&mut tree.bytes, &mut fresh.bytes);
         tree.signal_change();
@@ -246,16 +247,16 @@ impl Volume {
 
     /// Returns a copy that later changes do not affect.
     pub fn snapshot(&self) -> Volume {
-        let tree = self.locked();
+        let tree = self.0.lock();
         let copy = Volume::of_nodes(tree.nodes.clone(), tree.bytes);
-        copy.locked().is_in_memory = tree.is_in_memory;
+        copy.0.lock().is_in_memory = tree.is_in_memory;
         copy
     }
 
     /// Returns a hash of the paths, contents, modes and owners, apart from those that begin with `prefix`.
     pub fn hash_without(&self, prefix: &str) -> u64 {
         let mut hasher = DefaultHasher::new();
-        for (path, node) in self.locked().nodes.iter().filter(|(path, _)| !path.starts_with(prefix)) {
+        for (path, node) in self.0.lock().nodes.iter().filter(|(path, _)| !path.starts_with(prefix)) {
             (path, &node.content, node.mode, node.owner).hash(&mut hasher);
         }
         hasher.finish()
@@ -263,17 +264,17 @@ impl Volume {
 
     /// Returns a copy with the same limit and views. Nobody is notified of its changes.
     pub fn copy(&self) -> Volume {
-        let tree = Tree { changed: None, ..self.locked().clone() };
+        let tree = Tree { changed: None, ..self.0.lock().clone() };
         Volume::of(|| tree)
     }
 
     pub fn node(&self, path: &str) -> Option<Node> {
-        self.locked().node(path)
+        self.0.lock().node(path)
     }
 
     /// Returns the target of a symbolic link.
     pub fn link(&self, path: &str) -> Option<String> {
-        match &self.locked().nodes.get(path)?.content {
+        match &self.0.lock().nodes.get(path)?.content {
             Content::Link(target) => Some(target.clone()),
             Content::Directory | Content::File(_) => None,
         }
@@ -281,11 +282,11 @@ impl Volume {
 
     /// Returns whether the path is a directory, or `None` if it does not exist.
     pub fn is_directory(&self, path: &str) -> Option<bool> {
-        self.locked().nodes.get(path).map(Node::is_directory)
+        self.0.lock().nodes.get(path).map(Node::is_directory)
     }
 
     pub fn read(&self, path: &str) -> Result<Vec<u8>, FileError> {
-        let tree = self.locked();
+        let tree = self.0.lock();
         let node = tree.find(path)?;
         match &node.content {
             Content::File(bytes) => {
@@ -298,13 +299,13 @@ impl Volume {
 
     /// Returns the size of a file in bytes.
     pub fn size(&self, path: &str) -> Option<usize> {
-        let tree = self.locked();
+        let tree = self.0.lock();
         tree.views.get(path).map(|view| view.content().len()).or_else(|| tree.nodes.get(path).map(Node::size))
     }
 
     /// Replaces a file's content, or appends to it.
     pub fn write(&self, path: &str, bytes: &[u8], append: bool, now: Timestamp) -> Result<(), FileError> {
-        let mut tree = self.locked();
+        let mut tree = self.0.lock();
         tree.is_in_a_directory(path)?;
         let had = match tree.nodes.get(path).map(|node| &node.content) {
             Some(Content::Directory) => return Err(FileError::IsADirectory),
@@ -331,15 +332,15 @@ impl Volume {
     }
 
     pub fn set_mode(&self, path: &str, mode: u32) -> Result<(), FileError> {
-        self.locked().nodes.get_mut(path).map(|node| node.mode = mode).ok_or(FileError::NotFound)
+        self.0.lock().nodes.get_mut(path).map(|node| node.mode = mode).ok_or(FileError::NotFound)
     }
 
     pub(crate) fn permissions(&self, path: &str) -> Option<Permissions> {
-        self.locked().nodes.get(path).map(Node::permissions)
+        self.0.lock().nodes.get(path).map(Node::permissions)
     }
 
     pub fn set_owner(&self, path: &str, owner: Owner) -> Result<(), FileError> {
-        self.locked().nodes.get_mut(path).map(|node| node.owner = owner).ok_or(FileError::NotFound)
+        self.0.lock().nodes.get_mut(path).map(|node| node.owner = owner).ok_or(FileError::NotFound)
     }
 
     /// Gives a path and everything below it to a group, and adds `bits` to the modes. Directories pass the group on to
@@ -347,7 +348,7 @@ impl Volume {
     pub fn share_with_group(&self, path: &str, group: i64, bits: u32) {
         let start = inside(path);
         for (_, node) in
-            self.locked().nodes.iter_mut().filter(|(own, _)| *own == path || own.starts_with(&start))
+            self.0.lock().nodes.iter_mut().filter(|(own, _)| *own == path || own.starts_with(&start))
         {
             node.owner.group = group;
             node.mode |= if node.is_directory() { bits | SETGID | 0o110 } else { bits };
@@ -361,7 +362,7 @@ impl Volume {
     }
 
     pub fn set_modified(&self, path: &str, at: Timestamp) {
-        if let Some(node) = self.locked().nodes.get_mut(path) {
+        if let Some(node) = self.0.lock().nodes.get_mut(path) {
             node.modified = at;
         }
     }
@@ -376,7 +377,7 @@ impl Volume {
     }
 
     pub(crate) fn add(&self, path: &str, node: Node) -> Result<(), FileError> {
-        let mut tree = self.locked();
+        let mut tree = self.0.lock();
         if tree.nodes.contains_key(path) {
             return Err(FileError::Exists);
         }
@@ -397,7 +398,7 @@ impl Volume {
 
     /// Removes a file or an empty directory, and with `recursive` a directory and its contents.
     pub fn remove(&self, path: &str, recursive: bool) -> Result<(), FileError> {
-        let mut tree = self.locked();
+        let mut tree = self.0.lock();
         tree.find(path)?;
         if path == "/" {
             return Err(FileError::Busy);
@@ -418,7 +419,7 @@ impl Volume {
 
     /// Returns the names in a directory, sorted.
     pub fn list(&self, path: &str) -> Result<Vec<String>, FileError> {
-        let tree = self.locked();
+        let tree = self.0.lock();
         if !tree.find(path)?.is_directory() {
             return Err(FileError::NotADirectory);
         }
@@ -430,14 +431,10 @@ impl Volume {
 
     /// Returns a path and everything below it, sorted.
     pub fn tree(&self, path: &str) -> Result<Vec<(String, Node)>, FileError> {
-        let tree = self.locked();
+        let tree = self.0.lock();
         tree.find(path)?;
         let paths = [path.to_owned()].into_iter().chain(tree.below(path));
         Ok(paths.filter_map(|path| tree.node(&path).map(|node| (path, node))).collect())
-    }
-
-    fn locked(&self) -> std::sync::MutexGuard<'_, Tree> {
-        self.0.lock().expect("no panic happens under this lock")
     }
 }
 

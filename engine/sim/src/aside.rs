@@ -3,11 +3,11 @@
 //! Runtimes cannot nest. So a world in wall pace uses another thread, and the others leave their runtime for the work: a
 //! virtual world until the work is done, and a stepped world for a moment in each step.
 
-use std::sync::Mutex;
 use std::time::Duration;
 
 use futures::FutureExt;
 use futures::future::BoxFuture;
+use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot};
 
 use crate::clock::Pace;
@@ -51,7 +51,7 @@ impl World {
             // A fast-forward waits for a blocking task.
             drop(tokio::task::spawn_blocking(|| Aside::begin(job).finish()));
         } else {
-            self.jobs().waiting.lock().expect("no panic happens under this lock").push(job);
+            self.jobs().waiting.lock().push(job);
             self.jobs().added.notify_one();
         }
         output.await.ok()
@@ -66,7 +66,7 @@ impl Jobs {
 
     /// Begins the waiting work. Must be called outside of any runtime.
     pub fn begin(&self) -> Vec<Aside> {
-        let waiting = std::mem::take(&mut *self.waiting.lock().expect("no panic happens under this lock"));
+        let waiting = std::mem::take(&mut *self.waiting.lock());
         waiting.into_iter().map(Aside::begin).collect()
     }
 }

@@ -43,7 +43,7 @@ struct Inner {
     epoch: Timestamp,
     shifts: DateShifts,
     /// Offset of each skewed component's date from the world's date.
-    skews: std::sync::Mutex<BTreeMap<String, SignedDuration>>,
+    skews: parking_lot::Mutex<BTreeMap<String, SignedDuration>>,
     /// Whether any component is skewed. Checked without the lock.
     skewed: AtomicBool,
     edge_requests: AtomicUsize,
@@ -51,9 +51,9 @@ struct Inner {
     forwarding: Mutex<()>,
     /// Whether [`Clock::run_accelerated`] is skipping time.
     is_accelerated: AtomicBool,
-    skips: std::sync::Mutex<Skips>,
+    skips: parking_lot::Mutex<Skips>,
     skip_ended: Notify,
-    frozen: std::sync::Mutex<Option<Stop>>,
+    frozen: parking_lot::Mutex<Option<Stop>>,
     frozen_signal: Notify,
 }
 
@@ -88,15 +88,15 @@ impl Clock {
                 started: Instant::now(),
                 epoch,
                 shifts: DateShifts::default(),
-                skews: std::sync::Mutex::default(),
+                skews: parking_lot::Mutex::default(),
                 skewed: AtomicBool::new(false),
                 edge_requests: AtomicUsize::new(0),
                 edge_idle: Notify::new(),
                 forwarding: Mutex::new(()),
                 is_accelerated: AtomicBool::new(false),
-                skips: std::sync::Mutex::default(),
+                skips: parking_lot::Mutex::default(),
                 skip_ended: Notify::new(),
-                frozen: std::sync::Mutex::new(None),
+                frozen: parking_lot::Mutex::new(None),
                 frozen_signal: Notify::new(),
             }),
         }
@@ -125,7 +125,7 @@ impl Clock {
     /// Fault: sets the offset of a component's date from the world's date. Timers are not affected. Zero removes the
     /// fault. The offset survives a restart of the component, like the clock of a real machine.
     pub fn set_skew(&self, component: &str, skew: SignedDuration) {
-        let mut skews = self.skews();
+        let mut skews = self.inner.skews.lock();
         if skew.is_zero() {
             skews.remove(component);
         } else {
@@ -136,16 +136,12 @@ impl Clock {
 
     /// Returns the offset of a component's date from the world's date.
     pub fn skew(&self, component: &str) -> SignedDuration {
-        self.skews().get(component).copied().unwrap_or_default()
+        self.inner.skews.lock().get(component).copied().unwrap_or_default()
     }
 
     /// Whether any component has a skewed clock.
     pub fn is_skewed(&self) -> bool {
         self.inner.skewed.load(Ordering::Relaxed)
-    }
-
-    fn skews(&self) -> std::sync::MutexGuard<'_, BTreeMap<String, SignedDuration>> {
-        self.inner.skews.lock().expect("no panic happens under this lock")
     }
 
     /// Returns the date at `elapsed` since the start of the world.
@@ -268,8 +264,8 @@ impl Clock {
         self.skips().current_start.is_some()
     }
 
-    fn skips(&self) -> std::sync::MutexGuard<'_, Skips> {
-        self.inner.skips.lock().expect("no panic happens under this lock")
+    fn skips(&self) -> parking_lot::MutexGuard<'_, Skips> {
+        self.inner.skips.lock()
     }
 
     pub fn is_frozen(&self) -> bool {
@@ -288,8 +284,8 @@ impl Clock {
         }
     }
 
-    fn stop(&self) -> std::sync::MutexGuard<'_, Option<Stop>> {
-        self.inner.frozen.lock().expect("no panic happens under this lock")
+    fn stop(&self) -> parking_lot::MutexGuard<'_, Option<Stop>> {
+        self.inner.frozen.lock()
     }
 
     /// Shifts the date, like `date -s`. Timers are not affected.

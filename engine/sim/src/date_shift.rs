@@ -2,10 +2,10 @@
 //! behave in this way when they are suspended: their timers stop, and their date is correct afterwards.
 
 use std::sync::atomic::{AtomicI64, Ordering};
-use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
 use jiff::SignedDuration;
+use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 /// Longest time that is simulated completely.
@@ -35,7 +35,7 @@ pub(crate) struct Part {
 impl DateShifts {
     pub fn add(&self, at: Duration, by: SignedDuration) {
         let by = SignedDuration::from_secs(by.as_secs());
-        self.locked().push((at, by));
+        self.all.lock().push((at, by));
         self.seconds.fetch_add(by.as_secs(), Ordering::Relaxed);
         self.added.notify_waiters();
     }
@@ -52,11 +52,7 @@ impl DateShifts {
 
     /// Returns the sum of the shifts until this time.
     pub fn until(&self, elapsed: Duration) -> SignedDuration {
-        self.locked().iter().take_while(|(at, _)| *at <= elapsed).map(|(_, by)| *by).sum()
-    }
-
-    fn locked(&self) -> MutexGuard<'_, Vec<(Duration, SignedDuration)>> {
-        self.all.lock().expect("no panic happens under this lock")
+        self.all.lock().iter().take_while(|(at, _)| *at <= elapsed).map(|(_, by)| *by).sum()
     }
 }
 

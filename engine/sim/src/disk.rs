@@ -6,10 +6,11 @@
 //! after each one.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 /// The error of a write.
@@ -170,7 +171,7 @@ impl Disk {
     /// Makes all appended data durable. A slow disk delays the call.
     pub async fn sync(&self, file: &str) {
         let (delay, appended) = {
-            let inner = self.locked();
+            let inner = self.inner.lock();
             (inner.sync_delay, inner.files.get(file).map_or(0, |file| file.length))
         };
         if !delay.is_zero() {
@@ -188,7 +189,7 @@ impl Disk {
     /// an append or a sync.
     pub async fn wait_if_hung(&self) {
         let hangs = {
-            let inner = self.locked();
+            let inner = self.inner.lock();
             inner.hang.is_some_and(|hang| inner.steps >= hang.after + u64::from(hang.answers_last))
         };
         if hangs {
@@ -235,12 +236,12 @@ impl Disk {
 
     /// Returns a file's content, or nothing if the file does not exist.
     pub fn read(&self, file: &str) -> Vec<u8> {
-        self.locked().files.get(file).map(File::content).unwrap_or_default()
+        self.inner.lock().files.get(file).map(File::content).unwrap_or_default()
     }
 
     /// Returns the names of all files with this prefix, sorted.
     pub fn files(&self, prefix: &str) -> Vec<String> {
-        let inner = self.locked();
+        let inner = self.inner.lock();
         let from = inner.files.range(prefix.to_owned()..).map(|(name, _)| name);
         from.take_while(|name| name.starts_with(prefix)).cloned().collect()
     }
@@ -252,7 +253,7 @@ impl Disk {
 
     /// Fault: loses power, with this effect on unsynced data.
     pub fn power_loss_with(&self, unsynced: Unsynced) {
-        let mut inner = self.locked();
+        let mut inner = self.inner.lock();
         if unsynced == Unsynced::Lost {
             inner.files.retain(|_, file| file.synced > 0 || file.length == 0);
         }
@@ -272,7 +273,7 @@ impl Disk {
 
     /// Fault: after some more steps, the disk no longer writes, and calls do not return. See [`Disk::hung`].
     pub fn hang(&self, hang: Hang) {
-        let mut inner = self.locked();
+        let mut inner = self.inner.lock();
         inner.hang = Some(Hang { after: inner.steps + hang.after, ..hang });
     }
 
@@ -283,43 +284,39 @@ impl Disk {
 
     /// Ends the hang. Calls that already hang never return, so their process must be killed first.
     pub fn recover(&self) {
-        self.locked().hang = None;
+        self.inner.lock().hang = None;
     }
 
     /// Number of steps so far: appends, syncs, renames, truncations and removals.
     pub fn steps(&self) -> u64 {
-        self.locked().steps
+        self.inner.lock().steps
     }
 
     /// Fault: flips a bit of a byte. A second call restores it. Returns false if the file is shorter.
     pub fn corrupt(&self, file: &str, offset: usize) -> bool {
-        let mut inner = self.locked();
+        let mut inner = self.inner.lock();
         inner.files.get_mut(file).is_some_and(|file| file.flip(offset))
     }
 
     /// Fault: delays each sync. Zero removes the fault.
     pub fn set_sync_delay(&self, delay: Duration) {
-        self.locked().sync_delay = delay;
+        self.inner.lock().sync_delay = delay;
     }
 
     /// Fault: makes all writes fail for lack of space. `false` removes the fault.
     pub fn set_full(&self, full: bool) {
-        self.locked().full = full;
+        self.inner.lock().full = full;
     }
 
     /// Starts a step. Returns `None` if the disk hangs and the step has no effect.
-    fn step(&self) -> Option<std::sync::MutexGuard<'_, Inner>> {
-        let mut inner = self.locked();
+    fn step(&self) -> Option<parking_lot::MutexGuard<'_, Inner>> {
+        let mut inner = self.inner.lock();
         inner.steps += 1;
         if inner.hang.is_some_and(|hang| inner.steps > hang.after) {
             self.hangs.notify_one();
             return None;
         }
         Some(inner)
-    }
-
-    fn locked(&self) -> std::sync::MutexGuard<'_, Inner> {
-        self.inner.lock().expect("no panic happens under this lock")
     }
 }
 

@@ -106,7 +106,8 @@ fn json_line(severity: char, now: Timestamp, place: &Location<'_>, message: &str
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Mutex;
+
+    use parking_lot::Mutex;
 
     use super::*;
     use crate::{Pace, run};
@@ -116,7 +117,7 @@ mod tests {
         let lines = Arc::new(Mutex::new(Vec::new()));
         let written = lines.clone();
         run(Pace::Virtual, 1, |world| async move {
-            let write = Arc::new(move |_, line: String| written.lock().unwrap().push(line));
+            let write = Arc::new(move |_, line: String| written.lock().push(line));
             world.set_log_sink("scheduler", LogSink { verbosity: 2, format: LogFormat::Klog, write });
             let log = || async {
                 log_info(2, || "\"Bound\" pod=\"a\"".to_owned());
@@ -125,7 +126,7 @@ mod tests {
             world.component("scheduler").run(log()).await;
             world.component("other").run(log()).await;
         });
-        let lines = lines.lock().unwrap();
+        let lines = lines.lock();
         let [line] = lines.as_slice() else { panic!("{lines:?}") };
         assert!(line.starts_with("I0101 00:00:00.000000       1 log.rs:"), "{line}");
         assert!(line.ends_with("] \"Bound\" pod=\"a\""), "{line}");

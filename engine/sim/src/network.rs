@@ -2,10 +2,11 @@
 //! rules require. The sender then calls the receiver directly.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::{BoxFuture, Either, Ready, ready};
+use parking_lot::Mutex;
 use rand::Rng as _;
 use serde_json::Value;
 use tokio::sync::oneshot;
@@ -74,7 +75,7 @@ struct HeldGuard<'a> {
 
 impl Drop for HeldGuard<'_> {
     fn drop(&mut self) {
-        self.network.locked().held.remove(&self.id);
+        self.network.inner.lock().held.remove(&self.id);
     }
 }
 
@@ -95,7 +96,7 @@ impl Network {
     }
 
     pub fn add(&self, rule: Rule) -> RuleId {
-        let mut inner = self.locked();
+        let mut inner = self.inner.lock();
         inner.next_rule += 1;
         let id = inner.next_rule;
         inner.rules.insert(id, rule);
@@ -104,7 +105,7 @@ impl Network {
 
     /// Removes a rule. The messages that it held are delivered in order.
     pub fn remove(&self, rule: RuleId) {
-        let mut inner = self.locked();
+        let mut inner = self.inner.lock();
         inner.rules.remove(&rule);
         let freed: Vec<RecordId> = inner
             .held
@@ -119,24 +120,24 @@ impl Network {
 
     /// Returns the held messages, oldest first.
     pub fn held(&self) -> Vec<HeldMessage> {
-        self.locked().held.values().map(|(held, _)| held.clone()).collect()
+        self.inner.lock().held.values().map(|(held, _)| held.clone()).collect()
     }
 
     /// Delivers the oldest held message.
     pub fn deliver_next(&self) -> Option<HeldMessage> {
-        let mut inner = self.locked();
+        let mut inner = self.inner.lock();
         let id = *inner.held.keys().next()?;
         inner.deliver(id)
     }
 
     /// Whether the component refuses connections because it was killed.
     pub fn is_down(&self, name: &str) -> bool {
-        self.locked().down.contains(name)
+        self.inner.lock().down.contains(name)
     }
 
     /// Marks a component as down, so that it refuses connections, or as up.
     pub fn set_down(&self, name: &str, down: bool) {
-        let mut inner = self.locked();
+        let mut inner = self.inner.lock();
         if down {
             inner.down.insert(name.to_owned());
         } else {
@@ -156,7 +157,7 @@ impl Network {
     pub fn send<'a>(&'a self, from: &'a str, to: &'a str, payload: Arc<dyn Payload>) -> Transmission<'a> {
         let refused = || Err(LinkError::Refused { to: to.to_owned() });
         let (delivery, is_held) = {
-            let mut inner = self.locked();
+            let mut inner = self.inner.lock();
             if inner.down.contains(to) {
                 return Either::Left(ready(refused()));
             }
@@ -182,19 +183,19 @@ impl Network {
         if self.is_down(to) {
             return Err(LinkError::Refused { to: to.to_owned() });
         }
-        let delivery = self.locked().delivery(from, to);
+        let delivery = self.inner.lock().delivery(from, to);
         self.wait_for_delivery(delivery).await;
         Ok(())
     }
 
     pub fn has_rules(&self) -> bool {
-        !self.locked().rules.is_empty()
+        !self.inner.lock().rules.is_empty()
     }
 
     /// Whether a rule loses every message on this link.
     pub fn is_cut(&self, from: &str, to: &str) -> bool {
         let matches = |name: &Option<String>, actual: &str| name.as_deref().is_none_or(|name| name == actual);
-        self.locked().rules.values().any(|rule| match rule {
+        self.inner.lock().rules.values().any(|rule| match rule {
             Rule::Partition { groups } => {
                 let group_of = |name: &str| groups.iter().position(|group| group.contains(name));
                 group_of(from).zip(group_of(to)).is_some_and(|(a, b)| a != b)
@@ -209,7 +210,7 @@ impl Network {
     async fn hold(&self, held: HeldMessage) {
         let (sender, delivered) = oneshot::channel();
         let mut guard = HeldGuard { network: self, id: held.id, delivered };
-        self.locked().held.insert(held.id, (held, sender));
+        self.inner.lock().held.insert(held.id, (held, sender));
         // The channel closes only when the network is dropped.
         let _ = (&mut guard.delivered).await;
     }
@@ -220,10 +221,6 @@ impl Network {
             Delivery::After(delay) => Box::pin(tokio::time::sleep(delay)).await,
             Delivery::Lost => std::future::pending().await,
         }
-    }
-
-    fn locked(&self) -> std::sync::MutexGuard<'_, Inner> {
-        self.inner.lock().expect("no panic happens under this lock")
     }
 }
 
@@ -329,7 +326,7 @@ mod tests {
                 sender.spawn(async move {
                     let sent = network.transmit("etcd1", "etcd2", Ping);
                     if tokio::time::timeout(Duration::from_secs(patience), sent).await.is_ok() {
-                        arrived.lock().unwrap().push(number);
+                        arrived.lock().push(number);
                     }
                 });
             }
@@ -338,13 +335,13 @@ mod tests {
             assert_eq!(network.held().len(), 4);
             assert_eq!(network.deliver_next().unwrap().kind, "Ping");
             world.settle().await;
-            assert_eq!(*arrived.lock().unwrap(), [1]);
+            assert_eq!(*arrived.lock(), [1]);
             assert_eq!(world.clock().elapsed(), Duration::ZERO, "no time has passed");
             tokio::time::sleep(Duration::from_secs(2)).await;
             assert_eq!(network.held().len(), 2, "one sender has given up");
             network.remove(rule);
             world.settle().await;
-            assert_eq!(*arrived.lock().unwrap(), [1, 2, 4]);
+            assert_eq!(*arrived.lock(), [1, 2, 4]);
             assert!(network.held().is_empty() && network.deliver_next().is_none());
         });
     }

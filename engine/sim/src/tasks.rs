@@ -6,11 +6,12 @@ use std::collections::BTreeMap;
 use std::future::Future;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::pin::Pin;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll, Waker};
 
 use futures::future::BoxFuture;
+use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::task::{AbortHandle, JoinHandle};
 
@@ -145,12 +146,12 @@ impl Component {
     }
 
     pub fn state(&self) -> ComponentState {
-        self.locked().now
+        self.inner.state.lock().now
     }
 
     /// Calls `draw` with the component's random stream.
     pub fn random<T>(&self, draw: impl FnOnce(&mut Rng) -> T) -> T {
-        draw(&mut self.inner.rng.lock().expect("a draw does not panic"))
+        draw(&mut self.inner.rng.lock())
     }
 
     /// Spawns a task in this component. If the component was killed, the task is dropped without being polled.
@@ -170,7 +171,7 @@ impl Component {
     }
 
     fn add_task(&self) -> u64 {
-        let mut state = self.locked();
+        let mut state = self.inner.state.lock();
         state.next_task += 1;
         let id = state.next_task;
         state.tasks.insert(id, None);
@@ -178,7 +179,7 @@ impl Component {
     }
 
     fn set_abort_handle(&self, id: u64, handle: AbortHandle) {
-        let mut state = self.locked();
+        let mut state = self.inner.state.lock();
         if state.now == ComponentState::Killed {
             handle.abort();
         } else if let Some(slot) = state.tasks.get_mut(&id) {
@@ -195,7 +196,7 @@ impl Component {
     /// component's own tasks.
     pub async fn kill(&self) {
         let tasks: Vec<AbortHandle> = {
-            let mut state = self.locked();
+            let mut state = self.inner.state.lock();
             state.now = ComponentState::Killed;
             for waker in state.held.drain(..) {
                 waker.wake();
@@ -207,7 +208,7 @@ impl Component {
         }
         loop {
             let ended = self.inner.ended.notified();
-            if self.locked().tasks.is_empty() {
+            if self.inner.state.lock().tasks.is_empty() {
                 return;
             }
             ended.await;
@@ -227,7 +228,7 @@ impl Component {
 
     /// Stops polling the component's tasks until [`Component::resume`]. Its timers keep running.
     pub fn pause(&self) {
-        let mut state = self.locked();
+        let mut state = self.inner.state.lock();
         if state.now == ComponentState::Running {
             state.now = ComponentState::Paused;
             self.inner.was_paused.store(true, Ordering::Relaxed);
@@ -235,7 +236,7 @@ impl Component {
     }
 
     pub fn resume(&self) {
-        let mut state = self.locked();
+        let mut state = self.inner.state.lock();
         if state.now == ComponentState::Paused {
             state.now = ComponentState::Running;
             for waker in state.held.drain(..) {
@@ -246,10 +247,6 @@ impl Component {
 
     fn scope(&self, task: Option<u64>) -> Scope {
         Scope { component: Some(self.clone()), cause: current_cause(), task }
-    }
-
-    fn locked(&self) -> std::sync::MutexGuard<'_, State> {
-        self.inner.state.lock().expect("no panic happens under this lock")
     }
 }
 
@@ -296,7 +293,7 @@ impl Scope {
     fn begin_poll(&self, waker: &Waker) -> bool {
         let component = self.component();
         if self.task.is_some() && component.inner.was_paused.load(Ordering::Relaxed) {
-            let mut state = component.locked();
+            let mut state = component.inner.state.lock();
             if state.now == ComponentState::Paused {
                 state.held.push(waker.clone());
                 return false;
@@ -327,7 +324,7 @@ impl Drop for Scope {
     fn drop(&mut self) {
         if let Some(task) = self.task {
             let component = self.component();
-            let mut state = component.locked();
+            let mut state = component.inner.state.lock();
             state.tasks.remove(&task);
             if state.tasks.is_empty() {
                 component.inner.ended.notify_waiters();

@@ -4,11 +4,12 @@
 use std::any::Any;
 use std::collections::VecDeque;
 use std::fmt::Debug;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use indexmap::Equivalent;
+use parking_lot::Mutex;
 use serde_json::Value;
 use tokio::sync::Notify;
 
@@ -154,7 +155,7 @@ impl Trace {
     /// Clears the trace, and sets the number of records that it keeps. With 0, it keeps none, but messages still get
     /// record ids.
     pub fn keep(&self, kept_max: usize) {
-        let mut state = self.locked();
+        let mut state = self.inner.state.lock();
         state.kept_max = kept_max;
         state.records.clear();
         state.older.clear();
@@ -163,7 +164,7 @@ impl Trace {
     /// Drops the records from before `until` that `keeps` rejects. Its second argument says whether the record's cause was
     /// rejected.
     pub fn thin_out(&self, until: Duration, keeps: fn(&Record, bool) -> bool) {
-        let State { records, older, overflowed, last_id, kept_max, .. } = &mut *self.locked();
+        let State { records, older, overflowed, last_id, kept_max, .. } = &mut *self.inner.state.lock();
         while let Some(stored) = records.pop_front_if(|oldest| Duration::from_nanos(oldest.at_ns) < until) {
             let record = stored.record(*last_id - records.len() as u64);
             let is_rejected =
@@ -209,7 +210,7 @@ impl Trace {
         cause: Option<RecordId>,
         payload: Arc<dyn Payload>,
     ) -> RecordId {
-        let mut state = self.locked();
+        let mut state = self.inner.state.lock();
         if std::mem::take(&mut state.is_awaited) {
             self.inner.recorded.notify_waiters();
         }
@@ -224,7 +225,7 @@ impl Trace {
         cause: Option<RecordId>,
         payload: Arc<dyn Payload>,
     ) -> RecordId {
-        self.store(&mut self.locked(), (from, to), cause, payload)
+        self.store(&mut self.inner.state.lock(), (from, to), cause, payload)
     }
 
     fn store(
@@ -249,12 +250,12 @@ impl Trace {
 
     /// Returns the id of the latest record, or 0 if there is none.
     pub fn last_id(&self) -> RecordId {
-        self.locked().last_id
+        self.inner.state.lock().last_id
     }
 
     /// Returns the records after `id`, oldest first.
     pub fn since(&self, id: RecordId) -> Vec<Record> {
-        let State { records, older, last_id, .. } = &*self.locked();
+        let State { records, older, last_id, .. } = &*self.inner.state.lock();
         let count = last_id.saturating_sub(id).min(records.len() as u64);
         let recent = records.range(records.len() - count as usize..).zip(last_id - count + 1..);
         let skipped = if count < records.len() as u64 {
@@ -268,7 +269,7 @@ impl Trace {
 
     /// Returns a record, unless it is old enough to be dropped or thinned out.
     pub fn recent(&self, id: RecordId) -> Option<Record> {
-        let State { records, last_id, .. } = &*self.locked();
+        let State { records, last_id, .. } = &*self.inner.state.lock();
         let later = usize::try_from(last_id.checked_sub(id)?).ok()?;
         records.iter().nth_back(later).map(|stored| stored.record(id))
     }
@@ -283,7 +284,7 @@ impl Trace {
         loop {
             let recorded = self.inner.recorded.notified();
             {
-                let mut state = self.locked();
+                let mut state = self.inner.state.lock();
                 if state.last_id > id {
                     return state.last_id;
                 }
@@ -291,10 +292,6 @@ impl Trace {
             }
             recorded.await;
         }
-    }
-
-    fn locked(&self) -> MutexGuard<'_, State> {
-        self.inner.state.lock().expect("the trace is never poisoned")
     }
 }
 

@@ -2,12 +2,11 @@
 //! they began to wait. Tokio's wake in a random order, which only an unstable interface can seed.
 
 use std::ops::Deref;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
-use std::sync::{Arc, RwLock, RwLockReadGuard};
 
+use parking_lot::{RwLock, RwLockReadGuard};
 use tokio::sync::Notify;
-
-const POISONED: &str = "no panic happens under this lock";
 
 #[derive(Debug)]
 struct Shared<T> {
@@ -72,7 +71,7 @@ impl<T> Sender<T> {
     }
 
     pub fn borrow(&self) -> Ref<'_, T> {
-        Ref(self.shared.value.read().expect(POISONED))
+        Ref(self.shared.value.read())
     }
 
     /// Stores a value and wakes the receivers. Returns the previous one.
@@ -91,7 +90,7 @@ impl<T> Sender<T> {
 
     /// Wakes the receivers if `modify` returns true. Returns what it returned.
     pub fn send_if_modified(&self, modify: impl FnOnce(&mut T) -> bool) -> bool {
-        let mut value = self.shared.value.write().expect(POISONED);
+        let mut value = self.shared.value.write();
         if !modify(&mut value) {
             return false;
         }
@@ -125,12 +124,12 @@ impl<T> Drop for Sender<T> {
 
 impl<T> Receiver<T> {
     pub fn borrow(&self) -> Ref<'_, T> {
-        Ref(self.shared.value.read().expect(POISONED))
+        Ref(self.shared.value.read())
     }
 
     /// Returns the current value and marks it as seen.
     pub fn borrow_and_update(&mut self) -> Ref<'_, T> {
-        let value = self.shared.value.read().expect(POISONED);
+        let value = self.shared.value.read();
         self.version = self.shared.version.load(Ordering::Acquire);
         Ref(value)
     }
@@ -176,8 +175,9 @@ impl<T> Clone for Receiver<T> {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Mutex;
     use std::time::Duration;
+
+    use parking_lot::Mutex;
 
     use super::*;
 
@@ -194,13 +194,13 @@ mod tests {
                 let (mut receiver, woken) = (sender.subscribe(), woken.clone());
                 crate::spawn(async move {
                     let value = *receiver.wait_for(|value| *value == 7).await.unwrap();
-                    woken.lock().unwrap().push((number, value));
+                    woken.lock().push((number, value));
                 });
             }
             tokio::time::sleep(Duration::from_millis(1)).await;
             assert_eq!(sender.send_replace(7), 0);
             tokio::time::sleep(Duration::from_millis(1)).await;
-            assert_eq!(*woken.lock().unwrap(), (0..50).map(|number| (number, 7)).collect::<Vec<_>>());
+            assert_eq!(*woken.lock(), (0..50).map(|number| (number, 7)).collect::<Vec<_>>());
         });
     }
 

@@ -4,11 +4,12 @@ use std::any::Any;
 use std::collections::BTreeMap;
 use std::future::Future;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use futures::FutureExt;
 use futures::future::LocalBoxFuture;
+use parking_lot::Mutex;
 
 use crate::aside::{Aside, Jobs};
 use crate::clock::{Clock, Pace};
@@ -177,7 +178,7 @@ impl World {
     pub fn draw(&self, series: &str) -> Draw {
         let series = fnv1a(series.as_bytes());
         let number = {
-            let mut drawn = self.series();
+            let mut drawn = self.inner.series.lock();
             let drawn = drawn.entry(series).or_default();
             *drawn += 1;
             *drawn
@@ -187,7 +188,7 @@ impl World {
 
     /// Undoes a draw whose value was not used, unless another value was drawn since.
     pub fn undo_draw(&self, draw: &Draw) {
-        let mut drawn = self.series();
+        let mut drawn = self.inner.series.lock();
         if drawn.get(&draw.series) == Some(&draw.number) {
             match draw.number {
                 1 => drop(drawn.remove(&draw.series)),
@@ -198,7 +199,7 @@ impl World {
 
     /// Sets the expected winners of races. `winners` comes from [`World::winners`] of another world.
     pub fn reproduce_winners(&self, winners: BTreeMap<String, String>) {
-        let mut races = self.races();
+        let mut races = self.inner.races.lock();
         races.skips_latencies = !winners.contains_key(LATENCIES);
         races.expected_winners = winners;
     }
@@ -206,39 +207,31 @@ impl World {
     /// Returns how long an operation takes that earlier releases completed at once: `usual`, or zero in the replay of
     /// their runs, whose steps rely on that.
     pub fn latency(&self, usual: Duration) -> Duration {
-        if self.races().skips_latencies { Duration::ZERO } else { usual }
+        if self.inner.races.lock().skips_latencies { Duration::ZERO } else { usual }
     }
 
     /// Whether `who` may win this race. If another winner is expected, `who` should wait a while to let that one win.
     pub fn may_win(&self, race: &str, who: &str) -> bool {
-        self.races().expected_winners.get(race).is_none_or(|winner| winner == who)
+        self.inner.races.lock().expected_winners.get(race).is_none_or(|winner| winner == who)
     }
 
     /// Returns the expected winner of a race that has not been won yet.
     pub fn expected_winner(&self, race: &str) -> Option<String> {
-        let races = self.races();
+        let races = self.inner.races.lock();
         races.expected_winners.get(race).filter(|_| !races.won.contains_key(race)).cloned()
     }
 
     /// Records the winner of a race.
     pub fn won(&self, race: String, who: &str) {
-        self.races().won.insert(race, who.to_owned());
+        self.inner.races.lock().won.insert(race, who.to_owned());
     }
 
     /// Returns the winners of all races so far.
     pub fn winners(&self) -> BTreeMap<String, String> {
-        let races = self.races();
+        let races = self.inner.races.lock();
         let mut winners = races.won.clone();
         winners.extend((!races.skips_latencies).then(|| (LATENCIES.to_owned(), "simulated".to_owned())));
         winners
-    }
-
-    fn races(&self) -> std::sync::MutexGuard<'_, Races> {
-        self.inner.races.lock().expect("no panic happens under this lock")
-    }
-
-    fn series(&self) -> std::sync::MutexGuard<'_, BTreeMap<u64, u32>> {
-        self.inner.series.lock().expect("no panic happens under this lock")
     }
 
     pub fn trace(&self) -> &Trace {
@@ -251,7 +244,7 @@ impl World {
 
     /// Creates a new run of a component. Its random stream depends only on its name and the number of earlier runs.
     pub fn component(&self, name: &str) -> Component {
-        let mut registry = self.locked();
+        let mut registry = self.inner.registry.lock();
         let incarnation = registry.components.get(name).map_or(0, |(_, incarnation)| incarnation + 1);
         let rng = self.inner.seed.stream(&format!("component/{name}/{incarnation}"));
         let log = registry.log_sinks.get(name).cloned();
@@ -262,17 +255,17 @@ impl World {
 
     /// Sets where the next runs of a component write their log.
     pub fn set_log_sink(&self, component: &str, sink: LogSink) {
-        self.locked().log_sinks.insert(component.to_owned(), sink);
+        self.inner.registry.lock().log_sinks.insert(component.to_owned(), sink);
     }
 
     /// Returns the current run of a component.
     pub fn find(&self, name: &str) -> Option<Component> {
-        self.locked().components.get(name).map(|(component, _)| component.clone())
+        self.inner.registry.lock().components.get(name).map(|(component, _)| component.clone())
     }
 
     /// Returns a component's disk, which is empty at the first call.
     pub fn disk(&self, name: &str) -> Disk {
-        self.locked().disks.entry(name.to_owned()).or_default().clone()
+        self.inner.registry.lock().disks.entry(name.to_owned()).or_default().clone()
     }
 
     /// Waits until no task can run. Time does not pass in virtual pace, or while the clock is frozen.
@@ -303,29 +296,26 @@ impl World {
 
     /// Returns all panics of components as `component: message`. Each one is a bug of the engine.
     pub fn bugs(&self) -> Vec<String> {
-        self.locked().bugs.clone()
+        self.inner.registry.lock().bugs.clone()
     }
 
     pub(crate) fn report_bug(&self, component: &str, panic: &(dyn Any + Send)) {
         let message = panic.downcast_ref::<&str>().map(|text| (*text).to_owned());
         let message =
             message.or_else(|| panic.downcast_ref::<String>().cloned()).unwrap_or_else(|| "panic".to_owned());
-        self.locked().bugs.push(format!("{component}: {message}"));
+        self.inner.registry.lock().bugs.push(format!("{component}: {message}"));
     }
 
     /// Resumes the clock and kills all components.
     pub async fn end(&self) {
         self.clock().thaw().await;
-        let components: Vec<Component> = self.locked().components.values().map(|(c, _)| c.clone()).collect();
+        let components: Vec<Component> =
+            self.inner.registry.lock().components.values().map(|(c, _)| c.clone()).collect();
         for component in components {
             component.kill().await;
         }
         // Components hold a handle to the world, so this cycle must be broken to free it.
-        self.locked().components.clear();
-    }
-
-    fn locked(&self) -> std::sync::MutexGuard<'_, Registry> {
-        self.inner.registry.lock().expect("no panic happens under this lock")
+        self.inner.registry.lock().components.clear();
     }
 }
 

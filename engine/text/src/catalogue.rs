@@ -2,7 +2,8 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
-use std::sync::{PoisonError, RwLock};
+
+use parking_lot::RwLock;
 
 use crate::{Language, Message, plural};
 
@@ -73,7 +74,7 @@ impl Catalogue {
 /// Adds a course's catalogue for the rest of the process, in place of an earlier one of that language. Its entries take
 /// precedence over the built-in ones. Texts that exist already do not change.
 pub fn install(language: Language, catalogue: Catalogue) {
-    INSTALLED.write().unwrap_or_else(PoisonError::into_inner).insert(language, catalogue);
+    INSTALLED.write().insert(language, catalogue);
 }
 
 /// The index of the plural form for a count, in the catalogue of a language or else in English.
@@ -84,7 +85,7 @@ pub fn plural_form(language: Language, count: u64) -> usize {
 impl Language {
     /// The built-in languages, and those whose catalogue a course has installed.
     pub fn with_catalogue() -> Vec<Language> {
-        let installed = INSTALLED.read().unwrap_or_else(PoisonError::into_inner);
+        let installed = INSTALLED.read();
         Language::built_in().chain(installed.keys().copied()).collect()
     }
 }
@@ -105,7 +106,7 @@ fn find<T>(language: Language, ask: impl Fn(&Catalogue) -> Option<T>) -> Option<
     if language == Language::En {
         return None;
     }
-    let installed = INSTALLED.read().unwrap_or_else(PoisonError::into_inner);
+    let installed = INSTALLED.read();
     language.closest(installed.keys().copied()).and_then(|closest| ask(&installed[&closest])).or_else(|| {
         let closest = language.closest(Language::built_in())?;
         ask(&BUILT_IN.iter().find(|(language, _)| *language == closest)?.1)

@@ -1,11 +1,11 @@
 //! Real time and grading for a lab in a worker. There is only one thread, so both are served between the lab's steps.
 
-use std::sync::{Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use labkit_lab::{GradeOptions, LabFolder, Report, Submission, grade};
 use labkit_live::{Failure, Machine};
+use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
 pub(crate) struct Worker {
@@ -28,7 +28,7 @@ impl Worker {
 
     /// Wakes the tasks whose time has come, and returns the time until the next one wakes.
     pub(crate) fn wake_sleepers(&self) -> Duration {
-        let (now, sleepers) = (self.uptime(), &mut self.waiting().sleepers);
+        let (now, sleepers) = (self.uptime(), &mut self.waiting.lock().sleepers);
         let count = sleepers.len();
         sleepers.retain(|(due, task)| *due > now && !task.is_closed());
         if sleepers.len() < count {
@@ -39,14 +39,10 @@ impl Worker {
 
     /// Grades the submissions that tasks are waiting for. Returns whether there were any.
     pub(crate) fn run_gradings(&self) -> bool {
-        let gradings = std::mem::take(&mut self.waiting().gradings);
+        let gradings = std::mem::take(&mut self.waiting.lock().gradings);
         let has_any = !gradings.is_empty();
         gradings.into_iter().for_each(|grading| grading());
         has_any
-    }
-
-    fn waiting(&self) -> MutexGuard<'_, Waiting> {
-        self.waiting.lock().expect("a panic ends the instance")
     }
 }
 
@@ -60,7 +56,7 @@ impl Machine for Worker {
     ) -> Result<Report, Failure> {
         let (sender, report) = oneshot::channel();
         let grading = move || drop(sender.send(grade(&lab, &submission, &options)));
-        self.waiting().gradings.push(Box::new(grading));
+        self.waiting.lock().gradings.push(Box::new(grading));
         Ok(report.await.expect("every grading runs"))
     }
 
@@ -70,7 +66,7 @@ impl Machine for Worker {
 
     async fn sleep(&self, duration: Duration) {
         let (sender, woken) = oneshot::channel();
-        self.waiting().sleepers.push((self.uptime().saturating_add(duration), sender));
+        self.waiting.lock().sleepers.push((self.uptime().saturating_add(duration), sender));
         let _ = woken.await;
     }
 

@@ -1,7 +1,7 @@
 //! The log of the writes to objects, with their authors. etcd's own history has no authors, and ends at a compaction.
 
 use std::collections::{BTreeMap, VecDeque};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -11,6 +11,7 @@ use labkit_cluster::etcd::KeyWrite;
 use labkit_cluster::image::is_routine_key;
 use labkit_cluster::timeline::request_of_write;
 use labkit_sim::{Record, RecordId};
+use parking_lot::Mutex;
 use serde_json::Value;
 
 use crate::answer::FieldChange;
@@ -90,7 +91,7 @@ impl ChangeLog {
             ChangeLog(Arc::new(Mutex::new(State { started: now, last_write: now, ..State::default() })));
         let own = log.clone();
         cluster.etcd().observe_writes("why", move |KeyWrite { before, after, cause }| {
-            let mut state = own.locked();
+            let mut state = own.0.lock();
             state.last_write = clock.elapsed();
             let key = after.as_ref().or(before.as_ref()).map(|kv| kv.key.clone()).unwrap_or_default();
             if is_routine_key(&key) || !key.starts_with(b"/registry/") {
@@ -116,7 +117,7 @@ impl ChangeLog {
     }
 
     pub(crate) fn read(&self) -> Changes {
-        let state = self.locked();
+        let state = self.0.lock();
         let change = |(position, write): (_, &Arc<Write>)| Change {
             write: write.clone(),
             position,
@@ -124,10 +125,6 @@ impl ChangeLog {
         };
         let writes = state.writes.iter().enumerate().map(change).collect();
         Changes { writes, is_thinned: state.is_thinned, started: state.started, last_write: state.last_write }
-    }
-
-    fn locked(&self) -> MutexGuard<'_, State> {
-        self.0.lock().expect("no panic happens under this lock")
     }
 }
 

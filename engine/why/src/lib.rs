@@ -23,13 +23,13 @@ mod triggers;
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
-use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_cluster::{Cluster, ComponentInfo};
 use labkit_sim::RecordId;
 use labkit_text::text;
+use parking_lot::Mutex;
 
 pub use answer::{Explanation, FieldChange, Link, PastWrite, State};
 pub use changes::ChangeLog;
@@ -133,7 +133,7 @@ impl<'a> Inquiry<'a> {
                 {
                     continue;
                 }
-                self.visited.lock().expect("no panic happens under this lock").clear();
+                self.visited.lock().clear();
                 let links = self.object(object).await.unwrap_or_default();
                 let Some(symptom) = links.iter().find(|link| !link.is_neutral).or(links.first()) else {
                     continue;
@@ -172,10 +172,10 @@ impl<'a> Inquiry<'a> {
                 let text = text!("The {id} was fine when etcd last stored it, but that may be out of date.");
                 (State::Stuck, vec![id.link(text)])
             }
-            (None, Some(_)) if !self.remarks().is_empty() => {
+            (None, Some(_)) if !self.remarks.lock().is_empty() => {
                 let fine =
                     id.link(text!("The {id} works as it is set up. Check whether this is what you meant:"));
-                (State::Healthy, answer::chain(fine, self.remarks().clone()))
+                (State::Healthy, answer::chain(fine, self.remarks.lock().clone()))
             }
             (None, Some(object)) => {
                 let fine = id.link(text!("labkit finds nothing wrong with the {id}."));
@@ -196,11 +196,7 @@ impl<'a> Inquiry<'a> {
 
     /// Returns true only for the first call with this name.
     fn visit(&self, name: String) -> bool {
-        self.visited.lock().expect("no panic happens under this lock").insert(name)
-    }
-
-    fn remarks(&self) -> MutexGuard<'_, Vec<Link>> {
-        self.remarks.lock().expect("no panic happens under this lock")
+        self.visited.lock().insert(name)
     }
 
     fn now(&self) -> Duration {

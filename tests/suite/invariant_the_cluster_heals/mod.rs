@@ -18,13 +18,13 @@ mod user;
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::sync::Mutex;
 use std::time::Duration;
 
 use labkit_cluster::{Cluster, ClusterSpec};
 use labkit_sim::seed::fnv1a;
 use labkit_sim::{Pace, run};
 use labkit_tests::chaos::{for_seeds_in_parallel, setting};
+use parking_lot::Mutex;
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 
@@ -64,10 +64,10 @@ fn invariant_the_cluster_heals() {
         println!("seed {seed}: {report:?}");
         assert!(report.faults > 0 && report.changes > 0 && report.bindings > 0, "{report:?}");
         if !report.violations.is_empty() {
-            failed.lock().unwrap().insert(seed, report.violations);
+            failed.lock().insert(seed, report.violations);
         }
     });
-    let failed = failed.into_inner().unwrap();
+    let failed = failed.into_inner();
     assert!(failed.is_empty(), "by seed: {failed:#?}");
 }
 
@@ -77,9 +77,9 @@ fn the_same_seed_gives_the_same_report() {
     let reports = Mutex::new(Vec::new());
     for_seeds_in_parallel(0..2, &|_| {
         let report = soak(&spec(), seed, minutes);
-        reports.lock().unwrap().push(report);
+        reports.lock().push(report);
     });
-    let reports = reports.into_inner().unwrap();
+    let reports = reports.into_inner();
     assert_eq!(reports[0], reports[1]);
 }
 

@@ -1,8 +1,8 @@
 //! The structure of custom resources, from the schemas of their definitions. Counterpart: `typeconverter.go`.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
 
+use parking_lot::Mutex;
 use serde_json::Value;
 
 use super::schema::{DEDUCED, Field, Key, Shape, Type};
@@ -39,7 +39,7 @@ pub struct FieldSchema(Shape);
 impl FieldSchema {
     pub fn new(root: &FieldShape) -> FieldSchema {
         static KNOWN: Mutex<Vec<(FieldShape, Shape)>> = Mutex::new(Vec::new());
-        let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut known = KNOWN.lock();
         let at = known.iter().position(|(own, _)| own == root).unwrap_or_else(|| {
             known.push((root.clone(), leaked_shape(root, true)));
             known.len() - 1

@@ -1,9 +1,10 @@
 //! The structure of objects: which lists and maps have individually managed elements. For built-in kinds it follows
 //! from the options in `proto/`.
 
-use std::sync::{LazyLock, Mutex, PoisonError};
+use std::sync::LazyLock;
 
 use labkit_sim::LookupMap;
+use parking_lot::Mutex;
 use serde_json::{Map, Value};
 
 use super::set::Element;
@@ -94,9 +95,8 @@ impl Type {
     /// Returns the shared instance for a message.
     fn of(message: &'static Struct) -> &'static Type {
         static TYPES: LazyLock<Mutex<LookupMap<&str, &Type>>> = LazyLock::new(Mutex::default);
-        let types = || TYPES.lock().unwrap_or_else(PoisonError::into_inner);
         let name = message.name();
-        if let Some(known) = types().get(name) {
+        if let Some(known) = TYPES.lock().get(name) {
             return known;
         }
         let made: &Type = if message.options().deduced {
@@ -105,7 +105,7 @@ impl Type {
             let fields = message.fields().iter().map(|(name, field)| (*name, Field::of(name, field)));
             Box::leak(Box::new(Type { fields: fields.collect(), others: Shape::Leaf }))
         };
-        types().entry(name).or_insert(made)
+        TYPES.lock().entry(name).or_insert(made)
     }
 
     /// Returns the fields that the object always has. They are added and removed only together with the object.

@@ -1,12 +1,12 @@
 //! EventRateLimit: refuses events that come too fast. Counterpart: `plugin/pkg/admission/eventratelimit`.
 
 use std::collections::BTreeMap;
-use std::sync::Mutex;
 use std::time::Duration;
 
 use labkit_api::{Object, Status};
 use labkit_kinds::groups::core::events;
 use labkit_kinds::validation::field;
+use parking_lot::Mutex;
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -111,7 +111,7 @@ impl Plugin for EventRateLimit {
 impl Limit {
     /// Takes a token from the bucket of a key. If there are too many buckets, the least recently used one is dropped.
     fn accepts(&self, key: &str, now: Duration) -> bool {
-        let mut buckets = self.buckets.lock().expect("no panic happens under this lock");
+        let mut buckets = self.buckets.lock();
         let size_max = usize::try_from(self.cache_size).ok().filter(|size| *size > 0);
         if buckets.len() >= size_max.unwrap_or(DEFAULT_CACHE_SIZE) && !buckets.contains_key(key) {
             let oldest = buckets.iter().min_by_key(|(_, (used, _))| *used).map(|(key, _)| key.clone());

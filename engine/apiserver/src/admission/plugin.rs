@@ -1,9 +1,8 @@
 //! The contract of an admission plugin, and the chain of plugins that a request passes.
 
-use std::sync::Mutex;
-
 use labkit_api::{Object, Status};
 use labkit_kinds::kind::{Kind, Subresource};
+use parking_lot::Mutex;
 use serde_json::Value;
 use tokio::sync::OwnedMutexGuard;
 
@@ -98,7 +97,7 @@ impl<'a> Attributes<'a> {
 
     /// Holds a lock that a plugin took in the second phase until the object is written.
     pub fn hold(&self, guard: OwnedMutexGuard<()>) {
-        self.locks.lock().expect("no panic happens under this lock").push(guard);
+        self.locks.lock().push(guard);
     }
 
     /// Returns 403 with the kind and name of the object.

@@ -3,9 +3,9 @@
 //! `plugin/webhook/mutating/reinvocationcontext.go`, `plugin/policy/mutating/reinvocationcontext.go`.
 
 use std::collections::BTreeSet;
-use std::sync::{Mutex, MutexGuard};
 
 use labkit_api::Object;
+use parking_lot::{Mutex, MutexGuard};
 
 /// What the mutators of one request did: webhooks and mutating policies. The first phase runs at most twice.
 #[derive(Debug, Default)]
@@ -32,7 +32,7 @@ impl State {
 
 impl Reinvocation {
     fn state(&self) -> MutexGuard<'_, State> {
-        self.0.lock().expect("no panic happens under this lock")
+        self.0.lock()
     }
 
     /// Whether the first phase must run again. Returns true at most once.

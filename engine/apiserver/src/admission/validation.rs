@@ -29,7 +29,7 @@ impl Validator for Validation<'_> {
         self.locks.clear();
         let attributes = self.request.attributes(self.operation, old);
         let result = self.request.server.admission.validate(&attributes, object).await;
-        self.locks = attributes.locks.into_inner().expect("no panic happens under this lock");
+        self.locks = attributes.locks.into_inner();
         result
     }
 

@@ -92,7 +92,8 @@ impl LogFile {
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeMap;
-    use std::sync::Mutex;
+
+    use parking_lot::Mutex;
 
     use super::*;
 
@@ -102,32 +103,27 @@ mod tests {
 
     impl LogFiles for Memory {
         fn size(&self, path: &str) -> usize {
-            self.0.lock().unwrap().get(path).map_or(0, String::len)
+            self.0.lock().get(path).map_or(0, String::len)
         }
 
         fn append(&self, path: &str, text: &str) -> Result<(), String> {
-            self.0.lock().unwrap().entry(path.to_owned()).or_default().push_str(text);
+            self.0.lock().entry(path.to_owned()).or_default().push_str(text);
             Ok(())
         }
 
         fn rename(&self, path: &str, to: &str) -> Result<(), String> {
-            let mut files = self.0.lock().unwrap();
+            let mut files = self.0.lock();
             let text = files.remove(path).ok_or("No such file or directory")?;
             files.insert(to.to_owned(), text);
             Ok(())
         }
 
         fn remove(&self, path: &str) -> Result<(), String> {
-            self.0
-                .lock()
-                .unwrap()
-                .remove(path)
-                .map(drop)
-                .ok_or_else(|| "No such file or directory".to_owned())
+            self.0.lock().remove(path).map(drop).ok_or_else(|| "No such file or directory".to_owned())
         }
 
         fn list(&self, directory: &str) -> Vec<String> {
-            let files = self.0.lock().unwrap();
+            let files = self.0.lock();
             files
                 .keys()
                 .filter_map(|path| path.strip_prefix(&format!("{directory}/")))

@@ -2,13 +2,14 @@
 //! `pkg/endpoints/filters/audit.go`.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
+use std::sync::{Arc, OnceLock};
 
 use futures::StreamExt;
 use http::HeaderMap;
 use labkit_api::{ManagedFields, Object, Status, UserInfo};
 use labkit_client::{Body, ReadInServer, Request, Response};
 use labkit_sim::{Component, ComponentState, World, log_error, log_info};
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 
 use super::event::Event;
@@ -203,7 +204,7 @@ impl Audit {
     pub fn add_annotation_at(&self, level: Level, key: &str, value: impl FnOnce() -> String) {
         let Some(recorder) = self.0.as_ref().filter(|recorder| recorder.rule.level >= level) else { return };
         let value = value();
-        recorder.locked().event.annotations.entry(key.to_owned()).or_insert(value);
+        recorder.state.lock().event.annotations.entry(key.to_owned()).or_insert(value);
     }
 
     pub fn set_impersonated_user(&self, user: &UserInfo) {
@@ -240,7 +241,7 @@ impl Audit {
     pub fn set_request_object(&self, object: &Object) {
         let Some(recorder) = &self.0 else { return };
         let value = (recorder.rule.level >= Level::Request).then(|| recorder.shown_object(object));
-        let mut state = recorder.locked();
+        let mut state = recorder.state.lock();
         state.event.request_object = value;
         let reference = state.event.object_ref.get_or_insert_default();
         let metadata = &object.metadata;
@@ -259,7 +260,7 @@ impl Audit {
     /// Records a patch.
     pub fn set_request_patch(&self, headers: &HeaderMap, body: &[u8]) {
         if let Some(recorder) = self.0.as_ref().filter(|recorder| recorder.rule.level >= Level::Request) {
-            recorder.locked().event.request_object = decode_body(headers, body);
+            recorder.state.lock().event.request_object = decode_body(headers, body);
         }
     }
 
@@ -271,7 +272,7 @@ impl Audit {
         if let Some(fields) = options.as_object() {
             let mut shown = json!({"kind": "DeleteOptions", "apiVersion": "meta.k8s.io/v1"});
             fields.iter().for_each(|(name, value)| shown[name] = value.clone());
-            recorder.locked().event.request_object = Some(shown);
+            recorder.state.lock().event.request_object = Some(shown);
         }
     }
 
@@ -326,7 +327,7 @@ impl Audit {
             recorder.write(Stage::ResponseStarted);
         }
         let report = {
-            let mut state = recorder.locked();
+            let mut state = recorder.state.lock();
             state.has_response = true;
             let status = state.event.response_status.as_ref();
             let message = status.filter(|_| code >= 400).map(|status| status.message.clone());
@@ -348,28 +349,24 @@ impl Audit {
 
     fn change(&self, change: impl FnOnce(&mut State)) {
         if let Some(recorder) = &self.0 {
-            change(&mut recorder.locked());
+            change(&mut recorder.state.lock());
         }
     }
 }
 
 impl Recorder {
-    fn locked(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
-    }
-
     /// Sets status and object of the response. An object is decoded from the body, which has the client's encoding.
     fn set_response(&self, response: Response) -> Response {
         let code = response.status().as_u16();
         let has_object = self.rule.level == Level::RequestResponse
             && !self.is_long_running
-            && self.locked().event.object_ref.is_some();
+            && self.state.lock().event.object_ref.is_some();
         let response = if has_object { response.map(Body::into_full) } else { response };
         let object = match response.body() {
             Body::Full(body) if has_object => decode_body(response.headers(), body),
             _ => None,
         };
-        let mut state = self.locked();
+        let mut state = self.state.lock();
         state.event.response_object = object.map(|object| self.shown(object));
         let status = state.event.response_status.get_or_insert_with(empty_status);
         status.code = code;
@@ -411,7 +408,7 @@ impl Recorder {
             return;
         }
         let now = self.auditor.world.clock().now();
-        let mut state = self.locked();
+        let mut state = self.state.lock();
         let event = &mut state.event;
         event.stage = stage;
         event.stage_timestamp = now;
@@ -434,10 +431,10 @@ impl Drop for Recorder {
         if !self.is_authenticated || self.auditor.component.state() == ComponentState::Killed {
             return;
         }
-        let is_early = !std::mem::replace(&mut self.locked().has_response, true);
+        let is_early = !std::mem::replace(&mut self.state.lock().has_response, true);
         if is_early && std::thread::panicking() {
             let message = "APIServer panic'd: see the server's log";
-            self.locked().event.response_status = Some(Status::failure(500, "InternalError", message));
+            self.state.lock().event.response_status = Some(Status::failure(500, "InternalError", message));
             self.write(Stage::Panic);
             return;
         }
@@ -448,7 +445,7 @@ impl Drop for Recorder {
                 code: 200,
                 ..empty_status()
             };
-            self.locked().event.response_status = Some(closed);
+            self.state.lock().event.response_status = Some(closed);
             if self.is_long_running {
                 self.write(Stage::ResponseStarted);
             }

@@ -2,10 +2,11 @@
 //! shows neither what each admission plugin did nor which revision a request wrote.
 
 use std::collections::{BTreeMap, VecDeque};
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 
 use jiff::Timestamp;
 use labkit_api::{Object, Status};
+use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -101,24 +102,20 @@ pub(crate) enum Phase {
 impl RequestReports {
     /// Returns the newest report with this audit ID. A client can use an ID more than once.
     pub fn find(&self, audit_id: &str) -> Option<RequestReport> {
-        self.locked().iter().rev().find(|report| report.audit_id == audit_id).cloned()
+        self.0.lock().iter().rev().find(|report| report.audit_id == audit_id).cloned()
     }
 
     /// Returns all reports, oldest first.
     pub fn all(&self) -> Vec<RequestReport> {
-        self.locked().iter().cloned().collect()
+        self.0.lock().iter().cloned().collect()
     }
 
     pub(super) fn add(&self, report: RequestReport) {
-        let mut reports = self.locked();
+        let mut reports = self.0.lock();
         if reports.len() == REPORTS_MAX {
             reports.pop_front();
         }
         reports.push_back(report);
-    }
-
-    fn locked(&self) -> MutexGuard<'_, VecDeque<RequestReport>> {
-        self.0.lock().expect("no panic happens under this lock")
     }
 }
 

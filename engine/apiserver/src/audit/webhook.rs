@@ -4,10 +4,11 @@
 //! Events wait in a buffer, from which one task sends them. A blocking mode has batches of one event, and the request
 //! waits for the result. If the buffer is full, new events are lost.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_sim::log_error;
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 use tokio::sync::{Semaphore, mpsc, oneshot};
 
@@ -70,7 +71,7 @@ pub(super) struct Receipts(Arc<Mutex<Vec<oneshot::Receiver<()>>>>);
 impl Receipts {
     /// Waits for the events since the last call. Returns whether all have arrived.
     pub async fn wait(&self) -> bool {
-        let receipts = std::mem::take(&mut *self.0.lock().expect("no panic happens under this lock"));
+        let receipts = std::mem::take(&mut *self.0.lock());
         let mut have_arrived = true;
         for receipt in receipts {
             have_arrived &= receipt.await.is_ok();
@@ -123,7 +124,7 @@ impl WebhookBackend {
             log_loss("buffered", 1, "audit buffer queue blocked");
         }
         if self.mode != Mode::Batch {
-            receipts.0.lock().expect("no panic happens under this lock").push(receipt);
+            receipts.0.lock().push(receipt);
         }
     }
 }

@@ -3,7 +3,7 @@
 
 use std::convert::Infallible;
 use std::pin::Pin;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -18,6 +18,7 @@ use labkit_api::Status;
 use labkit_client::link::{HttpRequest, WatchEventRecord};
 use labkit_client::{Body, Caller, Chunk, ReadInServer, RemoteAddress, Request, Response, Transport};
 use labkit_sim::{RecordId, World, caused_by};
+use parking_lot::Mutex;
 use tower::ServiceExt;
 use tower::util::BoxCloneSyncService;
 use warp::filters::path::FullPath;
@@ -226,7 +227,7 @@ impl<S: Stream> Stream for SyncStream<S> {
     type Item = S::Item;
 
     fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<S::Item>> {
-        let stream = self.0.get_mut().expect("no one locks it");
+        let stream = self.0.get_mut();
         stream.as_mut().poll_next(context)
     }
 }

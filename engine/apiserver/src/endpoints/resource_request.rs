@@ -1,11 +1,12 @@
 //! A request for a resource, with everything that verbs and admission plugins need.
 
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 
 use labkit_api::{GroupVersionKind, Object, Status, UserInfo, Verb};
 use labkit_client::{Request, Response};
 use labkit_kinds::kind::{Source, Subresource};
 use labkit_kinds::table::IncludeObject;
+use parking_lot::Mutex;
 
 use super::query::Query;
 use super::request_info::RequestInfo;
@@ -31,18 +32,14 @@ pub(crate) struct Warnings(Arc<Mutex<Vec<String>>>);
 impl Warnings {
     /// Adds a warning, unless the client gets the same one already.
     pub fn add(&self, warning: &str) {
-        let mut warnings = self.locked();
+        let mut warnings = self.0.lock();
         if !warnings.iter().any(|known| known == warning) {
             warnings.push(warning.to_owned());
         }
     }
 
     pub fn take(&self) -> Vec<String> {
-        std::mem::take(&mut *self.locked())
-    }
-
-    fn locked(&self) -> MutexGuard<'_, Vec<String>> {
-        self.0.lock().expect("no panic happens under this lock")
+        std::mem::take(&mut *self.0.lock())
     }
 }
 

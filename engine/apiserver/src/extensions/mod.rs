@@ -7,8 +7,10 @@ pub(crate) mod aggregation;
 mod definition_controller;
 pub(crate) mod served_kinds;
 
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
+
+use parking_lot::Mutex;
 
 use self::aggregation::{AggregatedApi, Aggregation, availability, registration};
 use self::served_kinds::{ServedCustomKind, ServedKinds, served_versions};
@@ -69,7 +71,7 @@ impl Extensions {
                 loop {
                     let changed = cache.changed();
                     self.refresh();
-                    if !self.locked().is_establishing {
+                    if !self.state.lock().is_establishing {
                         break;
                     }
                     changed.await;
@@ -90,11 +92,7 @@ impl Extensions {
 
     /// Returns true for the first caller, which must then run the controller of definitions.
     fn try_start_controller(&self) -> bool {
-        !std::mem::replace(&mut self.locked().has_controller, true)
-    }
-
-    fn locked(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("no panic happens under this lock")
+        !std::mem::replace(&mut self.state.lock().has_controller, true)
     }
 
     /// Returns the current kinds, rebuilt if definitions or APIServices changed. Ends the watches of kinds that changed
@@ -103,7 +101,7 @@ impl Extensions {
         let registry = &self.registry;
         let (cache, api_services) = (registry.cache(&definitions::KIND), registry.cache(&api_services::KIND));
         let versions = [cache.generation(), api_services.generation(), (self.aggregation.generation(), 0)];
-        let mut state = self.locked();
+        let mut state = self.state.lock();
         if let Some(served) = state.served.as_ref().filter(|_| state.versions == versions) {
             return served.clone();
         }

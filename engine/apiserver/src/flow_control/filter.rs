@@ -2,7 +2,6 @@
 //! Counterparts: `server/filters/priority-and-fairness.go`, `maxinflight.go`.
 
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
 use http::{HeaderName, HeaderValue, StatusCode, header};
@@ -12,6 +11,7 @@ use labkit_kinds::flow_control::defaults;
 use labkit_kinds::flow_control::level::LevelSpec;
 use labkit_kinds::flow_control::schema::{RequestDigest, SchemaSpec};
 use labkit_sim::Clock;
+use parking_lot::{Mutex, MutexGuard};
 
 use super::dispatcher::{Arrival, Dispatcher, Named, Outcome};
 use super::options::FlowControlOptions;
@@ -180,7 +180,7 @@ impl FlowControl {
     }
 
     pub(super) fn locked(&self) -> MutexGuard<'_, Dispatcher> {
-        self.dispatcher.lock().expect("no panic happens under this lock")
+        self.dispatcher.lock()
     }
 }
 

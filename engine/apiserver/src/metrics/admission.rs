@@ -1,11 +1,12 @@
 //! Metrics of admission plugins and webhooks. Counterpart: `k8s.io/apiserver/pkg/admission/metrics`.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use labkit_client::{Metric, Metrics, Observations};
 use labkit_sim::LookupMap;
+use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::histogram;
@@ -145,7 +146,9 @@ impl AdmissionMetrics {
     /// Returns the metrics in Prometheus' text format.
     pub fn text(&self) -> String {
         let metrics = Metrics::enabled();
-        for ((plugin, _, is_mutating, is_refused), (name, operation, durations)) in self.locked().iter() {
+        for ((plugin, _, is_mutating, is_refused), (name, operation, durations)) in
+            self.durations.lock().iter()
+        {
             let labels =
                 [*name, *operation, if *is_refused { "true" } else { "false" }, phase_name(*is_mutating)];
             match plugin {
@@ -154,10 +157,6 @@ impl AdmissionMetrics {
             }
         }
         metrics.text() + &self.webhooks.text()
-    }
-
-    fn locked(&self) -> MutexGuard<'_, LookupMap<Series, Durations>> {
-        self.durations.lock().expect("no panic happens under this lock")
     }
 }
 
@@ -181,7 +180,7 @@ impl PhaseTimer<'_> {
     }
 
     fn record(&self, plugin: Option<usize>, name: &'static str, is_refused: bool, took: Duration) {
-        let mut all = self.metrics.locked();
+        let mut all = self.metrics.durations.lock();
         let series = all.entry((plugin, self.operation.0, self.is_mutating, is_refused));
         let (.., durations) = series.or_insert_with(|| (name, self.operation.1, Observations::default()));
         durations.add(if plugin.is_some() { &PLUGIN } else { &STEP }, took.as_secs_f64());

@@ -1,8 +1,7 @@
 //! Metrics of the server's requests to etcd. Counterpart: `storage/etcd3/metrics`.
 
-use std::sync::{Mutex, MutexGuard};
-
 use labkit_client::{Metric, Metrics, Observations};
+use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::{REQUEST_SECONDS, histogram};
@@ -32,13 +31,13 @@ pub(crate) struct EtcdRequests(Mutex<[(Observations, u64); 5]>);
 
 impl EtcdRequests {
     pub fn record(&self, operation: Operation, began: Instant, is_error: bool) {
-        let (durations, errors) = &mut self.locked()[operation as usize];
+        let (durations, errors) = &mut self.0.lock()[operation as usize];
         durations.add(&DURATION, began.elapsed().as_secs_f64());
         *errors += u64::from(is_error);
     }
 
     pub fn write(&self, metrics: &Metrics, group: &str, resource: &str) {
-        for (operation, (durations, errors)) in OPERATIONS.into_iter().zip(&*self.locked()) {
+        for (operation, (durations, errors)) in OPERATIONS.into_iter().zip(&*self.0.lock()) {
             let labels = [group, operation, resource];
             metrics.add_observations(&DURATION, &labels, durations);
             for (metric, count) in [(&REQUESTS, durations.count()), (&ERRORS, *errors)] {
@@ -47,9 +46,5 @@ impl EtcdRequests {
                 }
             }
         }
-    }
-
-    fn locked(&self) -> MutexGuard<'_, [(Observations, u64); 5]> {
-        self.0.lock().expect("no panic happens under this lock")
     }
 }

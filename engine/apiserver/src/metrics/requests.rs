@@ -2,8 +2,8 @@
 //! not for a resource of this server are counted only if flow control rejects them.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use futures::StreamExt;
@@ -12,6 +12,7 @@ use jiff::Timestamp;
 use labkit_api::Verb;
 use labkit_client::{Body, Metric, Metrics, Observations, Response};
 use labkit_kinds::kind::Subresource;
+use parking_lot::{Mutex, MutexGuard};
 
 use super::{REQUEST_SECONDS, histogram};
 use crate::codec::decode;
@@ -144,7 +145,7 @@ struct OpenBody {
 
 impl Bodies {
     fn sizes(&self) -> MutexGuard<'_, Observations> {
-        self.sizes.lock().expect("no panic happens under this lock")
+        self.sizes.lock()
     }
 }
 
@@ -261,7 +262,7 @@ impl RequestMetrics {
 
     /// Records a request that flow control rejected.
     pub fn record_rejection(&self, series: RequestLabels) {
-        let mut requests = self.requests();
+        let mut requests = self.requests.lock();
         let requests = requests.entry(series).or_default();
         *requests.codes.entry(429).or_default() += 1;
         requests.rejected += 1;
@@ -276,7 +277,7 @@ impl RequestMetrics {
         took: Duration,
         waited: Duration,
     ) -> Response {
-        let mut requests = self.requests();
+        let mut requests = self.requests.lock();
         let requests = requests.entry(series).or_default();
         *requests.codes.entry(response.status().as_u16()).or_default() += 1;
         requests.durations.add(&DURATION, took.as_secs_f64());
@@ -301,10 +302,6 @@ impl RequestMetrics {
         })
     }
 
-    fn requests(&self) -> MutexGuard<'_, BTreeMap<RequestLabels, Requests>> {
-        self.requests.lock().expect("no panic happens under this lock")
-    }
-
     pub fn write(&self, metrics: &Metrics) {
         metrics.set(&START_TIME, &[], self.started.as_millisecond() as f64 / 1000.0);
         metrics.set(&FEATURES, &["AllAlpha", "ALPHA"], 0.0);
@@ -317,7 +314,7 @@ impl RequestMetrics {
         {
             metrics.set(&USERS, &[class], value(count));
         }
-        self.requests().iter().for_each(|(series, requests)| requests.write(series, metrics));
+        self.requests.lock().iter().for_each(|(series, requests)| requests.write(series, metrics));
     }
 }
 

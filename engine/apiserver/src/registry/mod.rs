@@ -16,13 +16,14 @@ pub(crate) mod update;
 pub(crate) mod write;
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_api::Status;
 use labkit_kinds::groups::KINDS;
 use labkit_kinds::kind::Kind;
 use labkit_sim::{Component, LookupMap, Rng, World};
+use parking_lot::Mutex;
 use rand::RngCore;
 
 use crate::outbound::backends::Backends;
@@ -90,16 +91,12 @@ impl Registry {
             return self.caches[kind.prefix].clone();
         }
         let made = || Arc::new(Cache::new(prefix(kind), self.world.clock().clone()));
-        self.custom_caches().entry(kind.prefix).or_insert_with(made).clone()
-    }
-
-    fn custom_caches(&self) -> MutexGuard<'_, BTreeMap<&'static str, Arc<Cache>>> {
-        self.custom_caches.lock().expect("no panic happens under this lock")
+        self.custom_caches.lock().entry(kind.prefix).or_insert_with(made).clone()
     }
 
     /// Drops the cache of a removed custom resource and ends its watches.
     pub fn drop_cache(&self, prefix: &str) {
-        if let Some(cache) = self.custom_caches().remove(prefix) {
+        if let Some(cache) = self.custom_caches.lock().remove(prefix) {
             cache.close();
         }
     }

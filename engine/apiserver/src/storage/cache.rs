@@ -4,8 +4,8 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, VecDeque, btree_map};
 use std::ops::Bound;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -13,6 +13,7 @@ use labkit_api::{Object, Status};
 use labkit_etcd::{Code, EtcdError, EventKind, KeyValue, RangeRequest, WatchRequest, WatchResponse};
 use labkit_sim::Clock;
 use labkit_sim::LookupMap;
+use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use crate::metrics::etcd::EtcdRequests;
@@ -175,8 +176,8 @@ impl Cache {
 
     /// Stops the cache and ends its watches.
     pub fn close(&self) {
-        self.lock_state().list_count += 1;
-        self.lock_state().subscriptions.wake_all();
+        self.state.lock().list_count += 1;
+        self.state.lock().subscriptions.wake_all();
         self.changed.notify_waiters();
         self.closing.notify_one();
     }
@@ -213,7 +214,7 @@ impl Cache {
         }
         let revision = list.header.revision;
         {
-            let mut state = self.lock_state();
+            let mut state = self.state.lock();
             state.subscriptions.wake_all();
             *state = State::after_list(state.list_count + 1, objects, revision);
             nodes.iter().for_each(|(key, node)| state.move_pod(key, "", node));
@@ -238,7 +239,7 @@ impl Cache {
     fn apply(&self, response: &WatchResponse) {
         self.event_count.fetch_add(response.events.len() as u64, Ordering::Relaxed);
         {
-            let mut state = self.lock_state();
+            let mut state = self.state.lock();
             for event in &response.events {
                 let key = self.relative_key(&event.kv);
                 let previous = state.objects.get(&key).cloned();
@@ -282,12 +283,12 @@ impl Cache {
 
     /// Records a write before it is sent to etcd.
     pub fn begin_write(&self, key: &str, value: Bytes, object: Object) {
-        self.lock_state().pending_writes.insert(key.to_owned(), Box::new(PendingWrite { value, object }));
+        self.state.lock().pending_writes.insert(key.to_owned(), Box::new(PendingWrite { value, object }));
     }
 
     /// Records a successful write and returns its entry. A revision writes at most one object of a kind.
     pub fn finish_write(&self, key: &str, value: &Bytes, revision: i64) -> Result<Arc<Entry>, Status> {
-        let mut state = self.lock_state();
+        let mut state = self.state.lock();
         if let Some(object) = state.take_pending_write(key, value) {
             let entry = Arc::new(Entry::of(object, value.clone(), revision));
             if state.list_count > 0 && revision > state.revision {
@@ -301,7 +302,7 @@ impl Cache {
 
     /// Drops a pending write that failed.
     pub fn abort_write(&self, key: &str, value: &Bytes) {
-        self.lock_state().take_pending_write(key, value);
+        self.state.lock().take_pending_write(key, value);
     }
 
     /// Returns the full key in etcd, such as `/registry/pods/default/web`.
@@ -317,7 +318,7 @@ impl Cache {
     async fn wait_until(&self, is_there: impl Fn(&State) -> bool) {
         loop {
             let moved = self.changed.notified();
-            if is_there(&self.lock_state()) {
+            if is_there(&self.state.lock()) {
                 return;
             }
             moved.await;
@@ -333,17 +334,17 @@ impl Cache {
 
     /// The cache has all changes up to this revision.
     pub fn revision(&self) -> i64 {
-        self.lock_state().revision
+        self.state.lock().revision
     }
 
     /// Number of objects in the cache.
     pub fn len(&self) -> usize {
-        self.lock_state().objects.len()
+        self.state.lock().objects.len()
     }
 
     /// Number of changes that the window can keep at present.
     pub fn capacity(&self) -> usize {
-        self.lock_state().window.capacity()
+        self.state.lock().window.capacity()
     }
 
     /// Number of events that etcd has sent.
@@ -354,17 +355,17 @@ impl Cache {
     /// Whether the cache is running and either has objects or has not finished its first list.
     pub fn may_have_objects(&self) -> bool {
         let has_objects = |state: &State| state.list_count == 0 || !state.objects.is_empty();
-        self.is_running() && has_objects(&self.lock_state())
+        self.is_running() && has_objects(&self.state.lock())
     }
 
     pub fn get(&self, key: &str) -> Option<Arc<Entry>> {
-        self.lock_state().objects.get(key).cloned()
+        self.state.lock().objects.get(key).cloned()
     }
 
     /// Returns the objects whose keys start with `prefix` (a namespace and a slash, or nothing) in the order of their
     /// keys, the cache's revision, and the cursor for later changes.
     pub fn snapshot(&self, prefix: &str) -> (Vec<Arc<Entry>>, i64, Cursor) {
-        let state = self.lock_state();
+        let state = self.state.lock();
         let from = (Bound::Included(prefix), Bound::Unbounded);
         let objects = state.objects.range::<str, _>(from).take_while(|(key, _)| key.starts_with(prefix));
         let objects = objects.map(|(_, entry)| entry.clone()).collect();
@@ -374,7 +375,7 @@ impl Cache {
 
     /// Returns the pods on a node whose keys start with `prefix`.
     pub fn on_node(&self, node: &str, prefix: &str) -> Vec<Arc<Entry>> {
-        let state = self.lock_state();
+        let state = self.state.lock();
         let keys = state.by_node.get(node).into_iter().flatten().filter(|key| key.starts_with(prefix));
         keys.map(|key| state.objects[key].clone()).collect()
     }
@@ -386,20 +387,20 @@ impl Cache {
 
     /// Subscribes to the further changes of a topic. `None` if the cache has no index for it.
     pub fn subscribe(&self, topic: Topic) -> Option<Arc<Subscription>> {
-        let mut state = self.lock_state();
+        let mut state = self.state.lock();
         let since = state.window.end();
         (self.prefix == PODS || matches!(topic, Topic::Key(_))).then(|| state.subscriptions.add(topic, since))
     }
 
     /// A value that differs after every change of the objects.
     pub fn generation(&self) -> (u64, u64) {
-        let state = self.lock_state();
+        let state = self.state.lock();
         (state.list_count, state.window.end())
     }
 
     /// Returns the cursor for changes after `revision`; 410 Expired if the window does not reach back that far.
     pub fn cursor_after(&self, revision: i64) -> Result<Cursor, Status> {
-        let state = self.lock_state();
+        let state = self.state.lock();
         match state.window.cursor_after(revision) {
             Ok(change_number) => Ok(Cursor { list_count: state.list_count, change_number }),
             Err(oldest) => Err(error::too_old_resource_version(revision, oldest)),
@@ -413,7 +414,7 @@ impl Cache {
         cursor: &mut Cursor,
         subscription: Option<&Subscription>,
     ) -> Result<Option<Arc<Change>>, Expired> {
-        let state = self.lock_state();
+        let state = self.state.lock();
         if state.list_count != cursor.list_count {
             return Err(Expired);
         }
@@ -439,7 +440,7 @@ impl Cache {
     /// The same as [`Cache::decode`] for many pairs, with one lock.
     pub fn decode_all(&self, kvs: &[KeyValue]) -> Result<Vec<Arc<Entry>>, Status> {
         let known: Vec<Option<Arc<Entry>>> = {
-            let state = self.lock_state();
+            let state = self.state.lock();
             // Both lists are sorted by key, so the next cached object is usually the wanted one.
             let mut following = btree_map::Range::<Arc<str>, Arc<Entry>>::default();
             let find = |kv: &KeyValue| {
@@ -479,10 +480,6 @@ impl Cache {
     fn key_text<'a>(&self, kv: &'a KeyValue) -> Cow<'a, str> {
         let key = &kv.key[self.prefix.len().min(kv.key.len())..];
         str::from_utf8(key).map_or_else(|_| String::from_utf8_lossy(key), Cow::Borrowed)
-    }
-
-    fn lock_state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("no panic happens under this lock")
     }
 }
 

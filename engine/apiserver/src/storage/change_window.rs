@@ -1,12 +1,13 @@
 //! The window of recent changes that watches read. Counterpart: `storage/cacher/watch_cache.go`.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use labkit_client::WatchEventInfo;
 use labkit_sim::RecordId;
+use parking_lot::{Mutex, MutexGuard};
 
 use crate::storage::Entry;
 
@@ -81,7 +82,7 @@ impl Change {
     }
 
     fn encoded(&self) -> MutexGuard<'_, Option<Box<EncodedEvent>>> {
-        self.encoded.lock().expect("no panic happens under this lock")
+        self.encoded.lock()
     }
 }
 

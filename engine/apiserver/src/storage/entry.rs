@@ -2,12 +2,13 @@
 //! kept only while it is likely to be read again.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
+use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
 use labkit_api::{ManagedFields, Object, ObjectMeta, Status, json_text};
 use labkit_etcd::KeyValue;
 use labkit_kinds::kind::Kind;
+use parking_lot::{Mutex, MutexGuard};
 use serde::Serialize;
 use serde_json::{Map, Value};
 
@@ -194,7 +195,7 @@ impl Entry {
     }
 
     fn decoded_forms(&self) -> MutexGuard<'_, DecodedForms> {
-        self.decoded_forms.lock().expect("no panic happens under this lock")
+        self.decoded_forms.lock()
     }
 
     /// Appends the object's JSON to `into`, with or without managedFields.

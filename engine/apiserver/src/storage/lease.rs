@@ -1,10 +1,10 @@
 //! etcd leases for objects that expire. Objects written within a minute share a lease.
 //! Counterpart: `storage/etcd3/lease_manager.go`.
 
-use std::sync::Mutex;
 use std::time::Duration;
 
 use labkit_api::Status;
+use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use crate::storage::{EtcdClient, error};
@@ -33,7 +33,7 @@ impl LeaseManager {
 
     /// Returns a lease for an object written at this moment. It lasts at least the TTL.
     pub async fn lease(&self, etcd: &dyn EtcdClient) -> Result<i64, Status> {
-        if let Some(current) = self.lock_current().as_mut()
+        if let Some(current) = self.current.lock().as_mut()
             && Instant::now() < current.until
             && current.objects < LEASE_OBJECTS_MAX
         {
@@ -43,12 +43,8 @@ impl LeaseManager {
         let reuse = REUSE_DURATION.min(self.ttl / 20);
         let seconds = i64::try_from((self.ttl + reuse).as_secs()).unwrap_or(i64::MAX);
         let granted = etcd.lease_grant(seconds).await.map_err(error::status)?;
-        *self.lock_current() =
+        *self.current.lock() =
             Some(ReusedLease { id: granted.id, until: Instant::now() + reuse, objects: 1 });
         Ok(granted.id)
-    }
-
-    fn lock_current(&self) -> std::sync::MutexGuard<'_, Option<ReusedLease>> {
-        self.current.lock().expect("no panic happens under this lock")
     }
 }

@@ -3,8 +3,9 @@
 //! indexed watchers of `storage/cacher`.
 
 use std::collections::{BTreeMap, VecDeque};
-use std::sync::{Arc, Mutex, MutexGuard, Weak};
+use std::sync::{Arc, Weak};
 
+use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 /// The objects that a watch can select at most.
@@ -38,20 +39,16 @@ pub(crate) struct Subscriptions {
 impl Subscription {
     /// Removes and returns the number of the oldest unread change.
     pub fn pop(&self) -> Option<u64> {
-        self.numbers().pop_front()
+        self.numbers.lock().pop_front()
     }
 
     fn push(&self, number: u64, oldest: u64) {
-        let mut numbers = self.numbers();
+        let mut numbers = self.numbers.lock();
         // A watch that has missed a change of the window ends there, so it needs no later ones.
         if numbers.front().is_none_or(|first| *first >= oldest) {
             numbers.push_back(number);
         }
         self.changed.notify_one();
-    }
-
-    fn numbers(&self) -> MutexGuard<'_, VecDeque<u64>> {
-        self.numbers.lock().expect("no panic happens under this lock")
     }
 }
 

@@ -1,12 +1,13 @@
 //! The audit log, and the reports about single requests.
 
 use std::future::Future;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_apiserver::{AuditConfig, LogFiles, RequestReport, RequestReports, ServerConfig};
 use labkit_etcd::{Etcd, EtcdConfig};
 use labkit_sim::Pace;
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 
 use crate::{CONFIG_MAPS, PODS, TestCluster, config, config_map, parse_flags, pod};
@@ -17,11 +18,11 @@ pub(super) struct Log(pub Mutex<String>);
 
 impl LogFiles for Log {
     fn size(&self, _path: &str) -> usize {
-        self.0.lock().unwrap().len()
+        self.0.lock().len()
     }
 
     fn append(&self, _path: &str, text: &str) -> Result<(), String> {
-        self.0.lock().unwrap().push_str(text);
+        self.0.lock().push_str(text);
         Ok(())
     }
 
@@ -72,7 +73,7 @@ fn run_audit_test<Fut: Future<Output = ()>>(
 impl AuditTest {
     /// Returns the events since the last call.
     fn events(&self) -> Vec<Value> {
-        let text = std::mem::take(&mut *self.log.0.lock().unwrap());
+        let text = std::mem::take(&mut *self.log.0.lock());
         text.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
     }
 

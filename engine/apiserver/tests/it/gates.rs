@@ -1,10 +1,9 @@
 //! A server with any flags, an audit log, two certificate authorities, and programs behind the service `hook`.
 
-use std::sync::Mutex;
-
 use labkit_apiserver::testing::present_certificate;
 use labkit_apiserver::{Flags, StaticTokens};
 use labkit_pki::{Authority, LeafSpec};
+use parking_lot::Mutex;
 
 use super::audit::Log;
 use super::external_access;
@@ -57,7 +56,7 @@ impl Backends for Programs {
         request: Request,
     ) -> BoxFuture<'static, Result<Response, String>> {
         let (path, body) = (request.uri().path(), serde_json::from_slice(request.body()).unwrap_or_default());
-        self.received.lock().unwrap().push((self.world.clock().elapsed(), path.to_owned(), body));
+        self.received.lock().push((self.world.clock().elapsed(), path.to_owned(), body));
         let (code, body) = match path {
             "/hang" => return std::future::pending().boxed(),
             "/down" => (503, String::new()),
@@ -83,7 +82,7 @@ impl Backends for Programs {
 impl Programs {
     /// Returns time and body of the requests to a path.
     pub fn received(&self, path: &str) -> Vec<(Duration, Value)> {
-        let received = self.received.lock().unwrap();
+        let received = self.received.lock();
         received
             .iter()
             .filter(|(_, own, _)| own == path)
@@ -180,7 +179,7 @@ impl GateTest {
 
     /// Returns the newest event of the audit log, and empties the log.
     pub fn last_event(&self) -> Value {
-        let text = std::mem::take(&mut *self.log.0.lock().unwrap());
+        let text = std::mem::take(&mut *self.log.0.lock());
         serde_json::from_str(text.lines().last().expect("the request has an event")).unwrap()
     }
 

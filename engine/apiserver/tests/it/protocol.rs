@@ -126,7 +126,7 @@ fn objects_can_be_requested_as_yaml_or_metadata_only() {
 
 /// Returns the trace of a cluster with many concurrent requests.
 fn trace() -> String {
-    let text = std::sync::Mutex::new(String::new());
+    let text = parking_lot::Mutex::new(String::new());
     run_test_with_members(3, |cluster| {
         let text = &text;
         async move {
@@ -159,10 +159,10 @@ fn trace() -> String {
                     fields
                 ));
             }
-            *text.lock().unwrap() = seen;
+            *text.lock() = seen;
         }
     });
-    text.into_inner().unwrap()
+    text.into_inner()
 }
 
 #[test]

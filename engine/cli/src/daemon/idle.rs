@@ -2,11 +2,12 @@
 //! fast-forwarded.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_lab::Text;
 use labkit_sim::{RecordId, World};
+use parking_lot::{Mutex, MutexGuard};
 
 use super::interruptions::Clocks;
 use crate::real_time;
@@ -38,7 +39,7 @@ impl Activity {
     }
 
     fn requests(&self) -> MutexGuard<'_, Requests> {
-        self.0.lock().expect("no panic happens under this lock")
+        self.0.lock()
     }
 }
 

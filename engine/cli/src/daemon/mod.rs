@@ -14,7 +14,7 @@ mod without_tasks;
 use std::hash::{BuildHasher, RandomState};
 use std::io::Write;
 use std::os::unix::net::{UnixListener, UnixStream};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use labkit_cluster::{Cluster, ComponentInfo, ServedEndpoints};
 use labkit_lab::{Query, Snapshot, Text, text};
@@ -24,6 +24,7 @@ use labkit_live::protocol::replies::{ExamView, Ready};
 use labkit_live::protocol::{ErrorReply, Reply};
 use labkit_live::{Ending, Exit, Failure, LiveLab, LiveOptions, Outcome};
 use labkit_sim::{ComponentState, Pace, World};
+use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::signal::unix::{SignalKind, signal};
 
@@ -328,7 +329,7 @@ impl Daemon {
         Ok(WorldEnd::Reset(Box::new(ResetState { listener, served, caller, work, warning })))
     }
 
-    fn reset_for(&self) -> std::sync::MutexGuard<'_, Option<UnixStream>> {
-        self.reset_for.lock().expect("no panic happens under this lock")
+    fn reset_for(&self) -> parking_lot::MutexGuard<'_, Option<UnixStream>> {
+        self.reset_for.lock()
     }
 }

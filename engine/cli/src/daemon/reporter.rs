@@ -3,13 +3,14 @@
 
 use std::collections::BTreeSet;
 use std::convert::Infallible;
+use std::sync::Arc;
 use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
-use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use labkit_lab::{Mode, Text, text};
 use labkit_live::protocol::requests::Deadline;
 use labkit_live::{Failure, LiveLab};
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Notify;
 
 use super::DaemonOptions;
@@ -112,7 +113,7 @@ impl Reporter {
 
 impl News {
     fn pending(&self) -> MutexGuard<'_, Pending> {
-        self.pending.lock().expect("no panic happens under this lock")
+        self.pending.lock()
     }
 }
 

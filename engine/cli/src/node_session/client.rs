@@ -3,7 +3,7 @@
 use std::io::{Write, stdin};
 use std::os::fd::AsFd;
 use std::os::unix::net::UnixStream;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -11,6 +11,7 @@ use labkit_live::Screen;
 use nix::errno::Errno;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::termios::{SetArg, Termios, cfmakeraw, tcgetattr, tcsetattr};
+use parking_lot::Mutex;
 
 use super::editor::EditedFile;
 use super::{NodeInput, NodeOutput};
@@ -54,11 +55,11 @@ impl<'a> Console<'a> {
     pub fn receive(&mut self, message: &NodeOutput) {
         self.is_unconfirmed = false;
         match message {
-            NodeOutput::SizeWanted => lock(&self.sender).send_size(),
+            NodeOutput::SizeWanted => self.sender.lock().send_size(),
             NodeOutput::Edit { program, file, content } => {
                 let content = STANDARD.decode(content).unwrap_or_default();
                 let edited = self.without_raw_mode(|console| console.edit(program, file, &content));
-                lock(&self.sender).send(&NodeInput::Edited(edited));
+                self.sender.lock().send(&NodeInput::Edited(edited));
             }
             NodeOutput::KeepCopy => self.without_raw_mode(Console::keep_copy),
             _ => {}
@@ -93,7 +94,7 @@ impl<'a> Console<'a> {
     /// Leaves the terminal to other code for a while.
     fn without_raw_mode<T>(&mut self, work: impl FnOnce(&mut Self) -> T) -> T {
         let keyboard = self.keyboard.clone();
-        let (_locked, was_raw) = (lock(&keyboard), self.raw_mode.take().is_some());
+        let (_locked, was_raw) = (keyboard.lock(), self.raw_mode.take().is_some());
         let result = work(self);
         self.raw_mode = was_raw.then(RawMode::enter).flatten();
         result
@@ -125,13 +126,13 @@ fn forward_stdin(keyboard: &Mutex<()>, sender: &Mutex<Sender>) {
     };
     loop {
         is_readable(PollTimeout::NONE);
-        let locked = lock(keyboard);
+        let locked = keyboard.lock();
         if !is_readable(PollTimeout::ZERO) {
             continue;
         }
         let read = nix::unistd::read(&stdin, &mut buffer);
         drop(locked);
-        let mut sender = lock(sender);
+        let mut sender = sender.lock();
         if sender.size.is_some() {
             sender.send_size();
         }
@@ -141,10 +142,6 @@ fn forward_stdin(keyboard: &Mutex<()>, sender: &Mutex<Sender>) {
             Ok(length) => sender.send(&NodeInput::Stdin(STANDARD.encode(&buffer[..length]))),
         }
     }
-}
-
-fn lock<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
-    shared.lock().expect("no panic happens under this lock")
 }
 
 /// The terminal in raw mode: the node's shell edits lines itself. Dropping this restores the previous mode.

@@ -1,12 +1,12 @@
 //! The editor of a client, on the cluster's side of a session.
 
 use std::collections::VecDeque;
-use std::sync::Mutex;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use futures::future::BoxFuture;
 use labkit_cluster::shell::Editor;
+use parking_lot::Mutex;
 use tokio::sync::{mpsc, oneshot};
 
 use super::NodeOutput;
@@ -28,7 +28,7 @@ impl RemoteEditor {
 
     /// Passes on the answer of the client. If the program has ended meanwhile, the client keeps its copy.
     pub fn answer(&self, edited: Edited) {
-        let waiting = self.waiting.lock().expect("no panic happens under this lock").pop_front();
+        let waiting = self.waiting.lock().pop_front();
         if waiting.is_none_or(|waiting| waiting.send(edited).is_err()) {
             self.keep_copy();
         }
@@ -44,7 +44,7 @@ impl Editor for RemoteEditor {
     ) -> BoxFuture<'a, Result<Vec<u8>, String>> {
         const GONE: &str = "the client has disconnected";
         let (answer, answered) = oneshot::channel();
-        self.waiting.lock().expect("no panic happens under this lock").push_back(answer);
+        self.waiting.lock().push_back(answer);
         let (program, file, content) = (program.to_owned(), file.to_owned(), STANDARD.encode(content));
         let sent = self.requests.send(NodeOutput::Edit { program, file, content });
         Box::pin(async move {

@@ -3,10 +3,10 @@
 //! at its start, such as a restored one, takes its data from there.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, MutexGuard};
 
 use labkit_shell::{Files, parent};
 use labkit_sim::seed::fnv1a;
+use parking_lot::{Mutex, MutexGuard};
 
 pub(super) const DEFAULT: &str = "/var/lib/etcd";
 /// The file with the data, within a data directory.
@@ -69,7 +69,7 @@ impl DataDirectories {
     }
 
     pub(super) fn locked(&self) -> MutexGuard<'_, State> {
-        self.0.lock().expect("no panic happens under this lock")
+        self.0.lock()
     }
 }
 

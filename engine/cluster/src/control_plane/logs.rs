@@ -2,11 +2,12 @@
 
 use std::collections::VecDeque;
 use std::fmt;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use jiff::Timestamp;
 use labkit_shell::LogWriter;
 use labkit_sim::{LogFormat, LogSink, World};
+use parking_lot::Mutex;
 
 use crate::target::Target;
 
@@ -44,7 +45,7 @@ impl ComponentLog {
 
     /// Sends the waiting lines and all further ones to a container.
     pub fn attach(&self, container: LogWriter) -> Attachment {
-        let mut state = self.locked();
+        let mut state = self.0.lock();
         for (at, line) in state.waiting.drain(..) {
             container(at, line);
         }
@@ -54,7 +55,7 @@ impl ComponentLog {
 
     /// Writes a line.
     pub fn push(&self, at: Timestamp, line: String) {
-        let mut state = self.locked();
+        let mut state = self.0.lock();
         match &state.container {
             Some(container) => container(at, line),
             None => {
@@ -65,15 +66,11 @@ impl ComponentLog {
             }
         }
     }
-
-    fn locked(&self) -> std::sync::MutexGuard<'_, State> {
-        self.0.lock().expect("no panic happens under this lock")
-    }
 }
 
 impl Drop for Attachment {
     fn drop(&mut self) {
         // The next container may already be attached.
-        self.0.locked().container.take_if(|container| Arc::ptr_eq(container, &self.1));
+        self.0.0.lock().container.take_if(|container| Arc::ptr_eq(container, &self.1));
     }
 }

@@ -1,11 +1,11 @@
 //! Opens and closes the data directory of an etcd member when its container starts and stops.
 
 use std::collections::BTreeSet;
-use std::sync::MutexGuard;
 
 use labkit_etcd::ctl;
 use labkit_shell::{Call, absolute};
 use labkit_sim::seed::fnv1a;
+use parking_lot::MutexGuard;
 
 use super::data_directories::{DATABASE, History, State, note, refuse_note};
 use crate::cluster::Cluster;

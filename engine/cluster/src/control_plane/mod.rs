@@ -31,11 +31,12 @@ pub(crate) mod processes;
 mod scheduler_config;
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use k8s_openapi::api::core::v1::Pod;
 use labkit_client::{Client, Error, Informer, ListParams, Metrics};
 use labkit_sim::World;
+use parking_lot::Mutex;
 
 pub(crate) use self::audit::log_files;
 #[cfg(feature = "edge")]
@@ -126,7 +127,7 @@ impl ControlPlane {
     /// Returns what a component of a node starts from. Without a container, these are the flags of the first manifest
     /// and the files of the node.
     pub fn launch(&self, inner: &Inner, target: &Target) -> Option<Arc<Launch>> {
-        if let Some(launch) = self.launches().get(target) {
+        if let Some(launch) = self.launches.lock().get(target) {
             return Some(launch.clone());
         }
         let program = match target {
@@ -143,12 +144,12 @@ impl ControlPlane {
     }
 
     pub fn set_launch(&self, target: &Target, launch: Arc<Launch>) {
-        self.launches().insert(target.clone(), launch);
+        self.launches.lock().insert(target.clone(), launch);
     }
 
     /// Returns a connecting flag that a component's container has set.
     pub fn connecting_flag(&self, target: &Target, name: &str) -> Option<String> {
-        self.launches().get(target)?.flag(name).map(str::to_owned)
+        self.launches.lock().get(target)?.flag(name).map(str::to_owned)
     }
 
     /// Gives the client of a new process its own metrics, if the process runs on a node and so has a port for them.
@@ -161,16 +162,12 @@ impl ControlPlane {
         client
     }
 
-    fn clients(&self) -> std::sync::MutexGuard<'_, BTreeMap<Target, Client>> {
-        self.clients.lock().expect("no panic happens under this lock")
+    fn clients(&self) -> parking_lot::MutexGuard<'_, BTreeMap<Target, Client>> {
+        self.clients.lock()
     }
 
-    fn launches(&self) -> std::sync::MutexGuard<'_, BTreeMap<Target, Arc<Launch>>> {
-        self.launches.lock().expect("no panic happens under this lock")
-    }
-
-    fn settings(&self) -> std::sync::MutexGuard<'_, BTreeMap<Target, Settings>> {
-        self.settings.lock().expect("no panic happens under this lock")
+    fn settings(&self) -> parking_lot::MutexGuard<'_, BTreeMap<Target, Settings>> {
+        self.settings.lock()
     }
 }
 

@@ -83,10 +83,8 @@ impl Cluster {
             let ((stdout, output), (stderr, errors)) = (Sink::captured(), Sink::captured());
             let io = Io { stdin: Stdin::from_bytes(b""), stdout, stderr };
             let code = labkit_shell::run(&command, context, io).await.map_err(PreviewError::CannotStart)?;
-            let [stdout, stderr] = [output, errors].map(|captured| {
-                String::from_utf8_lossy(&captured.lock().expect("no panic happens under this lock"))
-                    .into_owned()
-            });
+            let [stdout, stderr] =
+                [output, errors].map(|captured| String::from_utf8_lossy(&captured.lock()).into_owned());
             Ok(CommandOutput { code, stdout, stderr })
         })
     }

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
 
 use futures::future::BoxFuture;
 use labkit_network::route::End;
@@ -14,6 +14,7 @@ use labkit_network::{
 use labkit_node::PreviewSockets;
 use labkit_shell::{Sockets, preview_refusal};
 use labkit_sim::ComponentState;
+use parking_lot::Mutex;
 
 use crate::calls::Call;
 use crate::cluster::Inner;
@@ -117,7 +118,7 @@ impl PreviewNetwork {
     }
 
     pub fn calls(&self) -> Vec<Call> {
-        self.calls.lock().expect("no panic happens under this lock").clone()
+        self.calls.lock().clone()
     }
 
     /// Delivers a message that was sent to this address and port, and notes the call.
@@ -132,7 +133,7 @@ impl PreviewNetwork {
         let call = Call::new(self.inner.world.clock().elapsed(), sender, sent, &message, way);
         let reply = self.deliver(way, message).await;
         let call = call.ended(reply.as_ref().map_err(|why| why.error()));
-        self.calls.lock().expect("no panic happens under this lock").push(call);
+        self.calls.lock().push(call);
         reply
     }
 

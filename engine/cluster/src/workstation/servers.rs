@@ -1,10 +1,11 @@
 //! The servers that the student has started on the workstation.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 
 use labkit_etcd::Etcd;
 use labkit_shell::LocalPorts;
+use parking_lot::{Mutex, MutexGuard};
 
 #[derive(Debug, Default)]
 pub(crate) struct Servers {
@@ -30,6 +31,6 @@ impl OwnMembers {
     }
 
     pub(super) fn locked(&self) -> MutexGuard<'_, BTreeMap<u16, OwnMember>> {
-        self.0.lock().expect("no panic happens under this lock")
+        self.0.lock()
     }
 }

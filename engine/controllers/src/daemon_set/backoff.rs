@@ -2,9 +2,9 @@
 //! its pods. Counterpart: `flowcontrol.Backoff`.
 
 use std::collections::BTreeMap;
-use std::sync::Mutex;
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use tokio::time::Instant;
 
 const FIRST: Duration = Duration::from_secs(1);
@@ -32,7 +32,7 @@ impl Backoff {
     /// Returns `None` if the next failed pod may be deleted now, and doubles the delay for the one after it. Otherwise
     /// returns the current delay.
     pub fn check(&self, key: BackoffKey) -> Option<Duration> {
-        let mut entries = self.0.lock().expect("no panic happens under this lock");
+        let mut entries = self.0.lock();
         entries.retain(|_, entry| !entry.is_expired());
         let delay = match entries.get(&key) {
             Some(entry) if entry.since.elapsed() < entry.delay => return Some(entry.delay),

@@ -2,11 +2,12 @@
 //! Counterpart: `TriggerTimeTracker` in `k8s.io/endpointslice`.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{Pod, Service};
 use labkit_api::ObjectKey;
+use parking_lot::Mutex;
 
 use crate::objects::name;
 use crate::pods::condition;
@@ -29,18 +30,14 @@ impl TriggerTimes {
             service: created,
             pods: pods.iter().filter_map(|pod| Some((name(&**pod).to_owned(), changed(pod)?))).collect(),
         };
-        let last = self.locked().insert(key.clone(), times).unwrap_or_default();
+        let last = self.0.lock().insert(key.clone(), times).unwrap_or_default();
         let is_new = |pod: &Pod, time: Timestamp| last.pods.get(name(pod)).is_none_or(|known| time > *known);
         let of_pods = pods.iter().filter_map(|pod| changed(pod).filter(|time| is_new(pod, *time)));
         of_pods.chain(created.filter(|created| last.service.is_none_or(|known| *created > known))).min()
     }
 
     pub fn forget(&self, service: &ObjectKey) {
-        self.locked().remove(service);
-    }
-
-    fn locked(&self) -> std::sync::MutexGuard<'_, BTreeMap<ObjectKey, ServiceTimes>> {
-        self.0.lock().expect("no panic happens under this lock")
+        self.0.lock().remove(service);
     }
 }
 

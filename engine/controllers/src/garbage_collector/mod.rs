@@ -10,7 +10,6 @@ mod graph;
 mod monitor;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Mutex;
 use std::time::Duration;
 
 use futures::future::join_all;
@@ -18,6 +17,7 @@ use k8s_openapi::api::core::v1::ObjectReference;
 use labkit_api::{GroupVersionKind, Object, ObjectKey, OwnerReference, Resource, Scope};
 use labkit_client::{DeleteOptions, EventType, PatchKind, WorkQueue};
 use labkit_sim::RecordId;
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 
 use self::graph::{FOREGROUND, Graph, Node, ORPHAN, ObjectInfo, Task};
@@ -98,8 +98,8 @@ struct Owners {
 impl Collector {
     fn apply(&self, (event, cause): GraphEvent) {
         let tasks = match event {
-            Ok(item) => self.graph().upsert(item),
-            Err(uid) => self.graph().remove(&uid),
+            Ok(item) => self.graph.lock().upsert(item),
+            Err(uid) => self.graph.lock().remove(&uid),
         };
         self.enqueue(tasks, cause);
     }
@@ -127,7 +127,7 @@ impl Collector {
             return Ok(());
         }
         let Some(live) = self.live(&node.item).await? else {
-            let tasks = self.graph().remove(uid);
+            let tasks = self.graph.lock().remove(uid);
             self.enqueue(tasks, labkit_sim::current_cause());
             return Ok(());
         };
@@ -176,9 +176,9 @@ impl Collector {
         references: &[OwnerReference],
     ) -> Result<Owners, ReconcileError> {
         let mut owners = Owners::default();
-        self.graph().note_present(&item.uid);
+        self.graph.lock().note_present(&item.uid);
         for reference in references {
-            if self.graph().is_absent(&reference.uid) {
+            if self.graph.lock().is_absent(&reference.uid) {
                 owners.dangling.push(reference.uid.clone());
                 continue;
             }
@@ -191,7 +191,7 @@ impl Collector {
             };
             match self.live(&named).await? {
                 None => {
-                    self.graph().remember_absent(&reference.uid);
+                    self.graph.lock().remember_absent(&reference.uid);
                     owners.dangling.push(reference.uid.clone());
                 }
                 Some(owner) if owner.metadata.is_being_deleted() && has(&owner, FOREGROUND) => {
@@ -206,7 +206,7 @@ impl Collector {
     /// Continues a foreground deletion. The owner is deleted when no dependent blocks it.
     async fn wait_for_dependents(&self, item: &ObjectInfo) -> Result<(), ReconcileError> {
         let blocking: Vec<(String, bool)> = {
-            let graph = self.graph();
+            let graph = self.graph.lock();
             let blocking = graph.blocking_dependents(&item.uid).into_iter();
             blocking.map(|dependent| (dependent.item.uid.clone(), dependent.is_deleting_dependents)).collect()
         };
@@ -220,7 +220,8 @@ impl Collector {
 
     /// Resolves a cycle: two objects that own each other and are both deleted in the foreground would wait forever.
     async fn break_cycle(&self, item: &ObjectInfo) -> Result<(), ReconcileError> {
-        let has_cycle = self.graph().dependents(&item.uid).any(|dependent| dependent.is_deleting_dependents);
+        let has_cycle =
+            self.graph.lock().dependents(&item.uid).any(|dependent| dependent.is_deleting_dependents);
         if !has_cycle {
             return Ok(());
         }
@@ -265,7 +266,7 @@ impl Collector {
     async fn orphan(&self, uid: &str) -> Result<(), ReconcileError> {
         let Some(node) = self.node(uid) else { return Ok(()) };
         let dependents: Vec<ObjectInfo> =
-            self.graph().dependents(uid).map(|dependent| dependent.item.clone()).collect();
+            self.graph.lock().dependents(uid).map(|dependent| dependent.item.clone()).collect();
         let gone = [uid.to_owned()];
         let released =
             join_all(dependents.iter().map(|dependent| self.remove_owner_references(dependent, &gone))).await;
@@ -308,8 +309,8 @@ impl Collector {
         self.custom_kinds().contains(&gvk)
     }
 
-    fn custom_kinds(&self) -> std::sync::MutexGuard<'_, BTreeSet<GroupVersionKind>> {
-        self.custom_kinds.lock().expect("no panic happens under this lock")
+    fn custom_kinds(&self) -> parking_lot::MutexGuard<'_, BTreeSet<GroupVersionKind>> {
+        self.custom_kinds.lock()
     }
 
     fn report(&self, dependent: &str, owner: &str) {
@@ -346,16 +347,12 @@ impl Collector {
         Ok(resource)
     }
 
-    fn resources(&self) -> std::sync::MutexGuard<'_, BTreeMap<GroupVersionKind, Resource>> {
-        self.resources.lock().expect("no panic happens under this lock")
+    fn resources(&self) -> parking_lot::MutexGuard<'_, BTreeMap<GroupVersionKind, Resource>> {
+        self.resources.lock()
     }
 
     fn node(&self, uid: &str) -> Option<Node> {
-        self.graph().get(uid).cloned()
-    }
-
-    fn graph(&self) -> std::sync::MutexGuard<'_, Graph> {
-        self.graph.lock().expect("no panic happens under this lock")
+        self.graph.lock().get(uid).cloned()
     }
 }
 

@@ -16,13 +16,13 @@ mod status;
 mod target;
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard};
 
 use k8s_openapi::api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerStatus};
 use k8s_openapi::api::core::v1::Pod;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use labkit_api::{LabelSelector, ObjectKey};
 use labkit_client::{Change, EventType, Store, WorkQueue, reference};
+use parking_lot::Mutex;
 
 use self::history::{History, Limited, Range};
 use self::status::{ABLE_TO_SCALE, SCALING_ACTIVE, SCALING_LIMITED, set_condition};
@@ -92,7 +92,7 @@ impl Autoscaling {
     async fn reconcile_and_requeue(&self, id: AutoscalerId) -> Result<(), ReconcileError> {
         let found = self.autoscalers.get(&id.0).filter(|found| uid(&**found) == id.1);
         let Some(autoscaler) = found else {
-            self.memories().remove(&id);
+            self.memories.lock().remove(&id);
             return Ok(());
         };
         self.reconcile(&id, &autoscaler).await;
@@ -116,7 +116,8 @@ impl Autoscaling {
         let message = "the HPA controller was able to get the target's current scale";
         set_condition(&mut status, ABLE_TO_SCALE, true, "SucceededGetScale", message, now);
         let current = scale.replicas();
-        self.memories()
+        self.memories
+            .lock()
             .entry(id.clone())
             .or_default()
             .history
@@ -142,7 +143,8 @@ impl Autoscaling {
             set_condition(&mut status, ABLE_TO_SCALE, true, "SucceededRescale", message, now);
             let event = format!("New size: {replicas}; reason: {reason}");
             self.context.event(reference(autoscaler), EventType::Normal, "SuccessfulRescale", event);
-            if let Some(history) = self.memories().get_mut(id).and_then(|memory| memory.history.as_mut()) {
+            if let Some(history) = self.memories.lock().get_mut(id).and_then(|memory| memory.history.as_mut())
+            {
                 history.record_change(current, replicas, now);
             }
             status.last_scale_time = Some(Time(now));
@@ -199,7 +201,7 @@ impl Autoscaling {
         range: Range,
     ) -> Limited {
         let now = self.context.now();
-        let mut memories = self.memories();
+        let mut memories = self.memories.lock();
         let memory = memories.entry(id.clone()).or_default();
         let history = memory.history.get_or_insert_with(|| History::new(current, now));
         let stabilization = self.context.config.horizontal_pod_autoscaler_downscale_stabilization;
@@ -220,9 +222,5 @@ impl Autoscaling {
 
     fn warn(&self, autoscaler: &HorizontalPodAutoscaler, reason: &'static str, message: String) {
         self.context.event(reference(autoscaler), EventType::Warning, reason, message);
-    }
-
-    fn memories(&self) -> MutexGuard<'_, BTreeMap<AutoscalerId, Memory>> {
-        self.memories.lock().expect("no panic happens under this lock")
     }
 }

@@ -131,7 +131,7 @@ impl Autoscaling {
         })?;
         let mut pods = self.pods.list_in(&id.0.namespace);
         pods.retain(|pod| matches(&selector, &pod.metadata));
-        let mut memories = self.memories();
+        let mut memories = self.memories.lock();
         memories.entry(id.clone()).or_default().selector = Some(selector);
         let selects = |selector: &LabelSelector| pods.iter().any(|pod| matches(selector, &pod.metadata));
         let others = memories.iter().filter(|((key, _), memory)| {

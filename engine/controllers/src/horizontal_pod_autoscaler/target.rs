@@ -1,11 +1,11 @@
 //! The scaled object: finds its resource, reads its subresource `scale` and updates it. Counterpart: client-go's `scale`.
 
 use std::collections::BTreeMap;
-use std::sync::Mutex;
 
 use k8s_openapi::api::autoscaling::v2::CrossVersionObjectReference;
 use labkit_api::{GroupVersionKind, Object, Resource};
 use labkit_client::{Client, Error};
+use parking_lot::Mutex;
 
 use crate::discovery;
 
@@ -48,12 +48,12 @@ impl Scales {
         let version = target.api_version.as_deref().unwrap_or_default();
         let group = GroupVersionKind::parse(version, &target.kind).group;
         let place = (group, target.kind.clone());
-        let known = self.resources().get(&place).cloned();
+        let known = self.resources.lock().get(&place).cloned();
         let resource = match known {
             Some(resource) => resource,
             None => {
                 let found = self.find(&place.0, &place.1).await?;
-                self.resources().insert(place.clone(), found.clone());
+                self.resources.lock().insert(place.clone(), found.clone());
                 found
             }
         };
@@ -61,7 +61,7 @@ impl Scales {
             Ok(object) => Ok(Scale { resource, object }),
             Err(error) => {
                 // The definition of a custom resource may have changed.
-                self.resources().remove(&place);
+                self.resources.lock().remove(&place);
                 Err(error.to_string())
             }
         }
@@ -102,9 +102,5 @@ impl Scales {
             }
         }
         Err(format!("no matches for kind {kind:?} in group {group:?}"))
-    }
-
-    fn resources(&self) -> std::sync::MutexGuard<'_, BTreeMap<(String, String), Resource>> {
-        self.resources.lock().expect("no panic happens under this lock")
     }
 }

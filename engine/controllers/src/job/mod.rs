@@ -17,7 +17,7 @@ mod template;
 mod tracking;
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use k8s_openapi::api::batch::v1::{Job, JobSpec};
@@ -26,6 +26,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::LabelSelector;
 use labkit_api::ObjectKey;
 use labkit_client::{Change, Store, WorkQueue};
 use labkit_sim::{RecordId, caused_by};
+use parking_lot::Mutex;
 
 use self::conditions::finished;
 use self::memory::Memory;
@@ -113,12 +114,12 @@ fn selector(job: &Job) -> Option<&LabelSelector> {
 
 impl Jobs {
     async fn reconcile(&self, key: ObjectKey) -> Result<(), ReconcileError> {
-        let cause = self.batches.lock().expect("no panic happens under this lock").remove(&key).flatten();
+        let cause = self.batches.lock().remove(&key).flatten();
         caused_by(cause, self.sync(&key)).await
     }
 
     fn queue_batched(&self, key: ObjectKey, cause: Option<RecordId>) {
-        let mut batches = self.batches.lock().expect("no panic happens under this lock");
+        let mut batches = self.batches.lock();
         if batches.insert(key.clone(), cause).is_none() {
             self.queue.add_after(key, BATCH_PERIOD);
         }

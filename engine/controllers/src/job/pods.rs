@@ -1,13 +1,14 @@
 //! The requests on a job's pods, with their events.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use futures::future::join_all;
 use k8s_openapi::api::batch::v1::Job;
 use k8s_openapi::api::core::v1::Pod;
 use labkit_api::ObjectKey;
 use labkit_client::{EventType, reference};
+use parking_lot::Mutex;
 use serde_json::json;
 
 use super::state::{JobState, has_finalizer};
@@ -46,7 +47,7 @@ impl Jobs {
         self.expectations.expect(&owner, count, BTreeSet::new());
         let left = Mutex::new(indexes.into_iter());
         let create = || {
-            let index = left.lock().expect("no panic happens under this lock").next().flatten();
+            let index = left.lock().next().flatten();
             self.create_pod(state, index)
         };
         let (created, outcome) = slow_start::create(count, create).await;

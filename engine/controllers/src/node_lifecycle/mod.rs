@@ -10,7 +10,7 @@ mod health;
 mod zones;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::join_all;
@@ -18,6 +18,7 @@ use k8s_openapi::api::coordination::v1::Lease;
 use k8s_openapi::api::core::v1::{Node, ObjectReference, Pod, PodCondition, Taint};
 use labkit_api::ObjectKey;
 use labkit_client::{Change, EventType, Store, WorkQueue, reference};
+use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use self::health::{GracePeriods, HealthCheck, Moment, NodeHealth};
@@ -359,8 +360,8 @@ impl NodeLifecycle {
         Moment { elapsed: clock.elapsed(), date: clock.now() }
     }
 
-    fn state(&self) -> std::sync::MutexGuard<'_, State> {
-        self.state.lock().expect("no panic happens under this lock")
+    fn state(&self) -> parking_lot::MutexGuard<'_, State> {
+        self.state.lock()
     }
 }
 

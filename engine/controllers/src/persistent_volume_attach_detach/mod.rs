@@ -10,12 +10,12 @@ mod desired;
 mod plan;
 
 use std::collections::BTreeSet;
-use std::sync::{Mutex, MutexGuard};
 
 use k8s_openapi::api::core::v1::{Node, Pod};
 use labkit_api::{GroupVersionKind, Object, Resource, Scope};
 use labkit_client::volume_matching::claims;
 use labkit_client::{Change, Decode, DeleteOptions, Store, WorkQueue};
+use parking_lot::Mutex;
 use serde_json::json;
 
 use self::desired::{Attachment, desired, is_managed, needs_volumes};
@@ -116,7 +116,7 @@ impl AttachDetach {
             nodes: informers.nodes().store(),
             forces_detach: !self.context.config.disable_force_detach_on_timeout,
         };
-        let plan = self.state().plan(&desired(informers, &self.drivers, &self.attachments), &observed);
+        let plan = self.state.lock().plan(&desired(informers, &self.drivers, &self.attachments), &observed);
         if let Some(delay) = plan.next_timeout {
             self.queue.add_after(ALL, delay);
         }
@@ -162,16 +162,12 @@ impl AttachDetach {
         match self.context.client.delete(&attachments(), "", &attachment.name, &options).await {
             // No watch event follows, and another node may wait for the volume.
             Err(error) if error.is_not_found() => {
-                if self.state().forget_unseen(&attachment.name) {
+                if self.state.lock().forget_unseen(&attachment.name) {
                     self.queue.add(ALL, None);
                 }
                 Ok(())
             }
             deleted => Ok(deleted.map(drop)?),
         }
-    }
-
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("no panic happens under this lock")
     }
 }

@@ -2,10 +2,11 @@
 //! the same volume to two claims. Counterpart: `storeVolumeUpdate` and `storeClaimUpdate`.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use labkit_api::ObjectKey;
 use labkit_client::{Kind, Store};
+use parking_lot::Mutex;
 
 use crate::objects::{key, resource_version};
 
@@ -23,7 +24,7 @@ impl<K: Kind> Latest<K> {
         let cached = self.store.get(key);
         if cached.is_none() {
             // Only existing objects are written, so the object has been deleted.
-            self.written().remove(key);
+            self.written.lock().remove(key);
         }
         cached.map(|cached| self.latest(key, cached))
     }
@@ -35,12 +36,12 @@ impl<K: Kind> Latest<K> {
     /// Records the answer to a write, and returns it.
     pub fn record(&self, object: K) -> Arc<K> {
         let object = Arc::new(object);
-        self.written().insert(key(&*object), object.clone());
+        self.written.lock().insert(key(&*object), object.clone());
         object
     }
 
     fn latest(&self, key: &ObjectKey, cached: Arc<K>) -> Arc<K> {
-        let mut written = self.written();
+        let mut written = self.written.lock();
         match written.get(key) {
             Some(own) if resource_version(&**own) > resource_version(&*cached) => own.clone(),
             _ => {
@@ -48,9 +49,5 @@ impl<K: Kind> Latest<K> {
                 cached
             }
         }
-    }
-
-    fn written(&self) -> std::sync::MutexGuard<'_, BTreeMap<ObjectKey, Arc<K>>> {
-        self.written.lock().expect("no panic happens under this lock")
     }
 }

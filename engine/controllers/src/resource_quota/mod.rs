@@ -7,7 +7,6 @@
 mod monitors;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Mutex;
 use std::time::Duration;
 
 use k8s_openapi::api::core::v1::{ResourceQuota, ResourceQuotaStatus};
@@ -15,6 +14,7 @@ use k8s_openapi::apimachinery::pkg::api::resource::Quantity as Amount;
 use labkit_api::quota::{Usage, counted_kind, usage_of_objects};
 use labkit_api::{Object, ObjectKey, Quantity, Time};
 use labkit_client::{Encode, Store, WorkQueue};
+use parking_lot::Mutex;
 
 use self::monitors::Monitors;
 use crate::context::Context;
@@ -70,7 +70,7 @@ impl ResourceQuotas {
             if period.is_multiple_of(PERIODS_PER_RESYNC) {
                 self.quotas.list().iter().for_each(|quota| self.queue.add(key(&**quota), None));
             } else {
-                let incomplete = self.incomplete.lock().expect("no panic happens under this lock").clone();
+                let incomplete = self.incomplete.lock().clone();
                 incomplete.into_iter().for_each(|quota| self.queue.add(quota, None));
             }
         }
@@ -124,7 +124,7 @@ impl ResourceQuotas {
     }
 
     fn set_incomplete(&self, quota: &ObjectKey, is_incomplete: bool) {
-        let mut incomplete = self.incomplete.lock().expect("no panic happens under this lock");
+        let mut incomplete = self.incomplete.lock();
         if is_incomplete {
             incomplete.insert(quota.clone());
         } else {

@@ -1,13 +1,13 @@
 //! Watches the kinds that quotas limit. A watch starts when the first quota needs it. Counterpart: `QuotaMonitor`.
 
 use std::collections::BTreeMap;
-use std::sync::Mutex;
 
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use labkit_api::quota::GroupResource;
 use labkit_api::{Object, Resource, Scope};
 use labkit_client::{Change, Informer, Store};
+use parking_lot::Mutex;
 use tokio::sync::mpsc::{self, UnboundedReceiver, UnboundedSender};
 use tokio::time::Instant;
 
@@ -49,7 +49,7 @@ impl Monitors {
 
     /// Calls `handle` for each change that can change the usage of a quota. Never returns.
     pub async fn run(&self, handle: impl Fn(GroupResource<'_>, Change<Object>)) {
-        let new = self.new.lock().expect("no panic happens under this lock").take();
+        let new = self.new.lock().take();
         let mut new = new.expect("run is called once");
         let mut watches = FuturesUnordered::new();
         loop {
@@ -74,13 +74,13 @@ impl Monitors {
     /// Returns the objects of a kind, or `None` if the kind is not served.
     pub async fn objects(&self, kind: GroupResource<'_>) -> Result<Option<Store<Object>>, ReconcileError> {
         let name = (kind.0.to_owned(), kind.1.to_owned());
-        let known = self.informers.lock().expect("no panic happens under this lock").get(&name).cloned();
+        let known = self.informers.lock().get(&name).cloned();
         let informer = match known {
             Some(informer) => informer,
             None => {
                 let Some(resource) = self.resource(kind).await? else { return Ok(None) };
                 let informer = self.context.informers.dynamic(&resource);
-                let mut informers = self.informers.lock().expect("no panic happens under this lock");
+                let mut informers = self.informers.lock();
                 if informers.insert(name.clone(), informer.clone()).is_none() {
                     let _ = self.started.send((name, informer.clone()));
                 }

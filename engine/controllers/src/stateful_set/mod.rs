@@ -14,13 +14,13 @@ mod pod_control;
 mod status;
 mod sync;
 
-use std::sync::Mutex;
 use std::time::Duration;
 
 use k8s_openapi::api::apps::v1::{ControllerRevision, StatefulSet};
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use labkit_api::ObjectKey;
 use labkit_client::{Change, Store, WorkQueue};
+use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use crate::context::Context;
@@ -77,7 +77,7 @@ impl StatefulSets {
         for set in affected_controllers(&self.sets, change, |set| Some(&set.spec.as_ref()?.selector)) {
             if change.new.is_none() {
                 let delay = self.context.client.world().latency(REPLACEMENT_DELAY);
-                *self.create_at.lock().expect("no panic happens under this lock") = Instant::now() + delay;
+                *self.create_at.lock() = Instant::now() + delay;
             }
             self.queue.add(set, change.cause);
         }
@@ -85,7 +85,7 @@ impl StatefulSets {
 
     /// Waits until [`REPLACEMENT_DELAY`] has passed since the last removal of a pod.
     async fn wait_to_replace(&self) {
-        let create_at = *self.create_at.lock().expect("no panic happens under this lock");
+        let create_at = *self.create_at.lock();
         if create_at > Instant::now() {
             tokio::time::sleep_until(create_at).await;
         }

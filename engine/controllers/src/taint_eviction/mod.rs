@@ -5,12 +5,12 @@ mod schedule;
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
-use std::sync::Mutex;
 
 use k8s_openapi::api::core::v1::{Node, ObjectReference, Pod, PodCondition, Taint};
 use labkit_api::ObjectKey;
 use labkit_client::{Change, DeleteOptions, EventType, Store, WorkQueue};
 use labkit_sim::RecordId;
+use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
@@ -68,9 +68,9 @@ impl TaintEviction {
             return;
         }
         if taints.is_empty() {
-            self.state().tainted.remove(node);
+            self.state.lock().tainted.remove(node);
         } else {
-            self.state().tainted.insert(node.clone(), taints.clone());
+            self.state.lock().tainted.insert(node.clone(), taints.clone());
         }
         for pod in &self.pods.list_by(&BY_NODE, &[node]) {
             self.update(pod, &taints, change.cause);
@@ -79,7 +79,7 @@ impl TaintEviction {
 
     fn pod_changed(&self, change: &Change<Pod>) {
         let Some(pod) = &change.new else {
-            if self.state().schedule.cancel(&change.key) {
+            if self.state.lock().schedule.cancel(&change.key) {
                 self.cancelled(&change.key);
             }
             return;
@@ -90,7 +90,7 @@ impl TaintEviction {
         {
             return;
         }
-        let taints = self.state().tainted.get(node_name(pod)).cloned();
+        let taints = self.state.lock().tainted.get(node_name(pod)).cloned();
         if let Some(taints) = taints {
             self.update(pod, &taints, change.cause);
         }
@@ -103,7 +103,7 @@ impl TaintEviction {
         } else {
             toleration_time(taints, tolerations(pod))
         };
-        let cancelled = self.state().schedule.update(&key, toleration_time, Instant::now(), cause);
+        let cancelled = self.state.lock().schedule.update(&key, toleration_time, Instant::now(), cause);
         if cancelled {
             self.cancelled(&key);
         }
@@ -129,7 +129,7 @@ impl TaintEviction {
     async fn queue_due_pods(&self) -> Infallible {
         loop {
             let next = {
-                let mut state = self.state();
+                let mut state = self.state.lock();
                 for (pod, cause) in state.schedule.take(Instant::now()) {
                     self.due.add(pod, cause);
                 }
@@ -168,10 +168,6 @@ impl TaintEviction {
             api.patch(&key.namespace, &key.name, Some("status"), patch).await?;
         }
         api.delete(&key.namespace, &key.name, &DeleteOptions::default()).await
-    }
-
-    fn state(&self) -> std::sync::MutexGuard<'_, State> {
-        self.state.lock().expect("no panic happens under this lock")
     }
 }
 

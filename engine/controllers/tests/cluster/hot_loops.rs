@@ -2,7 +2,7 @@
 //! controller manager's log and its requests in the trace.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use k8s_openapi::api::apps::v1::{DaemonSet, Deployment, ReplicaSet, StatefulSet};
@@ -12,6 +12,7 @@ use k8s_openapi::api::core::v1::{ConfigMap, Node, Pod, ReplicationController, Re
 use k8s_openapi::api::policy::v1::PodDisruptionBudget;
 use labkit_client::{HttpRequest, Kind};
 use labkit_sim::{LogFormat, LogSink};
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 
 use crate::jobs::job;
@@ -45,7 +46,7 @@ fn measure(input: impl AsyncFnOnce(&TestCluster), verify: impl AsyncFnOnce(&Test
         let write = Arc::new(move |_, line: String| {
             if line.contains("\"Finished syncing\"") || line.contains("\"Sync failed") {
                 let (file, _) = line.split_whitespace().nth(3).unwrap().split_once(':').unwrap();
-                *counts.lock().unwrap().entry(file.to_owned()).or_default() += 1;
+                *counts.lock().entry(file.to_owned()).or_default() += 1;
             }
         });
         cluster.world.set_log_sink(MANAGER, LogSink { verbosity: 2, format: LogFormat::Klog, write });
@@ -63,7 +64,7 @@ fn measure(input: impl AsyncFnOnce(&TestCluster), verify: impl AsyncFnOnce(&Test
                 }
             }
             cluster.world.trace().keep(usize::MAX);
-            Work { reconciles: std::mem::take(&mut *reconciles.lock().unwrap()), requests }
+            Work { reconciles: std::mem::take(&mut *reconciles.lock()), requests }
         };
         take();
         input(&cluster).await;

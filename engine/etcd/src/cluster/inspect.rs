@@ -2,9 +2,10 @@
 //! start.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 
 use labkit_sim::RecordId;
+use parking_lot::Mutex;
 
 use super::Etcd;
 use crate::admin::{Admin, AlarmKind};
@@ -62,12 +63,12 @@ impl Etcd {
     /// Adds or replaces the observer of writes with this name. It is called while a member is locked, so it must not use
     /// this cluster.
     pub fn observe_writes(&self, name: &'static str, observer: impl FnMut(KeyWrite) + Send + 'static) {
-        self.cluster.writes.locked().1.insert(name, Box::new(observer));
+        self.cluster.writes.0.lock().1.insert(name, Box::new(observer));
     }
 
     /// Removes the observer of writes with this name, if there is one.
     pub fn stop_observing_writes(&self, name: &str) {
-        self.cluster.writes.locked().1.remove(name);
+        self.cluster.writes.0.lock().1.remove(name);
     }
 
     fn most_advanced(&self) -> Option<Arc<Member>> {
@@ -78,7 +79,7 @@ impl Etcd {
 impl Writes {
     /// Reports the newest revision of a member's store.
     pub fn applied(&self, store: &Store) {
-        let (revision, (seen, observers)) = (store.revision(), &mut *self.locked());
+        let (revision, (seen, observers)) = (store.revision(), &mut *self.0.lock());
         let is_new = revision > *seen;
         *seen = revision.max(*seen);
         if !is_new || observers.is_empty() {
@@ -94,11 +95,7 @@ impl Writes {
 
     /// Notes that a restored store repeats revisions.
     pub fn restored(&self, revision: i64) {
-        self.locked().0 = revision;
-    }
-
-    fn locked(&self) -> MutexGuard<'_, (i64, BTreeMap<&'static str, Observer>)> {
-        self.0.lock().expect("no panic happens under this lock")
+        self.0.lock().0 = revision;
     }
 }
 

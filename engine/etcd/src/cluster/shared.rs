@@ -1,10 +1,11 @@
 //! State that all members of a cluster share.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use labkit_sim::World;
+use parking_lot::{Mutex, MutexGuard};
 use rand::RngCore;
 use tokio::sync::mpsc;
 
@@ -96,7 +97,7 @@ impl Cluster {
     }
 
     fn all_peers(&self) -> MutexGuard<'_, Vec<Peer>> {
-        self.peers.lock().expect("no panic happens under this lock")
+        self.peers.lock()
     }
 
     /// Returns the current members in the order in which they joined.
@@ -156,7 +157,7 @@ impl Cluster {
     }
 
     pub(super) fn locked_running(&self) -> MutexGuard<'_, BTreeMap<u64, Arc<Member>>> {
-        self.running.lock().expect("no panic happens under this lock")
+        self.running.lock()
     }
 
     /// Returns the running member, or `None` if it was killed.
@@ -169,16 +170,16 @@ impl Cluster {
     }
 
     pub fn set_client_urls(&self, id: u64, urls: Vec<String>) {
-        self.client_urls.lock().expect("no panic happens under this lock").insert(id, urls);
+        self.client_urls.lock().insert(id, urls);
     }
 
     pub fn client_urls_of(&self, id: u64) -> Vec<String> {
-        let urls = self.client_urls.lock().expect("no panic happens under this lock");
+        let urls = self.client_urls.lock();
         urls.get(&id).cloned().unwrap_or_default()
     }
 
     pub(super) fn locked_failures(&self) -> MutexGuard<'_, BTreeMap<u64, String>> {
-        self.failures.lock().expect("no panic happens under this lock")
+        self.failures.lock()
     }
 
     /// Returns the members of the initial cluster, with the data for the Raft membership.

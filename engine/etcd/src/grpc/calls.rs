@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 use std::pin::Pin;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll};
 
 use bytes::Bytes;
@@ -12,6 +12,7 @@ use hyper::Response;
 use hyper::body::{Frame, SizeHint};
 use hyper::header::HeaderMap;
 use labkit_sim::prometheus::Family;
+use parking_lot::Mutex;
 use tonic::body::Body;
 use tonic::{Code, Status};
 
@@ -156,7 +157,7 @@ impl hyper::body::Body for Counted {
 
 impl Calls {
     fn note_client(&self, version: &str, stream: bool) {
-        let mut clients = self.clients.lock().expect("no panic happens under this lock");
+        let mut clients = self.clients.lock();
         let known = clients.keys().any(|(known, _)| known == version);
         let fits = version.len() <= VERSION_BYTES_MAX && (known || clients.len() < VERSIONS_MAX);
         let version = if fits { version } else { "unknown" };
@@ -165,7 +166,7 @@ impl Calls {
 
     /// Returns `etcd_server_client_requests_total`, which appears with the first call.
     pub fn by_client(&self) -> Option<Family> {
-        let clients = self.clients.lock().expect("no panic happens under this lock");
+        let clients = self.clients.lock();
         let help = "The total number of client requests per client version.";
         let mut family = Family::counter("etcd_server_client_requests_total", help);
         for ((version, stream), count) in clients.iter() {

@@ -3,13 +3,14 @@
 //! In a simulated world, events go over the member's links.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard};
 
 use bytes::Bytes;
 use h2::server::SendResponse;
 use h2::{RecvStream, SendStream};
 use hyper::Request;
+use parking_lot::Mutex;
 use prost::Message as _;
 use tokio::sync::Notify;
 use tonic::{Code, Status, Streaming};
@@ -153,7 +154,7 @@ impl Server {
                 };
                 self.used.insert(watch_id);
                 if fragment {
-                    self.client_stream.locked().fragmented.insert(watch_id);
+                    self.client_stream.state.lock().fragmented.insert(watch_id);
                 }
                 Command::Create { watch_id, request }
             }
@@ -188,7 +189,7 @@ impl Server {
                 if let Some(id) = id {
                     member.locked().watchers.cancel(id);
                 }
-                client_stream.locked().behind.remove(&watch_id);
+                client_stream.state.lock().behind.remove(&watch_id);
                 client_stream.send_response(api::WatchResponse {
                     header,
                     watch_id,
@@ -197,7 +198,7 @@ impl Server {
                 });
             }
             // As in upstream, a progress request gets no response while a watch is behind.
-            Command::Progress if !client_stream.locked().behind.is_empty() => {}
+            Command::Progress if !client_stream.state.lock().behind.is_empty() => {}
             Command::Progress => {
                 client_stream.send_response(api::WatchResponse {
                     header,
@@ -211,7 +212,7 @@ impl Server {
     /// The client has read everything, so its paused watches continue.
     fn resume(&mut self) {
         let EventPath::Direct(watches) = &mut self.event_path else { return };
-        let behind = std::mem::take(&mut self.client_stream.locked().behind);
+        let behind = std::mem::take(&mut self.client_stream.state.lock().behind);
         for (watch_id, start_revision) in behind {
             if let Some((id, request)) = watches.get_mut(&watch_id) {
                 let request = api::WatchRequest { start_revision, ..request.clone() };
@@ -282,13 +283,9 @@ impl ClientStream {
         ClientStream { backlog: Arc::default(), state: Mutex::new(state) }
     }
 
-    fn locked(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("no panic happens under this lock")
-    }
-
     /// Sends a response even if the buffer is full. Splits a large response if the client asked for that.
     fn send(&self, response: WatchResponse) {
-        let mut state = self.locked();
+        let mut state = self.state.lock();
         let in_pieces = state.fragmented.contains(&response.watch_id);
         for piece in fragments(response, if in_pieces { FRAGMENT_BYTES_MAX } else { usize::MAX }) {
             self.write(&mut state, framed(&piece));
@@ -303,7 +300,7 @@ impl ClientStream {
 
     fn end(&self, status: &Status) {
         // An error means that the client has disconnected.
-        let _ = self.locked().stream.send_trailers(trailers(status));
+        let _ = self.state.lock().stream.send_trailers(trailers(status));
     }
 
     /// Waits until the client has read everything, after its buffer was full.
@@ -314,7 +311,7 @@ impl ClientStream {
 
 impl Listener for ClientStream {
     fn send_events(&self, header: api::ResponseHeader, watch_id: i64, batch: &EventBatch) -> Delivery {
-        let mut state = self.locked();
+        let mut state = self.state.lock();
         if !state.behind.is_empty() || self.backlog.is_full() {
             let first = batch.events.first().map_or(header.revision, |event| event.kv.mod_revision);
             state.behind.entry(watch_id).or_insert(first);

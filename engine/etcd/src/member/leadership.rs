@@ -1,12 +1,13 @@
 //! A member's view of the leader, and the events that change it.
 
 use std::error::Error as _;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, MutexGuard};
 use std::time::Duration;
 
 use futures::FutureExt;
 use labkit_sim::{log_info, log_warning, watch};
+use parking_lot::MutexGuard;
 
 use super::exit::{Exit, ExitReason};
 use super::timer::{Timer, race_name};
@@ -37,7 +38,7 @@ pub(crate) fn timed_out(started: Duration, leader: Leader, election_timeout: Dur
 
 impl Member {
     pub fn timer(&self) -> MutexGuard<'_, Timer> {
-        self.timer.lock().expect("no panic happens under this lock")
+        self.timer.lock()
     }
 
     /// Returns the leader as this member sees it.

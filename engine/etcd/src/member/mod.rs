@@ -11,13 +11,14 @@ mod tokens;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use labkit_sim::watch;
 use labkit_sim::{Component, World};
 use openraft::metrics::RaftServerMetrics;
 use openraft::{RaftMetrics, ServerState};
+use parking_lot::{Mutex, MutexGuard};
 use rand::RngCore;
 use tokio::sync::{mpsc, oneshot};
 
@@ -305,7 +306,7 @@ impl Member {
     }
 
     pub fn locked(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("no panic happens under this lock")
+        self.state.lock()
     }
 
     pub fn now(&self) -> Duration {

@@ -3,12 +3,13 @@
 
 use std::collections::BTreeMap;
 use std::io;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::{Bytes, BytesMut};
 use futures::FutureExt;
 use futures::future::BoxFuture;
+use parking_lot::Mutex;
 use rustls::pki_types::ServerName;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -130,7 +131,7 @@ impl Transport {
 
     async fn connection(&self, to: u64, urls: &[String]) -> Option<Connection> {
         let place = {
-            let mut connections = self.connections.lock().expect("no panic happens under this lock");
+            let mut connections = self.connections.lock();
             connections.entry(to).or_default().clone()
         };
         let mut connection = place.lock().await;
@@ -175,7 +176,7 @@ impl Connection {
                 _ = receive(reader, &pending) => {}
                 _ = send(writer, sent) => {}
             }
-            let mut pending = locked(&pending);
+            let mut pending = pending.lock();
             pending.closed = true;
             pending.waiting.clear();
         });
@@ -183,13 +184,13 @@ impl Connection {
     }
 
     fn is_closed(&self) -> bool {
-        locked(&self.pending).closed
+        self.pending.lock().closed
     }
 
     async fn ask(&self, request: &RequestMessage) -> Option<Reply> {
         let (sender, answer) = oneshot::channel();
         let number = {
-            let mut pending = locked(&self.pending);
+            let mut pending = self.pending.lock();
             if pending.closed {
                 return None;
             }
@@ -203,19 +204,15 @@ impl Connection {
     }
 }
 
-fn locked(pending: &Mutex<Pending>) -> MutexGuard<'_, Pending> {
-    pending.lock().expect("no panic happens under this lock")
-}
-
 /// Passes responses to the waiting requests.
 async fn receive(mut reader: ReadHalf<AnyStream>, pending: &Mutex<Pending>) -> io::Result<()> {
     loop {
         let (number, answer) = match tokio::time::timeout(SILENCE_MAX, read_message(&mut reader)).await {
             Ok(message) => message?,
-            Err(_silent) if locked(pending).waiting.is_empty() => continue,
+            Err(_silent) if pending.lock().waiting.is_empty() => continue,
             Err(_silent) => return Err(io::ErrorKind::TimedOut.into()),
         };
-        if let Some(waiting) = locked(pending).waiting.remove(&number) {
+        if let Some(waiting) = pending.lock().waiting.remove(&number) {
             // The request may have been canceled.
             let _ = waiting.send(answer);
         }

@@ -4,12 +4,13 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt::Debug;
 use std::ops::{Bound, RangeBounds};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard};
 
 use labkit_sim::watch;
 use openraft::storage::{LogFlushed, RaftLogReader, RaftLogStorage};
 use openraft::{AnyError, EntryPayload, LogState, OptionalSend, StorageError, StorageIOError, Vote};
+use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
@@ -169,7 +170,7 @@ impl Log {
     pub async fn align_with_snapshot(&self, snapshots: Snapshots) -> Result<(), WalError> {
         let newest = snapshots.last();
         let has_gap = {
-            let mut inner = self.locked();
+            let mut inner = self.inner.lock();
             inner.snapshots = Some(snapshots);
             if let Some(purged) = inner.wal.purged.filter(|purged| Some(*purged) > newest) {
                 return Err(WalError::NoSnapshot { purged: purged.index });
@@ -192,9 +193,9 @@ impl Log {
             inner.wal.purge(upto);
         })?;
         self.status.durable.send_modify(|durable| durable.next = durable.next.max(upto.index + 1));
-        if self.locked().wal.has_obsolete_segments() {
+        if self.inner.lock().wal.has_obsolete_segments() {
             self.sync(&file).await?;
-            let obsolete = self.locked().wal.take_obsolete_segments();
+            let obsolete = self.inner.lock().wal.take_obsolete_segments();
             for segment in obsolete {
                 self.disk.remove(&segment).await?;
             }
@@ -206,7 +207,7 @@ impl Log {
     /// because the next entries follow that snapshot.
     async fn finish_pending_purge(&self) -> Result<(), WalError> {
         let (upto, snapshots) = {
-            let mut inner = self.locked();
+            let mut inner = self.inner.lock();
             let Some(upto) = inner.pending_purge.take() else { return Ok(()) };
             (upto, inner.snapshots.clone())
         };
@@ -219,7 +220,7 @@ impl Log {
     /// Waits until the entries after `snapshot` take more than `bytes_max` of memory.
     pub async fn wait_size_exceeded(&self, snapshot: Option<LogId>, bytes_max: usize) {
         {
-            let mut inner = self.locked();
+            let mut inner = self.inner.lock();
             let behind = inner.position(snapshot.map_or(0, |last| last.index + 1));
             inner.grown_bytes = inner.entries.range(behind..).map(bytes_of).sum();
             if inner.grown_bytes > bytes_max {
@@ -232,7 +233,7 @@ impl Log {
 
     /// Returns the highest index that can be purged while keeping `bytes` of entries that end at index `last`.
     pub fn purge_index(&self, last: u64, mut bytes: usize) -> Option<u64> {
-        let inner = self.locked();
+        let inner = self.inner.lock();
         let upto = inner.position(last + 1);
         let spare = inner.entries.range(..upto).rev().find(|entry| {
             let size = bytes_of(entry);
@@ -244,22 +245,18 @@ impl Log {
     }
 
     pub fn set_segment_bytes_max(&self, bytes: usize) {
-        self.locked().wal.set_segment_bytes_max(bytes);
-    }
-
-    fn locked(&self) -> MutexGuard<'_, Inner> {
-        self.inner.lock().expect("no panic happens under this lock")
+        self.inner.lock().wal.set_segment_bytes_max(bytes);
     }
 
     /// Starts a new segment if the last one is full.
     async fn make_room(&self) -> Result<(), WalError> {
         let full = {
-            let inner = self.locked();
+            let inner = self.inner.lock();
             inner.wal.is_full().then(|| inner.wal.file())
         };
         if let Some(full) = full {
             self.sync(&full).await?;
-            let mut inner = self.locked();
+            let mut inner = self.inner.lock();
             let next = inner.next_index();
             inner.wal.begin_segment(next);
         }
@@ -268,7 +265,7 @@ impl Log {
 
     /// Writes the records that `change` adds, and returns the file that must be synced.
     fn write(&self, change: impl FnOnce(&mut Inner)) -> Result<Arc<str>, WalError> {
-        let mut inner = self.locked();
+        let mut inner = self.inner.lock();
         change(&mut inner);
         inner.wal.write()?;
         Ok(inner.wal.file())
@@ -282,7 +279,7 @@ impl Log {
     /// Lets the leader send its entries to followers while it still syncs them. `applied` is the store's membership,
     /// which is used if the log contains none.
     pub fn sync_in_parallel(&self, applied: &Membership) {
-        let mut inner = self.locked();
+        let mut inner = self.inner.lock();
         inner.sends_before_sync = true;
         if !inner.update_has_peers() {
             inner.has_peers = applied.membership().voter_ids().nth(1).is_some();
@@ -293,7 +290,7 @@ impl Log {
     /// thread.
     async fn sync_entries(&self, in_background: bool) -> Result<(), WalError> {
         let (file, next, truncations) = {
-            let inner = self.locked();
+            let inner = self.inner.lock();
             (inner.wal.file(), inner.next_index(), inner.truncations)
         };
         let began = Instant::now();
@@ -303,7 +300,7 @@ impl Log {
             self.disk.sync(&file).await?;
         }
         self.status.syncs.observe(began.elapsed());
-        if self.locked().truncations == truncations {
+        if self.inner.lock().truncations == truncations {
             self.status.durable.send_if_modified(|durable| {
                 let is_news = durable.next < next;
                 durable.next = durable.next.max(next);
@@ -317,7 +314,7 @@ impl Log {
     /// The caller must therefore hold back the followers' responses until [`LogStatus::wait_durable`] returns. A member
     /// that forms a quorum alone must not use this.
     fn start_background_sync(&self) {
-        if std::mem::replace(&mut self.locked().is_syncing, true) {
+        if std::mem::replace(&mut self.inner.lock().is_syncing, true) {
             return;
         }
         let log = self.clone();
@@ -327,7 +324,7 @@ impl Log {
                     log.status.durable.send_modify(|durable| durable.failure = Some(failure));
                     return;
                 }
-                let mut inner = log.locked();
+                let mut inner = log.inner.lock();
                 if log.status.durable.borrow().next >= inner.next_index() {
                     inner.is_syncing = false;
                     return;
@@ -429,7 +426,7 @@ impl RaftLogReader<TypeConfig> for Log {
         &mut self,
         range: RB,
     ) -> Result<Vec<Entry>, StorageError<u64>> {
-        let inner = self.locked();
+        let inner = self.inner.lock();
         let start = match range.start_bound() {
             Bound::Included(index) => inner.position(*index),
             Bound::Excluded(index) => inner.position(*index + 1),
@@ -448,7 +445,7 @@ impl RaftLogStorage<TypeConfig> for Log {
     type LogReader = Log;
 
     async fn get_log_state(&mut self) -> Result<LogState<TypeConfig>, StorageError<u64>> {
-        let inner = self.locked();
+        let inner = self.inner.lock();
         let last_log_id = inner.entries.back().map(|entry| entry.log_id).or(inner.wal.purged);
         Ok(LogState { last_purged_log_id: inner.wal.purged, last_log_id })
     }
@@ -465,7 +462,7 @@ impl RaftLogStorage<TypeConfig> for Log {
     /// Returns the stored vote, but not whether the leader had won. A restarted leader therefore becomes a follower, as
     /// in etcd.
     async fn read_vote(&mut self) -> Result<Option<Vote<u64>>, StorageError<u64>> {
-        let vote = self.locked().wal.vote;
+        let vote = self.inner.lock().wal.vote;
         Ok((vote != Vote::default()).then_some(Vote { committed: false, ..vote }))
     }
 
@@ -476,7 +473,7 @@ impl RaftLogStorage<TypeConfig> for Log {
     }
 
     async fn read_committed(&mut self) -> Result<Option<LogId>, StorageError<u64>> {
-        let inner = self.locked();
+        let inner = self.inner.lock();
         let last = inner.entries.back().map(|entry| entry.log_id).or(inner.wal.purged);
         let committed = inner.wal.committed;
         // A torn tail can lose entries that were reported as committed; a quorum still has them. If the log then ends
@@ -502,7 +499,7 @@ impl RaftLogStorage<TypeConfig> for Log {
         self.finish_pending_purge().await.map_err(failed)?;
         self.make_room().await.map_err(failed)?;
         let entries: Vec<Entry> = entries.into_iter().collect();
-        let in_background = self.locked().can_sync_in_background(&entries);
+        let in_background = self.inner.lock().can_sync_in_background(&entries);
         let size_exceeded = &self.status.size_exceeded;
         let appended = |inner: &mut Inner| {
             for entry in entries {
@@ -542,7 +539,7 @@ impl RaftLogStorage<TypeConfig> for Log {
     async fn purge(&mut self, log_id: LogId) -> Result<(), StorageError<u64>> {
         self.finish_pending_purge().await.map_err(failed)?;
         let is_covered = {
-            let mut inner = self.locked();
+            let mut inner = self.inner.lock();
             let is_covered =
                 inner.snapshots.as_ref().is_none_or(|snapshots| snapshots.last() >= Some(log_id));
             inner.pending_purge = (!is_covered).then_some(log_id);

@@ -6,9 +6,10 @@ use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex};
 
+use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::files::{SEGMENTS, SNAPSHOTS, WalError};
@@ -84,8 +85,8 @@ impl Directory {
         self.inner.root.join(file)
     }
 
-    fn open_files(&self) -> std::sync::MutexGuard<'_, BTreeMap<String, Open>> {
-        self.inner.open.lock().expect("no panic happens under this lock")
+    fn open_files(&self) -> parking_lot::MutexGuard<'_, BTreeMap<String, Open>> {
+        self.inner.open.lock()
     }
 
     /// Opens a file for appending.

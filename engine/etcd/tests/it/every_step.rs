@@ -3,10 +3,11 @@
 //! data, so nothing depends on chance.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use labkit_etcd::{DeleteRangeRequest, MemberChange};
 use labkit_sim::{ComponentState, Hang, Unsynced};
+use parking_lot::Mutex;
 
 use super::*;
 
@@ -37,7 +38,7 @@ impl Run {
         for number in 0..count {
             let key = format!("{keys}/{number}");
             let revision = put(&self.client, &key, &"x".repeat(40 * number)).await.unwrap();
-            self.acknowledged.lock().unwrap().insert(key, revision);
+            self.acknowledged.lock().insert(key, revision);
         }
     }
 
@@ -58,7 +59,7 @@ impl Run {
         put(&self.client, "after", "x").await.unwrap();
         let own = self.etcd.client_of_member("reader", &self.victim).with_deadline(Duration::from_secs(60));
         let read = own.range(RangeRequest::prefix("")).await.unwrap();
-        for (key, revision) in &*self.acknowledged.lock().unwrap() {
+        for (key, revision) in &*self.acknowledged.lock() {
             let found = read.kvs.iter().find(|kv| kv.key == key.as_bytes()).map(|kv| kv.mod_revision);
             // The revision may be newer, because an unacknowledged write may have put the key again.
             assert!(found >= Some(*revision), "{key}: {revision}, {found:?}");

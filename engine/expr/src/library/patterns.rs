@@ -1,8 +1,9 @@
 //! Regular expressions in Go's syntax: `matches`, `find` and `findAll`. Counterpart: `regex.go` in Kubernetes' library.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
+use parking_lot::Mutex;
 use regex::{Regex, RegexBuilder};
 
 use crate::failure::Failure;
@@ -42,14 +43,13 @@ pub(crate) fn is_valid(pattern: &str) -> bool {
 }
 
 fn compiled(pattern: &Arc<str>) -> Compiled {
-    let cache = || CACHE.lock().expect("no panic happens under this lock");
-    if let Some(compiled) = cache().get(pattern) {
+    if let Some(compiled) = CACHE.lock().get(pattern) {
         return compiled.clone();
     }
     let built = RegexBuilder::new(&translate(pattern)).size_limit(COMPILED_BYTES_MAX).build();
     let compiled =
         built.map(Arc::new).map_err(|error| format!("error parsing regexp: {}: `{pattern}`", reason(&error)));
-    let mut cache = cache();
+    let mut cache = CACHE.lock();
     if cache.len() == CACHED_MAX {
         cache.clear();
     }

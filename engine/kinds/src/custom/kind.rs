@@ -1,10 +1,11 @@
 //! Builds a [`Kind`] for one version of a CustomResourceDefinition.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, LazyLock, Mutex, Weak};
+use std::sync::{Arc, LazyLock, Weak};
 
 use labkit_api::managed_fields::FieldSchema;
 use labkit_api::{Object, Scope};
+use parking_lot::Mutex;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
@@ -39,7 +40,7 @@ pub(crate) struct CustomKind {
 impl CustomKind {
     /// Returns the parsed form of [`CustomDefinition::schema`].
     pub fn schema(&self) -> Arc<Schema> {
-        let parsed = self.parsed.lock().expect("no panic happens under this lock").upgrade();
+        let parsed = self.parsed.lock().upgrade();
         parsed.unwrap_or_else(|| Arc::new(Schema::parse(&self.definition.schema())))
     }
 }
@@ -72,10 +73,9 @@ pub fn kind_of(definition: &Object, version: &Value) -> KindInUse {
         spec["conversion"],
     ]);
     let digest: [u8; 32] = Sha256::digest(source.to_string()).into();
-    let mut known = KINDS_BY_DIGEST.lock().expect("no panic happens under this lock");
+    let mut known = KINDS_BY_DIGEST.lock();
     let source = &version["schema"]["openAPIV3Schema"];
-    let parsed =
-        |custom: &'static CustomKind| custom.parsed.lock().expect("no panic happens under this lock");
+    let parsed = |custom: &'static CustomKind| custom.parsed.lock();
     let schema = known.get(&digest).and_then(|(_, custom)| parsed(custom).upgrade());
     let schema = schema.unwrap_or_else(|| Arc::new(Schema::parse(source)));
     let (kind, custom) = *known

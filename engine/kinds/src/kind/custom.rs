@@ -1,7 +1,8 @@
 //! Data of a custom kind that the generic code needs.
 
-use std::sync::{Arc, Mutex, Weak};
+use std::sync::{Arc, Weak};
 
+use parking_lot::Mutex;
 use serde_json::Value;
 
 use crate::validation::client_config::ClientConfig;
@@ -25,14 +26,14 @@ pub struct CustomDefinition {
 impl CustomDefinition {
     /// Returns `openAPIV3Schema`, unchanged. Once no server or request uses this version, the schema accepts all fields.
     pub fn schema(&self) -> Value {
-        let json = self.schema_json.lock().expect("no panic happens under this lock").upgrade();
+        let json = self.schema_json.lock().upgrade();
         let json = json.as_deref().map_or(r#"{"x-kubernetes-preserve-unknown-fields":true}"#, String::as_str);
         serde_json::from_str(json).expect("it is part of a definition that was parsed")
     }
 
     /// Makes the schema available until the result is dropped.
     pub(crate) fn keep_schema(&self, schema: &Value) -> Arc<String> {
-        let mut kept = self.schema_json.lock().expect("no panic happens under this lock");
+        let mut kept = self.schema_json.lock();
         let json = kept.upgrade().unwrap_or_else(|| Arc::new(schema.to_string()));
         *kept = Arc::downgrade(&json);
         json

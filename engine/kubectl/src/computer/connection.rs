@@ -1,8 +1,8 @@
 //! HTTP/1.1 connections to a server, which are kept open for further requests, and their upgrade to WebSocket.
 
 use std::io;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
-use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
@@ -16,6 +16,7 @@ use jiff::fmt::rfc2822::DateTimeParser;
 use jiff::{SignedDuration, Timestamp};
 use labkit_client::{Body, Chunk, Pipe, Request, Response};
 use labkit_sim::Clock;
+use parking_lot::Mutex;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use tokio_tungstenite::WebSocketStream;
@@ -68,7 +69,7 @@ impl Connection for Pool {
         Box::pin(async move {
             let mut request = request.map(Full::new);
             request.headers_mut().insert("host", self.address.parse().map_err(|_| "invalid host name")?);
-            let idle = self.idle.lock().expect("no panic happens under this lock").pop();
+            let idle = self.idle.lock().pop();
             if let Some(mut sender) = idle.filter(|sender| !sender.is_closed()) {
                 match sender.send_request(request.clone()).await {
                     Ok(response) => return self.receive(sender, response).await,
@@ -140,7 +141,7 @@ impl Pool {
         let (parts, body) = response.into_parts();
         let body = body.collect().await.map_err(|_| "unexpected EOF")?.to_bytes();
         if sender.ready().await.is_ok() {
-            self.idle.lock().expect("no panic happens under this lock").push(sender);
+            self.idle.lock().push(sender);
         }
         Ok(Response::from_parts(parts, Body::Full(body)))
     }

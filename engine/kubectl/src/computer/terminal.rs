@@ -1,12 +1,13 @@
 //! The standard streams of this process, its terminal and signals, and the user's editor.
 
 use std::io::{self, ErrorKind, IsTerminal, Read, Write};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use labkit_shell::{Sink, Stdin};
 use nix::sys::termios::{SetArg, Termios, cfmakeraw, tcgetattr, tcsetattr};
+use parking_lot::Mutex;
 use tokio::signal::unix::SignalKind;
 use tokio::sync::mpsc;
 
@@ -67,10 +68,8 @@ impl RawMode {
 
 impl Drop for RawMode {
     fn drop(&mut self) {
-        if let Ok(original) = self.0.get_mut() {
-            // The terminal may be gone.
-            let _ = tcsetattr(io::stdin(), SetArg::TCSANOW, original);
-        }
+        // The terminal may be gone.
+        let _ = tcsetattr(io::stdin(), SetArg::TCSANOW, self.0.get_mut());
     }
 }
 

@@ -3,11 +3,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_cluster::{Cluster, RequestReport, StateChange};
 use labkit_sim::{Pace, Record, RecordId, Seed, World};
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
@@ -126,8 +127,7 @@ pub fn grade_with_excerpt(
 ) -> (Report, Excerpt) {
     let kept = Mutex::new(Recording { is_for_picture: true, ..Recording::default() });
     let report = grade_with(lab, submission, options, STEPS_MAX, Some(&kept));
-    let Recording { trace, store, states, requests, loads, task_setups, end, .. } =
-        kept.into_inner().expect("the lock is not poisoned");
+    let Recording { trace, store, states, requests, loads, task_setups, end, .. } = kept.into_inner();
     let sources = Sources {
         trace: &trace[..trace.partition_point(|record| record.id <= end)],
         states: &states,
@@ -153,7 +153,7 @@ pub fn grade_and_record(
 ) -> (Report, Recording) {
     let kept = Mutex::default();
     let report = grade_with(lab, submission, options, STEPS_MAX, Some(&kept));
-    (report, kept.into_inner().expect("the lock is not poisoned"))
+    (report, kept.into_inner())
 }
 
 /// Grades with a different deadline for the submission's steps.
@@ -288,14 +288,14 @@ async fn play(
     if let Some(kept) = recording {
         let (trace, loads, task_setups) = (world.trace().records(), run.load_ids(), run.task_setups());
         let (requests, booted) = (run.cluster.request_reports().all(), run.booted());
-        let is_for_picture = kept.lock().expect("the lock is not poisoned").is_for_picture;
+        let is_for_picture = kept.lock().is_for_picture;
         // The history is read after all faults are healed: etcd cannot answer without a majority.
         let store = if is_for_picture {
             store_history::history_since(&run, 0, is_pictured_key, READ_TIMEOUT).await
         } else {
             store_history::history(&run).await
         };
-        *kept.lock().expect("the lock is not poisoned") =
+        *kept.lock() =
             Recording { trace, store, is_for_picture, states, requests, loads, task_setups, booted, end };
     }
     report

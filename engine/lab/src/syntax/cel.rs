@@ -2,9 +2,10 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
-use std::sync::{LazyLock, Mutex};
+use std::sync::LazyLock;
 
 use labkit_expr::{Environment, ExprError, Expression};
+use parking_lot::Mutex;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
@@ -28,12 +29,11 @@ pub struct Cel(Expression);
 
 impl Cel {
     pub fn compile(source: &str) -> Result<Cel, ExprError> {
-        let compiled = || COMPILED.lock().expect("the lock is not poisoned");
-        if let Some(cel) = compiled().get(source) {
+        if let Some(cel) = COMPILED.lock().get(source) {
             return Ok(cel.clone());
         }
         let cel = Cel(ENVIRONMENT.compile(source)?);
-        let mut compiled = compiled();
+        let mut compiled = COMPILED.lock();
         if compiled.len() == COMPILED_MAX {
             compiled.clear();
         }

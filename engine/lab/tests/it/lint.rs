@@ -1,13 +1,12 @@
 //! Mistakes that only lint finds: checks that test nothing, mutants that cost no points, and different commands in the
 //! two READMEs.
 
-use std::sync::Mutex;
-
 use labkit_lab::executor::in_order;
 use labkit_lab::{
     Equivalent, Expect, LabFolder, Language, LintOptions, LintResult, Text, lint_lab, lint_with,
     lint_without_mutants,
 };
+use parking_lot::Mutex;
 
 use crate::lab_from_yaml;
 
@@ -91,15 +90,12 @@ fn probes_run_without_mutants_and_report_their_progress() {
     lab.solution.equivalent =
         vec![Equivalent { mutants: vec!["without-step-2".to_owned()], because: "Nobody reads c.".into() }];
     let stages = Mutex::new(Vec::new());
-    let progress = |stage: Text| stages.lock().unwrap().push(stage.en);
+    let progress = |stage: Text| stages.lock().push(stage.en);
     let options =
         LintOptions { seeds: 1, mutants: false, probes: true, executor: &in_order, progress: &progress };
     let result = lint_with(&lab, options);
     assert_eq!((result.problems.len(), result.mutants, result.probes), (0, 0, 2));
-    assert_eq!(
-        stages.into_inner().unwrap()[3..],
-        ["submissions: 4 of 4", "probes: 1 of 2", "probes: 2 of 2"]
-    );
+    assert_eq!(stages.into_inner()[3..], ["submissions: 4 of 4", "probes: 1 of 2", "probes: 2 of 2"]);
 }
 
 #[test]

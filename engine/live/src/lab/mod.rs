@@ -20,7 +20,7 @@ mod trials;
 mod verbs;
 mod without_tasks;
 
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -30,6 +30,7 @@ use labkit_cluster::node::Workstation;
 use labkit_cluster::shell::Files;
 use labkit_lab::{Session, Text, text};
 use labkit_sim::{Clock, watch};
+use parking_lot::{Mutex, MutexGuard};
 use serde_json::Value;
 
 use crate::failure::Failure;
@@ -197,7 +198,7 @@ impl LiveLab {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("no panic happens under this lock")
+        self.state.lock()
     }
 }
 

@@ -38,7 +38,7 @@ impl LiveLab {
                 text!("your work is not being saved: {error}. The lab is still running, but if its process exits, it will resume from the last saved state")
             })?;
             self.state().saved = Some(changes);
-            *self.unsaved_files.lock().expect("no panic happens under this lock") = file_changes;
+            *self.unsaved_files.lock() = file_changes;
             Ok(())
         })
     }
@@ -67,7 +67,7 @@ impl LiveLab {
     }
 
     async fn wait_for_unsaved_files(&self) {
-        let mut changes = self.unsaved_files.lock().expect("no panic happens under this lock").clone();
+        let mut changes = self.unsaved_files.lock().clone();
         changes.changed().await.expect("the disk holds the sender");
     }
 }

@@ -1,11 +1,12 @@
 //! Opens the files of `vi`, `nano` and `kubectl edit` in the page's editor.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_cluster::shell::Editor;
 use labkit_lab::text;
+use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
 use super::messages::{Outbox, ToPage};
@@ -28,13 +29,9 @@ impl Edits {
 
     /// If the program has ended meanwhile, the page gets `editCancelled` and keeps its text.
     pub fn answer(&self, id: u64, text: Option<String>) {
-        if let Some(answer) = self.locked().answers.remove(&id) {
+        if let Some(answer) = self.0.lock().answers.remove(&id) {
             let _ = answer.send(text);
         }
-    }
-
-    fn locked(&self) -> MutexGuard<'_, Waiting> {
-        self.0.lock().expect("no panic happens under this lock")
     }
 }
 
@@ -55,7 +52,7 @@ struct OpenEdit<'a> {
 
 impl Drop for OpenEdit<'_> {
     fn drop(&mut self) {
-        if self.editor.edits.locked().answers.remove(&self.id).is_some() {
+        if self.editor.edits.0.lock().answers.remove(&self.id).is_some() {
             self.editor.outbox.send(&ToPage::EditCancelled { id: self.id });
         }
     }
@@ -69,7 +66,7 @@ impl PageEditor {
         text: &str,
         answer: oneshot::Sender<Option<String>>,
     ) -> OpenEdit<'_> {
-        let mut waiting = self.edits.locked();
+        let mut waiting = self.edits.0.lock();
         waiting.last_id += 1;
         let (id, terminal) = (waiting.last_id, self.terminal);
         waiting.answers.insert(id, answer);
@@ -81,10 +78,6 @@ impl PageEditor {
             text: text.to_owned(),
         });
         OpenEdit { id, editor: self }
-    }
-
-    fn last(&self) -> MutexGuard<'_, Option<ToPage>> {
-        self.last.lock().expect("no panic happens under this lock")
     }
 }
 
@@ -104,13 +97,13 @@ impl Editor for PageEditor {
             let _open = self.open(program, file, old, answer);
             let Ok(Some(text)) = answered.await else { return Ok(content.to_vec()) };
             let name = file.rsplit('/').next().unwrap_or(file).to_owned();
-            *self.last() = Some(ToPage::Download { name, text: text.clone() });
+            *self.last.lock() = Some(ToPage::Download { name, text: text.clone() });
             Ok(text.into_bytes())
         })
     }
 
     fn keep_copy(&self) {
-        if let Some(download) = self.last().take() {
+        if let Some(download) = self.last.lock().take() {
             self.outbox.send(&download);
         }
     }

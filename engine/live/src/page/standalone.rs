@@ -1,6 +1,6 @@
 //! Runs a lab for one page on a host without storage, such as a web worker. The page stores the journal.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -8,6 +8,7 @@ use futures::future::BoxFuture;
 use labkit_cluster::Cluster;
 use labkit_lab::{ExamAttempt, LabFolder, Snapshot, Text, text};
 use labkit_sim::World;
+use parking_lot::Mutex;
 
 use super::connection::serve;
 use super::messages::{Outbox, Start, ToPage};
@@ -208,13 +209,13 @@ impl Host for PageStorage {
 
     async fn write_journal(&self, mut journal: Journal) -> Result<(), Text> {
         journal.header.secret = self.secret;
-        let points = *self.points.lock().expect("no panic happens under this lock");
+        let points = *self.points.lock();
         self.outbox.send(&ToPage::Saved { work: journal.to_json(), points, points_max: self.points_max });
         Ok(())
     }
 
     fn record_score(&self, score: BestScore) -> Result<(), Text> {
-        *self.points.lock().expect("no panic happens under this lock") = Some(score.points);
+        *self.points.lock() = Some(score.points);
         Ok(())
     }
 }

@@ -1,6 +1,6 @@
 //! Runs a lab on a host that keeps everything in memory.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -18,6 +18,7 @@ use labkit_live::{
     BestScore, Client, Exit, Failure, Host, LiveLab, LiveOptions, Machine, Outcome, Screen, Terminal,
 };
 use labkit_sim::Pace;
+use parking_lot::Mutex;
 use serde_json::Value;
 
 /// What a lab has printed and stored.
@@ -34,7 +35,7 @@ struct MemoryHost(Arc<Mutex<Memory>>);
 
 impl Terminal for MemoryHost {
     fn write_output(&self, text: &str) {
-        self.0.lock().unwrap().printed.push_str(text);
+        self.0.lock().printed.push_str(text);
     }
 
     fn write_error(&self, text: &str) {
@@ -49,7 +50,7 @@ impl Host for MemoryHost {
     }
 
     async fn write_journal(&self, journal: Journal) -> Result<(), Text> {
-        let mut memory = self.0.lock().unwrap();
+        let mut memory = self.0.lock();
         if memory.is_full {
             return Err("storage is full".into());
         }
@@ -58,7 +59,7 @@ impl Host for MemoryHost {
     }
 
     fn record_score(&self, score: BestScore) -> Result<(), Text> {
-        let mut memory = self.0.lock().unwrap();
+        let mut memory = self.0.lock();
         if memory.is_full {
             return Err("no space for the score".into());
         }
@@ -144,7 +145,7 @@ impl Student {
     /// Runs a command, and checks its exit code and that it prints each of the texts. Returns its output on one line.
     pub async fn check(&self, command: impl Future<Output = Outcome>, exit: Exit, texts: &[&str]) -> String {
         let outcome = command.await.inspect_err(|failure| failure.report(&self.screen));
-        let printed = std::mem::take(&mut self.memory.lock().unwrap().printed);
+        let printed = std::mem::take(&mut self.memory.lock().printed);
         let line = printed.split_whitespace().collect::<Vec<_>>().join(" ");
         assert_eq!(outcome.unwrap_or_else(|failure| failure.exit), exit, "{printed}");
         assert!(texts.iter().all(|text| line.contains(text)), "{texts:?} are not all in:\n{printed}");
@@ -158,8 +159,8 @@ impl Student {
     /// Returns the progress and the warnings that precede the result of a request.
     pub async fn events(&self, request: impl Into<Request>) -> Vec<Reply> {
         let events = Mutex::new(Vec::new());
-        self.lab.execute(request.into(), &|event| events.lock().unwrap().push(event)).await.unwrap();
-        events.into_inner().unwrap()
+        self.lab.execute(request.into(), &|event| events.lock().push(event)).await.unwrap();
+        events.into_inner()
     }
 
     /// Writes a key, and lets the lab record it.

@@ -51,7 +51,7 @@ fn a_lab_is_completed_submitted_and_continued_from_its_journal() {
         let submitted = student.send(requests::Submit {}).await;
         assert_eq!((&submitted["points"], submitted.get("lost")), (&6.into(), None), "{submitted}");
 
-        let mut memory = student.memory.lock().unwrap();
+        let mut memory = student.memory.lock();
         assert_eq!(memory.score, Some(BestScore::new(6, 6)));
         memory.journal.take()
     });
@@ -121,7 +121,7 @@ fn a_hint_that_check_has_shown_is_not_repeated() {
 #[test]
 fn progress_and_a_failed_write_of_the_journal_are_events() {
     play(LAB, None, async |student| {
-        student.memory.lock().unwrap().is_full = true;
+        student.memory.lock().is_full = true;
         let events = student.events(requests::Clock { forward_ms: 1500 }).await;
         let [Reply::Progress { done: 1000, total: 1500 }, Reply::Warning(warning)] = &events[..] else {
             panic!("{events:?}")
@@ -133,12 +133,12 @@ fn progress_and_a_failed_write_of_the_journal_are_events() {
 #[test]
 fn a_score_that_could_not_be_recorded_is_recorded_later() {
     play(LAB, None, async |student| {
-        student.memory.lock().unwrap().is_full = true;
+        student.memory.lock().is_full = true;
         let events = student.events(requests::Check {}).await;
         assert_eq!(events[0], Reply::Warning("no space for the score".to_owned()));
-        student.memory.lock().unwrap().is_full = false;
+        student.memory.lock().is_full = false;
         student.send(requests::Check {}).await;
-        assert_eq!(student.memory.lock().unwrap().score, Some(BestScore::new(0, 6)));
+        assert_eq!(student.memory.lock().score, Some(BestScore::new(0, 6)));
     });
 }
 

@@ -2,12 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use k8s_openapi::api::core::v1::ServiceSpec;
 use labkit_api::ObjectKey;
 use labkit_sim::{Payload, World};
+use parking_lot::{Mutex, MutexGuard};
 use serde_json::{Value, json};
 
 use crate::route::Topology;
@@ -50,7 +51,7 @@ pub struct LoadBalancer {
 
 impl Cloud {
     pub fn state(&self) -> MutexGuard<'_, CloudState> {
-        self.0.lock().expect("no panic happens under this lock")
+        self.0.lock()
     }
 
     /// Returns the node to which a load balancer passes a connection from outside: the first healthy one.

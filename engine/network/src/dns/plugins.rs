@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddrV4};
 use std::sync::atomic::{AtomicU32, AtomicUsize, Ordering};
-use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::time::Instant;
 
 use super::corefile::{Corefile, Forward, Kubernetes, Server};
@@ -220,7 +220,7 @@ impl Plugins {
     }
 
     fn entries(&self) -> MutexGuard<'_, CacheEntries> {
-        self.cache.lock().expect("no panic happens under this lock")
+        self.cache.lock()
     }
 }
 

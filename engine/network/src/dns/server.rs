@@ -3,14 +3,15 @@
 use std::collections::BTreeSet;
 use std::convert::Infallible;
 use std::net::Ipv4Addr;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
 use k8s_openapi::api::core::v1::{Namespace, Service};
 use k8s_openapi::api::discovery::v1::EndpointSlice;
 use labkit_client::{Client, Informer, ListParams};
+use parking_lot::Mutex;
 use sha2::{Digest, Sha512};
 
 use super::corefile::{Corefile, KUBEADM_COREFILE};
@@ -138,7 +139,7 @@ impl DnsServer {
                 Sha512::digest(text)
             ));
         }
-        *self.plugins.lock().expect("no panic happens under this lock") = Arc::new(Plugins::new(corefile));
+        *self.plugins.lock() = Arc::new(Plugins::new(corefile));
     }
 
     /// Asks each server with the plugin `loop` a question. If it comes back twice, the server forwards to itself.
@@ -161,7 +162,7 @@ impl DnsServer {
     }
 
     fn plugins(&self) -> Arc<Plugins> {
-        self.plugins.lock().expect("no panic happens under this lock").clone()
+        self.plugins.lock().clone()
     }
 }
 

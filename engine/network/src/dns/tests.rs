@@ -1,11 +1,11 @@
 //! The effect of a Corefile's plugins, and its errors.
 
 use std::net::{Ipv4Addr, SocketAddrV4};
-use std::sync::Mutex;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_sim::{Pace, run};
+use parking_lot::Mutex;
 
 use super::corefile::Corefile;
 use super::plugins::{Plugins, Query};
@@ -25,7 +25,7 @@ impl DnsContainer for Container {
     }
 
     fn print(&self, line: &str) {
-        self.0.lock().unwrap().push(line.to_owned());
+        self.0.lock().push(line.to_owned());
     }
 
     fn send(&self, _: SocketAddrV4, _: Message) -> BoxFuture<'static, Result<Reply, ConnectError>> {
@@ -58,7 +58,7 @@ fn check(text: &str, names: &[&str], expected: &[&str]) {
             tokio::time::sleep(Duration::from_secs(10)).await;
         }
     });
-    assert_eq!(*container.0.lock().unwrap(), expected);
+    assert_eq!(*container.0.lock(), expected);
 }
 
 #[test]

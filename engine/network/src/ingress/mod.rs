@@ -7,7 +7,6 @@ mod rules;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddrV4;
-use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
@@ -17,6 +16,7 @@ use k8s_openapi::api::networking::v1::{Ingress, IngressServiceBackend};
 use labkit_api::{GroupVersionKind, Object, ObjectKey, Resource, Scope};
 use labkit_client::{Client, EventRecorder, EventType, Informer, ListParams, PatchKind};
 use labkit_sim::caused_by;
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 
 /// The `controller` of the IngressClasses that it serves.
@@ -105,7 +105,7 @@ impl IngressController {
         let (mut own, others): (Vec<Ingress>, Vec<Ingress>) =
             parsed.partition(|ingress| self.is_own(ingress));
         own.sort_by(|left, right| left.metadata.creation_timestamp.cmp(&right.metadata.creation_timestamp));
-        self.accepted().clone_from(&own);
+        self.accepted.lock().clone_from(&own);
         let service = self.services.store().get(&ObjectKey::new(NAMESPACE, NAME));
         let balancer = service.and_then(|service| service.status.clone()?.load_balancer?.ingress?.pop()?.ip);
         let address = json!([{"ip": balancer.as_deref().unwrap_or(node_address)}]);
@@ -159,13 +159,9 @@ impl IngressController {
         class.is_some_and(|class| class.str_at(&["spec", "controller"]) == Some(CONTROLLER))
     }
 
-    fn accepted(&self) -> MutexGuard<'_, Vec<Ingress>> {
-        self.accepted.lock().expect("no panic happens under this lock")
-    }
-
     /// Returns the upstream of a request, or `None` if no rule matches.
     pub fn upstream(&self, host: &str, path: &str) -> Option<Upstream> {
-        let accepted = self.accepted();
+        let accepted = self.accepted.lock();
         let (ingress, backend) = rules::backend(&accepted, host, path)?;
         let backend = backend.service.as_ref()?;
         let service = ObjectKey::new(ingress.metadata.namespace.as_deref()?, &backend.name);

@@ -3,7 +3,7 @@
 //! The task starts with the first static pod or mirror pod, so a node without any does not run it.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use k8s_openapi::api::core::v1::{Node, Pod};
@@ -11,6 +11,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use labkit_api::ObjectKey;
 use labkit_client::{Client, DeleteOptions, Error, WorkQueue};
 use labkit_sim::{caused_by, current_cause};
+use parking_lot::Mutex;
 
 use super::TEARDOWN;
 use super::static_pods::HASH;
@@ -60,7 +61,7 @@ impl MirrorPods {
     }
 
     fn update(&mut self, key: &ObjectKey, change: impl FnOnce(&mut Pair)) {
-        change(self.pods.lock().expect("no panic happens under this lock").entry(key.clone()).or_default());
+        change(self.pods.lock().entry(key.clone()).or_default());
         let queue = self.queue.get_or_insert_with(|| {
             let queue = WorkQueue::default();
             labkit_sim::spawn(run(self.client.clone(), self.node.clone(), self.pods.clone(), queue.clone()));
@@ -78,7 +79,7 @@ async fn run(
 ) {
     loop {
         let (key, cause) = queue.next().await;
-        let pair = pods.lock().expect("no panic happens under this lock").get(&key).cloned();
+        let pair = pods.lock().get(&key).cloned();
         let written = caused_by(cause, reconcile(&client, &node, &key, pair.unwrap_or_default())).await;
         queue.done(&key);
         if written.is_err() {

@@ -2,7 +2,7 @@
 //! `pkg/kubelet/configmap`, `pkg/kubelet/secret` and their watch-based manager.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, Weak};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use base64::Engine as _;
@@ -11,6 +11,7 @@ use k8s_openapi::api::core::v1::{ConfigMap, Secret, Volume};
 use labkit_api::{Object, ObjectKey};
 use labkit_client::{Client, Informer, Kind, ListParams};
 use labkit_sim::RecordId;
+use parking_lot::Mutex;
 use serde_json::Value;
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
@@ -72,7 +73,7 @@ impl Sources {
 
     /// Returns the object's informer, which other pods may already use.
     fn watch(&self, kind: SourceKind, key: ObjectKey) -> Arc<Informer<Object>> {
-        let mut watched = self.watched.lock().expect("no panic happens under this lock");
+        let mut watched = self.watched.lock();
         watched.retain(|_, informer| informer.strong_count() > 0);
         if let Some(known) = watched.get(&(kind, key.clone())).and_then(Weak::upgrade) {
             return known;

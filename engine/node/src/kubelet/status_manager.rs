@@ -2,7 +2,7 @@
 //! stopped. Counterpart: `pkg/kubelet/status`.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use k8s_openapi::api::core::v1::{Pod, PodCondition, PodStatus};
@@ -10,6 +10,7 @@ use labkit_api::ObjectKey;
 use labkit_api::json::Fields;
 use labkit_client::{Client, DeleteOptions, Encode, Error, Kind, PatchKind, WorkQueue};
 use labkit_sim::{RecordId, caused_by};
+use parking_lot::Mutex;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::{Map, Value, json};
@@ -89,7 +90,7 @@ impl StatusManager {
         let PodId { key, uid, is_static, .. } = pod;
         let status = status.clone();
         {
-            let mut all = self.locked();
+            let mut all = self.desired.lock();
             let before = all.get(key).filter(|before| before.uid == *uid);
             if before.is_some_and(|before| before.status == status && before.has_ended == has_ended) {
                 return;
@@ -105,7 +106,7 @@ impl StatusManager {
     /// another client changed the kubelet's fields, the next periodic write sets them back: until then, controllers
     /// can act on the change.
     pub fn observe(&self, key: &ObjectKey, pod: &Pod, cause: Option<RecordId>) {
-        let Some(desired) = self.locked().get(key).cloned() else { return };
+        let Some(desired) = self.desired.lock().get(key).cloned() else { return };
         let version = pod.metadata.resource_version.as_deref().and_then(|version| version.parse().ok());
         if version.unwrap_or(u64::MAX) < desired.written {
             return;
@@ -127,7 +128,7 @@ impl StatusManager {
     }
 
     pub fn forget(&self, key: &ObjectKey, uid: &str) {
-        let mut all = self.locked();
+        let mut all = self.desired.lock();
         if all.get(key).is_some_and(|desired| desired.uid == uid) {
             all.remove(key);
         }
@@ -137,7 +138,7 @@ impl StatusManager {
     pub async fn run(self) {
         loop {
             let (key, cause) = self.queue.next().await;
-            let Some(desired) = self.locked().get(&key).cloned() else {
+            let Some(desired) = self.desired.lock().get(&key).cloned() else {
                 self.queue.done(&key);
                 continue;
             };
@@ -168,7 +169,7 @@ impl StatusManager {
                 self.client.patched(&pods, namespace, name, Some("status"), PatchKind::Strategic, patch);
             metadata = decode::<Live<IgnoredAny>>(&patched.await?)?.metadata;
         }
-        if let Some(newest) = self.locked().get_mut(key).filter(|newest| newest.is_for(&metadata)) {
+        if let Some(newest) = self.desired.lock().get_mut(key).filter(|newest| newest.is_for(&metadata)) {
             newest.written = metadata.resource_version.parse().unwrap_or_default();
         }
         if desired.has_ended && !desired.is_static && metadata.deletion_timestamp.is_some() {
@@ -180,10 +181,6 @@ impl StatusManager {
             self.client.delete(&pods, &key.namespace, &key.name, &options).await?;
         }
         Ok(())
-    }
-
-    fn locked(&self) -> std::sync::MutexGuard<'_, BTreeMap<ObjectKey, DesiredStatus>> {
-        self.desired.lock().expect("no panic happens under this lock")
     }
 }
 

@@ -64,7 +64,7 @@ impl Machine {
         resources: ResourceRequirements,
     ) -> Result<(), String> {
         let now = self.world().clock().now();
-        let mut state = self.locked();
+        let mut state = self.inner.state.lock();
         let Some(pod) = state.pods.get_mut(uid) else { return Ok(()) };
         let key = pod.id.key.to_string();
         let Some(container) = pod.containers.iter_mut().find(|container| container.id == id) else {
@@ -87,13 +87,13 @@ impl Machine {
         let name = container.name.clone();
         drop(state);
         let record = self.record("UpdateContainerResources", &key, &name, "");
-        self.locked().notify(uid, Some(record));
+        self.inner.state.lock().notify(uid, Some(record));
         Ok(())
     }
 
     /// Marks a container that has to restart for its new resources. It starts again after any exit.
     pub(crate) fn mark_outdated(&self, uid: &str, id: &str) {
-        if let Some(container) = self.locked().container(uid, id) {
+        if let Some(container) = self.inner.state.lock().container(uid, id) {
             container.is_outdated = matches!(container.state, ContainerState::Running { .. });
         }
     }

@@ -37,7 +37,7 @@ impl ContainerHandle {
 
     /// Reads or changes the container under the machine's lock. Returns `None` if it was removed.
     pub fn with<T>(&self, access: impl FnOnce(&mut Container) -> T) -> Option<T> {
-        self.machine.locked().container(&self.uid, &self.id).map(access)
+        self.machine.inner.state.lock().container(&self.uid, &self.id).map(access)
     }
 
     pub fn now(&self) -> Timestamp {
@@ -69,7 +69,7 @@ impl ContainerHandle {
 
     /// Returns the context of the image's program. It creates the file system only if the program uses it.
     pub fn context(&self) -> Option<ProcessContext> {
-        let component = self.machine.locked().component.clone();
+        let component = self.machine.inner.state.lock().component.clone();
         let (for_files, for_log) = (self.clone(), self.clone());
         self.with(|container| ProcessContext {
             component,
@@ -107,14 +107,14 @@ impl ContainerHandle {
     /// Returns the program that replaces the image's own, if that cannot start now.
     pub fn failure(&self) -> Option<Arc<dyn Program>> {
         let entrypoint = self.with(|container| container.entrypoint.clone())?;
-        let address = self.machine.locked().pods.get(&*self.uid)?.address();
+        let address = self.machine.inner.state.lock().pods.get(&*self.uid)?.address();
         let is_taken = |port| Server::on_tcp(&self.machine, address?, port).filter(|server| !server.is_guess);
         entrypoint.failure(|port| is_taken(port).is_some())
     }
 
     /// Creates a program of the cluster for this container.
     pub fn cluster_program(&self, name: &str) -> Option<Arc<dyn Program>> {
-        let pod = self.machine.locked().pods.get(&*self.uid)?.id.clone();
+        let pod = self.machine.inner.state.lock().pods.get(&*self.uid)?.id.clone();
         let info = self.with(|container| ContainerInfo {
             pod: pod.key,
             pod_uid: pod.uid,

@@ -20,7 +20,7 @@ pub struct MachineImage {
 
 impl Machine {
     pub fn disk_image(&self) -> MachineImage {
-        let state = self.locked();
+        let state = self.inner.state.lock();
         let files = state.host_files.snapshot();
         for path in state.log_paths.iter().map(String::as_str).chain([SYSLOG]) {
             // Someone may have removed it.
@@ -32,7 +32,7 @@ impl Machine {
 
     /// Returns a number that changes with the machine's files, apart from its logs.
     pub fn files_hash(&self) -> u64 {
-        self.locked().host_files.hash_without(LOGS)
+        self.inner.state.lock().host_files.hash_without(LOGS)
     }
 
     /// Replaces the disk of a machine on which nothing runs yet.
@@ -40,14 +40,14 @@ impl Machine {
         if image.has_usual_files {
             self.inner.usual_files.call_once(|| ());
         }
-        let mut state = self.locked();
+        let mut state = self.inner.state.lock();
         (state.host_files, state.images) = (image.files.copy(), image.images.clone());
     }
 
     /// Copies a file or a directory from an image.
     pub fn copy_from(&self, image: &MachineImage, path: &str) -> Result<(), String> {
         self.write_usual_files();
-        let (files, now) = (self.locked().host_files.clone(), self.world().clock().now());
+        let (files, now) = (self.inner.state.lock().host_files.clone(), self.world().clock().now());
         let copy = || {
             files.make_directories(parent(path), now)?;
             image.files.tree(path)?.into_iter().try_for_each(|(path, node)| {

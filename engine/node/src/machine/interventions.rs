@@ -33,25 +33,25 @@ pub enum InterventionTarget {
 impl Machine {
     /// Returns the latest interventions, oldest first.
     pub fn interventions(&self) -> Vec<Intervention> {
-        self.locked().interventions.iter().cloned().collect()
+        self.inner.state.lock().interventions.iter().cloned().collect()
     }
 
     /// Whether a container was told to stop, and did not end by itself. Returns `None` if the runtime has forgotten it.
     pub fn has_stopped(&self, id: &str) -> Option<bool> {
-        let state = self.locked();
+        let state = self.inner.state.lock();
         let mut containers = state.pods.values().flat_map(|pod| &pod.containers);
         containers.find(|container| container.id == id).map(|container| container.is_stopping)
     }
 
     /// Returns when a file of the machine was last written.
     pub fn file_modified(&self, path: &str) -> Option<Timestamp> {
-        let files = self.locked().host_files.clone();
+        let files = self.inner.state.lock().host_files.clone();
         files.node(path).filter(|node| !node.is_directory()).map(|node| node.modified)
     }
 
     pub(super) fn note_intervention(&self, command: String, target: InterventionTarget) {
         let (at, after) = (self.world().clock().elapsed(), self.world().trace().last_id());
-        let mut state = self.locked();
+        let mut state = self.inner.state.lock();
         if state.interventions.len() == KEPT_MAX {
             state.interventions.pop_front();
         }

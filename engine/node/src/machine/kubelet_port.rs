@@ -18,12 +18,12 @@ impl Machine {
     /// Returns a channel with all calls to the kubelet, until the caller drops it.
     pub(crate) fn kubelet_calls(&self) -> mpsc::UnboundedReceiver<Box<KubeletCall>> {
         let (sender, receiver) = mpsc::unbounded_channel();
-        self.locked().kubelet = Some(sender);
+        self.inner.state.lock().kubelet = Some(sender);
         receiver
     }
 
     fn call_kubelet(&self, call: KubeletCall) {
-        if let Some(kubelet) = &self.locked().kubelet {
+        if let Some(kubelet) = &self.inner.state.lock().kubelet {
             let _ = kubelet.send(Box::new(call));
         }
     }
@@ -51,7 +51,7 @@ impl Machine {
     pub(super) fn is_for_kubelet(&self, packet: &Packet) -> bool {
         (packet.protocol, packet.port) == (Protocol::Tcp, KUBELET_PORT)
             && (packet.destination == self.config().internal_ip || packet.destination.is_loopback())
-            && self.locked().kubelet.as_ref().is_some_and(|kubelet| !kubelet.is_closed())
+            && self.inner.state.lock().kubelet.as_ref().is_some_and(|kubelet| !kubelet.is_closed())
     }
 
     pub(super) async fn receive_at_kubelet(&self, message: Message) -> Result<Reply, ConnectError> {

@@ -1,7 +1,7 @@
 //! Delivers messages to the programs that listen on the ports of the machine's pods.
 
 use std::net::Ipv4Addr;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -11,6 +11,7 @@ use labkit_client::{Body, Request, Response};
 use labkit_network::{ConnectError, Message, Packet, Reply};
 use labkit_pki::{Authority, LeafSpec};
 use labkit_shell::{Connection, Port, PortKind, Program, ServeResult, absolute, preview_refusal};
+use parking_lot::Mutex;
 use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 
 use super::container::ContainerHandle;
@@ -43,7 +44,7 @@ pub fn streaming_reply(response: Response) -> Reply {
 }
 
 fn with_stream(mut response: http::Response<Bytes>) -> Response {
-    let stream = response.extensions_mut().remove::<Streaming>().and_then(|body| body.0.lock().ok()?.take());
+    let stream = response.extensions_mut().remove::<Streaming>().and_then(|body| body.0.lock().take());
     response.map(|bytes| stream.unwrap_or(Body::Full(bytes)))
 }
 
@@ -86,7 +87,7 @@ impl Server {
             PortKind::Udp => is_udp && listener.port.number == port,
             PortKind::Component(_) => false,
         };
-        let (now, state) = (machine.world().clock().now(), machine.locked());
+        let (now, state) = (machine.world().clock().now(), machine.inner.state.lock());
         state.pods.values().filter(|pod| pod.address() == Some(address)).find_map(|pod| {
             let server = |container: &Container, listener, is_guess| {
                 let container = ContainerHandle::new(machine, &pod.id.uid, &container.id);
@@ -161,7 +162,7 @@ impl Server {
 impl Machine {
     /// Whether a pod on this machine has this address.
     pub fn has_pod_at(&self, address: Ipv4Addr) -> bool {
-        self.locked().pods.values().any(|pod| pod.address() == Some(address))
+        self.inner.state.lock().pods.values().any(|pod| pod.address() == Some(address))
     }
 
     /// Whether a TCP port of a pod on this machine is open.
@@ -272,7 +273,7 @@ impl Machine {
 
     fn has_host_port(&self, number: u16, is_wanted: impl Fn(&PortKind) -> bool) -> bool {
         let accepts = |open: Port| open.number == number && is_wanted(&open.kind);
-        let (now, state) = (self.world().clock().now(), self.locked());
+        let (now, state) = (self.world().clock().now(), self.inner.state.lock());
         let running = state.pods.values().filter(|pod| pod.id.host_network).flat_map(|pod| pod.running());
         running.flat_map(|(container, _)| container.listeners(now)).any(|listener| accepts(listener.port))
     }

@@ -2,13 +2,14 @@
 
 use std::collections::VecDeque;
 use std::fmt::Write as _;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::api::core::v1::PodStatus;
 use labkit_client::{Body, Chunk};
 use labkit_sim::watch;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::mpsc;
 
 use super::{Machine, PodContainer};
@@ -118,7 +119,7 @@ impl Log {
     }
 
     fn lines(&self) -> MutexGuard<'_, Lines> {
-        self.lines.lock().expect("no panic happens under this lock")
+        self.lines.lock()
     }
 
     /// Appends a whole line.
@@ -156,7 +157,7 @@ impl Log {
     }
 
     fn append(&mut self, at: Timestamp, line: String) {
-        let mut lines = self.lines.lock().expect("no panic happens under this lock");
+        let mut lines = self.lines.lock();
         lines.bytes += line.len();
         while (lines.kept.len() == LINES_MAX || lines.bytes > BYTES_MAX)
             && let Some((_, oldest)) = lines.kept.pop_front()
@@ -294,7 +295,7 @@ impl Machine {
     }
 
     fn with_log<T>(&self, uid: &str, id: &str, read: impl FnOnce(&Log) -> T) -> Option<T> {
-        let state = self.locked();
+        let state = self.inner.state.lock();
         let container = state.pods.get(uid)?.containers.iter().find(|container| container.id == id)?;
         Some(read(&container.log))
     }
@@ -307,7 +308,7 @@ impl Machine {
         container: &str,
         previous: bool,
     ) -> Result<(String, String), LogError> {
-        let state = self.locked();
+        let state = self.inner.state.lock();
         let named = |key: &labkit_api::ObjectKey| key.namespace == namespace && key.name == pod;
         let reported = state.reported.iter().find(|(_, (key, _))| named(key));
         let running = state.pods.iter().find(|(_, known)| named(&known.id.key));

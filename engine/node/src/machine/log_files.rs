@@ -15,7 +15,7 @@ pub(super) const SYSLOG: &str = "/var/log/syslog";
 impl Machine {
     /// Creates the log files, and keeps them up to date from now on.
     pub(super) fn show_log_files(&self) {
-        let mut state = self.locked();
+        let mut state = self.inner.state.lock();
         if !std::mem::replace(&mut state.shows_log_files, true) {
             state.update_log_files(self.world().clock().now());
             self.add_syslog(&state.host_files);
@@ -30,7 +30,7 @@ impl Machine {
     /// Returns a file below `/var/log`, or a directory's entries as HTML. Counterpart: the kubelet's `/logs/`.
     pub(crate) fn log_page(&self, path: &str) -> Option<Vec<u8>> {
         self.show_log_files();
-        let files = Files::of(self.locked().host_files.clone(), self.world().clock().now());
+        let files = Files::of(self.inner.state.lock().host_files.clone(), self.world().clock().now());
         // Neither `..` nor a symbolic link leads out of the directory.
         let path = files.resolve(&format!("/var/log{}", absolute("/", path)), true).ok()?;
         if path != "/var/log" && !path.starts_with("/var/log/") {

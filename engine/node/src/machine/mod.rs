@@ -40,7 +40,7 @@ mod usage;
 mod volumes;
 
 use std::collections::{BTreeMap, VecDeque};
-use std::sync::{Arc, Mutex, Once, OnceLock};
+use std::sync::{Arc, Once, OnceLock};
 
 use futures::future::BoxFuture;
 use jiff::Timestamp;
@@ -50,6 +50,7 @@ use labkit_client::Store;
 use labkit_network::Kernel;
 use labkit_sim::watch;
 use labkit_sim::{Component, RecordId, World};
+use parking_lot::Mutex;
 use rand::Rng as _;
 use tokio::sync::mpsc;
 
@@ -208,11 +209,11 @@ impl Machine {
     /// Cuts the power: all processes of the machine end at once. The caller must stop the kubelet first.
     pub fn power_off(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
-            let component = self.locked().component.clone();
+            let component = self.inner.state.lock().component.clone();
             component.kill().await;
             self.inner.kernel.reset();
             let now = self.inner.world.clock().now();
-            let mut state = self.locked();
+            let mut state = self.inner.state.lock();
             state.subscribers.clear();
             state.reported.clear();
             state.lose_plugin_mounts();
@@ -226,7 +227,7 @@ impl Machine {
     /// Switches the machine on again. Images are still there, and all containers have exited.
     pub fn power_on(&self) {
         let component = self.inner.world.component(&self.inner.config.machine_component());
-        let mut state = self.locked();
+        let mut state = self.inner.state.lock();
         state.boot_id = uuid(&component);
         (state.booted, state.ended_cpu_nanoseconds) = (self.inner.world.clock().now(), 0);
         state.component = component;
@@ -234,7 +235,7 @@ impl Machine {
 
     /// Id of the current boot.
     pub(crate) fn boot_id(&self) -> String {
-        self.locked().boot_id.clone()
+        self.inner.state.lock().boot_id.clone()
     }
 
     /// Id of the machine, which stays the same over all boots.
@@ -245,7 +246,7 @@ impl Machine {
     /// Returns a channel with all later container events.
     pub(crate) fn subscribe(&self) -> mpsc::UnboundedReceiver<RuntimeEvent> {
         let (sender, receiver) = mpsc::unbounded_channel();
-        self.locked().subscribers.push(sender);
+        self.inner.state.lock().subscribers.push(sender);
         receiver
     }
 
@@ -256,11 +257,7 @@ impl Machine {
 
     /// Stores the last reported status of a pod, for error messages of log requests.
     pub(crate) fn report(&self, uid: &str, key: &ObjectKey, status: &Arc<PodStatus>) {
-        self.locked().reported.insert(uid.to_owned(), (key.clone(), status.clone()));
-    }
-
-    fn locked(&self) -> std::sync::MutexGuard<'_, State> {
-        self.inner.state.lock().expect("no panic happens under this lock")
+        self.inner.state.lock().reported.insert(uid.to_owned(), (key.clone(), status.clone()));
     }
 }
 

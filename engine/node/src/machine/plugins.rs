@@ -153,7 +153,7 @@ impl Machine {
         if self.has_plugin(Plugin::Cni) && !pod.host_network {
             let added = self.call(Plugin::Cni, "ADD", fields()).await;
             added.map_err(|error| network_error("setup", pod, error))?;
-            self.locked().grants.networks.insert(pod.uid.clone());
+            self.inner.state.lock().grants.networks.insert(pod.uid.clone());
         }
         Ok(())
     }
@@ -168,10 +168,10 @@ impl Machine {
 
     /// Calls `DEL` for a stopped sandbox. The error is containerd's.
     pub(crate) async fn delete_network(&self, pod: &PodId) -> Result<(), String> {
-        if self.locked().grants.networks.contains(&pod.uid) {
+        if self.inner.state.lock().grants.networks.contains(&pod.uid) {
             let deleted = self.call(Plugin::Cni, "DEL", json!({"pod": pod.key.to_string()})).await;
             deleted.map_err(|error| network_error("destroy", pod, error))?;
-            self.locked().grants.networks.remove(&pod.uid);
+            self.inner.state.lock().grants.networks.remove(&pod.uid);
         }
         Ok(())
     }
@@ -184,22 +184,25 @@ impl Machine {
         volume: &CsiVolume,
     ) -> Result<(), CallError> {
         let fields = json!({"pod": pod.key.to_string(), "volume": volume.handle});
-        if !volume.is_inline && !self.locked().grants.volumes.values().any(|other| other == volume) {
+        if !volume.is_inline && !self.inner.state.lock().grants.volumes.values().any(|other| other == volume)
+        {
             self.call(Plugin::Csi, "NodeStageVolume", fields.clone()).await?;
         }
         self.call(Plugin::Csi, "NodePublishVolume", fields).await?;
-        self.locked().grants.volumes.insert((pod.uid.clone(), name.to_owned()), volume.clone());
+        self.inner.state.lock().grants.volumes.insert((pod.uid.clone(), name.to_owned()), volume.clone());
         Ok(())
     }
 
     /// Unmounts the volumes of a pod. The last pod of the machine also unstages them.
     pub(crate) async fn unpublish_volumes(&self, pod: &PodId) -> Result<(), CallError> {
-        let all = self.locked().grants.volumes.clone();
+        let all = self.inner.state.lock().grants.volumes.clone();
         for (key, volume) in all.into_iter().filter(|((uid, _), _)| *uid == pod.uid) {
             let fields = json!({"pod": pod.key.to_string(), "volume": volume.handle});
             self.call(Plugin::Csi, "NodeUnpublishVolume", fields.clone()).await?;
-            self.locked().grants.volumes.remove(&key);
-            if !volume.is_inline && !self.locked().grants.volumes.values().any(|other| *other == volume) {
+            self.inner.state.lock().grants.volumes.remove(&key);
+            if !volume.is_inline
+                && !self.inner.state.lock().grants.volumes.values().any(|other| *other == volume)
+            {
                 self.call(Plugin::Csi, "NodeUnstageVolume", fields).await?;
             }
         }
@@ -223,7 +226,7 @@ impl Machine {
         ended: &[&str],
     ) -> Result<(), String> {
         {
-            let devices = &mut self.locked().grants.devices;
+            let devices = &mut self.inner.state.lock().grants.devices;
             let is_taken = |number: &usize| {
                 let mut all = devices.iter().flat_map(|(uid, own)| own.iter().map(move |entry| (uid, entry)));
                 all.any(|(uid, (name, taken))| {
@@ -248,13 +251,13 @@ impl Machine {
 
     /// Returns the ids of a container's devices: `gpu-0,gpu-1`.
     pub(crate) fn devices_of(&self, uid: &str, container: &str) -> Option<String> {
-        let state = self.locked();
+        let state = self.inner.state.lock();
         let numbers = state.grants.devices.get(uid)?.get(container)?;
         Some(numbers.iter().map(|number| format!("gpu-{number}")).collect::<Vec<_>>().join(","))
     }
 
     pub(crate) fn release_devices(&self, uid: &str) {
-        self.locked().grants.devices.remove(uid);
+        self.inner.state.lock().grants.devices.remove(uid);
     }
 }
 

@@ -26,7 +26,7 @@ impl Machine {
     /// Returns a channel that accepts requests for connections to a pod's ports.
     pub fn pod_ports(&self, namespace: &str, pod: &str) -> Result<mpsc::Sender<PortRequest>, SessionError> {
         let (component, address, sandbox) = {
-            let state = self.locked();
+            let state = self.inner.state.lock();
             let named = |key: &labkit_api::ObjectKey| key.namespace == namespace && key.name == pod;
             if !state.reported.values().any(|(key, _)| named(key)) {
                 return Err(SessionError::NoPod);

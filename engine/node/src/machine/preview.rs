@@ -49,7 +49,7 @@ pub struct PodContainer {
 impl Machine {
     /// Keeps the kubelet's pods, so that [`Machine::find_containers`] needs neither the kubelet nor the API.
     pub(crate) fn set_pod_objects(&self, pods: Store<Pod>) {
-        self.locked().pod_objects = Some(pods);
+        self.inner.state.lock().pod_objects = Some(pods);
     }
 
     /// Returns the named or the default container of each pod of a namespace that matches and is not being deleted.
@@ -59,7 +59,14 @@ impl Machine {
         labels: &LabelSelector,
         name: Option<&str>,
     ) -> Vec<PodContainer> {
-        let pods = self.locked().pod_objects.as_ref().map(|pods| pods.list_in(namespace)).unwrap_or_default();
+        let pods = self
+            .inner
+            .state
+            .lock()
+            .pod_objects
+            .as_ref()
+            .map(|pods| pods.list_in(namespace))
+            .unwrap_or_default();
         let container = |pod: &Arc<Pod>| {
             let metadata = &pod.metadata;
             if metadata.deletion_timestamp.is_some()
@@ -89,7 +96,7 @@ impl Machine {
             let (handle, _) = self.target(&pod.namespace, &pod.name, name).ok()?;
             return handle.preview_context(sockets).zip(handle.sockets().sender());
         }
-        let is_on = self.locked().component.state() != ComponentState::Killed;
+        let is_on = self.inner.state.lock().component.state() != ComponentState::Killed;
         let sender = self.host_sockets().sender().filter(|_| is_on)?;
         let context = self.host_context(self.copy_of_files(), false, None);
         Some((detached(context, sockets(sender.clone())), sender))

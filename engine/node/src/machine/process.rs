@@ -96,7 +96,7 @@ impl MainProcess {
 /// Records that a container's process ended, in the trace and for the kubelet.
 fn report_exit(handle: &ContainerHandle, code: i32, reason: &'static str) {
     let (ContainerHandle { machine, uid, id }, now) = (handle, handle.now());
-    let mut state = machine.locked();
+    let mut state = machine.inner.state.lock();
     let Some(pod) = state.pods.get(&**uid).map(|pod| pod.id.key.to_string()) else { return };
     let Some(container) = state.container(uid, id) else { return };
     if code != 0 && code < START_FAILED && container.entrypoint.is_unknown() {

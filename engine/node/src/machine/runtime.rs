@@ -208,21 +208,21 @@ type Handles = (Processes, watch::Sender<bool>, watch::Receiver<bool>);
 
 impl Machine {
     pub(crate) fn pod(&self, uid: &str) -> PodView {
-        self.locked().pods.get(uid).map(Pod::view).unwrap_or_default()
+        self.inner.state.lock().pods.get(uid).map(Pod::view).unwrap_or_default()
     }
 
     /// Returns all pods on the machine, by uid.
     pub(crate) fn pods(&self) -> BTreeMap<String, PodId> {
-        self.locked().pods.iter().map(|(uid, pod)| (uid.clone(), pod.id.clone())).collect()
+        self.inner.state.lock().pods.iter().map(|(uid, pod)| (uid.clone(), pod.id.clone())).collect()
     }
 
     /// Returns the images on the machine, by name.
     pub(crate) fn images(&self) -> BTreeMap<String, StoredImage> {
-        self.locked().images.clone()
+        self.inner.state.lock().images.clone()
     }
 
     pub(crate) fn has_image(&self, name: &ImageName) -> bool {
-        self.locked().images.contains_key(&name.to_string())
+        self.inner.state.lock().images.contains_key(&name.to_string())
     }
 
     pub(crate) fn image(&self, name: &ImageName) -> Arc<crate::Image> {
@@ -233,7 +233,7 @@ impl Machine {
     pub fn load_image(&self, name: &str) {
         let Ok(name) = ImageName::parse(name) else { return };
         let declared = self.image(&name);
-        self.locked().images.insert(name.to_string(), StoredImage { name, declared });
+        self.inner.state.lock().images.insert(name.to_string(), StoredImage { name, declared });
     }
 
     /// Creates the pod's sandbox, allocates its address and opens its host ports. The error is containerd's.
@@ -241,7 +241,7 @@ impl Machine {
         let record = self.record("RunPodSandbox", &pod.key.to_string(), "", "");
         caused_by(Some(record), self.add_network(pod)).await?;
         tokio::time::sleep(self.inner.config.sandbox_start).await;
-        let mut state = self.locked();
+        let mut state = self.inner.state.lock();
         let State { pods, addresses, component, .. } = &mut *state;
         let known = pods.entry(pod.uid.clone()).or_insert_with(|| Pod::new(pod));
         known.release(addresses);
@@ -276,7 +276,7 @@ impl Machine {
         let takes = image.pull.takes.map_or(self.inner.config.image_pull, |takes| takes.0);
         tokio::time::sleep(if is_there { IMAGE_CHECK.min(takes) } else { takes }).await;
         let stored = StoredImage { name: name.clone(), declared: image.clone() };
-        self.locked().images.insert(name.to_string(), stored);
+        self.inner.state.lock().images.insert(name.to_string(), stored);
         self.inner.images_changed.send_replace(());
         Ok(image)
     }
@@ -293,7 +293,7 @@ impl Machine {
         self.record("CreateContainer", &pod.key.to_string(), name, &image.to_string());
         tokio::time::sleep(self.inner.config.container_start / 2).await;
         let now = self.world().clock().now();
-        let mut state = self.locked();
+        let mut state = self.inner.state.lock();
         let State { pods, component, last_host_id, .. } = &mut *state;
         let known = pods.get_mut(&pod.uid)?;
         let sandbox = known.sandbox.as_ref().filter(|sandbox| sandbox.ready)?.id.clone();
@@ -351,7 +351,7 @@ impl Machine {
         let process = FirstProcess::new(&handle).inspect_err(|why| {
             handle.with(|container| container.fail_to_start(why, now));
         })?;
-        let mut state = self.locked();
+        let mut state = self.inner.state.lock();
         let component = state.component.clone();
         let Some(container) = state.container(&pod.uid, id) else { return Ok(()) };
         container.state = ContainerState::Running { started: now };
@@ -368,7 +368,7 @@ impl Machine {
         let Some((processes, killed, mut ended)) = self.handles(pod, id) else { return };
         // A stop that starts again, with a shorter grace period, sends no second signal.
         let is_first = |own: &mut Container| !std::mem::replace(&mut own.is_stopping, true);
-        if self.locked().container(&pod.uid, id).is_some_and(is_first) {
+        if self.inner.state.lock().container(&pod.uid, id).is_some_and(is_first) {
             let name = self.container_name(pod, id).unwrap_or_default();
             self.record("StopContainer", &pod.key.to_string(), &name, "");
             processes.terminate();
@@ -382,7 +382,7 @@ impl Machine {
 
     /// Stops the sandbox: kills its containers and releases its address. The logs stay until [`Machine::remove_pod`].
     pub(crate) fn stop_pod_sandbox(&self, uid: &str) {
-        let mut state = self.locked();
+        let mut state = self.inner.state.lock();
         let State { pods, addresses, .. } = &mut *state;
         let Some(pod) = pods.get_mut(uid) else { return };
         let was_ready = pod.sandbox.as_ref().is_some_and(|sandbox| sandbox.ready);
@@ -404,23 +404,23 @@ impl Machine {
     /// Removes the pod and its logs.
     pub(crate) fn remove_pod(&self, uid: &str) {
         self.stop_pod_sandbox(uid);
-        self.locked().reported.remove(uid);
-        let Some(pod) = self.locked().pods.remove(uid) else { return };
-        self.locked().update_log_files(self.world().clock().now());
+        self.inner.state.lock().reported.remove(uid);
+        let Some(pod) = self.inner.state.lock().pods.remove(uid) else { return };
+        self.inner.state.lock().update_log_files(self.world().clock().now());
         if pod.sandbox.is_some() {
             self.record("RemovePodSandbox", &pod.id.key.to_string(), "", "");
         }
     }
 
     fn handles(&self, pod: &PodId, id: &str) -> Option<Handles> {
-        let state = self.locked();
+        let state = self.inner.state.lock();
         let container = state.pods.get(&pod.uid)?.containers.iter().find(|container| container.id == id)?;
         let runs = matches!(container.state, ContainerState::Running { .. });
         runs.then(|| (container.processes.clone(), container.killed.clone(), container.ended.subscribe()))
     }
 
     fn container_name(&self, pod: &PodId, id: &str) -> Option<String> {
-        self.locked().container(&pod.uid, id).map(|container| container.name.clone())
+        self.inner.state.lock().container(&pod.uid, id).map(|container| container.name.clone())
     }
 
     pub(super) fn record(&self, verb: &'static str, pod: &str, container: &str, image: &str) -> RecordId {

@@ -62,7 +62,7 @@ impl Machine {
         let (target, ended) = self.target(namespace, pod, container)?;
         let verb = if options.command.is_some() { "Exec" } else { "Attach" };
         self.record(verb, &format!("{namespace}/{pod}"), container, "");
-        let (component, tty) = (self.locked().component.clone(), options.tty);
+        let (component, tty) = (self.inner.state.lock().component.clone(), options.tty);
         if let Some(command) = &options.command {
             self.note_intervention(command.join(" "), InterventionTarget::Inside(target.id.to_string()));
             let context = Box::new(move |interrupts| target.command_context(tty, interrupts));
@@ -82,7 +82,8 @@ impl Machine {
         timeout: Duration,
     ) -> Result<(i32, String), String> {
         let not_running = || "container not running".to_owned();
-        let (container, component) = (ContainerHandle::new(self, uid, id), self.locked().component.clone());
+        let (container, component) =
+            (ContainerHandle::new(self, uid, id), self.inner.state.lock().component.clone());
         let mut ended = container.with(|container| container.ended.subscribe()).ok_or_else(not_running)?;
         let (output, captured) = Sink::captured();
         let io = Io { stdin: Stdin::from_bytes(b""), stdout: output.clone(), stderr: output };
@@ -99,7 +100,7 @@ impl Machine {
         });
         match running.await {
             Ok(Ok(Ok(code))) => {
-                let captured = captured.lock().expect("no panic happens under this lock");
+                let captured = captured.lock();
                 Ok((code, String::from_utf8_lossy(&captured).into_owned()))
             }
             Ok(Ok(Err(why))) => Err(format!("failed to exec in container: {}", start_failed(&exec_id, &why))),
@@ -115,7 +116,7 @@ impl Machine {
         pod: &str,
         container: &str,
     ) -> Result<(ContainerHandle, watch::Receiver<bool>), SessionError> {
-        let state = self.locked();
+        let state = self.inner.state.lock();
         let named = |key: &labkit_api::ObjectKey| key.namespace == namespace && key.name == pod;
         let mut pods = state.pods.iter().filter(|(_, known)| named(&known.id.key)).peekable();
         if pods.peek().is_none() && !state.reported.values().any(|(key, _)| named(key)) {

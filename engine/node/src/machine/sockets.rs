@@ -88,7 +88,7 @@ impl MachineSockets {
     pub fn sender(&self) -> Option<Sender> {
         let config = self.machine.config();
         match &self.uid {
-            Some(uid) => sender(&config.name, self.machine.locked().pods.get(&**uid)?),
+            Some(uid) => sender(&config.name, self.machine.inner.state.lock().pods.get(&**uid)?),
             None => Some(Sender {
                 node: config.name.clone(),
                 address: config.internal_ip,
@@ -106,7 +106,7 @@ impl Machine {
 
     /// Returns the sender of the packets of the pod `namespace/name`.
     pub fn sender_of(&self, namespace: &str, name: &str) -> Option<Sender> {
-        let state = self.locked();
+        let state = self.inner.state.lock();
         let mut named =
             state.pods.values().filter(|pod| pod.id.key.namespace == namespace && pod.id.key.name == name);
         named.find_map(|pod| sender(&self.config().name, pod))

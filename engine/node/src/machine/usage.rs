@@ -30,7 +30,7 @@ impl Machine {
             cpu_nanoseconds: cpu_nanoseconds_used(cpu.into(), booted, at)
                 + ended
                 + sum(|usage| usage.cpu_nanoseconds),
-            memory_bytes: memory + self.locked().other_usage.0 + sum(|usage| usage.memory_bytes),
+            memory_bytes: memory + self.inner.state.lock().other_usage.0 + sum(|usage| usage.memory_bytes),
             shared_cpu_milli: 0,
         };
         ResourceMetrics { at, node, containers }
@@ -39,7 +39,7 @@ impl Machine {
     /// Returns the boot time, the CPU time in nanoseconds of the containers that ended since, and the usage of the
     /// running ones.
     fn running_usage(&self, now: Timestamp) -> (Timestamp, i128, Vec<ContainerUsage>) {
-        let state = self.locked();
+        let state = self.inner.state.lock();
         let mut running = Vec::new();
         for pod in state.pods.values() {
             running.extend(pod.running().map(|(container, started)| ContainerUsage {
@@ -59,7 +59,7 @@ impl Machine {
 
     /// Returns the current usage of the disk. A pod that has ended uses none.
     pub(crate) fn disk_usage(&self) -> DiskUsage {
-        let state = self.locked();
+        let state = self.inner.state.lock();
         let running = state.pods.values().filter(|pod| pod.sandbox.as_ref().is_some_and(|own| own.ready));
         let pods: Vec<PodDiskUsage> = running.map(pod_disk_usage).collect();
         let images: i128 = state.images.values().map(|image| i128::from(image.declared.size_bytes)).sum();
@@ -72,7 +72,7 @@ impl Machine {
     /// Lets a program outside of Kubernetes take all available memory but 50 MiB, or frees that memory.
     pub fn set_memory_full(&self, is_full: bool) {
         let taken = (self.available_memory(&self.resource_metrics()) - FULL_MEMORY_BYTES).max(0);
-        let used = &mut self.locked().other_usage.0;
+        let used = &mut self.inner.state.lock().other_usage.0;
         *used = if is_full { *used + taken } else { 0 };
         self.inner.usage_changed.send_replace(());
     }
@@ -81,7 +81,7 @@ impl Machine {
     pub fn set_disk_full(&self, is_full: bool) {
         let disk = self.disk_usage();
         let taken = (disk.available - disk.capacity * FULL_DISK_PERCENT / 100).max(0);
-        let used = &mut self.locked().other_usage.1;
+        let used = &mut self.inner.state.lock().other_usage.1;
         *used = if is_full { *used + taken } else { 0 };
         self.inner.usage_changed.send_replace(());
     }

@@ -120,7 +120,7 @@ impl Machine {
         if let VolumeContent::Host(path) | VolumeContent::Disk(path) = &content {
             self.show_log_files_at(path);
         }
-        let mut state = self.locked();
+        let mut state = self.inner.state.lock();
         let host = state.host_files.clone();
         let volumes = &mut state.pods.entry(pod.uid.clone()).or_insert_with(|| Pod::new(pod)).volumes;
         let known = volumes.entry(name.to_owned()).or_insert_with(|| match &content {
@@ -182,7 +182,7 @@ impl Machine {
 
     /// Applies `fsGroup` to a volume. `trusts_root` is the policy `OnRootMismatch`.
     pub(crate) fn share_volume(&self, uid: &str, name: &str, group: i64, trusts_root: bool) {
-        let state = self.locked();
+        let state = self.inner.state.lock();
         if let Some(PodVolume { volume, source, .. }) =
             state.pods.get(uid).and_then(|pod| pod.volumes.get(name))
             && !(trusts_root && volume.is_shared_with_group(source, group, GROUP_WRITES))
@@ -201,14 +201,14 @@ impl Machine {
     pub(crate) fn is_host_directory(&self, path: &str) -> Option<bool> {
         self.write_usual_files();
         self.show_log_files_at(path);
-        let found = self.locked().host_files.is_directory(path);
+        let found = self.inner.state.lock().host_files.is_directory(path);
         found.or_else(|| USUAL_DIRECTORIES.contains(&path).then_some(true))
     }
 
     /// Whether a path of the machine is missing or an empty directory.
     pub(crate) fn has_nothing_at(&self, path: &str) -> bool {
         match self.is_host_directory(path) {
-            Some(true) => self.locked().host_files.list(path).unwrap_or_default().is_empty(),
+            Some(true) => self.inner.state.lock().host_files.list(path).unwrap_or_default().is_empty(),
             found => found.is_none(),
         }
     }
@@ -222,12 +222,12 @@ impl Machine {
     }
 
     pub(crate) fn has_volume(&self, uid: &str, name: &str) -> bool {
-        self.locked().pods.get(uid).is_some_and(|pod| pod.volumes.contains_key(name))
+        self.inner.state.lock().pods.get(uid).is_some_and(|pod| pod.volumes.contains_key(name))
     }
 
     /// Whether the file or directory that a container mounts exists in its volume.
     pub(crate) fn has_sub_path(&self, uid: &str, mount: &MountRequest) -> bool {
-        let state = self.locked();
+        let state = self.inner.state.lock();
         let known = state.pods.get(uid).and_then(|pod| pod.volumes.get(&mount.volume));
         known.is_some_and(|known| known.volume.is_directory(&known.source_of(&mount.sub_path)).is_some())
     }

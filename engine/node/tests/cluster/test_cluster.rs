@@ -5,7 +5,7 @@ mod shared;
 
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use k8s_openapi::api::core::v1::{ConfigMap, Event, Node, Pod, Secret, ServiceAccount};
 use labkit_api::{Object, ObjectKey, UserInfo};
@@ -13,6 +13,7 @@ use labkit_client::{Body, DeleteOptions, Kind, Output, Session};
 use labkit_node::{Image, LogOptions, Machine, NodeConfig, Registry, SessionOptions};
 use labkit_scheduler::{Decisions, SchedulerConfig};
 use labkit_sim::{Payload, Record};
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 
 pub type TestCluster = shared::TestCluster<Nodes>;
@@ -67,11 +68,11 @@ impl TestCluster {
         };
         let machine = Machine::new(&self.world, config, Registry::new(images).into());
         machine.keep_journal();
-        self.state.machines.lock().unwrap().insert(format!("worker{number}"), machine);
+        self.state.machines.lock().insert(format!("worker{number}"), machine);
     }
 
     pub fn machine(&self, node: &str) -> Machine {
-        self.state.machines.lock().unwrap()[node].clone()
+        self.state.machines.lock()[node].clone()
     }
 
     pub fn start_kubelet(&self, node: &str) {

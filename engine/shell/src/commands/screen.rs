@@ -56,7 +56,7 @@ pub(super) async fn watch(call: &Call<'_>) -> CommandResult {
         let time = call.now().strftime("%F %T");
         let title = format!("Every {:.1}s: {command}    {time}", interval.as_secs_f64());
         let title = if call.has("t") { Vec::new() } else { vec![title, String::new()] };
-        let output = std::mem::take(&mut *captured.lock().expect("no panic happens under this lock"));
+        let output = std::mem::take(&mut *captured.lock());
         let (width, height) = call.io.stdin.size().unwrap_or((u16::MAX, u16::MAX));
         let mut rows = title.clone();
         rows.extend(String::from_utf8_lossy(&output).lines().map(printable));

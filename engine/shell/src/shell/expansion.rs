@@ -140,7 +140,7 @@ impl Shell {
     async fn captured(&self, body: &List, io: &Io) -> (i32, Vec<u8>) {
         let (stdout, captured) = Sink::captured();
         let code = self.in_subshell(super::jobs::Part::List(body.clone()), Io { stdout, ..io.clone() }).await;
-        let mut output = captured.lock().expect("no panic happens under this lock");
+        let mut output = captured.lock();
         (code, std::mem::take(&mut *output))
     }
 }

@@ -1,8 +1,9 @@
 //! Lets simulated time pass in scripts that take none themselves, so that an endless script cannot block the simulation.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use crate::context::ProcessContext;
@@ -38,7 +39,7 @@ impl Pace {
 
     /// Allows the instant steps again, for the next command that a person has typed.
     pub fn restart(&self) {
-        self.locked().instant = 0;
+        self.steps.lock().instant = 0;
     }
 
     /// Waits if the previous step was less than [`STEP`] ago.
@@ -47,7 +48,7 @@ impl Pace {
             return tokio::task::yield_now().await;
         }
         let delay = {
-            let mut steps = self.locked();
+            let mut steps = self.steps.lock();
             let is_due = steps.last.is_some_and(|last| last.elapsed() < STEP);
             steps.instant = if is_due { steps.instant.saturating_add(1) } else { 0 };
             let is_due = steps.instant > self.instant_steps;
@@ -57,10 +58,6 @@ impl Pace {
         if let Some(delay) = delay {
             tokio::time::sleep(delay).await;
         }
-        self.locked().last = Some(Instant::now());
-    }
-
-    fn locked(&self) -> std::sync::MutexGuard<'_, Steps> {
-        self.steps.lock().expect("no panic happens under this lock")
+        self.steps.lock().last = Some(Instant::now());
     }
 }

@@ -1,7 +1,9 @@
 //! The commands that were entered earlier.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
+
+use parking_lot::Mutex;
 
 use crate::context::ProcessContext;
 
@@ -21,7 +23,7 @@ type Entries = VecDeque<(usize, Arc<str>)>;
 impl History {
     /// Adds a command, unless it is blank or repeats the last one.
     pub(crate) fn add(&self, command: &str) {
-        let (mut entries, command) = (self.locked(), command.trim_end_matches('\n'));
+        let (mut entries, command) = (self.0.lock(), command.trim_end_matches('\n'));
         let is_repeated = entries.back().is_some_and(|(_, last)| **last == *command);
         if is_repeated || command.trim().is_empty() || command.len() > ENTRY_BYTES_MAX {
             return;
@@ -34,20 +36,20 @@ impl History {
     }
 
     pub(crate) fn entries(&self) -> Vec<Arc<str>> {
-        self.locked().iter().map(|(_, entry)| entry.clone()).collect()
+        self.0.lock().iter().map(|(_, entry)| entry.clone()).collect()
     }
 
     pub(crate) fn numbered(&self) -> Vec<(usize, Arc<str>)> {
-        self.locked().iter().cloned().collect()
+        self.0.lock().iter().cloned().collect()
     }
 
     pub(crate) fn clear(&self) {
-        self.locked().clear();
+        self.0.lock().clear();
     }
 
     /// Reads the file `$HISTFILE`, unless the history already has commands.
     pub(crate) fn load(&self, context: &ProcessContext) {
-        let Some(path) = context.variable("HISTFILE").filter(|_| self.locked().is_empty()) else { return };
+        let Some(path) = context.variable("HISTFILE").filter(|_| self.0.lock().is_empty()) else { return };
         let bytes = context.files.read(path).unwrap_or_default();
         String::from_utf8_lossy(&bytes).lines().for_each(|line| self.add(line));
     }
@@ -59,9 +61,5 @@ impl History {
         lines.retain(|line| line.len() <= LINE_BYTES_MAX && !line.contains('\n'));
         // The shell must still work on a full disk.
         let _ = context.files.write(path, (lines.join("\n") + "\n").as_bytes(), false, context.now());
-    }
-
-    fn locked(&self) -> MutexGuard<'_, Entries> {
-        self.0.lock().expect("no panic happens under this lock")
     }
 }

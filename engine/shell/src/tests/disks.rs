@@ -23,7 +23,7 @@ fn with_volumes(script: &str) -> String {
         let (output, captured) = Sink::captured();
         let io = Io { stdin: Stdin::from_bytes(b""), stdout: output.clone(), stderr: output };
         world.component("machine").run(run(&command, context, io)).await.unwrap();
-        String::from_utf8(captured.lock().unwrap().clone()).unwrap()
+        String::from_utf8(captured.lock().clone()).unwrap()
     })
 }
 

@@ -11,7 +11,7 @@ fn check_jq(arguments: &[&str], input: &str, code: i32, printed: &str) {
         let (output, captured) = Sink::captured();
         let io = Io { stdin: Stdin::from_bytes(input.as_bytes()), stdout: output.clone(), stderr: output };
         let code = crate::jq().run(&Call::new(&command, io, &process_context(&world))).await;
-        let text = String::from_utf8_lossy(&captured.lock().unwrap()).into_owned();
+        let text = String::from_utf8_lossy(&captured.lock()).into_owned();
         (code, text)
     });
     assert_eq!(found, (Ok(code), printed.to_owned()), "{arguments:?}");

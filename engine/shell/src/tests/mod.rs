@@ -49,7 +49,7 @@ fn result_with(
         let io = Io { stdin: Stdin::from_bytes(stdin.as_bytes()), stdout: output.clone(), stderr: output };
         let context = ProcessContext { runtime, ..process_context(&world) };
         let code = context.component.clone().run(run(&command, context, io)).await;
-        let captured = captured.lock().unwrap();
+        let captured = captured.lock();
         (code, String::from_utf8_lossy(&captured).into_owned(), world.clock().elapsed())
     })
 }

@@ -19,7 +19,7 @@ fn printed_as(credentials: Credentials, as_root: &str, script: &str) -> String {
             let io = Io { stdin: Stdin::from_bytes(b""), stdout: output.clone(), stderr: output.clone() };
             world.component("machine").run(run(&words(&["sh", "-c", &script]), context, io)).await.unwrap();
         }
-        String::from_utf8(captured.lock().unwrap().clone()).unwrap()
+        String::from_utf8(captured.lock().clone()).unwrap()
     })
 }
 

@@ -1,6 +1,6 @@
 //! A shell on a terminal: its prompt, line editing, and the input that it reports.
 
-use std::sync::Mutex;
+use parking_lot::Mutex;
 
 use super::*;
 
@@ -49,7 +49,7 @@ impl Screen {
         let (writer, stdin) = Stdin::for_clients(Some(History::default()));
         let (typed, reported) = (TypedInput::default(), Arc::new(Mutex::new(String::new())));
         let reports = reported.clone();
-        typed.listen(move |keys| reports.lock().unwrap().push_str(&String::from_utf8_lossy(keys)));
+        typed.listen(move |keys| reports.lock().push_str(&String::from_utf8_lossy(keys)));
         let client = writer.connect(stdout.clone(), typed, interrupt);
         let io = Io { stdin, stdout: stdout.clone(), stderr: stdout };
         let shell = at.component.clone().spawn(async move { run(&words(&["sh"]), at, io).await });
@@ -74,13 +74,13 @@ fn check_editing(inputs: &[&str], reported: &str, shown: &str) {
     let screen = labkit_sim::run(Pace::Virtual, 1, |world| async move {
         let mut screen = Screen::open(&world);
         screen.types("mkdir -p '/tmp/my 메모' /tmp/music; touch /tmp/music/a.txt /tmp/.hidden\r").await;
-        screen.reported.lock().unwrap().clear();
+        screen.reported.lock().clear();
         screen.client.resize(40, 10);
         screen.types("").await;
         for keys in inputs {
             screen.types(keys).await;
         }
-        let reported = screen.reported.lock().unwrap().clone();
+        let reported = screen.reported.lock().clone();
         (reported, screen.shown)
     });
     assert_eq!(screen.0, reported, "{inputs:?}");

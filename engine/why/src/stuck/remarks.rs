@@ -17,7 +17,7 @@ impl Inquiry<'_> {
             "Pod" => self.claims(object).or_else(|| self.outdated_variables(object)),
             _ => None,
         };
-        self.remarks().extend(found);
+        self.remarks.lock().extend(found);
     }
 
     fn shared_host(&self, ingress: &Object) -> Option<Link> {

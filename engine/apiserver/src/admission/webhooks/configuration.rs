@@ -1,7 +1,7 @@
 //! The webhooks of all configurations of one kind, in the order in which they are called: by the names of the
 //! configurations. Counterpart: `admission/configuration/{mutating,validating}_webhook_manager.go`.
 
-use std::sync::{Arc, LazyLock, Mutex};
+use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use labkit_api::{LabelSelector, Object};
@@ -9,6 +9,7 @@ use labkit_expr::{Environment, Expression};
 use labkit_kinds::json::{items_of, text};
 use labkit_kinds::kind::Kind;
 use labkit_kinds::validation::client_config::ClientConfig;
+use parking_lot::Mutex;
 use serde::{Deserialize, Deserializer};
 use serde_json::Value;
 
@@ -159,7 +160,7 @@ impl<T> Configurations<T> {
     ) -> Arc<[T]> {
         let cache = registry.synced_cache(kind).await;
         let generation = cache.generation();
-        let mut known = self.0.lock().expect("no panic happens under this lock");
+        let mut known = self.0.lock();
         if let Some((_, parsed)) = known.as_ref().filter(|(of, _)| *of == generation) {
             return parsed.clone();
         }

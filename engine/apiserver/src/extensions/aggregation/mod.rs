@@ -16,12 +16,13 @@ pub(crate) mod registration;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, LazyLock, Mutex};
+use std::sync::{Arc, LazyLock};
 
 use bytes::Bytes;
 use labkit_api::Object;
 use labkit_kinds::groups::apiregistration::api_services;
 use labkit_kinds::{conditions, groups};
+use parking_lot::Mutex;
 use serde_json::Value;
 use tokio::sync::OnceCell;
 
@@ -72,19 +73,19 @@ struct State {
 impl Aggregation {
     /// Returns true for the first caller, which must then run the controller.
     pub fn try_start_controller(&self) -> bool {
-        !std::mem::replace(&mut self.lock_state().is_controlled, true)
+        !std::mem::replace(&mut self.state.lock().is_controlled, true)
     }
 
     pub fn generation(&self) -> u64 {
-        self.lock_state().generation
+        self.state.lock().generation
     }
 
     fn has_resources(&self, name: &str, resources: &Value) -> bool {
-        self.lock_state().resources.get(name).is_some_and(|known| **known == *resources)
+        self.state.lock().resources.get(name).is_some_and(|known| **known == *resources)
     }
 
     fn store_resources(&self, name: &str, resources: Value, open_api: Option<Bytes>) {
-        let mut state = self.lock_state();
+        let mut state = self.state.lock();
         state.resources.insert(name.to_owned(), Arc::new(resources));
         state.open_api.remove(name);
         state.open_api.extend(open_api.map(|document| (name.to_owned(), document)));
@@ -100,7 +101,7 @@ impl Aggregation {
             return None;
         }
         let priority = |name: &str| api_service.i64_at(&["spec", name]).unwrap_or_default();
-        let state = self.lock_state();
+        let state = self.state.lock();
         Some(AggregatedApi {
             group: intern(group),
             version: intern(version),
@@ -111,10 +112,6 @@ impl Aggregation {
             open_api: state.open_api.get(&api_service.metadata.name).cloned(),
             priority: (priority("groupPriorityMinimum"), priority("versionPriority")),
         })
-    }
-
-    fn lock_state(&self) -> std::sync::MutexGuard<'_, State> {
-        self.state.lock().expect("no panic happens under this lock")
     }
 }
 
@@ -137,7 +134,7 @@ impl ServiceReference {
 /// Interns the name of a group or version. It is never freed.
 fn intern(name: &str) -> &'static str {
     static NAMES: LazyLock<Mutex<BTreeSet<&'static str>>> = LazyLock::new(Mutex::default);
-    let mut names = NAMES.lock().expect("no panic happens under this lock");
+    let mut names = NAMES.lock();
     if let Some(known) = names.get(name) {
         return known;
     }

@@ -1,8 +1,9 @@
 //! Answers of webhooks that stay valid for a while. Counterpart: `k8s.io/apimachinery/pkg/util/cache`.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
+
+use parking_lot::{Mutex, MutexGuard};
 
 /// Maximum number of answers.
 const ENTRIES_MAX: usize = 4096;
@@ -38,7 +39,7 @@ impl<V: Clone> ExpiringCache<V> {
     }
 
     fn entries(&self) -> MutexGuard<'_, BTreeMap<String, (Duration, V)>> {
-        self.0.lock().expect("no panic happens under this lock")
+        self.0.lock()
     }
 }
 

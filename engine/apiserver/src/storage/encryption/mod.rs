@@ -5,7 +5,7 @@ mod configuration;
 mod provider;
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -17,6 +17,7 @@ use labkit_etcd::{
     RangeRequest, RangeResponse, RequestOp, ResponseOp, TxnRequest, TxnResponse, WatchRequest, WatchResponse,
 };
 use labkit_kinds::kind::Kind;
+use parking_lot::Mutex;
 
 pub use self::configuration::EncryptionConfig;
 use super::etcd::{EtcdClient, EtcdWatcher, Reply};
@@ -45,7 +46,7 @@ impl Encrypted {
     }
 
     pub fn is_stale(&self, key: &[u8]) -> bool {
-        self.locked().get(key) == Some(&Unusual::Stale)
+        self.unusual.lock().get(key) == Some(&Unusual::Stale)
     }
 
     /// Fails if the object cannot be decrypted. Without a name, checks all objects of the namespace or the cluster.
@@ -55,7 +56,8 @@ impl Encrypted {
             if namespace.is_empty() { name.to_owned() } else { super::relative_key(kind, namespace, name) };
         let start = Bytes::from(super::prefix(kind) + &below);
         let is_meant = |key: &Bytes| if name.is_empty() { key.starts_with(&start) } else { *key == start };
-        for (key, unusual) in self.locked().range(start.clone()..).take_while(|(key, _)| is_meant(key)) {
+        for (key, unusual) in self.unusual.lock().range(start.clone()..).take_while(|(key, _)| is_meant(key))
+        {
             if let Unusual::Unreadable(why) = unusual {
                 let key = String::from_utf8_lossy(key);
                 return Err(Status::internal(format!("unable to transform key {key:?}: {why}")));
@@ -81,13 +83,9 @@ impl Encrypted {
             Err(why) => Some(Unusual::Unreadable(why)),
         };
         match unusual {
-            Some(unusual) => self.locked().insert(stored.key.clone(), unusual),
-            None => self.locked().remove(&stored.key),
+            Some(unusual) => self.unusual.lock().insert(stored.key.clone(), unusual),
+            None => self.unusual.lock().remove(&stored.key),
         };
-    }
-
-    fn locked(&self) -> MutexGuard<'_, BTreeMap<Bytes, Unusual>> {
-        self.unusual.lock().expect("no panic happens under this lock")
     }
 }
 
@@ -167,7 +165,7 @@ impl EtcdWatcher for Watcher {
             for event in next.iter_mut().flatten().flat_map(|response| &mut response.events) {
                 match event.kind {
                     EventKind::Put => self.encrypted.decrypt(&mut event.kv),
-                    EventKind::Delete => drop(self.encrypted.locked().remove(&event.kv.key)),
+                    EventKind::Delete => drop(self.encrypted.unusual.lock().remove(&event.kv.key)),
                 }
             }
             next

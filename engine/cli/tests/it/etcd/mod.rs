@@ -6,7 +6,6 @@ mod writers;
 use std::collections::BTreeMap;
 use std::io::Write;
 use std::process::{Child, Command, Stdio};
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
@@ -14,6 +13,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use labkit_test_host::{has, isolated, reserve_port};
 use nix::sys::signal::Signal;
+use parking_lot::Mutex;
 use serde_json::Value;
 
 use crate::home::{CommandOutput, Home, now, send_signal, wait_for};
@@ -211,7 +211,7 @@ fn make_random_calls(
         let began = started.elapsed();
         let answer = json(endpoints, &line, &input);
         let ended = started.elapsed();
-        let mut seen = seen.lock().unwrap();
+        let mut seen = seen.lock();
         let outcome = answer.as_ref().map_or(Outcome::Unknown, |answer| outcome(operation.as_ref(), answer));
         if let Some(answer) = &answer {
             let writes = match (&operation, &outcome) {
@@ -324,12 +324,12 @@ fn kill_under_load(count: usize, victims: impl Fn(&mut RandomNumbers) -> usize) 
             for victim in killed {
                 members.start(&victim);
             }
-            let through = seen.lock().unwrap().revisions.len();
-            wait_for("the clients get through again", || seen.lock().unwrap().revisions.len() >= through + 4);
+            let through = seen.lock().revisions.len();
+            wait_for("the clients get through again", || seen.lock().revisions.len() >= through + 4);
         }
     });
     members.wait_healthy();
-    check_observations(&members, &seen.into_inner().unwrap());
+    check_observations(&members, &seen.into_inner());
 }
 
 #[test]

@@ -1,8 +1,8 @@
 //! Puts load on a cluster, and checks at the end that no acknowledged write was lost.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use base64::Engine;
@@ -10,6 +10,7 @@ use base64::engine::general_purpose::STANDARD;
 use labkit_cluster::etcd::PutRequest;
 use labkit_cluster::etcd::grpc::{Client, Endpoints};
 use labkit_sim::{Pace, World};
+use parking_lot::Mutex;
 use serde_json::Value;
 
 use super::{Members, json};
@@ -45,7 +46,7 @@ impl Writers {
                         let key = format!("{client}/{}", number % Writers::KEYS);
                         let value = format!("{number:<2000}");
                         if to.put(PutRequest::new(key.clone(), value)).await.is_ok() {
-                            noted.lock().unwrap().insert(key, number);
+                            noted.lock().insert(key, number);
                         }
                     }
                 })
@@ -59,7 +60,7 @@ impl Writers {
     }
 
     pub fn count(&self) -> usize {
-        self.acknowledged.lock().unwrap().len()
+        self.acknowledged.lock().len()
     }
 
     /// Stops the clients, and checks that every member has all acknowledged writes.
@@ -78,7 +79,7 @@ impl Writers {
                 .iter()
                 .map(|kv| (text(&kv["key"]), text(&kv["value"]).trim().parse().unwrap()))
                 .collect();
-            for (key, number) in &*self.acknowledged.lock().unwrap() {
+            for (key, number) in &*self.acknowledged.lock() {
                 assert!(found.get(key) >= Some(number), "{name}: {key} {number} {:?}", found.get(key));
             }
         }

@@ -4,13 +4,14 @@
 mod host;
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, Weak};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_api::UserInfo;
 use labkit_shell::{Call, CommandResult, Files, Io, ProcessContext, Program, Sink, Stdin, lazy_files};
 use labkit_sim::Component;
+use parking_lot::Mutex;
 
 use self::host::ShellHost;
 use super::Placement;
@@ -115,9 +116,8 @@ impl Cluster {
         let host = Arc::new(ShellHost { cluster: Arc::downgrade(&self.inner), origin, context, io });
         Box::pin(async move {
             let code = labkit_kubectl::run(host, &arguments).await;
-            let [stdout, stderr] = [printed, reported].map(|bytes| {
-                String::from_utf8_lossy(&bytes.lock().expect("no panic happens under this lock")).into_owned()
-            });
+            let [stdout, stderr] =
+                [printed, reported].map(|bytes| String::from_utf8_lossy(&bytes.lock()).into_owned());
             CommandOutput { code, stdout, stderr }
         })
     }
@@ -128,7 +128,7 @@ fn shortened() -> (Sink, Arc<Mutex<Vec<u8>>>) {
     let kept = Arc::new(Mutex::new(Vec::new()));
     let shared = kept.clone();
     let append = move |bytes: &[u8]| {
-        let mut kept = shared.lock().expect("no panic happens under this lock");
+        let mut kept = shared.lock();
         let space = OUTPUT_BYTES_MAX - kept.len();
         kept.extend_from_slice(&bytes[..bytes.len().min(space)]);
     };

@@ -11,7 +11,7 @@ mod serve;
 mod shared_load;
 mod storage;
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::{BoxFuture, join_all};
@@ -23,6 +23,7 @@ use labkit_shell::{
     Call, CommandResult, ConnectError, Connection, Message, Port, PortKind, Program, Reply, ServeResult,
     flag_value, page, preview_refusal,
 };
+use parking_lot::Mutex;
 
 use self::storage::Storage;
 use super::pod_program::{Created, InPod};
@@ -109,7 +110,7 @@ impl MetricsServer {
         let selection = names.iter().map(|name| (self.scrape_node)(name));
         let answers = join_all(selection).await;
         let answers = names.into_iter().zip(answers).filter_map(|(name, answer)| Some((name, answer.ok()?)));
-        self.storage.lock().expect("no panic happens under this lock").store(answers.collect());
+        self.storage.lock().store(answers.collect());
     }
 }
 

@@ -64,7 +64,7 @@ impl MetricsServer {
 
     /// Returns the response of a health endpoint. The server is ready as soon as it has rates.
     pub fn health(&self, endpoint: &str) -> Option<(u16, &'static str)> {
-        let is_ready = || self.storage.lock().expect("no panic happens under this lock").is_ready();
+        let is_ready = || self.storage.lock().is_ready();
         match endpoint {
             "healthz" | "livez" => Some((200, "ok")),
             "readyz" if is_ready() => Some((200, "ok")),
@@ -75,7 +75,7 @@ impl MetricsServer {
 
     async fn nodes(&self, selection: Selection<'_>, selectors: ListParams) -> Result<Value, Status> {
         let all = self.objects(&nodes(), &selection, "", selectors, "nodemetrics").await?;
-        let storage = self.storage.lock().expect("no panic happens under this lock");
+        let storage = self.storage.lock();
         let metrics = all.iter().filter_map(|node| {
             let rate = storage.node(&node.metadata.name)?;
             Some(self.metrics("NodeMetrics", node, &rate, json!({"usage": usage(&rate)})))
@@ -90,7 +90,7 @@ impl MetricsServer {
         selectors: ListParams,
     ) -> Result<Value, Status> {
         let all = self.objects(&pods(), &selection, namespace, selectors, "podmetrics").await?;
-        let storage = self.storage.lock().expect("no panic happens under this lock");
+        let storage = self.storage.lock();
         let metrics = all.iter().filter_map(|pod| {
             let ObjectKey { namespace, name } = pod.key();
             let rates = storage.pod(&namespace, &name)?;

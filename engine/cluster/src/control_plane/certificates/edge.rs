@@ -4,11 +4,12 @@
 //! difference between the two clocks: after `labkit clock +366d`, kubectl sees an expired certificate.
 
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex, Weak};
+use std::sync::{Arc, Weak};
 
 use labkit_apiserver::edge::ServerTls;
 use labkit_pki::{Authority, Certificate, Key, LeafSpec};
 use labkit_sim::{Clock, SignedDuration};
+use parking_lot::Mutex;
 use rustls::server::{ClientHello, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
 
@@ -34,7 +35,7 @@ struct DatedCertificate {
 impl ResolvesServerCert for DatedCertificate {
     fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
         let minutes_ahead = self.clock.ahead_of_host().as_mins();
-        let mut issued = self.issued.lock().expect("no panic happens under this lock");
+        let mut issued = self.issued.lock();
         if let Some((_, certificate)) = issued.as_ref().filter(|(minutes, _)| *minutes == minutes_ahead) {
             return Some(certificate.clone());
         }
@@ -71,7 +72,7 @@ impl ResolvesServerCert for CertificateFiles {
     fn resolve(&self, hello: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
         let inner = self.cluster.upgrade()?;
         let text = text_of(&self.launch, "tls-cert-file").unwrap_or_default();
-        let mut loaded = self.loaded.lock().expect("no panic happens under this lock");
+        let mut loaded = self.loaded.lock();
         if text != loaded.0
             && let Ok(new) = load(&inner, (&self.node, &self.launch), self.address)
         {

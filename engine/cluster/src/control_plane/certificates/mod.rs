@@ -25,11 +25,12 @@ mod to_kubelets;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddrV4;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 
 use jiff::Timestamp;
 use labkit_api::UserInfo;
 use labkit_pki::{Certificate, VerifyError};
+use parking_lot::Mutex;
 
 use self::credentials::ClientIdentity;
 pub(super) use self::credentials::{Credentials, ETCD_LISTENER};
@@ -67,7 +68,7 @@ impl Certificates {
     pub fn read(&self, inner: &Inner, target: &Target) -> Result<(), String> {
         let Some(launch) = inner.control_plane.launch(inner, target) else { return Ok(()) };
         let read = Credentials::read(inner, target, &launch);
-        let mut state = self.locked();
+        let mut state = self.0.lock();
         state.runs += 1;
         let run = state.runs;
         let (credentials, result) = match read {
@@ -99,7 +100,7 @@ impl Certificates {
     }
 
     fn of(&self, target: &Target) -> Option<Arc<Credentials>> {
-        self.locked().read.get(target).cloned()
+        self.0.lock().read.get(target).cloned()
     }
 
     /// Returns the certificates of a component for a new connection. API servers and etcd read their files again when
@@ -107,7 +108,7 @@ impl Certificates {
     fn current(&self, inner: &Inner, target: &Target) -> Option<Arc<Credentials>> {
         let known = self.of(target)?;
         let Some(reloaded) = known.reload(inner, target).map(Arc::new) else { return Some(known) };
-        let mut state = self.locked();
+        let mut state = self.0.lock();
         state.known.retain(|(client, server)| ![client, server].contains(&&known.run));
         state.read.insert(target.clone(), reloaded.clone());
         Some(reloaded)
@@ -123,7 +124,7 @@ impl Certificates {
         now: Timestamp,
     ) -> Result<(), String> {
         let connection = (client.run, server.run);
-        if self.locked().connected.contains(&connection) {
+        if self.0.lock().connected.contains(&connection) {
             return Ok(());
         }
         let serving = server.serving.as_ref().ok_or("remote error: tls: internal error")?;
@@ -134,12 +135,12 @@ impl Certificates {
     /// Marks a client as connected, so that the certificates are not checked again.
     fn connect(&self, client: &Credentials, server: &Credentials) {
         if client.run > 0 {
-            self.locked().connected.insert((client.run, server.run));
+            self.0.lock().connected.insert((client.run, server.run));
         }
     }
 
     fn is_connected(&self, client: &Credentials, server: &Credentials) -> bool {
-        self.locked().connected.contains(&(client.run, server.run))
+        self.0.lock().connected.contains(&(client.run, server.run))
     }
 
     /// Checks the client's certificate, as a server does for each request. The authority is checked once.
@@ -151,18 +152,14 @@ impl Certificates {
         now: Timestamp,
     ) -> Result<(), VerifyError> {
         let connection = (client.run, server.run);
-        if self.locked().known.contains(&connection) {
+        if self.0.lock().known.contains(&connection) {
             return certificate.check_date(now);
         }
         certificate.verify_client(&server.client_authorities, now)?;
         if client.run > 0 {
-            self.locked().known.insert(connection);
+            self.0.lock().known.insert(connection);
         }
         Ok(())
-    }
-
-    fn locked(&self) -> MutexGuard<'_, State> {
-        self.0.lock().expect("no panic happens under this lock")
     }
 }
 

@@ -3,12 +3,13 @@
 
 use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddrV4};
-use std::sync::{Arc, Mutex, Weak};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use jiff::Timestamp;
 use labkit_etcd::{Handshake, PeerHandshake};
 use labkit_sim::{ComponentState, log_warning};
+use parking_lot::Mutex;
 
 use super::super::endpoints::{Endpoint, refused};
 use super::address_of;
@@ -37,7 +38,7 @@ impl EtcdHandshake {
     /// Logs a failed connection, unless it has just logged one. Returns whether it did.
     fn log(&self, inner: &Inner, address: &str, why: &str) -> bool {
         let now = inner.world.clock().elapsed();
-        let mut logged = self.logged.lock().expect("no panic happens under this lock");
+        let mut logged = self.logged.lock();
         if logged.is_some_and(|at| now < at + LOG_PERIOD) {
             return false;
         }
@@ -190,7 +191,7 @@ impl EtcdPeers {
         let [one, other] = names.map(|name| certificates.current(inner, &Target::Etcd(name.to_owned())));
         let (one, other) = (one?, other?);
         let (now, runs) = (inner.world.clock().elapsed(), (one.run.min(other.run), one.run.max(other.run)));
-        let mut failed = self.failed.lock().expect("no panic happens under this lock");
+        let mut failed = self.failed.lock();
         failed.retain(|_, at| now < *at + LOG_PERIOD);
         if failed.contains_key(&runs) {
             return Some(false);

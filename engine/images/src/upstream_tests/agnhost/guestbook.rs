@@ -2,7 +2,7 @@
 //! its replicas.
 
 use std::net::Ipv4Addr;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
@@ -10,6 +10,7 @@ use labkit_shell::{
     Call, CommandResult, Connection, Message, Port, ProcessContext, Program, Reply, ServeResult, page,
     preview_refusal, query_value,
 };
+use parking_lot::Mutex;
 use serde_json::{Map, Value, json};
 
 use super::{ENTRIES_MAX, Started, Subcommand, port};
@@ -83,7 +84,7 @@ impl Guestbook {
             let mut response: Map<String, Value> =
                 serde_json::from_str(&response.unwrap_or_default()).unwrap_or_default();
             if let Some(Value::Object(data)) = response.remove("data") {
-                self.locked().data = data;
+                self.state.lock().data = data;
                 return true;
             }
             tokio::time::sleep(Duration::from_secs(1)).await;
@@ -95,7 +96,7 @@ impl Guestbook {
         let query = uri.query().unwrap_or_default();
         let [command, key, value, host] = ["cmd", "key", "value", "host"].map(|name| query_value(uri, name));
         let (answer, hosts, target) = {
-            let mut state = self.locked();
+            let mut state = self.state.lock();
             match (uri.path(), command.as_str()) {
                 ("/set" | "/register", _) if state.data.len().max(state.replicas.len()) >= ENTRIES_MAX => {
                     return page(507, "the guestbook is full\n");
@@ -143,9 +144,5 @@ impl Guestbook {
             ["curl", "-sS", &format!("http://{host}:{}{target}", self.backend_port)].map(str::to_owned);
         let (code, printed) = context.runtime.exec(&command, RESPONSE_MAX).await?;
         if code == 0 { Ok(printed) } else { Err(printed) }
-    }
-
-    fn locked(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("no panic happens under this lock")
     }
 }

@@ -175,9 +175,9 @@ fn port(flags: &Options, name: &str, default: u16) -> Result<u16, String> {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Mutex;
 
     use labkit_shell::{Call, Io, ProcessContext, Sink, Stdin};
+    use parking_lot::Mutex;
 
     use super::*;
     use crate::entrypoint::tests::{of, ports};
@@ -190,11 +190,11 @@ mod tests {
         labkit_sim::run(labkit_sim::Pace::Virtual, 1, |world| async move {
             let lines = Arc::new(Mutex::new(Vec::new()));
             let (mut context, log) = (ProcessContext::new(&world.component("machine")), lines.clone());
-            context.log = Arc::new(move |_, line| log.lock().unwrap().push(line));
+            context.log = Arc::new(move |_, line| log.lock().push(line));
             let io = Io { stdin: Stdin::from_bytes(b""), stdout: Sink::Null, stderr: Sink::Null };
             let call = Call::new(&entrypoint.command, io, &context);
             let code = tokio::time::timeout(Duration::from_secs(1), entrypoint.program.run(&call)).await;
-            (ports(&entrypoint), lines.lock().unwrap().join("\n"), code.ok().map(Result::unwrap))
+            (ports(&entrypoint), lines.lock().join("\n"), code.ok().map(Result::unwrap))
         })
     }
 

@@ -1,9 +1,8 @@
 //! `agnhost nettest`: `/write` counts a request by its source, and `/read` returns the counts. The server does not
 //! contact others.
 
-use std::sync::Mutex;
-
 use labkit_shell::{Port, page};
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 
 use super::{ENTRIES_MAX, Started, Subcommand, port};
@@ -13,7 +12,7 @@ pub(super) fn start(subcommand: &Subcommand<'_>) -> Started {
     let port = port(&subcommand.flags(&["port"])?, "port", 8080)?;
     let received = Mutex::new(Value::Null);
     Ok(web_server(vec![Port::tcp(port)], move |request, connection| {
-        let mut received = received.lock().expect("no panic happens under this lock");
+        let mut received = received.lock();
         let mut answer = json!({"Hostname": connection.context.host_name()});
         match request.uri().path() {
             "/read" => answer["Received"] = received.clone(),

@@ -5,13 +5,13 @@ mod spdy;
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
-use std::sync::Mutex;
 
 use bytes::{Bytes, BytesMut};
 use futures::StreamExt;
 use futures::stream::{BoxStream, SelectAll, once, poll_fn};
 use http::Method;
 use labkit_client::Pipe;
+use parking_lot::Mutex;
 use serde_json::Value;
 use tokio::sync::mpsc;
 
@@ -180,7 +180,7 @@ async fn send(
         };
         kubectl.println(format!("Handling connection for {}", ports.local)).await;
         let (error_stream, data_stream) = (4 * request + 1, 4 * request + 3);
-        connections.lock().expect("no panic happens under this lock").insert(data_stream, sender);
+        connections.lock().insert(data_stream, sender);
         for (stream, kind) in [(error_stream, "error"), (data_stream, "data")] {
             let headers = [
                 ("streamtype", kind.to_owned()),
@@ -199,7 +199,6 @@ async fn send(
 
 /// Passes the server's data to the connections, until the server has gone or reports an error.
 async fn receive(kubectl: &Kubectl, mut server: mpsc::Receiver<Bytes>, connections: &Connections) {
-    let locked = || connections.lock().expect("no panic happens under this lock");
     let mut buffer = BytesMut::new();
     while let Some(message) = server.recv().await {
         buffer.extend_from_slice(&message);
@@ -208,7 +207,11 @@ async fn receive(kubectl: &Kubectl, mut server: mpsc::Receiver<Bytes>, connectio
                 let why = format!("an error occurred forwarding: {}", String::from_utf8_lossy(&bytes));
                 return kubectl.log('E', "portforward.go", format!("\"Unhandled Error\" err={why:?}")).await;
             }
-            let client = if is_last { locked().remove(&stream) } else { locked().get(&stream).cloned() };
+            let client = if is_last {
+                connections.lock().remove(&stream)
+            } else {
+                connections.lock().get(&stream).cloned()
+            };
             if let Some(client) = client.filter(|_| !bytes.is_empty()) {
                 // The local client may have disconnected.
                 let _ = client.send(bytes).await;

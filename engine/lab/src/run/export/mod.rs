@@ -11,12 +11,13 @@ mod size;
 mod streams;
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use jiff::Timestamp;
 use labkit_sim::RecordId;
 use labkit_sim::watch;
+use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
 use crate::files::exam::ExamAttempt;
@@ -97,22 +98,28 @@ impl Recorder {
 
     /// Stops the recording when the time of an exam is up.
     pub fn limit_time(&self, attempt: ExamAttempt, now: fn() -> Timestamp) {
-        self.locked().exam = Some((attempt, now));
+        self.recording.lock().exam = Some((attempt, now));
     }
 
     /// The attempt at an exam, and the time that is left.
     pub fn exam(&self) -> Option<(ExamAttempt, Duration)> {
-        self.locked().exam.map(|(attempt, now)| (attempt, attempt.time_left(now())))
+        self.recording.lock().exam.map(|(attempt, now)| (attempt, attempt.time_left(now())))
     }
 
     pub fn begin_task(&self, id: &str, setup_began: Option<Duration>, (began, after): (Duration, RecordId)) {
-        self.locked().tasks.push(TaskRecord { id: id.to_owned(), began, setup_began, after, end: None });
+        self.recording.lock().tasks.push(TaskRecord {
+            id: id.to_owned(),
+            began,
+            setup_began,
+            after,
+            end: None,
+        });
         self.changed();
     }
 
     /// Ends the current task.
     pub fn end_task(&self, at: Duration, done: bool) {
-        if let Some(task) = self.locked().tasks.last_mut() {
+        if let Some(task) = self.recording.lock().tasks.last_mut() {
             task.end = Some(TaskEnd { at, done });
         }
         self.changed();
@@ -124,7 +131,7 @@ impl Recorder {
         if self.exam().is_some_and(|(_, left)| left.is_zero()) {
             return;
         }
-        if !self.locked().size.add(&step) {
+        if !self.recording.lock().size.add(&step) {
             let action = match step.input {
                 Some(_) => "input to a container".to_owned(),
                 None => step.command().lines().next().unwrap_or_default().to_owned(),
@@ -132,7 +139,7 @@ impl Recorder {
             return self.omit(&action, true);
         }
         {
-            let mut recording = self.locked();
+            let mut recording = self.recording.lock();
             let place = recording.order.partition_point(|before| *before <= (at, after));
             recording.order.insert(place, (at, after));
             recording.steps.insert(place, (at, step));
@@ -142,7 +149,7 @@ impl Recorder {
 
     /// Whether a step was recorded in the current task.
     pub fn has_step_in_task(&self) -> bool {
-        let recording = self.locked();
+        let recording = self.recording.lock();
         let last = recording.tasks.last().zip(recording.order.last());
         last.is_some_and(|(task, step)| *step >= (task.began, task.after))
     }
@@ -153,14 +160,16 @@ impl Recorder {
     }
 
     fn omit(&self, action: &str, is_too_large: bool) {
-        let (action, task) =
-            (action.chars().take(ACTION_LENGTH_MAX).collect(), self.locked().tasks.len().saturating_sub(1));
+        let (action, task) = (
+            action.chars().take(ACTION_LENGTH_MAX).collect(),
+            self.recording.lock().tasks.len().saturating_sub(1),
+        );
         self.record_omission(Omission { action, is_too_large, count: 1, task });
     }
 
     pub fn record_omission(&self, new: Omission) {
         {
-            let omissions = &mut self.locked().omissions;
+            let omissions = &mut self.recording.lock().omissions;
             match omissions.iter().position(|known| known.action == new.action) {
                 Some(index) => omissions[index].count += new.count,
                 None if omissions.len() < OMISSIONS_MAX => omissions.push(new),
@@ -171,7 +180,7 @@ impl Recorder {
     }
 
     pub fn omissions(&self) -> Vec<Omission> {
-        self.locked().omissions.clone()
+        self.recording.lock().omissions.clone()
     }
 
     /// Increments the change count.
@@ -185,22 +194,18 @@ impl Recorder {
 
     /// A copy of everything recorded so far, in order.
     pub fn recording(&self) -> Recording {
-        self.locked().clone()
+        self.recording.lock().clone()
     }
 
     /// Counts the actions that the submission leaves out, by verb or description.
     pub fn left_out(&self, allowed: &[String]) -> BTreeMap<String, usize> {
-        let recording = self.locked();
+        let recording = self.recording.lock();
         let mut left_out: BTreeMap<String, usize> =
             recording.omissions.iter().map(|omission| (omission.action.clone(), omission.count)).collect();
         for (_, step) in recording.steps.iter().filter(|(_, step)| !step.is_allowed(allowed)) {
             *left_out.entry(step.verb().0.to_owned()).or_default() += 1;
         }
         left_out
-    }
-
-    fn locked(&self) -> MutexGuard<'_, Recording> {
-        self.recording.lock().expect("the lock is not poisoned")
     }
 }
 

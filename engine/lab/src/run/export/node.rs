@@ -3,7 +3,7 @@
 //! the same time. In a terminal, each line and each edit records a step.
 
 use std::fmt;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
@@ -11,8 +11,9 @@ use labkit_cluster::client::{Input, Session};
 use labkit_cluster::node::SessionOptions;
 use labkit_cluster::shell::Editor;
 use labkit_sim::RecordId;
+use parking_lot::Mutex;
 
-use super::streams::{InputRecorder, has_final_key, lock, record_input, with_line_feeds};
+use super::streams::{InputRecorder, has_final_key, record_input, with_line_feeds};
 use super::{Recorder, whole_millis};
 use crate::files::source::FILE_BYTES_MAX;
 use crate::run::state::Run;
@@ -70,7 +71,7 @@ impl Editor for RecordedEditor {
         let editing = self.editor.edit(program, file, content);
         Box::pin(async move {
             let edited = editing.await;
-            let mut session = lock(&self.session);
+            let mut session = self.session.lock();
             // The node does not save a file that has changed in the meantime. In a replay, the edit takes no time.
             let saved = edited.as_deref().ok().filter(|_| !session.has_changed(file, content));
             session.add_edit(FileEdit::between(file, content, saved));

@@ -2,13 +2,14 @@
 //! step, and its input becomes `input` steps at the times when the process received it.
 
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Arc, Mutex, Weak};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use labkit_cluster::client::{HttpRequest, Input, Session};
 use labkit_cluster::shell::TypedInput;
 use labkit_cluster::{SessionObserver, SessionRequest};
 use labkit_sim::RecordId;
+use parking_lot::Mutex;
 
 use super::streams::{InputRecorder, has_final_key, record_input, with_line_feeds};
 use super::{Recorder, requests};

@@ -1,11 +1,12 @@
 //! Forwards the messages between a client and a process, and shows the client's input to a recorder. The input of
 //! a terminal is recorded as the lines that its processes read, not as the keys that edited them.
 
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 
 use labkit_cluster::client::{Input, Output, ServerSession, Session};
 use labkit_cluster::shell::TypedInput;
 use labkit_sim::Component;
+use parking_lot::Mutex;
 
 /// Keys that make a terminal pass on its input: Ctrl-C, Ctrl-D, and Enter.
 const FINAL_KEYS: [u8; 4] = [0x03, 0x04, b'\n', b'\r'];
@@ -41,7 +42,7 @@ pub(super) fn record_input(
         terminal.listen(move |keys| {
             let input = if keys.is_empty() { Input::StdinEnd } else { Input::Stdin(keys.to_vec().into()) };
             if let Some(recorder) = recorder.upgrade() {
-                lock(&recorder).receive(&input, false);
+                recorder.lock().receive(&input, false);
             }
         });
     }
@@ -50,22 +51,17 @@ pub(super) fn record_input(
     client
 }
 
-pub(super) fn lock<T: ?Sized>(recorder: &Mutex<T>) -> MutexGuard<'_, T> {
-    recorder.lock().expect("no panic happens under this lock")
-}
-
 async fn forward(
     recorder: Arc<Mutex<dyn InputRecorder>>,
     is_terminal: bool,
     client: ServerSession,
     process: Session,
 ) {
-    let locked = || lock(&recorder);
     let (mut typed, mut printed) = (client.input, process.output);
     let receiving = async {
         while let Some(input) = typed.recv().await {
             if !is_terminal {
-                locked().receive(&input, !typed.is_empty());
+                recorder.lock().receive(&input, !typed.is_empty());
             }
             if process.input.send(input).await.is_err() {
                 // The process has ended, and its output follows.
@@ -77,7 +73,7 @@ async fn forward(
         while let Some(output) = printed.recv().await {
             let is_end = matches!(output, Output::End(_));
             if is_end {
-                locked().end(false);
+                recorder.lock().end(false);
             }
             if client.output.send(output).await.is_err() || is_end {
                 return is_end;
@@ -91,6 +87,6 @@ async fn forward(
         () = receiving => false,
     };
     if !has_ended {
-        locked().end(true);
+        recorder.lock().end(true);
     }
 }

@@ -2,10 +2,11 @@
 //! deadline.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use parking_lot::Mutex;
 use tokio::task::AbortHandle;
 use tokio::time::Instant;
 
@@ -107,9 +108,9 @@ pub(crate) fn watch(run: &Arc<Run>, check: &Check) -> Watch {
         let passed = judged.passed != is_negated;
         let judged = Judgement { passed, violated_after: Some(time_in_task(&run, &judged)), ..judged };
         // The violation counts at once. Its sentence may have to wait for the API server.
-        *slot.lock().expect("the lock is not poisoned") = Some(judged.clone());
+        *slot.lock() = Some(judged.clone());
         let judged = lasting(&run, &check, judged).await;
-        *slot.lock().expect("the lock is not poisoned") = Some(judged);
+        *slot.lock() = Some(judged);
     });
     Watch { verdict, _task: Arc::new(AbortOnDrop(task.abort_handle())) }
 }
@@ -182,7 +183,7 @@ fn time_in_task(run: &Run, judged: &Judgement) -> Duration {
 impl Watch {
     /// Returns the first violation, or the first moment at which a `sometime` check has held.
     pub fn final_verdict(&self) -> Option<Judgement> {
-        self.verdict.lock().expect("the lock is not poisoned").clone()
+        self.verdict.lock().clone()
     }
 }
 

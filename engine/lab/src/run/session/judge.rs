@@ -59,14 +59,14 @@ impl Session {
 
     /// Whether the last task is done.
     pub(super) fn is_complete(&self) -> bool {
-        let state = self.locked();
+        let state = self.inner.state.lock();
         state.done.contains_key(&state.task) && state.task + 1 == self.lab().tasks.len()
     }
 
     /// How often to evaluate the current task, if it may end without any change in the cluster.
     fn poll_interval(&self) -> Option<Duration> {
         let (index, has_window) = {
-            let state = self.locked();
+            let state = self.inner.state.lock();
             (state.task, state.window.is_some())
         };
         let task = &self.lab().tasks[index];
@@ -81,7 +81,7 @@ impl Session {
         self.inner.recorder.begin_task(&task.id, setup_began, self.moment());
         let watches = begin_checks(run, task, LIVE_READ_INTERVAL);
         {
-            let mut state = self.locked();
+            let mut state = self.inner.state.lock();
             state.task = index;
             state.window = None;
             state.watches = watches;
@@ -104,7 +104,7 @@ impl Session {
     async fn advance(&self) -> bool {
         let run = &self.inner.run;
         let (index, is_over, is_restoring) = {
-            let state = self.locked();
+            let state = self.inner.state.lock();
             (state.task, state.done.contains_key(&state.task), state.is_restoring)
         };
         // The work was saved during the setup of the next task, or before the lab had that task.
@@ -121,7 +121,7 @@ impl Session {
         if answers.any(|answer| run.answered(&answer.id).is_none()) || self.is_in_progress(task) {
             return false;
         }
-        let watches = self.locked().watches.clone();
+        let watches = self.inner.state.lock().watches.clone();
         // Trials are expensive, so they come last.
         let mut checks: Vec<(usize, &Check)> = task.checks.iter().enumerate().collect();
         checks.sort_by_key(|(_, check)| check.trial.is_some());
@@ -129,7 +129,7 @@ impl Session {
         for (position, check) in checks {
             let found = judge_once(run, check, &watches).await;
             if !found.passed {
-                self.locked().window = None;
+                self.inner.state.lock().window = None;
                 if check.answer.is_some() {
                     self.count_tries_that_block(task).await;
                 }
@@ -156,7 +156,7 @@ impl Session {
             .collect();
         let Some(longest) = lasting.iter().map(|(_, span)| *span).max() else { return true };
         let run = &self.inner.run;
-        let window = self.locked().window.clone();
+        let window = self.inner.state.lock().window.clone();
         match window {
             Some(window) if window.watches.values().all(|watch| watch.final_verdict().is_none()) => {
                 run.now().saturating_sub(window.since) >= longest
@@ -164,7 +164,7 @@ impl Session {
             _ => {
                 let watches =
                     lasting.iter().map(|(check, _)| (check.id.clone(), watch(run, check))).collect();
-                self.locked().window = Some(Window { since: run.now(), watches });
+                self.inner.state.lock().window = Some(Window { since: run.now(), watches });
                 false
             }
         }
@@ -176,7 +176,7 @@ impl Session {
         self.inner.run.note_verdicts(index, &self.lab().tasks[index].id, &checks);
         let answered = self.answered(&self.lab().tasks[index]).await;
         {
-            let mut state = self.locked();
+            let mut state = self.inner.state.lock();
             state.answered.extend(answered);
             state.effort.note_wrong_answers(&self.lab().tasks[index], &checks, &self.inner.run.answers());
             state.done.insert(index, checks);
@@ -189,7 +189,8 @@ impl Session {
 
     /// Evaluates the current task like at the end of a graded run, without waiting in real time.
     pub(super) async fn judge_as_graded(&self, index: usize) -> Vec<CheckReport> {
-        let (run, task, watches) = (&self.inner.run, &self.lab().tasks[index], self.locked().watches.clone());
+        let (run, task, watches) =
+            (&self.inner.run, &self.lab().tasks[index], self.inner.state.lock().watches.clone());
         run.trials.note_actions(None, run.now());
         let rest = async {
             while self.is_in_progress(task) {
@@ -208,7 +209,7 @@ impl Session {
             {
                 let _guard = self.lock_judging().await;
                 if !self.advance().await {
-                    let index = self.locked().task;
+                    let index = self.inner.state.lock().task;
                     if index + 1 == self.lab().tasks.len() {
                         return Err(text!("this is the last task"));
                     }
@@ -228,14 +229,14 @@ impl Session {
             let _guard = self.lock_judging().await;
             while self.advance().await {}
             let (index, done) = {
-                let state = self.locked();
+                let state = self.inner.state.lock();
                 (state.task, state.done.get(&state.task).cloned())
             };
             if let Some(checks) = done {
                 return self.report(index, checks);
             }
             let task = &self.lab().tasks[index];
-            let watches = self.locked().watches.clone();
+            let watches = self.inner.state.lock().watches.clone();
             let judged = judge_now(run, task, &watches).await;
             let mut checks = verdicts(task, judged);
             self.count_tries(task, &checks);
@@ -246,7 +247,7 @@ impl Session {
                 checks.iter().filter(|check| is_wanted(check.verdict)).map(|check| check.id.clone()).collect()
             };
             {
-                let mut state = self.locked();
+                let mut state = self.inner.state.lock();
                 state.failed = with(|verdict| verdict == Verdict::Failed);
                 state.passed = with(Verdict::is_good);
                 state.effort.note_wrong_answers(task, &checks, &run.answers());
@@ -268,7 +269,7 @@ impl Session {
             // An evaluation must not note its verdict for an answer that was given in the meantime.
             let guard = self.lock_judging().await;
             let (present, is_over) = {
-                let state = self.locked();
+                let state = self.inner.state.lock();
                 (state.task, state.done.contains_key(&asking))
             };
             if is_over && self.lab().written_question(id).is_none() {
@@ -281,13 +282,13 @@ impl Session {
             }
             self.admit_answer(&tasks[asking], id, &value)?;
             if !self.has_answer(id, &value) {
-                self.locked().effort.count_try(id);
+                self.inner.state.lock().effort.count_try(id);
             }
             self.inner.run.answer(id, value);
             drop(guard);
             self.inner.recorder.changed();
             while self.lock_and_advance().await {}
-            Ok(self.locked().done.contains_key(&asking))
+            Ok(self.inner.state.lock().done.contains_key(&asking))
         })
     }
 
@@ -376,7 +377,7 @@ impl Session {
     fn report(&self, index: usize, present: Vec<CheckReport>) -> Report {
         let mut report = empty(self.lab(), self.inner.seed, "live");
         {
-            let state = self.locked();
+            let state = self.inner.state.lock();
             for (number, task) in report.tasks.iter_mut().enumerate() {
                 match state.done.get(&number) {
                     _ if number == index => task.checks = present.clone(),

@@ -15,7 +15,7 @@ mod views;
 mod why;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
@@ -26,6 +26,7 @@ use labkit_cluster::shell::Editor;
 use labkit_cluster::{Cluster, RaftView};
 use labkit_sim::{RecordId, Seed};
 use labkit_why::ChangeLog;
+use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -211,7 +212,7 @@ impl Session {
 
     /// The current task. Panics if the lab has none.
     pub fn task(&self) -> &Task {
-        let index = self.locked().task;
+        let index = self.inner.state.lock().task;
         &self.lab().tasks[index]
     }
 
@@ -228,7 +229,7 @@ impl Session {
 
     /// Whether the student has checked the current task at least once.
     pub fn was_checked(&self) -> bool {
-        let state = self.locked();
+        let state = self.inner.state.lock();
         !(state.failed.is_empty() && state.passed.is_empty())
     }
 
@@ -242,14 +243,14 @@ impl Session {
     /// Records that a report has shown this hint of the current task below its check, so that it is not given again.
     pub fn mark_hint_shown(&self, hint: &Text) {
         let index = self.task().hints.iter().position(|own| own.text() == *hint);
-        self.locked().hints_in_checks.extend(index);
+        self.inner.state.lock().hints_in_checks.extend(index);
     }
 
     /// Gives the next hint for the current task: first hints for failed checks, then the others in order. Those for
     /// checks that have passed are left out.
     pub fn hint(&self) -> Hints {
         let (task, is_complete) = (self.task(), self.is_complete());
-        let mut state = self.locked();
+        let mut state = self.inner.state.lock();
         let has_passed = |index: usize| {
             let mut checks = [&task.hints[index].after_failed, &task.hints[index].until_passed].into_iter();
             checks.any(|check| check.as_ref().is_some_and(|check| state.passed.contains(check)))
@@ -277,7 +278,7 @@ impl Session {
     /// Injects a fault that the student asked for. Generates an id if the fault has none.
     pub async fn fault(&self, mut spec: FaultSpec) -> Result<String, Text> {
         if spec.id.is_empty() {
-            let mut state = self.locked();
+            let mut state = self.inner.state.lock();
             state.faults += 1;
             spec.id = format!("live-{}", state.faults);
         }
@@ -369,7 +370,7 @@ impl Session {
             self.inner.recorder.record_step(at, after, Step { raft: Some(raft), ..Step::default() });
         }
         let stopped_for_them = !self.cluster().holds_messages() && {
-            let mut state = self.locked();
+            let mut state = self.inner.state.lock();
             std::mem::take(&mut state.frozen_for_messages)
         };
         if stopped_for_them {
@@ -387,7 +388,7 @@ impl Session {
     /// Stops the lab's clock until the held messages are released, unless the clock is stopped already.
     async fn freeze_for_messages(&self) {
         let stopped = self.freeze().await;
-        self.locked().frozen_for_messages = stopped;
+        self.inner.state.lock().frozen_for_messages = stopped;
     }
 
     /// Exports all steps and answers so far as a submission that gets the same marks when it is graded.
@@ -399,13 +400,13 @@ impl Session {
             }
             let mut submission = Submission::new(&lab.metadata.name);
             let (present, answered) = {
-                let state = self.locked();
+                let state = self.inner.state.lock();
                 (state.task, state.answered.clone())
             };
             let (steps, tasks) =
                 self.inner.recorder.recording().steps_and_tasks(&lab.submission.allow, run.now());
             submission.steps = steps;
-            let Effort { hints, mut tries } = self.locked().effort.clone();
+            let Effort { hints, mut tries } = self.inner.state.lock().effort.clone();
             for (question, tries) in &mut tries {
                 tries.counted = self.counted_tries(question);
             }
@@ -505,17 +506,13 @@ impl Session {
 
     /// Keeps a warning until the student's next command.
     pub fn warn(&self, warning: Text) {
-        let mut state = self.locked();
+        let mut state = self.inner.state.lock();
         if !state.warnings.contains(&warning) {
             state.warnings.push(warning);
         }
     }
 
     pub fn take_warnings(&self) -> Vec<Text> {
-        std::mem::take(&mut self.locked().warnings)
-    }
-
-    fn locked(&self) -> MutexGuard<'_, State> {
-        self.inner.state.lock().expect("the lock is not poisoned")
+        std::mem::take(&mut self.inner.state.lock().warnings)
     }
 }

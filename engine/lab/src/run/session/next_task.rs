@@ -30,7 +30,7 @@ impl Session {
             let (session, guard) = (self.clone(), self.inner.setting_up.clone().lock_owned().await);
             // A task of its own completes the setup even if the request that has ended the previous task is cancelled.
             let moved = self.inner.run.component().spawn(async move {
-                let was_holding = std::mem::take(&mut session.locked().frozen_for_messages);
+                let was_holding = std::mem::take(&mut session.inner.state.lock().frozen_for_messages);
                 let was_paused = session.thaw().await && !was_holding;
                 session.cluster().world().clock().run_accelerated(session.set_up_and_begin(index)).await;
                 session.pause_again(was_paused).await;

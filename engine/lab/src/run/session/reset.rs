@@ -209,16 +209,16 @@ impl Session {
 
     /// The number of tasks whose work is repeated when they begin.
     pub fn later_tasks(&self) -> usize {
-        self.locked().later.len()
+        self.inner.state.lock().later.len()
     }
 
     /// Repeats the work of an [adapted](Snapshot::adapt_to) snapshot, and tells the student how much of it is kept.
     pub(super) async fn repeat_adapted_work(&self) {
         let _guard = self.lock_judging().await;
-        let ended = self.locked().later.values().filter(|work| work.end.is_some()).count();
+        let ended = self.inner.state.lock().later.values().filter(|work| work.end.is_some()).count();
         self.repeat_later_work().await;
         let (kept, number) = {
-            let state = self.locked();
+            let state = self.inner.state.lock();
             (state.done.len(), state.task + 1)
         };
         self.warn(if kept >= ended {
@@ -232,7 +232,7 @@ impl Session {
     pub(super) fn repeat_later_work(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             let (index, work) = {
-                let mut state = self.locked();
+                let mut state = self.inner.state.lock();
                 let index = state.task;
                 let Some(work) = state.later.get(&index).cloned() else { return };
                 state.is_restoring = true;
@@ -243,7 +243,7 @@ impl Session {
             let repeated = self.inner.run.component().spawn(async move {
                 let was_paused = session.thaw().await;
                 session.repeat_task(index, work).await;
-                session.locked().is_restoring = false;
+                session.inner.state.lock().is_restoring = false;
                 session.pause_again(was_paused).await;
             });
             // The world reports a panic as a bug.
@@ -260,7 +260,7 @@ impl Session {
         if self.exam().is_some_and(|(_, left)| left.is_zero()) {
             return;
         }
-        self.locked().later.remove(&index);
+        self.inner.state.lock().later.remove(&index);
         self.inner.recorder.changed();
         let end = work.end.filter(|_| !self.lab().has_free_order());
         let Some(LaterEnd { points: before, done: was_done, .. }) = end else { return };

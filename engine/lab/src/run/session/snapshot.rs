@@ -129,7 +129,7 @@ impl Session {
             let may_fail = step.request.as_mut().is_some_and(|request| std::mem::take(&mut request.may_fail));
             RecordedStep { at_ms: since(at), task, step, may_fail }
         };
-        let state = self.locked();
+        let state = self.inner.state.lock();
         Snapshot {
             lab: self.lab().metadata.name.clone(),
             digest,
@@ -168,7 +168,7 @@ impl Session {
     /// Replays a snapshot in a new session. Returns the steps that failed.
     pub async fn restore(&self, snapshot: &Snapshot) -> Vec<String> {
         let clock = self.cluster().world().clock().clone();
-        self.locked().is_restoring = true;
+        self.inner.state.lock().is_restoring = true;
         self.cluster().world().reproduce_winners(snapshot.winners.clone());
         let errors = clock.run_accelerated(self.replay(snapshot)).await;
         // The clients of these sessions are gone.
@@ -191,7 +191,7 @@ impl Session {
             );
         }
         {
-            let mut state = self.locked();
+            let mut state = self.inner.state.lock();
             state.done = snapshot.done.clone();
             state.failed = snapshot.failed.clone();
             state.passed = snapshot.passed.clone();

@@ -67,7 +67,7 @@ impl Session {
         if !task.limited_questions().into_iter().any(is_new) {
             return;
         }
-        let watches = self.locked().watches.clone();
+        let watches = self.inner.state.lock().watches.clone();
         let checks = verdicts(task, judge_now(run, task, &watches).await);
         let mut judged = task.checks.iter().zip(&checks);
         if judged.all(|(check, report)| check.answer.is_some() || report.verdict != Verdict::Failed) {
@@ -82,7 +82,8 @@ impl Session {
 
     /// The number of wrong answers that a replay has to count. It is final once the question's task has ended.
     pub(super) fn counted_tries(&self, question: &str) -> u32 {
-        let accepted = self.locked().answered.get(question).map(|answer| answer.wrong_tries.unwrap_or(0));
+        let accepted =
+            self.inner.state.lock().answered.get(question).map(|answer| answer.wrong_tries.unwrap_or(0));
         accepted.unwrap_or_else(|| earlier_wrong_answers(&self.inner.run, question))
     }
 }

@@ -47,7 +47,7 @@ impl Session {
 
     pub(super) fn hidden_setups(&self) -> Vec<usize> {
         let begun = self.inner.run.task_setups().len();
-        let state = self.locked();
+        let state = self.inner.state.lock();
         self.inner.setup_policy.hidden(begun, |task| state.done.contains_key(&task))
     }
 }

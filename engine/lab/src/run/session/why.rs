@@ -59,7 +59,7 @@ impl Session {
 
     fn ration(&self, explanation: &mut Explanation) {
         let (task, links) = (&self.task().id, &explanation.links);
-        let mut state = self.locked();
+        let mut state = self.inner.state.lock();
         let index = state.task;
         // A text can contain a time, which is different in the next call.
         let name = |link: &Link| {

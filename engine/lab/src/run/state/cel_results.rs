@@ -2,7 +2,8 @@
 //! as the renewal of a lease, do not affect their variables.
 
 use std::collections::BTreeMap;
-use std::sync::Mutex;
+
+use parking_lot::Mutex;
 
 use super::variables::{SharedVariables, Variables};
 use crate::files::variants::Secrets;
@@ -20,13 +21,12 @@ impl CelResults {
         variables: SharedVariables,
         judge: impl FnOnce(Variables) -> CheckResult,
     ) -> CheckResult {
-        let results = || self.0.lock().expect("the lock is not poisoned");
         let key = (source.to_owned(), secrets.clone());
-        if let Some((_, result)) = results().get(&key).filter(|(before, _)| *before == variables) {
+        if let Some((_, result)) = self.0.lock().get(&key).filter(|(before, _)| *before == variables) {
             return result.clone();
         }
         let result = judge(variables.copied());
-        results().insert(key, (variables, result.clone()));
+        self.0.lock().insert(key, (variables, result.clone()));
         result
     }
 }

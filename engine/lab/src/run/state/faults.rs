@@ -10,18 +10,18 @@ use crate::text::{Text, text};
 impl Run {
     /// Whether a fault was injected or has failed.
     pub(crate) fn was_attempted(&self, id: &str) -> bool {
-        self.locked().faults.contains_key(id)
+        self.state.lock().faults.contains_key(id)
     }
 
     /// Records a fault that could not be injected.
     pub(crate) fn record_failed_fault(&self, id: &str, verb: &'static str, error: Text) {
         let failed = FaultState { error: Some(error), ..self.new_fault_state(verb) };
-        self.locked().faults.insert(id.to_owned(), failed);
+        self.state.lock().faults.insert(id.to_owned(), failed);
     }
 
     /// Removes the record of a fault that could not be injected.
     pub(crate) fn forget_failed_fault(&self, id: &str) {
-        self.locked().faults.retain(|other, fault| other != id || fault.error.is_none());
+        self.state.lock().faults.retain(|other, fault| other != id || fault.error.is_none());
     }
 
     fn new_fault_state(&self, verb: &'static str) -> FaultState {
@@ -43,7 +43,7 @@ impl Run {
 
     /// Injects a fault immediately. `verb` is its kind, such as `kill`. Returns its resolved target.
     pub(crate) async fn inject(&self, id: &str, verb: &'static str, fault: &Fault) -> Result<String, Text> {
-        if self.locked().faults.get(id).is_some_and(|fault_state| fault_state.injected.is_some()) {
+        if self.state.lock().faults.get(id).is_some_and(|fault_state| fault_state.injected.is_some()) {
             return Err(text!("the fault {id} has already been injected"));
         }
         let mut fault_state = self.new_fault_state(verb);
@@ -59,7 +59,7 @@ impl Run {
                 Err(error.text())
             }
         };
-        self.locked().faults.insert(id.to_owned(), fault_state);
+        self.state.lock().faults.insert(id.to_owned(), fault_state);
         self.changes.notify();
         outcome
     }
@@ -70,7 +70,7 @@ impl Run {
         loop {
             let (seen, now, after) = (self.changes.count(), self.now(), self.last_message());
             {
-                let mut state = self.locked();
+                let mut state = self.state.lock();
                 let Some(fault_state) = state.faults.get_mut(id) else { return };
                 let injected = fault_state.injected.as_ref().filter(|injected| injected.ended_component());
                 let Some(injected) = injected else { return };
@@ -86,7 +86,7 @@ impl Run {
     /// Heals a fault. Returns its target.
     pub(crate) async fn heal(&self, id: &str) -> Result<String, Text> {
         let (injected, target) = {
-            let mut state = self.locked();
+            let mut state = self.state.lock();
             let known: Vec<String> = state.faults.keys().cloned().collect();
             let fault_state = state.faults.get_mut(id).ok_or_else(|| {
                 if known.is_empty() {
@@ -102,7 +102,7 @@ impl Run {
         };
         injected.heal().await.map_err(|error| error.text())?;
         let healed = (self.now(), self.last_message());
-        if let Some(fault_state) = self.locked().faults.get_mut(id) {
+        if let Some(fault_state) = self.state.lock().faults.get_mut(id) {
             fault_state.healed.get_or_insert(healed);
         }
         self.changes.notify();
@@ -111,7 +111,7 @@ impl Run {
 
     /// Notes whether Raft messages are held from now on.
     pub(crate) fn note_holding(&self) {
-        let (next, holds) = (self.last_message() + 1, &mut self.locked().holds);
+        let (next, holds) = (self.last_message() + 1, &mut self.state.lock().holds);
         match (holds.last_mut().filter(|hold| hold.end == RecordId::MAX), self.cluster.holds_messages()) {
             (None, true) => holds.push(next..RecordId::MAX),
             (Some(hold), false) => hold.end = next,
@@ -121,7 +121,8 @@ impl Run {
 
     /// Whether Raft messages were held when a message was recorded.
     pub(crate) fn was_holding(&self, record: RecordId) -> bool {
-        self.locked()
+        self.state
+            .lock()
             .holds
             .iter()
             .any(|hold| hold.start <= record && (record < hold.end || hold.end == RecordId::MAX))
@@ -130,7 +131,7 @@ impl Run {
     /// Stops a component. Returns its full name.
     pub(crate) async fn stop(&self, target: &str) -> Result<String, Text> {
         let stopped = self.cluster.stop(target).await.map_err(|error| error.text())?;
-        self.locked().stopped.insert(stopped.to_string());
+        self.state.lock().stopped.insert(stopped.to_string());
         self.changes.notify();
         Ok(stopped.to_string())
     }
@@ -138,7 +139,7 @@ impl Run {
     /// Starts a stopped component. Returns its full name.
     pub(crate) async fn start(&self, target: &str) -> Result<String, Text> {
         let started = self.cluster.start(target).await.map_err(|error| error.text())?;
-        self.locked().stopped.remove(&started.to_string());
+        self.state.lock().stopped.remove(&started.to_string());
         self.changes.notify();
         Ok(started.to_string())
     }
@@ -147,7 +148,7 @@ impl Run {
     /// or removed the component, which needs no report.
     pub(crate) async fn recover(&self) {
         self.heal_all().await;
-        let stopped = std::mem::take(&mut self.locked().stopped);
+        let stopped = std::mem::take(&mut self.state.lock().stopped);
         for target in stopped {
             let _ = self.start(&target).await;
         }
@@ -156,7 +157,7 @@ impl Run {
     /// Releases held messages and heals all active faults, sorted by id. Returns the errors.
     pub(crate) async fn heal_all(&self) -> Vec<String> {
         let active = |(id, fault): (&String, &FaultState)| fault.injected.as_ref().map(|_| id.clone());
-        let ids: Vec<String> = self.locked().faults.iter().filter_map(active).collect();
+        let ids: Vec<String> = self.state.lock().faults.iter().filter_map(active).collect();
         let mut errors = Vec::new();
         if self.cluster.holds_messages()
             && let Err(error) = self.cluster.release_messages().await

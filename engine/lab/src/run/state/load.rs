@@ -1,12 +1,13 @@
 //! A load generator that writes in the background and records the result of every write: acknowledged, failed
 //! (definitely not applied) or unknown (it may have been applied, or may still be).
 
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_cluster::Cluster;
 use labkit_cluster::etcd::{self, EtcdError, PutRequest, RangeRequest, RequestOp, ResponseOp, TxnRequest};
 use labkit_sim::{Clock, Component};
+use parking_lot::Mutex;
 use tokio::time::{Instant, MissedTickBehavior};
 
 use crate::syntax::duration::millis;
@@ -86,7 +87,7 @@ impl Load {
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         for (key, value) in writes {
             ticks.tick().await;
-            if self.locked().stopping {
+            if self.log.lock().stopping {
                 break;
             }
             let put = client.put(PutRequest::new(key.clone(), value.clone())).await;
@@ -95,18 +96,18 @@ impl Load {
                 Err(error) if error.is_ambiguous() => Outcome::Unknown,
                 Err(_) => Outcome::Failed,
             };
-            self.locked().writes.push(Write { key, value, outcome, done: clock.elapsed() });
+            self.log.lock().writes.push(Write { key, value, outcome, done: clock.elapsed() });
         }
-        self.locked().ended = Some(clock.elapsed());
+        self.log.lock().ended = Some(clock.elapsed());
     }
 
     /// Stops the load after the current write.
     pub fn stop(&self) {
-        self.locked().stopping = true;
+        self.log.lock().stopping = true;
     }
 
     pub fn counts(&self, now: Duration) -> Counts {
-        let log = self.locked();
+        let log = self.log.lock();
         let mut counts = Counts::default();
         let mut last = log.began;
         let mut outage = Duration::ZERO;
@@ -130,7 +131,7 @@ impl Load {
     /// its write, so later writes do not matter.
     pub async fn lost(&self, client: &etcd::Client) -> Result<Vec<String>, Text> {
         let acknowledged: Vec<(String, String, i64)> = {
-            let log = self.locked();
+            let log = self.log.lock();
             let of = |write: &Write| match write.outcome {
                 Outcome::Acknowledged { revision } => {
                     Some((write.key.clone(), write.value.clone(), revision))
@@ -144,10 +145,6 @@ impl Load {
             lost.extend(missing_writes(client, batch).await?);
         }
         Ok(lost)
-    }
-
-    fn locked(&self) -> MutexGuard<'_, WriteLog> {
-        self.log.lock().expect("the lock is not poisoned")
     }
 }
 

@@ -19,13 +19,14 @@ mod variables;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Range, RangeInclusive};
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use jiff::Timestamp;
 use labkit_cluster::Cluster;
 use labkit_cluster::client::Client;
 use labkit_sim::{Component, RecordId};
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 
 use crate::results::report::{CheckReport, FaultReport, StepReport};
@@ -147,34 +148,34 @@ impl Run {
 
     /// Runs the setup of a task, and notes which records belong to it.
     pub async fn as_setup<T>(&self, setup: impl Future<Output = T>) -> T {
-        self.locked().setups.push(self.last_message() + 1..RecordId::MAX);
-        let is_first = self.locked().setup_dates.is_empty();
+        self.state.lock().setups.push(self.last_message() + 1..RecordId::MAX);
+        let is_first = self.state.lock().setup_dates.is_empty();
         let began = if is_first { Timestamp::MIN } else { self.cluster.world().clock().now() };
         let result = setup.await;
         let ended = self.cluster.world().clock().now();
-        self.locked().setup_dates.push(began..=ended);
-        self.locked().setups.last_mut().expect("it was just added").end = self.last_message() + 1;
+        self.state.lock().setup_dates.push(began..=ended);
+        self.state.lock().setups.last_mut().expect("it was just added").end = self.last_message() + 1;
         result
     }
 
     /// Whether a record was written during the setup of a task.
     pub fn is_of_setup(&self, record: RecordId) -> bool {
-        self.locked().setups.iter().any(|setup| setup.contains(&record))
+        self.state.lock().setups.iter().any(|setup| setup.contains(&record))
     }
 
     /// Whether the setup of a task was running at a date.
     pub fn was_setting_up(&self, task: usize, date: Timestamp) -> bool {
-        self.locked().setup_dates.get(task).is_some_and(|dates| dates.contains(&date))
+        self.state.lock().setup_dates.get(task).is_some_and(|dates| dates.contains(&date))
     }
 
     /// The last record of the boot.
     pub fn booted(&self) -> RecordId {
-        self.locked().booted
+        self.state.lock().booted
     }
 
     /// For each task, the last record before its setup and the last one of its setup.
     pub fn task_setups(&self) -> Vec<(RecordId, RecordId)> {
-        self.locked().setups.iter().map(|setup| (setup.start - 1, setup.end - 1)).collect()
+        self.state.lock().setups.iter().map(|setup| (setup.start - 1, setup.end - 1)).collect()
     }
 
     /// Records the start of a task.
@@ -186,20 +187,20 @@ impl Run {
             leader: self.cluster.etcd().leader(),
         };
         self.store.reset(&self.cluster);
-        let mut state = self.locked();
+        let mut state = self.state.lock();
         state.began = began;
         state.trace_folds = Some(Arc::new(TraceFolds::start(self.cluster.world().trace())));
     }
 
     /// The last record before the first task, or the last one of the boot if there are no tasks.
     pub fn picture_start(&self) -> RecordId {
-        let state = self.locked();
+        let state = self.state.lock();
         state.setups.first().map_or(state.booted, |setup| setup.end - 1)
     }
 
     /// The values that checks compute from the messages since the start of the task.
     pub fn trace_folds(&self) -> Arc<TraceFolds> {
-        self.locked().trace_folds.clone().expect("checks are evaluated within a task")
+        self.state.lock().trace_folds.clone().expect("checks are evaluated within a task")
     }
 
     /// Keeps the Events that these references may select after the cluster has removed them.
@@ -223,7 +224,7 @@ impl Run {
     }
 
     pub fn task_start(&self) -> TaskStart {
-        self.locked().began.clone()
+        self.state.lock().began.clone()
     }
 
     /// The date on the cluster's clock at which the task began.
@@ -254,72 +255,72 @@ impl Run {
 
     /// Keeps a session open for later steps.
     pub fn add_pod_session(&self, number: u32, session: PodSession) {
-        self.locked().pod_sessions.insert(number, session);
+        self.state.lock().pod_sessions.insert(number, session);
     }
 
     pub fn pod_session(&self, number: u32) -> Option<PodSession> {
-        self.locked().pod_sessions.get(&number).cloned()
+        self.state.lock().pod_sessions.get(&number).cloned()
     }
 
     pub fn disconnect_pod_sessions(&self) {
-        std::mem::take(&mut self.locked().pod_sessions).values().for_each(PodSession::disconnect);
+        std::mem::take(&mut self.state.lock().pod_sessions).values().for_each(PodSession::disconnect);
     }
 
     /// Adds a step to the report. Returns its index.
     pub fn record_step(&self, report: StepReport) -> usize {
-        let mut state = self.locked();
+        let mut state = self.state.lock();
         state.steps.push(report);
         state.steps.len() - 1
     }
 
     /// Sets the result of a step that was recorded before it finished.
     pub fn complete_step(&self, index: usize, outcome: StepResult) {
-        self.locked().steps[index].set_outcome(outcome);
+        self.state.lock().steps[index].set_outcome(outcome);
     }
 
     pub fn answer(&self, id: &str, value: Value) {
-        self.locked().answers.insert(id.to_owned(), value);
+        self.state.lock().answers.insert(id.to_owned(), value);
         self.changes.notify();
     }
 
     pub fn answered(&self, id: &str) -> Option<Value> {
-        self.locked().answers.get(id).cloned()
+        self.state.lock().answers.get(id).cloned()
     }
 
     /// Sets the values that the live run reported.
     pub fn observe(&self, observed: BTreeMap<String, Value>, played_version: Option<String>) {
-        let mut state = self.locked();
+        let mut state = self.state.lock();
         state.observed = observed;
         state.played_version = played_version;
     }
 
     /// Whether this run replays a live lab with its random seed and times.
     pub fn is_replay(&self) -> bool {
-        self.locked().played_version.is_some()
+        self.state.lock().played_version.is_some()
     }
 
     pub fn played_version(&self) -> Option<String> {
-        self.locked().played_version.clone()
+        self.state.lock().played_version.clone()
     }
 
     /// Notes the verdicts of a finished task, on which later checks may depend.
     pub fn note_verdicts(&self, index: usize, task: &str, checks: &[CheckReport]) {
         let failed = checks.iter().filter(|check| !check.verdict.is_good());
         let failed = failed.map(|check| (format!("{task}/{}", check.id), (index + 1, check.title.clone())));
-        self.locked().failed.extend(failed);
+        self.state.lock().failed.extend(failed);
     }
 
     /// Returns the task's number and the title, if `task/check` has not passed.
     pub fn failed_earlier(&self, name: &str) -> Option<(usize, Text)> {
-        self.locked().failed.get(name).cloned()
+        self.state.lock().failed.get(name).cloned()
     }
 
     pub fn observed(&self, id: &str) -> Option<Value> {
-        self.locked().observed.get(id).cloned()
+        self.state.lock().observed.get(id).cloned()
     }
 
     pub fn answers(&self) -> BTreeMap<String, Value> {
-        self.locked().answers.clone()
+        self.state.lock().answers.clone()
     }
 
     /// Starts a load generator: see [`Load::start`].
@@ -330,11 +331,11 @@ impl Run {
         timeout: Duration,
         writes: impl Iterator<Item = (String, String)> + Send + 'static,
     ) -> Result<(), Text> {
-        if self.locked().loads.contains_key(id) {
+        if self.state.lock().loads.contains_key(id) {
             return Err(text!("the load {id} already exists"));
         }
         let load = Load::start(&self.cluster, id, interval, timeout, writes);
-        self.locked().loads.insert(id.to_owned(), load);
+        self.state.lock().loads.insert(id.to_owned(), load);
         Ok(())
     }
 
@@ -345,29 +346,29 @@ impl Run {
     }
 
     pub fn load(&self, id: &str) -> Option<Load> {
-        self.locked().loads.get(id).cloned()
+        self.state.lock().loads.get(id).cloned()
     }
 
     pub fn steps(&self) -> Vec<StepReport> {
-        self.locked().steps.clone()
+        self.state.lock().steps.clone()
     }
 
     pub fn fault_reports(&self) -> Vec<FaultReport> {
-        let state = self.locked();
+        let state = self.state.lock();
         let mut reports: Vec<FaultReport> = state.faults.iter().map(|(id, fault)| fault.report(id)).collect();
         reports.sort_by_key(|report| (report.at_ms, report.id.clone()));
         reports
     }
 
     pub fn load_ids(&self) -> BTreeSet<String> {
-        self.locked().loads.keys().cloned().collect()
+        self.state.lock().loads.keys().cloned().collect()
     }
 
     /// Results of all loads, by id.
     pub fn load_table(&self) -> Value {
         let now = self.now();
         let table = self
-            .locked()
+            .state.lock()
             .loads
             .iter()
             .map(|(id, load)| {
@@ -382,10 +383,6 @@ impl Run {
             })
             .collect();
         Value::Object(table)
-    }
-
-    fn locked(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("the lock is not poisoned")
     }
 }
 

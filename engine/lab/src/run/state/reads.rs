@@ -3,8 +3,9 @@
 //! previous one.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
+use parking_lot::Mutex;
 use serde_json::Value;
 
 use super::Run;
@@ -32,7 +33,7 @@ impl Run {
     pub async fn read(&self, wanted: &ObjectRef) -> Result<Arc<Value>, Text> {
         let response = wanted.request(&self.grader()?).await?;
         let removed_count = if wanted.is_event() { self.removed_events.count() } else { 0 };
-        let mut reads = self.reads.0.lock().expect("the lock is not poisoned");
+        let mut reads = self.reads.0.lock();
         if let Some(last) = reads.get(wanted)
             && last.removed_count == removed_count
             && last.response.has_same_objects(&response)

@@ -1,11 +1,12 @@
 //! Events that have expired or were deleted. The cluster keeps an Event for an hour, but checks also see older ones.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_api::{FieldSelector, LabelSelector};
 use labkit_cluster::etcd::{Client, KeyValue, WatchFilter, WatchRequest};
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 
 use crate::syntax::objects::ObjectRef;
@@ -67,7 +68,7 @@ impl RemovedEvents {
                 while let Some(Ok(response)) = watch.next().await {
                     let removed = response.events.iter().filter_map(|event| event.prev_kv.as_ref());
                     for event in removed.filter(may_be_wanted).filter_map(without_managers) {
-                        self.locked().add(event);
+                        self.0.lock().add(event);
                     }
                     // A watch ends only if its next revision was compacted.
                     request.start_revision = response.compact_revision;
@@ -79,7 +80,7 @@ impl RemovedEvents {
 
     /// Returns the number of Events that were collected so far.
     pub fn count(&self) -> u64 {
-        self.locked().count
+        self.0.lock().count
     }
 
     /// Completes the object or the list that the cluster has returned for a reference. Removed Events come first.
@@ -115,17 +116,13 @@ impl RemovedEvents {
                 && labels.matches(&serde_json::from_value(metadata["labels"].clone()).unwrap_or_default())
         };
         let version = wanted.api_version.as_deref().unwrap_or("v1");
-        let (texts, collected) = (required_texts(wanted), self.locked());
+        let (texts, collected) = (required_texts(wanted), self.0.lock());
         let candidates = collected.events.values().filter(|json| contains_all(json, &texts));
         candidates
             .filter_map(|json| serde_json::from_str(json).ok())
             .filter(is_wanted)
             .map(|event| in_version(event, version))
             .collect()
-    }
-
-    fn locked(&self) -> MutexGuard<'_, Collected> {
-        self.0.lock().expect("the lock is not poisoned")
     }
 }
 

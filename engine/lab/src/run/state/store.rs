@@ -2,7 +2,7 @@
 //! authors. It works while the API server is down.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -12,6 +12,7 @@ use labkit_cluster::etcd::{KeyValue, KeyWrite};
 use labkit_cluster::image::is_routine_key;
 use labkit_cluster::timeline::request_of_write;
 use labkit_sim::{RecordId, Trace};
+use parking_lot::{Mutex, MutexGuard};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -87,36 +88,36 @@ impl Store {
     pub fn reset(&self, cluster: &Cluster) {
         cluster.etcd().stop_observing_writes(OBSERVER);
         *self.writes() = Writes::default();
-        *locked(&self.read) = None;
+        *self.read.lock() = None;
     }
 
     /// Collects the writes from now on. Of routine keys, it collects only the student's writes.
     pub fn follow(&self, cluster: &Cluster, read: impl Fn() + Send + 'static) {
-        *locked(&self.read) = Some(Box::new(read));
+        *self.read.lock() = Some(Box::new(read));
         let (world, writes) = (cluster.world(), self.writes.clone());
         let (trace, clock) = (world.trace().clone(), world.clock().clone());
         cluster.etcd().observe_writes(OBSERVER, move |KeyWrite { before, after, cause }| {
             let (through, client) = origin(&trace, cause).unwrap_or((Through::Component, None));
             let (at, record) = (clock.elapsed(), trace.last_id());
-            locked(&writes).add(Write { at, record, through, client, before, after });
+            writes.lock().add(Write { at, record, through, client, before, after });
         });
     }
 
     /// No write can be committed while the result is held.
     pub fn writes(&self) -> MutexGuard<'_, Writes> {
-        locked(&self.writes)
+        self.writes.lock()
     }
 
     /// Lets the checks of the task read its new writes, and frees them.
     pub fn release_writes(&self) {
-        locked(&self.read).iter().for_each(|read| read());
+        self.read.lock().iter().for_each(|read| read());
         self.writes().forget();
-        locked(&self.decoded).clear();
+        self.decoded.lock().clear();
     }
 
     /// Returns the object in a key. Any other value, such as an encrypted one, is returned as `{value: TEXT}`.
     pub fn decode(&self, kv: &KeyValue) -> Arc<Value> {
-        let (version, mut decoded) = ((kv.key.clone(), kv.mod_revision), locked(&self.decoded));
+        let (version, mut decoded) = ((kv.key.clone(), kv.mod_revision), self.decoded.lock());
         // A restored store repeats revisions.
         if let Some((_, value)) = decoded.get(&version).filter(|(bytes, _)| *bytes == kv.value) {
             return value.clone();
@@ -196,10 +197,6 @@ fn origin(trace: &Trace, cause: Option<RecordId>) -> Option<(Through, Option<Arc
     let Some(request) = record.payload_as::<HttpRequest>() else { return Some((Through::Etcd, None)) };
     let through = if is_from_student(&record, request) { Through::Api } else { Through::Component };
     Some((through, Some(request.user_agent.clone())))
-}
-
-fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().expect("the lock is not poisoned")
 }
 
 #[cfg(test)]

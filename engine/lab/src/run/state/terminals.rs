@@ -106,7 +106,7 @@ impl Run {
 
     /// Returns the number of a new terminal that a student opens.
     pub(crate) fn next_terminal(&self) -> u32 {
-        let terminals = &mut self.locked().terminals;
+        let terminals = &mut self.state.lock().terminals;
         terminals.last += 1;
         terminals.last
     }
@@ -119,7 +119,7 @@ impl Run {
         text: Option<&[u8]>,
         edits: &[FileEdit],
     ) -> Result<String, Text> {
-        let known = self.locked().terminals.open.get(&number).cloned();
+        let known = self.state.lock().terminals.open.get(&number).cloned();
         let terminal = match known {
             Some(terminal) => terminal,
             None => self.open_terminal(node, number).await?,
@@ -154,7 +154,7 @@ impl Run {
     }
 
     pub(crate) fn close_terminal(&self, number: u32) {
-        if let Some(terminal) = self.locked().terminals.open.remove(&number) {
+        if let Some(terminal) = self.state.lock().terminals.open.remove(&number) {
             terminal.reader.abort();
         }
     }
@@ -179,7 +179,7 @@ impl Run {
         });
         let terminal = Terminal { keys, screen, reader: reader.abort_handle() };
         {
-            let terminals = &mut self.locked().terminals;
+            let terminals = &mut self.state.lock().terminals;
             terminals.last = terminals.last.max(number);
             terminals.open.insert(number, terminal.clone());
         }

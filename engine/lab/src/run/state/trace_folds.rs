@@ -4,9 +4,9 @@
 use std::any::Any;
 use std::collections::BTreeMap;
 use std::fmt::Debug;
-use std::sync::Mutex;
 
 use labkit_sim::{Record, RecordId, Trace};
+use parking_lot::Mutex;
 
 /// The value of each check.
 type Folds = BTreeMap<String, Box<dyn Any + Send>>;
@@ -48,7 +48,7 @@ impl TraceFolds {
         check: &impl Debug,
         update: impl FnOnce(&mut T) -> R,
     ) -> R {
-        let mut folds = self.folds.lock().expect("the lock is not poisoned");
+        let mut folds = self.folds.lock();
         let value = folds.entry(format!("{check:?}")).or_insert_with(|| Box::new(T::default()));
         update(value.downcast_mut().expect("a check always keeps the same type"))
     }

@@ -1,11 +1,12 @@
 //! The last run of each trial. A trial is expensive, and runs again only if the cluster has changed.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_cluster::programs::Program;
 use labkit_cluster::{ClusterImage, ClusterSpec};
+use parking_lot::Mutex;
 use serde_json::Value;
 
 use crate::run::program_cases::{Case, GRADING_SEEDS, LIVE_SEEDS};
@@ -72,45 +73,45 @@ struct State {
 
 impl Trials {
     pub fn last(&self, trial: &str) -> Option<TrialRun> {
-        self.locked().runs.get(trial).cloned()
+        self.0.lock().runs.get(trial).cloned()
     }
 
     pub fn add(&self, trial: String, run: TrialRun) {
-        self.locked().runs.insert(trial, run);
+        self.0.lock().runs.insert(trial, run);
     }
 
     pub fn forget(&self, trial: &str) {
-        self.locked().runs.remove(trial);
+        self.0.lock().runs.remove(trial);
     }
 
     pub fn add_grading_seeds(&self) {
-        self.locked().is_grading = true;
+        self.0.lock().is_grading = true;
     }
 
     /// The number of random runs in the trial of a program.
     pub fn seeds(&self) -> u64 {
-        if self.locked().is_grading { GRADING_SEEDS } else { LIVE_SEEDS }
+        if self.0.lock().is_grading { GRADING_SEEDS } else { LIVE_SEEDS }
     }
 
     pub fn set_last_version(&self, name: &str, program: Program) {
-        self.locked().last_versions.insert(name.to_owned(), program);
+        self.0.lock().last_versions.insert(name.to_owned(), program);
     }
 
     pub fn last_version(&self, name: &str) -> Option<Program> {
-        self.locked().last_versions.get(name).cloned()
+        self.0.lock().last_versions.get(name).cloned()
     }
 
     pub fn note_rejection(&self, program: &str, error: &Text) {
-        self.locked().rejections.insert(program.to_owned(), error.clone());
+        self.0.lock().rejections.insert(program.to_owned(), error.clone());
     }
 
     pub fn rejection(&self, program: &str) -> Option<Text> {
-        self.locked().rejections.get(program).cloned()
+        self.0.lock().rejections.get(program).cloned()
     }
 
     /// Notes how many actions the student has taken. With `None`, no trial is put off.
     pub fn note_actions(&self, count: Option<u64>, now: Duration) {
-        let actions = &mut self.locked().actions;
+        let actions = &mut self.0.lock().actions;
         if actions.map(|(count, _)| count) != count {
             *actions = count.map(|count| (count, now));
         }
@@ -119,13 +120,9 @@ impl Trials {
     /// Whether a failed trial waits, whatever has changed. Some clusters change all the time, such as one with a crashing
     /// pod. So the pauses double until the student acts again.
     pub fn is_put_off(&self, run: &TrialRun, now: Duration) -> bool {
-        let Some((_, acted)) = self.locked().actions.filter(|(_, acted)| *acted < run.at) else {
+        let Some((_, acted)) = self.0.lock().actions.filter(|(_, acted)| *acted < run.at) else {
             return false;
         };
         !run.result.holds() && now < run.at + (run.at - acted).min(PAUSE_MAX)
-    }
-
-    fn locked(&self) -> MutexGuard<'_, State> {
-        self.0.lock().expect("the lock is not poisoned")
     }
 }

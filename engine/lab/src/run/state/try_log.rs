@@ -54,15 +54,15 @@ impl TryLog {
 
 impl Run {
     pub(crate) fn try_log(&self, question: &str) -> TryLog {
-        self.locked().try_logs.get(question).cloned().unwrap_or_default()
+        self.state.lock().try_logs.get(question).cloned().unwrap_or_default()
     }
 
     pub(crate) fn try_logs(&self) -> BTreeMap<String, TryLog> {
-        self.locked().try_logs.clone()
+        self.state.lock().try_logs.clone()
     }
 
     pub(crate) fn change_try_log<T>(&self, question: &str, change: impl FnOnce(&mut TryLog) -> T) -> T {
-        change(self.locked().try_logs.entry(question.to_owned()).or_default())
+        change(self.state.lock().try_logs.entry(question.to_owned()).or_default())
     }
 }
 

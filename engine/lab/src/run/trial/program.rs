@@ -2,7 +2,7 @@
 //! which gets only the source.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::FutureExt;
@@ -10,6 +10,7 @@ use labkit_cluster::client::HttpRequest;
 use labkit_cluster::programs::{Program, Role};
 use labkit_cluster::{Fault, WriteFault};
 use labkit_sim::{ComponentState, RecordId};
+use parking_lot::Mutex;
 
 use super::{Outcome, carry_out, key_of, result_of, stopped_unexpectedly};
 use crate::files::variants::Secrets;
@@ -97,16 +98,15 @@ pub(super) async fn evaluate(
 ) -> (Arc<TrialStart>, CheckResult) {
     let seeds = run.trials.seeds();
     let key = format!("{undisturbed:?} {} {secrets:?} {seeds}", serde_json::json!(trial));
-    let verdicts = || VERDICTS.lock().expect("the lock is not poisoned");
-    let known = verdicts().get(&key).cloned();
+    let known = VERDICTS.lock().get(&key).cloned();
     let (case, result) = match known {
         Some(known) => known,
         None => try_cases(run, undisturbed, trial, secrets, seeds).await,
     };
-    if verdicts().len() >= VERDICTS_MAX {
-        verdicts().clear();
+    if VERDICTS.lock().len() >= VERDICTS_MAX {
+        VERDICTS.lock().clear();
     }
-    verdicts().insert(key, (case.clone(), result.clone()));
+    VERDICTS.lock().insert(key, (case.clone(), result.clone()));
     (with_case(undisturbed, case), result)
 }
 

@@ -17,13 +17,13 @@ const CNI_NOTE: &str =
 impl Machine {
     /// Returns the machine's own files.
     pub fn system_files(&self) -> SystemFiles {
-        let (world, root) = (self.world(), self.locked().host_files.clone());
+        let (world, root) = (self.world(), self.inner.state.lock().host_files.clone());
         SystemFiles::new(world, Files::of(root, world.clock().now()))
     }
 
     /// Writes a file of the machine, with its missing directories.
     pub fn write_file(&self, path: &str, content: &str) -> Result<(), String> {
-        let (files, now) = (self.locked().host_files.clone(), self.world().clock().now());
+        let (files, now) = (self.inner.state.lock().host_files.clone(), self.world().clock().now());
         let path = absolute("/", path);
         let directory = path.rsplit_once('/').map_or("", |(directory, _)| directory);
         let made = if directory.is_empty() { Ok(()) } else { files.make_directories(directory, now) };
@@ -39,7 +39,7 @@ impl Machine {
 
     /// Returns a file of the machine. The error is that of Go's `os.ReadFile`.
     pub fn read_file(&self, path: &str) -> Result<String, String> {
-        let files = self.locked().host_files.clone();
+        let files = self.inner.state.lock().host_files.clone();
         let content = files.read(path).map_err(|error| {
             let why = error.to_string().to_lowercase();
             format!("open {path}: {why}")
@@ -49,14 +49,14 @@ impl Machine {
 
     /// Removes a file of the machine.
     pub fn remove_file(&self, path: &str) -> Result<(), String> {
-        let files = self.locked().host_files.clone();
+        let files = self.inner.state.lock().host_files.clone();
         files.remove(path, false).map_err(|error| format!("{path}: {error}"))
     }
 
     /// Writes the files that every machine has, before the first session.
     pub(in crate::machine) fn write_usual_files(&self) {
         self.inner.usual_files.call_once(|| {
-            let files = self.locked().host_files.clone();
+            let files = self.inner.state.lock().host_files.clone();
             self.add_usual_files(&files);
         });
     }
@@ -100,13 +100,13 @@ impl Machine {
     pub(super) fn files_of_sessions(&self) -> Files {
         self.write_usual_files();
         self.show_log_files();
-        let root = self.locked().host_files.clone();
+        let root = self.inner.state.lock().host_files.clone();
         with_bash(root, self.world().clock().now())
     }
 
     /// Returns a copy of the files that a session would see.
     pub(in crate::machine) fn copy_of_files(&self) -> Files {
-        let (now, state) = (self.world().clock().now(), self.locked());
+        let (now, state) = (self.world().clock().now(), self.inner.state.lock());
         let root = state.host_files.copy();
         if !self.inner.usual_files.is_completed() {
             self.add_usual_files(&root);
@@ -121,7 +121,7 @@ impl Machine {
     /// Returns the machine's `/etc/hosts`.
     pub(crate) fn hosts_file(&self) -> String {
         self.write_usual_files();
-        let content = self.locked().host_files.read("/etc/hosts").unwrap_or_default();
+        let content = self.inner.state.lock().host_files.read("/etc/hosts").unwrap_or_default();
         String::from_utf8_lossy(&content).into_owned()
     }
 
@@ -139,7 +139,7 @@ impl Machine {
             "" => return Vec::new(),
             configured => configured,
         };
-        let files = Files::from(self.locked().host_files.clone());
+        let files = Files::from(self.inner.state.lock().host_files.clone());
         let names =
             files.list(directory).unwrap_or_default().into_iter().filter(|name| !name.starts_with('.'));
         let read = |name: String| {
@@ -152,7 +152,7 @@ impl Machine {
 
     /// Signals all further changes of the machine's files.
     pub(crate) fn file_changes(&self) -> watch::Receiver<()> {
-        self.locked().host_files.changes()
+        self.inner.state.lock().host_files.changes()
     }
 }
 

@@ -1,11 +1,12 @@
 //! The journal: the kubelet's log lines, and the calls that the container runtime received. Counterpart: `systemd-journald`.
 
 use std::fmt;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use jiff::{SignedDuration, Timestamp};
 use labkit_shell::FileView;
 use labkit_sim::{LogFormat, LogSink, watch};
+use parking_lot::Mutex;
 
 use super::super::Machine;
 use super::super::log::Log;
@@ -49,7 +50,7 @@ impl Journal {
     /// Returns the lines from number `from` on, and the number of the next line. With `unit`, only its lines count. With
     /// `tail`, only so many last ones.
     pub fn read(&self, from: usize, unit: Option<&str>, tail: Option<usize>) -> (String, usize) {
-        let (text, next) = self.locked().log.read(from, None, false);
+        let (text, next) = self.0.lock().log.read(from, None, false);
         let has_unit = |line: &&str| unit.is_none_or(|unit| is_of_unit(line, unit));
         let lines: Vec<&str> = text.split_inclusive('\n').filter(has_unit).collect();
         (lines[tail.map_or(0, |tail| lines.len().saturating_sub(tail))..].concat(), next)
@@ -62,7 +63,7 @@ impl Journal {
         since: Option<Timestamp>,
         until: Option<Timestamp>,
     ) -> (String, usize) {
-        let state = self.locked();
+        let state = self.0.lock();
         let (mut text, next) = state.log.read(from, since, false);
         if let Some(after) = until.and_then(|until| until.checked_add(SignedDuration::from_nanos(1)).ok()) {
             let later = state.log.read(from, since.max(Some(after)), false).0;
@@ -73,21 +74,17 @@ impl Journal {
 
     /// Signals each further line.
     pub fn changes(&self) -> watch::Receiver<()> {
-        self.locked().log.changes()
+        self.0.lock().log.changes()
     }
 
     /// Returns the process id of the last kubelet.
     pub fn kubelet_id(&self) -> u32 {
-        FIRST_KUBELET + self.locked().kubelets.saturating_sub(1)
+        FIRST_KUBELET + self.0.lock().kubelets.saturating_sub(1)
     }
 
     /// Returns when the last kubelet was started.
     pub fn kubelet_since(&self) -> Timestamp {
-        self.locked().since
-    }
-
-    fn locked(&self) -> std::sync::MutexGuard<'_, State> {
-        self.0.lock().expect("no panic happens under this lock")
+        self.0.lock().since
     }
 }
 
@@ -108,12 +105,12 @@ impl Machine {
 
     /// Keeps the log of the runtime, and of all kubelets that start from now on.
     pub fn keep_journal(&self) {
-        self.inner.journal.locked().is_kept = true;
+        self.inner.journal.0.lock().is_kept = true;
         let (journal, node) = (self.inner.journal.clone(), self.config().name.clone());
         let write = Arc::new(move |at: Timestamp, line: String| {
             let id = journal.kubelet_id();
             let line = format!("{} {node} kubelet[{id}]: {line}", at.strftime("%b %d %H:%M:%S"));
-            journal.locked().log.push(at, line);
+            journal.0.lock().log.push(at, line);
         });
         let sink = LogSink { verbosity: VERBOSITY, format: LogFormat::Klog, write };
         self.world().set_log_sink(&self.config().kubelet_component(), sink);
@@ -121,7 +118,7 @@ impl Machine {
 
     /// Writes a call of the CRI into the runtime's log.
     pub(in crate::machine) fn log_runtime_call(&self, request: &RuntimeRequest) {
-        if !self.inner.journal.locked().is_kept {
+        if !self.inner.journal.0.lock().is_kept {
             return;
         }
         let (at, node) = (self.world().clock().now(), &self.config().name);
@@ -134,14 +131,14 @@ impl Machine {
                 line.push_str(&format!(" {name}={value:?}"));
             }
         }
-        self.inner.journal.locked().log.push(at, line);
+        self.inner.journal.0.lock().log.push(at, line);
     }
 
     /// Writes a line of systemd about the kubelet's unit.
     pub(super) fn log_kubelet_unit(&self, message: &str) {
         let (at, node) = (self.world().clock().now(), &self.config().name);
         let line = format!("{} {node} systemd[1]: kubelet.service: {message}", at.strftime("%b %d %H:%M:%S"));
-        let mut state = self.inner.journal.locked();
+        let mut state = self.inner.journal.0.lock();
         if state.is_kept {
             state.log.push(at, line);
         }
@@ -150,7 +147,7 @@ impl Machine {
     /// Counts the starts of the kubelet, because each process has another id.
     pub(crate) fn kubelet_started(&self) {
         let now = self.world().clock().now();
-        let mut state = self.inner.journal.locked();
+        let mut state = self.inner.journal.0.lock();
         (state.kubelets, state.since) = (state.kubelets + 1, now);
     }
 }

@@ -2,13 +2,14 @@
 //! Counterparts: systemd, `cmd/kubelet/app/server.go`.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_client::Client;
 use labkit_shell::{Files, absolute};
 use labkit_sim::{ComponentState, log_error, log_warning};
+use parking_lot::MutexGuard;
 
 use super::super::Machine;
 use super::kubelet_config::{self, Loaded};
@@ -161,7 +162,7 @@ impl Machine {
 
     /// Checks that a path leads to the kubelet's executable.
     fn check_program(&self, path: &str) -> Result<(), &'static str> {
-        let (root, path) = (self.locked().host_files.clone(), absolute("/", path));
+        let (root, path) = (self.inner.state.lock().host_files.clone(), absolute("/", path));
         let files = Files::of(root, self.world().clock().now());
         let node = files.node(&path).ok_or("No such file or directory")?;
         if node.is_directory() || node.mode & 0o111 == 0 {
@@ -215,6 +216,6 @@ impl Machine {
     }
 
     pub(super) fn kubelet_unit(&self) -> MutexGuard<'_, KubeletUnit> {
-        self.inner.kubelet_unit.lock().expect("no panic happens under this lock")
+        self.inner.kubelet_unit.lock()
     }
 }

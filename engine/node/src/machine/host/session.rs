@@ -31,7 +31,7 @@ impl SessionOptions {
 impl Machine {
     /// Opens a session on the machine. Without a command, it runs a shell. Returns `None` if the machine is off.
     pub fn open_host_session(&self, options: SessionOptions) -> Option<Session> {
-        let component = self.locked().component.clone();
+        let component = self.inner.state.lock().component.clone();
         if component.state() == ComponentState::Killed {
             return None;
         }
@@ -54,7 +54,7 @@ impl Machine {
         is_terminal: bool,
         editor: Option<Arc<dyn Editor>>,
     ) -> ProcessContext {
-        let component = self.locked().component.clone();
+        let component = self.inner.state.lock().component.clone();
         ProcessContext {
             files: lazy_files(move || files),
             processes: self.inner.host_processes.clone(),

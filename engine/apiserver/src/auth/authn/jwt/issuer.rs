@@ -1,9 +1,10 @@
 //! The public keys of an issuer. They are fetched for its first token, and again when no key matches a token.
 //! Counterpart: `RemoteKeySet` of go-oidc.
 
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
+use parking_lot::{Mutex, MutexGuard};
 use serde_json::Value;
 
 use super::configuration::Issuer;
@@ -39,7 +40,7 @@ impl IssuerKeys {
     }
 
     fn known(&self) -> MutexGuard<'_, Option<Arc<[Value]>>> {
-        self.0.lock().expect("no panic happens under this lock")
+        self.0.lock()
     }
 }
 

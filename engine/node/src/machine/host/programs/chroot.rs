@@ -10,7 +10,7 @@ use crate::machine::container::ContainerHandle;
 
 /// Returns the program, if the container can read and write the machine's root.
 pub(super) fn program(handle: &ContainerHandle) -> Option<Arc<dyn Program>> {
-    let host = handle.machine.locked().host_files.clone();
+    let host = handle.machine.inner.state.lock().host_files.clone();
     let root = handle.with(|container| {
         let mut writable = container.mounts.iter().filter(|mount| !mount.is_read_only);
         writable

@@ -44,7 +44,7 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
     let options = options(OPTIONS, call, 0)?;
     let mut query =
         Query::new(&options, call.now()).or_else(|why| failure(1, format!("journalctl: {why}")))?;
-    query.since = query.since.max(options.has("b").then(|| machine.locked().booted));
+    query.since = query.since.max(options.has("b").then(|| machine.inner.state.lock().booted));
     let (journal, mut from) = (&machine.inner.journal, 0);
     loop {
         let mut changed = journal.changes();

@@ -77,7 +77,7 @@ impl Runtime for HostRuntime {
         let sockets = container.as_ref().map_or_else(|| machine.host_sockets(), ContainerHandle::sockets);
         // A node also has the tools of the containers on its own network, such as `etcdctl`.
         let mut names = vec!["cloud", "kubeadm", "kubectl"];
-        for pod in machine.locked().pods.values().filter(|pod| pod.id.host_network) {
+        for pod in machine.inner.state.lock().pods.values().filter(|pod| pod.id.host_network) {
             names.extend(pod.running().flat_map(|(container, _)| container.entrypoint.tools()));
         }
         // A restore needs them while etcd's container is stopped.

@@ -105,7 +105,7 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
 pub(super) fn host_processes(machine: &Machine) -> Vec<HostProcess> {
     let kubelet = machine.has_kubelet().then(|| machine.inner.journal.kubelet_id());
     let kubelet_command = machine.kubelet_command().join(" ");
-    let state = machine.locked();
+    let state = machine.inner.state.lock();
     let own = |id, command: &str, cpu_milli, memory_mib: i128| HostProcess {
         id,
         started: state.booted,

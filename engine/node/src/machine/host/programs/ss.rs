@@ -111,7 +111,7 @@ fn listeners(machine: &Machine) -> Vec<Socket> {
     if machine.has_kubelet() {
         add(true, (any, KUBELET_PORT), "kubelet", machine.inner.journal.kubelet_id());
     }
-    let (now, state) = (machine.world().clock().now(), machine.locked());
+    let (now, state) = (machine.world().clock().now(), machine.inner.state.lock());
     for (container, _) in state.pods.values().filter(|pod| pod.id.host_network).flat_map(|pod| pod.running())
     {
         let command = container.command_line();

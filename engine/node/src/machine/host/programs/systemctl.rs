@@ -181,7 +181,7 @@ fn status(machine: &Machine, name: &str, state: &str, lines: usize) -> String {
         return text + "     Active: inactive (dead)\n";
     }
     let (since, id) = if is_runtime {
-        (machine.locked().booted, CONTAINERD)
+        (machine.inner.state.lock().booted, CONTAINERD)
     } else {
         (journal.kubelet_since(), journal.kubelet_id())
     };

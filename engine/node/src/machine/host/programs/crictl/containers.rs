@@ -17,7 +17,7 @@ use labkit_shell::{Io, Options, ProcessContext, Stdin};
 /// `crictl ps`.
 pub(super) fn list(machine: &Machine, options: &Options) -> Result<String, ProgramError> {
     let (name, sandbox) = (pattern(options, "name")?, options.value("p").unwrap_or_default());
-    let (now, state) = (machine.world().clock().now(), machine.locked());
+    let (now, state) = (machine.world().clock().now(), machine.inner.state.lock());
     let all = state.pods.values().flat_map(|pod| pod.listed().map(|container| (&pod.id.key, container)));
     let wanted = options.value("s").or((!options.has("a")).then_some("running"));
     if let Some(other) =
@@ -154,7 +154,7 @@ pub(super) async fn stop(machine: &Machine, options: &Options, io: &Io) -> Progr
 pub(super) async fn remove(machine: &Machine, options: &Options, io: &Io) -> ProgramResult {
     let mut ids = options.operands.clone();
     if options.has("a") {
-        let state = machine.locked();
+        let state = machine.inner.state.lock();
         let all = state.pods.values().flat_map(|pod| pod.listed());
         ids = all.filter(|one| options.has("f") || !is_running(one)).map(|one| one.id.clone()).collect();
     }
@@ -171,7 +171,7 @@ pub(super) async fn remove(machine: &Machine, options: &Options, io: &Io) -> Pro
         machine.stop_container(&pod, &id, Duration::ZERO).await;
         let record = machine.record("RemoveContainer", &pod.key.to_string(), &name, "");
         {
-            let mut state = machine.locked();
+            let mut state = machine.inner.state.lock();
             if let Some(container) = state.container(&pod.uid, &id) {
                 container.is_removed = true;
             }
@@ -189,7 +189,7 @@ fn with_container<T>(
     id: &str,
     read: impl FnOnce(&PodId, &Container) -> T,
 ) -> Result<T, ProgramError> {
-    let state = machine.locked();
+    let state = machine.inner.state.lock();
     let all = state.pods.values().flat_map(|pod| pod.listed().map(|container| (&pod.id, container)));
     let mut found = all.filter(|(_, container)| container.id.starts_with(id));
     match (found.next(), found.next()) {

@@ -7,7 +7,7 @@ use labkit_shell::Options;
 
 pub(super) fn list(machine: &Machine, options: &Options) -> Result<String, ProgramError> {
     let (name, namespace) = (pattern(options, "name")?, pattern(options, "namespace")?);
-    let (now, state) = (machine.world().clock().now(), machine.locked());
+    let (now, state) = (machine.world().clock().now(), machine.inner.state.lock());
     let mut found: Vec<_> =
         state.pods.values().filter_map(|pod| Some((&pod.id, pod.sandbox.as_ref()?))).collect();
     for label in options.values("label") {
