@@ -5,19 +5,19 @@ default:
 
 # Formatting, lints, scripts, workflows, fresh schemas and generated files. Writes nothing.
 check:
-    .ci/check
+    scripts/check
     cargo run --quiet -p labkit-cli -- schema --check
 
 # Fixes the problems that `check` reports, where that can be automated.
 fix:
     cargo fmt --all
-    .ci/npm && npm run --silent fix
+    scripts/npm && npm run --silent fix
     cargo clippy --workspace --all-targets --fix --allow-dirty --allow-staged
     cargo run --quiet -p labkit-cli -- schema
 
 # Compiles the .proto files of etcd and Kubernetes. Commit the result.
 protos:
-    cargo run --quiet --manifest-path .ci/protos/Cargo.toml --target-dir target/protos
+    cargo run --quiet --manifest-path scripts/protos/Cargo.toml --target-dir target/protos
 
 # The Rust tests, or those whose name contains FILTER.
 test *FILTER:
@@ -29,7 +29,7 @@ test-fast *FILTER:
 
 # Plays every lab in its page from a plain web server, with storage and network faults, and runs axe-core. Requires Firefox.
 test-pages: site
-    .ci/npm
+    scripts/npm
     node --test --test-concurrency=1 --test-reporter=spec tests/browser/*.test.js
 
 # Rewrites golden files. Read the diff.
@@ -54,30 +54,30 @@ book:
 
 # Builds the engine for browsers, and the book with labs that run on any web server. FLAGS go to `labkit book build`.
 site *FLAGS:
-    .ci/wasm build
+    scripts/wasm build
     cargo run -- book build --engine "${CARGO_TARGET_DIR:-target}/engine.wasm.gz" {{FLAGS}}
 
 # Compares the reports of the engine for browsers with the native ones, and tests and measures it in Chromium.
 test-engine: site
-    .ci/npm
+    scripts/npm
     node --test --test-concurrency=1 --test-reporter=spec tests/engine/*.test.js
 
 # Builds and tests the files of a release in dist/: the binary, its Python wheel, and checksums.
 dist:
-    .ci/dist
+    scripts/dist
 
 # Installs labkit into a temporary folder and tests it there: from WHEEL, or else with `cargo install --git`.
 install *WHEEL:
-    .ci/install {{WHEEL}}
+    scripts/release/test-install {{WHEEL}}
 
 # Runs benchmarks: budgets, etcd, api, cluster, course, live and kubectl, or those in NAMES. `class` loads the class server, and `build` times the first build.
 bench *NAMES:
-    .ci/bench {{NAMES}}
+    scripts/bench {{NAMES}}
 
 # Compares labkit's answers with those of the kube-apiserver at SERVER. `--help` lists the FLAGS.
 differential SERVER *FLAGS:
     cargo build -p labkit-cli
-    "$(.ci/pypi PyYAML)/python" -B tests/differential/compare.py "${CARGO_TARGET_DIR:-target}/debug/labkit" {{SERVER}} {{FLAGS}}
+    "$(scripts/pypi PyYAML)/python" -B tests/differential/compare.py "${CARGO_TARGET_DIR:-target}/debug/labkit" {{SERVER}} {{FLAGS}}
 
 # Fuzzes one of the targets in tests/fuzz/fuzz_targets for a while. Requires cargo-fuzz and a C++ compiler.
 # RUSTC_BOOTSTRAP makes the stable compiler accept the flags of a nightly one.
@@ -102,4 +102,4 @@ soak: && heal
     LABKIT_SEEDS=200 cargo test --package labkit-lab -- copies::
     LABKIT_PLAYS=300 cargo test --package labkit-lab --test it -- random_play
     LABKIT_SEEDS=1000 cargo test --workspace --test it -- etcd::invariant_
-    .ci/install
+    scripts/release/test-install

@@ -51,7 +51,7 @@ jobs:
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal --component clippy,rustfmt
       - run: .ci/runner
       - run: .ci/run check
-      - run: .ci/wasm clippy --no-deps -- -D warnings
+      - run: scripts/wasm clippy --no-deps -- -D warnings
 
   # The mutants of all labs, the budgets, and every lab in its page.
   thorough:
@@ -119,7 +119,7 @@ jobs:
           name: engine
           path: target
       - name: Build, install the wheel, start a lab, check, grade, and build the book
-        run: LABKIT_ENGINE="$PWD/target/engine.wasm.gz" .ci/dist
+        run: LABKIT_ENGINE="$PWD/target/engine.wasm.gz" scripts/dist
       - name: Build the image, and grade a lab in it with the Job's restrictions
         if: runner.os == 'Linux'
         run: |

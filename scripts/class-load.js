@@ -1,7 +1,7 @@
 // Measures `labkit class serve` with scripted students on the loopback. Each saves and sends a pulse every five seconds.
 // With KILLS, the server is killed that often instead, and each acknowledged version must be there after the restart.
 //
-//   node .ci/class-load.js LABKIT STUDENTS SECONDS [KILLS]
+//   node scripts/class-load.js LABKIT STUDENTS SECONDS [KILLS]
 
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
