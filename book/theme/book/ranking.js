@@ -1,4 +1,5 @@
 // Finds and ranks the sections that match a query. A book has about a megabyte of text, so it needs no inverted index.
+// Scanning the text also finds a Korean word with any particle.
 
 /** @typedef {{url: string, page: string, title: string, text: string}} Section */
 

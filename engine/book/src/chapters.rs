@@ -169,6 +169,7 @@ fn depth(place: &Path) -> usize {
 
 /// Links to the translations of a page. The theme's script moves them to the header.
 fn language_switch(page: &Path, contents: &Contents) -> String {
+    // The links are part of the page, so that they work without JavaScript.
     let up = "../".repeat(page.components().count());
     let others = contents.languages.iter().filter(|other| **other != contents.language);
     let links = others.map(|other| {

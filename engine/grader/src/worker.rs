@@ -1,4 +1,6 @@
 //! The code in a worker process: reads the lab, then grades one submission per request.
+//!
+//! A worker is reused because loading the course usually takes longer than grading a submission.
 
 use std::collections::BTreeSet;
 use std::ffi::OsString;

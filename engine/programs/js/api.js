@@ -28,6 +28,8 @@
     request: causes.get(error),
   });
 
+  // Cached objects are frozen instead of copied. Changing a shared object is a classic bug with client-go's listers,
+  // and an error at the student's line teaches more than a silent copy.
   /** @param {any} value */
   const freeze = (value) => {
     if (typeof value === "object" && value) for (const inner of Object.values(Object.freeze(value))) freeze(inner);

@@ -142,6 +142,7 @@ fn advice(error: &str, line: &str) -> Option<Text> {
 pub(crate) fn warnings(source: &str) -> Vec<Text> {
     const OBJECTS: &str = "spec|data|labels|annotations|metadata|template|selector|matchLabels";
     const LISTS: &str = "finalizers|containers|ownerReferences|conditions|taints|tolerations";
+    // The source is searched because the engine has no hook for `==`, and a parser would be larger than the engine.
     static COMPARISON: LazyLock<Regex> = LazyLock::new(|| {
         let field = format!(r"\.({OBJECTS}|{LISTS})");
         let pattern = format!(r"[!=]==?\s*[\[{{]|{field}\s*[!=]==?\s*[\w?.]+{field}\s*($|[^\w?.\[])");

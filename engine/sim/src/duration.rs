@@ -1,5 +1,7 @@
 //! Durations in Go's format, which Kubernetes and etcd both use. Counterparts: `time.ParseDuration` and
 //! `time.Duration.String`.
+//!
+//! If this module were in `api`, `etcd` could not start compiling until `prost-reflect` was built.
 
 use std::time::Duration;
 

@@ -1,4 +1,6 @@
 //! HTTP responses with objects, lists, tables and errors.
+//!
+//! A large list is encoded while it is sent, so that the whole response is never in memory.
 
 use std::sync::Arc;
 

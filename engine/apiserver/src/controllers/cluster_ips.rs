@@ -2,8 +2,8 @@
 //! Counterparts: `pkg/registry/core/service/ipallocator/{cidrallocator,controller/repairip}.go`,
 //! `pkg/controlplane/controller/defaultservicecidr`.
 //!
-//! An IPAddress is created and deleted in the transaction of its Service. [`repair`] repairs only what other clients
-//! change.
+//! An IPAddress is created and deleted in the transaction of its Service, because a failure between two writes could
+//! leak the address. [`repair`] repairs only what other clients change.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;

@@ -1,5 +1,7 @@
 //! Calls between members over TCP, with or without TLS. A connection starts with a greeting. Each message after it is
 //! `length u32 | number u64 | content`. A response has the number of its request. Counterpart of `rafthttp`.
+//!
+//! The messages are those that members exchange inside one process, so the protocol needs no schema of its own.
 
 use std::collections::BTreeMap;
 use std::io;

@@ -1,5 +1,7 @@
 //! A member's log, vote and commit index on its disk, where they survive a kill. A member acknowledges an entry only
 //! after it is on stable storage.
+//!
+//! openraft requests a snapshot and then a purge without waiting in between, so the log postpones the purge itself.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt::Debug;

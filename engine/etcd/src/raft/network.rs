@@ -235,7 +235,7 @@ impl Link {
                 self.member.counters.round_trips.observe(self.target, took);
                 self.member.record_follower_response(self.target, Some(commit));
                 // After this response, Raft may find a quorum that includes this member, so the entries must be durable
-                // here too.
+                // here too. openraft counts the leader's copy as soon as it is written.
                 if let Some(last) = last {
                     self.member.wait_durable(last.index).await;
                 }

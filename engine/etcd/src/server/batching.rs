@@ -1,6 +1,9 @@
 //! Batches requests that arrive together, if each member runs in its own process. Proposals share a log entry, and thus
 //! one disk sync per member (group commit), or a message to the leader. Reads share a request for the read index
 //! (`linearizableReadLoop`).
+//!
+//! Proposals are batched here because openraft waits for the disk after every entry. In a lab, each proposal has its
+//! own entry, as in etcd.
 
 use std::sync::Arc;
 

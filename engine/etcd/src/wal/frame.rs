@@ -1,6 +1,8 @@
 //! Encoding of a record: `length u32 | checksum of the body | checksum of these two | body | end mark`, little-endian.
 //! Each checksum (CRC-32C) continues from that of the previous record, which reveals missing, repeated and moved
 //! records. The header has its own checksum, so that a damaged length does not look like an incomplete record.
+//!
+//! The difference matters at startup: a member removes an incomplete record, but must not remove a damaged one.
 
 /// Size of a record's header.
 const HEADER_BYTES: usize = 12;

@@ -10,6 +10,9 @@
 //!
 //! The names before the semicolon become variables, and the compiler reports those that are unused. The fields after it
 //! accept any value of their type. [`at!`] selects a single field.
+//!
+//! Deserializing would copy each object, and could not tell a missing required field from an empty one.
+//! CustomResourceDefinitions are validated without this view, because their schemas are recursive.
 
 use std::any::type_name;
 use std::cell::RefCell;

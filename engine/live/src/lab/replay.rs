@@ -69,6 +69,7 @@ async fn grade_text(live: &LiveLab, text: &str, seed: u64) -> Result<Report, Fai
 /// Adds the checks that would lose points in grading. This takes a replay, so it is done only if the submission leaves
 /// out an action, and only once for the same points.
 pub(super) async fn with_lost_points(live: &LiveLab, checked: CheckResults) -> Result<CheckResults, Failure> {
+    // Most omitted actions, such as reading a file on a node, cost no points, so a warning for each would be noise.
     if checked.points == live.state().replayed_points || left_out(live).is_empty() {
         return Ok(checked);
     }

@@ -2,7 +2,7 @@
 //! Counterpart: `plugin/pkg/auth/authorizer/node`, with selectors.
 //!
 //! Upstream maintains a graph of pods and the objects they use. Here each request searches the pods of its node, and
-//! the caches of claims and volumes.
+//! the caches of claims and volumes. A node runs few pods, and a cluster without kubelets has no graph to maintain.
 
 use labkit_api::{Object, UserInfo};
 use labkit_kinds::groups::core::pods::{self, MIRROR_ANNOTATION};

@@ -1,6 +1,9 @@
 //! Watch: streams the changes of a collection from the watch cache.
 //! The stream runs as a task of the server, or in a client inside the server's component, so it ends when the server
 //! ends. Counterpart: `storage/cacher/cache_watcher.go`, `handlers/watch.go`.
+//!
+//! An HTTPS connection reads the cache directly, without a task in between. Delivering an event takes mostly kernel
+//! time, so more threads would not help.
 
 use std::pin::Pin;
 use std::sync::Arc;

@@ -1,6 +1,8 @@
 //! `labkit grade --on kubernetes`: prints an Indexed Job that grades a class in several pods. Each pod runs `labkit
 //! grade` for one shard and writes the reports to a shared volume. `--resume` then creates the summary from the reports
 //! without grading again.
+//!
+//! The Job is printed and not created, so labkit needs no access to a real cluster.
 
 use std::path::Path;
 

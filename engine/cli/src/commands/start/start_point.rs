@@ -190,6 +190,7 @@ fn latest(lab: &LabFolder, journals: &Journals) -> Result<JournalSummary, Failur
 
 /// Without a flag: continues an interrupted lab, unless its work does not fit its tasks any more.
 fn continue_interrupted(lab: &LabFolder, journals: &Journals) -> (Origin, Vec<Text>) {
+    // A prompt would block scripts, and the student can still start over with `labkit reset`.
     let found = match journals.current() {
         CurrentJournal::Damaged(_) => {
             let file = journals.file("damaged").display().to_string();

@@ -97,6 +97,7 @@ pub(crate) fn parse_valid(lab: &Value) -> BTreeMap<String, Variant> {
 /// The seed of a student's lab. It depends only on the two names, so that it is the same on every machine. Names are
 /// normalized to NFC, because macOS stores Korean file names in decomposed form.
 pub fn student_seed(lab: &str, student: &str) -> u64 {
+    // Other spellings of an ID are not unified, because that would change the variants of existing work.
     let name: String = format!("{lab}/{student}").nfc().collect();
     labkit_sim::seed::fnv1a(name.as_bytes())
 }
