@@ -13,7 +13,7 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 
 const PERIOD_MS = 5000;
-const SAMPLES = "engine/cli/tests/samples/2718534";
+const SAMPLES = "engine/cli/tests/samples/0.1.0-2718534";
 const labkit = process.argv[2] ?? "target/release/labkit";
 const [count = 1000, seconds = 600, kills = 0] = process.argv.slice(3).map(Number);
 const folder = mkdtempSync(join(tmpdir(), "labkit-class-"));

@@ -125,7 +125,7 @@ jobs:
         run: |
           docker build --file dist/labkit-image.Dockerfile --tag labkit dist
           docker run --rm --read-only --tmpfs /tmp --env HOME=/tmp --cap-drop ALL --network none \
-            --volume "$PWD/engine/cli/tests/samples/2718534:/class:ro" labkit grade note /class/in --course /class/labs
+            --volume "$PWD/engine/cli/tests/samples/0.1.0-2718534:/class:ro" labkit grade note /class/in --course /class/labs
           docker save labkit | gzip >"dist/labkit-image-$SYSTEM.tar.gz"
         env:
           SYSTEM: ${{ matrix.system }}

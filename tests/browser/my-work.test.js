@@ -22,7 +22,7 @@ const LAB = `${site.url}en/labs/session-2/${NAME}/index.html`;
 const MY_WORK = `${site.url}en/students/my-work.html`;
 const SCORE = `labkit-progress:/course/:${NAME}`;
 /** Its numbers are too large for JavaScript. */
-const EXPORT = (await readFile(`engine/cli/tests/samples/2718534/browser/${NAME}.labkit.json`, "utf8")).trim();
+const EXPORT = (await readFile(`engine/cli/tests/samples/0.1.0-2718534/browser/${NAME}.labkit.json`, "utf8")).trim();
 const SAVED = EXPORT.replace('"20260001"}', '"20260001","secret":18446744073709551615}').replace(
   '"files":{',
   '"files":{".kube/config":{"mode":384,"base64":"a2V5"},',

@@ -70,7 +70,7 @@ check("work survives a reload and a crash", async (student) => {
 });
 
 check("work that release 2718534 stored in the browser is continued", async (student) => {
-  const text = readFileSync("engine/cli/tests/samples/2718534/browser/kill-the-leader.labkit.json", "utf8");
+  const text = readFileSync("engine/cli/tests/samples/0.1.0-2718534/browser/kill-the-leader.labkit.json", "utf8");
   // The page of a lab would create the database.
   await student.page.goto(`${site.url}en/glossary.html`);
   /** @param {string} text */

@@ -25,7 +25,7 @@ struct Reply {
 
 /// Returns a course in which `secret` is practice or an exam.
 fn course(is_exam: bool) -> Home {
-    let home = Home::with_samples("2718534");
+    let home = Home::with_samples("0.1.0-2718534");
     std::fs::remove_dir_all(home.path().join("labs/drills")).unwrap();
     let sessions = format!("[{{id: a, title: A, labs: [note, {{lab: secret, exam: {is_exam}}}]}}]");
     home.write(
@@ -39,7 +39,7 @@ fn course(is_exam: bool) -> Home {
 /// Returns work with full marks, or a version of it with another answer and no points.
 fn work(answer: Option<&str>) -> String {
     let mut journal: Value = serde_json::from_slice(
-        &std::fs::read(format!("{SAMPLES}/2718534/browser/secret.labkit.json")).unwrap(),
+        &std::fs::read(format!("{SAMPLES}/0.1.0-2718534/browser/secret.labkit.json")).unwrap(),
     )
     .unwrap();
     if let Some(answer) = answer {

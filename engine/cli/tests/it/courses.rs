@@ -1,7 +1,7 @@
 //! Courses of one's own. They can refer to built-in labs and withhold labs. Labs with the same name in different
 //! courses, and in an exam, keep their work apart.
 //!
-//! `samples/2718534/state` has the lab `note` in the courses `networks` and `storage`, the exam handout of `networks`,
+//! `samples/0.1.0-2718534/state` has the lab `note` in the courses `networks` and `storage`, the exam handout of `networks`,
 //! and the data folder that release 2718534 shared between them. The student took a snapshot in `networks` and stopped
 //! it, answered in the exam and stopped it, and took a snapshot and answered in `storage`, whose process was then killed.
 
@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use crate::home::{DATA, Home, is_alive, send_signal, wait_for};
 
 fn home_with_released_work() -> Home {
-    Home::with_samples("2718534/state")
+    Home::with_samples("0.1.0-2718534/state")
 }
 
 /// Returns a home folder with the three courses, and no saved work.

@@ -1,4 +1,4 @@
-//! Opens files that release b510a86a wrote or accepted. They are in `samples/b510a86a` and must never be regenerated.
+//! Opens files that release b510a86a wrote or accepted. They are in `samples/0.1.0-b510a86a` and must never be regenerated.
 //!
 //! The student kim worked through `two-replicas`, took the snapshot `deployed` before answering, and submitted. Then the
 //! lab's process was killed. The timeline in kim's report and the pages of `the-first-pod` are shortened.
@@ -12,14 +12,14 @@ use crate::home::{Home, wait_for};
 
 #[test]
 fn the_solutions_of_a_course_keep_their_points() {
-    Home::with_samples("b510a86a")
+    Home::with_samples("0.1.0-b510a86a")
         .run(&["run", "--solution", "two-replicas", "wrong-port", "db-settings"])
         .exits_with(0);
 }
 
 #[test]
 fn played_submissions_keep_their_points() {
-    let home = Home::with_samples("b510a86a");
+    let home = Home::with_samples("0.1.0-b510a86a");
     for (lab, folder, points) in
         [("two-replicas", "class/kim", 10), ("the-first-pod", "plays/the-first-pod", 15)]
     {
@@ -30,12 +30,12 @@ fn played_submissions_keep_their_points() {
 
 #[test]
 fn recorded_points_are_shown() {
-    assert_eq!(Home::with_samples("b510a86a").json(&[])["labs"][0]["points"], 10);
+    assert_eq!(Home::with_samples("0.1.0-b510a86a").json(&[])["labs"][0]["points"], 10);
 }
 
 #[test]
 fn a_journal_is_continued_and_a_snapshot_is_restored() {
-    let home = Home::with_samples("b510a86a");
+    let home = Home::with_samples("0.1.0-b510a86a");
     assert_eq!(home.json(&["start", "two-replicas"])["resumed"]["answers"], 1);
     assert_eq!(home.json(&["check"])["points"], 10);
     home.run(&["restore", "deployed"]).exits_with(0);
@@ -44,7 +44,7 @@ fn a_journal_is_continued_and_a_snapshot_is_restored() {
 
 #[test]
 fn grading_resumes_with_the_reports_of_a_class() {
-    let home = Home::with_samples("b510a86a");
+    let home = Home::with_samples("0.1.0-b510a86a");
     let report = || std::fs::read(home.path().join("grades/reports/kim.json")).unwrap();
     let before = report();
     let class = home.json(&["grade", "two-replicas", "class", "--out", "grades", "--resume"]);
@@ -58,7 +58,7 @@ fn a_data_directory_of_etcd_is_served() {
     if !has("etcdctl") {
         return;
     }
-    let home = Home::with_samples("b510a86a");
+    let home = Home::with_samples("0.1.0-b510a86a");
     let [client, peer] = [(); 2].map(|()| format!("http://127.0.0.1:{}", reserve_port()));
     let urls =
         ["--listen-client-urls", &client, "--advertise-client-urls", &client, "--listen-peer-urls", &peer];

@@ -1,4 +1,4 @@
-//! Opens files that release 2718534 wrote or accepted. They are in `samples/2718534` and must never be regenerated.
+//! Opens files that release 2718534 wrote or accepted. They are in `samples/0.1.0-2718534` and must never be regenerated.
 //!
 //! `labs/` is an instructor's course with drills and declared images. `grades/` was graded from `in/`, with the roster
 //! and the policy. `handout/` and `exam/` were packed from the course, and `plays/` were submitted from running labs.
@@ -16,7 +16,7 @@ fn check_points(home: &Home, lab: &str, play: &str, student: &str, points: u32) 
 
 #[test]
 fn a_straggler_is_graded_into_a_gradebook_with_its_policy() {
-    let home = Home::with_samples("2718534");
+    let home = Home::with_samples("0.1.0-2718534");
     for file in ["submission.yaml", "note.yaml"] {
         home.write(&format!("late/1003/note/{file}"), home.read(&format!("in/1001/note/{file}")));
     }
@@ -33,12 +33,12 @@ fn a_straggler_is_graded_into_a_gradebook_with_its_policy() {
 
 #[test]
 fn declared_images_run() {
-    Home::with_samples("2718534").run(&["run", "shop", "--solution"]).exits_with(0);
+    Home::with_samples("0.1.0-2718534").run(&["run", "shop", "--solution"]).exits_with(0);
 }
 
 #[test]
 fn handouts_start_and_their_work_is_graded() {
-    let home = Home::with_samples("2718534");
+    let home = Home::with_samples("0.1.0-2718534");
     home.run(&["run", "note", "--course", "handout", "--submission", "in/1001/note"]).exits_with(0);
     let solve =
         "labkit answer number $(labkit etcdctl get hidden --print-value-only) && labkit submit --out new";
@@ -49,7 +49,7 @@ fn handouts_start_and_their_work_is_graded() {
 
 #[test]
 fn a_drill_from_own_causes_is_graded_and_restored() {
-    let home = Home::with_samples("2718534");
+    let home = Home::with_samples("0.1.0-2718534");
     check_points(&home, "drill-42", "plays/drill-42", "1001", 5);
     home.run(&["drill", "42"]).exits_with(0);
     home.run(&["restore", "./drill-42.snapshot.json"]).exits_with(0);
@@ -59,9 +59,10 @@ fn a_drill_from_own_causes_is_graded_and_restored() {
 #[test]
 fn work_in_the_built_in_course_keeps_its_points() {
     let home = Home::new();
-    let play = format!("{SAMPLES}/2718534/plays/drill-33");
+    let play = format!("{SAMPLES}/0.1.0-2718534/plays/drill-33");
     assert_eq!(home.json(&["run", "drill-33", "--submission", &play, "--student", "20260001"])["points"], 20);
     home.run(&["start", "kill-the-leader", "--student", "20260001"]).exits_with(0);
-    home.run(&["restore", &format!("{SAMPLES}/2718534/browser/kill-the-leader.labkit.json")]).exits_with(0);
+    home.run(&["restore", &format!("{SAMPLES}/0.1.0-2718534/browser/kill-the-leader.labkit.json")])
+        .exits_with(0);
     home.run(&["check"]).out_has(&["/24 points"]);
 }

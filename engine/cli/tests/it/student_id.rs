@@ -105,7 +105,7 @@ fn an_id_is_entered_and_corrected_without_losing_work() {
 
 #[test]
 fn exported_work_keeps_its_id_on_another_computer() {
-    let home = Home::with_samples("2718534");
+    let home = Home::with_samples("0.1.0-2718534");
     let started = home.run(&["start", "secret", "--snapshot", "./browser/secret.labkit.json"]).exits_with(0);
     assert!(
         started.out.contains("Student ID: 1001") && !started.out.contains("labkit student"),

@@ -55,7 +55,7 @@ fn submissions_for_an_earlier_lab_version_keep_their_points() {
 
 #[test]
 fn work_on_a_released_lab_can_be_continued() {
-    let released = lab("../engine/cli/tests/samples/b510a86a/labs/the-first-pod").digest();
+    let released = lab("../engine/cli/tests/samples/0.1.0-b510a86a/labs/the-first-pod").digest();
     let today = lab("session-1/the-first-pod");
     assert!(today.continues(released) && !today.continues(released + 1));
 }

@@ -1,4 +1,4 @@
-//! Compares the built-in course with that of release 2718534. The files in `testdata/2718534` must never be regenerated.
+//! Compares the built-in course with that of release 2718534. The files in `testdata/0.1.0-2718534` must never be regenerated.
 
 use labkit_lab::{load_drills, load_lab};
 
@@ -11,7 +11,7 @@ fn rows(table: &str) -> impl Iterator<Item = (&str, &str)> {
 #[test]
 fn the_number_of_a_drill_keeps_its_causes() {
     let catalogue = load_drills(&course_files()).unwrap().unwrap().catalogues.remove(0);
-    for (number, causes) in rows(include_str!("../../testdata/2718534/drills.txt")) {
+    for (number, causes) in rows(include_str!("../../testdata/0.1.0-2718534/drills.txt")) {
         let drill = catalogue.draw(number.parse().unwrap());
         let names: Vec<&str> = drill.causes.iter().map(|(name, _)| name.as_str()).collect();
         assert_eq!(names.join(" "), causes, "drill {number}");
@@ -26,6 +26,6 @@ fn saved_work_can_be_continued() {
     let is_lost = |(name, digest): &(&str, &str)| {
         !labs.iter().any(|lab| lab.name() == *name && lab.continues(digest.parse().unwrap()))
     };
-    let lost: Vec<_> = rows(include_str!("../../testdata/2718534/saved.txt")).filter(is_lost).collect();
+    let lost: Vec<_> = rows(include_str!("../../testdata/0.1.0-2718534/saved.txt")).filter(is_lost).collect();
     assert_eq!(lost, []);
 }

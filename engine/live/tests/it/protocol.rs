@@ -3,7 +3,7 @@
 use labkit_live::protocol::{Reply, Request, TypedRequest, parse_result};
 
 /// Requests to a lab of the commit 2718534, each followed by its last reply. Never regenerate this file.
-const RELEASED: &str = include_str!("../../testdata/protocol-2718534.jsonl");
+const RELEASED: &str = include_str!("../../testdata/protocol-0.1.0-2718534.jsonl");
 
 /// Parses a result as the request's type of reply, and encodes it again.
 macro_rules! through_its_type {

@@ -6,8 +6,11 @@ use serde_json::json;
 use crate::browser::Page;
 
 fn sample(path: &str) -> String {
-    std::fs::read_to_string(format!("{}/../cli/tests/samples/2718534/{path}", env!("CARGO_MANIFEST_DIR")))
-        .unwrap()
+    std::fs::read_to_string(format!(
+        "{}/../cli/tests/samples/0.1.0-2718534/{path}",
+        env!("CARGO_MANIFEST_DIR")
+    ))
+    .unwrap()
 }
 
 fn lab() -> LabFolder {

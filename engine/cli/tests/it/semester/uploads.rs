@@ -7,8 +7,8 @@ use crate::home::{Home, SAMPLES};
 
 #[test]
 fn an_export_of_a_page_is_graded_as_the_work_that_it_holds() {
-    let home = Home::with_samples("2718534");
-    let export = std::fs::read(format!("{SAMPLES}/2718534/browser/secret.labkit.json")).unwrap();
+    let home = Home::with_samples("0.1.0-2718534");
+    let export = std::fs::read(format!("{SAMPLES}/0.1.0-2718534/browser/secret.labkit.json")).unwrap();
     for name in ["ara.labkit.json", "bomi/secret.labkit (1).json", "jun_703_81_work.json"] {
         home.write(&format!("class/{name}"), &export);
     }
