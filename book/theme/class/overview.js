@@ -3,8 +3,10 @@
 import { classUrl, MEMBER_KEY, storagePath } from "../book/membership.js";
 import { localized, plural, t } from "../book/messages.js";
 import { bookUrl, element, store } from "../book/page.js";
-import { button, openDialog } from "../lab/controls.js";
+import { lacksEngine } from "../engine/edition.js";
+import { button, openDialog, prose } from "../lab/controls.js";
 import { keyOf, transact } from "../lab/storage.js";
+import { missingEngineNotice } from "../lab/unavailable.js";
 import { isDelivered, listEntries, recordsBelow, stateOf, update } from "./outbox.js";
 import { examBook, form, formatTime, linkField, linkToLab, redraw } from "./parts.js";
 import { follow, sendWork, status } from "./pulse.js";
@@ -14,7 +16,7 @@ import { examAction, REVOKED, STATES } from "./student.js";
 const GUEST_PREFIX = `labkit:${classUrl.pathname}`;
 
 /** @param {import("../book/membership.js").Member} member */
-export function overview({ token, id, name }) {
+export async function overview({ token, id, name }) {
   const [news, guestWork] = [element("div", {}), element("div", {})];
   follow(() => redraw(news, ...describeClass()));
   offerGuestWork(guestWork);
@@ -29,6 +31,7 @@ export function overview({ token, id, name }) {
     { class: "class-card" },
     element("h2", {}, t("You have joined as {name}", { name })),
     element("p", { class: "muted" }, id === name ? "" : t("Student ID: {id}", { id })),
+    (await lacksEngine()) ? terminalSteps(link) : "",
     element(
       "div",
       { class: "class-row" },
@@ -45,6 +48,26 @@ export function overview({ token, id, name }) {
     ),
     linkField(link),
   );
+}
+
+/** Explains how to work in a class whose book has no engine. @param {string} link */
+function terminalSteps(link) {
+  const install = element(
+    "a",
+    { href: new URL("students/install.html", bookUrl).href },
+    t("Install labkit on your computer."),
+  );
+  const join = t("Copy and run this command, which is `labkit join` with your personal link:");
+  const work = t("In the folder that it creates, run `labkit shell LAB`.");
+  const steps = element(
+    "ol",
+    { class: "class-steps" },
+    element("li", {}, install),
+    element("li", {}, ...prose(join), linkField(`labkit join '${link}'`, t("Command to join"))),
+    element("li", {}, ...prose(work)),
+  );
+  const advice = t("No work is sent until you also join in a terminal.");
+  return element("div", {}, missingEngineNotice([advice]), steps);
 }
 
 /** @param {string} title @param {(Node | string)[][]} rows */

@@ -3,7 +3,9 @@
 import { MEMBER_KEY, member } from "../book/membership.js";
 import { localized, t } from "../book/messages.js";
 import { element, inSession, store } from "../book/page.js";
-import { button, messageOf } from "../lab/controls.js";
+import { lacksEngine } from "../engine/edition.js";
+import { button, messageOf, prose } from "../lab/controls.js";
+import { missingEngineNotice } from "../lab/unavailable.js";
 import { post, statusOf } from "./api.js";
 import { form, loadClassStyle, loadDialogStyle } from "./parts.js";
 
@@ -34,7 +36,10 @@ export async function mount(place) {
   if (staff) return (await import("./wall.js")).showWall(staff, forgetLink);
   const card = element("div", { class: "class-card" });
   place.replaceChildren(invitation ? card : "");
-  if (member) place.append((await import("./overview.js")).overview(member));
+  if (member) {
+    const { overview } = await import("./overview.js");
+    place.append(await overview(member));
+  }
   if (invitation) await invite(card, invitation);
 }
 
@@ -62,8 +67,10 @@ async function invite(card, token) {
   const name = element("input", { required: "", pattern: ".*\\S.*", maxlength: "60", autocomplete: "name" });
   const joinWithName = async () => join(await post(token, "join", { name: name.value.trim() }));
   const text = t("Your instructor will see your name and your work in the labs. The details are below.");
+  const advice = t("You need labkit on your computer. Join here to get your `labkit join` command for the terminal.");
   card.replaceChildren(
     element("h2", {}, localized(reply.course)),
+    (await lacksEngine()) ? missingEngineNotice(prose(advice)) : "",
     element("p", {}, text),
     reply.needsName
       ? form([element("label", {}, t("Your name"), name)], t("Join the class"), joinWithName)

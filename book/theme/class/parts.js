@@ -42,8 +42,8 @@ export function setText(element, text) {
 }
 
 /** Creates a field with a secret link, which can be copied without showing it. @param {string} link */
-export function linkField(link) {
-  const input = element("input", { type: "password", value: link, readonly: "", "aria-label": t("Personal link") });
+export function linkField(link, label = t("Personal link")) {
+  const input = element("input", { type: "password", value: link, readonly: "", "aria-label": label });
   const show = () => {
     input.type = "text";
     input.select();

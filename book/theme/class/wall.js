@@ -2,7 +2,9 @@
 
 import { localized, t } from "../book/messages.js";
 import { element, loadStyle } from "../book/page.js";
-import { button, download, menu, messageOf } from "../lab/controls.js";
+import { lacksEngine } from "../engine/edition.js";
+import { button, download, menu, messageOf, prose } from "../lab/controls.js";
+import { missingEngineNotice } from "../lab/unavailable.js";
 import { statusOf } from "./api.js";
 import { announce, examState, listStudents, manageExam, showJoinLink, showStudent } from "./dialogs.js";
 import { Lanes } from "./lanes.js";
@@ -21,6 +23,12 @@ export async function showWall(token, forgetToken) {
   const problem = element("p", { class: "wall-problem", role: "alert" });
   const announcement = element("p", { class: "wall-announcement" });
   const head = header(staff, forgetToken);
+  if (await lacksEngine()) {
+    const advice = t(
+      "Students work in a terminal, with `labkit join LINK` and `labkit shell LAB`. You cannot open copies of their clusters.",
+    );
+    head.element.append(missingEngineNotice(prose(advice)));
+  }
   const wall = element(
     "main",
     { class: "wall" },

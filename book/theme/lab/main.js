@@ -27,6 +27,9 @@ export async function mount(place) {
   } else if (isEmbedded) {
     const text = t("To try these commands here, open this book with ");
     place.append(element("p", {}, text, element("samp", {}, "labkit book serve")));
+  } else if (!host) {
+    const { unavailableNotice } = await import("./unavailable.js");
+    place.before(await unavailableNotice(lab));
   }
   place.classList.add("mounted");
 }

@@ -1,15 +1,17 @@
 // The page "My work". It adds the state of the saved work and the downloads to the table of labs.
 
+import { member } from "../book/membership.js";
 import { dateAndTime, plural, t } from "../book/messages.js";
 import { bookUrl, element, loadStyle } from "../book/page.js";
 import { labOfLink, renderProgress } from "../book/progress.js";
 import { isDrill } from "../engine/edition.js";
 import { hasWholeBook, storeWholeBook } from "../engine/offline.js";
-import { button, download, messageOf } from "../lab/controls.js";
+import { button, download, messageOf, prose } from "../lab/controls.js";
 import { findHost } from "../lab/host.js";
 import { readJournal } from "../lab/journal.js";
 import { askToKeep } from "../lab/keeping.js";
 import { rememberStudent, studentId, studentInput } from "../lab/student.js";
+import { unavailableNotice } from "../lab/unavailable.js";
 import { readLabs, writeBackup, zipExports } from "./backup.js";
 import { restore } from "./restore.js";
 
@@ -20,7 +22,14 @@ import { restore } from "./restore.js";
 export async function mount(place) {
   if (document.documentElement.classList.contains("print")) return;
   const host = await findHost();
-  if (!host || host.isNative) {
+  if (!host) {
+    const text = t(
+      "`labkit shell LAB` saves your work on your computer, and `labkit submit --all` packs it for your instructor.",
+    );
+    place.append(await unavailableNotice("LAB"), member ? "" : element("p", {}, ...prose(text)));
+    return;
+  }
+  if (host.isNative) {
     const text = t(
       "With this book, your work is saved on your computer and not in the browser. Submit it from each lab.",
     );
