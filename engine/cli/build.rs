@@ -22,7 +22,15 @@ fn module() -> io::Result<Vec<u8>> {
     println!("cargo::rerun-if-env-changed=LABKIT_ENGINE");
     let Some(file) = std::env::var_os("LABKIT_ENGINE") else { return Ok(Vec::new()) };
     println!("cargo::rerun-if-changed={}", file.display());
-    fs::read(file)
+    match fs::read(&file) {
+        Ok(module) if module.is_empty() => {
+            Err(io::Error::other(format!("LABKIT_ENGINE: {} is empty", file.display())))
+        }
+        Ok(module) => Ok(module),
+        Err(error) => {
+            Err(io::Error::other(format!("LABKIT_ENGINE: cannot read {}: {error}", file.display())))
+        }
+    }
 }
 
 fn add_folder(archive: &mut ZipWriter<File>, folder: &Path) -> io::Result<()> {

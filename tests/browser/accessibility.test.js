@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { launch, serveFolder } from "./browser.js";
+import { THOROUGH } from "./depth.js";
 import { findings } from "./findings.js";
 import { SITE } from "./site.js";
 import { Student } from "./student.js";
@@ -29,28 +30,32 @@ after(() => {
 });
 
 for (const { language, colorScheme, width } of VARIANTS) {
-  test(`pages have no serious findings: ${language}, ${colorScheme}, ${width} px`, async () => {
-    const page = await browser.newPage({ colorScheme, viewport: { width, height: 850 } });
-    const found = [];
-    for (const path of PAGES) {
-      await page.goto(`${site.url}${language}/${path}`, { waitUntil: "networkidle" });
-      found.push(...(await findings(page)));
-    }
-    const student = new Student(page);
-    await student.start(`${site.url}${language}/${LAB}`);
-    await student.run("kubectl get nodes -o yaml | head > node.yaml; labkit answer missing etcd");
-    for (const tab of await page.locator(".lab-tabs [role=tab]").all()) {
-      await tab.click();
-      const content = page.locator(`#${await tab.getAttribute("aria-controls")}`);
-      await content.locator(".xterm, .cm-line, svg[role]").first().waitFor();
-      found.push(...(await findings(page)));
-    }
-    await page.close();
-    assert.deepEqual(found, []);
-  });
+  test(
+    `seven kinds of pages and a running lab have no serious findings: ${language}, ${colorScheme}, ${width} px`,
+    THOROUGH,
+    async () => {
+      const page = await browser.newPage({ colorScheme, viewport: { width, height: 850 } });
+      const found = [];
+      for (const path of PAGES) {
+        await page.goto(`${site.url}${language}/${path}`, { waitUntil: "networkidle" });
+        found.push(...(await findings(page)));
+      }
+      const student = new Student(page);
+      await student.start(`${site.url}${language}/${LAB}`);
+      await student.run("kubectl get nodes -o yaml | head > node.yaml; labkit answer missing etcd");
+      for (const tab of await page.locator(".lab-tabs [role=tab]").all()) {
+        await tab.click();
+        const content = page.locator(`#${await tab.getAttribute("aria-controls")}`);
+        await content.locator(".xterm, .cm-line, svg[role]").first().waitFor();
+        found.push(...(await findings(page)));
+      }
+      await page.close();
+      assert.deepEqual(found, []);
+    },
+  );
 }
 
-test("text and diagrams are dark on paper, even in the dark theme", async () => {
+test("text and diagrams are dark on paper, even in the dark theme", THOROUGH, async () => {
   const page = await browser.newPage({ colorScheme: "dark" });
   await page.goto(`${site.url}en/labs/session-1/follow-one-pod/index.html`);
   await page.emulateMedia({ media: "print" });
@@ -66,7 +71,7 @@ test("text and diagrams are dark on paper, even in the dark theme", async () => 
   await page.close();
 });
 
-test("a lab works with the keyboard alone", async () => {
+test("a lab works with the keyboard alone", THOROUGH, async () => {
   const page = await browser.newPage();
   const student = new Student(page);
   const press = async (/** @type {string[]} */ ...keys) => {

@@ -1,4 +1,4 @@
-// Runs `labkit class serve` with the course in tests/browser/class, and sends it the requests of scripted students.
+// Runs `labkit class serve`, by default with the course in tests/browser/class, and sends it the requests of scripted students.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -14,19 +14,27 @@ export const COURSE = resolve("tests/browser/class");
 /** @param {string} link */
 export const tokenOf = (link) => link.split("=")[1];
 
-/** Without a roster, the class is a workshop. @param {string} [roster] */
-export async function serveClass(roster) {
+/**
+ * Without a roster, the class is a workshop.
+ * @param {{ roster?: string, course?: string, engine?: string | null }} [options]
+ */
+export async function serveClass({ roster, course = COURSE, engine = ENGINE } = {}) {
   const home = await mkdtemp(join(tmpdir(), "labkit-"));
   const folder = join(home, "class");
-  const words = ["class", "serve", folder, "--course", COURSE, "--engine", resolve(ENGINE), "--listen", "127.0.0.1:0"];
+  const words = ["class", "serve", folder, "--course", course, "--listen", "127.0.0.1:0"];
+  if (engine) words.push("--engine", engine);
   if (roster) await writeFile(join(home, "roster.csv"), roster);
   const server = spawn(labkit, [...words, "--json", ...(roster ? ["--roster", join(home, "roster.csv")] : [])], {
     env: { HOME: home, PATH: process.env.PATH },
-    stdio: ["ignore", "pipe", "inherit"],
+    stdio: ["ignore", "pipe", "pipe"],
   });
-  const exit = once(server, "exit");
+  let messages = "";
+  server.stderr.setEncoding("utf8").on("data", (text) => {
+    messages += text;
+  });
+  const exit = once(server, "close");
   const [line] = await Promise.race([once(createInterface(server.stdout), "line"), exit]);
-  assert.equal(typeof line, "string", "the server has not started");
+  assert.equal(typeof line, "string", `the server has not started: ${messages}`);
   /** @type {{ wall: string, join: string, links: string }} */
   const printed = JSON.parse(line);
   const url = printed.wall.split("#")[0];
@@ -44,6 +52,8 @@ export async function serveClass(roster) {
     url,
     folder,
     ask,
+    /** Returns the standard error of the server so far. */
+    messages: () => messages,
     /** @param {string} id */
     async linkOf(id) {
       const rows = (await readFile(printed.links, "utf8")).split(/\r?\n/).map((row) => row.split(","));

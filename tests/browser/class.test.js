@@ -9,6 +9,7 @@ import { after, afterEach, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { launch, serveFolder, TIMEOUT_MS } from "./browser.js";
 import { COURSE, serveClass } from "./class-server.js";
+import { THOROUGH } from "./depth.js";
 import { findings } from "./findings.js";
 import { buildBook, labkit } from "./site.js";
 import { Student } from "./student.js";
@@ -16,10 +17,13 @@ import { Student } from "./student.js";
 const LAB = "labs/colors/index.html";
 const MARKUP = "<img src=x>";
 const DAY_MS = 24 * 60 * 60 * 1000;
-const ROSTER = ["id,name", ...["id1", "id2", "id3", "id4", "id5", "id6"].map((id) => `${id},Student ${id}`)].join("\n");
+const ROSTER = [
+  "id,name",
+  ...["id1", "id2", "id3", "id4", "id5", "id6", "id7"].map((id) => `${id},Student ${id}`),
+].join("\n");
 
-const [browser, room, workshop] = await Promise.all([launch(), serveClass(ROSTER), serveClass()]);
-after(() => Promise.all([browser.close(), room.close(), workshop.close()]));
+const [browser, room] = await Promise.all([launch(), serveClass({ roster: ROSTER })]);
+after(() => Promise.all([browser.close(), room.close()]));
 
 /** @type {Student[]} */
 const users = [];
@@ -75,7 +79,35 @@ async function hasKeys(student, keys) {
   await student.reads(`keys: ${keys}.`);
 }
 
-test("work follows a student to another computer, and a conflict offers both versions", async () => {
+test("a student joins and works, and the wall and the gradebook show it", async () => {
+  const student = await computer();
+  await joinAs(student, "id7");
+  assert.equal(await student.page.locator(".lab-unavailable").count(), 0);
+  await student.start(`${room.url}en/${LAB}`);
+  await student.run("etcdctl put sky blue; labkit check");
+  await student.sees(".lab-task", "Task 2/4");
+  await arrives("id7", "sky blue");
+  await student.sees(".class-state", "Saved");
+  const points = Number.parseInt(await student.page.locator(".lab-points").innerText(), 10);
+  assert.ok(points > 0);
+  await student.press("Raise your hand");
+
+  const staff = await computer();
+  await staff.page.goto(room.wall);
+  await staff.sees(".wall-hand", "Student id7");
+  await staff.press("Lower the hand");
+  assert.equal(await gradeOf(staff, "id7", "colors"), points);
+});
+
+/** Downloads the gradebook, and returns one of its cells. @param {Student} staff @param {string} id @param {string} lab */
+async function gradeOf(staff, id, lab) {
+  const gradebook = await staff.download(() => staff.press("Download the gradebook"));
+  const [header, ...rows] = gradebook.split(/\r?\n/);
+  const column = header.split(",").findIndex((name) => name.includes(lab));
+  return Number(rows.find((row) => row.includes(id))?.split(",")[column] ?? assert.fail(gradebook));
+}
+
+test("work follows a student to another computer, and a conflict offers both versions", THOROUGH, async () => {
   const [home, campus] = [await computer(), await computer()];
   await joinAs(home, "id1");
   assert.equal(home.page.url(), `${room.url}en/students/class.html`);
@@ -121,7 +153,7 @@ test("work follows a student to another computer, and a conflict offers both ver
   await arrives("id1", "closing");
 });
 
-test("work waits for five minutes offline, and another page sends it after a reload", async () => {
+test("work waits for five minutes offline, and another page sends it after a reload", THOROUGH, async () => {
   const student = await computer();
   const { page } = student;
   await joinAs(student, "id2");
@@ -156,7 +188,7 @@ test("work waits for five minutes offline, and another page sends it after a rel
   assert.equal((await room.readWall()).students.find(({ id }) => id === "id2")?.work?.otherVersions, 0);
 });
 
-test("on a shared computer, nobody sends or sees the work of another student", async () => {
+test("on a shared computer, nobody sends or sees the work of another student", THOROUGH, async () => {
   const student = await computer();
   const { page } = student;
   await student.start(`${room.url}en/${LAB}`);
@@ -198,7 +230,7 @@ test("on a shared computer, nobody sends or sees the work of another student", a
   await arrives("id3", "guest");
 });
 
-test("a revoked link stops sending, and the new link sends what has waited", async () => {
+test("a revoked link stops sending, and the new link sends what has waited", THOROUGH, async () => {
   const [student, staff] = [await computer(), await computer()];
   await joinAs(student, "id6");
   await student.start(`${room.url}en/${LAB}`);
@@ -220,87 +252,89 @@ test("a revoked link stops sending, and the new link sends what has waited", asy
   await arrives("id6", "later");
 });
 
-test("an exam runs on the server's clock from the link to the gradebook, on a computer that is a day wrong", async () => {
-  const [student, staff] = [await computer({ serviceWorkers: "block" }), await computer()];
-  const { page } = student;
-  const skew = `{ const now = Date.now; Date.now = () => now() + ${DAY_MS}; }`;
-  await page.clock.setSystemTime(Date.now() + DAY_MS);
-  await page.context().route("**/engine/wasi.js", async (route) => {
-    const response = await route.fetch();
-    await route.fulfill({ response, body: skew + (await response.text()) });
-  });
-  await joinAs(student, "id5");
-  /** @param {number} opensSeconds @param {number} closesSeconds */
-  const schedule = (opensSeconds, closesSeconds) => {
-    const [opens, closes] = [opensSeconds, closesSeconds].map((seconds) => new Date(Date.now() + 1000 * seconds));
-    return room.ask(room.wall, "POST", "staff/exam", { lab: "midterm", opens, closes });
-  };
-  await schedule(600, 1200);
-  await page.goto(`${room.url}en/index.html`);
-  await student.sees(".class-news", /Opens in 9:\d\d/);
-  await look(student, "exam-countdown");
+test(
+  "an exam runs on the server's clock from the link to the gradebook, on a computer that is a day wrong",
+  THOROUGH,
+  async () => {
+    const [student, staff] = [await computer({ serviceWorkers: "block" }), await computer()];
+    const { page } = student;
+    const skew = `{ const now = Date.now; Date.now = () => now() + ${DAY_MS}; }`;
+    await page.clock.setSystemTime(Date.now() + DAY_MS);
+    await page.context().route("**/engine/wasi.js", async (route) => {
+      const response = await route.fetch();
+      await route.fulfill({ response, body: skew + (await response.text()) });
+    });
+    await joinAs(student, "id5");
+    /** @param {number} opensSeconds @param {number} closesSeconds */
+    const schedule = (opensSeconds, closesSeconds) => {
+      const [opens, closes] = [opensSeconds, closesSeconds].map((seconds) => new Date(Date.now() + 1000 * seconds));
+      return room.ask(room.wall, "POST", "staff/exam", { lab: "midterm", opens, closes });
+    };
+    await schedule(600, 1200);
+    await page.goto(`${room.url}en/index.html`);
+    await student.sees(".class-news", /Opens in 9:\d\d/);
+    await look(student, "exam-countdown");
 
-  await staff.page.goto(room.wall);
-  await staff.page.getByLabel("Lab", { exact: true }).selectOption("midterm");
-  await staff.press("Exam times");
-  await look(staff, "wall-exam-times");
-  await staff.press("Open now");
-  await page.getByRole("link", { name: "Go to the exam" }).click();
-  await student.press("Start the lab");
-  await student.sees(".lab-countdown", /^2\d:\d\d left/);
-  const offsetMs = await page.workers()[0].evaluate(() => Date.now() - performance.timeOrigin);
-  assert.ok(offsetMs >= DAY_MS, "the clock of the lab is wrong, too");
-  await student.waitForPrompt();
-  await put(student, "a");
-  await openTask(student, 2);
-  await student.sees("#task-more + p", /kept for \dh/);
-  await put(student, "z");
-  await openTask(student, 1);
-  await hasKeys(student, "a");
-  await look(student, "exam-tasks");
-  await staff.press("Announce");
-  await staff.page.locator("dialog input").fill(`Task 1 needs three keys. ${MARKUP}`);
-  await staff.press("Send");
-  await student.sees(".class-news", MARKUP);
+    await staff.page.goto(room.wall);
+    await staff.page.getByLabel("Lab", { exact: true }).selectOption("midterm");
+    await staff.press("Exam times");
+    await look(staff, "wall-exam-times");
+    await staff.press("Open now");
+    await page.getByRole("link", { name: "Go to the exam" }).click();
+    await student.press("Start the lab");
+    await student.sees(".lab-countdown", /^2\d:\d\d left/);
+    const offsetMs = await page.workers()[0].evaluate(() => Date.now() - performance.timeOrigin);
+    assert.ok(offsetMs >= DAY_MS, "the clock of the lab is wrong, too");
+    await student.waitForPrompt();
+    await put(student, "a");
+    await openTask(student, 2);
+    await student.sees("#task-more + p", /kept for \dh/);
+    await put(student, "z");
+    await openTask(student, 1);
+    await hasKeys(student, "a");
+    await look(student, "exam-tasks");
+    await staff.press("Announce");
+    await staff.page.locator("dialog input").fill(`Task 1 needs three keys. ${MARKUP}`);
+    await staff.press("Send");
+    await student.sees(".class-news", MARKUP);
 
-  await schedule(-60, 240);
-  await student.sees(".lab-exam-banner", "Less than 5 minutes");
-  await look(student, "exam-five-minutes");
-  await look(staff, "wall-exam");
-  await staff.press("Exam times");
-  await staff.press("Close in one minute");
-  await student.sees(".lab-exam-banner", "Less than 1 minute is");
-  await staff.press("Students");
-  await staff.page.locator("dialog").getByRole("button", { name: "Student id5" }).click();
-  await staff.page.getByLabel("Extra minutes in exams").fill("10");
-  await staff.press("Set the extra time");
-  await student.sees(".lab-countdown", /^10:\d\d left/);
-  await student.sees(".lab-notice", "more time");
+    await schedule(-60, 240);
+    await student.sees(".lab-exam-banner", "Less than 5 minutes");
+    await look(student, "exam-five-minutes");
+    await look(staff, "wall-exam");
+    await staff.press("Exam times");
+    await staff.press("Close in one minute");
+    await student.sees(".lab-exam-banner", "Less than 1 minute is");
+    await staff.press("Students");
+    await staff.page.locator("dialog").getByRole("button", { name: "Student id5" }).click();
+    await staff.page.getByLabel("Extra minutes in exams").fill("10");
+    await staff.press("Set the extra time");
+    await student.sees(".lab-countdown", /^10:\d\d left/);
+    await student.sees(".lab-notice", "more time");
 
-  await schedule(-1200, -600 + 15);
-  await student.sees(".lab-countdown", /^0:0[1-4] left/);
-  await student.enter("etcdctl put b 1");
-  await student.sees("dialog", "The class server has your work");
-  await look(student, "exam-end");
-  await student.press("Close");
-  await put(student, "c");
-  await student.sees(".lab-exam-banner", "does not count");
+    await schedule(-1200, -600 + 15);
+    await student.sees(".lab-countdown", /^0:0[1-4] left/);
+    await student.enter("etcdctl put b 1");
+    await student.sees("dialog", "The class server has your work");
+    await look(student, "exam-end");
+    await student.press("Close");
+    await put(student, "c");
+    await student.sees(".lab-exam-banner", "does not count");
 
-  await staff.page.reload();
-  const [header, ...rows] = (await staff.download(() => staff.press("Download the gradebook"))).split(/\r?\n/);
-  const column = header.split(",").findIndex((name) => name.includes("midterm"));
-  assert.equal(Number(rows.find((row) => row.includes("id5"))?.split(",")[column]), 27, `${header}\n${rows}`);
-  await staff.page.getByLabel("Lab", { exact: true }).selectOption("midterm");
-  await staff.sees("h1", "Midterm");
-  const copy = await openCopy(staff, "id5");
-  await hasKeys(copy, "a b");
+    await staff.page.reload();
+    assert.equal(await gradeOf(staff, "id5", "midterm"), 27);
+    await staff.page.getByLabel("Lab", { exact: true }).selectOption("midterm");
+    await staff.sees("h1", "Midterm");
+    const copy = await openCopy(staff, "id5");
+    await hasKeys(copy, "a b");
 
-  const exam = () => staff.page.request.get(`${room.url}class/exam/midterm/`).then((reply) => reply.status());
-  assert.equal(await exam(), 200);
-  await staff.page.getByLabel("More").click();
-  await staff.press("Close the wall");
-  await until("the exam is closed to this browser", async () => (await exam()) === 401);
-});
+    const exam = () => staff.page.request.get(`${room.url}class/exam/midterm/`).then((reply) => reply.status());
+    assert.equal(await exam(), 200);
+    await staff.page.getByLabel("More").click();
+    await staff.press("Close the wall");
+    await until("the exam is closed to this browser", async () => (await exam()) === 401);
+  },
+);
 
 /** @param {Student} student @param {number} number */
 async function openTask(student, number) {
@@ -322,7 +356,7 @@ async function openCopy({ page }, name) {
   return new Student(tab);
 }
 
-test("an exam without a server warns, and ends clearly", async (context) => {
+test("an exam without a server warns, and ends clearly", THOROUGH, async (context) => {
   const home = await mkdtemp(join(tmpdir(), "labkit-"));
   context.after(() => rm(home, { recursive: true }));
   const words = ["pack", "midterm", "--exam", "--minutes", "2", "--course", COURSE, "--out", join(home, "handout")];
@@ -349,7 +383,9 @@ test("an exam without a server warns, and ends clearly", async (context) => {
   assert.match(await student.download(() => student.press("Download submission.yaml")), /a 1/);
 });
 
-test("the wall shows a workshop of 30 and of 300", async () => {
+test("the wall shows a workshop of 30 and of 300", THOROUGH, async (context) => {
+  const workshop = await serveClass();
+  context.after(workshop.close);
   const student = await computer();
   await student.page.goto(workshop.join);
   await student.page.getByLabel("Your name").fill(MARKUP);
@@ -394,12 +430,12 @@ test("the wall shows a workshop of 30 and of 300", async () => {
   /** @type {string[]} */
   const links = [];
   for (const size of [30, 300]) {
-    while (links.length < size - 1) links.push(await addParticipant(links.length, journals));
+    while (links.length < size - 1) links.push(await addParticipant(workshop, links.length, journals));
     for (const [language, colorScheme] of /** @type {const} */ ([
       ["en", "light"],
       ["ko", "dark"],
     ])) {
-      await Promise.all(links.map(pulseOf));
+      await Promise.all(links.map((link, index) => pulseOf(workshop, link, index)));
       await page.emulateMedia({ colorScheme });
       await page.goto(`${workshop.url}${language}/students/class.html`);
       await staff.sees(".wall-figures", `/ ${size}`);
@@ -433,8 +469,11 @@ test("the wall shows a workshop of 30 and of 300", async () => {
   await staff.sees(".wall-problem", "out of date");
 });
 
-/** Adds a scripted student, and returns the link. Every eighth one is stuck. @param {number} index @param {string[]} journals */
-async function addParticipant(index, journals) {
+/**
+ * Adds a scripted student, and returns the link. Every eighth one is stuck.
+ * @param {typeof room} workshop @param {number} index @param {string[]} journals
+ */
+async function addParticipant(workshop, index, journals) {
   const name = `${index % 3 === 0 ? "참가자" : "Participant"} ${index + 1}`;
   const link = `#join=${JSON.parse(await workshop.ask(workshop.join, "POST", "join", { name })).token}`;
   const journal = journals[[2, 3, 0, 3, 1, 4, 5, 2, 3, 4, -1][index % 11]];
@@ -448,8 +487,8 @@ async function addParticipant(index, journals) {
   return JSON.parse(await workshop.ask(workshop.wall, "POST", "staff/revoke", { key })).link;
 }
 
-/** @param {string} link @param {number} index */
-function pulseOf(link, index) {
+/** @param {typeof room} workshop @param {string} link @param {number} index */
+function pulseOf(workshop, link, index) {
   const choice = ["1. Yes, always.", "2. No, never.", "2. 바꾸지 않습니다.", "2. No, never."][index % 4];
   const vote = { quiz: `${LAB}#1`, question: "Does a read change the revision?", choice };
   return workshop.ask(link, "POST", "pulse", { lab: "colors", hand: index % 23 === 2, vote });

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { launch, serveFolder } from "./browser.js";
+import { THOROUGH } from "./depth.js";
 import { SITE } from "./site.js";
 import { Student } from "./student.js";
 
@@ -14,7 +15,7 @@ after(() => {
   return browser.close();
 });
 
-test("the home page plays a run in a loop, and loads the engine only on request", async () => {
+test("the home page plays a run in a loop, and loads the engine only on request", THOROUGH, async () => {
   const student = new Student(await browser.newPage({ viewport }));
   const { page } = student;
   /** @type {string[]} */
@@ -37,7 +38,7 @@ test("the home page plays a run in a loop, and loads the engine only on request"
   await page.close();
 });
 
-test("the home page stands still for reduced motion, and each door leads to its lab", async () => {
+test("the home page stands still for reduced motion, and each door leads to its lab", THOROUGH, async () => {
   const student = new Student(await browser.newPage({ viewport, reducedMotion: "reduce" }));
   const { page } = student;
   for (const [door, number] of [
@@ -55,7 +56,7 @@ test("the home page stands still for reduced motion, and each door leads to its 
   await page.close();
 });
 
-test("the live picture fits its box, with text of at least 11 pixels", async () => {
+test("the live picture fits its box, with text of at least 11 pixels", THOROUGH, async () => {
   const student = new Student(await browser.newPage({ viewport, reducedMotion: "reduce" }));
   const { page } = student;
   await student.start(`${site.url}en/labs/session-1/the-first-pod/index.html`);

@@ -1,28 +1,24 @@
-// Plays every lab by clicking the commands of its page, on a plain web server. A student who answers correctly must get
-// full marks, in the page and from the native program. Counterpart: engine/cli/tests/it/readmes.rs.
-// LABKIT_PAGES selects labs, and LABKIT_BROWSERS browsers.
+// Plays labs by clicking the commands of their pages, on a plain web server. A student who answers correctly must get
+// full marks, in the page and from the native program. The languages alternate, because their commands are the same.
 
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
-import { after, before, describe, test } from "node:test";
+import { after, describe, test } from "node:test";
 import { parse } from "yaml";
 import { launch, serveFolder } from "./browser.js";
-import { chosen, grade, SITE } from "./site.js";
+import { THOROUGH } from "./depth.js";
+import { grade, LABS, pageOf, SITE } from "./site.js";
 import { Student } from "./student.js";
 
+const BLOCKS = "main pre > code:not([class*=language-])";
 /** Blocks whose commands do not end by themselves. Their output goes to the file `shown`, where `find` scripts read it. */
 const LONG_RUNNING = /--watch|etcdctl watch|sh controller\.sh/;
 const IN_FIREFOX = ["session-1/the-first-pod", "session-2/kill-the-leader", "session-3/who-are-you"];
-const BROWSERS = (process.env.LABKIT_BROWSERS ?? "chromium,firefox").split(",");
 /** Advances the lab's clock by the time that a student needs to read a paragraph. */
 const READ_ON = `labkit clock --json | grep -q '"paused": *true' || labkit clock +3s`;
 
-const labs = chosen(
-  readdirSync("labs", { recursive: true, encoding: "utf8" })
-    .flatMap((path) => path.match(/^([^/]+\/[^/]+)\/lab\.yaml$/)?.[1] ?? [])
-    .sort(),
-);
+const site = await serveFolder(SITE);
 
 /** Returns the rest of the command `labkit answer ID`. @param {string} lab @param {string} id */
 function answer(lab, id) {
@@ -52,12 +48,21 @@ async function runInstead(student, button, command) {
   await student.run(command);
 }
 
-/** @param {Student} student @param {string} url @param {string} lab */
-async function play(student, url, lab) {
-  await student.start(`${url}/labs/${lab}/index.html`);
+/** Returns the commands that a lab's page offers. @param {Student} student @param {string} language @param {string} lab */
+async function commandsOf({ page }, language, lab) {
+  await page.goto(`${site.url}${language}/${pageOf(lab)}`);
+  await page.locator(".lab-start.mounted > button").waitFor();
+  return page
+    .locator(`${BLOCKS} .lab-insert`)
+    .evaluateAll((buttons) => buttons.map((button) => button.getAttribute("value")));
+}
+
+/** @param {Student} student @param {string} language @param {string} lab */
+async function play(student, language, lab) {
+  await student.start(`${site.url}${language}/${pageOf(lab)}`);
   const folded = student.page.locator("details:is(.solution, .fold, .afterwards) > summary");
   for (const summary of await folded.all()) await summary.click();
-  for (const block of await student.page.locator("main pre > code:not([class*=language-])").all()) {
+  for (const block of await student.page.locator(BLOCKS).all()) {
     const buttons = await block.locator(".lab-insert").all();
     for (const button of buttons) await follow(student, lab, button, await block.innerText());
     if (buttons.length > 0) await runInstead(student, buttons[0], READ_ON);
@@ -75,46 +80,74 @@ async function play(student, url, lab) {
   assert.deepEqual(student.errors, []);
 }
 
-for (const name of BROWSERS) {
-  assert.ok(name === "chromium" || name === "firefox", `unknown browser ${name}`);
-  const played = labs.filter((lab) => name === "chromium" || IN_FIREFOX.includes(lab));
-  // The labs run at the same time, because they wait most of the time. In Firefox, only one page can have the focus.
-  describe(name, { concurrency: name === "firefox" ? 1 : 3 }, () => {
-    /** @type {ReturnType<typeof launch> | undefined} */
-    let browser;
-    /** @type {Awaited<ReturnType<typeof serveFolder>>} */
-    let site;
-    before(async () => {
-      site = await serveFolder(SITE);
-    });
-    after(async () => {
-      site.close();
-      await (await browser)?.close();
-    });
-    test(`a drill in ${name}`, async () => {
-      browser ??= launch(name);
-      const student = new Student(await (await browser).newPage());
-      await student.start(`${site.url}ko/drills.html?drill=7484`);
-      await student.run("kubectl scale deployment backend -n shop --replicas=1; labkit clock +30s");
-      await student.sees(".lab-explanation", "kubectl get deployments");
-      await student.start(`${site.url}en/drills.html?drill=ledger-42`);
-      await student.page.getByRole("button", { name: "Give up" }).click();
-      await student.page.getByRole("button", { name: "Show the explanation" }).click();
-      await student.sees(".drill-explanation", "Cause: ");
-      await student.page.locator(".drill-bar .failed:not([style='flex: 0'])").first().waitFor({ state: "attached" });
-      await student.page.close();
-    });
-    for (const [language, lab] of ["en", "ko"].flatMap((language) => played.map((lab) => [language, lab]))) {
-      test(`${language}/${lab} in ${name}`, async (context) => {
-        browser ??= launch(name);
-        const page = await (await browser).newPage();
-        await play(new Student(page), site.url + language, lab)
-          .catch(async (error) => {
-            context.diagnostic(await page.locator(".lab-bench").innerText());
-            throw error;
-          })
-          .finally(() => page.close());
-      });
+/** @param {"chromium" | "firefox"} name @param {string[]} labs @param {string[]} drills */
+function testIn(name, labs, drills) {
+  /** @type {ReturnType<typeof launch> | undefined} */
+  let browser;
+  after(async () => (await browser)?.close());
+
+  /** @param {(student: Student) => Promise<void>} body @returns {(context: import("node:test").TestContext) => Promise<void>} */
+  const inNewPage = (body) => async (context) => {
+    browser ??= launch(name);
+    const page = await (await browser).newPage();
+    try {
+      await body(new Student(page));
+    } catch (error) {
+      context.diagnostic((await page.locator(".lab-bench").allInnerTexts()).join());
+      throw error;
+    } finally {
+      await page.close();
     }
-  });
+  };
+
+  test(`drill 7484 is repaired in ${name}`, inNewPage(repairDrill));
+  for (const drill of drills) {
+    test(
+      `drill ${drill} is given up in ${name}`,
+      THOROUGH,
+      inNewPage((student) => giveUpDrill(student, drill)),
+    );
+  }
+  for (const [index, lab] of labs.entries()) {
+    const language = index % 2 === 0 ? "ko" : "en";
+    test(
+      `${language}/${lab} earns full marks in ${name}`,
+      inNewPage((student) => play(student, language, lab)),
+    );
+  }
 }
+
+/** @param {Student} student */
+async function repairDrill(student) {
+  await student.start(`${site.url}ko/drills.html?drill=7484`);
+  await student.run("kubectl scale deployment backend -n shop --replicas=1; labkit clock +30s");
+  await student.sees(".lab-explanation", "kubectl get deployments");
+}
+
+/** @param {Student} student @param {string} drill */
+async function giveUpDrill(student, drill) {
+  await student.start(`${site.url}en/drills.html?drill=${drill}`);
+  await student.page.getByRole("button", { name: "Give up" }).click();
+  await student.page.getByRole("button", { name: "Show the explanation" }).click();
+  await student.sees(".drill-explanation", "Cause: ");
+  await student.page.locator(".drill-bar .failed:not([style='flex: 0'])").first().waitFor({ state: "attached" });
+}
+
+describe("pages of labs", () => {
+  after(site.close);
+
+  test(`${LABS.length} labs offer the same commands in English and Korean`, async (context) => {
+    const browser = await launch();
+    context.after(() => browser.close());
+    const student = new Student(await browser.newPage());
+    for (const lab of LABS) {
+      assert.deepEqual(await commandsOf(student, "ko", lab), await commandsOf(student, "en", lab));
+    }
+    assert.deepEqual(student.errors, []);
+  });
+
+  const drills = readdirSync("labs/drills/applications").map((application) => `${application}-42`);
+  // The labs run at the same time, because they wait most of the time. In Firefox, only one page can have the focus.
+  describe("Chromium", { concurrency: 3 }, () => testIn("chromium", LABS, drills));
+  describe("Firefox", THOROUGH, () => testIn("firefox", IN_FIREFOX, ["ledger-42"]));
+});

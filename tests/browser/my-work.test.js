@@ -8,7 +8,8 @@ import axe from "axe-core";
 import { unzipSync } from "fflate";
 import { exported } from "../../book/theme/lab/journal.js";
 import { launch, serveFolder } from "./browser.js";
-import { SITE } from "./site.js";
+import { THOROUGH } from "./depth.js";
+import { pageOf, SITE } from "./site.js";
 import { Student } from "./student.js";
 
 const [browser, site] = await Promise.all([launch(), serveFolder(SITE)]);
@@ -18,7 +19,7 @@ after(() => {
 });
 
 const NAME = "kill-the-leader";
-const LAB = `${site.url}en/labs/session-2/${NAME}/index.html`;
+const LAB = `${site.url}en/${pageOf(`session-2/${NAME}`)}`;
 const MY_WORK = `${site.url}en/students/my-work.html`;
 const SCORE = `labkit-progress:/course/:${NAME}`;
 /** Its numbers are too large for JavaScript. */
@@ -27,6 +28,11 @@ const SAVED = EXPORT.replace('"20260001"}', '"20260001","secret":184467440737095
   '"files":{',
   '"files":{".kube/config":{"mode":384,"base64":"a2V5"},',
 );
+
+/** The work of one student. In the link and the export, the pod `web` runs, and notes.txt says "my note". */
+const RELEASED = "engine/cli/tests/samples/0.1.0-f5be279c/browser";
+const RELEASED_LAB = `${site.url}en/${pageOf("session-0/run-a-pod")}`;
+const NEWER = EXPORT.replace('"snapshot":{', '"snapshot":{"madeWith":{"labkit":"10.0.0","build":"0123456789ab"},');
 
 /** @param {string | Buffer} text */
 const linkTo = (text) => `${LAB}#copy=${deflateSync(text).toString("base64url")}`;
@@ -83,7 +89,7 @@ async function fileOf(student, label) {
   return { name: download.suggestedFilename(), mimeType: "text/plain", buffer: await readFile(await download.path()) };
 }
 
-/** @param {Student} student @param {Awaited<ReturnType<typeof fileOf>>} file */
+/** @param {Student} student @param {string | Awaited<ReturnType<typeof fileOf>>} file */
 const upload = ({ page }, file) => page.locator(".my-work [type=file]").setInputFiles(file);
 
 /** @param {Student} student */
@@ -97,6 +103,90 @@ async function isAccessible({ page }) {
     [],
   );
 }
+
+/** @param {Student} student @param {Parameters<typeof upload>[1]} file */
+async function importWork(student, file) {
+  const [chooser] = await Promise.all([student.page.waitForEvent("filechooser"), student.choose("Import work…")]);
+  await chooser.setFiles(file);
+}
+
+/** @param {Student} student */
+async function hasReleasedWork(student) {
+  await student.sees(".lab-points", "3 / 10");
+  await student.waitForPrompt();
+  await student.page.locator(".xterm").click();
+  await student.run("cat notes.txt; kubectl get pods");
+  await student.reads(/^my note/);
+  await student.reads(/^web +1\/1 +Running/);
+}
+
+/** @param {Student} student */
+async function restoreReleasedBackup(student) {
+  await seed(student, {});
+  await upload(student, `${RELEASED}/kim-backup-2026-12-31.json`);
+  await student.sees(".work-status", "labs were restored");
+}
+
+test("a link of release f5be279c opens its copy", async (context) => {
+  const student = await newStudent(context);
+  const link = new URL(await readFile(`${RELEASED}/link.txt`, "utf8"), site.url);
+  await student.page.goto(RELEASED_LAB + link.hash);
+  await hasReleasedWork(student);
+});
+
+test("a lab continues from a backup of release f5be279c, and imports an export of it", async (context) => {
+  const student = await newStudent(context);
+  await restoreReleasedBackup(student);
+  assert.equal(await student.page.getByLabel("Student ID").inputValue(), "kim");
+  await student.sees(".work-drills li", "Drill 42");
+  await student.start(RELEASED_LAB);
+  await student.sees(".lab-points", "10 / 10");
+  await importWork(student, `${RELEASED}/run-a-pod.labkit.json`);
+  await hasReleasedWork(student);
+});
+
+test("a program and a drill continue from a backup of release f5be279c", THOROUGH, async (context) => {
+  const student = await newStudent(context);
+  await restoreReleasedBackup(student);
+  await student.start(`${site.url}en/${pageOf("session-8/write-a-controller")}`);
+  await student.sees(".lab-points", /\b2 \/ 24/);
+  await student.start(`${site.url}en/drills.html?drill=42`);
+  await student.sees(".drill-explanation", "Cause: ");
+});
+
+test("My work refuses an export and a backup of a newer release, and changes nothing", async (context) => {
+  const student = await newStudent(context);
+  await seed(student, {}, { [NAME]: SAVED });
+  const before = await storage(student);
+  const backup = JSON.parse((await fileOf(student, "Make a backup")).buffer.toString());
+  backup.labs[NAME].work = NEWER;
+  for (const [name, text] of [
+    ["export.json", NEWER],
+    ["backup.json", JSON.stringify(backup)],
+  ]) {
+    await upload(student, { name, mimeType: "application/json", buffer: Buffer.from(text) });
+    await student.sees(".work-status.failed", `${name} is from labkit 10.0.0`);
+    assert.deepEqual(await storage(student), before);
+  }
+});
+
+test("a lab refuses the stored work of a newer release, and keeps it", async (context) => {
+  const student = await newStudent(context);
+  await seed(student, {}, { [NAME]: NEWER });
+  await student.page.goto(LAB);
+  await student.press("Continue the lab");
+  await student.sees(".lab-cover", "10.0.0");
+  assert.deepEqual((await storage(student)).work, [NEWER]);
+});
+
+test("a lab refuses to import the work of a newer release, and keeps its own", THOROUGH, async (context) => {
+  const student = await newStudent(context);
+  await student.start(LAB);
+  await student.run("etcdctl put color blue");
+  await importWork(student, { name: "newer.json", mimeType: "application/json", buffer: Buffer.from(NEWER) });
+  await student.sees(".lab-notice", "10.0.0");
+  assert.match(await student.download(() => student.choose("Export work")), /color blue/);
+});
 
 test("an export loses the credentials, and keeps every other byte", () => {
   assert.match(SAVED, /"secret".*\.kube/);
@@ -165,7 +255,7 @@ test("a backup restores everything, and replaces other work only if the student 
   assert.deepEqual(await storage(other), original);
 });
 
-test("lost work is reported and keeps its score, and the risk is mentioned once", async (context) => {
+test("lost work is reported and keeps its score, and the risk is mentioned once", THOROUGH, async (context) => {
   const student = await newStudent(context);
   const { page } = student;
   await student.start(LAB);
@@ -189,41 +279,45 @@ test("lost work is reported and keeps its score, and the risk is mentioned once"
   await student.sees(".session li", new RegExp(`Score of lost work.*9 / ${pointsMax}`));
 });
 
-test("a link opens a copy that stores nothing and cannot be submitted, also without a secure context", async (context) => {
-  const [student, friend] = [await newStudent(context), await newStudent(context)];
-  for (const { page } of [student, friend]) {
-    await page.addInitScript(
-      "for (const name of ['clipboard', 'storage', 'serviceWorker']) delete Navigator.prototype[name]",
-    );
-  }
-  await seed(student, { "labkit-student:/course/": "<b>kim" });
-  await student.start(LAB);
-  await student.run("etcdctl put color blue; echo sky > note");
-  await student.choose("Copy a link");
-  await student.sees("dialog", "on the clipboard");
-  const link = await student.page.getByLabel("Link", { exact: true }).inputValue();
-  assert.doesNotMatch(inflateSync(Buffer.from(link.split("=")[1], "base64url")).toString(), /"secret"|\.kube/);
-  await student.page.close();
+test(
+  "a link opens a copy that stores nothing and cannot be submitted, also without a secure context",
+  THOROUGH,
+  async (context) => {
+    const [student, friend] = [await newStudent(context), await newStudent(context)];
+    for (const { page } of [student, friend]) {
+      await page.addInitScript(
+        "for (const name of ['clipboard', 'storage', 'serviceWorker']) delete Navigator.prototype[name]",
+      );
+    }
+    await seed(student, { "labkit-student:/course/": "<b>kim" });
+    await student.start(LAB);
+    await student.run("etcdctl put color blue; echo sky > note");
+    await student.choose("Copy a link");
+    await student.sees("dialog", "on the clipboard");
+    const link = await student.page.getByLabel("Link", { exact: true }).inputValue();
+    assert.doesNotMatch(inflateSync(Buffer.from(link.split("=")[1], "base64url")).toString(), /"secret"|\.kube/);
+    await student.page.close();
 
-  const drafts = { [`labkit:/course/${NAME}:drafts`]: '[["note",{"text":"own"}]]' };
-  await seed(friend, { [SCORE]: "7 10 1", "labkit-student:/course/": "lee", ...drafts }, { [NAME]: SAVED });
-  const before = await storage(friend);
-  // Only the part after the # changes.
-  await friend.page.goto(LAB);
-  await friend.page.evaluate((link) => location.assign(link), link);
-  await friend.waitForPrompt();
-  await friend.sees(".lab-bench .lab-copy", "<b>kim");
-  await friend.run("clear; echo $(etcdctl get color --print-value-only) $(cat note); labkit student park");
-  await friend.reads(/^blue sky/);
-  await friend.page.locator(".lab-task").click();
-  assert.equal(friend.page.url(), link);
-  assert.equal(await friend.page.locator("button:not([hidden])", { hasText: /^(Submit|Export work)$/ }).count(), 0);
-  await isAccessible(friend);
-  await friend.page.locator(".xterm").click();
-  await friend.enter("labkit submit");
-  await friend.sees("dialog", "cannot be submitted");
-  assert.deepEqual(await storage(friend), before);
-});
+    const drafts = { [`labkit:/course/${NAME}:drafts`]: '[["note",{"text":"own"}]]' };
+    await seed(friend, { [SCORE]: "7 10 1", "labkit-student:/course/": "lee", ...drafts }, { [NAME]: SAVED });
+    const before = await storage(friend);
+    // Only the part after the # changes.
+    await friend.page.goto(LAB);
+    await friend.page.evaluate((link) => location.assign(link), link);
+    await friend.waitForPrompt();
+    await friend.sees(".lab-bench .lab-copy", "<b>kim");
+    await friend.run("clear; echo $(etcdctl get color --print-value-only) $(cat note); labkit student park");
+    await friend.reads(/^blue sky/);
+    await friend.page.locator(".lab-task").click();
+    assert.equal(friend.page.url(), link);
+    assert.equal(await friend.page.locator("button:not([hidden])", { hasText: /^(Submit|Export work)$/ }).count(), 0);
+    await isAccessible(friend);
+    await friend.page.locator(".xterm").click();
+    await friend.enter("labkit submit");
+    await friend.sees("dialog", "cannot be submitted");
+    assert.deepEqual(await storage(friend), before);
+  },
+);
 
 test("a bad link gets a message", async (context) => {
   const student = await newStudent(context);
@@ -240,7 +334,7 @@ test("a bad link gets a message", async (context) => {
   }
 });
 
-test("after one button, the root, unvisited pages and labs work without the server", async (context) => {
+test("after one button, the root, unvisited pages and labs work without the server", THOROUGH, async (context) => {
   const student = await newStudent(context, "allow");
   await student.page.goto(MY_WORK);
   await student.press("Keep the book for offline use");
@@ -253,7 +347,7 @@ test("after one button, the root, unvisited pages and labs work without the serv
   await student.start(LAB);
 });
 
-test("a frame shows one lab in a page of another origin", async (context) => {
+test("a frame shows one lab in a page of another origin", THOROUGH, async (context) => {
   const [student, blog] = [await newStudent(context), await serveFolder(SITE)];
   context.after(blog.close);
   const manual = await readFile("book/src/en/publishers/frame.md", "utf8");

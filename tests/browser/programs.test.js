@@ -1,22 +1,18 @@
 // Writes a program in the page's editor. The lab is in tests/browser/course.
 
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
 import { launch, serveFolder } from "./browser.js";
-import { buildBook } from "./site.js";
+import { THOROUGH } from "./depth.js";
+import { SMALL_SITE } from "./site.js";
 import { Student } from "./student.js";
 
 const SOLUTION = await readFile("tests/browser/course/copy-a-map/solution/copier.js", "utf8");
 /** The step limit does not interrupt a built-in function. */
 const HANGING = 'async function reconcile(key) { if (key.name === "trap") Array(2**32-1).join(""); }';
 
-const folder = await mkdtemp(join(tmpdir(), "labkit-"));
-after(() => rm(folder, { recursive: true }));
-await buildBook("tests/browser/course", folder);
-const [site, browser] = [await serveFolder(folder), await launch()];
+const [site, browser] = [await serveFolder(SMALL_SITE), await launch()];
 after(() => {
   site.close();
   return browser.close();
@@ -58,7 +54,7 @@ test("a syntax error shows its line, and the mended program passes its trial", a
   assert.deepEqual(student.errors, []);
 });
 
-test("a program that hangs is stopped, keeps its file, and does not run after a reload", async (context) => {
+test("a program that hangs is stopped, keeps its file, and does not run after a reload", THOROUGH, async (context) => {
   const student = await start(context);
   await student.run("kubectl create configmap trap");
   await openFile(student, "Copy the ConfigMap here.");

@@ -1,27 +1,40 @@
-// The playable book that `just site` has built, and the native program. LABKIT_SITE and LABKIT override their paths.
+// The program, the module and the books that tests/browser/run has built.
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
+import { readdirSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { promisify } from "node:util";
+import { isThorough } from "./depth.js";
 
-const target = process.env.CARGO_TARGET_DIR ?? "target";
-export const labkit = resolve(process.env.LABKIT ?? `${target}/debug/labkit`);
-export const ENGINE = `${target}/engine.wasm.gz`;
-export const SITE = process.env.LABKIT_SITE ?? `${target}/book`;
+/** @param {string} name */
+const pathIn = (name) => resolve(process.env[name] ?? assert.fail("run this test with tests/browser/run"));
 
-/**
- * Returns the folders of the labs that LABKIT_PAGES names, separated by commas. The default is `all`.
- * @param {string[]} folders
- */
-export function chosen(folders) {
-  const names = process.env.LABKIT_PAGES ?? "all";
-  if (names === "all") return folders;
-  return names
-    .split(",")
-    .map((name) => folders.find((folder) => folder.endsWith(name)) ?? assert.fail(`no lab ${name}`));
+export const labkit = pathIn("LABKIT");
+export const ENGINE = pathIn("LABKIT_MODULE");
+/** The module of engine/web/examples/grader.rs. It may be absent with `--engine`. */
+export const GRADER = process.env.LABKIT_GRADER;
+
+/** The book of tests/browser/course. */
+export const SMALL_SITE = join(pathIn("LABKIT_BOOKS"), "small");
+/** Only the thorough run builds the book of the built-in course. */
+export const SITE = isThorough ? join(pathIn("LABKIT_BOOKS"), "whole") : SMALL_SITE;
+
+/** The folders of the built-in labs that `SITE` has, below labs/. */
+export const LABS = isThorough ? listBuiltInLabs() : ["session-0/run-a-pod", "session-2/kill-the-leader"];
+
+function listBuiltInLabs() {
+  const files = readdirSync("labs", { recursive: true, encoding: "utf8" });
+  const labs = files.flatMap((path) => path.match(/^(session-[^/]+\/[^/]+)\/lab\.yaml$/)?.[1] ?? []);
+  assert.ok(labs.length > 0);
+  return labs.sort();
+}
+
+/** Returns the path of a built-in lab's page in `SITE`, without the language. @param {string} folder */
+export function pageOf(folder) {
+  return isThorough ? `labs/${folder}/index.html` : `labs/builtin/${basename(folder)}/index.html`;
 }
 
 /**

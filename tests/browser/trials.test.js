@@ -1,19 +1,13 @@
 // Fails a trial in the page, opens its run, and passes it. The lab is in tests/browser/course.
 
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { test } from "node:test";
 import { launch, serveFolder } from "./browser.js";
-import { buildBook } from "./site.js";
+import { SMALL_SITE } from "./site.js";
 import { Student } from "./student.js";
 
 test("a failed trial can be opened, and passes after a repair", async (context) => {
-  const folder = await mkdtemp(join(tmpdir(), "labkit-"));
-  context.after(() => rm(folder, { recursive: true }));
-  await buildBook("tests/browser/course", folder);
-  const [site, browser] = [await serveFolder(folder), await launch()];
+  const [site, browser] = [await serveFolder(SMALL_SITE), await launch()];
   context.after(() => site.close());
   context.after(() => browser.close());
   const student = new Student(await browser.newPage({ viewport: { width: 1366, height: 657 } }));

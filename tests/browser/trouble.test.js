@@ -4,29 +4,28 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { launch, serveFolder } from "./browser.js";
-import { SITE } from "./site.js";
+import { THOROUGH } from "./depth.js";
+import { pageOf, SITE } from "./site.js";
 import { Student } from "./student.js";
 
 const [browser, site] = await Promise.all([launch(), serveFolder(SITE)]);
-const LAB = `${site.url}en/labs/session-2/kill-the-leader/index.html`;
+const LAB = `${site.url}en/${pageOf("session-2/kill-the-leader")}`;
 after(() => {
   site.close();
   return browser.close();
 });
 
-/** @param {string} name @param {(student: Student, context: import("node:test").TestContext) => Promise<void>} body */
-function check(name, body) {
-  test(name, async (context) => {
-    // A service worker would answer instead of the server.
-    const tabs = await browser.newContext({ serviceWorkers: "block" });
-    const student = new Student(await tabs.newPage());
-    context.after(() => {
-      site.intercept = () => false;
-      return tabs.close();
-    });
-    await body(student, context);
+/** @param {import("node:test").TestContext} context */
+async function newStudent(context) {
+  // A service worker would answer instead of the server.
+  const tabs = await browser.newContext({ serviceWorkers: "block" });
+  const student = new Student(await tabs.newPage());
+  context.after(async () => {
+    site.intercept = () => false;
+    await tabs.close();
     assert.deepEqual(student.errors, []);
   });
+  return student;
 }
 
 /** Starts the lab, and changes the cluster and a file. @param {Student} student */
@@ -56,7 +55,8 @@ async function hasWork(student) {
   await student.reads(/^blue sky/);
 }
 
-check("work survives a reload and a crash", async (student) => {
+test("work survives a reload and a crash", async (context) => {
+  const student = await newStudent(context);
   await work(student);
   await saved(student);
   await student.page.reload();
@@ -69,7 +69,8 @@ check("work survives a reload and a crash", async (student) => {
   student.errors.length = 0;
 });
 
-check("work that release 2718534 stored in the browser is continued", async (student) => {
+test("work that release 2718534 stored in the browser is continued", THOROUGH, async (context) => {
+  const student = await newStudent(context);
   const text = readFileSync("engine/cli/tests/samples/0.1.0-2718534/browser/kill-the-leader.labkit.json", "utf8");
   // The page of a lab would create the database.
   await student.page.goto(`${site.url}en/glossary.html`);
@@ -88,7 +89,8 @@ check("work that release 2718534 stored in the browser is continued", async (stu
   await student.reads("labkit answer outage 1.5");
 });
 
-check("a cleared screen stays clear when a wide table stops the wrapping", async (student) => {
+test("a cleared screen stays clear when a wide table stops the wrapping", THOROUGH, async (context) => {
+  const student = await newStudent(context);
   await student.start(LAB);
   await student.run("seq 1001 1100");
   await student.run("clear; printf 'a  b  %0170d\\n' 1 2 3");
@@ -98,7 +100,8 @@ check("a cleared screen stays clear when a wide table stops the wrapping", async
   assert.doesNotMatch(await student.page.locator(".xterm-rows").innerText(), /10\d\d/);
 });
 
-check("a second tab takes the lab over, and the first one can take it back", async (student) => {
+test("a second tab takes the lab over, and the first one can take it back", THOROUGH, async (context) => {
+  const student = await newStudent(context);
   await work(student);
   await saved(student);
   const second = new Student(await student.page.context().newPage());
@@ -126,7 +129,8 @@ for (const [state, prepare, message] of /** @type {const} */ ([
   ["full", fillStorage, "storage is full"],
   ["forbidden", forbidStorage, "does not let this page save"],
 ])) {
-  check(`work can be exported if the storage is ${state}`, async (student, context) => {
+  test(`work can be exported if the storage is ${state}`, THOROUGH, async (context) => {
+    const student = await newStudent(context);
     await prepare(student);
     await work(student);
     await student.sees(".lab-notice", message);
@@ -142,7 +146,8 @@ for (const [state, prepare, message] of /** @type {const} */ ([
   });
 }
 
-check("a reset can be undone", async (student) => {
+test("a reset can be undone", THOROUGH, async (context) => {
+  const student = await newStudent(context);
   await work(student);
   await student.choose("Reset…");
   await student.press("Reset everything");
@@ -154,7 +159,8 @@ check("a reset can be undone", async (student) => {
   await hasWork(student);
 });
 
-check("work from another edition of a lab is exported before it is replaced", async (student) => {
+test("work from another edition of a lab is exported before it is replaced", THOROUGH, async (context) => {
+  const student = await newStudent(context);
   await work(student);
   await saved(student);
   const { labs } = JSON.parse(readFileSync(`${SITE}/assets/engine/edition.json`, "utf8"));
@@ -167,7 +173,8 @@ check("work from another edition of a lab is exported before it is replaced", as
   await student.waitForPrompt();
 });
 
-check("a download that has failed can be repeated", async (student) => {
+test("a download that has failed can be repeated", THOROUGH, async (context) => {
+  const student = await newStudent(context);
   site.intercept = (path, response) => path.endsWith(".bin") && Boolean(response.destroy());
   await student.page.goto(LAB);
   await student.press("Start the lab");
@@ -177,7 +184,8 @@ check("a download that has failed can be repeated", async (student) => {
   await student.waitForPrompt();
 });
 
-check("the terminal takes a large paste, and text from an input method", async (student) => {
+test("the terminal takes a large paste, and text from an input method", THOROUGH, async (context) => {
+  const student = await newStudent(context);
   await student.start(LAB);
   // Until the command runs, the terminal brackets a paste for the shell. Ctrl-D would then not be at the start of a line.
   await student.enter("echo ready; cat > large");

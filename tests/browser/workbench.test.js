@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { launch, serveFolder } from "./browser.js";
+import { THOROUGH } from "./depth.js";
 import { SITE } from "./site.js";
 import { Student } from "./student.js";
 
@@ -62,25 +63,29 @@ test("a watch keeps its table and its pane, and the next command gets another pa
   assert.deepEqual(await visibleTabs(), ["Terminal 2", "Cluster"]);
 });
 
-test("dividers and tabs stay where the reader has put them, and so does the width of a released version", async () => {
-  await page.getByRole("separator", { name: "Size of the side pane" }).hover();
-  await page.mouse.down();
-  await page.mouse.move(1366 - 300, 300);
-  await page.mouse.up();
-  await page.getByRole("separator", { name: "Size of the side pane" }).press("ArrowLeft");
-  assert.equal(await widthOf(".lab-picture"), 320);
-  await page.getByRole("tab", { name: "Files" }).click();
-  await student.press("Move this tab to another pane");
-  await page.reload();
-  await student.waitForPrompt();
-  assert.deepEqual(await visibleTabs(), ["Terminal 1", "Files", "Cluster"]);
-  assert.equal(await widthOf(".lab-picture"), 320);
+test(
+  "dividers and tabs stay where the reader has put them, and so does the width of a released version",
+  THOROUGH,
+  async () => {
+    await page.getByRole("separator", { name: "Size of the side pane" }).hover();
+    await page.mouse.down();
+    await page.mouse.move(1366 - 300, 300);
+    await page.mouse.up();
+    await page.getByRole("separator", { name: "Size of the side pane" }).press("ArrowLeft");
+    assert.equal(await widthOf(".lab-picture"), 320);
+    await page.getByRole("tab", { name: "Files" }).click();
+    await student.press("Move this tab to another pane");
+    await page.reload();
+    await student.waitForPrompt();
+    assert.deepEqual(await visibleTabs(), ["Terminal 1", "Files", "Cluster"]);
+    assert.equal(await widthOf(".lab-picture"), 320);
 
-  await student.choose("Reset the layout");
-  assert.deepEqual(await visibleTabs(), ["Terminal 1", "Cluster"]);
-  await page.evaluate(() => localStorage.setItem("labkit-workbench-width", "40"));
-  await page.reload();
-  await student.waitForPrompt();
-  assert.equal(await widthOf(".lab-bench"), 550);
-  assert.deepEqual(student.errors, []);
-});
+    await student.choose("Reset the layout");
+    assert.deepEqual(await visibleTabs(), ["Terminal 1", "Cluster"]);
+    await page.evaluate(() => localStorage.setItem("labkit-workbench-width", "40"));
+    await page.reload();
+    await student.waitForPrompt();
+    assert.equal(await widthOf(".lab-bench"), 550);
+    assert.deepEqual(student.errors, []);
+  },
+);

@@ -5,7 +5,8 @@ import fs from "node:fs";
 import { after, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { launch, serveFolder, TIMEOUT_MS } from "../browser/browser.js";
-import { SITE } from "../browser/site.js";
+import { THOROUGH } from "../browser/depth.js";
+import { pageOf, SITE } from "../browser/site.js";
 
 const browser = await launch();
 after(() => browser.close());
@@ -23,7 +24,7 @@ async function visit(context, sendModule) {
     sendModule(response, fs.readFileSync(`${SITE}/${path}`));
     return true;
   };
-  await page.goto(`${site.url}en/labs/session-2/kill-the-leader/`, { timeout: TIMEOUT_MS });
+  await page.goto(`${site.url}en/${pageOf("session-2/kill-the-leader")}`, { timeout: TIMEOUT_MS });
   return { page, site };
 }
 
@@ -72,7 +73,7 @@ test("a lab fast-forwards, grades its submission and stops", async (context) => 
 });
 
 for (const usesRange of [true, false]) {
-  test(`a download that breaks off is resumed ${usesRange ? "with" : "without"} ranges`, async (context) => {
+  test(`a download that breaks off is resumed ${usesRange ? "with" : "without"} ranges`, THOROUGH, async (context) => {
     let requests = 0;
     const { page } = await visit(context, (response, module) => {
       const from = usesRange ? Number(response.req.headers.range?.match(/\d+/)?.[0] ?? 0) : 0;
@@ -85,7 +86,7 @@ for (const usesRange of [true, false]) {
   });
 }
 
-test("a damaged module is reported and not stored", async (context) => {
+test("a damaged module is reported and not stored", THOROUGH, async (context) => {
   let isDamaged = true;
   const { page } = await visit(context, (response, module) =>
     response.end(isDamaged ? module.fill(0, 1000, 2000) : module),
@@ -95,7 +96,7 @@ test("a damaged module is reported and not stored", async (context) => {
   assert.match(await run(page, "kill-the-leader"), /~# /);
 });
 
-test("after one lab, another one starts offline", async (context) => {
+test("after one lab, another one starts offline", THOROUGH, async (context) => {
   const { page, site } = await visit(context);
   await run(page, "kill-the-leader");
   /** @type {{assets: string[]}} */
@@ -107,7 +108,7 @@ test("after one lab, another one starts offline", async (context) => {
   assert.match(await run(page, "the-first-pod", "kubectl get namespaces\r", "kube-system"), /default +Active/);
 });
 
-test("a stored module is not downloaded again", async (context) => {
+test("a stored module is not downloaded again", THOROUGH, async (context) => {
   let requests = 0;
   const { page } = await visit(context, (response, module) => {
     requests++;

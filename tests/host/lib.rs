@@ -1,8 +1,10 @@
-//! What the tests of all crates take from the computer that runs them: its programs, and none of its settings.
+//! What the tests of all crates take from the computer that runs them: its programs, and the `LABKIT_*` variables.
 //!
 //! A test starts a program with [`isolated`], so that proxies, the locale, `KUBECONFIG` and the like do not reach it.
 //! It asks [`has`] before it uses an optional program, and calls [`skip`] if anything else is missing.
 
+mod depth;
+mod golden;
 pub mod masks;
 
 use std::env;
@@ -14,6 +16,9 @@ use std::ops::RangeInclusive;
 use std::path::PathBuf;
 use std::process::Command;
 use std::sync::LazyLock;
+
+pub use depth::{is_thorough, number_in, seeds};
+pub use golden::{bless, check_golden, is_blessing};
 
 /// The minor version of the installed kubectl, or 0 if there is none.
 pub static KUBECTL_MINOR: LazyLock<u32> = LazyLock::new(|| minor("kubectl", &["version", "--client"]));
@@ -72,12 +77,13 @@ pub fn has(program: &str) -> bool {
     false
 }
 
-/// Returns the path of a client that `tests/run` installs and names in a variable. Without it, this calls [`skip`].
+/// Returns the path of a client that `tests/run --thorough` installs and names in a variable. Without it, this
+/// calls [`skip`].
 #[track_caller]
 pub fn installed_client(variable: &str) -> Option<String> {
     let path = env::var(variable).ok();
     if path.is_none() {
-        skip(&format!("{variable} is not set: ./tests/run sets it if it can install the client"));
+        skip(&format!("{variable} is not set: ./tests/run --thorough sets it if it can install the client"));
     }
     path
 }

@@ -4,15 +4,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_test_host::isolated;
-use labkit_tests::{entries, repository};
+
+use crate::support::{entries, repository};
 
 /// Each crate with its dependencies, in the order of the layers.
 const LAYERS: &[(&str, &[&str])] = &[
     ("sim", &[]),
+    ("flags", &["sim"]),
     ("text", &["placeholders"]),
     ("templates", &["text"]),
     ("api", &["sim"]),
-    ("etcd", &["sim"]),
+    ("etcd", &["sim", "flags"]),
     ("client", &["api", "sim"]),
     ("pki", &["sim"]),
     ("expr", &["api"]),
@@ -21,15 +23,16 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("controllers", &["api", "sim", "client", "pki"]),
     ("scheduler", &["api", "sim", "client"]),
     ("programs", &["api", "sim", "text", "client", "scheduler"]),
-    ("network", &["api", "sim", "client"]),
+    ("network", &["api", "sim", "flags", "client"]),
     ("shell", &["sim", "client", "network"]),
-    ("kubectl", &["sim", "api", "client", "pki", "shell"]),
-    ("images", &["api", "sim", "text", "pki", "shell"]),
-    ("node", &["api", "sim", "client", "pki", "network", "shell", "images"]),
+    ("kubectl", &["sim", "flags", "api", "client", "pki", "shell"]),
+    ("images", &["api", "sim", "flags", "text", "pki", "shell"]),
+    ("node", &["api", "sim", "flags", "client", "pki", "network", "shell", "images"]),
     (
         "cluster",
         &[
             "sim",
+            "flags",
             "text",
             "api",
             "etcd",
@@ -47,13 +50,14 @@ const LAYERS: &[(&str, &[&str])] = &[
         ],
     ),
     ("why", &["cluster", "kinds", "api", "sim", "text"]),
-    ("lab", &["cluster", "why", "api", "sim", "expr", "text"]),
+    ("lab", &["cluster", "why", "api", "sim", "flags", "expr", "text"]),
     ("book", &["lab", "sim", "templates"]),
     ("live", &["lab", "cluster", "sim"]),
     ("grader", &["lab", "sim", "templates"]),
     ("class", &["grader", "lab"]),
-    ("web", &["live", "lab", "sim"]),
-    ("cli", &["book", "live", "class", "grader", "lab", "cluster", "kubectl", "sim"]),
+    ("stamp", &[]),
+    ("web", &["stamp", "live", "lab", "sim"]),
+    ("cli", &["stamp", "book", "live", "class", "grader", "lab", "cluster", "kubectl", "sim", "flags"]),
 ];
 
 fn dependencies(manifest: &str) -> BTreeSet<String> {
@@ -104,7 +108,7 @@ fn check_absent(pattern: &str, paths: &str) {
 
 #[test]
 fn tests_start_programs_and_skip_only_through_labkit_test_host() {
-    check_absent(r"Command::new\(|SKIP[P]ED", "engine/*/tests tests/*.rs tests/suite");
+    check_absent(r"Command::new\(|SKIP[P]ED", "engine/*/tests tests/components tests/suite tests/support");
 }
 
 #[test]

@@ -3,7 +3,8 @@
 use labkit_cluster::spec::EtcdSpec;
 use labkit_cluster::{ClusterSpec, Fault};
 use labkit_test_host::has;
-use labkit_tests::live::with_cluster;
+
+use crate::support::live::with_cluster;
 
 #[test]
 fn etcdctl_keeps_working_while_the_leader_is_killed() {

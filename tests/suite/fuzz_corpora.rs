@@ -1,9 +1,7 @@
-//! Runs the fuzz targets on their corpora, as regression tests.
+//! Runs the fuzz targets of `labkit-api` on their corpora, as regression tests. The other crates replay their own.
 
 #[path = "../fuzz/src/patches.rs"]
 mod patches;
-#[path = "../fuzz/src/paths.rs"]
-mod paths;
 #[path = "../fuzz/src/selectors.rs"]
 mod selectors;
 #[path = "../fuzz/src/strategic_merge.rs"]
@@ -12,7 +10,7 @@ mod strategic_merge;
 /// Runs a target on each file of its corpus.
 #[track_caller]
 fn replay(target: &str, run: impl Fn(&[u8])) {
-    let files = labkit_tests::entries(format!("tests/fuzz/corpus/{target}"));
+    let files = crate::support::entries(format!("tests/fuzz/corpus/{target}"));
     assert!(!files.is_empty());
     for file in files {
         println!("{}", file.display());
@@ -21,8 +19,7 @@ fn replay(target: &str, run: impl Fn(&[u8])) {
 }
 
 #[test]
-fn the_fuzz_corpora_cause_no_failure() {
-    replay("paths", paths::run);
+fn the_corpora_of_selectors_and_patches_cause_no_failure() {
     replay("selectors", selectors::run);
     replay("patches", patches::run);
     replay("strategic_merge", strategic_merge::run);

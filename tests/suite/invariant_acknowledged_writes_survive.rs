@@ -5,8 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_etcd::{Client, PutRequest, RangeRequest, RangeResponse};
-use labkit_tests::chaos::{for_each_seed, inject_random_faults};
 use parking_lot::Mutex;
+
+use crate::support::chaos::{for_each_seed, inject_random_faults};
 
 #[test]
 fn invariant_acknowledged_writes_survive() {

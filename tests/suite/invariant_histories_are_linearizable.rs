@@ -8,10 +8,11 @@ use labkit_etcd::{
     Client, Compare, DeleteRangeRequest, EtcdError, PutRequest, RangeRequest, RequestOp, TxnRequest,
 };
 use labkit_sim::{Pace, World, run};
-use labkit_tests::chaos::{for_each_seed, inject_random_faults};
-use labkit_tests::linearizability::{Call, Operation, Outcome, check};
+use labkit_test_support::linearizability::{Call, Operation, Outcome, check};
 use parking_lot::Mutex;
 use rand::Rng;
+
+use crate::support::chaos::{for_each_seed, inject_random_faults};
 
 const KEYS: u64 = 5;
 

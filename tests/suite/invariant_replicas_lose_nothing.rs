@@ -9,11 +9,12 @@ use labkit_api::{Object, Resource};
 use labkit_cluster::client::{Client, Error, ListParams, PatchKind, WatchEventKind};
 use labkit_cluster::{Cluster, Fault};
 use labkit_sim::World;
-use labkit_tests::chaos::{for_each_cluster, seeds};
-use labkit_tests::live::api_servers;
 use parking_lot::Mutex;
 use rand::Rng;
 use serde_json::json;
+
+use crate::support::chaos::{for_each_cluster, seeds};
+use crate::support::live::api_servers;
 
 const WRITERS: u64 = 3;
 const KILLS: u64 = 8;

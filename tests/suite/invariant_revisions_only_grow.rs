@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use labkit_etcd::{PutRequest, RangeRequest};
-use labkit_tests::chaos::{for_each_seed, inject_random_faults};
+
+use crate::support::chaos::{for_each_seed, inject_random_faults};
 
 #[test]
 fn invariant_revisions_only_grow() {

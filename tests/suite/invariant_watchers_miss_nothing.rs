@@ -4,8 +4,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_etcd::{PutRequest, RangeRequest};
-use labkit_tests::chaos::{for_each_seed, inject_random_faults};
 use parking_lot::Mutex;
+
+use crate::support::chaos::{for_each_seed, inject_random_faults};
 
 #[test]
 fn invariant_watchers_miss_nothing() {

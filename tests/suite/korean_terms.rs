@@ -4,8 +4,9 @@ use std::ffi::OsStr;
 use std::fs;
 use std::path::Path;
 
-use labkit_tests::{files, repository};
 use regex::Regex;
+
+use crate::support::{files, repository};
 
 /// Files and folders with Korean texts, relative to the repository.
 const PLACES: &[&str] = &["README.ko.md", "book/src/ko", "engine", "labs", "tests/suite/kubectl_table"];

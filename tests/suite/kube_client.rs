@@ -7,8 +7,9 @@ use kube::api::{DeleteParams, ListParams, Patch, PatchParams, PostParams, WatchE
 use kube::config::{KubeConfigOptions, Kubeconfig};
 use kube::{Api, Client, Config, ResourceExt};
 use labkit_cluster::ClusterSpec;
-use labkit_tests::live::with_cluster;
 use serde_json::json;
+
+use crate::support::live::with_cluster;
 
 async fn client(kubeconfig: &str) -> Client {
     let kubeconfig = Kubeconfig::from_yaml(kubeconfig).unwrap();

@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use labkit_cluster::{ClusterSpec, Fault};
 use labkit_test_host::has;
-use labkit_tests::live::{LiveCluster, with_cluster};
+
+use crate::support::live::{LiveCluster, with_cluster};
 
 fn with_pod<Fut: Future<Output = ()>>(test: impl FnOnce(LiveCluster) -> Fut) {
     if has("kubectl") {

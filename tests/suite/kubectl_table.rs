@@ -8,11 +8,12 @@ use std::time::Duration;
 use labkit_cluster::ClusterSpec;
 use labkit_test_host::masks::{Masks, kubectl_differences};
 use labkit_test_host::{has, is_kubectl_in};
-use labkit_tests::live::{ClientOutput, LiveCluster, with_cluster};
 use serde::{Deserialize, Serialize};
 
-const BOOK: &str = "../book/kubectl";
-const FURTHER: &str = "suite/kubectl_table";
+use crate::support::live::{ClientOutput, LiveCluster, with_cluster};
+
+const BOOK: &str = "../../book/kubectl";
+const FURTHER: &str = "kubectl_table";
 
 /// A table. Its rows run one after another on the same cluster.
 #[derive(Debug, Serialize, Deserialize)]
@@ -106,7 +107,7 @@ fn check(path: PathBuf) {
                 (row.code, row.out, row.err) = (code, out, err);
             }
         }
-        if !labkit_sim::testing::bless(&path, serde_yaml::to_string(&table).unwrap()) {
+        if !labkit_test_host::bless(&path, serde_yaml::to_string(&table).unwrap()) {
             assert!(wrong.is_empty(), "{} rows differ:\n{}", wrong.len(), wrong.join("\n\n"));
         }
     });

@@ -14,12 +14,13 @@ mod invariant_revisions_only_grow;
 mod invariant_the_cluster_heals;
 mod invariant_watchers_miss_nothing;
 mod korean_terms;
+#[cfg(feature = "kube")]
 mod kube_client;
 mod kubectl;
 mod kubectl_table;
-mod labs;
 mod python_client;
 mod replicas_live;
 mod short_runs;
 mod stores;
+mod support;
 mod timed_out_write;

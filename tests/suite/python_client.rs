@@ -1,8 +1,9 @@
-//! Runs an unchanged script with the official Python client, PyPI's `kubernetes`. `./tests/run` installs it.
+//! Runs an unchanged script with the official Python client, PyPI's `kubernetes`. `./tests/run --thorough` installs it.
 
 use labkit_cluster::ClusterSpec;
 use labkit_test_host::installed_client;
-use labkit_tests::live::with_cluster;
+
+use crate::support::live::with_cluster;
 
 const PRINTS: &str = "\
 version v1.36.3
@@ -21,10 +22,10 @@ deleted True
 ";
 
 #[test]
-fn the_official_python_client_works_unchanged() {
+fn thorough_the_official_python_client_works_unchanged() {
     let Some(python) = installed_client("LABKIT_PYTHON") else { return };
     with_cluster(ClusterSpec::whole(1, 2), |live| async move {
-        live.file("client.py", include_str!("clients/python_client.py"));
+        live.file("client.py", include_str!("../clients/kubernetes_script.py"));
         let printed = live.shell(&format!("'{python}' client.py")).await;
         assert_eq!((printed.code, printed.stdout.as_str()), (0, PRINTS), "{}", printed.stderr);
     });

@@ -4,9 +4,10 @@
 use std::collections::VecDeque;
 
 use labkit_cluster::Fault;
-use labkit_tests::https::{Endpoint, Https};
-use labkit_tests::live::{api_servers, with_cluster};
+use labkit_test_support::https::{Endpoint, Https};
 use serde_json::Value;
+
+use crate::support::live::{api_servers, with_cluster};
 
 const CONFIG_MAPS: &str = "/api/v1/namespaces/default/configmaps";
 

@@ -6,13 +6,13 @@ use std::time::Duration;
 
 use labkit_etcd::{Client, Etcd, RangeRequest, RangeResponse, WatchRequest};
 use labkit_sim::World;
-use labkit_tests::chaos::{for_seeds, inject_random_fault, seeds};
-use labkit_tests::linearizability::Outcome;
+use labkit_test_support::linearizability::Outcome;
 use parking_lot::Mutex;
 use rand::Rng;
 
 use super::invariant_acknowledged_writes_survive::{assert_stored, write};
 use super::invariant_histories_are_linearizable::{History, assert_linearizable, make_random_calls};
+use crate::support::chaos::{for_seeds, inject_random_fault, seeds};
 
 /// Number of short runs per seed of the longer tests.
 const RUNS_PER_SEED: u64 = 50;
@@ -23,7 +23,7 @@ const RECOVERY_MAX: Duration = Duration::from_secs(60);
 type Shared<T> = Arc<Mutex<Vec<T>>>;
 
 #[test]
-fn short_runs_keep_every_invariant() {
+fn short_runs_keep_the_invariants_of_the_store() {
     for_seeds(seeds() * RUNS_PER_SEED, |world, etcd| async move {
         let history = History::default();
         let clients = world.component("clients");

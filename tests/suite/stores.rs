@@ -11,10 +11,11 @@ use labkit_cluster::spec::{EtcdSpec, ExternalEtcd};
 use labkit_cluster::{BootError, Cluster, ClusterSpec, resources};
 use labkit_sim::{Pace, World, run};
 use labkit_test_host::has;
-use labkit_tests::live::api_servers;
-use labkit_tests::real_etcd::RealEtcd;
 use serde_json::{Value, json};
 use tokio::net::TcpListener;
+
+use crate::support::live::api_servers;
+use crate::support::real_etcd::RealEtcd;
 
 /// An API server, with direct access to its store.
 struct StoreSetup {

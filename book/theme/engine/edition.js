@@ -3,6 +3,7 @@
 /**
  * @typedef {object} Edition Paths are relative to the site. A path of the module or of a lab contains a hash of the file.
  * @property {string} id Changes whenever one of the files changes.
+ * @property {string} release The version of the labkit that has built the book, such as 0.2.0.
  * @property {{path: string, bytes: number} | null} module Compressed with gzip.
  * @property {Record<string, string>} labs Paths by the name of the lab.
  * @property {string[]} assets The files that are stored for offline visits.
@@ -13,6 +14,12 @@ export const siteUrl = new URL("../../", import.meta.url);
 /** @returns {Promise<Edition>} */
 export function fetchEdition() {
   return fetchJson("assets/engine/edition.json", "no-cache");
+}
+
+/** Whether the book was built without the engine. A failed request does not prove that. */
+export async function lacksEngine() {
+  const edition = await fetchEdition().catch(() => null);
+  return edition?.module === null;
 }
 
 /**

@@ -7,7 +7,7 @@ const REALTIME_CLOCK = 0;
 
 /**
  * @typedef {object} Instance
- * @property {(name: string, input: string[], argument?: number) => number} call Calls an exported function with these
+ * @property {(name: string, input: string[]) => number} call Calls an exported function with these
  *   lines on standard input. Throws if the engine crashes; the instance cannot be used afterwards.
  * @property {WebAssembly.Memory} memory
  */
@@ -29,10 +29,10 @@ export async function instantiate(module, onLine) {
   const memory = /** @type {WebAssembly.Memory} */ (exports.memory);
   return {
     memory,
-    call(name, input, argument) {
+    call(name, input) {
       streams.input = new TextEncoder().encode(input.join("\n"));
       try {
-        return /** @type {(argument?: number) => number} */ (exports[name])(argument);
+        return /** @type {() => number} */ (exports[name])();
       } catch (cause) {
         // A panic has written its message before it traps.
         throw new Error(streams.errors.replace(/^note: .*/m, "").trim() || String(cause), { cause });

@@ -10,6 +10,7 @@
 //! - [`managed_fields`]: field managers and server-side apply.
 //! - [`patch`]: merge patch, strategic merge patch, and the patch of kubectl's client-side apply.
 //! - [`pod_amounts`]: requests and limits in the JSON of a pod spec.
+//! - [`pod_phase`]: whether a pod has ended.
 //! - [`pod_resources`]: resources and QoS class of a pod.
 //! - [`protobuf`]: Kubernetes' protobuf encoding. [`typed()`]: an object as Go's types write it.
 //! - [`quantity`]: [`Quantity`], exact amounts of CPU, memory and other resources.
@@ -22,7 +23,7 @@
 //! - [`validation`]: validation of names, labels and ports, with upstream's messages.
 //! - [`merge_keys`]: `<<` in YAML. [`yaml_scalar`]: unquoted scalars in YAML 1.1. [`yaml_events()`]: YAML with positions.
 //! - [`go_json`]: Go's JSON syntax errors. [`json_path`]: JSONPath in the dialect of kubectl.
-//! - [`json`]: lookups in JSON values. [`json_text`]: compact JSON of objects.
+//! - [`json`]: reads and compares the fields of JSON values. [`json_text`]: compact JSON of objects.
 //! - [`version`]: the Kubernetes version of the control plane.
 
 pub mod canonical;
@@ -41,6 +42,7 @@ pub mod names;
 pub mod object;
 pub mod patch;
 pub mod pod_amounts;
+pub mod pod_phase;
 pub mod pod_resources;
 pub mod protobuf;
 pub mod quantity;

@@ -3,15 +3,8 @@
 use serde_json::Value;
 
 use crate::Quantity;
+use crate::json::{list, text};
 use crate::pod_resources::{self, Requirements, ResourceList};
-
-pub(crate) fn text<'a>(value: &'a Value, field: &str) -> &'a str {
-    value.get(field).and_then(Value::as_str).unwrap_or_default()
-}
-
-pub(crate) fn list<'a>(value: &'a Value, field: &str) -> &'a [Value] {
-    value.get(field).and_then(Value::as_array).map_or(&[], Vec::as_slice)
-}
 
 /// Reads a list of amounts. Those that do not parse are left out; validation reports them.
 pub fn parse(value: Option<&Value>) -> ResourceList {

@@ -5,7 +5,9 @@ use std::time::Duration;
 
 use serde_json::Value;
 
-use crate::pod_amounts::{self, list, text};
+use crate::json::{list, text};
+use crate::pod_amounts;
+use crate::pod_phase::PodPhase;
 use crate::pod_resources::{Amounts, ResourceList};
 use crate::{Object, Quantity, Time};
 
@@ -172,7 +174,7 @@ fn is_running(pod: &Object, Time(now): Time) -> bool {
         .deletion_timestamp
         .zip(grace)
         .is_some_and(|(Time(deleted), grace)| now > deleted + Duration::from_secs(grace));
-    !is_overdue && !matches!(pod.str_at(&["status", "phase"]), Some("Succeeded" | "Failed"))
+    !is_overdue && !pod.has_ended()
 }
 
 /// Whether the quota's scopes include the object. A scope can include only pods.

@@ -12,19 +12,15 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use futures::future::join_all;
-use labkit_apiserver::{Server, edge, testing};
+use labkit_apiserver::{Server, edge};
 use labkit_etcd::{Etcd, EtcdConfig};
 use labkit_pki::{Authority, LeafSpec, kubeconfig};
 use labkit_sim::{Pace, run};
+use labkit_test_support::api_server;
+use labkit_test_support::https::{Endpoint, Https};
 use tempfile::TempDir;
 use tokio::net::TcpListener;
 use tokio::time::Instant;
-
-use https::{Endpoint, Https};
-
-#[expect(dead_code, reason = "the tests use more of it")]
-#[path = "../../../tests/https.rs"]
-mod https;
 
 /// Argument that starts this program as the server.
 const SERVE: &str = "serve";
@@ -104,7 +100,7 @@ fn serve(file: &str) {
         world.trace().keep(RECORDS_KEPT);
         let etcd = Etcd::boot(&world, EtcdConfig::default()).await;
         let component = world.component("apiServer/0");
-        let config = testing::config(etcd.client("apiServer/0"));
+        let config = api_server::config(etcd.client("apiServer/0"));
         let server = component.run(Server::start(&world, config)).await.expect("the store is up");
         let authority = Authority::new(&world, "kubernetes");
         let leaf = authority.issue(&LeafSpec {

@@ -15,7 +15,7 @@
 //!
 //! - `outbound`: requests to kubelets, webhooks and other servers.
 //! - `controllers`: default objects and background tasks. `metrics`: the series at `/metrics`.
-//! - [`testing`]: a server for the tests of other crates.
+//! - `fuzz`: the entry point of a fuzz target (feature `fuzzing`).
 //!
 //! Invariants: only this crate accesses etcd. An object's resourceVersion is the mod revision of its key and is never
 //! stored. Every write is a compare-and-swap.
@@ -32,18 +32,20 @@ pub mod edge;
 mod endpoints;
 mod extensions;
 mod flow_control;
+#[cfg(any(test, feature = "fuzzing"))]
+pub mod fuzz;
 mod metrics;
 mod outbound;
 mod registry;
 pub mod server;
 mod storage;
-pub mod testing;
 
 pub use audit::{
     AuditConfig, AuditOptions, AuditPolicy, Authorization, Classification, CommittedWrite, LogFiles,
     LogOptions, PluginResult, RequestReport, RequestReports,
 };
 pub use auth::authn::StaticTokens;
+pub use auth::authn::client_certificate::{ClientAuthorities, ClientCertificate};
 pub use auth::delegation::authorize_by_reviews;
 pub use config::access_options::{AccessOptions, AuthorizationMode};
 pub use config::flags::Flags;

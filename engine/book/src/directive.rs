@@ -186,7 +186,7 @@ mod tests {
     #[track_caller]
     fn check(name: &str, language: Language, content: &str) {
         let actual = expanded(language, content).unwrap();
-        labkit_sim::testing::check_golden(
+        labkit_test_host::check_golden(
             format!("{}/testdata/{name}.html", env!("CARGO_MANIFEST_DIR")),
             &actual,
         );

@@ -25,10 +25,11 @@ pub struct Engine {
 
 /// Completes a site that already has its scripts.
 pub(crate) fn write(site: &Path, engine: Option<&Engine>) -> Result<(), BookError> {
-    let edition = match engine {
+    let mut edition = match engine {
         Some(engine) => write_engine(site, engine)?,
         None => json!({"id": "", "module": null, "labs": {}, "assets": []}),
     };
+    edition["release"] = json!(env!("CARGO_PKG_VERSION"));
     write_file(&site.join("assets/engine/edition.json"), edition.to_string().as_bytes())
 }
 

@@ -19,6 +19,7 @@ use std::path::{Path, PathBuf};
 use jiff::Timestamp;
 use labkit_grader::Student;
 use labkit_grader::class_folder::{SETTINGS, STUDENT, WORK};
+use labkit_lab::Release;
 use labkit_lab::report::csv::{id_cell, line};
 use ring::rand::SystemRandom;
 use serde::de::DeserializeOwned;
@@ -34,6 +35,8 @@ pub struct Folder(PathBuf);
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub(crate) struct Settings {
+    /// The release that last served the class.
+    pub made_with: Option<Release>,
     /// The address of the book as the students reach it, with a last slash.
     pub url: String,
     pub staff_token: String,

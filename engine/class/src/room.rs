@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use jiff::{SignedDuration, Timestamp};
 use labkit_grader::{Rules, Student};
-use labkit_lab::{Lab, Language, Text};
+use labkit_lab::{Lab, Language, Release, Text};
 use parking_lot::Mutex;
 
 use crate::folder::{ExamTimes, Folder, KEY_LENGTH, Seat, Settings, digest, is_same_token, secret};
@@ -117,8 +117,12 @@ impl Room {
         settings.url = url.to_owned();
         // A server must be able to start on a full disk, so it writes only what has changed.
         let has_changed = serde_json::to_vec(&settings)? != before;
+        let last_release = settings.made_with.replace(Release::current());
         if has_changed {
             folder.store_settings(&settings)?;
+        } else if last_release != settings.made_with {
+            // If this fails, the next write of the settings records the release.
+            let _ = folder.store_settings(&settings);
         }
         folder.enroll(roster)?;
         folder.write_links().or_else(|error| if has_changed { Err(error) } else { Ok(()) })?;

@@ -11,7 +11,7 @@ use std::path::PathBuf;
 
 use jiff::Timestamp;
 use labkit_grader::class_folder::Stamp;
-use labkit_lab::text;
+use labkit_lab::{Release, text};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -123,9 +123,23 @@ pub(crate) struct Delivery<'a> {
     pub is_exam: bool,
 }
 
+impl Journal {
+    /// Accepts work from a newer release if possible, so that it has its time of receipt when the instructor upgrades.
+    fn parse(bytes: &[u8]) -> Result<Journal, Refusal> {
+        serde_json::from_slice(bytes).map_err(|error| match Release::check_file(bytes) {
+            Ok(()) => Refusal::from(error),
+            Err(newer) => {
+                let reason = newer.message(text!("the submission"));
+                Refusal::invalid(text!("Ask your instructor to upgrade the class server: {reason}"))
+            }
+        })
+    }
+}
+
 impl Version {
     fn of(journal: &[u8], lab: &str, received: Timestamp) -> Result<Version, Refusal> {
-        let (is_object, journal) = (journal.starts_with(b"{"), serde_json::from_slice::<Journal>(journal)?);
+        let is_object = journal.starts_with(b"{");
+        let journal = Journal::parse(journal)?;
         if !is_object || journal.snapshot.lab != lab || journal.class.is_some() {
             return Err(Refusal::invalid(text!("This is not saved work of the lab {lab}.")));
         }

@@ -8,7 +8,8 @@ use labkit_lab::translations::install_catalogues;
 use labkit_lab::{
     BUILT_IN_PREFIX, BuiltInCourse, Course, CourseSession, Diagnostic, Files, LabEntry, LabFolder,
     LabOutline, LoadedCourse, Submission, Text, did_you_mean, load_course, load_course_file, load_drills,
-    load_lab, load_lab_by_name, load_lab_names, load_outline, load_submission, text, with_built_in,
+    load_lab, load_lab_by_name, load_lab_names, load_outline, load_submission, load_submission_in_lab, text,
+    with_built_in,
 };
 use labkit_live::{Failure, Screen};
 
@@ -441,8 +442,19 @@ pub fn submission(screen: &Screen, path: &Path, found: &SelectedLab) -> Result<S
         screen.print_error(note);
     }
     let folder = if whole.is_dir() || is_archive { path } else { path.parent().unwrap_or(Path::new("")) };
-    let read = load_submission(&files, "", &found.folder.lab);
+    let read = match lab_around(&whole) {
+        Some(lab_folder) => load_submission_in_lab(&files, &FolderFiles::new(lab_folder), &found.folder.lab),
+        None => load_submission(&files, "", &found.folder.lab),
+    };
     read.map_err(|problems| Failure::diagnostics(with_folder(folder, files.with_found_paths(problems))))
+}
+
+/// Returns `LAB` for the canonical path of `LAB/right/NAME`, `LAB/wrong/NAME` or a file in them. A student who imitates
+/// this layout can refer only to their own files.
+fn lab_around(submission: &Path) -> Option<&Path> {
+    let folder = if submission.is_dir() { submission } else { submission.parent()? };
+    let group = folder.parent().filter(|group| group.ends_with("right") || group.ends_with("wrong"))?;
+    group.parent().filter(|lab| lab.join("lab.yaml").is_file())
 }
 
 fn submission_help() -> Text {

@@ -6,7 +6,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Component, Path, PathBuf};
 
 use include_dir::{Dir, DirEntry, include_dir};
-use labkit_lab::{Files, Text, text};
+use labkit_lab::{Files, Release, Text, text};
 use labkit_live::Failure;
 
 static EMBEDDED: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../labs");
@@ -123,6 +123,12 @@ pub fn create_parent(path: &Path) -> io::Result<()> {
 pub fn executable() -> Result<PathBuf, Failure> {
     std::env::current_exe()
         .map_err(|error| Failure::bug(text!("cannot locate the labkit executable: {error}")))
+}
+
+/// Fails if a file is from a newer release. A file that cannot be read passes, and its reader reports it.
+pub fn check_release(path: &Path) -> Result<(), Failure> {
+    let Ok(content) = fs::read(path) else { return Ok(()) };
+    Release::check_file(&content).map_err(|newer| Failure::newer_release(&path.to_string_lossy(), &newer))
 }
 
 pub fn cannot_read(path: &Path, error: &io::Error) -> Failure {

@@ -17,10 +17,12 @@ use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
 use labkit_lab::{LabFolder, Language, text};
+use labkit_live::Failure;
 use labkit_live::journal::{Journal, JournalHeader, Work};
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Serialize};
 
+use crate::files::check_release;
 use crate::state::State;
 
 /// Number of archived journals per lab.
@@ -130,6 +132,12 @@ impl Journals {
 
     pub fn file(&self, name: &str) -> PathBuf {
         self.folder.join(name).with_extension("json")
+    }
+
+    /// Fails if a journal is from a newer release. Starting the lab would replace it, or rotate it out of the archive.
+    pub fn check_release(&self) -> Result<(), Failure> {
+        let current = ["now", "new", "before"].map(|name| self.file(name));
+        current.into_iter().chain(self.archives()).try_for_each(|file| check_release(&file))
     }
 
     /// Writes the current journal, and keeps the version before it.

@@ -46,10 +46,11 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::sync::Arc;
 
-use labkit_lab::text;
+use labkit_lab::{Release, text};
 use labkit_live::Failure;
 
 fn main() -> ExitCode {
+    Release::set_build(labkit_stamp::BUILD);
     let command_line: Vec<_> = std::env::args_os().collect();
     if let Some(arguments) = arguments_of("kubectl", &command_line) {
         commands::kubectl::run(arguments);

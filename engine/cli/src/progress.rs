@@ -9,7 +9,7 @@ use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use labkit_lab::LabOutline;
+use labkit_lab::{LabOutline, Release};
 use labkit_live::commands::status::Scores;
 use labkit_live::protocol::replies::Status;
 use labkit_live::{BestScore, BestScores, Failure, Screen};
@@ -17,7 +17,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::course_key::{CourseKey, KnownCourse};
-use crate::files::cannot_write;
+use crate::files::{cannot_write, check_release};
 use crate::real_time;
 use crate::state::{State, lock};
 
@@ -26,7 +26,9 @@ const LEGACY_TITLES: &[(&str, &str)] = &[("how-kubernetes-works-inside", "How Ku
 
 /// The content of `points.json`.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
 struct Record {
+    made_with: Option<Release>,
     courses: Vec<Course>,
 }
 
@@ -43,20 +45,21 @@ struct Course {
 type LegacyRecord = BTreeMap<String, BestScores>;
 
 /// Returns the best scores of a course.
-pub fn best_scores(state: &State, course: &CourseKey) -> BestScores {
-    let files = RecordFiles::of(state);
+pub fn best_scores(state: &State, course: &CourseKey) -> Result<BestScores, Failure> {
+    let files = RecordFiles::of(state)?;
     // If the record cannot be written, it may still be readable.
-    files.change(course, |_| {}).unwrap_or_else(|_| {
+    let scores = files.change(course, |_| {}).unwrap_or_else(|_| {
         let mut record: Record = read(&files.points).unwrap_or_default();
         record.course(course, &files.legacy()).labs.clone()
-    })
+    });
+    Ok(scores)
 }
 
 /// Returns the best scores in a running lab and in the labs that its course lists.
 pub fn scores_of_running(status: &Status) -> Option<Scores> {
     let state = State::open().ok()?;
     let key = CourseKey::new(status.host.course_id.clone(), status.host.course.clone(), None);
-    let best = best_scores(&state, &key);
+    let best = best_scores(&state, &key).ok()?;
     let lab = best.get(&status.lab)?.counted();
     if key == CourseKey::of_labs_by_path() {
         return Some(Scores { lab, course: best.values().map(BestScore::counted).collect() });
@@ -75,7 +78,7 @@ pub fn record(screen: &Screen, course: &CourseKey, lab: &str, reached: BestScore
 }
 
 pub fn try_record(course: &CourseKey, lab: &str, reached: BestScore) -> Result<(), Failure> {
-    let files = RecordFiles::of(&State::open()?);
+    let files = RecordFiles::of(&State::open()?)?;
     let reached = BestScore { at: Some(real_time::date()), ..reached };
     let changed = files.change(course, |course| raise_points(&mut course.labs, lab, reached));
     changed.map(drop).map_err(|error| cannot_write(&files.points, &error))
@@ -89,7 +92,7 @@ pub fn remembered_student(course: &CourseKey) -> Option<String> {
 
 /// Stores the student's ID for a course. An empty ID removes it.
 pub fn remember_student(course: &CourseKey, id: &str) -> Result<(), Failure> {
-    let files = RecordFiles::of(&State::open()?);
+    let files = RecordFiles::of(&State::open()?)?;
     let changed = files.change(course, |course| course.student = (!id.is_empty()).then(|| id.to_owned()));
     changed.map(drop).map_err(|error| cannot_write(&files.points, &error))
 }
@@ -111,8 +114,11 @@ struct RecordFiles {
 }
 
 impl RecordFiles {
-    fn of(state: &State) -> RecordFiles {
-        RecordFiles { points: state.points_file(), legacy: state.legacy_progress_file() }
+    /// Fails if the record is from a newer release.
+    fn of(state: &State) -> Result<RecordFiles, Failure> {
+        let points = state.points_file();
+        check_release(&points)?;
+        Ok(RecordFiles { points, legacy: state.legacy_progress_file() })
     }
 
     fn legacy(&self) -> LegacyRecord {
@@ -138,6 +144,7 @@ impl RecordFiles {
         // Looking up a course must not add an empty entry.
         record.courses.retain(|course| !course.labs.is_empty() || course.student.is_some());
         if record != before {
+            record.made_with = Some(Release::current());
             let mut fresh = tempfile::NamedTempFile::new_in(self.points.parent().unwrap_or(Path::new(".")))?;
             fresh.write_all(serde_json::to_string_pretty(&record)?.as_bytes())?;
             fresh.as_file().sync_all()?;

@@ -12,8 +12,8 @@ use std::path::Path;
 use std::{fs, io};
 
 use labkit_lab::{LabFolder, Mode, text};
-use labkit_live::Screen;
 use labkit_live::journal::Work;
+use labkit_live::{Failure, Screen};
 use serde::{Deserialize, Serialize};
 
 use crate::course_key::{CourseKey, KnownCourse};
@@ -65,8 +65,8 @@ pub fn all(state: &State) -> Vec<(String, Journals)> {
 }
 
 /// Returns the owner's folder for a lab that does not run, and creates it if necessary. The lab can start even if the
-/// disk cannot be written.
-pub fn open(screen: &Screen, state: &State, owner: &Owner, lab: &LabFolder) -> Journals {
+/// disk cannot be written, but not if its work is from a newer release.
+pub fn open(screen: &Screen, state: &State, owner: &Owner, lab: &LabFolder) -> Result<Journals, Failure> {
     let (name, _lock) = (lab.name(), state.lock_data());
     let mut folders: Vec<Journals> =
         all(state).into_iter().filter(|(own, _)| own == name).map(|(_, folder)| folder).collect();
@@ -75,6 +75,7 @@ pub fn open(screen: &Screen, state: &State, owner: &Owner, lab: &LabFolder) -> J
         Some(index) => (folders.swap_remove(index), owners.swap_remove(index)),
         None => (first_without_owner(state, name), None),
     };
+    journals.check_release()?;
     let released = Journals::at(state, &format!("{name}{RELEASED}"));
     let is_shared = known.is_none() && journals.name == name && !released.folder.exists();
     let mut moved = if is_shared { rename_folders(&journals, &released) } else { Ok(()) };
@@ -90,7 +91,7 @@ pub fn open(screen: &Screen, state: &State, owner: &Owner, lab: &LabFolder) -> J
         Ok(()) if known.is_none() => screen.warn(text!("some saved work for {name} is from another course, an exam, or other files of the lab. It is kept in {left} until you start the lab that it belongs to")),
         Ok(()) => {}
     }
-    journals
+    Ok(journals)
 }
 
 fn first_without_owner(state: &State, lab: &str) -> Journals {

@@ -15,7 +15,7 @@
 //! - [`metrics`]: [`Metrics`], the counters of a process. `queue_metrics`: those of work queues.
 //! - [`taints`]: whether a pod tolerates a taint. [`node_affinity`]: whether a pod selects a node. [`selectors`]: label
 //!   selectors of typed objects. [`host_ports`]: the ports of a node that pods open. [`volume_matching`]: the volume for
-//!   a claim.
+//!   a claim. [`pods`]: whether a pod has ended.
 //!
 //! Invariant: no map has a random order and all selects are `biased`, so that the same seed gives the same order of
 //! reconciles.
@@ -31,6 +31,7 @@ pub mod leader_election;
 pub mod link;
 pub mod metrics;
 pub mod node_affinity;
+pub mod pods;
 pub mod queue;
 mod queue_metrics;
 pub mod selectors;

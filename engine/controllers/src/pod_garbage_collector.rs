@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use k8s_openapi::api::core::v1::{Node, Pod, PodCondition};
 use labkit_api::ObjectKey;
+use labkit_client::pods::has_ended;
 use labkit_client::{DeleteOptions, Store};
 use serde_json::json;
 use tokio::time::Instant;
@@ -14,7 +15,7 @@ use tokio::time::Instant;
 use crate::context::Context;
 use crate::nodes::{is_out_of_service, is_ready};
 use crate::objects::{is_being_deleted, key};
-use crate::pods::{condition_patch, is_terminated, node_name};
+use crate::pods::{condition_patch, node_name};
 use crate::worker::ReconcileError;
 
 const PERIOD: Duration = Duration::from_secs(20);
@@ -91,7 +92,7 @@ impl Collector {
     async fn remove(&self, pod: &Pod, disruption: Option<&str>) -> Result<(), ReconcileError> {
         let api = self.context.client.api::<Pod>();
         let key = key(pod);
-        if !is_terminated(pod) {
+        if !has_ended(pod) {
             let mut patch = json!({"status": {"phase": "Failed"}});
             if let Some(message) = disruption {
                 let target = PodCondition {
@@ -120,7 +121,7 @@ fn surplus_terminated(pods: &[Arc<Pod>], threshold: usize) -> Vec<&Arc<Pod>> {
     if threshold == 0 {
         return Vec::new();
     }
-    let mut finished: Vec<&Arc<Pod>> = pods.iter().filter(|pod| is_terminated(pod)).collect();
+    let mut finished: Vec<&Arc<Pod>> = pods.iter().filter(|pod| has_ended(pod)).collect();
     finished.sort_by_key(|pod| pod.metadata.creation_timestamp.clone());
     finished.truncate(finished.len().saturating_sub(threshold));
     finished

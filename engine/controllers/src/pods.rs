@@ -6,6 +6,7 @@ use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{Pod, PodCondition};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use labkit_client::IndexBy;
+use labkit_client::pods::has_ended;
 use serde_json::{Value, json};
 
 use crate::objects::{is_being_deleted, uid};
@@ -17,18 +18,9 @@ pub(crate) fn node_name(pod: &Pod) -> &str {
     pod.spec.as_ref().and_then(|spec| spec.node_name.as_deref()).unwrap_or_default()
 }
 
-pub(crate) fn phase(pod: &Pod) -> &str {
-    pod.status.as_ref().and_then(|status| status.phase.as_deref()).unwrap_or_default()
-}
-
-/// Whether the pod has succeeded or failed.
-pub(crate) fn is_terminated(pod: &Pod) -> bool {
-    matches!(phase(pod), "Succeeded" | "Failed")
-}
-
 /// Whether the pod counts as a replica: it has not terminated and is not being deleted.
 pub(crate) fn is_active(pod: &Pod) -> bool {
-    !is_terminated(pod) && !is_being_deleted(pod)
+    !has_ended(pod) && !is_being_deleted(pod)
 }
 
 pub(crate) fn condition<'a>(pod: &'a Pod, condition_type: &str) -> Option<&'a PodCondition> {

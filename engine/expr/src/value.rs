@@ -7,12 +7,12 @@ use std::sync::Arc;
 
 use base64::Engine;
 use jiff::SignedDuration;
+use semver::Version;
 use serde_json::Value as Json;
 
 use crate::library::authorizer::{Answer, Question, Stage};
 use crate::library::formats::Format;
 use crate::library::quantities::Amount;
-use crate::library::semver::Version;
 use crate::library::time;
 use crate::library::urls::Url;
 use crate::numerals::Numeral;
@@ -189,7 +189,7 @@ impl Value {
             Value::Optional(Some(value)) => value.extent().enclosed(),
             Value::Numeral(numeral) => numeral.text.extent(),
             Value::Url(url) => of_bytes(url.text.len()),
-            Value::Semver(version) => of_bytes(version.prerelease.len()),
+            Value::Semver(version) => of_bytes(version.pre.len()),
             Value::Authorizer(_, question) => of_bytes(question.bytes()),
             _ => of_bytes(0),
         }
@@ -241,7 +241,7 @@ impl Value {
             (Value::Ip(left), Value::Ip(right)) => left == right,
             (Value::Cidr(left), Value::Cidr(right)) => left == right,
             (Value::Quantity(left), Value::Quantity(right)) => left.quantity == right.quantity,
-            (Value::Semver(left), Value::Semver(right)) => left.compare(right).is_eq(),
+            (Value::Semver(left), Value::Semver(right)) => left.cmp_precedence(right).is_eq(),
             (Value::Format(left), Value::Format(right)) => left.name == right.name,
             (Value::Authorizer(stage, left), Value::Authorizer(other, right)) => {
                 stage == other && left == right

@@ -28,7 +28,8 @@ pub struct Grading<'a> {
 #[derive(Debug, Default)]
 pub struct Outdated {
     pub submission_changed: usize,
-    /// The version of labkit, the lab or the options have changed.
+    pub other_release: usize,
+    /// The lab or the options have changed.
     pub inputs_changed: usize,
     /// The submission exceeded its limits or hit a bug.
     pub not_graded: usize,
@@ -58,6 +59,7 @@ impl<'a> Grading<'a> {
             match self.results.map(|results| results.earlier_grade(submitted)) {
                 Some(EarlierGrade::Valid(graded)) => *grade = Some(*graded),
                 Some(EarlierGrade::SubmissionChanged) => outdated.submission_changed += 1,
+                Some(EarlierGrade::OtherRelease) => outdated.other_release += 1,
                 Some(EarlierGrade::InputsChanged) => outdated.inputs_changed += 1,
                 Some(EarlierGrade::NotGraded) => outdated.not_graded += 1,
                 Some(EarlierGrade::Missing) | None => {}

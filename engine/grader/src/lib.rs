@@ -41,16 +41,16 @@ pub use class::{Class, StudentSubmission};
 pub use course_downloads::CourseDownloads;
 pub use download::{ClassError, Download};
 pub use gradebook::{
-    AnswerSheet, Change, Context, Grade, Gradebook, GradedLab, KnownLab, LabVersion, Mark, Marks, Review,
-    Row, Rules, Status, StoredGradebook, WrittenFiles, WrittenMark,
+    AnswerSheet, Change, Context, Grade, Gradebook, GradedLab, KnownLab, LabVersion, LoweredGrade, Mark,
+    Marks, Review, Row, Rules, Status, StoredGradebook, WrittenFiles, WrittenMark,
 };
 pub use grading::{Event, Grading, Outdated};
 pub use limits::Limits;
 pub use pool::{Isolation, Pool, StartError};
-pub use results::{Merge, Results, ResultsOptions};
+pub use results::{Merge, Results, ResultsOptions, stamped_files};
 pub use roster::table::TABLE_BYTES_MAX;
 pub use roster::{Enrollment, Roster, Student};
-pub use sandbox::Sandbox;
+pub use sandbox::{Sandbox, SandboxError};
 pub use submission_files::SubmissionFiles;
 pub use submission_files::names::readable;
 pub use submission_files::sources::{find_sources, student_programs};

@@ -309,6 +309,7 @@ impl Pool {
             Answer::Refused(of_it) => {
                 GradeResult::Failed(Outcome::Refused, problems.into_iter().chain(of_it).collect())
             }
+            Answer::NewerRelease(why) => GradeResult::Failed(Outcome::NewerRelease, why),
             Answer::Panicked(message) => GradeResult::Failed(Outcome::EngineBug, vec![message]),
             Answer::Ready(_) | Answer::Kept(_) | Answer::Long(_) | Answer::Script(_) | Answer::Program(_) => {
                 let message = text!("the grading process sent an unexpected response");

@@ -77,6 +77,8 @@ pub enum Answer {
     Program(Box<WithProgram>),
     /// The submission is invalid, with the problems and their positions.
     Refused(Vec<String>),
+    /// The submission is from a newer release, with the explanation.
+    NewerRelease(Vec<String>),
     /// The worker panicked.
     Panicked(String),
 }

@@ -12,8 +12,8 @@ use std::sync::Arc;
 
 use labkit_lab::copies::Fingerprint;
 use labkit_lab::{
-    Diagnostic, GradeOptions, LabFolder, Language, MemoryFiles, Report, Submission, Text, grade,
-    grade_with_excerpt, load_submission, summarize_work, text,
+    Diagnostic, Files, GradeOptions, LabFolder, Language, MemoryFiles, Release, Report, Submission, Text,
+    decode, grade, grade_with_excerpt, load_submission, summarize_work, text,
 };
 
 use crate::html::player;
@@ -145,11 +145,19 @@ fn read(
             Err(Answer::Absent(untouched().in_language(language)))
         }
         Ok(submission) => Ok((submission, files.notes)),
+        Err(problems) if is_from_newer_release(&files) => {
+            Err(Answer::NewerRelease(list_problems(&files.with_found_paths(problems), language)))
+        }
         Err(problems) if files.is_starting_point_of(lab.name()) => {
             Err(Answer::Refused(list_problems(&files.with_found_paths(problems), language)))
         }
         Err(problems) => Err(refused(list_problems(&files.with_found_paths(problems), language))),
     }
+}
+
+fn is_from_newer_release(files: &dyn Files) -> bool {
+    let Ok(bytes) = files.read("submission.yaml") else { return false };
+    decode("", &bytes).is_ok_and(|text| Release::check_file(text.as_bytes()).is_err())
 }
 
 fn replay(lab: &LabFolder, submission: &Submission, request: GradeRequest, limits: Limits) -> Replay {

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use labkit_flags::{Syntax, flag_values};
 use labkit_shell::{
     Call, CommandResult, ConnectError, Connection, Io, Message, Port, ProcessContext, Program, Reply,
     ServeResult, Sink, Stdin, page,
@@ -83,12 +84,7 @@ fn chosen_port(from: &str, arguments: &[String], launch: &Launch) -> Option<u16>
 
 /// Returns the value of `-name VALUE` or `-name=VALUE`, with one hyphen or two.
 pub(crate) fn flag<'a>(words: &'a [String], name: &str) -> Option<&'a str> {
-    words.iter().enumerate().find_map(|(index, word)| {
-        match word.strip_prefix('-')?.trim_start_matches('-').strip_prefix(name.trim_start_matches('-'))? {
-            "" => words.get(index + 1).map(String::as_str),
-            rest => rest.strip_prefix('='),
-        }
-    })
+    flag_values(Syntax::Go, words, name.trim_start_matches('-')).next()
 }
 
 impl Program for Declared {

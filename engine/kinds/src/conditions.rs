@@ -1,9 +1,8 @@
 //! The conditions in the status of an object. Counterpart: `apiextensions-apiserver/pkg/apihelpers`.
 
+use labkit_api::json::{items_of, list, status_of};
 use labkit_api::{Object, Time};
 use serde_json::{Value, json};
-
-use crate::json::{items_of, list, status_of};
 
 /// Whether the condition has the status `True`.
 pub fn is_true(object: &Object, name: &str) -> bool {

@@ -3,7 +3,7 @@
 //! - [`kind`]: the contract, [`Kind`](kind::Kind) and [`Strategy`](kind::Strategy).
 //! - [`groups`]: the built-in kinds, in a folder for each API group. [`custom`]: kinds of CustomResourceDefinitions.
 //! - [`validation`], [`pod_spec`], [`devices`], [`flow_control`]: defaults and validation that kinds share.
-//! - [`table`]: rows and cells for `kubectl get`. [`json`], [`conditions`]: access to the fields of objects.
+//! - [`table`]: rows and cells for `kubectl get`. [`conditions`]: the conditions in the status of an object.
 //!
 //! Invariant: this crate does no I/O and reads no clock. A check that needs other objects, the user or the time belongs
 //! to the API server.
@@ -13,7 +13,6 @@ pub mod custom;
 mod devices;
 pub mod flow_control;
 pub mod groups;
-pub mod json;
 pub mod kind;
 pub mod pod_spec;
 pub mod table;

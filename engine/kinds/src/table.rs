@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use labkit_api::duration::human_duration;
+use labkit_api::json::string_map;
 use labkit_api::{Object, Time};
 use serde_json::{Value, json};
 
@@ -101,7 +102,6 @@ pub(crate) fn number_or(value: Option<&Value>, missing: &str) -> String {
 
 /// Formats labels as `a=b,c=d`, or `<none>`.
 pub(crate) fn labels(value: Option<&Value>) -> Value {
-    let pairs: Vec<String> =
-        crate::json::string_map(value).iter().map(|(key, value)| format!("{key}={value}")).collect();
+    let pairs: Vec<String> = string_map(value).iter().map(|(key, value)| format!("{key}={value}")).collect();
     or_none(&pairs.join(","))
 }

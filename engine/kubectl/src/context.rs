@@ -7,12 +7,13 @@ use std::fmt;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use labkit_flags::parse_bool;
 use labkit_shell::StreamError;
 use parking_lot::Mutex;
 use tokio::sync::{OnceCell, watch};
 
 use crate::command::parse::{Invocation, parse};
-use crate::command::{Command, Flags, help, parse_bool, respond_to_shell};
+use crate::command::{Command, Flags, help, respond_to_shell};
 use crate::error::{Error, Result, error};
 use crate::host::{Connection, Host};
 use crate::kubeconfig::Settings;

@@ -3,6 +3,7 @@
 //! These commands write objects with null or empty values for the flags that are not set. [`typed`] removes them.
 
 use labkit_api::Quantity;
+use labkit_api::json::Json;
 use labkit_api::patch::{LAST_APPLIED, merge_patch, strategic_merge_patch};
 use labkit_api::selector::{LabelSelector, Operator};
 use serde_json::{Value, json};
@@ -10,7 +11,7 @@ use serde_json::{Value, json};
 use crate::command::Flag;
 use crate::context::Kubectl;
 use crate::error::{Result, error};
-use crate::json::{Json, kind_of};
+use crate::json::kind_of;
 use crate::manifest::parse_json;
 use crate::output::go_json;
 

@@ -9,7 +9,7 @@
 //! - `selection`: finds the objects that operands, selectors and files refer to. `manifest`: reads YAML and JSON.
 //! - `output`: the formats of `--output`, and aligned columns.
 //! - `containers`: finds the Pod and the container of a command, and runs sessions with them.
-//! - `json`: reads fields of objects. `patches`: the patch between two versions of an object.
+//! - `json`: the kind and the owner of an object. `patches`: the patch between two versions of an object.
 //! - `generate`: builds objects from flags. `changes`: operands of the form `KEY=VALUE`.
 //! - `verbs`: one file or folder for each verb.
 //!

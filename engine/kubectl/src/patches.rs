@@ -1,8 +1,9 @@
 //! Computes the patch between two versions of an object. The patch is `{}` if they are equal.
 
+use labkit_api::json::Json;
 use serde_json::{Map, Value};
 
-use crate::json::{Json, kind_of};
+use crate::json::kind_of;
 
 /// Returns the strategic merge patch for a built-in kind. Counterpart: `CreateTwoWayMergePatch`.
 pub(crate) fn strategic_diff(old: &Value, new: &Value) -> Value {

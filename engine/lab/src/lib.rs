@@ -6,12 +6,14 @@
 //! - `run`: steps, faults and checks, in a graded replay and in a live session.
 //! - `results`: reports, pictures and copies.
 //! - `proof`: `lint`, which tests a lab.
+//! - `release`: the version and the build that reports and saved work name.
 //!
 //! Invariants: this crate opens no files but reads them through [`Files`]. The same lab, submission and seed give the
 //! same bytes. A student's mistake fails a check; an engine bug is listed separately in the report.
 
 mod files;
 mod proof;
+mod release;
 mod results;
 mod run;
 mod syntax;
@@ -22,7 +24,7 @@ pub use files::lab::{Lab, Task};
 pub use files::load::{BuiltInCourse, Lock, renamed_copy, with_built_in};
 pub use files::load::{
     LabFolder, LabOutline, LoadedCourse, Page, PolicyFile, SessionPages, load_course, load_lab,
-    load_lab_by_name, load_lab_names, load_outline, load_pages, load_submission,
+    load_lab_by_name, load_lab_names, load_outline, load_pages, load_submission, load_submission_in_lab,
 };
 pub use files::load::{
     add_lab_to_course, decode_source, drill_files, load_course_file, load_drills, load_images, parse_answer,
@@ -39,11 +41,12 @@ pub use labkit_cluster::programs;
 pub use labkit_text::{self as text, Language, Text, text};
 pub use labkit_why as why;
 pub use proof::executor;
-pub use proof::lint::{LintOptions, LintResult, Pasted, Survivor, lint_lab, lint_with, lint_without_mutants};
-pub use proof::lint_drills::lint_drills;
+pub use proof::lint::{LintOptions, LintResult, Pasted, Survivor, lint_with};
+pub use proof::lint_drills::{lint_drill, lint_drills};
 pub use proof::lint_languages::{lint_languages, misnamed_pages};
 pub use proof::probes::Finding;
 pub use proof::record::{Recorded, record};
+pub use release::{NewerRelease, Release};
 pub use results::query::{ObjectOrKey, Query};
 pub use results::report::{
     CheckReport, CheckStatistics, ClassReport, FaultReport, GradedSubmission, Outcome, Report, StepReport,

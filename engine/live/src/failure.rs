@@ -1,7 +1,7 @@
 //! Exit codes, and errors for the user.
 
 use labkit_cluster::BootError;
-use labkit_lab::{Diagnostic, Text, text};
+use labkit_lab::{Diagnostic, NewerRelease, Text, text};
 use serde_json::json;
 
 use crate::screen::{Screen, Style};
@@ -54,6 +54,11 @@ impl Failure {
     /// The command or a file is invalid.
     pub fn usage(message: impl Into<Text>) -> Failure {
         Failure::new(Exit::Usage, message)
+    }
+
+    /// A file is from a newer release.
+    pub fn newer_release(file: &str, newer: &NewerRelease) -> Failure {
+        Failure::usage(newer.message(Text::plain(file))).next(newer.advice())
     }
 
     pub fn bug(message: impl Into<Text>) -> Failure {

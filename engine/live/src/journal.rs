@@ -1,7 +1,7 @@
 //! The journal of a lab: everything that was done in it, so that the lab can continue after it has ended.
 
 use jiff::Timestamp;
-use labkit_lab::{Lab, LabFolder, Snapshot, text};
+use labkit_lab::{Lab, LabFolder, Release, Snapshot, text};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -93,6 +93,7 @@ impl From<Snapshot> for Work {
 impl Work {
     /// Parses a journal or a snapshot, and adapts it to the lab's current files. `file` is its name in errors.
     pub fn parse(file: &str, bytes: &[u8], lab: &LabFolder) -> Result<Work, Failure> {
+        Release::check_file(bytes).map_err(|newer| Failure::newer_release(file, &newer))?;
         let (mut work, digest) = match serde_json::from_slice(bytes) {
             Ok(Journal::<Snapshot> { header, snapshot, files }) => Ok((
                 Work { student: header.student, files, secret: header.secret, ..Work::from(snapshot) },

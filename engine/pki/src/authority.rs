@@ -14,8 +14,8 @@ use rcgen::{
 };
 use time::{Duration, OffsetDateTime};
 
+use crate::asn1;
 use crate::certificate::{Certificate, Usage};
-use crate::der;
 use crate::key::Key;
 use crate::request::SigningRequest;
 use crate::usages::add_usage;
@@ -150,11 +150,11 @@ impl Authority {
         let certificate = params
             .signed_by(&request.key, &issuer)
             .and_then(|certificate| {
-                let subject = der::name(&request.subject);
-                der::with_fields(certificate.der(), &[(der::CERTIFICATE_SUBJECT, &subject)], &self.key)
+                let subject = asn1::name(&request.subject);
+                asn1::with_fields(certificate.der(), &[(asn1::CERTIFICATE_SUBJECT, &subject)], &self.key)
             })
             .map_err(|error| error.to_string())?;
-        Ok(der::pem("CERTIFICATE", &certificate))
+        Ok(asn1::pem("CERTIFICATE", &certificate))
     }
 
     /// Issues a certificate with a new key.

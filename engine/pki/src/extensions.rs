@@ -4,9 +4,10 @@
 use std::mem::discriminant;
 use std::net::IpAddr;
 
+use der::Tag;
 use ring::digest::{SHA1_FOR_LEGACY_USE_ONLY, digest};
 
-use crate::der::{self, BIT_STRING, OBJECT_IDENTIFIER, OCTET_STRING, SEQUENCE};
+use crate::asn1;
 use crate::request::NameType;
 
 /// The encoded object identifiers of the extended key usages, without their last byte.
@@ -79,18 +80,21 @@ impl Extensions {
         let mut all = Vec::new();
         for (extension, is_critical) in &self.0 {
             let Some((number, value)) = extension.encode(key, signer)? else { continue };
-            let kind = der::encode(OBJECT_IDENTIFIER, &[85, 29, number]);
+            let kind = asn1::encode(Tag::ObjectIdentifier, &[85, 29, number]);
             let critical = if *is_critical { TRUE.to_vec() } else { Vec::new() };
-            all.extend(der::encode(SEQUENCE, &[kind, critical, der::encode(OCTET_STRING, &value)].concat()));
+            all.extend(asn1::encode(
+                Tag::Sequence,
+                &[kind, critical, asn1::encode(Tag::OctetString, &value)].concat(),
+            ));
         }
-        Ok((!all.is_empty()).then(|| der::encode(SEQUENCE, &all)))
+        Ok((!all.is_empty()).then(|| asn1::encode(Tag::Sequence, &all)))
     }
 }
 
 impl Extension {
     /// Returns the `NUMBER` of the object identifier `2.5.29.NUMBER` and the value, unless the extension is omitted.
     fn encode(&self, key: &[u8], signer: Option<&Signer<'_>>) -> Result<Option<(u8, Vec<u8>)>, String> {
-        let sequence = |number, content: Vec<u8>| Some((number, der::encode(SEQUENCE, &content)));
+        let sequence = |number, content: Vec<u8>| Some((number, asn1::encode(Tag::Sequence, &content)));
         Ok(match self {
             Extension::AlternativeNames(names) => {
                 sequence(17, names.iter().map(alternative_name).collect::<Result<Vec<_>, _>>()?.concat())
@@ -100,12 +104,12 @@ impl Extension {
                 parts.filter(|parts| !parts.is_empty()).and_then(|parts| sequence(35, parts))
             }
             Extension::BasicConstraints { is_authority, path_length } => {
-                let limit = path_length.map(|length| der::unsigned(&[length])).unwrap_or_default();
+                let limit = path_length.map(|length| asn1::unsigned(&[length])).unwrap_or_default();
                 sequence(19, [if *is_authority { TRUE } else { &[] }, &limit].concat())
             }
             Extension::ExtendedKeyUsage(usages) => {
                 let usage = |last: &u8| {
-                    der::encode(OBJECT_IDENTIFIER, &[EXTENDED_KEY_USAGE_PREFIX, &[*last]].concat())
+                    asn1::encode(Tag::ObjectIdentifier, &[EXTENDED_KEY_USAGE_PREFIX, &[*last]].concat())
                 };
                 sequence(37, usages.iter().flat_map(usage).collect())
             }
@@ -113,10 +117,10 @@ impl Extension {
                 let (used, [first, second]) =
                     (16 - flags.leading_zeros(), flags.reverse_bits().to_be_bytes());
                 let bits = [(used.next_multiple_of(8) - used) as u8, first, second];
-                Some((15, der::encode(BIT_STRING, &bits[..=used.div_ceil(8) as usize])))
+                Some((15, asn1::encode(Tag::BitString, &bits[..=used.div_ceil(8) as usize])))
             }
             Extension::SubjectKeyIdentifier { is_included } => {
-                is_included.then(|| (14, der::encode(OCTET_STRING, &key_identifier(key))))
+                is_included.then(|| (14, asn1::encode(Tag::OctetString, &key_identifier(key))))
             }
         })
     }
@@ -128,10 +132,10 @@ impl Signer<'_> {
             part == Inclusion::Always || (part == Inclusion::IfNeeded && is_needed && !self.is_subject)
         };
         let identifier = self.key_identifier.as_ref().filter(|_| includes(key, true));
-        let mut parts = identifier.map(|identifier| der::encode(0x80, identifier)).unwrap_or_default();
+        let mut parts = identifier.map(|identifier| asn1::primitive(0, identifier)).unwrap_or_default();
         if includes(issuer, parts.is_empty()) {
-            parts.extend(der::encode(0xa1, &der::encode(0xa4, self.issuer)));
-            parts.extend(der::encode(0x82, &self.serial));
+            parts.extend(asn1::constructed(1, &asn1::constructed(4, self.issuer)));
+            parts.extend(asn1::primitive(2, &self.serial));
         }
         parts
     }
@@ -143,11 +147,11 @@ pub(crate) fn key_identifier(key: &[u8]) -> Vec<u8> {
 
 fn alternative_name((name_type, name): &(NameType, String)) -> Result<Vec<u8>, String> {
     Ok(match (name_type, name.parse()) {
-        (NameType::Email, _) if name.is_ascii() => der::encode(0x81, name.as_bytes()),
-        (NameType::Dns, _) if name.is_ascii() => der::encode(0x82, name.as_bytes()),
-        (NameType::Uri, _) if name.is_ascii() => der::encode(0x86, name.as_bytes()),
-        (NameType::Ip, Ok(IpAddr::V4(address))) => der::encode(0x87, &address.octets()),
-        (NameType::Ip, Ok(IpAddr::V6(address))) => der::encode(0x87, &address.octets()),
+        (NameType::Email, _) if name.is_ascii() => asn1::primitive(1, name.as_bytes()),
+        (NameType::Dns, _) if name.is_ascii() => asn1::primitive(2, name.as_bytes()),
+        (NameType::Uri, _) if name.is_ascii() => asn1::primitive(6, name.as_bytes()),
+        (NameType::Ip, Ok(IpAddr::V4(address))) => asn1::primitive(7, &address.octets()),
+        (NameType::Ip, Ok(IpAddr::V6(address))) => asn1::primitive(7, &address.octets()),
         _ => return Err(format!("error in extension: name=subjectAltName, value={name}")),
     })
 }

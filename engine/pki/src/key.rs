@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use der::Tag;
 use labkit_sim::Rng;
 use p256::ecdsa::signature::{Signer, Verifier};
 use p256::ecdsa::{DerSignature, Signature, SigningKey};
@@ -12,7 +13,7 @@ use ring::signature::{RSA_PKCS1_SHA256, RsaKeyPair};
 use rustls::pki_types::PrivateKeyDer;
 use rustls::pki_types::pem::PemObject;
 
-use crate::{der, rsa};
+use crate::{asn1, rsa};
 
 /// The version and the algorithm of an RSA key in PKCS #8 format.
 const BEFORE_RSA_KEY: &[u8] = b"\x02\x01\x00\x30\x0d\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x01\x01\x05\x00";
@@ -82,9 +83,9 @@ impl Key {
     }
 
     fn of_pkcs1(key: &[u8]) -> Option<Key> {
-        Key::of_rsa(der::encode(
-            der::SEQUENCE,
-            &[BEFORE_RSA_KEY, &der::encode(der::OCTET_STRING, key)].concat(),
+        Key::of_rsa(asn1::encode(
+            Tag::Sequence,
+            &[BEFORE_RSA_KEY, &asn1::encode(Tag::OctetString, key)].concat(),
         ))
     }
 
@@ -95,22 +96,22 @@ impl Key {
 
     /// Returns the key in PKCS #8 format, as PEM.
     pub fn pem(&self) -> String {
-        der::pem("PRIVATE KEY", &self.pkcs8_der())
+        asn1::pem("PRIVATE KEY", &self.pkcs8_der())
     }
 
     /// Returns the parameters of a P-256 key and the key in SEC 1 format, each as PEM. Returns `None` for an RSA key.
     pub fn sec1_pem(&self) -> Option<[String; 2]> {
-        let (private, curve) = (self.elliptic()?.to_bytes(), der::encode(0xa0, CURVE));
+        let (private, curve) = (self.elliptic()?.to_bytes(), asn1::constructed(0, CURVE));
         let key = [&b"\x02\x01\x01\x04\x20"[..], &private, &curve, BEFORE_PUBLIC_KEY, &self.public].concat();
         Some([
-            der::pem("EC PARAMETERS", CURVE),
-            der::pem("EC PRIVATE KEY", &der::encode(der::SEQUENCE, &key)),
+            asn1::pem("EC PARAMETERS", CURVE),
+            asn1::pem("EC PRIVATE KEY", &asn1::encode(Tag::Sequence, &key)),
         ])
     }
 
     /// Returns the public key as PEM.
     pub fn public_pem(&self) -> String {
-        der::pem("PUBLIC KEY", &self.subject_public_key_info())
+        asn1::pem("PUBLIC KEY", &self.subject_public_key_info())
     }
 
     /// Returns the public key as a certificate contains it. For a P-256 key, that is the byte 4, x and y.
@@ -210,7 +211,7 @@ mod tests {
     fn the_same_stream_gives_the_same_rsa_key_in_both_formats() {
         let stream = || labkit_sim::Seed(1).stream("key");
         let key = Key::generate_rsa(&mut stream(), 2048).unwrap();
-        let traditional = der::pem("RSA PRIVATE KEY", &rsa::generate(&mut stream(), 2048));
+        let traditional = asn1::pem("RSA PRIVATE KEY", &rsa::generate(&mut stream(), 2048));
         for pem in [key.pem(), traditional] {
             assert_eq!(Key::parse(&pem).unwrap().pem(), key.pem());
         }

@@ -4,7 +4,7 @@
 //! - [`certificate`]: [`Certificate`], and the checks of clients and servers.
 //! - [`key`]: [`Key`], P-256 and RSA keys generated from the world's secret seed. Signatures are deterministic (RFC 6979,
 //!   PKCS #1 v1.5), so that the same seed gives the same certificates, byte for byte. `rsa` finds the primes.
-//! - [`request`]: [`SigningRequest`], certificate signing requests for external keys. `der` encodes their subjects, and
+//! - [`request`]: [`SigningRequest`], certificate signing requests for external keys. `asn1` encodes their subjects, and
 //!   `usages` their key usages.
 //! - [`terms`]: [`Terms`], for certificates that a student signs. `extensions` encodes their [`Extensions`].
 //! - [`token`]: tokens of service accounts, and signatures with bootstrap tokens.
@@ -13,9 +13,9 @@
 //!
 //! Invariant: dates come from the world's clock. This crate reads and writes no files.
 
+mod asn1;
 pub mod authority;
 pub mod certificate;
-mod der;
 mod extensions;
 pub mod key;
 pub mod kubeconfig;

@@ -3,11 +3,12 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use der::Tag;
 use rcgen::{CertificateParams, SanType, SignatureAlgorithm};
 use x509_parser::prelude::{FromDer, GeneralName, ParsedExtension, X509CertificationRequest, X509Name};
 
+use crate::asn1;
 use crate::certificate::ip_address;
-use crate::der;
 use crate::extensions::Extensions;
 use crate::key::Key;
 
@@ -87,16 +88,17 @@ impl SigningRequest {
             attributes.push((kind, (*value).to_owned()));
         }
         let requested = extensions.encode(key.public(), None)?.map(|all| {
-            let parts = [der::encode(der::OBJECT_IDENTIFIER, EXTENSION_REQUEST), der::encode(der::SET, &all)];
-            der::encode(der::SEQUENCE, &parts.concat())
+            let parts =
+                [asn1::encode(Tag::ObjectIdentifier, EXTENSION_REQUEST), asn1::encode(Tag::Set, &all)];
+            asn1::encode(Tag::Sequence, &parts.concat())
         });
         let (subject, requested) =
-            (der::name(&attributes), der::encode(0xa0, &requested.unwrap_or_default()));
-        let fields = [(der::REQUEST_SUBJECT, &subject[..]), (der::REQUEST_ATTRIBUTES, &requested[..])];
+            (asn1::name(&attributes), asn1::constructed(0, &requested.unwrap_or_default()));
+        let fields = [(asn1::REQUEST_SUBJECT, &subject[..]), (asn1::REQUEST_ATTRIBUTES, &requested[..])];
         let request = (CertificateParams::default().serialize_request(key))
-            .and_then(|request| der::with_fields(request.der(), &fields, key))
+            .and_then(|request| asn1::with_fields(request.der(), &fields, key))
             .map_err(|error| error.to_string())?;
-        Ok(der::pem("CERTIFICATE REQUEST", &request))
+        Ok(asn1::pem("CERTIFICATE REQUEST", &request))
     }
 
     /// Parses the first PEM block, which must be a `CERTIFICATE REQUEST`.

@@ -2,11 +2,12 @@
 //!
 //! Invariant: the keys protect only simulated clusters, so the arithmetic does not take constant time.
 
+use der::Tag;
 use labkit_sim::Rng;
 use num_bigint::BigUint;
 use rand::RngCore;
 
-use crate::der;
+use crate::asn1;
 
 /// The sizes of a modulus that `ring` signs with, in bits.
 pub const RSA_BITS: [usize; 3] = [2048, 3072, 4096];
@@ -25,7 +26,7 @@ pub(crate) fn generate(rng: &mut Rng, bits: usize) -> Vec<u8> {
     let (d_p, d_q) = (&d % (&p - 1_u32), &d % (&q - 1_u32));
     let q_inverse = q.modinv(&p).expect("the primes differ");
     let numbers = [BigUint::ZERO, &p * &q, e, d, p, q, d_p, d_q, q_inverse];
-    der::encode(der::SEQUENCE, &numbers.map(|number| der::unsigned(&number.to_bytes_be())).concat())
+    asn1::encode(Tag::Sequence, &numbers.map(|number| asn1::unsigned(&number.to_bytes_be())).concat())
 }
 
 /// Fermat's test is enough for random numbers of this size. Its exceptions are too rare to be drawn.

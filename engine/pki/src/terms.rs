@@ -5,9 +5,9 @@ use num_bigint::BigUint;
 use rcgen::{CertificateParams, Issuer, PublicKeyData, SerialNumber};
 use x509_parser::prelude::{FromDer, ParsedExtension, X509Certificate};
 
+use crate::asn1;
 use crate::authority::date;
 use crate::certificate::Certificate;
-use crate::der;
 use crate::extensions::{Extensions, Signer, key_identifier};
 use crate::key::Key;
 use crate::request::SigningRequest;
@@ -38,22 +38,22 @@ impl SigningRequest {
                 signer(issuer)?,
             ),
             None => {
-                let serial = der::content_of_unsigned(&BigUint::from_bytes_be(&terms.serial).to_bytes_be());
+                let serial = asn1::content_of_unsigned(&BigUint::from_bytes_be(&terms.serial).to_bytes_be());
                 let key_identifier = Some(key_identifier(key.public()));
                 let signer = Signer { key_identifier, issuer: subject, serial, is_subject: true };
                 (params.signed_by(key, &unnamed), key.public(), subject, signer)
             }
         };
         let extensions = terms.extensions.with_key_identifiers().encode(public, Some(&signer))?;
-        let extensions = extensions.map(|all| der::encode(0xa3, &all)).unwrap_or_default();
+        let extensions = extensions.map(|all| asn1::constructed(3, &all)).unwrap_or_default();
         let fields = [
-            (der::CERTIFICATE_ISSUER, issuer),
-            (der::CERTIFICATE_SUBJECT, subject),
-            (der::CERTIFICATE_EXTENSIONS, &extensions),
+            (asn1::CERTIFICATE_ISSUER, issuer),
+            (asn1::CERTIFICATE_SUBJECT, subject),
+            (asn1::CERTIFICATE_EXTENSIONS, &extensions),
         ];
         let certificate =
-            certificate.and_then(|certificate| der::with_fields(certificate.der(), &fields, key));
-        Ok(der::pem("CERTIFICATE", &certificate.map_err(|error| error.to_string())?))
+            certificate.and_then(|certificate| asn1::with_fields(certificate.der(), &fields, key));
+        Ok(asn1::pem("CERTIFICATE", &certificate.map_err(|error| error.to_string())?))
     }
 }
 

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use labkit_api::pod_phase::PodPhase;
 use labkit_api::{Object, ObjectKey};
 use labkit_client::{Change, Store, WorkQueue};
 use labkit_sim::caused_by;
@@ -78,7 +79,7 @@ impl Subjects {
         if self.spec.role == Role::Scheduler {
             let is_pending = |pod: &&Arc<Object>| self.is_pending(pod);
             return match (kind, &change.old, &change.new) {
-                ("Pod", _, Some(pod)) if !has_ended(pod) => {
+                ("Pod", _, Some(pod)) if !pod.has_ended() => {
                     change.new.iter().filter(is_pending).map(|pod| pod.key()).collect()
                 }
                 ("Node", Some(old), Some(new)) if is_heartbeat(old, new) => Vec::new(),
@@ -110,10 +111,6 @@ impl Subjects {
             && pod.str_at(&["spec", "nodeName"]).is_none_or(str::is_empty)
             && !pod.metadata.is_being_deleted()
     }
-}
-
-fn has_ended(pod: &Object) -> bool {
-    matches!(pod.str_at(&["status", "phase"]), Some("Succeeded" | "Failed"))
 }
 
 fn is_heartbeat(old: &Object, new: &Object) -> bool {

@@ -172,7 +172,7 @@ fn random_cluster(seed: u64) -> (Vec<ModelNode>, ModelPod) {
 
 #[test]
 fn the_same_nodes_are_feasible_as_in_the_model() {
-    for seed in 0..labkit_sim::testing::seeds(100) {
+    for seed in 0..labkit_test_host::seeds(2, 100) {
         let (nodes, new) = random_cluster(seed);
         let state = State::of(nodes.iter().map(real_node).collect::<Vec<_>>());
         let pod = PodInfo::new(Arc::new(real_pod(&new)));
@@ -192,7 +192,7 @@ fn the_same_nodes_are_feasible_as_in_the_model() {
 
 #[test]
 fn a_pod_fits_without_its_victims_and_needs_each_of_them() {
-    for seed in 0..labkit_sim::testing::seeds(100) {
+    for seed in 0..labkit_test_host::seeds(2, 100) {
         let (mut nodes, mut new) = random_cluster(seed);
         // The pods that it must be near could be victims themselves.
         new.near = None;

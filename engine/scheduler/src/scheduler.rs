@@ -9,6 +9,7 @@ use futures::future::BoxFuture;
 use k8s_openapi::api::core::v1::{Node, Pod};
 use labkit_api::ObjectKey;
 use labkit_client::leader_election::{Elector, LeaderElection};
+use labkit_client::pods::has_ended;
 use labkit_client::{Change, Changes, Client, EventRecorder, EventType, Informer, ListParams, reference};
 use labkit_sim::seed::index_below;
 use labkit_sim::{RecordId, caused_by, current_component};
@@ -433,11 +434,6 @@ fn node_of(pod: &Pod) -> Option<&str> {
 
 fn nominated_node_of(pod: &Pod) -> Option<&str> {
     pod.status.as_ref()?.nominated_node_name.as_deref().filter(|name| !name.is_empty())
-}
-
-fn has_ended(pod: &Pod) -> bool {
-    let phase = pod.status.as_ref().and_then(|status| status.phase.as_deref());
-    matches!(phase, Some("Succeeded" | "Failed"))
 }
 
 /// Whether a change of a node can affect the plugins. Heartbeats cannot.

@@ -48,7 +48,7 @@ pub use context::{Editor, LazyFiles, LogWriter, PATH_DEFAULT, ProcessContext, Ru
 pub use credentials::{Capabilities, Credentials, Owner};
 pub use files::{Files, Mount, absolute, parent};
 pub use local_ports::{BindError, Listening, LocalPort, LocalPorts};
-pub use options::{OptionError, OptionSpec, Options, Word, flag_value, ssh_operands};
+pub use options::{OptionError, OptionSpec, Options, Word, ssh_operands};
 pub use processes::{Disposition, Process, Processes};
 pub use program::{Connection, Port, PortKind, Program, ProgramFn, ServeResult, program_fn};
 pub use resolver::is_on_internet;

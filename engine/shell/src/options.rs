@@ -1,4 +1,5 @@
-//! The parser of command lines: `-q`, `-qO-`, `--timeout=5`. Each program words the errors itself.
+//! The parser of command lines in the style of `getopt`: `-q`, `-qO-`, `--timeout=5`. Each program
+//! words the errors itself.
 
 /// An option: its letter, its long name, and whether a value follows it. Either name can be empty.
 pub type OptionSpec = (&'static str, &'static str, bool);
@@ -48,7 +49,7 @@ impl Options {
         Options::parse_with_optional(specs, &[], arguments, Word::of_getopt)
     }
 
-    /// Parses the arguments of a program with conventions of its own. As in Go, each long option can have a value.
+    /// Parses the arguments of a program with conventions of its own. Each long option can have a value.
     pub fn parse_with(
         specs: &[OptionSpec],
         arguments: &[String],
@@ -145,16 +146,6 @@ pub fn ssh_operands(arguments: &[String]) -> Option<(String, Vec<String>)> {
         |word: &str| if word.starts_with('-') { Word::of_getopt(word) } else { Word::LastOperands };
     let mut words = Options::parse_with(SPECS, arguments, classify).ok()?.operands.into_iter();
     Some((words.next()?.rsplit('@').next()?.to_owned(), words.collect()))
-}
-
-/// Returns the last value of `--name=value` or `--name value`, for programs that accept flags which labkit ignores.
-pub fn flag_value<'a>(words: &'a [String], name: &str) -> Option<&'a str> {
-    words.iter().enumerate().rev().find_map(|(index, word)| {
-        match word.strip_prefix("--")?.strip_prefix(name)? {
-            "" => words.get(index + 1).map(String::as_str),
-            rest => rest.strip_prefix('='),
-        }
-    })
 }
 
 #[cfg(test)]

@@ -13,7 +13,6 @@
 //! - [`trace`]: [`Trace`], the ordered record of all messages. Diagrams and checks are based on it.
 //! - [`watch`]: a channel for the newest value that wakes its receivers in a fixed order.
 //! - [`duration`]: durations in Go's format. [`prometheus`]: the text of `/metrics`.
-//! - [`testing`]: golden files, and the number of seeds for randomised tests.
 //!
 //! Invariants: a world runs on one thread, on a current-thread runtime. Virtual pace uses neither the host's clock nor
 //! other threads. Faults act on links, components, disks and clocks. Components contain no code for faults.
@@ -29,7 +28,6 @@ pub mod prometheus;
 pub mod seed;
 mod stepped;
 pub mod tasks;
-pub mod testing;
 pub mod trace;
 pub mod watch;
 pub mod world;

@@ -28,7 +28,7 @@ pub(crate) fn load(name: &str, packed: Option<&str>) -> Result<LabFolder, Failur
 }
 
 /// Returns the folder of a packed lab, and its files.
-pub(crate) fn unpack(packed: &str) -> (String, MemoryFiles) {
+fn unpack(packed: &str) -> (String, MemoryFiles) {
     let PackedLab { folder, files } = serde_json::from_str(packed).expect("the book contains a lab's files");
     let decode = |(path, content)| (path, BASE64_STANDARD.decode(content).expect("the files are in Base64"));
     (folder, MemoryFiles(files.into_iter().map(decode).collect()))

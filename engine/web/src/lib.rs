@@ -19,16 +19,24 @@ mod running;
 
 use std::cell::RefCell;
 
-use labkit_lab::{GradeOptions, Language, grade, load_submission};
+use labkit_lab::Language;
 use labkit_live::page::{self, Start};
+use labkit_stamp::{BUILD, MODULE_STAMP};
 
 use crate::running::RunningLab;
+
+/// Lets `labkit book build` check that the module is from its own source. Stripping keeps this custom section.
+#[unsafe(link_section = "labkit.release")]
+#[used]
+static STAMP: [u8; MODULE_STAMP.len()] =
+    *MODULE_STAMP.as_bytes().first_chunk().expect("the lengths are equal");
 
 thread_local!(static LAB: RefCell<Option<RunningLab>> = const { RefCell::new(None) });
 
 /// Prepares a lab. The input is the page's `start` message and then, except for the playground, the lab's files.
 #[unsafe(no_mangle)]
 pub extern "C" fn start() {
+    labkit_lab::Release::set_build(BUILD);
     let input = input();
     let start = match Start::parse(&input[0]) {
         Ok(start) => start,
@@ -50,27 +58,6 @@ pub extern "C" fn start() {
 pub extern "C" fn turn() -> i32 {
     let pause = LAB.with_borrow_mut(|lab| lab.as_mut()?.turn(input()));
     pause.map_or(-1, |pause| pause.as_millis() as i32)
-}
-
-/// Writes the report of `labkit run --solution --format json`, so that tests can compare both. The input is a lab's files.
-/// A second line names a folder among them, which is then graded as with `--submission`.
-#[unsafe(no_mangle)]
-pub extern "C" fn grade_solution(seed: u32) {
-    let input = input();
-    let lab = files::load("", Some(&input[0])).expect("the lab is valid");
-    let folder = input.get(1).map(String::as_str);
-    let submission = folder.map(|folder| {
-        load_submission(&files::unpack(&input[0]).1, folder, &lab.lab).expect("the submission is valid")
-    });
-    let options = GradeOptions {
-        seed: seed.into(),
-        trusted: folder.is_none(),
-        submission: folder.and_then(|folder| folder.rsplit('/').next()).unwrap_or("solution").to_owned(),
-        reveal_answers: folder.is_none(),
-        ..GradeOptions::default()
-    };
-    let report = grade(&lab, submission.as_ref().unwrap_or(&lab.solution), &options);
-    println!("{}", report.to_json().trim_end());
 }
 
 fn input() -> Vec<String> {

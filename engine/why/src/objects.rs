@@ -6,6 +6,7 @@ use std::ops::Deref;
 use std::sync::OnceLock;
 
 use bytes::Bytes;
+use labkit_api::json::{Json, controller_of};
 use labkit_api::selector::LabelSelector;
 use labkit_cluster::Cluster;
 use labkit_kinds::groups::KINDS;
@@ -51,33 +52,6 @@ pub(crate) struct Objects {
     stored: BTreeMap<String, (Bytes, i64, OnceLock<Object>)>,
 }
 
-/// Reads fields by their JSON pointers. A missing field is empty.
-pub(crate) trait Pointers {
-    fn text(&self, pointer: &str) -> &str;
-    fn items(&self, pointer: &str) -> &[Value];
-    fn number(&self, pointer: &str) -> Option<i64>;
-    fn map(&self, pointer: &str) -> BTreeMap<String, String>;
-}
-
-impl Pointers for Value {
-    fn text(&self, pointer: &str) -> &str {
-        self.pointer(pointer).and_then(Value::as_str).unwrap_or_default()
-    }
-
-    fn items(&self, pointer: &str) -> &[Value] {
-        self.pointer(pointer).and_then(Value::as_array).map_or(&[], Vec::as_slice)
-    }
-
-    fn number(&self, pointer: &str) -> Option<i64> {
-        self.pointer(pointer)?.as_i64()
-    }
-
-    fn map(&self, pointer: &str) -> BTreeMap<String, String> {
-        let fields = self.pointer(pointer).and_then(Value::as_object).into_iter().flatten();
-        fields.map(|(key, value)| (key.clone(), value.text("").to_owned())).collect()
-    }
-}
-
 /// Formats labels as a selector: `app=web,tier=front`.
 pub(crate) fn as_selector(labels: &BTreeMap<String, String>) -> String {
     Vec::from_iter(labels.iter().map(|(key, value)| format!("{key}={value}"))).join(",")
@@ -104,13 +78,14 @@ impl Kind {
     }
 
     fn of_definition(definition: &Value) -> Kind {
-        let (group, plural) = (definition.text("/spec/group"), definition.text("/spec/names/plural"));
-        let short_names = definition.items("/spec/names/shortNames").iter().map(|name| name.text(""));
+        let (group, plural) =
+            (definition["spec"]["group"].text(), definition["spec"]["names"]["plural"].text());
+        let short_names = definition["spec"]["names"]["shortNames"].items().iter().map(Json::text);
         Kind {
-            name: definition.text("/spec/names/kind").to_owned(),
+            name: definition["spec"]["names"]["kind"].text().to_owned(),
             group: group.to_owned(),
             aliases: short_names.chain([plural]).map(str::to_owned).collect(),
-            is_namespaced: definition.text("/spec/scope") == "Namespaced",
+            is_namespaced: definition["spec"]["scope"].text() == "Namespaced",
             folder: format!("{REGISTRY}{group}/{plural}/"),
         }
     }
@@ -165,11 +140,11 @@ impl Deref for Object {
 
 impl Object {
     pub fn labels(&self) -> BTreeMap<String, String> {
-        self.map("/metadata/labels")
+        self["metadata"]["labels"].string_map()
     }
 
     pub fn condition(&self, name: &str) -> &Value {
-        self.items("/status/conditions").iter().find(|own| own["type"] == name).unwrap_or(&Value::Null)
+        self["status"]["conditions"].items().iter().find(|own| own["type"] == name).unwrap_or(&Value::Null)
     }
 
     pub fn is(&self, condition: &str) -> bool {
@@ -177,22 +152,12 @@ impl Object {
     }
 
     pub fn is_terminating(&self) -> bool {
-        !self.text("/metadata/deletionTimestamp").is_empty()
-    }
-
-    /// Whether a pod has succeeded or failed.
-    pub fn has_ended(&self) -> bool {
-        matches!(self.text("/status/phase"), "Succeeded" | "Failed")
+        !self["metadata"]["deletionTimestamp"].text().is_empty()
     }
 
     pub fn is_selected_by(&self, selector: &Value) -> bool {
         LabelSelector::from_value(selector).is_ok_and(|selector| selector.matches(&self.labels()))
     }
-}
-
-/// Returns the reference to an object's controller.
-pub(crate) fn controller_of(object: &Value) -> Option<&Value> {
-    object.items("/metadata/ownerReferences").iter().find(|owner| owner["controller"] == true)
 }
 
 impl Objects {
@@ -257,7 +222,7 @@ impl Objects {
         let mut owned = self.list(kind, &owner.id.namespace);
         owned
             .retain(|object| controller_of(object).is_some_and(|own| own["uid"] == owner["metadata"]["uid"]));
-        owned.sort_by_key(|object| object.text("/metadata/creationTimestamp"));
+        owned.sort_by_key(|object| object["metadata"]["creationTimestamp"].text());
         owned
     }
 
@@ -265,7 +230,7 @@ impl Objects {
     pub fn workload_of<'a>(&'a self, object: &'a Object) -> &'a Object {
         let owner = |object: &&'a Object| {
             let owner = controller_of(object).filter(|owner| owner["kind"] != "Node")?;
-            self.find(owner.text("/kind"), &object.id.namespace, owner.text("/name"))
+            self.find(owner["kind"].text(), &object.id.namespace, owner["name"].text())
         };
         // Owners can form a circle.
         std::iter::successors(Some(object), owner).take(4).last().unwrap_or(object)
@@ -278,8 +243,8 @@ impl Objects {
         let events = Vec::from_iter(self.keys(&prefix).filter_map(|key| self.get(&self.id_of(key)?)));
         let own = events.into_iter().filter(|event| {
             event["involvedObject"]["uid"] == about["metadata"]["uid"]
-                && is_wanted(event.text("/reason"), event.text("/message"))
+                && is_wanted(event["reason"].text(), event["message"].text())
         });
-        Some(own.max_by_key(|event| event.revision)?.text("/message"))
+        Some(own.max_by_key(|event| event.revision)?["message"].text())
     }
 }

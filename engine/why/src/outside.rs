@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use labkit_api::json::Json;
 use labkit_cluster::node::{Intervention, InterventionTarget};
 use labkit_text::text;
 use serde_json::Value;
 
 use crate::answer::{Link, quote};
-use crate::objects::Pointers;
 use crate::{Fault, Inquiry};
 
 /// A command in a container explains an end that follows within so many seconds.
@@ -47,7 +47,7 @@ impl Inquiry<'_> {
 
     /// Returns the command that ended a container. `end` is its state `terminated`.
     pub(crate) fn ending_command(&self, node: &str, end: &Value) -> Option<Link> {
-        let finished = end.text("/finishedAt").parse::<Timestamp>().ok();
+        let finished = end["finishedAt"].text().parse::<Timestamp>().ok();
         let is_cause = |own: &Intervention| match &own.target {
             InterventionTarget::Kubelet => false,
             InterventionTarget::Container(id) => id == container_id(end),
@@ -88,5 +88,5 @@ impl Inquiry<'_> {
 
 /// Returns the runtime's id of the container in a state `terminated`.
 pub(crate) fn container_id(end: &Value) -> &str {
-    end.text("/containerID").trim_start_matches("containerd://")
+    end["containerID"].text().trim_start_matches("containerd://")
 }

@@ -5,13 +5,14 @@
 
 use std::time::Duration;
 
+use labkit_api::json::{Json, controller_of};
 use labkit_text::{Text, text};
 use serde_json::Value;
 
 use crate::Inquiry;
 use crate::answer::quote;
 use crate::changes::Change;
-use crate::objects::{Id, Pointers, controller_of};
+use crate::objects::Id;
 use crate::triggers::{PROMPT, Trigger};
 
 /// A controller that acts after a longer silence has waited for something else.
@@ -54,8 +55,8 @@ impl Inquiry<'_> {
     /// Returns a reason for a deletion that is in the owner's rules, and not in a write.
     fn owners_own_reason(&self, Act { change, id, owner, .. }: &Act<'_>) -> Option<Text> {
         let has = |object: &Value, names: &[&str]| {
-            let mut conditions = object.items("/status/conditions").iter();
-            conditions.find(|own| names.contains(&own.text("/type")) && own["status"] == "True").cloned()
+            let mut conditions = object["status"]["conditions"].items().iter();
+            conditions.find(|own| names.contains(&own["type"].text()) && own["status"] == "True").cloned()
         };
         match (owner.kind.as_str(), id.kind.as_str()) {
             _ if !change.is_deletion() => None,
@@ -70,7 +71,7 @@ impl Inquiry<'_> {
                 let ends = ["FailureTarget", "Failed", "SuccessCriteriaMet"];
                 let mut writes = self.changes.around(change, PROMPT).filter(|write| write.key == owner.key);
                 let end = writes.find_map(|write| has(write.object(), &ends))?;
-                Some(text!("The {owner} had ended: \"{message}\"", message = quote(end.text("/message"))))
+                Some(text!("The {owner} had ended: \"{message}\"", message = quote(end["message"].text())))
             }
             _ => None,
         }
@@ -121,11 +122,11 @@ impl Act<'_> {
     /// A DaemonSet reads the labels and the taints of the pod's node.
     fn after_node(&self, node: &Change) -> Option<Text> {
         let (pod, owner) = (self.change.object(), &self.owner);
-        if owner.kind != "DaemonSet" || node.object().text("/metadata/name") != node_of(pod) {
+        if owner.kind != "DaemonSet" || node.object().name() != node_of(pod) {
             return None;
         }
         let selectors = format!("{}{}", pod["spec"]["nodeSelector"], pod["spec"]["affinity"]["nodeAffinity"]);
-        let tolerations = pod.items("/spec/tolerations");
+        let tolerations = pod["spec"]["tolerations"].items();
         let matters = node.settings().iter().any(|field| {
             let label = field.path.strip_prefix("metadata.labels.");
             let taint =
@@ -198,5 +199,5 @@ impl Act<'_> {
 /// Returns the node of a DaemonSet's pod, which its affinity names from the start.
 fn node_of(pod: &Value) -> &str {
     let terms = &pod["spec"]["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"];
-    terms.text("/nodeSelectorTerms/0/matchFields/0/values/0")
+    terms["nodeSelectorTerms"][0]["matchFields"][0]["values"][0].text()
 }

@@ -1,10 +1,11 @@
 //! Why something happened: follows a write back to the one that made its author act, up to a person, a fault or a timer.
 
+use labkit_api::json::Json;
 use labkit_text::{Text, text};
 
 use crate::answer::{Chain, Link, Origin, PastWrite, chain, millis, quote, some_of};
 use crate::changes::{Author, Change};
-use crate::objects::{Id, Object, Pointers};
+use crate::objects::{Id, Object};
 use crate::triggers::{Trigger, failed_container};
 use crate::{Inquiry, LINKS_MAX};
 
@@ -82,9 +83,9 @@ impl Inquiry<'_> {
     pub(crate) fn was_ready(&self, id: &Id) -> bool {
         self.changes.of(&id.key).take_while(|change| !change.is_creation()).any(|change| {
             let status = &change.object()["status"];
-            status.number("/readyReplicas").or_else(|| status.number("/numberReady")) > Some(0)
-                || status
-                    .items("/conditions")
+            status["readyReplicas"].as_i64().or_else(|| status["numberReady"].as_i64()) > Some(0)
+                || status["conditions"]
+                    .items()
                     .iter()
                     .any(|own| own["type"] == "Ready" && own["status"] == "True")
         })
@@ -185,7 +186,7 @@ impl Inquiry<'_> {
         }
         // The name of an item in a list is already in the paths of its other fields.
         fields.sort_by_key(|own| (!own.path.contains(field), own.path.ends_with("].name")));
-        let taints = change.object().items("/spec/taints").iter().map(|taint| taint.text("/key"));
+        let taints = change.object()["spec"]["taints"].items().iter().map(|taint| taint["key"].text());
         match fields.first().map(|own| (&own.path, &own.after)) {
             _ if change.is_creation() => text!("{who} created the {id}."),
             _ if change.is_deletion() && change.is_eviction => text!("{who} evicted the {id}."),
@@ -210,11 +211,11 @@ impl Inquiry<'_> {
 }
 
 fn failure(id: &Id, pod: &serde_json::Value) -> Text {
-    match (pod.text("/status/message"), failed_container(pod)) {
+    match (pod["status"]["message"].text(), failed_container(pod)) {
         ("", Some((name, end))) => text!(
             "The {id} failed, because its container {name} ended with code {code} ({reason}).",
             code = end["exitCode"],
-            reason = quote(end.text("/reason"))
+            reason = quote(end["reason"].text())
         ),
         (message, _) => text!("The {id} has failed: \"{message}\"", message = quote(message)),
     }

@@ -2,13 +2,14 @@
 
 use std::time::Duration;
 
+use labkit_api::json::{Json, controller_of};
 use labkit_text::{Text, text};
 use serde_json::Value;
 
 use crate::Inquiry;
 use crate::answer::Chain;
 use crate::changes::Change;
-use crate::objects::{Id, Pointers};
+use crate::objects::Id;
 
 /// A component that waits for nothing reacts within this time.
 pub(crate) const PROMPT: Duration = Duration::from_secs(2);
@@ -40,7 +41,7 @@ impl Inquiry<'_> {
                 Some(Trigger::Write(Text::default(), cordon?))
             }
             "pod-garbage-collector-controller" => {
-                let node = self.objects.id("Node", "", object.text("/spec/nodeName"));
+                let node = self.objects.id("Node", "", object["spec"]["nodeName"].text());
                 let last = self.earlier(change, &node, |_| true).filter(|last| last.after.is_none());
                 Some(Trigger::Write(text!("Its node no longer existed."), last.and(deletion_of(&node))?))
             }
@@ -55,8 +56,8 @@ impl Inquiry<'_> {
             )),
             "ttl-after-finished-controller" => alone(text!("Its ttlSecondsAfterFinished had passed.")),
             "kubelet" if change.ends_in("Failed") || change.ends_in("Succeeded") => {
-                let node = object.text("/spec/nodeName");
-                let deed = match object.text("/status/message") {
+                let node = object["spec"]["nodeName"].text();
+                let deed = match object["status"]["message"].text() {
                     "" => failed_container(object).and_then(|(_, end)| self.ending_command(node, end)),
                     // The other messages are about the pod's own limits.
                     message if message.contains("low on") || message.contains("shutdown") => {
@@ -81,7 +82,7 @@ impl Inquiry<'_> {
 
     /// An object goes when the last of its owners has gone.
     fn garbage_collection(&self, change: &Change, id: &Id) -> Option<Trigger<'_>> {
-        let deletions = change.object().items("/metadata/ownerReferences").iter().filter_map(|owner| {
+        let deletions = change.object()["metadata"]["ownerReferences"].items().iter().filter_map(|owner| {
             self.earlier(change, &self.owner_id(id, owner), |earlier| {
                 earlier.is_deletion() && earlier.object()["metadata"]["uid"] == owner["uid"]
             })
@@ -89,8 +90,8 @@ impl Inquiry<'_> {
         let deletion = deletions.max_by_key(|deletion| deletion.at)?;
         let owner = deletion.object();
         let is_of_set = owner["kind"] == "StatefulSet"
-            || crate::objects::controller_of(owner).is_some_and(|own| own["kind"] == "StatefulSet")
-                && id.name.ends_with(owner.text("/metadata/name"));
+            || controller_of(owner).is_some_and(|own| own["kind"] == "StatefulSet")
+                && id.name.ends_with(owner.name());
         let reason = match id.kind == "PersistentVolumeClaim" && is_of_set {
             true => text!("The persistentVolumeClaimRetentionPolicy of its StatefulSet is Delete."),
             false => text!("Its owner had been deleted."),
@@ -104,7 +105,7 @@ impl Inquiry<'_> {
         let nomination = self.changes.around(change, PROMPT).find(|write| {
             write.key.starts_with("/registry/pods/")
                 && write.object()["status"]["nominatedNodeName"] == victim["spec"]["nodeName"]
-                && write.object().number("/spec/priority") > victim.number("/spec/priority")
+                && write.object()["spec"]["priority"].as_i64() > victim["spec"]["priority"].as_i64()
         });
         let preemptor = self.objects.id_of(&nomination.filter(|_| change.is_deletion())?.key)?;
         let creation = self.earlier(change, &preemptor, Change::is_creation)?;
@@ -112,19 +113,19 @@ impl Inquiry<'_> {
     }
 
     fn taint_eviction(&self, change: &Change) -> Option<Trigger<'_>> {
-        let node = self.objects.id("Node", "", change.object().text("/spec/nodeName"));
+        let node = self.objects.id("Node", "", change.object()["spec"]["nodeName"].text());
         let adds_taint =
             |node: &Change| node.fields().iter().any(|field| field.after.as_deref() == Some("NoExecute"));
         let tainted = self.earlier(change, &node, adds_taint)?;
-        let taints = tainted.object().items("/spec/taints");
+        let taints = tainted.object()["spec"]["taints"].items();
         let applies = |toleration: &&Value| {
             taints.iter().any(|taint| {
                 taint["effect"] == "NoExecute"
                     && (toleration["key"].is_null() || toleration["key"] == taint["key"])
             })
         };
-        let tolerations = change.object().items("/spec/tolerations").iter().filter(applies);
-        let reason = match tolerations.filter_map(|toleration| toleration.number("/tolerationSeconds")).min()
+        let tolerations = change.object()["spec"]["tolerations"].items().iter().filter(applies);
+        let reason = match tolerations.filter_map(|toleration| toleration["tolerationSeconds"].as_i64()).min()
         {
             None => text!("It does not tolerate a taint of its node."),
             Some(seconds) => {
@@ -139,12 +140,15 @@ impl Inquiry<'_> {
     }
 
     pub(crate) fn owner_id(&self, owned: &Id, reference: &Value) -> Id {
-        self.objects.id(reference.text("/kind"), &owned.namespace, reference.text("/name"))
+        self.objects.id(reference["kind"].text(), &owned.namespace, reference["name"].text())
     }
 }
 
 fn is_silent(node: &Value) -> bool {
-    node.items("/status/conditions").iter().any(|own| own["type"] == "Ready" && own["status"] == "Unknown")
+    node["status"]["conditions"]
+        .items()
+        .iter()
+        .any(|own| own["type"] == "Ready" && own["status"] == "Unknown")
 }
 
 fn parts_of(node: &str) -> [String; 2] {
@@ -153,9 +157,9 @@ fn parts_of(node: &str) -> [String; 2] {
 
 /// Returns the name and the state `terminated` of a pod's first container that has failed.
 pub(crate) fn failed_container(pod: &Value) -> Option<(&str, &Value)> {
-    let all = ["/status/containerStatuses", "/status/initContainerStatuses"]
+    let all = ["containerStatuses", "initContainerStatuses"]
         .into_iter()
-        .flat_map(|list| pod.items(list));
-    all.map(|status| (status.text("/name"), &status["state"]["terminated"]))
-        .find(|(_, end)| end.number("/exitCode").is_some_and(|code| code != 0))
+        .flat_map(|list| pod["status"][list].items());
+    all.map(|status| (status["name"].text(), &status["state"]["terminated"]))
+        .find(|(_, end)| end["exitCode"].as_i64().is_some_and(|code| code != 0))
 }

@@ -1,3 +1,4 @@
+//! Fuzzes the paths of requests.
 #![no_main]
 
-libfuzzer_sys::fuzz_target!(|data: &[u8]| labkit_fuzz::paths::run(data));
+libfuzzer_sys::fuzz_target!(|data: &[u8]| labkit_apiserver::fuzz::request_line(data));

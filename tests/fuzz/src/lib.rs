@@ -1,6 +1,5 @@
 //! The code of the fuzz targets that the test suite also runs, with their corpora as input.
 
 pub mod patches;
-pub mod paths;
 pub mod selectors;
 pub mod strategic_merge;

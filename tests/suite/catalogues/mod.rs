@@ -31,7 +31,7 @@ impl Messages {
 
 /// The files with an extension below a folder of the repository.
 fn files(folder: &str, extension: &str) -> Vec<PathBuf> {
-    let paths = labkit_tests::files(folder).into_iter();
+    let paths = crate::support::files(folder).into_iter();
     paths.filter(|path| path.extension().is_some_and(|own| own == extension)).collect()
 }
 

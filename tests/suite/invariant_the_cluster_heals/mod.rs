@@ -23,7 +23,7 @@ use std::time::Duration;
 use labkit_cluster::{Cluster, ClusterSpec};
 use labkit_sim::seed::fnv1a;
 use labkit_sim::{Pace, run};
-use labkit_tests::chaos::{for_seeds_in_parallel, setting};
+use labkit_test_host::{number_in, seeds};
 use parking_lot::Mutex;
 use serde_json::json;
 use tokio::time::{Instant, sleep};
@@ -32,6 +32,7 @@ use self::convergence::{Snapshot, kind, name};
 use self::history::History;
 use self::leaders::Leaders;
 use self::user::User;
+use crate::support::chaos::for_seeds_in_parallel;
 
 /// The cluster must converge after each round, because later changes would hide that a controller is stuck.
 const ROUND_MINUTES: u64 = 10;
@@ -57,9 +58,10 @@ struct Report {
 
 #[test]
 fn invariant_the_cluster_heals() {
-    let (first, minutes) = (setting("LABKIT_FIRST_SEED", 1), setting("LABKIT_MINUTES", 5));
+    let first = number_in("LABKIT_FIRST_SEED").unwrap_or(1);
+    let minutes = number_in("LABKIT_MINUTES").unwrap_or(5);
     let failed = Mutex::new(BTreeMap::new());
-    for_seeds_in_parallel(first..first + setting("LABKIT_SEEDS", 4), &|seed| {
+    for_seeds_in_parallel(first..first + seeds(1, 4), &|seed| {
         let report = soak(&spec(), seed, minutes);
         println!("seed {seed}: {report:?}");
         assert!(report.faults > 0 && report.changes > 0 && report.bindings > 0, "{report:?}");
@@ -72,8 +74,9 @@ fn invariant_the_cluster_heals() {
 }
 
 #[test]
-fn the_same_seed_gives_the_same_report() {
-    let (seed, minutes) = (setting("LABKIT_FIRST_SEED", 1), setting("LABKIT_MINUTES", 3));
+fn thorough_the_same_seed_gives_the_same_report() {
+    let seed = number_in("LABKIT_FIRST_SEED").unwrap_or(1);
+    let minutes = number_in("LABKIT_MINUTES").unwrap_or(3);
     let reports = Mutex::new(Vec::new());
     for_seeds_in_parallel(0..2, &|_| {
         let report = soak(&spec(), seed, minutes);

@@ -3,9 +3,9 @@
 
 use std::collections::BTreeSet;
 
+use labkit_api::json::{items_mut, list, spec_of, text};
 use labkit_api::{Object, Status};
 use labkit_kinds::groups::core::pods;
-use labkit_kinds::json::{items_mut, list, spec_of, text};
 use labkit_kinds::validation::field;
 use serde_json::{Value, json};
 

@@ -1,9 +1,9 @@
 //! DenyServiceExternalIPs: refuses new external IPs of services, which could redirect the traffic of others. Counterpart:
 //! `plugin/pkg/admission/network/denyserviceexternalips`.
 
+use labkit_api::json::{list, spec_of};
 use labkit_api::{Object, Status};
 use labkit_kinds::groups::core::services;
-use labkit_kinds::json::{list, spec_of};
 
 use super::plugin::{Attributes, Operation, Plugin};
 

@@ -4,11 +4,11 @@
 
 use std::sync::Arc;
 
+use labkit_api::json::{list, spec_of, text};
 use labkit_api::pod_amounts;
 use labkit_api::pod_resources::ResourceList;
 use labkit_api::{Object, Quantity, Status};
 use labkit_kinds::groups::core::{limit_ranges, persistent_volume_claims, pods};
-use labkit_kinds::json::{list, spec_of, text};
 use serde_json::{Map, Value, json};
 
 use super::plugin::{Attributes, Plugin};

@@ -4,13 +4,13 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use labkit_api::json::spec_of;
 use labkit_api::{Object, Status};
 use labkit_kinds::groups::coordination::leases;
 use labkit_kinds::groups::core::pods::{self, MIRROR_ANNOTATION};
 use labkit_kinds::groups::core::{nodes, service_accounts};
 use labkit_kinds::groups::resource::resource_slices;
 use labkit_kinds::groups::storage::csi_nodes;
-use labkit_kinds::json::spec_of;
 use labkit_kinds::kind::{Kind, Subresource};
 use serde_json::Value;
 

@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
+use labkit_api::json::string_map;
 use labkit_api::validation::{is_qualified_name, is_valid_label_value};
 use labkit_api::{Object, Status};
 use labkit_kinds::groups::core::{namespaces, pods};
-use labkit_kinds::json::string_map;
 use serde::Deserialize;
 use serde_json::{Value, json};
 

@@ -4,11 +4,11 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use labkit_api::json::{list, spec_of, text};
 use labkit_api::pod_amounts;
 use labkit_api::quota::{Usage, container_usage, matches_scopes, usage, usage_of_objects};
 use labkit_api::{Object, Quantity, Status, Time};
 use labkit_kinds::groups::core::{persistent_volume_claims, pods, resource_quotas, services};
-use labkit_kinds::json::{list, spec_of, text};
 use labkit_kinds::kind::Kind;
 use serde_json::Value;
 use tokio::sync::Mutex;

@@ -3,11 +3,11 @@
 
 use std::sync::Arc;
 
+use labkit_api::json::{items_of, list, text};
 use labkit_api::pod_amounts;
 use labkit_api::{Object, Status};
 use labkit_kinds::groups::core::pods;
 use labkit_kinds::groups::node::runtime_classes;
-use labkit_kinds::json::{items_of, list, text};
 use serde_json::{Map, Value, json};
 
 use super::plugin::{Attributes, Plugin};

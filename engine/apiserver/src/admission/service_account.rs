@@ -5,10 +5,10 @@
 
 use std::sync::Arc;
 
+use labkit_api::json::{items_mut, items_of};
 use labkit_api::names::generated_name;
 use labkit_api::{Object, Status};
 use labkit_kinds::groups::core::{pods, service_accounts};
-use labkit_kinds::json::{items_mut, items_of};
 use labkit_kinds::pod_spec::defaults::mirror_service_account;
 use rand::RngCore;
 use serde_json::{Map, Value, json};

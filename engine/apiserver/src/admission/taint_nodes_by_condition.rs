@@ -1,9 +1,9 @@
 //! TaintNodesByCondition: taints new nodes as not ready, so that no pod is scheduled to them too early. The node life
 //! cycle controller removes the taint when the node is ready. Counterpart: `plugin/pkg/admission/nodetaint`.
 
+use labkit_api::json::items_of;
 use labkit_api::{Object, Status};
 use labkit_kinds::groups::core::nodes;
-use labkit_kinds::json::items_of;
 use serde_json::{Value, json};
 
 use super::plugin::{Attributes, Plugin};

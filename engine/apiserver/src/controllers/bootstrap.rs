@@ -5,10 +5,10 @@
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
+use labkit_api::json::{items_of, list};
 use labkit_api::{Object, Status, Time};
 use labkit_kinds::groups::core::{config_maps, namespaces, services};
 use labkit_kinds::groups::rbac::{cluster_role_bindings, cluster_roles, role_bindings, roles};
-use labkit_kinds::json::{items_of, list};
 use labkit_kinds::kind::Kind;
 use serde_json::{Value, json};
 

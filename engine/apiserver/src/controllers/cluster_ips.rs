@@ -10,11 +10,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use labkit_api::json::{list, spec_of};
 use labkit_api::{Object, Status, Time};
 use labkit_kinds::conditions::{self, Condition};
 use labkit_kinds::groups::core::{events, services};
 use labkit_kinds::groups::networking::{ip_addresses, service_cidrs};
-use labkit_kinds::json::{list, spec_of};
 use serde_json::{Value, json};
 
 use super::bootstrap;

@@ -10,10 +10,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_api::Object;
+use labkit_api::json::{list, spec_of, text, texts};
 use labkit_client::Request;
 use labkit_expr::{CelType, Checker, Shape};
 use labkit_kinds::groups::admissionregistration::validating_admission_policies::KIND;
-use labkit_kinds::json::{list, spec_of, text, texts};
 use labkit_kinds::kind::Kind;
 use labkit_kinds::validation::admission_expressions::Scope;
 use serde_json::{Value, json};

@@ -1,7 +1,7 @@
 //! The schema of a custom kind as a component of the OpenAPI document, with the fields that all objects have.
 //! Counterpart: `apiextensions-apiserver/pkg/controller/openapi/builder`.
 
-use labkit_kinds::json::{flag, list};
+use labkit_api::json::{flag, list};
 use labkit_kinds::kind::Kind;
 use serde_json::{Map, Value, json};
 

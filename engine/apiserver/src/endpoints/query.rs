@@ -1,8 +1,8 @@
 //! Query parameters of requests.
 
+use labkit_api::json::items_of;
 use labkit_api::selector::{FieldSelector, LabelSelector};
 use labkit_api::{Object, Status, StatusCause};
-use labkit_kinds::json::items_of;
 use labkit_kinds::kind::Kind;
 use labkit_kinds::validation::field;
 use serde_json::Value;

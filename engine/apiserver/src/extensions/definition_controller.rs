@@ -8,11 +8,11 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use labkit_api::json::{flag, list, spec_of, string_list, text};
 use labkit_api::{Object, Status, Time};
 use labkit_kinds::conditions::{self, Condition};
 use labkit_kinds::custom::kind::kind_of;
 use labkit_kinds::groups::apiextensions::custom_resource_definitions::{CLEANUP_FINALIZER, KIND};
-use labkit_kinds::json::{flag, list, spec_of, string_list, text};
 use serde_json::{Value, json};
 
 use super::Extensions;

@@ -6,11 +6,11 @@ use std::sync::{Arc, LazyLock, OnceLock};
 
 use bytes::Bytes;
 use http::HeaderValue;
+use labkit_api::json::{flag, list};
 use labkit_api::{Object, Verb, resource_path};
 use labkit_kinds::conditions;
 use labkit_kinds::custom::kind::{KindInUse, kind_of};
 use labkit_kinds::groups::{self, KINDS};
-use labkit_kinds::json::{flag, list};
 use labkit_kinds::kind::Kind;
 
 use super::aggregation::AggregatedApi;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use labkit_api::json::spec_of;
 use labkit_api::{Object, Status, Time};
 use labkit_kinds::conditions::{self, Condition};
 use labkit_kinds::flow_control::defaults::{self, Defaults};
@@ -12,7 +13,6 @@ use labkit_kinds::flow_control::level::LevelSpec;
 use labkit_kinds::flow_control::schema::SchemaSpec;
 use labkit_kinds::groups::flowcontrol::flow_schemas::KIND as SCHEMAS;
 use labkit_kinds::groups::flowcontrol::priority_level_configurations::KIND as LEVELS;
-use labkit_kinds::json::spec_of;
 use labkit_kinds::kind::{Kind, Subresource};
 use serde_json::{Value, json};
 use tokio::sync::OnceCell;

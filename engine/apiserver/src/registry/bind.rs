@@ -1,8 +1,8 @@
 //! Binding a pod to a node. Counterpart: `BindingREST` in `pkg/registry/core/pod/storage`.
 
+use labkit_api::json::items_of;
 use labkit_api::{Object, Resource, Status, Time};
 use labkit_kinds::groups::core::pods;
-use labkit_kinds::json::items_of;
 use labkit_kinds::validation::field;
 use serde_json::{Value, json};
 

@@ -10,10 +10,10 @@ use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 
 use bytes::Bytes;
+use labkit_api::json::{list, spec_of};
 use labkit_api::{Object, Status, StatusCause};
 use labkit_kinds::groups::core::services;
 use labkit_kinds::groups::networking::ip_addresses;
-use labkit_kinds::json::{list, spec_of};
 use labkit_kinds::kind::Kind;
 use labkit_kinds::validation::field;
 use labkit_kinds::validation::service_type;

@@ -3,6 +3,7 @@
 use std::ffi::OsString;
 
 use labkit_cluster::etcd::ctl;
+use labkit_flags::flag_names;
 use labkit_live::arguments::LabSelector;
 use labkit_sim::Pace;
 
@@ -24,8 +25,7 @@ pub fn run(arguments: &[OsString]) -> ! {
 }
 
 fn selects_cluster(arguments: &[&str]) -> bool {
-    let mut flags = arguments.iter().filter_map(|word| word.strip_prefix("--")?.split('=').next());
-    flags.any(|flag| CONNECTION_FLAGS.contains(&flag))
+    flag_names(arguments).any(|flag| CONNECTION_FLAGS.contains(&flag))
         || CONNECTION_FLAGS.iter().any(|flag| variable(&format!("ETCDCTL_{}", flag.to_uppercase())).is_some())
 }
 

@@ -44,7 +44,7 @@ impl StudentProgress {
             found.header.lab_argument != name || owner(name).may_own(journals)
         };
         Ok(StudentProgress {
-            best: progress::best_scores(&state, &course.key()),
+            best: progress::best_scores(&state, &course.key())?,
             running: running.collect(),
             unfinished: unfinished(&state, can_continue),
         })

@@ -45,7 +45,7 @@ use new::NewCommand;
 /// Hands-on labs for learning Kubernetes internals. Use kubectl and etcdctl against a control plane that boots
 /// in milliseconds.
 #[derive(Debug, Parser)]
-#[command(name = "labkit", version, disable_help_subcommand = false, infer_subcommands = false)]
+#[command(name = "labkit", version = labkit_lab::Release::version_line(), disable_help_subcommand = false, infer_subcommands = false)]
 pub struct Arguments {
     #[command(flatten)]
     pub global: Global,

@@ -227,7 +227,8 @@ fn render(screen: &Screen, reports: &[Report], format: Format) -> String {
     match format {
         Format::Text | Format::Markdown => reports.iter().map(one).collect::<Vec<_>>().join("\n"),
         Format::Json => {
-            let mut text = serde_json::to_string_pretty(reports).expect("a report is plain data");
+            let stamped: Vec<_> = reports.iter().map(Report::stamped).collect();
+            let mut text = serde_json::to_string_pretty(&stamped).expect("a report is plain data");
             text.push('\n');
             text
         }

@@ -89,6 +89,7 @@ pub(super) fn end(screen: &Screen, lab: &LabState, journals: &Journals, force: b
     // A killed process has neither deleted its files nor archived its journal.
     State::open()?.running();
     if let Ok(Some(_running)) = lab.claim() {
+        journals.check_release()?;
         journals.archive_or_log(screen.language);
     }
     Ok(())

@@ -55,6 +55,7 @@ fn pack_all(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Ou
     for (_, lab) in course.labs() {
         let owner = Owner { course: course.key(), mode: lab.lab.mode() };
         let own = folders.iter().filter(|(name, journals)| name == lab.name() && owner.may_own(journals));
+        own.clone().try_for_each(|(_, journals)| journals.check_release())?;
         let versions =
             own.flat_map(|(_, journals)| journals.versions().into_iter().map(move |found| (journals, found)));
         // Among equals, this is the latest. The journals of an exam have no points.

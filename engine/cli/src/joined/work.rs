@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 use super::Membership;
 use super::server::{ExamState, Pulse, Receipt};
 use crate::control::ask;
-use crate::files::{cannot_write, write_atomically};
+use crate::files::{cannot_write, check_release, write_atomically};
 use crate::journal::Journals;
 use crate::state::{State, lock};
 
@@ -147,6 +147,7 @@ impl LabWork<'_> {
             if record.has_conflict || record.settled.contains(&version.header.at) {
                 continue;
             }
+            check_release(&version.file)?;
             // The lab may have just replaced or archived the file. The next exchange finds it.
             let Some(journal) = version.read() else { break };
             if is_behind && content(&journal) == record.content {

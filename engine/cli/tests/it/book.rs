@@ -7,6 +7,7 @@ use std::process::{Child, Command, Stdio};
 
 use labkit_test_host::{has, isolated, skip};
 
+use crate::engine_module::matching_module;
 use crate::home::{CommandOutput, Home, interrupt};
 
 /// Writes the course `notes`. Its book is quick to build, because it has only one lab to grade.
@@ -72,13 +73,10 @@ fn a_book_with_an_engine_contains_the_labs_without_solutions() {
     let read = |path: &str| std::fs::read(home.path().join("site").join(path)).unwrap();
     let parse = |path: &str| serde_json::from_slice::<serde_json::Value>(&read(path)).unwrap();
 
-    home.write("engine.wasm", "\0asm");
-    build(&["--engine", "engine.wasm"]).exits_with(2).err_has(&["gzip"]);
-
-    std::fs::write(home.path().join("engine.gz"), b"\x1f\x8bmodule").unwrap();
+    home.write("engine.gz", matching_module());
     assert!(!build(&["--engine", "engine.gz"]).exits_with(0).out.contains("no engine"));
     let edition = parse("assets/engine/edition.json");
-    assert_eq!(read(edition["module"]["path"].as_str().unwrap()), b"\x1f\x8bmodule");
+    assert_eq!(read(edition["module"]["path"].as_str().unwrap()), matching_module());
     let lab = parse(edition["labs"]["two-replicas"].as_str().unwrap());
     let files: Vec<&String> = lab["files"].as_object().unwrap().keys().collect();
     assert!(files.iter().any(|file| file.ends_with("two-replicas/lab.yaml")), "{files:?}");
@@ -204,40 +202,50 @@ fn chromium(home: &Home, address: &str) -> Command {
     browser
 }
 
-/// Opens the files of the book, without a server. All diagrams must be drawn, and a chapter must work as slides.
-fn check_diagrams_and_slides(home: &Home, language: &str, passed: &str) {
-    let labs = home.path().join("site").join(language).join("labs");
-    let rendered = |page: &str| {
-        let mut browser = chromium(home, &format!("file://{}/session-2/{page}", labs.display()));
-        String::from_utf8(browser.arg("--virtual-time-budget=60000").output().unwrap().stdout).unwrap()
-    };
-    let read = |folder: &str| std::fs::read_to_string(labs.join(folder).join("index.html")).unwrap();
-    let mut diagrams = 0;
-    for lab in crate::readmes::sessions().into_iter().flat_map(|(_, labs)| labs) {
-        let page = read(&lab);
-        assert!(page.contains(passed), "{language} {lab}: no verdicts");
-        assert!(!page.contains("picture/mermaid.js"), "{language} {lab}: a diagram needs Mermaid");
-        diagrams += page.matches("<figure class=\"diagram\">").count();
-    }
-    assert!(diagrams > 20, "{language}: most labs have a diagram");
-    assert!(rendered("kill-the-leader/index.html").contains("data-part=\"etcd1\""), "{language}: no picture");
-
-    let dom = rendered("index.html?slides");
-    assert!(dom.contains("role=\"status\">1 / "), "{language}: the first slide is shown");
-    assert!(dom.matches("off-slide").count() > 3, "{language}: the others are hidden");
-}
-
-/// This is the only test that builds the book of the whole course, which means grading all labs.
+/// Opens the files of the book, without a server.
 #[test]
-fn chromium_shows_diagrams_and_slides() {
+fn chromium_shows_a_picture_and_slides() {
     if !has("chromium") {
         return;
     }
     let home = Home::new();
+    let course = "apiVersion: labkit.dev/v1alpha1\nkind: Course\ntitle: {en: Notes}\n\
+                  sessions: [{id: etcd, title: {en: etcd}, labs: ['builtin:kill-the-leader']}]\n";
+    home.write("notes/course.yaml", course);
+    home.write(
+        "notes/etcd/README.md",
+        "# etcd\n\n## Keys\n\nOne.\n\n## Leases\n\nTwo.\n\n## Watches\n\nThree.\n",
+    );
+    home.run(&["book", "build", "--out", "site", "--course", "notes"]).exits_with(0);
+    let rendered = |page: &str| {
+        let mut browser = chromium(&home, &format!("file://{}/site/en/labs/{page}", home.path().display()));
+        String::from_utf8(browser.arg("--virtual-time-budget=60000").output().unwrap().stdout).unwrap()
+    };
+    assert!(rendered("builtin/kill-the-leader/index.html").contains("data-part=\"etcd1\""), "no picture");
+
+    let slides = rendered("etcd/index.html?slides");
+    assert!(slides.contains("role=\"status\">1 / "), "the first slide is shown");
+    assert!(slides.matches("off-slide").count() > 3, "the others are hidden");
+}
+
+#[test]
+fn thorough_every_page_of_a_built_in_lab_has_verdicts_and_needs_no_mermaid() {
+    let home = Home::new();
     home.run(&["book", "build", "--out", "site"]).exits_with(0);
     assert!(home.read("site/index.html").contains("한국어"));
-    check_diagrams_and_slides(&home, "en", "passed");
-    check_diagrams_and_slides(&home, "ko", "통과");
+    let course: labkit_lab::Course =
+        serde_yaml::from_str(include_str!("../../../../labs/course.yaml")).unwrap();
+    for (language, passed) in [("en", "passed"), ("ko", "통과")] {
+        let mut diagrams = 0;
+        for entry in course.entries() {
+            let path = format!("site/{language}/labs/{}/index.html", entry.lab);
+            let page = home.read(&path);
+            assert!(page.contains(passed), "{path}: no verdicts");
+            assert!(!page.contains("picture/mermaid.js"), "{path}: a diagram needs Mermaid");
+            diagrams += page.matches("<figure class=\"diagram\">").count();
+        }
+        assert!(diagrams > 20, "{language}: only {diagrams} diagrams");
+    }
 }
 
 /// The script also checks that markup stays text, that endless output can be interrupted, and that work survives a reload.

@@ -4,7 +4,17 @@ use labkit_test_host::has;
 
 use crate::home::Home;
 use crate::playground::Playground;
-use crate::readmes::{blocks, course_folder};
+
+const COURSE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../labs");
+
+/// Returns the code blocks without a language, which contain the commands to type.
+fn blocks(page: &str) -> Vec<String> {
+    let page = labkit_lab::page::Page::parse(page);
+    page.fenced_code()
+        .filter(|(language, _)| language.is_empty())
+        .map(|(_, code)| code.trim_end().to_owned())
+        .collect()
+}
 
 /// Every command of the section must succeed, and together they must print each of the texts.
 #[track_caller]
@@ -12,7 +22,7 @@ fn check(session: &str, heading: &str, flags: &[&str], expected: &[&str]) {
     if !has("kubectl") || !has("etcdctl") {
         return;
     }
-    let read = |file: &str| std::fs::read_to_string(course_folder().join(session).join(file)).unwrap();
+    let read = |file: &str| std::fs::read_to_string(format!("{COURSE}/{session}/{file}")).unwrap();
     let chapter = read("README.md");
     let section = chapter.split("\n## ").find(|section| section.starts_with(heading)).expect(heading);
     let (commands, korean) = (blocks(section), blocks(&read("README.ko.md")));

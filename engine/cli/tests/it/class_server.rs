@@ -314,3 +314,24 @@ fn a_workshop_takes_any_name_and_refuses_floods() {
     server.save(second, &work(None));
     home.run(&SERVE.split(' ').collect::<Vec<_>>()).exits_with(2).err_has(&["another server"]);
 }
+
+#[test]
+fn a_folder_of_release_0_1_0_is_served_and_a_stamp_is_no_change_of_the_work() {
+    let home = Home::with_samples("0.1.0-f5be279c/class");
+    let links = home.read("class/links.csv");
+    let student = token(links.lines().find(|row| row.starts_with("1001,")).unwrap());
+    let server = Server::start(&home, "");
+    assert!(home.read("class/class.json").contains(labkit_stamp::BUILD));
+    let pulse = server.ask(&student, "POST pulse", "");
+    let mut journal = server.ask(&student, "GET work/secret", "");
+    journal["snapshot"]["madeWith"] = json!({"labkit": "99.0.0"});
+    assert_eq!(server.save(&student, &journal.to_string())["revision"], pulse["work"]["secret"]);
+
+    journal["snapshot"]["steps"] = "another format".into();
+    let refusal = server.send(&student, "PUT work/secret", &journal.to_string());
+    assert!(
+        refusal.body.contains("upgrade the class server") && refusal.body.contains("99.0.0"),
+        "{}",
+        refusal.body
+    );
+}

@@ -177,7 +177,7 @@ fn a_book_for_students_has_no_trace_of_an_exam() {
     let home = home_with_course("builtin:key-value-by-hand, {lab: midterm, exam: true}");
     home.run_in("mine", &["new", "lab", "midterm", "--from", "kill-the-leader"]).exits_with(0);
     home.write("mine/README.md", "# Mine\n\n[The exam](midterm/README.md)\n\n{{picture midterm}}\n");
-    home.write("engine.gz", [0x1f, 0x8b]);
+    home.write("engine.gz", crate::engine_module::matching_module());
     let words = ["book", "build", "--student", "--engine", "../engine.gz", "--out", "../site"];
     home.run_in("mine", &words).exits_with(0).out_has(&["midterm, which is an exam"]);
     assert!(home.read("site/en/labs/builtin/key-value-by-hand/index.html").contains(">1.1<"));

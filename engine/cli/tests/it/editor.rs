@@ -126,7 +126,7 @@ fn uri(path: &Path) -> String {
 }
 
 #[test]
-fn an_editor_completes_and_validates_lab_files() {
+fn thorough_an_editor_completes_and_validates_lab_files() {
     if !has(SERVER) {
         return;
     }

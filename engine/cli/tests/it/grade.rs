@@ -12,7 +12,7 @@ use crate::home::{CommandOutput, Home, send_signal, wait_for};
 
 /// Returns the size of the generated class: LABKIT_SEEDS, but at least 20.
 fn class_size() -> usize {
-    let seeds = std::env::var("LABKIT_SEEDS").ok().and_then(|seeds| seeds.parse().ok());
+    let seeds = labkit_test_host::number_in("LABKIT_SEEDS").map(|seeds| seeds as usize);
     seeds.unwrap_or(0).max(20)
 }
 

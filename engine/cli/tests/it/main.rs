@@ -8,9 +8,13 @@ mod certs;
 mod chapters;
 mod class;
 mod class_server;
+#[cfg(feature = "book")]
+mod course_workflow;
 mod courses;
 mod drills;
 mod editor;
+#[cfg(feature = "book")]
+mod engine_module;
 mod environments;
 mod etcd;
 mod explain;
@@ -21,32 +25,27 @@ mod home;
 // Other systems do not limit memory, and their file systems refuse some of the names.
 #[cfg(target_os = "linux")]
 mod hostile_submissions;
+mod install_script;
 #[cfg(feature = "book")]
 mod join;
 mod kubectl;
 mod languages;
 mod lecture_commands;
-#[path = "../../../../tests/linearizability.rs"]
-mod linearizability;
 mod live;
 #[cfg(feature = "book")]
 mod new_course;
 mod node;
-// It finds out from /proc whether a process waits.
-#[cfg(target_os = "linux")]
-mod own_kubectl;
 mod pack;
 mod playground;
 mod port_forward;
 mod program_submissions;
 mod raft;
-mod readmes;
 mod record;
 mod released;
-mod released_2718534;
 mod reports;
 mod resume;
 mod running_lab;
+mod sandbox_errors;
 mod scripts;
 mod semester;
 mod shell;

@@ -25,6 +25,24 @@ fn a_new_lab_with_a_program_passes_lint() {
 }
 
 #[test]
+fn an_edit_of_the_solution_runs_only_from_the_folder_of_its_lab() {
+    let (home, _) = with_lab();
+    let run = |path: &str| home.run(&["run", "./keys", "--submission", path]);
+    run("keys/wrong/ignores-errors").exits_with(1).out_has(&["4/10"]);
+
+    let edit = home.read("keys/wrong/ignores-errors/submission.yaml");
+    home.write("class/kim/submission.yaml", &edit);
+    run("class/kim").exits_with(2).err_has(&["`from` is allowed only in"]);
+    let class = grades(home.run(&["grade", "./keys", "class", "--unsandboxed-programs", "--format", "json"]));
+    assert!(row(&class, "kim")["problems"].to_string().contains("`from` is allowed only in"), "{class}");
+
+    home.write("imitation/lab.yaml", home.read("keys/lab.yaml"));
+    home.write("imitation/wrong/mine/submission.yaml", &edit);
+    std::os::unix::fs::symlink("../keys/solution", home.path().join("imitation/solution")).unwrap();
+    run("imitation/wrong/mine").exits_with(2).err_has(&["cannot read `solution/passwords.js`"]);
+}
+
+#[test]
 fn a_handout_has_the_skeleton_but_no_other_source() {
     let home = Home::new();
     home.run(&["new", "course", "course"]).exits_with(0);

@@ -12,7 +12,7 @@ tasks:
 ";
 
 #[test]
-fn recorded_solutions_pass_lint_with_every_variant() {
+fn recorded_solutions_pass_lint_with_other_variants() {
     let home = Home::new();
     home.write_lab("mine", LAB);
     std::fs::remove_dir_all(home.path().join("mine/solution")).unwrap();

@@ -5,9 +5,9 @@ use std::fs;
 
 use labkit_lab::student_seed;
 use nix::sys::signal::Signal;
-use serde_json::{Value, json};
+use serde_json::Value;
 
-use crate::class::{HEAD, STEPS, folder_contents, full_marks, read_vault, row, vault};
+use crate::class::{HEAD, STEPS, folder_contents, full_marks, read_vault, vault};
 use crate::home::{CommandOutput, Home, send_signal, wait_for};
 
 /// Writes a copy of the lab under another name.
@@ -51,47 +51,6 @@ fn a_second_lab_does_not_overwrite_the_reports_of_the_first() {
     assert!(both == folder_contents(&home.path().join("grades")));
 }
 
-/// Returns a report of version 0.1. It has no digest of the submission.
-fn old_report(student: &str, points: u64) -> String {
-    let made_with = json!({
-        "labkit": env!("CARGO_PKG_VERSION"),
-        "lab": "vault",
-        "labDigest": format!("{:016x}", read_vault().digest()),
-    });
-    let graded = json!({
-        "student": student, "outcome": "graded", "points": points, "pointsMax": 10,
-        "seed": student_seed("vault", student), "selfReported": 0, "problems": [],
-        "tasks": [{"id": "open", "checks": [{
-            "id": "door", "title": {"en": "The door is open", "ko": "문이 열려 있다"}, "points": points,
-            "pointsMax": 10, "verdict": "passed", "expected": "open", "actual": "open", "atMs": 2000,
-        }]}],
-    });
-    json!({"madeWith": made_with, "graded": graded, "report": {"lab": "vault"}}).to_string()
-}
-
-#[test]
-fn grading_resumes_in_a_folder_of_an_older_version() {
-    let home = Home::new();
-    vault(&home);
-    for student in ["jiu", "kim"] {
-        home.write(&format!("class/{student}/submission.yaml"), HEAD);
-        home.write(&format!("grades/reports/{student}.json"), old_report(student, 7));
-    }
-    let resume = || {
-        let words = ["grade", "vault", "class", "--out", "grades", "--resume", "--format", "json"];
-        let ran = home.run(&words).exits_with(0);
-        let class: Value = serde_json::from_str(&ran.out).unwrap();
-        (["jiu", "kim"].map(|student| row(&class, student)["points"].as_u64().unwrap()), ran.err)
-    };
-    let (points, said) = resume();
-    assert_eq!((points, said.as_str()), ([7, 7], ""), "they are kept as they are");
-    assert!(home.path().join("grades/summary.csv").exists());
-    home.write("class/kim/submission.yaml", format!("{HEAD}{STEPS}"));
-    let (points, said) = resume();
-    assert_eq!(points, [7, 4]);
-    assert!(said.contains("regrading 1: 1 resubmitted"), "{said}");
-}
-
 #[test]
 fn changed_submissions_are_graded_again() {
     let home = Home::new();
@@ -124,7 +83,7 @@ fn changed_submissions_are_graded_again() {
 }
 
 #[test]
-fn gradescope_gets_results_after_any_error() {
+fn gradescope_gets_results_after_an_error() {
     let home = Home::new();
     vault(&home);
     home.write("class/kim/submission.yaml", HEAD);

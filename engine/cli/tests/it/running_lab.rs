@@ -192,8 +192,8 @@ fn the_timeline_can_be_filtered_and_shows_old_revisions() {
 fn a_new_lab_passes_lint() {
     let home = Home::new();
     home.run(&["new", "lab", "my-lab"]).exits_with(0);
-    // Only `just soak` has the time for mutants and the two-hour pause.
-    let is_quick = labkit_sim::testing::seeds(1) < 5;
+    // Only the thorough run has the time for mutants and the two-hour pause.
+    let is_quick = !labkit_test_host::is_thorough();
     let linted = home.json(&["lint", "my-lab", if is_quick { "--quick" } else { "--seeds=3" }]);
     assert_eq!(linted[0]["mutants"].as_u64().unwrap() > 3, !is_quick, "{linted}");
     for list in ["problems", "survivors", "findings"] {

@@ -138,7 +138,7 @@ fn check_grades(graded: &str, students: &[(String, Option<usize>)]) {
 
 /// Returns the size of the class: LABKIT_SEEDS, but at least one student per case.
 fn class_size() -> usize {
-    let seeds = std::env::var("LABKIT_SEEDS").ok().and_then(|seeds| seeds.parse().ok());
+    let seeds = labkit_test_host::number_in("LABKIT_SEEDS").map(|seeds| seeds as usize);
     seeds.unwrap_or(0).max(3 * CASES)
 }
 

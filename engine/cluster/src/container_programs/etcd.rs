@@ -8,9 +8,10 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_etcd::{Etcd, EtcdConfig};
+use labkit_flags::flag_value;
 use labkit_images::GRPC_HEALTH_PATH;
 use labkit_shell::{
-    Call, CommandResult, ConnectError, Connection, Message, Port, Program, ServeResult, flag_value, page,
+    Call, CommandResult, ConnectError, Connection, Message, Port, Program, ServeResult, page,
 };
 use tokio::sync::oneshot;
 

@@ -9,9 +9,6 @@ use labkit_sim::{Clock, Disk, Pace, SignedDuration};
 
 /// The name under which a contender saves its key.
 const KEY_FILE: &str = "key";
-/// The flags whose value can be the next word.
-const VALUE_FLAGS: [&str; 7] =
-    ["--cacert", "--cert", "--command-timeout", "--dial-timeout", "--endpoints", "--key", "--ttl"];
 
 /// Deletes the key of a contender when its process ends, also by a signal.
 struct Resignation {
@@ -35,9 +32,8 @@ pub(super) async fn contend(
     words: &[&str],
     call: &Call<'_>,
 ) -> Result<CtlOutput, StreamError> {
-    let (words, command) = split_command(words);
-    let contender = match Contender::start(client, &words).await {
-        Ok(contender) => contender,
+    let (contender, command) = match Contender::start_with_command(client, words).await {
+        Ok(started) => started,
         Err(output) => return Ok(output),
     };
     let own = Resignation { client: client.clone(), files: Disk::default() };
@@ -62,22 +58,6 @@ pub(super) async fn contend(
     // The next command must find the lock free.
     let _ = Contender::give_up(client, &own.files, KEY_FILE).await;
     output
-}
-
-/// Splits the words of `lock NAME COMMAND...` before the command.
-fn split_command<'a>(words: &[&'a str]) -> (Vec<&'a str>, Vec<String>) {
-    let (mut own, mut operands, mut rest) = (Vec::new(), Vec::new(), words.iter().copied());
-    while let Some(word) = rest.next() {
-        match word {
-            "--" => operands.extend(rest.by_ref()),
-            flag if VALUE_FLAGS.contains(&flag) => own.extend([flag].into_iter().chain(rest.next())),
-            flag if flag.starts_with('-') => own.push(flag),
-            operand => operands.push(operand),
-        }
-    }
-    let command =
-        if operands.len() > 2 && operands[0] == "lock" { operands.split_off(2) } else { Vec::new() };
-    ([operands, own].concat(), command.into_iter().map(str::to_owned).collect())
 }
 
 async fn run_command(command: Vec<String>, key: &str, call: &Call<'_>) -> CtlOutput {

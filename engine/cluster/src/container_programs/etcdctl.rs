@@ -9,8 +9,9 @@ use futures::future::BoxFuture;
 use labkit_api::duration::parse_duration;
 use labkit_etcd::Etcd;
 use labkit_etcd::ctl::{self, CtlOutput, Terminal};
+use labkit_flags::flag_value;
 use labkit_node::WORKSTATION;
-use labkit_shell::{Call, CommandResult, Program, StreamError, flag_value, program_fn};
+use labkit_shell::{Call, CommandResult, Program, StreamError, program_fn};
 use labkit_sim::{Clock, Disk};
 use tokio::sync::mpsc;
 

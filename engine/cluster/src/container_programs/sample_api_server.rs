@@ -15,6 +15,7 @@ use labkit_api::{GroupVersionKind, Resource, Scope, Status, UserInfo};
 use labkit_apiserver::{AuditConfig, Backends, Flags, Kubelets, Server, ServerConfig, authorize_by_reviews};
 use labkit_client::{Body, Client, Kind, Request, Response};
 use labkit_etcd::Etcd;
+use labkit_flags::Syntax;
 use labkit_node::streaming_reply;
 use labkit_shell::{
     Call, CommandResult, ConnectError, Connection, Message, Port, PortKind, Program, ServeResult, page,
@@ -68,7 +69,7 @@ pub(super) fn program(
     kubelets: Arc<dyn Kubelets>,
     backends: Arc<dyn Backends>,
 ) -> Created {
-    let flags = flags::parse(&container.command, &FLAGS)?;
+    let flags = flags::parse(Syntax::Mixed, &container.command, &FLAGS)?;
     let url = flags.value("etcd-servers").ok_or("--etcd-servers must be specified")?;
     let store = (container.pod_uid.clone(), flags::local_port(url)?);
     let port = flags.value("secure-port").unwrap_or("443");

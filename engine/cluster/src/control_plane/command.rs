@@ -2,6 +2,8 @@
 
 use std::net::IpAddr;
 
+use labkit_flags::{ErrorKind, Lexer, Syntax, Token};
+
 use super::Settings;
 use super::launch::Launch;
 use super::manifests::VERBOSITY;
@@ -42,16 +44,22 @@ const REQUIRED: [(&str, &str); 3] = [
 
 /// Parses a command. Pure. Returns the settings, and apart from them the flags that `usual` also has.
 pub(super) fn parse(command: &[String], usual: &Flags) -> Result<(Settings, Flags), String> {
-    let (mut settings, mut connecting) =
-        (Settings { flags: Flags::new(), verbosity: VERBOSITY }, Flags::new());
-    let mut words = command.iter().skip(1).map(String::as_str).peekable();
-    while let Some(word) = words.next() {
-        let flag = word.strip_prefix("--").or_else(|| word.strip_prefix('-'));
-        let flag = flag.ok_or_else(|| format!("unknown command {word:?}"))?;
-        // The value may be the next word, except for that of a boolean flag.
-        let is_value = |next: &&str| !next.starts_with('-') && next.parse::<bool>().is_err();
-        let (name, value) =
-            flag.split_once('=').unwrap_or_else(|| (flag, words.next_if(is_value).unwrap_or("true")));
+    let mut settings = Settings { flags: Flags::new(), verbosity: VERBOSITY };
+    let mut connecting = Flags::new();
+    let arguments = command.get(1..).unwrap_or_default();
+    let mut lexer = Lexer::new(Syntax::Mixed, arguments);
+    while let Some((index, token)) = lexer.next() {
+        let (name, value) = match token {
+            Token::Named { name, value } => (name, value),
+            Token::Terminator => continue,
+            Token::Malformed(word) => return Err(ErrorKind::BadSyntax(word.to_owned()).to_string()),
+            Token::Operand(_) | Token::Letters(_) => {
+                return Err(format!("unknown command {:?}", arguments[index]));
+            }
+        };
+        // The list of upstream's flags has no types, so the next word decides whether a flag is a boolean.
+        let is_value = |next: &str| !next.starts_with('-') && next.parse::<bool>().is_err();
+        let value = value.or_else(|| lexer.take_value_if(is_value)).unwrap_or("true");
         let invalid = |flag: &str| format!("invalid argument {value:?} for \"{flag}\" flag");
         match name {
             "v" => settings.verbosity = value.parse().map_err(|_| invalid("-v, --v"))?,

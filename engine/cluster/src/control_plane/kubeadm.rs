@@ -8,6 +8,7 @@ use jiff::Timestamp;
 use labkit_api::duration::human_duration;
 use labkit_apiserver::AuthorizationMode;
 use labkit_client::{Client, Error};
+use labkit_flags::{Flag, FlagSet, Syntax};
 use labkit_node::Machine;
 use labkit_shell::{Call, CommandResult, Program, columns, program_fn};
 use serde_json::{Value, json};
@@ -42,8 +43,7 @@ async fn run(cluster: &Cluster, node: &str, call: &Call<'_>) -> CommandResult {
     let words: Vec<&str> = call.arguments().iter().map(String::as_str).collect();
     let mut stdout = String::new();
     let result = match words.as_slice() {
-        ["certs", "check-expiration", "-o" | "--output", "json"]
-        | ["certs", "check-expiration", "-ojson" | "-o=json" | "--output=json"] => {
+        ["certs", "check-expiration", arguments @ ..] if asks_for_json(arguments) => {
             let now = cluster.inner.world.clock().now();
             expirations(machine).map(|[certificates, authorities]| {
                 stdout = format!("{:#}\n", expiration_info(&certificates, &authorities, now));
@@ -86,6 +86,12 @@ async fn run(cluster: &Cluster, node: &str, call: &Call<'_>) -> CommandResult {
     call.print(stdout).await?;
     call.io.stderr.write(stderr).await?;
     Ok(i32::from(result.is_err()))
+}
+
+/// Whether the arguments are a spelling of `--output=json`, and nothing else.
+fn asks_for_json(arguments: &[&str]) -> bool {
+    let parsed = FlagSet::new(Syntax::Pflag, [Flag::value("output").letter('o')]).parse(arguments);
+    parsed.is_ok_and(|flags| flags.value("output") == Some("json") && flags.operands.is_empty())
 }
 
 fn renew_all(

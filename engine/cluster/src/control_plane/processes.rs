@@ -7,9 +7,10 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use jiff::Timestamp;
+use labkit_flags::flag_value;
 use labkit_network::{ConnectError, Message, Reply, Sender};
 use labkit_node::{ContainerInfo, SystemFiles};
-use labkit_shell::{Call, CommandResult, Port, PortKind, Program, flag_value};
+use labkit_shell::{Call, CommandResult, Port, PortKind, Program};
 
 use super::certificates::{self, Credentials};
 use super::endpoints::Endpoint;

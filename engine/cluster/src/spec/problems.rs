@@ -221,7 +221,7 @@ mod tests {
 
     /// Errors of flags are excluded, because their messages are those of Kubernetes.
     #[test]
-    fn every_problem_has_a_korean_message() {
+    fn problems_of_invalid_specs_have_korean_messages() {
         use serde_json::json;
         for yaml in [
             json!({"scheduler": {}, "nodes": {"count": 0, "cpu": "much"}, "controllerManager": {}}),

@@ -5,6 +5,7 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use labkit_etcd::{EtcdConfig, ctl};
+use labkit_flags::Syntax;
 use labkit_node::WORKSTATION;
 use labkit_shell::{Call, CommandResult, Listening, Program, absolute, parent, program_fn};
 use tokio::sync::oneshot;
@@ -40,7 +41,7 @@ async fn start(
     call: &Call<'_>,
     ended: oneshot::Receiver<()>,
 ) -> Result<Listening, String> {
-    let flags = flags::parse(call.words, FLAGS)?;
+    let flags = flags::parse(Syntax::Go, call.words, FLAGS)?;
     let name = flags.value("name").unwrap_or("default");
     let directory = flags.value("data-dir").map_or_else(|| format!("{name}.etcd"), str::to_owned);
     let url = flags.value("listen-client-urls").unwrap_or("http://localhost:2379");

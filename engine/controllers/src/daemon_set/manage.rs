@@ -3,11 +3,12 @@
 use std::sync::Arc;
 
 use k8s_openapi::api::core::v1::Pod;
+use labkit_client::pods::has_ended;
 
 use super::state::{Changes, State};
 use super::template::hash_of;
 use crate::objects::is_being_deleted;
-use crate::pods::{is_ready, is_terminated, node_name};
+use crate::pods::{is_ready, node_name};
 
 #[derive(Debug, Default)]
 pub(super) struct Decision {
@@ -26,7 +27,7 @@ impl State<'_> {
                 decision.changes.delete.extend(present);
                 continue;
             }
-            let (terminated, running): (Vec<_>, Vec<_>) = present.partition(|pod| is_terminated(pod));
+            let (terminated, running): (Vec<_>, Vec<_>) = present.partition(|pod| has_ended(pod));
             decision.terminated.extend(terminated.into_iter().map(|pod| (node.clone(), pod)));
             let allows_surge = self.max_surge(1) > 0;
             if placement.should_run && (pods.is_none() || allows_surge && running.is_empty()) {

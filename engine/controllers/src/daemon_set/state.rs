@@ -8,11 +8,12 @@ use k8s_openapi::api::apps::v1::{DaemonSet, RollingUpdateDaemonSet};
 use k8s_openapi::api::core::v1::{Node, Pod};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use labkit_api::int_or_string::scaled_value;
+use labkit_client::pods::has_ended;
 
 use super::placement::{Placement, Requirements};
 use super::template::target_node;
 use crate::objects::{is_being_deleted, name};
-use crate::pods::{is_available, is_terminated, node_name};
+use crate::pods::{is_available, node_name};
 
 pub(super) struct State<'a> {
     pub set: &'a DaemonSet,
@@ -53,7 +54,7 @@ impl State<'_> {
         let placements = nodes.iter().map(|node| (name(&**node).to_owned(), placement(node))).collect();
         let mut pods: BTreeMap<String, Vec<Arc<Pod>>> = BTreeMap::new();
         // The kubelet or the pod garbage collector will remove terminated pods that are being deleted.
-        for pod in set_pods.into_iter().filter(|pod| !(is_terminated(pod) && is_being_deleted(&**pod))) {
+        for pod in set_pods.into_iter().filter(|pod| !(has_ended(pod) && is_being_deleted(&**pod))) {
             let Some(node) = target_node(&pod).map(str::to_owned) else { continue };
             pods.entry(node).or_default().push(pod);
         }

@@ -6,6 +6,7 @@ use futures::future::join_all;
 use k8s_openapi::api::apps::v1::DaemonSet;
 use k8s_openapi::api::core::v1::Pod;
 use labkit_api::ObjectKey;
+use labkit_client::pods::phase;
 use labkit_client::{EventType, reference};
 
 use super::DaemonSets;
@@ -15,7 +16,7 @@ use super::template::new_pod;
 use crate::objects::{is_being_deleted, key, uid};
 use crate::owners::{self, claim_all};
 use crate::pod_control::{create_pod, delete_pod};
-use crate::pods::{phase, until_available};
+use crate::pods::until_available;
 use crate::slow_start;
 use crate::worker::ReconcileError;
 use crate::write_status::write_status;

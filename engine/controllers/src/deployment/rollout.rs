@@ -7,11 +7,11 @@ use k8s_openapi::api::apps::v1::{Deployment, ReplicaSet};
 use k8s_openapi::api::core::v1::Pod;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use labkit_api::int_or_string::scaled_value;
+use labkit_client::pods::has_ended;
 
 use super::replica_sets::{ReplicaSets, available, desired_replicas, replicas_of};
 use crate::objects::{name, uid};
 use crate::owners::controller_of;
-use crate::pods::is_terminated;
 
 /// The name of a ReplicaSet and its next size.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -137,7 +137,7 @@ pub(super) fn old_pods_running(sets: &ReplicaSets, pods: &[Arc<Pod>]) -> bool {
     if sets.old.iter().any(|set| set.status.as_ref().is_some_and(|status| status.replicas > 0)) {
         return true;
     }
-    pods.iter().filter(|pod| !is_terminated(pod)).any(|pod| {
+    pods.iter().filter(|pod| !has_ended(pod)).any(|pod| {
         let owner = controller_of(&pod.metadata).map(|owner| &*owner.uid);
         sets.old.iter().any(|set| owner == Some(uid(set)))
     })

@@ -5,9 +5,10 @@ use std::time::Duration;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{Pod, PodCondition};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+use labkit_client::pods::has_ended;
 
 use crate::objects::is_being_deleted;
-use crate::pods::{condition, is_terminated};
+use crate::pods::condition;
 
 const DISRUPTION_TARGET: &str = "DisruptionTarget";
 
@@ -18,8 +19,7 @@ const TIMEOUT: Duration = Duration::from_secs(120);
 pub(super) fn until_stale(pod: &Pod, now: Timestamp) -> Option<Duration> {
     let target = condition(pod, DISRUPTION_TARGET).filter(|target| target.status == "True")?;
     // The kubelet sets its own condition long before it ends the pod.
-    if is_being_deleted(pod) || is_terminated(pod) || target.reason.as_deref() == Some("TerminationByKubelet")
-    {
+    if is_being_deleted(pod) || has_ended(pod) || target.reason.as_deref() == Some("TerminationByKubelet") {
         return None;
     }
     let since = target.last_transition_time.as_ref().map_or(Timestamp::UNIX_EPOCH, |since| since.0);

@@ -7,9 +7,10 @@ use std::sync::Arc;
 use k8s_openapi::api::core::v1::{ObjectReference, Pod, Service, ServicePort};
 use k8s_openapi::api::discovery::v1::{Endpoint, EndpointConditions, EndpointPort};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
+use labkit_client::pods::has_ended;
 
 use crate::objects::{is_being_deleted, name, uid};
-use crate::pods::{is_ready, is_terminated, node_name};
+use crate::pods::{is_ready, node_name};
 
 /// Ports and their endpoints. The keys are the ports as JSON, because `EndpointPort` has no order.
 pub(super) type Groups = BTreeMap<String, (Vec<EndpointPort>, Vec<Endpoint>)>;
@@ -25,7 +26,7 @@ pub(super) fn groups(
     zone_of: impl Fn(&str) -> Option<String>,
 ) -> Groups {
     let mut groups = Groups::new();
-    for pod in pods.iter().filter(|pod| !is_terminated(pod) && !ip(pod).is_empty()) {
+    for pod in pods.iter().filter(|pod| !has_ended(pod) && !ip(pod).is_empty()) {
         let ports = ports(service, pod);
         let group = groups.entry(ports_key(&ports)).or_insert_with(|| (ports, Vec::new()));
         group.1.push(endpoint(service, pod, zone_of(node_name(pod))));

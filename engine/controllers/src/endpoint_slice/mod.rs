@@ -14,13 +14,14 @@ use std::sync::Arc;
 
 use k8s_openapi::api::core::v1::{Node, Pod, Service};
 use labkit_api::{LabelSelector, ObjectKey};
+use labkit_client::pods::has_ended;
 use labkit_client::{Change, Store, WorkQueue};
 
 use self::writer::SliceWriter;
 use crate::context::Context;
 use crate::objects::{is_being_deleted, key};
 use crate::owners;
-use crate::pods::{is_ready, is_terminated, node_name};
+use crate::pods::{is_ready, node_name};
 use crate::worker::{ReconcileError, for_each_change, run_workers};
 
 pub(crate) use endpoints::{protocol, target_port};
@@ -121,5 +122,5 @@ fn labels(pod: &Pod) -> Option<&BTreeMap<String, String>> {
 /// Returns the properties of a pod that its endpoint depends on.
 fn endpoint_properties(pod: &Pod) -> (bool, bool, bool, &str, Option<&str>) {
     let ip = pod.status.as_ref().and_then(|status| status.pod_ip.as_deref());
-    (is_ready(pod), is_terminated(pod), is_being_deleted(pod), node_name(pod), ip)
+    (is_ready(pod), has_ended(pod), is_being_deleted(pod), node_name(pod), ip)
 }

@@ -7,10 +7,11 @@ use std::sync::Arc;
 use k8s_openapi::api::core::v1::{
     EndpointAddress, EndpointPort, EndpointSubset, ObjectReference, Pod, Service, ServicePort,
 };
+use labkit_client::pods::has_ended;
 
 use crate::endpoint_slice::{protocol, target_port};
 use crate::objects::{is_being_deleted, name, uid};
-use crate::pods::{is_ready, is_terminated, node_name};
+use crate::pods::{is_ready, node_name};
 
 /// Maximum number of addresses in one object. Counterpart: `maxCapacity`.
 const ADDRESSES_MAX: usize = 1_000;
@@ -27,7 +28,7 @@ pub(super) fn of_service(service: &Service, pods: &[Arc<Pod>]) -> Vec<EndpointSu
     let publishes_all = spec.publish_not_ready_addresses.unwrap_or_default();
     let mut by_port: BTreeMap<Option<PortKey>, Addresses> = BTreeMap::new();
     for pod in pods {
-        if is_terminated(pod) || (is_being_deleted(&**pod) && !publishes_all) {
+        if has_ended(pod) || (is_being_deleted(&**pod) && !publishes_all) {
             continue;
         }
         let Some(ip) = ip(service, pod) else { continue };

@@ -8,9 +8,10 @@ use std::time::Duration;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{Container, Pod};
 use labkit_api::Quantity;
+use labkit_client::pods::{has_ended, phase};
 
 use crate::objects::{is_being_deleted, name};
-use crate::pods::{condition, is_terminated, phase};
+use crate::pods::condition;
 
 /// Usage of a pod, or of one of its containers.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -183,7 +184,7 @@ fn group(
     let mut groups = Groups::default();
     for pod in pods {
         let name = name(&**pod).to_owned();
-        if is_being_deleted(&**pod) || is_terminated(pod) {
+        if is_being_deleted(&**pod) || has_ended(pod) {
             groups.ignored.insert(name);
         } else if phase(pod) == "Pending" {
             groups.unready.insert(name);

@@ -5,13 +5,13 @@ use std::time::Duration;
 use jiff::Timestamp;
 use k8s_openapi::api::batch::v1::{JobCondition, JobSpec, JobStatus, SuccessPolicy};
 use k8s_openapi::api::core::v1::Pod;
+use labkit_client::pods::phase;
 
 use super::conditions::{FAILED, FAILURE_TARGET, SUCCESS_CRITERIA_MET, condition, find};
 use super::failure_policy::Failure;
 use super::indexes::Indexes;
 use super::state::{IndexState, JobState};
 use super::{backoff_limit, is_suspended};
-use crate::pods::phase;
 
 /// The reasons of failed jobs. Events use them as well.
 pub(super) const REASONS: [&str; 5] = [

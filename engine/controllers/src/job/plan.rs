@@ -7,13 +7,14 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::Pod;
+use labkit_client::pods::phase;
 
 use super::backoff::{Failures, finished_at};
 use super::indexes::{Indexes, completion_index};
 use super::state::{IndexState, JobState};
 use super::template::{failure_count, ignored_failure_count};
 use super::{is_suspended, parallelism};
-use crate::pods::{is_ready, node_name, phase, ready};
+use crate::pods::{is_ready, node_name, ready};
 
 /// Maximum number of pods created or deleted in one reconcile. Counterpart: `MaxPodCreateDeletePerSync`.
 const PODS_MAX: usize = 500;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use k8s_openapi::api::batch::v1::{Job, JobSpec};
 use k8s_openapi::api::core::v1::Pod;
+use labkit_client::pods::{has_ended, phase};
 
 use super::backoff::finished_at;
 use super::failure_policy::{Failure, failure};
@@ -12,7 +13,7 @@ use super::indexes::{Indexes, completion_index};
 use super::template::{failure_count, ignored_failure_count};
 use super::{FINALIZER, is_indexed};
 use crate::objects::{is_being_deleted, uid};
-use crate::pods::{is_active, is_terminated, phase};
+use crate::pods::is_active;
 
 /// A job with its pods and their counts. Nothing in it changes during a reconcile.
 pub(super) struct JobState<'a> {
@@ -163,7 +164,7 @@ impl<'a> JobState<'a> {
     }
 
     pub fn terminating_pods(&self) -> impl Iterator<Item = &Arc<Pod>> {
-        self.pods.iter().filter(|pod| is_being_deleted(&***pod) && !is_terminated(pod))
+        self.pods.iter().filter(|pod| is_being_deleted(&***pod) && !has_ended(pod))
     }
 }
 

@@ -6,13 +6,13 @@ use std::sync::Arc;
 
 use k8s_openapi::api::batch::v1::{JobCondition, JobStatus};
 use k8s_openapi::api::core::v1::Pod;
+use labkit_client::pods::phase;
 
 use super::conditions::SUCCESS_CRITERIA_MET;
 use super::failure_policy::Failure;
 use super::indexes::completion_index;
 use super::state::JobState;
 use crate::objects::{is_being_deleted, uid};
-use crate::pods::phase;
 
 /// Maximum number of uncounted pods, which limits the size of the status. Counterpart: `MaxUncountedPods`.
 const UNCOUNTED_MAX: usize = 500;

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use k8s_openapi::api::core::v1::{Node, PersistentVolume, Pod};
 use labkit_api::{Object, ObjectKey};
 use labkit_client::Store;
+use labkit_client::pods::has_ended;
 use labkit_client::volume_matching::{claims, is_bound_to};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
@@ -13,7 +14,7 @@ use sha2::{Digest, Sha256};
 use crate::context::Informers;
 use crate::objects::{is_being_deleted, key};
 use crate::persistent_volume_binder::{claim_phase, volume_name};
-use crate::pods::{is_terminated, node_name};
+use crate::pods::node_name;
 
 /// Annotation with which a kubelet leaves the attaching to the controller.
 const MANAGED: &str = "volumes.kubernetes.io/controller-managed-attach-detach";
@@ -99,7 +100,7 @@ pub(super) fn needs_volumes(pod: &Pod) -> bool {
         [&status.init_container_statuses, &status.container_statuses, &status.ephemeral_container_statuses]
     });
     let mut states = lists.flatten().flatten().filter_map(|container| container.state.as_ref());
-    let has_ended =
-        is_terminated(pod) || (is_being_deleted(pod) && states.all(|state| state.running.is_none()));
-    !node_name(pod).is_empty() && !has_ended
+    let has_stopped =
+        has_ended(pod) || (is_being_deleted(pod) && states.all(|state| state.running.is_none()));
+    !node_name(pod).is_empty() && !has_stopped
 }

@@ -6,13 +6,14 @@ use std::sync::Arc;
 use k8s_openapi::api::core::v1::{PersistentVolume, PersistentVolumeClaim, Pod};
 use k8s_openapi::api::storage::v1::StorageClass;
 use labkit_api::ObjectKey;
+use labkit_client::pods::has_ended;
 use labkit_client::volume_matching::{Candidates, claims};
 use labkit_client::{EventType, reference};
 
 use super::{BIND_COMPLETED, BOUND_BY_CONTROLLER, Binder, SELECTED_NODE};
 use super::{annotation, claim_key, has_annotation, matching, volume_name};
 use crate::objects::{key, name, uid};
-use crate::pods::{is_terminated, node_name};
+use crate::pods::node_name;
 use crate::worker::ReconcileError;
 
 /// Annotations of the default class. The second one is deprecated.
@@ -82,7 +83,7 @@ impl Binder {
     fn consumer_event(&self, claim: &PersistentVolumeClaim) -> (&'static str, String) {
         let pods = self.pods.list_in(&key(claim).namespace);
         let waits = |pod: &&Arc<Pod>| {
-            !is_terminated(pod) && node_name(pod).is_empty() && claims(pod).any(|own| own == name(claim))
+            !has_ended(pod) && node_name(pod).is_empty() && claims(pod).any(|own| own == name(claim))
         };
         let pods: Vec<&str> = pods.iter().filter(waits).map(|pod| name(&**pod)).collect();
         match pods.as_slice() {

@@ -5,6 +5,7 @@
 
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
 use labkit_api::ObjectKey;
+use labkit_client::pods::has_ended;
 use labkit_client::volume_matching::claims;
 use labkit_client::{Change, Decode, Kind, ListParams, Store, WorkQueue};
 
@@ -12,7 +13,7 @@ use crate::context::Context;
 use crate::objects::{is_being_deleted, key, name, uid};
 use crate::owners::controller_of;
 use crate::persistent_volume_protection::next_finalizers;
-use crate::pods::{is_terminated, node_name};
+use crate::pods::node_name;
 use crate::worker::{ReconcileError, for_each_change, run_workers};
 
 const FINALIZER: &str = "kubernetes.io/pvc-protection";
@@ -54,7 +55,7 @@ impl ClaimProtection {
         let new = change
             .new
             .as_ref()
-            .filter(|pod| is_terminated(pod) || is_being_deleted(&***pod) || node_name(pod).is_empty());
+            .filter(|pod| has_ended(pod) || is_being_deleted(&***pod) || node_name(pod).is_empty());
         for pod in replaced.into_iter().chain(new) {
             for claim in claims(pod) {
                 self.queue.add(ObjectKey::new(&change.key.namespace, &claim), change.cause);

@@ -14,6 +14,7 @@ use futures::future::join_all;
 use k8s_openapi::api::core::v1::Pod;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use labkit_api::ObjectKey;
+use labkit_client::pods::has_ended;
 use labkit_client::{Change, Informer, Store, WorkQueue};
 
 use crate::context::Context;
@@ -21,7 +22,7 @@ use crate::expectations::Expectations;
 use crate::objects::{is_being_deleted, key, uid};
 use crate::owners::{self, claim_all, controller_of, present_controller};
 use crate::pod_control::{create_pod, delete_pod, pod_from_template};
-use crate::pods::{is_active, is_ready, is_terminated, until_available};
+use crate::pods::{is_active, is_ready, until_available};
 use crate::slow_start;
 use crate::worker::{ReconcileError, for_each_change, run_workers};
 use crate::write_status::write_status;
@@ -160,7 +161,7 @@ impl<K: ReplicaKind> ReplicaSets<K> {
         let selector = replica_set.selector();
         let is_terminating = |pod: &&Arc<Pod>| {
             is_being_deleted(&***pod)
-                && !is_terminated(pod)
+                && !has_ended(pod)
                 && controller_of(&pod.metadata).is_some_and(|owner| owner.uid == uid(&*replica_set))
                 && owners::matches(&selector, &pod.metadata)
         };

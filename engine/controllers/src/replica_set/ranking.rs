@@ -6,9 +6,10 @@ use std::sync::Arc;
 
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::Pod;
+use labkit_client::pods::phase;
 
 use crate::objects::uid;
-use crate::pods::{is_active, is_ready, node_name, phase, ready};
+use crate::pods::{is_active, is_ready, node_name, ready};
 
 const DELETION_COST: &str = "controller.kubernetes.io/pod-deletion-cost";
 

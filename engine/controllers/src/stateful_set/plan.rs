@@ -9,6 +9,7 @@ use std::sync::Arc;
 use jiff::Timestamp;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::core::v1::{PersistentVolumeClaim, Pod};
+use labkit_client::pods::{has_ended, phase};
 
 use super::claims;
 use super::identity::{
@@ -16,7 +17,7 @@ use super::identity::{
     revision, spec,
 };
 use crate::objects::is_being_deleted;
-use crate::pods::{is_available, is_terminated, phase};
+use crate::pods::is_available;
 
 /// One change of a set's pods.
 #[derive(Debug, Clone, PartialEq)]
@@ -106,7 +107,7 @@ impl State<'_> {
             let must_wait = claims.any(|claim| claims::is_stale(self.set, &claim, &name));
             return ((!must_wait).then_some(Step::Create(ordinal)), false);
         };
-        if is_terminated(pod) {
+        if has_ended(pod) {
             // The pod is created again after it has disappeared from the API.
             return ((!is_being_deleted(&**pod)).then(|| Step::Delete(pod.clone())), false);
         }
@@ -140,7 +141,7 @@ impl State<'_> {
     fn next_outdated(&self, pods: &BTreeMap<i32, &Arc<Pod>>) -> Option<Arc<Pod>> {
         let first = first_ordinal(self.set);
         for ordinal in (partition(self.set)..first.saturating_add(desired_replicas(self.set))).rev() {
-            let pod = pods.get(&ordinal).filter(|pod| !is_terminated(pod) && !is_being_deleted(&****pod))?;
+            let pod = pods.get(&ordinal).filter(|pod| !has_ended(pod) && !is_being_deleted(&****pod))?;
             if revision(pod) != self.update_revision {
                 return Some(Arc::clone(pod));
             }

@@ -5,10 +5,11 @@ use std::sync::Arc;
 use jiff::Timestamp;
 use k8s_openapi::api::apps::v1::{StatefulSet, StatefulSetStatus};
 use k8s_openapi::api::core::v1::Pod;
+use labkit_client::pods::phase;
 
 use super::identity::{desired_replicas, is_rolling_update, revision, spec};
 use crate::objects::is_being_deleted;
-use crate::pods::{is_available, is_ready, phase};
+use crate::pods::{is_available, is_ready};
 
 /// Names of a set's revisions.
 #[derive(Debug, Clone, Copy)]

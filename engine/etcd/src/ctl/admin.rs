@@ -1,6 +1,8 @@
 //! `member add|remove|promote|update`, `move-leader`, `alarm`, `defrag` and `endpoint hashkv`.
 
-use super::args::{Args, Flag, Format};
+use labkit_flags::{Flag, Kind};
+
+use super::args::{Args, Format};
 use super::connection::Connection;
 use super::output::Failure;
 use super::print;
@@ -8,7 +10,7 @@ use crate::admin::{AlarmRequest, AlarmResponse, MemberChange, MemberChangeRespon
 
 pub(super) const ADD_FLAGS: &[Flag] = &[Flag::value("peer-urls"), Flag::switch("learner")];
 pub(super) const UPDATE_FLAGS: &[Flag] = &[Flag::value("peer-urls")];
-pub(super) const HASHKV_FLAGS: &[Flag] = &[Flag::switch("cluster"), Flag::value("rev")];
+pub(super) const HASHKV_FLAGS: &[Flag] = &[Flag::switch("cluster"), Flag::new("rev", Kind::Int)];
 
 fn peer_urls(args: &Args) -> Result<Vec<String>, Failure> {
     let urls = args.text("peer-urls").filter(|urls| !urls.is_empty());
@@ -127,7 +129,7 @@ pub(super) async fn defrag(client: &Connection, args: &Args) -> Result<String, F
 
 pub(super) async fn hash_kv(client: &Connection, args: &Args) -> Result<String, Failure> {
     let format = args.format(&[Format::Simple, Format::Table])?;
-    let revision = args.number("rev")?;
+    let revision = args.number("rev");
     let mut rows = Vec::new();
     for (endpoint, client) in client.endpoints(args).await? {
         let hash = client.hash_kv(revision).await?.hash;

@@ -1,9 +1,9 @@
-//! Parses a command line like etcdctl. Flags can be anywhere, with their value after `=` or as the next word. `--` ends
-//! the flags.
+//! Finds the command on a command line of etcdctl, and interprets its global flags.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use labkit_flags::{CommandLine, ErrorKind, Flag, FlagSet, Kind, Lexer, Operands, Syntax, Token, ValueError};
 use labkit_sim::duration::parse_duration;
 
 use super::output::Failure;
@@ -15,44 +15,16 @@ pub(super) struct Command {
     pub flags: &'static [Flag],
 }
 
-/// A flag, without its dashes.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Flag {
-    pub name: &'static str,
-    pub takes_value: bool,
-}
-
-impl Flag {
-    pub const fn switch(name: &'static str) -> Flag {
-        Flag { name, takes_value: false }
-    }
-
-    pub const fn value(name: &'static str) -> Flag {
-        Flag { name, takes_value: true }
-    }
-}
-
 /// The flags of all commands. Connections in the process need no certificates.
 pub(super) const GLOBAL_FLAGS: &[Flag] = &[
     Flag::value("endpoints"),
-    Flag::value("command-timeout"),
-    Flag::value("dial-timeout"),
-    Flag::value("write-out"),
+    Flag::new("command-timeout", Kind::Duration),
+    Flag::new("dial-timeout", Kind::Duration),
+    Flag::value("write-out").letter('w'),
     Flag::value("cacert"),
     Flag::value("cert"),
     Flag::value("key"),
 ];
-
-/// Switches that some commands accept as one letter.
-const SHORT_SWITCHES: [(&str, &str); 2] = [("-i", "interactive"), ("-l", "listen")];
-
-impl Command {
-    /// Returns the switch that a word such as `-i` stands for.
-    pub fn short_switch(&self, word: &str) -> Option<&'static str> {
-        let (_, name) = SHORT_SWITCHES.into_iter().find(|(short, _)| *short == word)?;
-        self.flags.iter().any(|flag| flag.name == name).then_some(name)
-    }
-}
 
 /// Output format of a command.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -65,84 +37,53 @@ pub(super) enum Format {
 
 #[derive(Debug)]
 pub(super) struct Args {
-    pub flags: BTreeMap<&'static str, String>,
+    pub flags: CommandLine,
     pub positional: Vec<String>,
 }
 
 impl Args {
     /// Finds the command, and splits the other words into flags and positional arguments.
+    ///
+    /// A word such as `-5` is a positional argument, because saved steps can contain one. In a terminal,
+    /// [`run_unconnected`](super::run_unconnected) rejects it first, like etcdctl.
     pub fn parse<'a>(commands: &'a [Command], args: &[&str]) -> Result<(&'a Command, Args), Failure> {
         // Only global flags can precede the words of a command.
-        let words: Vec<&str> = without_flags(args);
-        let command = commands.iter().find(|command| words.starts_with(command.words));
-        let Some(command) = command else {
-            let word = words.first().copied().unwrap_or_default();
-            return Err(Failure::new(format!("unknown command {word:?} for \"etcdctl\"")));
+        let words = without_flags(args);
+        let first = words.first().copied().unwrap_or_default();
+        let unknown = || Failure::new(format!("unknown command {first:?} for \"etcdctl\""));
+        let command = commands.iter().find(|command| words.starts_with(command.words)).ok_or_else(unknown)?;
+        let flag_set = FlagSet {
+            syntax: Syntax::Pflag,
+            operands: Operands::InterspersedWithDash,
+            flags: [GLOBAL_FLAGS, command.flags].concat(),
         };
-        let mut parsed = Args { flags: BTreeMap::new(), positional: Vec::new() };
-        let mut rest = args.iter().copied();
-        while let Some(word) = rest.next() {
-            if word == "--" {
-                parsed.positional.extend(rest.by_ref().map(str::to_owned));
-            } else if let Some(flag) = word.strip_prefix("--") {
-                parsed.flag(command, flag, &mut rest)?;
-            } else if let Some(value) = word.strip_prefix("-w") {
-                let equals = if value.is_empty() || value.starts_with('=') { "" } else { "=" };
-                parsed.flag(command, &format!("write-out{equals}{value}"), &mut rest)?;
-            } else if let Some(switch) = command.short_switch(word) {
-                parsed.flag(command, switch, &mut rest)?;
-            } else {
-                parsed.positional.push(word.to_owned());
-            }
-        }
-        parsed.positional.drain(..command.words.len());
-        Ok((command, parsed))
-    }
-
-    fn flag<'b>(
-        &mut self,
-        command: &Command,
-        flag: &str,
-        rest: &mut impl Iterator<Item = &'b str>,
-    ) -> Result<(), Failure> {
-        let (name, value) = match flag.split_once('=') {
-            Some((name, value)) => (name, Some(value)),
-            None => (flag, None),
-        };
-        let known = GLOBAL_FLAGS.iter().chain(command.flags).find(|flag| flag.name == name);
-        let known = known.ok_or_else(|| Failure::new(format!("unknown flag: --{name}")))?;
-        let value = match value {
-            Some(value) => value,
-            None if !known.takes_value => "true",
-            None => rest.next().ok_or_else(|| Failure::new(format!("flag needs an argument: --{name}")))?,
-        };
-        self.flags.insert(known.name, value.to_owned());
-        Ok(())
+        let flags = flag_set.parse(args).map_err(|error| error.kind)?;
+        // In `--limit get`, the word of the command turns out to be a value.
+        let positional = flags.operands.get(command.words.len()..).ok_or_else(unknown)?.to_vec();
+        Ok((command, Args { flags, positional }))
     }
 
     pub fn is_set(&self, switch: &str) -> bool {
-        self.flags.get(switch).is_some_and(|value| value == "true")
+        self.flags.is_on(switch)
     }
 
     pub fn text(&self, flag: &str) -> Option<&str> {
-        self.flags.get(flag).map(String::as_str)
+        self.flags.value(flag)
     }
 
     /// Returns the number in a flag, or 0 if the flag is not set.
-    pub fn number(&self, flag: &str) -> Result<i64, Failure> {
-        let Some(value) = self.flags.get(flag) else { return Ok(0) };
-        value.parse().map_err(|_| {
-            Failure::new(format!(
-                "invalid argument {value:?} for \"--{flag}\" flag: strconv.ParseInt: parsing {value:?}: invalid syntax"
-            ))
-        })
+    pub fn number(&self, flag: &str) -> i64 {
+        self.flags.int(flag).unwrap_or(0)
     }
 
-    pub fn duration(&self, flag: &str) -> Result<Option<Duration>, Failure> {
-        let Some(value) = self.text(flag) else { return Ok(None) };
-        let duration = parse_duration(value).map(Some);
-        duration
-            .map_err(|why| Failure::new(format!("invalid argument {value:?} for \"--{flag}\" flag: {why}")))
+    /// Returns the duration in a flag. Fails if it is negative.
+    pub fn duration(&self, name: &'static str) -> Result<Option<Duration>, Failure> {
+        let Some(value) = self.text(name) else { return Ok(None) };
+        let duration = parse_duration(value).map_err(|message| {
+            let cause = ValueError::NotDuration { message };
+            ErrorKind::InvalidValue { name, letter: None, value: value.to_owned(), cause }
+        })?;
+        Ok(Some(duration))
     }
 
     /// Returns the output format. Fails if the command does not support it.
@@ -185,13 +126,14 @@ impl Args {
 /// Returns the words that are neither flags nor values of global flags. The flags of the command itself are not known
 /// yet.
 pub(super) fn without_flags<'a>(args: &[&'a str]) -> Vec<&'a str> {
+    let global = FlagSet::new(Syntax::Pflag, GLOBAL_FLAGS.iter().copied());
     let mut words = Vec::new();
-    let mut rest = args.iter().copied();
-    while let Some(word) = rest.next() {
-        if !word.starts_with('-') {
-            words.push(word);
-        } else if word == "-w" || GLOBAL_FLAGS.iter().any(|flag| word.strip_prefix("--") == Some(flag.name)) {
-            rest.next();
+    let mut lexer = Lexer::new(Syntax::Pflag, args);
+    while let Some((index, token)) = lexer.next() {
+        if matches!(token, Token::Operand(_)) {
+            words.push(args[index]);
+        } else if global.find_flag(args[index]).is_some() {
+            lexer.take_value();
         }
     }
     // etcd's documentation uses this abbreviation.
@@ -214,6 +156,18 @@ mod tests {
     #[test]
     fn the_host_of_an_endpoint_is_its_member() {
         assert_eq!(["etcd1", "etcd1:2379", "https://etcd1:2379"].map(host_of), ["etcd1"; 3]);
+    }
+
+    #[test]
+    fn a_step_can_have_a_negative_number_as_an_argument() {
+        let (_, args) = Args::parse(crate::ctl::COMMANDS, &["put", "a", "-5", "--prev-kv=1"]).unwrap();
+        assert_eq!(args.positional, ["a", "-5"]);
+        assert!(args.is_set("prev-kv"));
+    }
+
+    #[test]
+    fn the_value_of_a_flag_is_not_a_command() {
+        assert!(Args::parse(crate::ctl::COMMANDS, &["--limit", "get"]).is_err());
     }
 
     #[test]

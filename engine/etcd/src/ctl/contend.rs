@@ -59,6 +59,21 @@ impl Contender {
         Box::pin(async move { start.await.map_err(CtlOutput::from) })
     }
 
+    /// Like [`Contender::start`], for a caller that can run the command of `lock NAME COMMAND...`. Also returns the words
+    /// of that command, if any.
+    pub fn start_with_command<'a>(
+        client: &'a Client,
+        args: &'a [&'a str],
+    ) -> BoxFuture<'a, Result<(Contender, Vec<String>), CtlOutput>> {
+        Box::pin(async move {
+            let (command, mut args) = Args::parse(COMMANDS, args)?;
+            let client = Connection::Simulated(args.client(client, &BTreeMap::new())?);
+            let contender = Contender::begin(client, command, &args).await?;
+            let words = if command.words == ["lock"] { args.positional.split_off(1) } else { Vec::new() };
+            Ok((contender, words))
+        })
+    }
+
     pub(super) async fn begin(
         client: Connection,
         command: &Command,
@@ -66,10 +81,7 @@ impl Contender {
     ) -> Result<Contender, Failure> {
         args.format(&[Format::Simple])?;
         let (name, proposal, ttl) = match (command.words, args.positional.as_slice()) {
-            (["lock"], [name, ..]) => {
-                let ttl = if args.text("ttl").is_some() { args.number("ttl")? } else { LOCK_TTL };
-                (name, "", ttl)
-            }
+            (["lock"], [name, ..]) => (name, "", args.flags.int("ttl").unwrap_or(LOCK_TTL)),
             (["lock"], []) => {
                 return Err(Failure::bad_args(
                     "lock takes a lock name argument and an optional command to execute",

@@ -1,8 +1,9 @@
 //! `put`, `get`, `del` and `compaction`.
 
 use bytes::Bytes;
+use labkit_flags::{Flag, Kind};
 
-use super::args::{Args, Flag, Format};
+use super::args::{Args, Format};
 use super::connection::Connection;
 use super::output::Failure;
 use super::print;
@@ -25,11 +26,11 @@ pub(super) const GET_FLAGS: &[Flag] = &[
     Flag::switch("from-key"),
     Flag::switch("keys-only"),
     Flag::switch("count-only"),
-    Flag::value("limit"),
+    Flag::new("limit", Kind::Int),
     Flag::value("order"),
     Flag::switch("prefix"),
     Flag::switch("print-value-only"),
-    Flag::value("rev"),
+    Flag::new("rev", Kind::Int),
     Flag::value("sort-by"),
 ];
 
@@ -145,8 +146,8 @@ pub(super) fn get_request(args: &Args) -> Result<RangeRequest, Failure> {
     Ok(RangeRequest {
         key,
         range_end,
-        limit: args.number("limit")?,
-        revision: args.number("rev")?,
+        limit: args.number("limit"),
+        revision: args.number("rev"),
         sort_order,
         sort_target,
         serializable,

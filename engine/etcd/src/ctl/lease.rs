@@ -1,6 +1,8 @@
 //! `lease grant`, `revoke`, `timetolive`, `keep-alive --once` and `list`.
 
-use super::args::{Args, Flag, Format};
+use labkit_flags::Flag;
+
+use super::args::{Args, Format};
 use super::connection::Connection;
 use super::output::Failure;
 use super::print;

@@ -31,8 +31,9 @@ mod watch;
 
 use std::collections::BTreeMap;
 
-use args::{Args, Command, Flag};
+use args::{Args, Command};
 use futures::future::BoxFuture;
+use labkit_flags::{Flag, Kind};
 use labkit_sim::Disk;
 
 use crate::client::Client;
@@ -77,8 +78,8 @@ const COMMANDS: &[Command] = &[
     Command { words: &["snapshot", "restore"], flags: snapshot::RESTORE_FLAGS },
     Command { words: &["snapshot", "status"], flags: &[] },
     Command { words: &["watch"], flags: watch::FLAGS },
-    Command { words: &["lock"], flags: &[Flag::value("ttl")] },
-    Command { words: &["elect"], flags: &[Flag::switch("listen")] },
+    Command { words: &["lock"], flags: &[Flag::new("ttl", Kind::Int)] },
+    Command { words: &["elect"], flags: &[Flag::switch("listen").letter('l')] },
     Command { words: &["lease", "grant"], flags: lease::GRANT_FLAGS },
     Command { words: &["lease", "revoke"], flags: &[] },
     Command { words: &["lease", "timetolive"], flags: &[Flag::switch("keys")] },

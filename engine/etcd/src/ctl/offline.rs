@@ -3,9 +3,10 @@
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
+use labkit_flags::Flag;
 use labkit_sim::World;
 
-use super::args::{Args, Command, Flag};
+use super::args::{Args, Command};
 use super::output::{CtlOutput, Failure};
 use super::snapshot;
 use crate::backend;

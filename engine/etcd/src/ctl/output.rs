@@ -67,6 +67,12 @@ impl From<EtcdError> for Failure {
     }
 }
 
+impl From<labkit_flags::ErrorKind> for Failure {
+    fn from(error: labkit_flags::ErrorKind) -> Failure {
+        Failure::new(error.to_string())
+    }
+}
+
 impl From<Failure> for CtlOutput {
     fn from(Failure { message, code, stdout, mut stderr }: Failure) -> CtlOutput {
         if !message.is_empty() {

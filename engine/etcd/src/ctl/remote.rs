@@ -92,12 +92,13 @@ pub(super) fn add_variables(args: &mut Args) -> Result<(), Failure> {
     }
     for flag in GLOBAL_FLAGS {
         let Some((name, value)) = variable(flag.name) else { continue };
-        if args.flags.insert(flag.name, value).is_some() {
+        if args.flags.has(flag.name) {
             return Err(Failure::new(format!(
                 "conflicting environment variable {name:?} is shadowed by corresponding command-line flag \
                  (either unset environment variable or disable flag)"
             )));
         }
+        args.flags.set(flag, &value)?;
     }
     Ok(())
 }

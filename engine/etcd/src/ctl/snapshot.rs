@@ -2,10 +2,11 @@
 //! one member, on that member's machine. Here, one command restores all members, because a partly restored cluster
 //! would have two different histories.
 
+use labkit_flags::Flag;
 use labkit_sim::Disk;
 use serde_json::json;
 
-use super::args::{Args, Flag, Format};
+use super::args::{Args, Format};
 use super::connection::Connection;
 use super::output::Failure;
 use super::print;

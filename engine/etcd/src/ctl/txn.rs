@@ -2,14 +2,15 @@
 //! requests for failure. A blank line or the end of the input ends a part.
 
 use bytes::Bytes;
+use labkit_flags::Flag;
 
-use super::args::{Args, Command, Flag, Format};
+use super::args::{Args, Command, Format};
 use super::connection::Connection;
 use super::output::Failure;
 use super::{kv, lease, print};
 use crate::api::{Compare, CompareResult, CompareTarget, RequestOp, ResponseOp, TxnRequest, TxnResponse};
 
-pub(super) const FLAGS: &[Flag] = &[Flag::switch("interactive")];
+pub(super) const FLAGS: &[Flag] = &[Flag::switch("interactive").letter('i')];
 
 const OPERATIONS: &[Command] = &[
     Command { words: &["put"], flags: kv::PUT_FLAGS },

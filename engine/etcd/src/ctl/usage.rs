@@ -2,13 +2,14 @@
 
 use std::fmt::Write as _;
 
+use labkit_flags::{Flag, FlagSet, Syntax, flag_names};
+
 use super::COMMANDS;
-use super::args::{Args, Command, Flag, GLOBAL_FLAGS, without_flags};
+use super::args::{Args, Command, GLOBAL_FLAGS, without_flags};
 use super::output::{CtlOutput, Failure};
 use crate::server::VERSION;
 
-/// Letters of flags that all commands have: `-h` and `-w`.
-const SHORTHANDS: &str = "hw";
+const HELP: Flag = Flag::switch("help").letter('h');
 
 /// Commands that only the real etcdctl has.
 const UNSUPPORTED_COMMANDS: &[&str] =
@@ -71,23 +72,19 @@ pub fn run_unconnected(args: &[&str]) -> Option<CtlOutput> {
     let wants_help = words.first() == Some(&"help");
     let words = if wants_help { &words[1..] } else { &words[..] };
     let command = COMMANDS.iter().find(|command| words.starts_with(command.words));
-    let flags = args.iter().copied().take_while(|word| *word != "--");
     let printed = |stdout: String| Some(CtlOutput::printed(stdout));
     if let Some(what) = unsupported(args, words) {
         return Some(Failure::unsupported(&what).into());
     }
-    if let Some(error) = flags.clone().find_map(|word| unknown_shorthand(command, word)) {
-        return Some(refused(&error, &usage(command, words)));
-    }
-    if let Some(flag) = flags.clone().find_map(unknown_global_flag).filter(|_| words.is_empty()) {
-        return Some(refused(&format!("unknown flag: --{flag}"), &usage(None, words)));
-    }
     let is_group = COMMANDS.iter().any(|command| command.words.len() > 1 && command.words[..1] == *words);
-    if wants_help
-        || words.is_empty()
-        || is_group
-        || flags.clone().any(|word| ["-h", "--help"].contains(&word))
-    {
+    let is_known = command.is_some() || is_group || matches!(words, [] | ["version"]);
+    let has_help_flag = match flag_set(words).parse(args) {
+        Ok(flags) => flags.is_on("help"),
+        Err(error) if is_known => return Some(refused(&error.to_string(), &usage(command, words))),
+        // The unknown command is reported instead.
+        Err(_) => false,
+    };
+    if wants_help || has_help_flag || words.is_empty() || is_group {
         return printed(usage(command, words));
     }
     if words == ["version"] {
@@ -104,8 +101,7 @@ pub fn run_unconnected(args: &[&str]) -> Option<CtlOutput> {
 fn unsupported(args: &[&str], words: &[&str]) -> Option<String> {
     let dashes = args.iter().position(|word| *word == "--");
     let before = &args[..dashes.unwrap_or(args.len())];
-    let mut names = before.iter().filter_map(|word| word.strip_prefix("--")?.split('=').next());
-    if let Some(name) = names.find(|name| UNSUPPORTED_FLAGS.contains(name)) {
+    if let Some(name) = flag_names(args).find(|name| UNSUPPORTED_FLAGS.contains(name)) {
         return Some(format!("the flag --{name}"));
     }
     match *words.first()? {
@@ -119,9 +115,12 @@ fn unsupported(args: &[&str], words: &[&str]) -> Option<String> {
     }
 }
 
-fn unknown_global_flag(word: &str) -> Option<&str> {
-    let name = word.strip_prefix("--")?.split('=').next()?;
-    (name != "help" && GLOBAL_FLAGS.iter().all(|flag| flag.name != name)).then_some(name)
+/// Returns the flags of the command that `words` select, or of all commands in a group such as `endpoint`.
+fn flag_set(words: &[&str]) -> FlagSet {
+    let selected =
+        COMMANDS.iter().filter(|command| words.starts_with(command.words) || command.words[..1] == *words);
+    let flags = selected.flat_map(|command| command.flags).chain(GLOBAL_FLAGS).copied();
+    FlagSet::new(Syntax::Pflag, flags.chain([HELP]))
 }
 
 /// Lists the commands that begin with a word or differ from it in at most two letters.
@@ -135,14 +134,6 @@ fn suggestions(word: &str) -> String {
     } else {
         format!("\n\nDid you mean this?\n\t{}\n", names.join("\n\t"))
     }
-}
-
-/// Returns the error for a word such as `-keys-only`. With a single dash, etcdctl reads its letters as short flags.
-fn unknown_shorthand(command: Option<&Command>, word: &str) -> Option<String> {
-    let letter = word.strip_prefix('-')?.chars().next().filter(|letter| *letter != '-')?;
-    let is_known =
-        SHORTHANDS.contains(letter) || command.is_some_and(|command| command.short_switch(word).is_some());
-    (!is_known).then(|| format!("unknown shorthand flag: {letter:?} in {word}"))
 }
 
 /// Etcdctl prints an error twice, before and after the usage.
@@ -181,8 +172,8 @@ fn usage(command: Option<&Command>, words: &[&str]) -> String {
 }
 
 fn option(flag: &Flag) -> String {
-    let shorthand = if flag.name == "write-out" { "-w, " } else { "    " };
-    format!("  {shorthand}--{}{}", flag.name, if flag.takes_value { "=\"\"" } else { "[=false]" })
+    let shorthand = flag.letter.map_or("    ".to_owned(), |letter| format!("-{letter}, "));
+    format!("  {shorthand}--{}{}", flag.name, if flag.bare.is_none() { "=\"\"" } else { "[=false]" })
 }
 
 /// Returns the version without its patch level: `3.5`.
@@ -215,7 +206,7 @@ mod tests {
         check("--help", "NAME:\n\tetcdctl - ", "");
         check("get --help", "NAME:\n\tget - Prints a key", "");
         check("help lease grant", "NAME:\n\tlease grant - ", "");
-        for connected in ["get a", "txn -i", "get -w json a", "put -- a -5"] {
+        for connected in ["get a", "txn -i", "get -w json a", "put -- a -5", "get a --rev -1"] {
             assert_eq!(run_unconnected(&connected.split(' ').collect::<Vec<_>>()), None, "{connected}");
         }
     }
@@ -238,6 +229,9 @@ mod tests {
         check("get / -keys-only", "NAME:\n\tget - ", &format!("{error}\n{error}"));
         let error = "Error: unknown flag: --version\n";
         check("--version", "NAME:\n\tetcdctl - ", &format!("{error}\n{error}"));
+        let error = "Error: invalid argument \"yes\" for \"--prefix\" flag: \
+                     strconv.ParseBool: parsing \"yes\": invalid syntax\n";
+        check("del / --prefix=yes", "NAME:\n\tdel - ", &format!("{error}\n{error}"));
         let error = "Error: unknown flag: --keyz\n";
         check("get / --keyz", "NAME:\n\tget - ", &format!("{error}\n{error}"));
         let error =

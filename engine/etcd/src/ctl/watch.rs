@@ -4,17 +4,19 @@ use std::collections::BTreeMap;
 
 use futures::StreamExt;
 use futures::future::BoxFuture;
+use labkit_flags::{Flag, Kind};
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
 
-use super::args::{Args, Flag, Format, without_flags};
+use super::args::{Args, Format, without_flags};
 use super::connection::{Connection, Responses};
 use super::output::{CtlOutput, Failure};
 use super::{COMMANDS, kv, print};
 use crate::api::{Event, EventKind, WatchRequest, WatchResponse};
 use crate::client::Client;
 
-pub(super) const FLAGS: &[Flag] = &[Flag::switch("prefix"), Flag::switch("prev-kv"), Flag::value("rev")];
+pub(super) const FLAGS: &[Flag] =
+    &[Flag::switch("prefix"), Flag::switch("prev-kv"), Flag::new("rev", Kind::Int)];
 
 const COMPACTED: &str = "etcdserver: mvcc: required revision has been compacted";
 
@@ -61,7 +63,7 @@ impl Watch {
     pub async fn begin(client: &Connection, args: &Args) -> Result<Watch, Failure> {
         let format = args.format(&[Format::Simple, Format::Fields, Format::Json])?;
         let (key, range_end) = kv::keys(args, "bad number of arguments")?;
-        let (start_revision, prev_kv) = (args.number("rev")?, args.is_set("prev-kv"));
+        let (start_revision, prev_kv) = (args.number("rev"), args.is_set("prev-kv"));
         let request = WatchRequest { key, range_end, start_revision, prev_kv, ..WatchRequest::default() };
         Ok(Watch { responses: client.watch(request).await?, format })
     }

@@ -38,13 +38,10 @@ mod tests {
     }
 
     #[test]
-    fn decoding_any_bytes_as_a_transaction_does_not_panic() {
+    fn decoding_a_damaged_transaction_does_not_panic() {
         let corpus = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/fuzz/corpus/txn");
         for (name, depth) in [("flat", 0), ("nested", 3), ("deep", 60)] {
-            labkit_sim::testing::bless(
-                corpus.join(name),
-                pb::TxnRequest::from(nested(depth)).encode_to_vec(),
-            );
+            labkit_test_host::bless(corpus.join(name), pb::TxnRequest::from(nested(depth)).encode_to_vec());
         }
         let mut files: Vec<_> =
             std::fs::read_dir(&corpus).unwrap().map(|file| file.unwrap().path()).collect();

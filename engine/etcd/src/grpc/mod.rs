@@ -10,7 +10,7 @@
 //! - `metrics`: the body of `/metrics`. `calls`: counters of calls for `/metrics`.
 //! - [`wire`]: conversion between protobuf messages and [`crate::api`] on the server.
 //! - [`authority`]: support for old clients.
-//! - [`fuzz`]: entry point for the fuzz target.
+//! - `fuzz`: entry point for the fuzz target (feature `fuzzing`).
 //! - [`client`]: client for external clusters; `send` calls the methods for it, `wire_out` converts its messages.
 
 mod auth;
@@ -20,6 +20,7 @@ mod client;
 mod cluster;
 mod codec;
 mod election;
+#[cfg(any(test, feature = "fuzzing"))]
 pub mod fuzz;
 mod http2;
 mod kv;

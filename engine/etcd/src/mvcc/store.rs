@@ -111,6 +111,7 @@ impl Dump {
     }
 
     /// Number of key versions in the dump.
+    #[cfg(any(test, feature = "fuzzing"))]
     pub fn len(&self) -> usize {
         self.changes.len()
     }

@@ -224,6 +224,7 @@ pub(super) fn close(meta: &Meta, data: &[u8]) -> Vec<u8> {
 }
 
 /// Adds the magic and the checksum before `rest`.
+#[cfg(any(test, feature = "fuzzing"))]
 pub(super) fn seal(rest: &[u8]) -> Vec<u8> {
     [&MAGIC[..], &crc32c::crc32c(rest).to_le_bytes(), rest].concat()
 }

@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use labkit_sim::testing::bless;
 use labkit_sim::{Hang, Unsynced};
+use labkit_test_host::bless;
 use openraft::storage::{RaftLogReader, RaftLogStorage, RaftLogStorageExt};
 use openraft::{CommittedLeaderId, EntryPayload, Vote};
 use rand::Rng;
 
+use super::fuzz::{read_segments, read_snapshot};
 use super::*;
 use crate::api::PutRequest;
 use crate::entry::{Entry, LogId, Node};

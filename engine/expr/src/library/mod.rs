@@ -18,7 +18,7 @@ mod operators;
 mod optionals;
 pub(crate) mod patterns;
 pub(crate) mod quantities;
-pub(crate) mod semver;
+mod semver;
 mod sets;
 mod strings;
 pub(crate) mod time;

@@ -1,31 +1,11 @@
 //! Semantic versions. Counterparts: `semverlib.go` in Kubernetes' library, and `github.com/blang/semver`.
 
-use std::cmp::Ordering;
 use std::sync::Arc;
+
+use semver::Version;
 
 use crate::failure::Failure;
 use crate::value::Value;
-
-/// A version without its build metadata, which comparisons ignore.
-#[derive(Debug)]
-pub struct Version {
-    /// Major, minor and patch.
-    numbers: [u64; 3],
-    /// Empty for a release.
-    pub(crate) prerelease: String,
-}
-
-impl Version {
-    pub(crate) fn compare(&self, other: &Version) -> Ordering {
-        let key = |version: &Version| (version.numbers, version.prerelease.is_empty());
-        key(self).cmp(&key(other)).then_with(|| self.identifiers().cmp(other.identifiers()))
-    }
-
-    /// Returns the parts of the prerelease. Numbers are ordered before words, as `Ok` is before `Err`.
-    fn identifiers(&self) -> impl Iterator<Item = Result<u64, &str>> {
-        self.prerelease.split('.').map(|part| part.parse().map_err(|_| part))
-    }
-}
 
 pub(super) fn call(name: &str, arguments: &[Value]) -> Result<Value, Failure> {
     use Value::{Bool, Int, Semver, String};
@@ -36,12 +16,12 @@ pub(super) fn call(name: &str, arguments: &[Value]) -> Result<Value, Failure> {
     Ok(match (name, arguments) {
         ("semver", [String(text), options @ ..]) => Semver(Arc::new(read(text, options)?)),
         ("isSemver", [String(text), options @ ..]) => Bool(read(text, options).is_ok()),
-        ("major", [Semver(version)]) => Int(version.numbers[0].cast_signed()),
-        ("minor", [Semver(version)]) => Int(version.numbers[1].cast_signed()),
-        ("patch", [Semver(version)]) => Int(version.numbers[2].cast_signed()),
-        ("isGreaterThan", [Semver(left), Semver(right)]) => Bool(left.compare(right).is_gt()),
-        ("isLessThan", [Semver(left), Semver(right)]) => Bool(left.compare(right).is_lt()),
-        ("compareTo", [Semver(left), Semver(right)]) => Int(left.compare(right) as i64),
+        ("major", [Semver(version)]) => Int(version.major.cast_signed()),
+        ("minor", [Semver(version)]) => Int(version.minor.cast_signed()),
+        ("patch", [Semver(version)]) => Int(version.patch.cast_signed()),
+        ("isGreaterThan", [Semver(left), Semver(right)]) => Bool(left.cmp_precedence(right).is_gt()),
+        ("isLessThan", [Semver(left), Semver(right)]) => Bool(left.cmp_precedence(right).is_lt()),
+        ("compareTo", [Semver(left), Semver(right)]) => Int(left.cmp_precedence(right) as i64),
         _ => return Err(Failure::NotInLibrary),
     })
 }
@@ -61,6 +41,7 @@ fn normalize(text: &str) -> Result<String, String> {
     Ok(parts.join("."))
 }
 
+/// Parses a version and drops its build metadata. The messages are upstream's, unlike those of [`Version::parse`].
 fn parse(text: &str) -> Result<Version, String> {
     let [major, minor, rest] = text.splitn(3, '.').collect::<Vec<_>>()[..] else {
         let why =
@@ -69,8 +50,11 @@ fn parse(text: &str) -> Result<Version, String> {
     };
     let (rest, build) = rest.split_once('+').map_or((rest, None), |(rest, build)| (rest, Some(build)));
     let (patch, prerelease) = rest.split_once('-').map_or((rest, None), |(patch, rest)| (patch, Some(rest)));
-    let numbers =
-        [number(major, "Major number")?, number(minor, "Minor number")?, number(patch, "Patch number")?];
+    let mut version = Version::new(
+        number(major, "Major number")?,
+        number(minor, "Minor number")?,
+        number(patch, "Patch number")?,
+    );
     for part in prerelease.iter().flat_map(|text| text.split('.')) {
         check_identifier(part, "Prerelease")?;
         if is_number(part) {
@@ -80,7 +64,10 @@ fn parse(text: &str) -> Result<Version, String> {
     for part in build.iter().flat_map(|text| text.split('.')) {
         check_identifier(part, "Build meta data")?;
     }
-    Ok(Version { numbers, prerelease: prerelease.unwrap_or_default().to_owned() })
+    if let Some(prerelease) = prerelease {
+        version.pre = prerelease.parse().expect("each identifier was checked above");
+    }
+    Ok(version)
 }
 
 fn is_number(text: &str) -> bool {

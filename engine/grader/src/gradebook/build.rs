@@ -192,7 +192,7 @@ impl Status {
         match outcome {
             Outcome::Graded => Status::Graded,
             Outcome::Refused => Status::Refused,
-            Outcome::OverLimit | Outcome::EngineBug => Status::Pending,
+            Outcome::OverLimit | Outcome::EngineBug | Outcome::NewerRelease => Status::Pending,
             Outcome::Absent => Status::Absent,
         }
     }

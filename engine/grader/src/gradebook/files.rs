@@ -7,11 +7,14 @@ use std::{fs, io};
 use jiff::Timestamp;
 use labkit_lab::copies::Finding;
 use labkit_lab::report::csv::{id_cell, line};
-use labkit_lab::{Language, Text, text};
+use labkit_lab::{Language, Release, Text, text};
 use serde::{Deserialize, Serialize};
 
 use super::exports::{Export, PLATFORMS};
-use super::{AnswerSheet, Change, Grade, Gradebook, KnownLab, LabVersion, Marks, Review, Row, Rules, Status};
+use super::{
+    AnswerSheet, Change, Grade, Gradebook, KnownLab, LabVersion, LoweredGrade, Marks, Review, Row, Rules,
+    Status,
+};
 use crate::results::write_together;
 use crate::roster::{Enrollment, Roster, Student};
 
@@ -21,6 +24,8 @@ const JSON: &str = "gradebook.json";
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct StoredGradebook {
+    #[serde(default = "Release::unstamped")]
+    pub made_with: Release,
     pub has_policy: bool,
     labs: Vec<StoredLab>,
     students: Vec<Row>,
@@ -172,6 +177,7 @@ impl Gradebook {
         });
         let (has_policy, students) = (rules.is_from_file, self.rows.clone());
         let stored = StoredGradebook {
+            made_with: Release::current(),
             has_policy,
             labs: labs.collect(),
             students,
@@ -216,10 +222,15 @@ impl Gradebook {
             let graded = lab.submission(grade);
             let as_played = graded.and_then(|graded| graded.points_as_played);
             let mut remarks = grade.remarks(as_played, language);
+            remarks
+                .extend(LoweredGrade::of(lab, grade).map(|lowered| lowered.describe().in_language(language)));
             if let Some(graded) = graded.filter(|graded| graded.is_outdated) {
                 let (points, most) = (graded.points, graded.points_max);
                 remarks
                     .push(text!("{points}/{most} with an earlier version of the lab").in_language(language));
+            } else if let Some(graded) = graded.filter(|graded| graded.is_from_other_release()) {
+                let release = &graded.made_with;
+                remarks.push(text!("graded with labkit {release}").in_language(language));
             } else if as_played.is_none()
                 && graded.is_some_and(|graded| graded.notes(language).next().is_some())
             {

@@ -4,6 +4,7 @@
 //! - [`build`]: computes the grades from the results of the labs. [`deadlines`]: decides what is late, and what is due.
 //! - [`written`]: the sheet in which the instructor grades written answers.
 //! - [`changes`]: compares the grades with those of the previous run. [`review`]: lists what needs a person.
+//! - [`lowered`]: lists the grades that an upgrade has lowered.
 //! - [`files`]: the gradebook as CSV and JSON. [`exports`]: the files that platforms import. [`feedback`]: what students
 //!   read. [`platform`]: the grades that a platform already has.
 //!
@@ -16,6 +17,7 @@ mod deadlines;
 mod exports;
 mod feedback;
 mod files;
+mod lowered;
 mod platform;
 mod review;
 mod rules;
@@ -33,6 +35,7 @@ use crate::roster::Student;
 
 pub use changes::{Change, Mark, Marks};
 pub use files::{StoredGradebook, WrittenFiles};
+pub use lowered::LoweredGrade;
 pub use review::Review;
 pub use rules::{KnownLab, Rules};
 pub use written::{AnswerSheet, WrittenMark};

@@ -6,7 +6,7 @@ use labkit_lab::grade::other_version_warning;
 use labkit_lab::{GradedSubmission, Language, Outcome, Text, text};
 use serde::Serialize;
 
-use super::{AnswerSheet, Grade, Gradebook, GradedLab, Row, Status};
+use super::{AnswerSheet, Grade, Gradebook, GradedLab, LoweredGrade, Row, Status};
 use crate::roster::Enrollment;
 use crate::roster::table::parse_number;
 
@@ -93,6 +93,8 @@ fn urgent(
     let now = grade.score.map(|score| lab.percent(score));
     let best =
         grade.earlier_percents.iter().copied().reduce(f64::max).zip(now).filter(|(best, now)| best > now);
+    let fallen = best.map(|(best, now)| text!("the score has fallen from {best}% to {now}%"));
+    let lowered = LoweredGrade::of(lab, grade).map(|lowered| lowered.describe());
     let reasons = [
         failure,
         unmarked,
@@ -100,7 +102,7 @@ fn urgent(
         (has_roster && row.student.enrollment == Enrollment::Unlisted).then(|| text!("not on the roster")),
         graded.is_outdated.then(|| text!("{points}/{most} is from an earlier version of the lab; grade the submission again, or add an override")),
         graded.points_as_played.map(|points| text!("{points} points with the variants of another id")),
-        best.map(|(best, now)| text!("the score has fallen from {best}% to {now}%")),
+        lowered.or(fallen),
     ];
     reasons.into_iter().flatten().map(|reason| reason.in_language(language)).collect()
 }

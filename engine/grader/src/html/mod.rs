@@ -18,7 +18,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use labkit_lab::copies::Finding;
-use labkit_lab::{Language, Text};
+use labkit_lab::{Language, Release, Text};
 use serde_json::{Value, json};
 
 use crate::gradebook::{Gradebook, Review, Row};
@@ -67,6 +67,7 @@ impl Gradebook {
             "style": include_str!("templates/report.css"),
             "player": students.contains("<button").then(|| json!({"style": player::STYLE, "script": player::script(language)})),
             "title": page.localize(title),
+            "release": Release::current().to_string(),
             "isCourse": page.is_course(),
             "overview": page.overview(),
             "warnings": self.warnings.iter().map(|warning| page.localize(warning).replace('`', "")).collect::<Vec<_>>(),

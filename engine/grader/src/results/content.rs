@@ -86,22 +86,6 @@ fn file_digest(path: &Path) -> io::Result<u64> {
     Ok(fnv1a(&all))
 }
 
-/// Returns the time of the last change, in seconds and nanoseconds since 1970. For files this is the ctime: unpacking
-/// an archive restores old modification times, so they do not show when the files arrived.
-pub fn last_change(submission: &Path) -> io::Result<(i64, i64)> {
-    let mut last = (i64::MIN, 0);
-    visit_all(path_on_disk(submission)?, |_, metadata| {
-        let at = if metadata.is_dir() {
-            (metadata.mtime(), metadata.mtime_nsec())
-        } else {
-            (metadata.ctime(), metadata.ctime_nsec())
-        };
-        last = last.max(at);
-        Ok(())
-    })?;
-    Ok(last)
-}
-
 /// Visits a path and everything below it, sorted by name. Does not follow links.
 fn visit_all(folder: &Path, mut visit: impl FnMut(&Path, &fs::Metadata) -> io::Result<()>) -> io::Result<()> {
     let (mut open, mut seen) = (vec![folder.to_owned()], 0);
@@ -178,7 +162,6 @@ mod tests {
         fs::write(&archive, vec![0; 3 << 20]).unwrap();
         let before = digests(paths.into_iter());
         assert_eq!((before.len(), &before[&kim]), (2, &before[&archive]));
-        assert!(last_change(&kim).is_ok() && last_change(&gone).is_err());
         let mut bytes = vec![0; 3 << 20];
         bytes[2 << 20] = 1;
         fs::write(&archive, bytes).unwrap();
@@ -195,16 +178,5 @@ mod tests {
             digests([(first.as_path(), &beside[..])].into_iter())
         });
         assert_ne!(before, after);
-    }
-
-    #[test]
-    fn new_files_with_old_modification_times_count_as_changed() {
-        let folder = tempfile::tempdir().unwrap();
-        let before = last_change(folder.path()).unwrap();
-        let path = folder.path().join("submission.yaml");
-        fs::write(&path, "x").unwrap();
-        let long_ago = std::time::SystemTime::UNIX_EPOCH;
-        fs::File::options().write(true).open(&path).unwrap().set_modified(long_ago).unwrap();
-        assert!(last_change(folder.path()).unwrap() >= before && last_change(folder.path()).unwrap().0 > 0);
     }
 }

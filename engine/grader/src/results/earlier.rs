@@ -1,5 +1,5 @@
 //! Merges the grades of this run with those that earlier runs have stored, so that stragglers and further groups can be
-//! graded into the same folder. Grades of an earlier version of the lab are graded again, or marked.
+//! graded into the same folder. Grades of another version of the lab or of labkit are graded again, or marked.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -9,7 +9,7 @@ use std::{fs, io};
 use labkit_lab::report::Source;
 use labkit_lab::{ClassReport, GradedSubmission, Outcome, student_seed, text};
 
-use super::{MadeWith, Results, StoredReport, read_json};
+use super::{MadeWith, Results, StoredReport, read_json, upgrade};
 use crate::class::StudentSubmission;
 use crate::gradebook::GradedLab;
 use crate::roster::{Roster, Student};
@@ -43,8 +43,8 @@ impl Results {
         read_json(&self.folder().join("summary.json"))
     }
 
-    /// Returns the kept submissions that were graded with another version of the lab, apart from the students in `class`.
-    /// One that was graded with other options is left as it is.
+    /// Returns the kept submissions that were graded with another version of the lab or of labkit, apart from the students
+    /// in `class`. One that was graded with other options is left as it is.
     pub fn outdated(
         &mut self,
         class: &ClassReport,
@@ -55,7 +55,10 @@ impl Results {
         let fresh = graded.map(|graded| &graded.student).chain(&class.not_reached);
         let mut stored: Vec<StoredReport> = self
             .stored_reports(fresh.map(String::as_str))?
-            .filter(|stored| stored.made_with.lab_digest != self.made_with.lab_digest)
+            .filter(|stored| {
+                stored.made_with.lab_digest != self.made_with.lab_digest
+                    || !stored.made_with.release.is_current()
+            })
             .collect();
         let options = |made_with: &MadeWith| (made_with.scripts, made_with.replay_only);
         stored.retain(|stored| {
@@ -112,13 +115,13 @@ impl Results {
         roster: &Roster,
     ) -> io::Result<Merge> {
         let graded = class.submissions.iter().filter(|graded| graded.outcome != Outcome::Absent);
-        let graded: BTreeSet<&str> = graded.map(|graded| graded.student.as_str()).collect();
+        let graded: BTreeSet<String> = graded.map(|graded| graded.student.clone()).collect();
 
         let current = submissions.iter().filter(|submitted| graded.contains(submitted.student.as_str()));
         let by_origin: BTreeMap<_, _> =
             current.map(|own| (origin(&own.student, own.source.as_ref()), own)).collect();
         let (mut merge, mut kept) = (Merge::default(), BTreeMap::new());
-        for stored in self.stored_reports(graded.iter().copied())? {
+        for stored in self.stored_reports(graded.iter().map(String::as_str))? {
             let student = stored.graded.student.clone();
             let successor = by_origin.get(&origin(&student, stored.graded.source.as_ref()));
             let unnumbered = || {
@@ -130,6 +133,11 @@ impl Results {
             match successor.filter(|own| self.is_same_submission(&stored, own)) {
                 _ if graded.contains(student.as_str()) => {}
                 Some(own) => {
+                    if let Some(renamed) =
+                        class.submissions.iter_mut().find(|graded| graded.student == own.student)
+                    {
+                        self.compare_renamed(&stored.graded, renamed)?;
+                    }
                     self.remove_reports(&student)?;
                     merge.renamed.push((student, own.student.clone()));
                 }
@@ -164,6 +172,7 @@ impl Results {
                 .warnings
                 .push(text!("this grade is from an earlier version of the lab; grade the submission again"));
         }
+        upgrade::mark(&mut graded);
         Ok(graded)
     }
 
@@ -213,11 +222,12 @@ impl GradedLab {
             if !path.is_file() {
                 continue;
             }
-            let class: ClassReport = serde_json::from_slice(&fs::read(&path)?)
+            let mut class: ClassReport = serde_json::from_slice(&fs::read(&path)?)
                 .map_err(|error| io::Error::other(format!("{}: {error}", path.display())))?;
             // A copy of a lab's folder is not another lab.
             let is_own = folder == out || folder.ends_with(super::lab_folder::folder_name(&class.lab));
             if is_own && !skipped.contains(&class.lab.as_str()) {
+                class.submissions.iter_mut().for_each(upgrade::mark);
                 labs.push(GradedLab::new(class, Some(folder)));
             }
         }

@@ -4,20 +4,22 @@
 //! - [`lab_folder`]: gives each lab its own folder.
 //! - [`content`]: detects whether a submission has changed since it was graded.
 //! - [`earlier`]: keeps the grades of students who are not part of this run, and finds those of an earlier lab.
+//! - [`upgrade`]: marks the grades of another release, and remembers those that this one has lowered.
 
 mod content;
 mod earlier;
 mod lab_folder;
+mod upgrade;
 
 use std::collections::BTreeMap;
 use std::fs::{self, Permissions};
 use std::io::{self, Write};
-use std::os::unix::fs::{MetadataExt, PermissionsExt};
+use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 use labkit_lab::report::{Platform, Source, Visibility};
 use labkit_lab::{
-    ClassReport, GradedSubmission, LabFolder, Language, Outcome, Report, Text, starting_seed, text,
+    ClassReport, GradedSubmission, LabFolder, Language, Outcome, Release, Report, Text, starting_seed, text,
 };
 use labkit_sim::seed::fnv1a;
 use serde::de::DeserializeOwned;
@@ -32,6 +34,7 @@ use crate::variants::Claim;
 pub use earlier::Merge;
 use earlier::origin;
 use lab_folder::ResultsFolder;
+pub use upgrade::stamped_files;
 
 /// Maximum length of a file name that is derived from a student's name, in bytes.
 const NAME_MAX: usize = 120;
@@ -73,7 +76,8 @@ pub struct Results {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct MadeWith {
-    labkit: String,
+    #[serde(flatten)]
+    release: Release,
     lab: String,
     lab_digest: String,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -138,7 +142,9 @@ pub enum EarlierGrade {
     Missing,
     /// The student has submitted something else since.
     SubmissionChanged,
-    /// The version of labkit, the lab or the options have changed.
+    /// Another release or build has graded the submission.
+    OtherRelease,
+    /// The lab or the options have changed.
     InputsChanged,
     /// The submission exceeded its limits or hit a bug. It may succeed this time.
     NotGraded,
@@ -155,7 +161,7 @@ impl Results {
         let lab_folder = ResultsFolder::find(out, lab.name(), options.is_of_course)?;
         fs::create_dir_all(lab_folder.folder.join("reports"))?;
         let made_with = MadeWith {
-            labkit: env!("CARGO_PKG_VERSION").to_owned(),
+            release: Release::current(),
             lab: lab.name().to_owned(),
             lab_digest: format!("{:016x}", lab.digest()),
             scripts: options.scripts,
@@ -203,6 +209,8 @@ impl Results {
             // The work was valid when it was submitted. Its grade stays, and is marked as outdated.
             return Ok(());
         }
+        graded.lowered_from =
+            stored.as_ref().and_then(|stored| upgrade::lowered_from(&stored.graded, graded));
         let zip = kept.map(Kept::zip);
         let digest = zip.as_ref().map(|zip| format!("{:016x}", fnv1a(zip)));
         let time =
@@ -243,7 +251,7 @@ impl Results {
     /// Looks up the grade of an earlier run.
     pub(crate) fn earlier_grade(&self, submitted: &StudentSubmission) -> EarlierGrade {
         let path = self.report(&submitted.student, "json");
-        let Some(StoredReport { made_with, submission_digest, aliases, claim, graded, .. }) =
+        let Some(StoredReport { made_with, submission_digest, aliases, claim, mut graded, .. }) =
             read_json(&path)
         else {
             return EarlierGrade::Missing;
@@ -251,21 +259,15 @@ impl Results {
         if graded.student != submitted.student || made_with.lab != self.made_with.lab {
             return EarlierGrade::Missing;
         }
-        let is_unchanged = match &submission_digest {
-            Some(digest) => self.digests.get(&submitted.folder) == Some(digest),
-            None => is_older(&submitted.folder, &path).unwrap_or(false),
-        };
-        if !is_unchanged {
+        if !made_with.release.is_current() {
+            return EarlierGrade::OtherRelease;
+        }
+        if submission_digest.is_none() || submission_digest.as_ref() != self.digests.get(&submitted.folder) {
             return EarlierGrade::SubmissionChanged;
         }
-        let is_same_student = match aliases {
-            Some(aliases) => {
-                aliases == submitted.aliases
-                    && origin(&graded.student, graded.source.as_ref())
-                        == origin(&submitted.student, submitted.source.as_ref())
-            }
-            None => graded.seed == submitted.seed && submitted.aliases.len() == 1,
-        };
+        let is_same_student = aliases.as_ref() == Some(&submitted.aliases)
+            && origin(&graded.student, graded.source.as_ref())
+                == origin(&submitted.student, submitted.source.as_ref());
         // The policy or the class may have changed.
         let has_same_variants = match &claim {
             Some(claim) => submitted.assignment().choose(&made_with.lab, claim).0 == graded.seed,
@@ -279,7 +281,6 @@ impl Results {
             return EarlierGrade::NotGraded;
         }
         // The earlier run may have been without the Gradescope format.
-        let mut graded = GradedSubmission { lab_digest: Some(made_with.lab_digest), ..graded };
         match self
             .write_gradescope(&graded)
             .and_then(|()| self.update_source(&mut graded, submitted.source.clone()))
@@ -400,12 +401,6 @@ fn prepare(path: &Path, content: &[u8], mode: u32) -> io::Result<TempPath> {
 /// Returns `None` if the file is missing or has another format.
 fn read_json<T: DeserializeOwned>(path: &Path) -> Option<T> {
     serde_json::from_slice(&fs::read(path).ok()?).ok()
-}
-
-/// Whether the submission is older than its report. Used for reports without a digest.
-fn is_older(folder: &Path, report: &Path) -> io::Result<bool> {
-    let report = report.metadata()?;
-    Ok(content::last_change(folder)? <= (report.mtime(), report.mtime_nsec()))
 }
 
 /// Derives a file name from a student's name. Letters and digits of any script, `-`, `_`, `.` and blanks stay, and

@@ -146,7 +146,7 @@ fn an_id_that_an_earlier_roster_gave_to_someone_else_is_reported() {
 }
 
 #[test]
-fn a_moodle_worksheet_is_recognized_in_any_language() {
+fn a_moodle_worksheet_is_recognized_in_german() {
     let worksheet = "ID,Vollständiger Name,E-Mail-Adresse,Status,Bewertung,Bestwertung,Änderbar,Abgabe,Bewertet,Kommentar\n\
         Teilnehmer/in17,Min Kim,a@x,Abgegeben,,\"50,00\",Ja,\"Montag, 5. Oktober 2026, 23:12\",-,- gut\n\
         Teilnehmer/in18,Min Kim,b@x,Keine Abgabe,,\"50,00\",Ja,-,-,\n";

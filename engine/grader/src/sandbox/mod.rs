@@ -9,8 +9,10 @@
 //! A submission with a program is replayed by a worker in the same kind of sandbox, because the JavaScript engine is
 //! written in C. That worker has a copy of the lab without the solutions.
 //!
-//! [`usage`]: measures the resources that all processes of a sandbox use.
+//! - [`error`]: explains why a sandbox cannot be created.
+//! - [`usage`]: measures the resources that all processes of a sandbox use.
 
+mod error;
 mod usage;
 
 use std::ffi::OsString;
@@ -27,6 +29,7 @@ use labkit_lab::{MemoryFiles, Outcome, Text, text};
 use tempfile::{NamedTempFile, TempDir};
 
 use crate::limits::Limits;
+pub use error::SandboxError;
 use usage::Usage;
 
 /// How often to check the limits, and for an interruption.
@@ -165,20 +168,13 @@ impl Sandbox {
         handout: &MemoryFiles,
         private: &[&Path],
         limits: Limits,
-    ) -> Result<Sandbox, Text> {
-        let tried = bubblewrap().args(["--", "true"]).output();
-        let tried = tried.map_err(|error| Text::of_io_error(&error))?;
-        if !tried.status.success() {
-            let why = String::from_utf8_lossy(&tried.stderr).trim().to_owned();
-            // Without `--disable-userns` and `--size`, a script could evade the limits.
-            let is_old = why.contains("Unknown option");
-            return Err(if is_old {
-                text!("{why} (labkit requires bubblewrap 0.8 or later)")
-            } else {
-                why.into()
-            });
+    ) -> Result<Sandbox, SandboxError> {
+        let probe = bubblewrap().args(["--", "true"]).output();
+        let probe = probe.map_err(|error| SandboxError::not_started(&error))?;
+        if !probe.status.success() {
+            return Err(SandboxError::failed(&probe));
         }
-        let handout = write_copy(handout).map_err(|error| Text::of_io_error(&error))?;
+        let handout = write_copy(handout).map_err(|error| SandboxError::not_copied(&error))?;
         let hidden = in_system_folders(private.iter().filter_map(|path| path.canonicalize().ok()).collect());
         Ok(Sandbox { program: program.to_owned(), lab: lab.to_owned(), handout, hidden, limits })
     }

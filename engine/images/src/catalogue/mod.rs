@@ -454,7 +454,7 @@ mod tests {
     }
 
     #[test]
-    fn an_image_is_the_same_in_every_registry() {
+    fn an_image_is_the_same_in_another_registry() {
         let catalogue = Catalogue::builtin();
         for name in ["docker.io/library/busybox:1.37", "registry.k8s.io/e2e-test-images/busybox:1.37.0-1"] {
             assert_eq!(find(&catalogue, name), find(&catalogue, "busybox"), "{name}");

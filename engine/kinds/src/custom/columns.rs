@@ -3,10 +3,10 @@
 
 use jiff::Timestamp;
 use labkit_api::Time;
+use labkit_api::json::{list, text};
 use labkit_api::json_path::JsonPath;
 use serde_json::{Value, json};
 
-use crate::json::{list, text};
 use crate::table;
 
 const CREATED: &str = "CreationTimestamp is a timestamp representing the server time when this object was created. It is not guaranteed to \

@@ -1,9 +1,9 @@
 //! Validates how a definition converts its custom resources.
 
 use labkit_api::StatusCause;
+use labkit_api::json::{list, text};
 use serde_json::Value;
 
-use crate::json::{list, text};
 use crate::validation::cursor::validate_value;
 use crate::validation::{client_config, field};
 

@@ -3,6 +3,7 @@
 //! Upstream converts a definition to its internal version first, where settings that all versions share are fields of
 //! the spec. Its error messages use those paths: `spec.validation.openAPIV3Schema`.
 
+use labkit_api::json::{flag, list, spec_of, string_list, text};
 use labkit_api::validation::{is_dns1035_label, is_dns1123_subdomain};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
@@ -10,7 +11,6 @@ use serde_json::{Value, json};
 use super::rule_costs::Costs;
 use super::schema::Schema;
 use super::{conversion_settings, open_api_validation, prune, rules, structural, validate as values};
-use crate::json::{flag, list, spec_of, text};
 use crate::validation::field::{self, FormattedValue};
 
 const COLUMN_TYPES: [&str; 5] = ["boolean", "date", "integer", "number", "string"];
@@ -395,7 +395,7 @@ fn validate_names(names: &Value, errors: &mut Vec<StatusCause>) {
         }
     }
     let mut each = |name: &str| {
-        for (index, value) in crate::json::string_list(names, name).iter().enumerate() {
+        for (index, value) in string_list(names, name).iter().enumerate() {
             let complaints = is_dns1035_label(value);
             if !complaints.is_empty() {
                 errors.push(field::invalid(
@@ -415,8 +415,7 @@ fn validate_names(names: &Value, errors: &mut Vec<StatusCause>) {
 }
 
 fn stored_versions(definition: &Object, spec: &Value, errors: &mut Vec<StatusCause>) {
-    let stored =
-        crate::json::string_list(definition.rest.get("status").unwrap_or(&json!({})), "storedVersions");
+    let stored = string_list(definition.rest.get("status").unwrap_or(&json!({})), "storedVersions");
     let shown = || FormattedValue::from(&json!(stored));
     let path = "status.storedVersions";
     if stored.is_empty() {

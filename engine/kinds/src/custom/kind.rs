@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, LazyLock, Weak};
 
+use labkit_api::json::{flag, list, spec_of, string_list, text};
 use labkit_api::managed_fields::FieldSchema;
 use labkit_api::{Object, Scope};
 use parking_lot::Mutex;
@@ -13,7 +14,6 @@ use sha2::{Digest, Sha256};
 use super::columns::{self, CustomColumn};
 use super::schema::Schema;
 use super::{fields, rules};
-use crate::json::{flag, list, spec_of, string_list, text};
 use crate::kind::{CustomDefinition, Kind, ScalePaths, Source, Subresource, WebhookConversion};
 use crate::validation::client_config::ClientConfig;
 

@@ -2,12 +2,12 @@
 //! Counterpart: `ValidateCustomResourceDefinitionOpenAPISchema`.
 
 use labkit_api::StatusCause;
+use labkit_api::json::{flag, list, string_list, text};
 use serde_json::Value;
 
 use super::rule_costs::{self, Costs};
 use super::schema::{META_FIELDS, Schema};
 use super::structural::properties;
-use crate::json::{flag, list, text};
 use crate::validation::field;
 
 const TYPES: [&str; 6] = ["array", "boolean", "integer", "number", "object", "string"];
@@ -195,7 +195,7 @@ fn extensions(schema: &Value, path: &str, errors: &mut Vec<StatusCause>) {
 }
 
 fn list_keys(schema: &Value, path: &str, errors: &mut Vec<StatusCause>) {
-    let keys = crate::json::string_list(schema, "x-kubernetes-list-map-keys");
+    let keys = string_list(schema, "x-kubernetes-list-map-keys");
     let list_type = text(schema, "x-kubernetes-list-type");
     let at = |name: &str| format!("{path}.{name}");
     if !keys.is_empty() && list_type != "map" {
@@ -244,7 +244,7 @@ fn list_keys(schema: &Value, path: &str, errors: &mut Vec<StatusCause>) {
 }
 
 fn map_keys(items: &Value, keys: &[String], path: &str, errors: &mut Vec<StatusCause>) {
-    let required = crate::json::string_list(items, "required");
+    let required = string_list(items, "required");
     let shown = || field::FormattedValue::from(&Value::from(keys));
     let keys_path = format!("{path}.x-kubernetes-list-map-keys");
     for (index, key) in keys.iter().enumerate() {

@@ -2,10 +2,10 @@
 //! Counterparts: `cel_validation.go`, `schema/cel/compilation.go`.
 
 use labkit_api::StatusCause;
+use labkit_api::json::{flag, list, text};
 use labkit_expr::{CelType, Checker, Dialect, ExprError, Shape, with_position};
 use serde_json::{Map, Value, json};
 
-use crate::json::{flag, list, text};
 use crate::validation::field::{self, FormattedValue};
 
 /// Upstream's `StaticEstimatedCostLimit` and `StaticEstimatedCRDCostLimit`.

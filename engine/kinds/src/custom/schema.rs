@@ -4,10 +4,9 @@
 
 use std::collections::BTreeMap;
 
+use labkit_api::json::{items_of, string_list};
 use regex::{Regex, RegexBuilder};
 use serde_json::Value;
-
-use crate::json::{items_of, string_list};
 
 /// Maximum memory of one compiled pattern, in bytes.
 const PATTERN_BYTES_MAX: usize = 1 << 20;

@@ -2,10 +2,10 @@
 //! Counterparts: `schema/validation.go`, `schema/complete.go`.
 
 use labkit_api::StatusCause;
+use labkit_api::json::{flag, list, text};
 use serde_json::{Map, Value, json};
 
 use super::schema::Pattern;
-use crate::json::{flag, list, text};
 use crate::validation::field;
 
 #[derive(Clone, Copy, PartialEq)]

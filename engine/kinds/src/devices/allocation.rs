@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use k8s_openapi::api::resource::v1;
+use labkit_api::json::{list, text};
 use labkit_api::validation::is_dns1123_label;
 use serde_json::{Value, json};
 
 use super::claim::{REQUESTS_MAX, RequestNames};
 use super::{configuration, device, driver_name, pool_name, raw_object, set};
-use crate::json::{list, text};
 use crate::validation::cursor::{Field, at, fields};
 use crate::validation::field::FormattedValue;
 use crate::validation::selectors;

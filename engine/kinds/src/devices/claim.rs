@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use k8s_openapi::api::resource::v1;
+use labkit_api::json::items_mut;
 use labkit_api::validation::{
     is_dns1123_label, is_dns1123_subdomain, is_qualified_name, is_valid_label_value,
 };
 use serde_json::{Value, json};
 
 use super::{EFFECTS, configuration, qualified_name, selector, set};
-use crate::json::items_mut;
 use crate::validation::cursor::{Field, at, fields};
 
 /// `AllocationResultsMaxSize`: maximum number of devices in one claim.

@@ -1,9 +1,8 @@
 //! Flow schemas, and the requests that they match. Counterpart: `util/flowcontrol/rule.go`.
 
 use labkit_api::UserInfo;
+use labkit_api::json::{list, string_list, text};
 use serde_json::Value;
-
-use crate::json::{list, string_list, text};
 
 /// What flow control knows about a request. Counterpart: `RequestDigest`.
 #[derive(Debug, Clone, Copy)]

@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use k8s_openapi::api::core::v1;
 use labkit_api::Object;
+use labkit_api::json::{items_mut, text};
 use serde_json::{Value, json};
 
 use super::containers;
 use super::volumes::is_descending_path;
 use crate::groups::core::pods::MIRROR_ANNOTATION;
-use crate::json::{items_mut, text};
 use crate::validation::cursor::{Field, Place, at};
 use crate::validation::field::invalid_all;
 

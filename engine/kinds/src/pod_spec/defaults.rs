@@ -1,10 +1,9 @@
 //! Defaults of pod specs.
 
-use labkit_api::json::Fields as _;
+use labkit_api::json::{Fields as _, items_mut, text};
 use serde_json::{Map, Value, json};
 
 use super::disabled_fields::drop_disabled_fields;
-use crate::json::{items_mut, text};
 use crate::kind::set_missing;
 use crate::validation::{resources, volume_drivers};
 

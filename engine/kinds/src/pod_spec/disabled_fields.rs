@@ -1,8 +1,7 @@
 //! Removes fields whose feature gate is off by default. Counterpart: `dropDisabledFields` in `pkg/api/pod/util.go`.
 
+use labkit_api::json::items_mut;
 use serde_json::{Map, Value};
-
-use crate::json::items_mut;
 
 /// Removes `schedulingGroup` (gate GenericWorkload), `stopSignal` (ContainerStopSignals) and the projected volume
 /// sources for certificates (ClusterTrustBundleProjection, PodCertificateRequest).

@@ -4,10 +4,10 @@ use std::sync::LazyLock;
 
 use k8s_openapi::api::core::v1;
 use labkit_api::Object;
+use labkit_api::json::{list, spec_of};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::json::{list, spec_of};
 use crate::validation::cursor::{Field, Place, at, warnings_of};
 
 pub static EFFECTS: LazyLock<Effects> =

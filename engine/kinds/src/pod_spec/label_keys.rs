@@ -3,9 +3,8 @@
 
 use std::collections::BTreeMap;
 
+use labkit_api::json::{items_mut, list};
 use serde_json::{Value, json};
-
-use crate::json::{items_mut, list};
 
 type Labels = BTreeMap<String, String>;
 

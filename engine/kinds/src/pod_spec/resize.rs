@@ -2,10 +2,10 @@
 //! `dropNonResizeUpdates`, `ValidatePodResize`.
 
 use labkit_api::StatusCause;
+use labkit_api::json::{items_mut, list, text};
 use labkit_api::pod_amounts::qos_class;
 use serde_json::{Value, json};
 
-use crate::json::{items_mut, list, text};
 use crate::validation::field;
 
 /// The fields of a container that a resize can change.

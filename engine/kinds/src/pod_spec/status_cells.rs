@@ -1,10 +1,11 @@
 //! The cells READY, STATUS and RESTARTS of a pod. Counterpart: `printPod` in `pkg/printers/internalversion`.
 
 use jiff::Timestamp;
+use labkit_api::json::{flag, list, spec_of, status_of, text};
+use labkit_api::pod_phase::PodPhase;
 use labkit_api::{Object, Time};
 use serde_json::Value;
 
-use crate::json::{flag, list, spec_of, status_of, text};
 use crate::table;
 
 /// A pod's state in the form of `kubectl get pods`.
@@ -54,7 +55,7 @@ pub(crate) fn summarize(object: &Object, now: Timestamp) -> Summary {
     if object.metadata.is_being_deleted() {
         if text(status, "reason") == "NodeLost" {
             reason = "Unknown".to_owned();
-        } else if !matches!(phase, "Failed" | "Succeeded") {
+        } else if !object.has_ended() {
             reason = "Terminating".to_owned();
         }
     }

@@ -3,9 +3,9 @@
 //! `ValidatePodUpdate`.
 
 use labkit_api::StatusCause;
+use labkit_api::json::{items_mut, list, string_map, text};
 use serde_json::{Value, json};
 
-use crate::json::{items_mut, list, string_map, text};
 use crate::validation::field::{self, FormattedValue};
 
 const TERMS: &str =

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use k8s_openapi::api::core::v1;
+use labkit_api::json::{items_of, text};
 use labkit_api::validation::{is_dns1123_label, is_dns1123_subdomain};
 
 use super::containers::PULL_POLICIES;
@@ -234,8 +235,8 @@ fn is_file_path(path: &str) -> Vec<String> {
 
 /// Returns the names and the paths of mounts or devices.
 fn names_and_paths<'a>(list: &Place<'a>, path: &str) -> [BTreeSet<&'a str>; 2] {
-    let items = crate::json::items_of(Some(list.value));
-    ["name", path].map(|field| items.iter().map(|item| crate::json::text(item, field)).collect())
+    let items = items_of(Some(list.value));
+    ["name", path].map(|field| items.iter().map(|item| text(item, field)).collect())
 }
 
 pub(super) fn mounts(

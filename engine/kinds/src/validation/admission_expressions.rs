@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 
 use labkit_api::StatusCause;
+use labkit_api::json::{list, text};
 use labkit_expr::{CelType, Checker, Dialect};
 use serde_json::Value;
 
 use super::field;
-use crate::json::{list, text};
 
 /// The variables that an expression may use.
 #[derive(Debug, Clone)]

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use k8s_openapi::api::admissionregistration::v1;
 use labkit_api::Object;
+use labkit_api::json::{list, string_map, text, texts};
 use labkit_api::validation::{is_dns1035_label, is_dns1123_subdomain, is_path_segment_name};
 use serde_json::{Value, json};
 
@@ -12,7 +13,6 @@ use super::admission_expressions::Scope;
 use super::cursor::{Field, Rule, at, fields};
 use super::selectors::label_selector;
 use super::webhooks::{self, set_scopes};
-use crate::json::{list, string_map, text, texts};
 use crate::kind;
 
 /// Sets the defaults of `matchConstraints` or `matchResources`.

@@ -22,14 +22,13 @@ use std::ops::{Deref, RangeBounds};
 use std::sync::LazyLock;
 
 use k8s_openapi::apimachinery::pkg::api::resource;
-use labkit_api::json::Fields as _;
+use labkit_api::json::{Fields as _, items_of, string_map};
 use labkit_api::protobuf::internal_json;
 use labkit_api::validation::inclusive_range_error;
 use labkit_api::{Object, Quantity, StatusCause};
 use serde_json::{Map, Value};
 
 use super::field::{self, FormattedValue};
-use crate::json::{items_of, string_map};
 
 /// Binds the fields of a struct to variables. See the module's description.
 macro_rules! fields {

@@ -5,11 +5,11 @@
 
 use std::collections::BTreeSet;
 
+use labkit_api::json::{items_mut, list, string_list, text};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use super::field::{self};
-use crate::json::{items_mut, list, string_list, text};
 
 const FAMILIES: &[&str] = &["IPv4", "IPv6"];
 const FAMILY_POLICIES: &[&str] = &["PreferDualStack", "RequireDualStack", "SingleStack"];

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 use k8s_openapi::api::admissionregistration::v1;
+use labkit_api::json::{items_mut, items_of};
 use labkit_api::validation::{is_dns1035_label, is_qualified_name};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Map, Value, json};
@@ -14,7 +15,6 @@ use super::client_config;
 use super::cursor::{Field, fields, validate_object};
 use super::metadata::check_domain;
 use super::selectors::label_selector;
-use crate::json::{items_mut, items_of};
 use crate::kind::{AGE, Column, Strategy, set_missing};
 use crate::table;
 

@@ -5,13 +5,13 @@ use k8s_openapi::api::core::v1;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1 as meta;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use labkit_api::Object;
+use labkit_api::json::items_of;
 use labkit_api::selector::LabelSelector;
 use labkit_api::validation::is_valid_percent;
 use serde_json::{Value, json};
 
 use super::cursor::{Field, at};
 use super::selectors::label_selector;
-use crate::json::items_of;
 use crate::{pod_spec, table};
 
 /// Sets defaults in the pod template at `path`. Missing parents are created, as Go's struct fields always exist.

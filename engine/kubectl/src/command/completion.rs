@@ -3,12 +3,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use labkit_api::json::Json;
+
 use super::parse::parse;
 use super::{Command, Operands};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, distinct};
 use crate::host::Host;
-use crate::json::Json;
 use crate::kubeconfig::{Kubeconfig, Section};
 
 /// How long a completion waits for the server.
@@ -59,12 +60,13 @@ pub(crate) async fn candidates(
     let described = |word: String, description| Candidate { word, description };
     let mut found = Vec::new();
     if flag.is_none() && partial.starts_with('-') {
-        let flags = distinct(command.all_flags().map(|flag| flag.name)).into_iter();
+        let flags = distinct(command.all_flags().map(|flag| flag.name())).into_iter();
         let flags = flags.filter_map(|name| command.flag(name)).filter(|flag| !flag.help.is_empty());
-        found.extend(flags.map(|flag| described(format!("--{}", flag.name), flag.help)));
+        found.extend(flags.map(|flag| described(format!("--{}", flag.name()), flag.help)));
     } else {
-        let kind =
-            flag.map_or(Some(command.operands), |flag| Some(values_of(command.flag_written(flag)?.name)))?;
+        let kind = flag.map_or(Some(command.operands), |flag| {
+            Some(values_of(command.flag_set().find_flag(flag)?.name))
+        })?;
         if matches!(kind, Operands::Files) || kubectl.dash.is_some() {
             return None;
         }

@@ -1,43 +1,28 @@
 //! The declaration of a flag, and the values of the flags on a command line.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use labkit_api::duration::parse_duration;
+use labkit_flags::{CommandLine, Kind, parse_bool, parse_int};
 
 use super::Command;
 
 /// A flag of a command: `Flag::int("replicas", "The number of Pods.").letter('r').default("1")`.
 #[derive(Clone, Copy)]
 pub(crate) struct Flag {
-    pub(super) name: &'static str,
-    pub(super) letter: Option<char>,
-    pub(super) kind: Kind,
+    pub(super) definition: labkit_flags::Flag,
     pub(super) default: &'static str,
-    pub(super) bare: Option<&'static str>,
     /// A sentence. A flag without one is hidden from help and completion.
     pub(super) help: &'static str,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Kind {
-    Bool,
-    String,
-    Int,
-    Int32,
-    Duration,
-    Array,
-    Slice,
-    Refused,
-}
-
 impl Flag {
     const fn new(name: &'static str, kind: Kind, help: &'static str) -> Flag {
-        Flag { name, letter: None, kind, default: "", bare: None, help }
+        Flag { definition: labkit_flags::Flag::new(name, kind), default: "", help }
     }
 
     pub const fn bool(name: &'static str, help: &'static str) -> Flag {
-        Flag::new(name, Kind::Bool, help).bare("true")
+        Flag::new(name, Kind::Bool, help)
     }
 
     pub const fn string(name: &'static str, help: &'static str) -> Flag {
@@ -59,7 +44,7 @@ impl Flag {
 
     /// A flag that can be repeated. Counterpart: `StringArray`.
     pub const fn array(name: &'static str, help: &'static str) -> Flag {
-        Flag::new(name, Kind::Array, help)
+        Flag::new(name, Kind::String, help)
     }
 
     /// A flag that can be repeated, and whose values are split at commas. Counterpart: `StringSlice`.
@@ -73,7 +58,7 @@ impl Flag {
     }
 
     pub const fn letter(self, letter: char) -> Flag {
-        Flag { letter: Some(letter), ..self }
+        Flag { definition: self.definition.letter(letter), ..self }
     }
 
     /// Sets the default, as it would be written on a command line.
@@ -83,7 +68,11 @@ impl Flag {
 
     /// Sets the value that the flag has without `=VALUE`. Such a flag never takes the next word as its value.
     pub const fn bare(self, value: &'static str) -> Flag {
-        Flag { bare: Some(value), ..self }
+        Flag { definition: self.definition.bare(value), ..self }
+    }
+
+    pub(super) fn name(&self) -> &'static str {
+        self.definition.name
     }
 }
 
@@ -92,13 +81,13 @@ impl Flag {
 #[derive(Clone)]
 pub(crate) struct Flags {
     pub(super) command: &'static Command,
-    pub(super) given: BTreeMap<&'static str, Vec<String>>,
+    pub(super) given: CommandLine,
 }
 
 impl Flags {
     /// Whether the flag is on the command line.
     pub fn is_set(&self, name: &str) -> bool {
-        self.given.contains_key(name)
+        self.given.has(name)
     }
 
     /// Whether the command has this flag.
@@ -108,7 +97,7 @@ impl Flags {
 
     /// Returns the last value of a flag of any kind.
     pub fn string(&self, name: &str) -> &str {
-        match self.given.get(name).and_then(|values| values.last()) {
+        match self.given.value(name) {
             Some(value) => value,
             None => self.command.flag(name).map_or("", |flag| flag.default),
         }
@@ -116,7 +105,7 @@ impl Flags {
 
     /// Returns the value of a global flag. It is empty if the command has its own flag with that name.
     pub fn global(&self, name: &str) -> &str {
-        if self.command.own_flags().any(|flag| flag.name == name) { "" } else { self.string(name) }
+        if self.command.own_flags().any(|flag| flag.name() == name) { "" } else { self.string(name) }
     }
 
     pub fn bool(&self, name: &str) -> bool {
@@ -134,25 +123,10 @@ impl Flags {
 
     /// Returns the values of an array or a slice.
     pub fn strings(&self, name: &str) -> Vec<String> {
-        let default = || self.string(name).split_terminator(',').map(str::to_owned).collect();
-        self.given.get(name).cloned().unwrap_or_else(default)
+        if self.is_set(name) {
+            self.given.values(name).map(str::to_owned).collect()
+        } else {
+            self.string(name).split_terminator(',').map(str::to_owned).collect()
+        }
     }
-}
-
-/// Parses a boolean like Go's `strconv.ParseBool`.
-pub(crate) fn parse_bool(text: &str) -> Option<bool> {
-    match text {
-        "1" | "t" | "T" | "true" | "True" | "TRUE" => Some(true),
-        "0" | "f" | "F" | "false" | "False" | "FALSE" => Some(false),
-        _ => None,
-    }
-}
-
-/// Parses an integer like Go, in which a prefix selects the base.
-pub(super) fn parse_int(text: &str) -> Result<i64, std::num::ParseIntError> {
-    let prefixed =
-        |(prefix, radix)| Some((text.strip_prefix(prefix).filter(|rest| !rest.is_empty())?, radix));
-    let bases: [(&str, u32); 4] = [("0x", 16), ("0o", 8), ("0b", 2), ("0", 8)];
-    let (digits, radix) = bases.into_iter().find_map(prefixed).unwrap_or((text, 10));
-    i64::from_str_radix(digits, radix)
 }

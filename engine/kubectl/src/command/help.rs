@@ -1,6 +1,7 @@
 //! The help texts, which are generated from the table of commands.
 
-use super::flags::Kind;
+use labkit_flags::Kind;
+
 use super::{Command, Flag, PROGRAM, shared};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, distinct};
@@ -32,11 +33,12 @@ fn text(command: &Command, path: &str) -> String {
     usage.extend(command.subcommands.first().map(|_| format!("{path} COMMAND")));
     let subcommands =
         command.subcommands.iter().map(|command| format!("{}\t{}", command.name, command.summary));
-    let refused_flags = command.own_flags().filter(|flag| flag.kind == Kind::Refused).map(|flag| flag.name);
+    let refused_flags =
+        command.own_flags().filter(|flag| flag.definition.kind == Kind::Refused).map(Flag::name);
     let refused_flags = refused_flags.chain(command.refused.iter().copied()).map(|name| format!("--{name}"));
     let refused: Vec<String> =
         command.refused_subcommands.iter().map(|name| (*name).to_owned()).chain(refused_flags).collect();
-    let own_flags = distinct(command.own_flags().map(|flag| flag.name)).into_iter();
+    let own_flags = distinct(command.own_flags().map(Flag::name)).into_iter();
     [
         format!("{}.\n", command.summary),
         section("Usage", &usage),
@@ -59,10 +61,10 @@ fn section(heading: &str, lines: &[String]) -> String {
 
 fn flag_lines(flags: impl Iterator<Item = &'static Flag>) -> Vec<String> {
     let mut flags: Vec<&Flag> = flags.filter(|flag| !flag.help.is_empty()).collect();
-    flags.sort_by_key(|flag| flag.name);
+    flags.sort_by_key(|flag| flag.name());
     let line = |flag: &Flag| {
-        let letter = flag.letter.map_or("    ".to_owned(), |letter| format!("-{letter}, "));
-        let value = match flag.kind {
+        let letter = flag.definition.letter.map_or("    ".to_owned(), |letter| format!("-{letter}, "));
+        let value = match flag.definition.kind {
             Kind::Bool => "",
             Kind::Int | Kind::Int32 => "=NUMBER",
             Kind::Duration => "=DURATION",
@@ -70,7 +72,7 @@ fn flag_lines(flags: impl Iterator<Item = &'static Flag>) -> Vec<String> {
         };
         let default =
             if flag.default.is_empty() { String::new() } else { format!(" Default: {}.", flag.default) };
-        format!("{letter}--{}{value}\t{}{default}", flag.name, flag.help)
+        format!("{letter}--{}{value}\t{}{default}", flag.name(), flag.help)
     };
     flags.into_iter().map(line).collect()
 }

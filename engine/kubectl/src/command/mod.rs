@@ -38,7 +38,7 @@ use futures::future::BoxFuture;
 
 pub use self::completion::Candidate;
 pub(crate) use self::completion::{candidates, respond as respond_to_shell};
-pub(crate) use self::flags::{Flag, Flags, parse_bool};
+pub(crate) use self::flags::{Flag, Flags};
 use crate::context::Kubectl;
 use crate::error::Result;
 
@@ -124,7 +124,7 @@ impl Command {
     }
 
     fn flag(&self, name: &str) -> Option<&'static Flag> {
-        self.all_flags().find(|flag| flag.name == name)
+        self.all_flags().find(|flag| flag.name() == name)
     }
 }
 

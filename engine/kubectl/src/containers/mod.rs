@@ -10,13 +10,15 @@ mod session;
 use std::time::Duration;
 
 use labkit_api::LabelSelector;
+use labkit_api::json::Json;
+use labkit_api::pod_phase::PodPhase;
 use serde_json::{Value, json};
 
 pub(crate) use self::session::{Output, Session, upgrade};
 use crate::command::Flag;
 use crate::context::Kubectl;
 use crate::error::{Error, Result, TIMED_OUT, error};
-use crate::json::{Json, go_type};
+use crate::json::go_type;
 use crate::selection::Selection;
 use crate::server::resource;
 
@@ -85,7 +87,7 @@ pub(crate) async fn pods_of(kubectl: &Kubectl, object: &Value, failure: &str) ->
 pub(crate) async fn pod_of(kubectl: &Kubectl, object: &Value) -> Result<Value> {
     let pods = pods_of(kubectl, object, "cannot attach to").await?;
     let best = pods.iter().min_by_key(|&pod| {
-        let phase = ["Running", "Unknown"].iter().position(|known| *known == phase(pod)).unwrap_or(2);
+        let phase = ["Running", "Unknown"].iter().position(|known| *known == pod.phase()).unwrap_or(2);
         let (ready, is_deleted) = (ready_since(pod), !pod["metadata"]["deletionTimestamp"].is_null());
         (is_unscheduled(pod), phase, ready.is_none(), is_deleted, ready, restarts(pod), created(pod))
     });
@@ -95,18 +97,10 @@ pub(crate) async fn pod_of(kubectl: &Kubectl, object: &Value) -> Result<Value> {
 /// Returns the Pod whose log is most useful. Unlike [`pod_of`], it prefers Pods that have restarted or ended.
 pub(crate) fn pod_for_logs(pods: &[Value]) -> Option<&Value> {
     pods.iter().min_by_key(|&pod| {
-        let phase = ["Unknown", "Pending"].iter().position(|known| *known == phase(pod));
+        let phase = ["Unknown", "Pending"].iter().position(|known| *known == pod.phase());
         let ready = ready_since(pod);
         (is_unscheduled(pod), phase, ready.is_none(), ready, -restarts(pod), created(pod))
     })
-}
-
-pub(crate) fn phase(pod: &Value) -> &str {
-    pod["status"]["phase"].text()
-}
-
-pub(crate) fn has_ended(pod: &Value) -> bool {
-    matches!(phase(pod), "Succeeded" | "Failed")
 }
 
 /// Returns the time at which a Pod became ready, or `None` if it is not ready.

@@ -5,6 +5,7 @@ use std::future::pending;
 
 use bytes::Bytes;
 use http::Method;
+use labkit_api::json::Json;
 use labkit_client::Pipe;
 use labkit_shell::Stdin;
 use serde_json::{Value, json};
@@ -13,7 +14,6 @@ use tokio::sync::mpsc;
 use super::path_of;
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
-use crate::json::Json;
 use crate::server::Request;
 
 const PROTOCOL: &str = "v5.channel.k8s.io";

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
 
+use labkit_api::json::Json;
 use labkit_shell::{absolute, parent};
 use serde_json::{Map, Value, json};
 
 use crate::context::Kubectl;
 use crate::error::{Error, Result, distinct, error};
-use crate::json::Json;
 use crate::manifest::{decode_text, parse_yaml};
 use crate::output::yaml;
 

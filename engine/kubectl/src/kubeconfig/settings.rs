@@ -5,13 +5,13 @@ use std::time::Duration;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use labkit_api::duration::parse_duration;
+use labkit_api::json::Json;
 use serde_json::Value;
 
 use super::{Kubeconfig, Section, Settings};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, bulleted, error};
 use crate::host::Endpoint;
-use crate::json::Json;
 
 const SERVICE_ACCOUNT: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 /// The server of a kubectl without any configuration.

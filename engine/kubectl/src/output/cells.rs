@@ -2,9 +2,8 @@
 
 use jiff::Timestamp;
 use labkit_api::duration::human_duration;
+use labkit_api::json::Json;
 use serde_json::Value;
-
-use crate::json::Json;
 
 /// Returns the time since a timestamp, such as `5m3s`.
 pub(crate) fn age(now: Timestamp, time: &Value) -> String {

@@ -13,6 +13,7 @@ mod yaml;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use labkit_api::canonical::{escape_html, sorted};
+use labkit_api::json::Json;
 use serde::Serialize;
 use serde_json::Value;
 
@@ -23,7 +24,7 @@ pub(crate) use self::template::{complete_path, split_format};
 pub(crate) use self::yaml::yaml;
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Error, Result, error};
-use crate::json::{Json, group_kind, kind_of};
+use crate::json::{group_kind, kind_of};
 
 /// The formats of a [`Printer`] in upstream's error message.
 const FORMATS: &str = "go-template go-template-file json jsonpath jsonpath-as-json jsonpath-file kyaml name template \

@@ -1,6 +1,7 @@
 //! The output formats with a template: JSONPath and Go templates.
 
 use labkit_api::canonical::{go_text, sorted};
+use labkit_api::json::Json;
 use labkit_api::json_path::{JsonPath, MissingKeys};
 use serde_json::Value;
 
@@ -8,7 +9,6 @@ use super::go_template::GoTemplate;
 use super::{go_json, indented_json};
 use crate::context::Kubectl;
 use crate::error::{Result, error};
-use crate::json::Json;
 
 const FORMATS: &[&str] = &[
     "go-template",

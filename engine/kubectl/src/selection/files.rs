@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use labkit_api::json::Json;
 use labkit_api::{LabelSelector, Resource, Scope};
 use serde_json::Value;
 
@@ -9,7 +10,7 @@ use super::Selection;
 use super::objects::{Item, Objects, Step};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error, os_message};
-use crate::json::{Json, kind_of};
+use crate::json::kind_of;
 use crate::manifest::documents;
 use crate::output::{go_json, is_list};
 use crate::server::into_items;

@@ -2,13 +2,14 @@
 
 use std::collections::VecDeque;
 
+use labkit_api::json::Json;
 use labkit_api::{Resource, Scope};
 use serde_json::Value;
 
 use super::Selection;
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
-use crate::json::{Json, group_kind};
+use crate::json::group_kind;
 use crate::server::Request;
 
 /// A selected object. Counterpart: `resource.Info`.

@@ -2,12 +2,12 @@
 //!
 //! The two documents of aggregated discovery are requested once per command, and are never stored.
 
+use labkit_api::json::Json;
 use labkit_api::{GroupVersionKind, Resource, Scope};
 use serde_json::Value;
 
 use crate::context::Kubectl;
 use crate::error::{Error, Result, distinct, error};
-use crate::json::Json;
 
 const AGGREGATED: &str =
     "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json";

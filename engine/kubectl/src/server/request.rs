@@ -19,6 +19,7 @@ use futures::stream::BoxStream;
 use http::Method;
 use labkit_api::KUBERNETES_VERSION;
 use labkit_api::duration::format_duration;
+use labkit_api::json::Json;
 use labkit_client::{Body, Pipe, Response};
 use percent_encoding::{AsciiSet, CONTROLS, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use serde_json::Value;
@@ -27,7 +28,6 @@ use super::watch::Watch;
 use super::{log, response};
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Error, Result, error};
-use crate::json::Json;
 use crate::output::go_json;
 
 /// The `Accept` header that asks the server for a table.

@@ -6,11 +6,11 @@ use futures::stream::{self, BoxStream};
 use http::response::Parts;
 use http::{HeaderMap, Method};
 use labkit_api::Status;
+use labkit_api::json::Json;
 use labkit_client::{Body, Response};
 use serde_json::Value;
 
 use crate::error::{Result, error};
-use crate::json::Json;
 use crate::manifest::parse_json;
 
 /// How much of a body that is not a `Status` appears in an error.

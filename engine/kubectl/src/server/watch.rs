@@ -5,6 +5,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::StreamExt;
 use futures::stream::BoxStream;
+use labkit_api::json::Json;
 use labkit_api::{Resource, Status};
 use serde_json::Value;
 
@@ -12,7 +13,6 @@ use super::request::Request;
 use super::response;
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
-use crate::json::Json;
 
 /// How long an [`Observer`] waits before it connects again.
 const RECONNECT_DELAY: Duration = Duration::from_secs(1);

@@ -1,5 +1,7 @@
 //! `kubectl attach`: connects to the first process of a container.
 
+use labkit_api::json::Json;
+use labkit_api::pod_phase::PodPhase;
 use serde_json::Value;
 
 use super::logs;
@@ -7,7 +9,6 @@ use crate::command::{Command, Operands, run};
 use crate::containers::{self, CONTAINER, Output, STREAMS, Session, pod_running_timeout};
 use crate::context::Kubectl;
 use crate::error::{Result, error};
-use crate::json::Json;
 use crate::selection::Selection;
 
 pub(super) static COMMAND: Command = Command {
@@ -40,8 +41,8 @@ async fn attach(kubectl: &Kubectl) -> Result {
         }
     };
     let pod = containers::pod_of(kubectl, &containers::only_object(kubectl, selection).await?).await?;
-    if containers::has_ended(&pod) {
-        let phase = containers::phase(&pod);
+    if pod.has_ended() {
+        let phase = pod.phase();
         return Err(error!("cannot attach a container in a completed pod; current phase is {phase}"));
     }
     attach_to(kubectl, &pod, kubectl.flags.string("container")).await

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use labkit_api::Scope;
 use labkit_api::canonical::go_text;
+use labkit_api::json::Json;
 use serde_json::{Value, json};
 
 use crate::command::shared::{ALL_NAMESPACES, OUTPUT, SUBRESOURCE};
 use crate::command::{Command, Flag, run};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, distinct, error};
-use crate::json::Json;
 use crate::output::{Columns, Printer};
 
 const RESOURCE_VERBS: &str = "get list watch create update patch delete deletecollection use bind impersonate * approve sign escalate attest";

@@ -1,12 +1,12 @@
 //! `kubectl certificate`: approves or denies certificate signing requests.
 
+use labkit_api::json::Json;
 use serde_json::json;
 
 use crate::command::shared::{FILES, OUTPUT};
 use crate::command::{Command, Flag, Operands, run};
 use crate::context::Kubectl;
 use crate::error::{Result, error};
-use crate::json::Json;
 use crate::output::Printer;
 use crate::selection::{Item, Selection};
 

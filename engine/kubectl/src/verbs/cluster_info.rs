@@ -1,11 +1,11 @@
 //! `kubectl cluster-info`. Counterpart: `pkg/cmd/clusterinfo`.
 
+use labkit_api::json::Json;
 use serde_json::Value;
 
 use crate::command::{Command, run};
 use crate::context::Kubectl;
 use crate::error::Result;
-use crate::json::Json;
 
 pub(super) static COMMAND: Command = Command {
     name: "cluster-info",

@@ -4,13 +4,14 @@ use std::time::Duration;
 
 use http::Method;
 use labkit_api::Scope;
+use labkit_api::json::Json;
+use labkit_flags::parse_bool;
 use serde_json::{Value, json};
 
 use crate::command::shared::{ALL, ALL_NAMESPACES, DRY_RUN, FIELD_SELECTOR, FILES, SELECTOR};
-use crate::command::{Command, Flag, Operands, parse_bool, run};
+use crate::command::{Command, Flag, Operands, run};
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Error, Result, TIMED_OUT, error};
-use crate::json::Json;
 use crate::output::dry_run_suffix;
 use crate::selection::{Item, Selection};
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use labkit_api::json::Json;
 use labkit_api::patch::{LAST_APPLIED, with_last_applied};
 use serde_json::{Value, json};
 use similar::TextDiff;
@@ -13,7 +14,6 @@ use crate::command::shared::FILES;
 use crate::command::{Command, Flag, run};
 use crate::context::Kubectl;
 use crate::error::{Error, Result};
-use crate::json::Json;
 use crate::output::{remove_managed_fields, yaml};
 use crate::selection::Item;
 

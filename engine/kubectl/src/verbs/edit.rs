@@ -2,6 +2,7 @@
 //! removed only if it has no unsaved changes.
 
 use labkit_api::canonical::sorted;
+use labkit_api::json::Json;
 use labkit_api::patch::with_last_applied;
 use labkit_api::protobuf::is_known;
 use serde_json::{Value, json};
@@ -10,7 +11,7 @@ use crate::command::shared::{FILES, OUTPUT, SUBRESOURCE, VALIDATE, field_manager
 use crate::command::{Command, Flag, Operands, run};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
-use crate::json::{Json, kind_of};
+use crate::json::kind_of;
 use crate::manifest::{decode_text, documents};
 use crate::output::{
     Printer, go_json, indented_json, objects_in, qualified_name, remove_managed_fields, yaml,

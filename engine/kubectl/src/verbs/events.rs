@@ -1,13 +1,13 @@
 //! `kubectl events`. Counterpart: `pkg/cmd/events`.
 
 use jiff::Timestamp;
+use labkit_api::json::Json;
 use serde_json::{Value, json};
 
 use crate::command::shared::{ALL_NAMESPACES, CHUNK_SIZE, OUTPUT};
 use crate::command::{Command, Flag, run};
 use crate::context::Kubectl;
 use crate::error::{Result, error};
-use crate::json::Json;
 use crate::output::{Columns, Printer, age, escape_terminal};
 use crate::server::{Request, resource};
 

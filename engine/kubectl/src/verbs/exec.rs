@@ -1,5 +1,6 @@
 //! `kubectl exec`: runs a command in a container.
 
+use labkit_api::pod_phase::PodPhase;
 use serde_json::Value;
 
 use crate::command::{Command, Flag, Operands, run};
@@ -51,8 +52,8 @@ async fn exec(kubectl: &Kubectl) -> Result {
 
 /// Returns the container that `-c` selects, unless its Pod has ended.
 pub(super) fn running_container<'a>(kubectl: &Kubectl, pod: &'a Value) -> Result<&'a Value> {
-    if containers::has_ended(pod) {
-        let phase = containers::phase(pod);
+    if pod.has_ended() {
+        let phase = pod.phase();
         return Err(error!("cannot exec into a container in a completed pod; current phase is {phase}"));
     }
     containers::container(pod, kubectl.flags.string("container"))

@@ -2,6 +2,7 @@
 
 use http::Method;
 use labkit_api::canonical::go_text;
+use labkit_api::json::Json;
 use labkit_api::{GroupVersionKind, Resource};
 use serde_json::{Value, json};
 
@@ -9,7 +10,6 @@ use super::get::SUGGESTION;
 use crate::command::{Command, Flag, Operands, run};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
-use crate::json::Json;
 
 pub(super) static COMMAND: Command = Command {
     name: "explain",

@@ -1,5 +1,6 @@
 //! `kubectl expose`: creates a Service for the Pods of another object.
 
+use labkit_api::json::Json;
 use serde_json::{Value, json};
 
 use crate::command::shared::{DRY_RUN, FILES, OUTPUT, field_manager};
@@ -10,7 +11,7 @@ use crate::generate::{
     OVERRIDES, SAVE_CONFIG, expressions_text, int_or_string, parse_labels, parse_number, typed,
     with_overrides, with_saved_config,
 };
-use crate::json::{Json, pod_spec_pointer};
+use crate::json::pod_spec_pointer;
 use crate::output::Printer;
 use crate::selection::{Item, Selection};
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use labkit_api::json::Json;
 use labkit_api::validation::is_valid_label_value;
 use serde_json::{Value, json};
 
@@ -12,7 +13,6 @@ use crate::command::shared::{
 use crate::command::{Command, Flag, Operands};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
-use crate::json::Json;
 use crate::output::Printer;
 use crate::patches::merge_diff;
 use crate::selection::{Item, Selection};

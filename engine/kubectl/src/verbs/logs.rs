@@ -6,6 +6,7 @@ use bytes::Bytes;
 use futures::StreamExt;
 use futures::future::try_join_all;
 use jiff::Timestamp;
+use labkit_api::json::Json;
 use serde_json::Value;
 
 use crate::command::shared::SELECTOR;
@@ -13,7 +14,6 @@ use crate::command::{Command, Flag, Operands, run};
 use crate::containers::{self, CONTAINER, DEFAULT_CONTAINER, pod_running_timeout};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
-use crate::json::Json;
 use crate::selection::Selection;
 use crate::server::Request;
 

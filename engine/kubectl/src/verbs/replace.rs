@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use http::Method;
+use labkit_api::json::Json;
 use serde_json::Value;
 
 use super::create::{creation, with_current_config};
@@ -12,7 +13,6 @@ use crate::command::{Command, Flag, run};
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Error, Result};
 use crate::generate::SAVE_CONFIG;
-use crate::json::Json;
 use crate::output::Printer;
 use crate::selection::{Item, Selection};
 

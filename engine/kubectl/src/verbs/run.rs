@@ -1,5 +1,7 @@
 //! `kubectl run`: creates a Pod with one container, and optionally attaches to it.
 
+use labkit_api::json::Json;
+use labkit_api::pod_phase::PodPhase;
 use labkit_api::validation::is_env_var_name;
 use serde_json::{Map, Value, json};
 
@@ -7,13 +9,12 @@ use super::{attach, logs};
 use crate::command::shared::{DRY_RUN, OUTPUT, field_manager};
 use crate::command::{Command, Flag, run};
 use crate::containers::new::{self, PULL_POLICIES, TTY_NEEDS_STDIN};
-use crate::containers::{self, STREAMS, has_ended, phase, pod_running_timeout};
+use crate::containers::{self, STREAMS, pod_running_timeout};
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Error, Result, TIMED_OUT, error};
 use crate::generate::{
     OVERRIDES, SAVE_CONFIG, parse_labels, parse_number, typed, with_overrides, with_saved_config,
 };
-use crate::json::Json;
 use crate::output::Printer;
 
 pub(super) static COMMAND: Command = Command {
@@ -215,22 +216,22 @@ async fn remove(kubectl: &Kubectl, object: &Value) -> Result {
 async fn run_attached(kubectl: &Kubectl, pod: &Value) -> Result {
     let timeout = containers::timeout(kubectl)?;
     let wait_for = |is_done| kubectl.within(timeout, containers::wait_for(kubectl, pod, is_done));
-    let started = wait_for(|pod| has_ended(pod) || containers::ready_since(pod).is_some());
+    let started = wait_for(|pod| pod.has_ended() || containers::ready_since(pod).is_some());
     let started = started.await.ok_or(TIMED_OUT)??;
     let earlier = match logs::read(kubectl, &started, "").await {
-        Err(error) if !has_ended(&started) => {
+        Err(error) if !started.has_ended() => {
             kubectl.eprintln(format!("warning: couldn't fetch pre-attach logs: {error}")).await;
             Default::default()
         }
         log => log?,
     };
     kubectl.print(&earlier).await;
-    if !has_ended(&started) {
+    if !started.has_ended() {
         attach::attach_or_print_log(kubectl, &started, "", earlier.len()).await?;
     }
     let ended = match kubectl.flags.string("restart") {
-        "Never" if !kubectl.flags.bool("leave-stdin-open") => wait_for(has_ended),
-        "OnFailure" if !kubectl.flags.bool("leave-stdin-open") => wait_for(|pod| phase(pod) == "Succeeded"),
+        "Never" if !kubectl.flags.bool("leave-stdin-open") => wait_for(PodPhase::has_ended),
+        "OnFailure" if !kubectl.flags.bool("leave-stdin-open") => wait_for(|pod| pod.phase() == "Succeeded"),
         _ => return Ok(()),
     };
     outcome(&ended.await.ok_or(TIMED_OUT)??)
@@ -240,7 +241,7 @@ fn outcome(pod: &Value) -> Result {
     let end = &pod["status"]["containerStatuses"][0]["state"]["terminated"];
     let name = format!("pod {}/{}", pod.namespace(), pod.name());
     match i32::try_from(end["exitCode"].integer()) {
-        _ if phase(pod) == "Succeeded" => Ok(()),
+        _ if pod.phase() == "Succeeded" => Ok(()),
         Ok(0) | Err(_) => Err(error!("{name} failed with unknown exit code")),
         Ok(code) => {
             let text = format!("{name} terminated ({})\n{}", end["reason"].text(), end["message"].text());

@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
+use labkit_api::json::Json;
 use serde_json::{Value, json};
 
 use crate::command::shared::{ALL, DRY_RUN, FILES, OUTPUT, SELECTOR};
 use crate::command::{Command, Flag, Operands, run};
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Error, Result, error};
-use crate::json::Json;
 use crate::output::Printer;
 use crate::selection::Selection;
 use crate::server::PatchType;

@@ -1,5 +1,6 @@
 //! `kubectl taint`: adds and removes the taints of nodes.
 
+use labkit_api::json::Json;
 use labkit_api::validation::{is_qualified_name, is_valid_label_value};
 use serde_json::{Value, json};
 
@@ -9,7 +10,6 @@ use crate::command::{Command, Flag, Operands, run};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
 use crate::generate::typed;
-use crate::json::Json;
 use crate::output::{Printer, dry_run_suffix};
 use crate::patches::strategic_diff;
 use crate::selection::{Item, Selection};

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use labkit_api::duration::format_duration;
+use labkit_api::json::Json;
 use labkit_api::{FieldSelector, LabelSelector, Quantity};
 use serde_json::Value;
 
@@ -11,7 +12,6 @@ use crate::command::shared::{ALL_NAMESPACES, FIELD_SELECTOR, SELECTOR};
 use crate::command::{Command, Flag, Operands, run};
 use crate::context::Kubectl;
 use crate::error::{Result, error};
-use crate::json::Json;
 use crate::output::Columns;
 use crate::server::resource;
 

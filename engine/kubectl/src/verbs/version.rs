@@ -1,12 +1,12 @@
 //! `kubectl version`. There is no line for Kustomize, which this kubectl does not contain.
 
+use labkit_api::json::Json;
 use labkit_api::{KUBERNETES_MINOR, KUBERNETES_VERSION};
 use serde_json::json;
 
 use crate::command::{Command, Flag, run};
 use crate::context::Kubectl;
 use crate::error::{Result, error};
-use crate::json::Json;
 use crate::output::{indented_json, yaml};
 
 pub(super) static COMMAND: Command = Command {

@@ -5,6 +5,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use labkit_api::Status;
 use labkit_api::canonical::go_text;
+use labkit_api::json::Json;
 use labkit_api::json_path::{JsonPath, MissingKeys};
 use serde_json::Value;
 
@@ -12,7 +13,6 @@ use crate::command::shared::{ALL, ALL_NAMESPACES, FIELD_SELECTOR, FILES, OUTPUT,
 use crate::command::{Command, Flag, Operands, run};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, TIMED_OUT, error};
-use crate::json::Json;
 use crate::output::{Printer, complete_path};
 use crate::selection::{Item, Selection};
 

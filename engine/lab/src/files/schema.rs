@@ -118,7 +118,7 @@ mod tests {
     #[test]
     fn the_schemas_in_the_repository_are_up_to_date() {
         for (name, schema) in schemas() {
-            labkit_sim::testing::check_golden(
+            labkit_test_host::check_golden(
                 format!("{}/../../schemas/{name}", env!("CARGO_MANIFEST_DIR")),
                 &schema_text(&schema),
             );

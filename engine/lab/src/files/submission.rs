@@ -188,7 +188,7 @@ impl Submission {
 
     /// Creates a submission that only loads a program.
     pub fn of_program(lab: &str, name: &str, source: String) -> Submission {
-        let program = ProgramStep { name: Some(name.to_owned()), file: None, source: Some(source) };
+        let program = ProgramStep::of_source(name, source);
         Submission { steps: vec![Step { program: Some(program), ..Step::default() }], ..Submission::new(lab) }
     }
 

@@ -98,28 +98,6 @@ pub struct Survivor {
     pub because: Option<Text>,
 }
 
-/// Lints a lab on the current thread, on seeds 1 to `seeds`.
-pub fn lint_lab(lab: &LabFolder, seeds: u64) -> LintResult {
-    lint_with(
-        lab,
-        LintOptions { seeds, mutants: true, probes: true, executor: &executor::in_order, progress: &|_| {} },
-    )
-}
-
-/// Like [`lint_lab`], but with the lab's own submissions only.
-pub fn lint_without_mutants(lab: &LabFolder, seeds: u64) -> LintResult {
-    lint_with(
-        lab,
-        LintOptions {
-            seeds,
-            mutants: false,
-            probes: false,
-            executor: &executor::in_order,
-            progress: &|_| {},
-        },
-    )
-}
-
 /// Lints a lab. The result does not depend on the executor.
 pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
     let mut result = LintResult { lab: lab.name().to_owned(), seeds: options.seeds, ..LintResult::default() };

@@ -30,22 +30,28 @@ pub fn lint_drills(
 ) -> LintResult {
     let alone =
         catalogue.causes.iter().filter(|(name, _)| causes.contains(&name.as_str())).map(|cause| vec![cause]);
-    let alone =
-        [Vec::new()].into_iter().chain(alone).map(|causes| Drill { catalogue, number: 0, level: 1, causes });
+    let alone = [Vec::new()].into_iter().chain(alone).map(|causes| catalogue.unnumbered(causes));
     let all: Vec<Drill<'_>> = alone.chain((1..=drills).map(|number| catalogue.draw(number))).collect();
     let mut result =
         LintResult { lab: folder_of(&catalogue.application), seeds: drills.into(), ..LintResult::default() };
-    for (drill, outcomes) in all.iter().zip(executor::map(executor, &all, test)) {
-        let names = Vec::from_iter(drill.causes.iter().map(|(name, _)| name.as_str())).join(", ");
-        let name = match drill.number {
-            0 if names.is_empty() => "lab.yaml".to_owned(),
-            0 => names,
-            _ => format!("{} ({names})", drill.name()),
-        };
-        result.runs += outcomes.len() as u64;
-        result.problems.extend(outcomes.iter().flatten().map(|problem| text!("{name}: {problem}")));
+    for of_drill in executor::map(executor, &all, lint_drill) {
+        result.runs += of_drill.runs;
+        result.problems.extend(of_drill.problems);
     }
     result
+}
+
+/// Tests one drill. If it has the number 0 and one cause, this includes the cause's right and wrong repairs.
+pub fn lint_drill(drill: &Drill<'_>) -> LintResult {
+    let names = Vec::from_iter(drill.causes.iter().map(|(name, _)| name.as_str())).join(", ");
+    let name = match drill.number {
+        0 if names.is_empty() => "lab.yaml".to_owned(),
+        0 => names,
+        _ => format!("{} ({names})", drill.name()),
+    };
+    let outcomes = test(drill);
+    let problems = outcomes.iter().flatten().map(|problem| text!("{name}: {problem}")).collect();
+    LintResult { lab: drill.name(), runs: outcomes.len() as u64, problems, ..LintResult::default() }
 }
 
 /// Returns the problem of each run, if it has one.

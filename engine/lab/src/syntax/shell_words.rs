@@ -1,4 +1,7 @@
 //! Splits a command line into words, as a shell does, and quotes words. No other shell syntax is supported.
+//!
+//! Saved submissions depend on two differences from POSIX and the `shell-words` crate: `#` starts no comment, and a
+//! backslash in double quotes escapes any character.
 
 use crate::text::{Text, text};
 
@@ -63,5 +66,15 @@ mod tests {
         check(r#"txn 'a "b"'"#, &["txn", r#"a "b""#]);
         assert!(split("put 'a").unwrap_err().en.contains("unclosed"));
         assert!(split("  ").unwrap_err().en.contains("empty"));
+    }
+
+    #[test]
+    fn a_hash_starts_no_comment() {
+        check("put color #fff", &["put", "color", "#fff"]);
+    }
+
+    #[test]
+    fn a_backslash_in_double_quotes_escapes_any_character() {
+        check(r#"get "a\.b""#, &["get", "a.b"]);
     }
 }

@@ -38,7 +38,7 @@ fn the_good_lab_loads_without_problems() {
     let lab = load_lab(&good(), "good")
         .unwrap_or_else(|problems| panic!("{}", render_plain(&problems, Language::En)));
     assert_eq!(lab.lab.points_max(), 5);
-    let problems = labkit_lab::lint_lab(&lab, 2).problems;
+    let problems = crate::lint_lab(&lab, 2).problems;
     let problems: Vec<&str> = problems.iter().map(|problem| problem.en.as_str()).collect();
     assert_eq!(problems, ["a lab needs at least two wrong submissions, found 1"]);
 }
@@ -63,10 +63,7 @@ fn each_bad_file_gives_the_expected_report() {
         for (language, golden) in
             [(Language::En, format!("{name}.txt")), (Language::Ko, format!("{name}.ko.txt"))]
         {
-            labkit_sim::testing::check_golden(
-                case.with_file_name(golden),
-                &render_plain(&problems, language),
-            );
+            labkit_test_host::check_golden(case.with_file_name(golden), &render_plain(&problems, language));
         }
     }
 }
@@ -145,7 +142,7 @@ fn edited(from: &str, to: &str) -> Result<LabFolder, Vec<Diagnostic>> {
 fn a_lab_with_stale_submissions_loads_but_fails_lint() {
     let lab = edited("{id: leader,", "{id: renamed,").unwrap();
     assert!(lab.invalid.contains_key("solution") && lab.solution.answers.is_empty());
-    let problems = labkit_lab::lint_lab(&lab, 1).problems;
+    let problems = crate::lint_lab(&lab, 1).problems;
     assert!(problems.iter().any(|problem| problem.en.starts_with("good/solution/")), "{problems:?}");
 }
 
@@ -185,7 +182,7 @@ fn a_single_readme_is_used_for_both_languages() {
         assert_eq!(Vec::from_iter(lab.readme.keys()), [&left]);
         assert_eq!(lab.readme_in(Language::En), lab.readme_in(Language::Ko));
         assert_eq!(
-            labkit_lab::lint_lab(&lab, 1).problems.len(),
+            crate::lint_lab(&lab, 1).problems.len(),
             1,
             "the only problem is the number of wrong submissions"
         );
@@ -243,7 +240,7 @@ fn a_lab_without_a_solution_is_a_copy_for_students() {
         .insert("good/right/other/submission.yaml".to_owned(), files.0["good/start/submission.yaml"].clone());
     let lab = load_lab(&files, "good").unwrap();
     assert!(lab.is_students_copy && lab.solution.steps.is_empty());
-    assert!(labkit_lab::lint_lab(&lab, 1).problems[0].en.contains("no solution/"));
+    assert!(crate::lint_lab(&lab, 1).problems[0].en.contains("no solution/"));
 }
 
 #[test]

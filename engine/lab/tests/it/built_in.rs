@@ -2,12 +2,11 @@
 
 use labkit_lab::page::{Page, lab_numbers};
 use labkit_lab::{
-    BuiltInCourse, Diagnostic, Files, Language, LoadedCourse, Lock, MemoryFiles, files_below, lint_lab,
-    load_course, load_course_file, load_drills, load_lab, load_outline, renamed_copy, render_plain,
-    with_built_in,
+    BuiltInCourse, Diagnostic, Files, Language, LoadedCourse, Lock, MemoryFiles, files_below, load_course,
+    load_course_file, load_drills, load_lab, load_outline, renamed_copy, render_plain, with_built_in,
 };
 
-use crate::{course_files, lab, labs};
+use crate::{course_files, lab, labs, lint_lab};
 
 fn built_in() -> BuiltInCourse {
     BuiltInCourse::new(Box::new(course_files()))

@@ -87,7 +87,8 @@ fn disguised(mut copy: Submission, disguise: u64) -> String {
 
 #[test]
 fn independent_runs_are_not_flagged_and_disguised_copies_are() {
-    let (lab, students) = (lab(), labkit_sim::testing::seeds(1).max(2 * DISGUISES));
+    let lab = lab();
+    let students = labkit_test_host::number_in("LABKIT_SEEDS").unwrap_or(0).max(2 * DISGUISES);
     let plays: Vec<Submission> = (0..students).map(|student| play(&lab, student)).collect();
     let mut prints: Vec<Fingerprint> = plays.iter().map(|play| fingerprint(&lab, play.to_yaml())).collect();
     assert_eq!(findings(&prints), []);

@@ -21,7 +21,7 @@ fn the_same_run_gives_the_same_bytes() {
 }
 
 #[test]
-fn a_report_is_available_in_every_format_and_language() {
+fn a_report_is_available_as_markdown_junit_and_korean_text() {
     let lab = crate::guided_lab("session-2/kill-the-leader");
     let options = GradeOptions { seed: 1, submission: "unanswered".into(), ..GradeOptions::default() };
     let submission = Submission { answers: [].into(), ..lab.solution.clone() };

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use labkit_lab::drills::Drill;
+use labkit_lab::drills::{Catalogue, Drill};
 use labkit_lab::{Report, load_drills, load_lab};
 
 use crate::{course_files, graded};
@@ -23,25 +23,23 @@ fn play(drill: &Drill<'_>, script: &str) -> Report {
     graded(&lab, &lab.solution, 1)
 }
 
-/// `LABKIT_DRILLS=40` plays the first 40 drills above level 1. The default is one drill whose shop the scripts bring back.
+fn main_catalogue() -> Catalogue {
+    load_drills(&course_files()).unwrap().unwrap().catalogues.remove(0)
+}
+
 #[test]
-fn scripts_without_diagnosis_solve_at_most_one_of_twenty_drills() {
-    let catalogue = load_drills(&course_files()).unwrap().unwrap().catalogues.remove(0);
-    let above_level_1 = (1..).map(|number| catalogue.draw(number)).filter(|drill| drill.level > 1);
-    let drills: Vec<Drill<'_>> = match std::env::var("LABKIT_DRILLS") {
-        Ok(count) => above_level_1.take(count.parse().unwrap()).collect(),
-        Err(_) => vec![catalogue.draw(24)],
-    };
-    let (mut serving, mut solved) = (Vec::new(), Vec::new());
-    for drill in &drills {
-        let reports = SCRIPTS.map(|script| play(drill, script));
-        if reports.iter().any(|report| report.points > 0) {
-            serving.push(drill.number);
-        }
-        if reports.iter().any(Report::passed) {
-            solved.push(drill.number);
-        }
-    }
-    assert!(!serving.is_empty(), "the scripts repair nothing");
-    assert!(solved.len() * 20 <= drills.len(), "solved: {solved:?}");
+fn scripts_without_diagnosis_earn_some_points_of_drill_24_but_not_all() {
+    let catalogue = main_catalogue();
+    let reports = SCRIPTS.map(|script| play(&catalogue.draw(24), script));
+    assert!(reports.iter().any(|report| report.points > 0), "the scripts repair nothing");
+    assert!(!reports.iter().any(Report::passed));
+}
+
+#[test]
+fn thorough_scripts_without_diagnosis_solve_at_most_one_of_twenty_drills() {
+    let catalogue = main_catalogue();
+    let drills = (1..).map(|number| catalogue.draw(number)).filter(|drill| drill.level > 1).take(20);
+    let solved = drills.filter(|drill| SCRIPTS.iter().any(|script| play(drill, script).passed()));
+    let numbers: Vec<u32> = solved.map(|drill| drill.number).collect();
+    assert!(numbers.len() <= 1, "solved: {numbers:?}");
 }

@@ -2,13 +2,10 @@
 //! two READMEs.
 
 use labkit_lab::executor::in_order;
-use labkit_lab::{
-    Equivalent, Expect, LabFolder, Language, LintOptions, LintResult, Text, lint_lab, lint_with,
-    lint_without_mutants,
-};
+use labkit_lab::{Equivalent, Expect, LabFolder, Language, LintOptions, LintResult, Text, lint_with};
 use parking_lot::Mutex;
 
-use crate::lab_from_yaml;
+use crate::{lab_from_yaml, lint_lab, lint_without_mutants};
 
 /// A lab with one check, and two wrong submissions that do nothing.
 fn lab(check: &str, steps: &str) -> LabFolder {

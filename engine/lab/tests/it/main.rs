@@ -7,7 +7,6 @@ mod containers;
 mod copies;
 mod course;
 mod deeds;
-mod digests;
 mod drills;
 mod identities;
 mod kubectl;
@@ -15,6 +14,7 @@ mod lint;
 mod live;
 mod nodes;
 mod picture;
+mod program_edits;
 mod programs;
 mod raft;
 mod random_play;
@@ -27,14 +27,13 @@ mod timing;
 mod trials;
 mod variants;
 mod verbs;
-mod why;
 
 use std::path::{Path, PathBuf};
 
 use labkit_cluster::Cluster;
 use labkit_lab::{
-    Files, GradeOptions, LabFolder, Language, MemoryFiles, Report, Session, Submission, grade, load_course,
-    load_lab, render_plain,
+    Files, GradeOptions, LabFolder, Language, LintOptions, LintResult, MemoryFiles, Report, Session,
+    Submission, executor, grade, lint_with, load_course, load_lab, render_plain,
 };
 use labkit_sim::Pace;
 
@@ -126,6 +125,28 @@ fn grade_solution(cluster: &str, setup: &str, tasks: &str, steps: &str) -> Repor
 /// Grades a student's submission.
 fn graded(lab: &LabFolder, submission: &Submission, seed: u64) -> Report {
     grade(lab, submission, &GradeOptions { seed, ..GradeOptions::default() })
+}
+
+/// Lints a lab on the current thread, on seeds 1 to `seeds`.
+fn lint_lab(lab: &LabFolder, seeds: u64) -> LintResult {
+    lint_with(
+        lab,
+        LintOptions { seeds, mutants: true, probes: true, executor: &executor::in_order, progress: &|_| {} },
+    )
+}
+
+/// Like [`lint_lab`], but with the lab's own submissions only.
+fn lint_without_mutants(lab: &LabFolder, seeds: u64) -> LintResult {
+    lint_with(
+        lab,
+        LintOptions {
+            seeds,
+            mutants: false,
+            probes: false,
+            executor: &executor::in_order,
+            progress: &|_| {},
+        },
+    )
 }
 
 /// Returns the error or the output of each step.

@@ -1,5 +1,5 @@
 //! Random actions in live labs. The score of the live lab must be the same as that of the exported submission.
-//! `LABKIT_PLAYS` sets the number of runs, and `LABKIT_PLAY` repeats a single one.
+//! `LABKIT_SEEDS` sets the number of runs, and `LABKIT_PLAY` repeats a single one.
 
 use std::time::Duration;
 
@@ -10,6 +10,7 @@ use labkit_cluster::etcd::{DeleteRangeRequest, PutRequest, RangeRequest};
 use labkit_lab::duration::LabDuration;
 use labkit_lab::{LabFolder, Report, Session, Submission};
 use labkit_sim::{Pace, Rng, Seed, run};
+use labkit_test_host::{is_thorough, number_in};
 use rand::seq::SliceRandom;
 use rand::{Rng as _, RngCore};
 use serde_json::{Value, json};
@@ -17,8 +18,8 @@ use serde_json::{Value, json};
 use crate::labs;
 use crate::replay::{grade_file, open, put_if_unchanged, write};
 
-/// Without `LABKIT_PLAYS`, only every eighth lab of the course is run.
-const SAMPLE_STEP: usize = 8;
+/// The quick run plays every sixteenth lab of the course, and the thorough run all.
+const SAMPLE_STEP: usize = 16;
 
 /// Every seventh run has a break, which is longer than Events are kept. The first of them, which is always run, is in a
 /// lab that is fast to simulate.
@@ -28,11 +29,12 @@ const BREAK: Duration = Duration::from_secs(70 * 60);
 
 #[test]
 fn a_submission_gets_the_same_points_as_the_live_lab() {
-    let setting = |name: &str| std::env::var(name).ok().map(|number| number.parse::<u64>().unwrap());
-    let (labs, only) = (labs(), setting("LABKIT_PLAY"));
-    let plays: Vec<u64> = match (only, setting("LABKIT_PLAYS")) {
+    let labs = labs();
+    let only = number_in("LABKIT_PLAY");
+    let plays: Vec<u64> = match (only, number_in("LABKIT_SEEDS")) {
         (Some(play), _) => vec![play],
         (None, Some(count)) => (0..count).collect(),
+        (None, None) if is_thorough() => (0..labs.len() as u64).collect(),
         (None, None) => (0..labs.len() as u64).step_by(SAMPLE_STEP).chain([FIRST_BREAK]).collect(),
     };
     let (mut differing, mut earned) = (Vec::new(), 0);

@@ -159,7 +159,7 @@ pub fn put_if_unchanged(key: &str, guard: &str, revision: i64) -> TxnRequest {
 }
 
 #[test]
-fn every_request_to_etcd_is_repeated() {
+fn leases_transactions_watches_and_users_of_etcd_are_replayed() {
     let checks = [
         "etcd: {keys: [{key: won, value: x}, {prefix: lost, count: 0}, {prefix: binary, count: 1}]}",
         "trace: {order: [{kind: UserAdd}, {to: etcd2, kind: Range, fields: {serializable: true}}]}",

@@ -2,7 +2,7 @@
 
 use labkit_cluster::etcd::PutRequest;
 use labkit_lab::duration::LabDuration;
-use labkit_lab::{GradeOptions, LabFolder, Session, Snapshot, grade, lint_without_mutants};
+use labkit_lab::{GradeOptions, LabFolder, Session, Snapshot, grade};
 use labkit_sim::Pace;
 
 const FIRST: &str = "
@@ -91,7 +91,7 @@ fn lint_grades_the_solution_in_every_case() {
             "\n- etcdctl: put begun x\n- {{task: second, only: {{door: front}}, etcdctl: put front {front}}}\
              \n- {{only: {{door: back}}, etcdctl: put back {back}}}"
         );
-        let problems = lint_without_mutants(&lab(&[FIRST, SECOND], &steps), 1).problems;
+        let problems = crate::lint_without_mutants(&lab(&[FIRST, SECOND], &steps), 1).problems;
         assert_eq!(
             problems.iter().filter(|problem| problem.en.starts_with("solution")).count(),
             failures,

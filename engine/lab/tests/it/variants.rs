@@ -55,7 +55,7 @@ fn a_check_shows_the_value_that_it_found_but_not_the_variant() {
 }
 
 #[test]
-fn every_kind_of_check_masks_the_values_that_it_reads_but_not_its_own_words() {
+fn checks_mask_the_values_that_they_read_but_not_their_own_words() {
     let checks = [
         ("etcd: {keys: [{key: '${v}'}]}", "a key that the task asks for is not in etcd"),
         (

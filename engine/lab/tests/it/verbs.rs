@@ -395,7 +395,7 @@ fn a_lab_boots_from_a_kubeadm_file() {
     assert_eq!(report.steps[1].output.trim(), "ok");
     let lab = crate::lab_from_yaml(cluster, " []", tasks, steps);
     assert_eq!(lab.lab.cluster.api_server.as_ref().unwrap().certificate_names, ["api.example"]);
-    let warnings = labkit_lab::lint_lab(&lab, 0).warnings;
+    let warnings = crate::lint_lab(&lab, 0).warnings;
     let warned = |text: &str| warnings.iter().any(|warning| warning.en.contains(text));
     assert!(
         warned("unknown field \"metadata\"") && warned("cannot reach other hosts, so labkit runs 3"),

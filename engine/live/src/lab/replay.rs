@@ -1,8 +1,8 @@
 //! Grades the work in a running lab as the instructor will, and reports work that a submission cannot contain.
 
 use labkit_lab::{
-    CheckReport, FILE_BYTES_MAX, GradeOptions, Language, MemoryFiles, Omission, Report, Submission, Text,
-    load_submission, render_plain, text,
+    CheckReport, FILE_BYTES_MAX, GradeOptions, Language, MemoryFiles, Omission, Release, Report, Submission,
+    Text, load_submission, render_plain, text,
 };
 
 use super::LiveLab;
@@ -44,7 +44,7 @@ pub(super) async fn replay(live: &LiveLab) -> Result<Replay, Failure> {
 }
 
 async fn compare(live: &LiveLab, shown: &Report, submission: Submission) -> Result<Replay, Failure> {
-    let text = submission.to_yaml();
+    let text = Release::current().to_yaml_comment() + &submission.to_yaml();
     let graded = grade_text(live, &text, live.session.variant_seed()).await?;
     let lost = lost_points(shown, &graded, left_out(live));
     Ok(Replay { submission, text, graded, lost })

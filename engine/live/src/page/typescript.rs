@@ -99,5 +99,5 @@ fn object(schema: &Value) -> String {
 #[test]
 fn the_types_of_the_page_are_up_to_date() {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../book/theme/lab/protocol.d.ts");
-    labkit_sim::testing::check_golden(file, &declarations());
+    labkit_test_host::check_golden(file, &declarations());
 }

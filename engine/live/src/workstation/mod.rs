@@ -28,7 +28,7 @@ pub(crate) use host::end;
 
 /// Check your work, inject faults, and control the clock of the running lab.
 #[derive(Debug, Parser)]
-#[command(name = "labkit", version)]
+#[command(name = "labkit", version = labkit_lab::Release::version_line())]
 struct Arguments {
     #[command(flatten, next_help_heading = "Global options")]
     output: OutputOptions,

@@ -11,6 +11,7 @@ use futures::future::BoxFuture;
 use k8s_openapi::api::core::v1::{Namespace, Service};
 use k8s_openapi::api::discovery::v1::EndpointSlice;
 use labkit_client::{Client, Informer, ListParams};
+use labkit_flags::{ErrorKind, Flag, FlagSet, Syntax};
 use parking_lot::Mutex;
 use sha2::{Digest, Sha512};
 
@@ -95,6 +96,7 @@ impl DnsServer {
 
     async fn serve(&self, command: &[String], container: &dyn DnsContainer) -> Result<Infallible, String> {
         let path = corefile_path(command)?;
+        let path = path.as_deref();
         let read = || match path {
             None => Ok(KUBEADM_COREFILE.to_owned()),
             Some(path) => container.read(path).map_err(|why| format!("open {path}: {}", why.to_lowercase())),
@@ -167,14 +169,16 @@ impl DnsServer {
 }
 
 /// Returns the value of `-conf`. Without it, the server runs with kubeadm's Corefile.
-fn corefile_path(command: &[String]) -> Result<Option<&str>, String> {
-    let words = command.iter().skip_while(|word| !word.starts_with('-')).flat_map(|word| word.splitn(2, '='));
-    match words.collect::<Vec<&str>>()[..] {
-        [] => Ok(None),
-        ["-conf" | "--conf"] => Err("flag needs an argument: -conf".to_owned()),
-        ["-conf" | "--conf", path] => Ok(Some(path)),
-        ["-conf" | "--conf", _, other, ..] | [other, ..] => {
-            Err(format!("labkit does not support {other} here"))
-        }
+fn corefile_path(command: &[String]) -> Result<Option<String>, String> {
+    let arguments: Vec<&String> = command.iter().skip_while(|word| !word.starts_with('-')).collect();
+    let unsupported = |word: &str| {
+        let name = word.split_once('=').map_or(word, |(name, _)| name);
+        format!("labkit does not support {name} here")
+    };
+    match FlagSet::new(Syntax::Go, [Flag::value("conf")]).parse(&arguments) {
+        Ok(flags) if flags.operands.is_empty() => Ok(flags.value("conf").map(str::to_owned)),
+        Ok(flags) => Err(unsupported(&flags.operands[0])),
+        Err(error) if matches!(error.kind, ErrorKind::Unknown(_)) => Err(unsupported(&error.word)),
+        Err(error) => Err(error.to_string()),
     }
 }

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use k8s_openapi::api::core::v1::{Namespace, Pod};
 use k8s_openapi::api::networking::v1::NetworkPolicy;
+use labkit_client::pods::has_ended;
 use serde::{Deserialize, Serialize};
 
 use super::policy::{OtherSide, Policy};
@@ -114,8 +115,7 @@ impl PolicySet {
 /// Returns a running pod by its address. Policies do not apply to pods on the host's network.
 fn facts(pod: &Pod) -> Option<(Ipv4Addr, PodFacts)> {
     let (spec, status) = (pod.spec.as_ref()?, pod.status.as_ref()?);
-    let has_ended = matches!(status.phase.as_deref(), Some("Succeeded" | "Failed"));
-    if spec.host_network == Some(true) || has_ended {
+    if spec.host_network == Some(true) || has_ended(pod) {
         return None;
     }
     Some((status.pod_ip.as_deref()?.parse().ok()?, PodFacts::of(pod)))

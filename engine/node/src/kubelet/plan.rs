@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use k8s_openapi::api::core::v1::{Container, ContainerRestartRule, EphemeralContainer, Pod, PodSpec};
+use labkit_client::pods::has_ended;
 
 use super::pod_status::Health;
 use crate::machine::{ContainerState, ContainerView, PodView};
@@ -34,9 +35,7 @@ pub(crate) fn plan(
     health: &BTreeMap<String, Health>,
 ) -> Plan {
     let Some(spec) = &pod.spec else { return Plan::default() };
-    let phase = pod.status.as_ref().and_then(|status| status.phase.as_deref());
-    let has_ended = matches!(phase, Some("Succeeded" | "Failed"));
-    if has_failed_to_initialize(spec, view) || has_finished(spec, view, has_ended) {
+    if has_failed_to_initialize(spec, view) || has_finished(spec, view, has_ended(pod)) {
         return Plan { is_finished: true, ..Plan::default() };
     }
     let Some(sandbox) = &view.sandbox else { return Plan { new_sandbox: true, ..Plan::default() } };

@@ -10,6 +10,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{Pod, PodStatus};
 use labkit_client::EventType;
+use labkit_client::pods::has_ended;
 use labkit_sim::{RecordId, caused_by, current_cause};
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
@@ -318,8 +319,7 @@ impl PodWorker {
 
     /// Whether the pod had ended before this kubelet started.
     fn was_terminal_at_start(&self) -> bool {
-        let phase = self.pod.status.as_ref().and_then(|status| status.phase.as_deref());
-        self.reported.is_none() && matches!(phase, Some("Succeeded" | "Failed"))
+        self.reported.is_none() && has_ended(&self.pod)
     }
 
     /// Reports the pod's status, and starts and stops probes to match the running containers.

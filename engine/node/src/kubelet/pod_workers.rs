@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use k8s_openapi::api::core::v1::Pod;
 use labkit_api::ObjectKey;
+use labkit_client::pods::has_ended;
 use labkit_client::{Change, Changes, Informer};
 use labkit_sim::{RecordId, caused_by, log_info};
 use tokio::sync::mpsc;
@@ -136,8 +137,7 @@ impl PodWorkers {
         if is_being_deleted(&pod) && !change.old.as_ref().is_some_and(is_being_deleted) {
             log_sync("DELETE", false, &change.key);
         }
-        let phase = pod.status.as_ref().and_then(|status| status.phase.as_deref());
-        let has_ended = matches!(phase, Some("Succeeded" | "Failed"));
+        let has_ended = has_ended(&pod);
         if !self.has(&uid) {
             self.start(&pod, &change.key, None);
         }

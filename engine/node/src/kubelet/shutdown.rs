@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use k8s_openapi::api::core::v1::Pod;
+use labkit_client::pods::has_ended;
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 
@@ -27,10 +28,7 @@ pub(super) async fn end_pods(
     pods: &[Arc<Pod>],
     evict: &mpsc::UnboundedSender<(String, Eviction)>,
 ) {
-    let is_active = |pod: &Pod| {
-        let phase = pod.status.as_ref().and_then(|status| status.phase.as_deref());
-        !is_mirror(pod) && !matches!(phase, Some("Succeeded" | "Failed"))
-    };
+    let is_active = |pod: &Pod| !is_mirror(pod) && !has_ended(pod);
     tokio::time::sleep(TAINT_DELAY).await;
     for (are_critical, grace_max) in [(false, GRACE - GRACE_CRITICAL), (true, GRACE_CRITICAL)] {
         let group = pods.iter().filter(|pod| is_active(pod) && is_critical(pod) == are_critical);

@@ -1,17 +1,19 @@
 //! Objects that watch over a workload: autoscalers and disruption budgets. Their trouble usually lies in its pods.
 
+use labkit_api::json::Json;
+use labkit_api::pod_phase::PodPhase;
 use labkit_text::text;
 
 use super::bad_condition;
 use crate::Inquiry;
 use crate::answer::{Chain, between};
-use crate::objects::{Object, Pointers};
+use crate::objects::Object;
 
 impl Inquiry<'_> {
     pub(super) async fn autoscaling(&self, autoscaler: &Object) -> Option<Chain> {
         let (mut chain, target) = (bad_condition(autoscaler)?, &autoscaler["spec"]["scaleTargetRef"]);
-        let id = self.objects.id(target.text("/kind"), &autoscaler.id.namespace, target.text("/name"));
-        let message = autoscaler.condition("ScalingActive").text("/message");
+        let id = self.objects.id(target["kind"].text(), &autoscaler.id.namespace, target["name"].text());
+        let message = autoscaler.condition("ScalingActive")["message"].text();
         match (self.objects.get(&id), between(message, "missing request for ", ' ')) {
             (None, _) => chain.push(self.missing(&id).open()),
             (Some(_), Some(resource)) => {
@@ -36,7 +38,7 @@ impl Inquiry<'_> {
 
     pub(super) async fn budget(&self, budget: &Object) -> Option<Chain> {
         let (id, mut pods) = (&budget.id, self.objects.list("Pod", &budget.id.namespace));
-        if budget.number("/status/disruptionsAllowed")? > 0 {
+        if budget["status"]["disruptionsAllowed"].as_i64()? > 0 {
             return None;
         }
         pods.retain(|pod| pod.is_selected_by(&budget["spec"]["selector"]) && !pod.has_ended());
@@ -44,7 +46,7 @@ impl Inquiry<'_> {
             return Some(vec![id.setting("selector", text!("The {id} selects no pod.")).open()]);
         }
         let (ready, needed) =
-            (budget.number("/status/currentHealthy")?, budget.number("/status/desiredHealthy")?);
+            (budget["status"]["currentHealthy"].as_i64()?, budget["status"]["desiredHealthy"].as_i64()?);
         let link = id.setting(
             "spec",
             text!(

@@ -3,6 +3,8 @@
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use labkit_api::json::Json;
+use labkit_api::pod_phase::PodPhase;
 use labkit_cluster::network::route::End;
 use labkit_cluster::{Call, CallEnd};
 use labkit_text::text;
@@ -11,7 +13,7 @@ use super::containers::containers_of;
 use super::policies::denial;
 use crate::Inquiry;
 use crate::answer::{Chain, Link, chain, misfit, some_of};
-use crate::objects::{Object, Pointers};
+use crate::objects::Object;
 
 /// How far back the calls of a running pod count.
 const RECENT: Duration = Duration::from_secs(60);
@@ -30,7 +32,7 @@ impl Inquiry<'_> {
     ) -> BoxFuture<'a, Option<Chain>> {
         Box::pin(async move {
             let address =
-                pod.text("/status/podIP").parse().ok().filter(|_| pod["spec"]["hostNetwork"] != true)?;
+                pod["status"]["podIP"].text().parse().ok().filter(|_| pod["spec"]["hostNetwork"] != true)?;
             let own = Vec::from_iter(
                 tried
                     .iter()
@@ -109,7 +111,7 @@ impl Inquiry<'_> {
             self.objects
                 .list(kind, "")
                 .into_iter()
-                .find(|own| own.text(pointer) == address && !own.has_ended())
+                .find(|own| own.at_pointer(pointer).text() == address && !own.has_ended())
         })
     }
 
@@ -131,7 +133,7 @@ impl Inquiry<'_> {
     }
 
     async fn obstacle_of_service(&self, pod: &Object, call: &Call, service: &Object) -> Option<Chain> {
-        let (target, ports, port) = (&service.id, service.items("/spec/ports"), call.sent.port);
+        let (target, ports, port) = (&service.id, service["spec"]["ports"].items(), call.sent.port);
         if let Some(step) = denial(call) {
             // A policy also drops a call that the Service forwards to the wrong port.
             let own = self.service(service, "/").await;
@@ -169,7 +171,7 @@ fn last_failure(calls: &[Call]) -> Option<&Call> {
 }
 
 pub(super) fn no_such_port(service: &Object, port: &str) -> Link {
-    let ports = service.items("/spec/ports").iter().map(|own| match own.text("/name") {
+    let ports = service["spec"]["ports"].items().iter().map(|own| match own["name"].text() {
         "" => own["port"].to_string(),
         name => format!("{} ({name})", own["port"]),
     });

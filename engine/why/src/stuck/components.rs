@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
 use labkit_api::ObjectKey;
+use labkit_api::json::Json;
 use labkit_cluster::node::{Machine, PodContainer};
 use labkit_cluster::{ComponentInfo, Target};
 use labkit_sim::ComponentState;
@@ -11,7 +12,7 @@ use labkit_text::{Text, text};
 
 use crate::Inquiry;
 use crate::answer::{Chain, Link, Origin, chain, quote};
-use crate::objects::{Object, Pointers};
+use crate::objects::Object;
 
 /// Kubelets renew their leases every 10 seconds, and leaders every 2.
 const HEARTBEAT_LATE: Duration = Duration::from_secs(12);
@@ -116,7 +117,7 @@ impl Inquiry<'_> {
             return self.stopped(first);
         };
         let renewed: Timestamp =
-            self.objects.find("Lease", "kube-system", program)?.text("/spec/renewTime").parse().ok()?;
+            self.objects.find("Lease", "kube-system", program)?["spec"]["renewTime"].text().parse().ok()?;
         let age = self.cluster.world().clock().now().duration_since(renewed);
         let text = text!(
             "{program} runs, but has not renewed its Lease for {seconds} s, so it does not lead.",
@@ -133,7 +134,8 @@ impl Inquiry<'_> {
     /// Explains why a node takes no pods, unless it is only cordoned.
     pub(super) fn node(&self, node: &Object) -> Option<Chain> {
         let is_bad = |own: &&serde_json::Value| (own["type"] == "Ready") != (own["status"] == "True");
-        let condition = || Some(super::says(&node.id, node.items("/status/conditions").iter().find(is_bad)?));
+        let condition =
+            || Some(super::says(&node.id, node["status"]["conditions"].items().iter().find(is_bad)?));
         let components = ["node", "kubelet"].map(|part| format!("{part}/{}", node.id.name)).to_vec();
         self.silent_node(&node.id.name).or_else(|| {
             Some(chain(

@@ -1,12 +1,14 @@
 //! Containers that cannot start, that keep ending, or that are not ready.
 
 use jiff::{SignedDuration, Timestamp};
+use labkit_api::json::Json;
+use labkit_api::pod_phase::PodPhase;
 use labkit_text::text;
 use serde_json::Value;
 
 use crate::Inquiry;
 use crate::answer::{Chain, between, chain, quote};
-use crate::objects::{Object, Pointers};
+use crate::objects::Object;
 use crate::outside::container_id;
 
 /// A container that has restarted more than once counts as crashing until it has run this long.
@@ -26,15 +28,18 @@ pub(super) struct Container<'a> {
 
 /// Returns the init containers, and then the others.
 pub(super) fn containers_of(pod: &Object) -> impl Iterator<Item = Container<'_>> {
-    let lists = [
-        ("/spec/initContainers", "/status/initContainerStatuses"),
-        ("/spec/containers", "/status/containerStatuses"),
-    ];
+    let lists = [("initContainers", "initContainerStatuses"), ("containers", "containerStatuses")];
     lists.into_iter().flat_map(move |(specs, statuses)| {
-        pod.items(specs).iter().map(move |spec| {
-            let status = pod.items(statuses).iter().find(|status| status["name"] == spec["name"]);
+        pod["spec"][specs].items().iter().map(move |spec| {
+            let status = pod["status"][statuses].items().iter().find(|status| status["name"] == spec["name"]);
             let is_init = specs.contains("init") && spec["restartPolicy"] != "Always";
-            Container { pod, name: spec.text("/name"), spec, status: status.unwrap_or(&Value::Null), is_init }
+            Container {
+                pod,
+                name: spec["name"].text(),
+                spec,
+                status: status.unwrap_or(&Value::Null),
+                is_init,
+            }
         })
     })
 }
@@ -51,9 +56,9 @@ impl Inquiry<'_> {
 
     /// Explains the last restart in a pod that works again.
     pub(crate) fn restart(&self, pod: &Object) -> Option<Chain> {
-        let container = containers_of(pod).find(|own| own.status.number("/restartCount") > Some(0))?;
+        let container = containers_of(pod).find(|own| own.status["restartCount"].as_i64() > Some(0))?;
         let (name, end) = (container.name, &container.status["lastState"]["terminated"]);
-        let (count, node) = (container.status["restartCount"].as_u64()?, pod.text("/spec/nodeName"));
+        let (count, node) = (container.status["restartCount"].as_u64()?, pod["spec"]["nodeName"].text());
         let restarted = text!(
             "The kubelet has restarted its container {name} {count} time."
                 | "The kubelet has restarted its container {name} {count} times."
@@ -81,7 +86,7 @@ impl Inquiry<'_> {
             };
             return Some(chain(link, chain(pod.id.link(text), fault)));
         }
-        let (code, command) = (end.number("/exitCode")?, format!("{} --previous", container.logs_command()));
+        let (code, command) = (end["exitCode"].as_i64()?, format!("{} --previous", container.logs_command()));
         let text = text!(
             "The container had ended with code {code}. labkit does not know why, but its log may tell."
         );
@@ -92,8 +97,8 @@ impl Inquiry<'_> {
     async fn container(&self, container: Container<'_>) -> Option<Chain> {
         let Container { pod, name, status, .. } = container;
         let (id, state) = (&pod.id, &status["state"]);
-        let message = quote(state.text("/waiting/message"));
-        match state.text("/waiting/reason") {
+        let message = quote(state["waiting"]["message"].text());
+        match state["waiting"]["reason"].text() {
             "ErrImagePull" | "ImagePullBackOff" | "InvalidImageName" | "ErrImageNeverPull" => {
                 return Some(self.image(container));
             }
@@ -108,13 +113,13 @@ impl Inquiry<'_> {
             _ => {}
         }
         let (now, last) = (self.cluster.world().clock().now(), &status["lastState"]["terminated"]);
-        let started = state.text("/running/startedAt").parse::<Timestamp>().ok();
+        let started = state["running"]["startedAt"].text().parse::<Timestamp>().ok();
         let is_young = started.is_some_and(|started| now.duration_since(started) < STABLE_AFTER);
-        let restarts = status.number("/restartCount").unwrap_or_default();
+        let restarts = status["restartCount"].as_i64().unwrap_or_default();
         // A probe takes its time to kill a container that starts slowly, and takes as long each time.
-        let time = |field| last.text(field).parse::<Timestamp>().ok();
+        let time = |field: &str| last[field].text().parse::<Timestamp>().ok();
         let lifetime =
-            time("/finishedAt").zip(time("/startedAt")).map(|(end, start)| end.duration_since(start));
+            time("finishedAt").zip(time("startedAt")).map(|(end, start)| end.duration_since(start));
         let is_next = started.zip(lifetime).is_some_and(|(started, lifetime)| {
             lifetime < LOOP_MAX && now.duration_since(started) < lifetime + STABLE_AFTER
         });
@@ -134,16 +139,16 @@ impl Inquiry<'_> {
     }
 
     fn image(&self, Container { pod, spec, status, .. }: Container<'_>) -> Chain {
-        let (id, image) = (&pod.id, spec.text("/image"));
+        let (id, image) = (&pod.id, spec["image"].text());
         let failure = self.objects.event(pod, |_, message| message.starts_with("Failed to pull"));
-        let message = failure.unwrap_or(status.text("/state/waiting/message"));
+        let message = failure.unwrap_or(status["state"]["waiting"]["message"].text());
         // The message repeats the image in each of its parts.
         let reason = message.rsplit_once("\": ").map_or(message, |(_, reason)| reason);
         let link =
             id.link(text!("The {id} cannot pull its image {image}: \"{reason}\"", reason = quote(reason)));
-        let secrets = pod.items("/spec/imagePullSecrets").iter();
+        let secrets = pod["spec"]["imagePullSecrets"].items().iter();
         let mut secrets =
-            secrets.map(|secret| self.objects.id("Secret", &id.namespace, secret.text("/name")));
+            secrets.map(|secret| self.objects.id("Secret", &id.namespace, secret["name"].text()));
         match secrets.find(|secret| self.objects.get(secret).is_none() && !message.contains("not found")) {
             Some(secret) => vec![link, self.missing(&secret)],
             None => self.in_template(link, pod, "image"),
@@ -152,8 +157,8 @@ impl Inquiry<'_> {
 
     async fn ended(&self, container: Container<'_>, end: &Value) -> Chain {
         let Container { pod, name, .. } = container;
-        let (id, code) = (&pod.id, end.number("/exitCode").unwrap_or_default());
-        if let Some(command) = self.ending_command(pod.text("/spec/nodeName"), end) {
+        let (id, code) = (&pod.id, end["exitCode"].as_i64().unwrap_or_default());
+        if let Some(command) = self.ending_command(pod["spec"]["nodeName"].text(), end) {
             return vec![id.link(text!("The container {name} of the {id} was stopped.")), command];
         }
         if let Some(mut chain) = self.killed(container, end) {
@@ -166,7 +171,7 @@ impl Inquiry<'_> {
             return chain;
         }
         if end["reason"] == "StartError" || end["reason"] == "ContainerCannotRun" {
-            let message = end.text("/message");
+            let message = end["message"].text();
             let message =
                 quote(message.split_once("container process: ").map_or(message, |(_, reason)| reason));
             let link = id.link(text!("The container {name} of the {id} cannot start: \"{message}\""));
@@ -186,10 +191,10 @@ impl Inquiry<'_> {
         let Container { pod, name, spec, .. } = container;
         let id = &pod.id;
         if end["reason"] == "OOMKilled" {
-            let limit = spec.text("/resources/limits/memory");
+            let limit = spec["resources"]["limits"]["memory"].text();
             let link = id.link(text!("The container {name} of the {id} was killed, because it needs more memory than its limit of {limit}."));
             let is_default =
-                pod.text("/metadata/annotations/kubernetes.io~1limit-ranger").contains("limit for");
+                pod["metadata"]["annotations"]["kubernetes.io/limit-ranger"].text().contains("limit for");
             return Some(
                 match self.objects.list("LimitRange", &id.namespace).first().filter(|_| is_default) {
                     Some(range) => vec![
@@ -200,7 +205,7 @@ impl Inquiry<'_> {
                 },
             );
         }
-        let machine = self.cluster.machine(pod.text("/spec/nodeName"));
+        let machine = self.cluster.machine(pod["spec"]["nodeName"].text());
         let is_stopped = machine.and_then(|machine| machine.has_stopped(container_id(end)));
         if is_stopped == Some(false) {
             return None;

@@ -1,5 +1,6 @@
 //! Ingresses: their class, their controller, their certificates and their backends.
 
+use labkit_api::json::Json;
 use labkit_text::text;
 use serde_json::{Value, json};
 
@@ -7,11 +8,11 @@ use super::calls::no_such_port;
 use super::policies::denial;
 use crate::Inquiry;
 use crate::answer::{Chain, chain, misfit};
-use crate::objects::{Object, Pointers};
+use crate::objects::Object;
 
 impl Inquiry<'_> {
     pub(super) async fn ingress(&self, ingress: &Object) -> Option<Chain> {
-        let (id, class) = (&ingress.id, ingress.text("/spec/ingressClassName"));
+        let (id, class) = (&ingress.id, ingress["spec"]["ingressClassName"].text());
         if !class.is_empty() && self.objects.find("IngressClass", "", class).is_none() {
             let link = id.setting(
                 "ingressClassName",
@@ -20,20 +21,21 @@ impl Inquiry<'_> {
             return Some(misfit(link, self.missing(&self.objects.id("IngressClass", "", class))));
         }
         let mut controllers = self.objects.list("Service", "");
-        controllers.retain(|own| own.text("/metadata/labels/app.kubernetes.io~1name").contains("ingress"));
+        controllers
+            .retain(|own| own["metadata"]["labels"]["app.kubernetes.io/name"].text().contains("ingress"));
         if let Some(rest) = self.first_of(&controllers).await {
             return Some(chain(id.link(text!("The controller of the {id} does not work.")), rest));
         }
-        if class.is_empty() && ingress.items("/status/loadBalancer/ingress").is_empty() {
+        if class.is_empty() && ingress["status"]["loadBalancer"]["ingress"].items().is_empty() {
             return Some(vec![id.setting(
                 "ingressClassName",
                 text!("No controller serves the {id}, which has no ingressClassName."),
             )]);
         }
-        for name in ingress
-            .items("/spec/tls")
+        for name in ingress["spec"]["tls"]
+            .items()
             .iter()
-            .map(|tls| tls.text("/secretName"))
+            .map(|tls| tls["secretName"].text())
             .filter(|name| !name.is_empty())
         {
             let secret = self.objects.id("Secret", &id.namespace, name);
@@ -42,10 +44,10 @@ impl Inquiry<'_> {
                 return Some(misfit(link, self.missing(&secret)));
             }
         }
-        let paths = ingress.items("/spec/rules").iter().flat_map(|rule| rule.items("/http/paths"));
+        let paths = ingress["spec"]["rules"].items().iter().flat_map(|rule| rule["http"]["paths"].items());
         let default = ingress["spec"].get("defaultBackend").map(|backend| ("/", backend));
         for (path, backend) in
-            Vec::from_iter(paths.map(|path| (path.text("/path"), &path["backend"])).chain(default))
+            Vec::from_iter(paths.map(|path| (path["path"].text(), &path["backend"])).chain(default))
         {
             if let Some(chain) = self.backend(ingress, path, &backend["service"], &controllers).await {
                 return Some(chain);
@@ -62,7 +64,7 @@ impl Inquiry<'_> {
         controllers: &[&Object],
     ) -> Option<Chain> {
         let (id, wanted) = (&ingress.id, backend.get("port")?);
-        let target = self.objects.id("Service", &id.namespace, backend.text("/name"));
+        let target = self.objects.id("Service", &id.namespace, backend["name"].text());
         let link = id
             .setting("backend", text!("The {id} sends requests for {path} to the {target}."))
             .neutral(true)
@@ -70,12 +72,12 @@ impl Inquiry<'_> {
         let Some(service) = self.objects.get(&target) else {
             return Some(misfit(link, self.missing(&target)));
         };
-        let (ports, name) = (service.items("/spec/ports"), wanted.text("/name"));
+        let (ports, name) = (service["spec"]["ports"].items(), wanted["name"].text());
         let Some(port) = ports
             .iter()
             .find(|port| port["port"] == wanted["number"] || (!name.is_empty() && port["name"] == name))
         else {
-            let port = wanted.number("/number").map_or_else(|| name.to_owned(), |number| number.to_string());
+            let port = wanted["number"].as_i64().map_or_else(|| name.to_owned(), |number| number.to_string());
             return Some(misfit(link, no_such_port(service, &port)));
         };
         let is_plain = path.starts_with('/') && !path.contains(['(', '*', '$']);
@@ -97,7 +99,7 @@ impl Inquiry<'_> {
         let pods = self.objects.list("Pod", &controller?.id.namespace);
         let proxy = pods.into_iter().find(|pod| pod.is("Ready") && pod.is_selected_by(&selector))?;
         let probe = self
-            .connect(proxy, service.text("/spec/clusterIP"), u16::try_from(port.number("/port")?).ok()?)
+            .connect(proxy, service["spec"]["clusterIP"].text(), u16::try_from(port["port"].as_i64()?).ok()?)
             .await?;
         self.obstacle(
             proxy,

@@ -1,15 +1,17 @@
 //! Jobs and CronJobs.
 
+use labkit_api::json::Json;
+use labkit_api::pod_phase::PodPhase;
 use labkit_text::text;
 
 use super::containers::containers_of;
 use crate::Inquiry;
 use crate::answer::{Chain, chain, quote};
-use crate::objects::{Object, Pointers};
+use crate::objects::Object;
 
 impl Inquiry<'_> {
     pub(super) async fn cron_job(&self, cron_job: &Object) -> Option<Chain> {
-        let (id, schedule) = (&cron_job.id, cron_job.text("/spec/schedule"));
+        let (id, schedule) = (&cron_job.id, cron_job["spec"]["schedule"].text());
         if cron_job["spec"]["suspend"] == true {
             return Some(vec![id.setting("suspend", text!("The {id} is suspended, so it creates no Jobs."))]);
         }
@@ -57,7 +59,7 @@ impl Inquiry<'_> {
                     text!("The controller reports about the {id}: \"{message}\"", message = quote(message)),
                 )])
             }
-            _ if let Some(seconds @ ..10) = cron_job.number("/spec/startingDeadlineSeconds")
+            _ if let Some(seconds @ ..10) = cron_job["spec"]["startingDeadlineSeconds"].as_i64()
                 && jobs.is_empty() =>
             {
                 let text = text!(
@@ -85,7 +87,7 @@ impl Inquiry<'_> {
                 workload.setting("suspend", text!("The {id} is suspended, so it starts no pods.")),
             ]);
         }
-        if job.number("/spec/parallelism") == Some(0) {
+        if job["spec"]["parallelism"].as_i64() == Some(0) {
             return Some(vec![
                 workload
                     .setting("parallelism", text!("The {id} has a parallelism of 0, so it starts no pods.")),
@@ -104,8 +106,8 @@ impl Inquiry<'_> {
             return found;
         };
         let link =
-            id.link(text!("The {id} has failed: \"{message}\"", message = quote(failure.text("/message"))));
-        Some(match (found, job.number("/spec/activeDeadlineSeconds")) {
+            id.link(text!("The {id} has failed: \"{message}\"", message = quote(failure["message"].text())));
+        Some(match (found, job["spec"]["activeDeadlineSeconds"].as_i64()) {
             (None, Some(seconds)) if failure["reason"] == "DeadlineExceeded" => {
                 let text = text!("The {workload} allows it {seconds} s, in activeDeadlineSeconds.");
                 vec![link, workload.setting("activeDeadlineSeconds", text)]

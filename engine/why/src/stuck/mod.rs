@@ -20,11 +20,13 @@ mod storage;
 mod workloads;
 
 use futures::future::BoxFuture;
+use labkit_api::json::Json;
+use labkit_api::pod_phase::PodPhase;
 use labkit_text::{Text, text};
 
 use crate::Inquiry;
 use crate::answer::{Chain, Link, Origin, chain, quote, some_of};
-use crate::objects::{Id, Object, Pointers};
+use crate::objects::{Id, Object};
 
 /// Conditions that say that an object of any kind does not work, with their status in that case.
 const BAD_CONDITIONS: [(&str, &str); 7] = [
@@ -81,7 +83,7 @@ impl Inquiry<'_> {
 
     async fn api_service(&self, api: &Object) -> Option<Chain> {
         let (mut links, service) = (bad_condition(api)?, &api["spec"]["service"]);
-        let id = self.objects.id("Service", service.text("/namespace"), service.text("/name"));
+        let id = self.objects.id("Service", service["namespace"].text(), service["name"].text());
         match self.objects.get(&id) {
             Some(service) => links.extend(self.object(service).await.unwrap_or_default()),
             // The APIService may be what is left of something that was removed on purpose.
@@ -91,9 +93,9 @@ impl Inquiry<'_> {
     }
 
     async fn terminating(&self, object: &Object) -> Chain {
-        let (id, node) = (&object.id, object.text("/spec/nodeName"));
+        let (id, node) = (&object.id, object["spec"]["nodeName"].text());
         let deleted = |text| id.link(text).origin(Origin::Deletion { key: id.key.clone() });
-        let finalizers = Vec::from_iter(object.items("/metadata/finalizers").iter().map(|own| own.text("")));
+        let finalizers = Vec::from_iter(object["metadata"]["finalizers"].items().iter().map(Json::text));
         let is_running = id.kind == "Pod" && !node.is_empty() && !object.has_ended();
         if is_running && let Some(silence) = self.node_named(node) {
             let link = deleted(text!(
@@ -116,7 +118,7 @@ impl Inquiry<'_> {
             let mut contents =
                 Vec::from_iter(kinds.flat_map(|kind| self.objects.list(&kind.name, namespace)));
             let is_dependent = |own: &Object| {
-                own.items("/metadata/ownerReferences").iter().any(|owner| owner["uid"] == *uid)
+                own["metadata"]["ownerReferences"].items().iter().any(|owner| owner["uid"] == *uid)
             };
             contents.retain(|own| own.is_terminating() && (id.kind == "Namespace" || is_dependent(own)));
             if let Some(waited_for) = contents.iter().find(|own| own.id != *id) {
@@ -133,11 +135,11 @@ impl Inquiry<'_> {
             }
             let controller =
                 if id.kind == "Namespace" { "namespace-controller" } else { "garbage-collector-controller" };
-            let failure = object.items("/status/conditions").iter().find(|own| own["status"] == "True");
+            let failure = object["status"]["conditions"].items().iter().find(|own| own["status"] == "True");
             let mut apis = self.objects.list("APIService", "");
             apis.retain(|api| {
-                let version = format!("{}/{}", api.text("/spec/group"), api.text("/spec/version"));
-                !api.is("Available") && failure.is_some_and(|own| own.text("/message").contains(&version))
+                let version = format!("{}/{}", api["spec"]["group"].text(), api["spec"]["version"].text());
+                !api.is("Available") && failure.is_some_and(|own| own["message"].text().contains(&version))
             });
             let unavailable = self.first_of(&apis).await.unwrap_or_default();
             let failure = failure.map(|own| chain(says(id, own).open(), unavailable));
@@ -222,9 +224,9 @@ fn bad_condition(object: &Object) -> Option<Chain> {
 }
 
 fn says(id: &Id, condition: &serde_json::Value) -> Link {
-    let (name, status) = (quote(condition.text("/type")), quote(condition.text("/status")));
+    let (name, status) = (quote(condition["type"].text()), quote(condition["status"].text()));
     let message =
-        ["/message", "/reason"].map(|field| condition.text(field)).into_iter().find(|own| !own.is_empty());
+        ["message", "reason"].map(|field| condition[field].text()).into_iter().find(|own| !own.is_empty());
     id.link(text!(
         "The {id} has the condition {name}={status}: \"{message}\"",
         message = quote(message.unwrap_or_default())

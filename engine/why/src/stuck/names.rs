@@ -1,5 +1,6 @@
 //! Names that a pod cannot resolve.
 
+use labkit_api::json::Json;
 use labkit_cluster::network::dns::ResponseCode;
 use labkit_cluster::{Call, CallEnd};
 use labkit_text::text;
@@ -7,7 +8,7 @@ use labkit_text::text;
 use super::calls::has_failed;
 use crate::Inquiry;
 use crate::answer::{Chain, Link, chain, quote};
-use crate::objects::{Id, Object, Pointers};
+use crate::objects::{Id, Object};
 
 impl Inquiry<'_> {
     /// Returns a host for which no query found an address. A resolver first tries the host with each search domain.
@@ -42,7 +43,7 @@ impl Inquiry<'_> {
             id.namespace_flag(),
             quote(host)
         ));
-        let policy = pod.text("/spec/dnsPolicy");
+        let policy = pod["spec"]["dnsPolicy"].text();
         if !policy.starts_with("ClusterFirst") {
             let text = text!("Its dnsPolicy is {policy}, so it does not ask the cluster's DNS server.");
             return chain(link, self.in_template(id.link(text), pod, "dns"));
@@ -94,7 +95,7 @@ impl Inquiry<'_> {
         if service["spec"]["type"] == "ExternalName" {
             let text = text!(
                 "The {id} is an alias for {name}, which does not resolve.",
-                name = service.text("/spec/externalName")
+                name = service["spec"]["externalName"].text()
             );
             return vec![id.setting("externalName", text)];
         }
@@ -103,7 +104,7 @@ impl Inquiry<'_> {
         }
         let member = hostname.map(|name| self.objects.id("Pod", &id.namespace, name));
         if let Some(pod) = member.as_ref().and_then(|member| self.objects.get(member)) {
-            let subdomain = pod.text("/spec/subdomain");
+            let subdomain = pod["spec"]["subdomain"].text();
             if subdomain != id.name {
                 let text = text!(
                     "The {id} has the subdomain `{subdomain}`, so it has no name under the {service}.",
@@ -127,7 +128,7 @@ impl Inquiry<'_> {
             }
         }
         let configuration = self.objects.id("ConfigMap", "kube-system", "coredns");
-        let corefile = self.objects.get(&configuration).map_or("", |own| own.text("/data/Corefile"));
+        let corefile = self.objects.get(&configuration).map_or("", |own| own["data"]["Corefile"].text());
         let text = text!("The {id} exists, but CoreDNS has no record for it.");
         let zone = text!("The {configuration} does not make CoreDNS serve the zone cluster.local.");
         match corefile.contains("kubernetes cluster.local ") {

@@ -3,23 +3,24 @@
 use std::time::Duration;
 
 use labkit_api::ObjectKey;
+use labkit_api::json::Json;
 use labkit_api::resource_path::{self, ResourcePath};
 use labkit_cluster::CallEnd;
 use labkit_text::text;
 
 use crate::Inquiry;
 use crate::answer::{Chain, quote};
-use crate::objects::{Object, Pointers};
+use crate::objects::Object;
 
 const API_SERVER_PORT: u16 = 6443;
 
 impl Inquiry<'_> {
     /// Explains a request of a pod's service account whose latest try was forbidden.
     pub(super) fn forbidden(&self, pod: &Object, since: Duration) -> Option<Chain> {
-        let (id, name) = (&pod.id, pod.text("/spec/serviceAccountName"));
+        let (id, name) = (&pod.id, pod["spec"]["serviceAccountName"].text());
         let forbidden = self.cluster.forbidden_request(&ObjectKey::new(&id.namespace, &id.name));
         // kubectl keeps a connection, and other programs send single messages.
-        let calls = self.cluster.calls_from(pod.text("/status/podIP").parse().ok()?);
+        let calls = self.cluster.calls_from(pod["status"]["podIP"].text().parse().ok()?);
         let call = calls
             .into_iter()
             .rfind(|call| call.end == CallEnd::Http(403) && call.route.packet.port == API_SERVER_PORT);
@@ -33,10 +34,10 @@ impl Inquiry<'_> {
             ["RoleBinding", "ClusterRoleBinding"].iter().flat_map(|kind| self.objects.list(kind, "")),
         );
         let subject = |binding: &'_ Object| {
-            let mut subjects = binding.items("/subjects").iter();
+            let mut subjects = binding["subjects"].items().iter();
             subjects
                 .find(|own| own["kind"] == "ServiceAccount" && own["name"] == name)
-                .map(|own| own.text("/namespace").to_owned())
+                .map(|own| own["namespace"].text().to_owned())
         };
         let own = bindings.iter().find(|binding| {
             subject(binding).is_some_and(|namespace| namespace == id.namespace || namespace.is_empty())
@@ -48,9 +49,9 @@ impl Inquiry<'_> {
         let cause = match (own, near) {
             (Some(binding), _) => {
                 let role = self.objects.id(
-                    binding.text("/roleRef/kind"),
+                    binding["roleRef"]["kind"].text(),
                     &binding.id.namespace,
-                    binding.text("/roleRef/name"),
+                    binding["roleRef"]["name"].text(),
                 );
                 match self.objects.get(&role) {
                     Some(_) => role.setting(
@@ -85,7 +86,7 @@ impl Inquiry<'_> {
         };
         let gone = ["RoleBinding", "ClusterRoleBinding"].into_iter().filter_map(|kind| {
             self.deleted(kind, "", |binding| {
-                let mut subjects = binding.items("/subjects").iter();
+                let mut subjects = binding["subjects"].items().iter();
                 subjects.any(|own| own["name"] == name && own["namespace"] == *id.namespace)
             })
         });

@@ -1,15 +1,16 @@
 //! A pod on its way from the scheduler to its containers.
 
+use labkit_api::json::Json;
 use labkit_text::text;
 
 use crate::Inquiry;
 use crate::answer::{Chain, between, chain, quote};
-use crate::objects::{Object, Pointers};
+use crate::objects::Object;
 
 impl Inquiry<'_> {
     pub(super) async fn pod(&self, pod: &Object) -> Option<Chain> {
-        let (id, node) = (&pod.id, pod.text("/spec/nodeName"));
-        match (pod.text("/status/phase"), pod.text("/status/message")) {
+        let (id, node) = (&pod.id, pod["spec"]["nodeName"].text());
+        match (pod["status"]["phase"].text(), pod["status"]["message"].text()) {
             ("Succeeded", _) => return None,
             ("Failed", message) if !message.is_empty() => {
                 let link = id.link(text!("The {id} has failed: \"{message}\"", message = quote(message)));
@@ -61,7 +62,7 @@ impl Inquiry<'_> {
         let name = between(message, "volume \"", '"').unwrap_or_default();
         Some(match self.objects.find("PersistentVolume", "", name) {
             Some(volume) if message.contains("does not exist") => {
-                let (id, node) = (&volume.id, pod.text("/spec/nodeName"));
+                let (id, node) = (&volume.id, pod["spec"]["nodeName"].text());
                 let path = between(message, "path \"", '"').unwrap_or_default();
                 vec![
                     link,
@@ -72,7 +73,7 @@ impl Inquiry<'_> {
                 ]
             }
             _ if message.contains("hostPath") => self.in_template(link, pod, "volumes"),
-            _ => chain(link, self.plugins(pod.text("/spec/nodeName")).unwrap_or_default()),
+            _ => chain(link, self.plugins(pod["spec"]["nodeName"].text()).unwrap_or_default()),
         })
     }
 
@@ -86,7 +87,7 @@ impl Inquiry<'_> {
             let Some(source) = between(message, &format!(" in {kind} "), ' ') else { continue };
             let (key, source) =
                 (between(message, "find key ", ' ')?, self.objects.get(&id(source.rsplit('/').next()?))?);
-            let (id, keys) = (&source.id, crate::answer::some_of(source.map("/data").keys()));
+            let (id, keys) = (&source.id, crate::answer::some_of(source["data"].string_map().keys()));
             return Some(vec![id.setting("data", text!("The {id} has no key {key}. Its keys are: {keys}."))]);
         }
         let is_key = message.contains("references non-existent");

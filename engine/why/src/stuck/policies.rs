@@ -1,5 +1,6 @@
 //! Connections that a network policy drops.
 
+use labkit_api::json::Json;
 use labkit_cluster::Call;
 use labkit_cluster::network::policy::{Direction, PolicyStep};
 use labkit_text::text;
@@ -7,7 +8,7 @@ use serde_json::Value;
 
 use crate::Inquiry;
 use crate::answer::{Chain, Link, misfit, some_of};
-use crate::objects::{Object, Pointers, as_selector};
+use crate::objects::{Object, as_selector};
 
 pub(super) fn denial(call: &Call) -> Option<&PolicyStep> {
     call.route.hops.iter().flat_map(|hop| &hop.policies).find(|step| !step.is_allowed)
@@ -32,8 +33,8 @@ impl Inquiry<'_> {
         let policies_here =
             names.iter().filter_map(|name| self.objects.find("NetworkPolicy", namespace, name));
         let peers = policies_here
-            .flat_map(|policy| policy.items("/spec/ingress"))
-            .flat_map(|rule| rule.items("/from"));
+            .flat_map(|policy| policy["spec"]["ingress"].items())
+            .flat_map(|rule| rule["from"].items());
         let mismatches: Option<Vec<Link>> =
             peers.map(|peer| self.mismatch_of_peer(caller, peer, namespace)).collect();
         let denied = link(text!(
@@ -61,7 +62,7 @@ impl Inquiry<'_> {
             _ => return None,
         };
         let labels = if selector["matchLabels"].is_object() {
-            as_selector(&selector.map("/matchLabels"))
+            as_selector(&selector["matchLabels"].string_map())
         } else {
             selector.to_string()
         };

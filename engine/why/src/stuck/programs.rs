@@ -2,6 +2,7 @@
 //! its log mentions.
 
 use labkit_api::ObjectKey;
+use labkit_api::json::Json;
 use labkit_cluster::Call;
 use labkit_cluster::node::PodContainer;
 use labkit_text::{Text, text};
@@ -10,7 +11,7 @@ use serde_json::Value;
 use super::containers::{Container, containers_of};
 use crate::Inquiry;
 use crate::answer::{Chain, Link, chain, quote, some_of};
-use crate::objects::{Id, Object, Pointers};
+use crate::objects::{Id, Object};
 
 const TOKEN_FOLDER: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 
@@ -63,7 +64,7 @@ impl Inquiry<'_> {
         let container = PodContainer {
             pod: ObjectKey::new(&pod.id.namespace, &pod.id.name),
             name: name.to_owned(),
-            node: pod.text("/spec/nodeName").to_owned(),
+            node: pod["spec"]["nodeName"].text().to_owned(),
         };
         self.logs(&container)
             .find_map(|log| log.lines().rfind(|line| !line.trim().is_empty()).map(str::to_owned))
@@ -77,7 +78,7 @@ impl Inquiry<'_> {
     }
 
     fn token(&self, Container { pod, spec, .. }: Container<'_>, said: &str) -> Option<Chain> {
-        let is_mounted = spec.items("/volumeMounts").iter().any(|mount| mount["mountPath"] == TOKEN_FOLDER);
+        let is_mounted = spec["volumeMounts"].items().iter().any(|mount| mount["mountPath"] == TOKEN_FOLDER);
         // Without a token, kubectl falls back to this address.
         if is_mounted || !(said.contains(TOKEN_FOLDER) || said.contains("server localhost:8080")) {
             return None;
@@ -90,7 +91,7 @@ impl Inquiry<'_> {
         let id = match pod["spec"]["automountServiceAccountToken"] == false {
             true => self.objects.workload_of(pod).id.clone(),
             false => {
-                self.objects.id("ServiceAccount", &pod.id.namespace, pod.text("/spec/serviceAccountName"))
+                self.objects.id("ServiceAccount", &pod.id.namespace, pod["spec"]["serviceAccountName"].text())
             }
         };
         Some(vec![id.setting("automount", text(&id))])
@@ -131,7 +132,7 @@ impl Inquiry<'_> {
             if let Some(variable) = self.variables(container).iter().find(|own| is_named(&own.value)) {
                 return Some(self.source_of(container, variable));
             }
-            let mut words = ["/command", "/args"].into_iter().flat_map(|list| container.spec.items(list));
+            let mut words = ["command", "args"].into_iter().flat_map(|list| container.spec[list].items());
             let (id, name) = (&self.objects.workload_of(pod).id, container.name);
             let link = || {
                 id.setting(
@@ -139,7 +140,7 @@ impl Inquiry<'_> {
                     text!("The name is in the command of the container {name}, in the {id}."),
                 )
             };
-            words.any(|word| is_named(word.text(""))).then(link)
+            words.any(|word| is_named(word.text())).then(link)
         })
     }
 
@@ -170,7 +171,8 @@ impl Inquiry<'_> {
     }
 
     fn is_newer(&self, source: &Id, container: Container<'_>) -> bool {
-        let Ok(started) = container.status.text("/state/running/startedAt").parse::<jiff::Timestamp>() else {
+        let Ok(started) = container.status["state"]["running"]["startedAt"].text().parse::<jiff::Timestamp>()
+        else {
             return false;
         };
         let change =
@@ -184,26 +186,26 @@ impl Inquiry<'_> {
     fn variables<'a>(&'a self, Container { pod, spec, .. }: Container<'a>) -> Vec<Variable<'a>> {
         let source = |holder: &Value, [config_map, secret]: [&str; 2]| {
             let find =
-                |kind, field: &str| self.objects.find(kind, &pod.id.namespace, holder[field].text("/name"));
+                |kind, field: &str| self.objects.find(kind, &pod.id.namespace, holder[field]["name"].text());
             find("ConfigMap", config_map).or_else(|| find("Secret", secret))
         };
         let read = |name: String, source: &'a Object, key: &str| {
-            let value = if source.id.kind == "Secret" { "" } else { source["data"][key].text("") };
+            let value = if source.id.kind == "Secret" { "" } else { source["data"][key].text() };
             Variable { name, value: value.to_owned(), source: Some(source) }
         };
-        let single = spec.items("/env").iter().map(|variable| {
-            let (name, from) = (variable.text("/name").to_owned(), &variable["valueFrom"]);
+        let single = spec["env"].items().iter().map(|variable| {
+            let (name, from) = (variable["name"].text().to_owned(), &variable["valueFrom"]);
             match source(from, ["configMapKeyRef", "secretKeyRef"]) {
-                Some(source) => read(name, source, from.text("/configMapKeyRef/key")),
-                None => Variable { name, value: variable.text("/value").to_owned(), source: None },
+                Some(source) => read(name, source, from["configMapKeyRef"]["key"].text()),
+                None => Variable { name, value: variable["value"].text().to_owned(), source: None },
             }
         });
-        let whole = spec.items("/envFrom").iter().flat_map(|from| {
+        let whole = spec["envFrom"].items().iter().flat_map(|from| {
             let source = source(from, ["configMapRef", "secretRef"]);
             let keys = source
                 .into_iter()
-                .flat_map(|source| source.map("/data").into_keys().map(move |key| (source, key)));
-            keys.map(|(source, key)| read(format!("{}{key}", from.text("/prefix")), source, &key))
+                .flat_map(|source| source["data"].string_map().into_keys().map(move |key| (source, key)));
+            keys.map(|(source, key)| read(format!("{}{key}", from["prefix"].text()), source, &key))
         });
         single.chain(whole).collect()
     }
@@ -214,29 +216,29 @@ impl Inquiry<'_> {
         let path = words
             .filter(|word| word.starts_with('/') && !word.starts_with("//") && word.len() > 1)
             .max_by_key(|word| word.len())?;
-        let mut mounts = Vec::from_iter(spec.items("/volumeMounts"));
+        let mut mounts = Vec::from_iter(spec["volumeMounts"].items());
         mounts.retain(|mount| mount["mountPath"] != TOKEN_FOLDER);
-        let contains = |mount: &&&Value| std::path::Path::new(path).starts_with(mount.text("/mountPath"));
+        let contains = |mount: &&&Value| std::path::Path::new(path).starts_with(mount["mountPath"].text());
         let (workload, is_read_only) =
             (&self.objects.workload_of(pod).id, said.to_lowercase().contains("read-only"));
         let Some(mount) = mounts.iter().rfind(contains) else {
-            let folders = some_of(mounts.iter().map(|mount| mount.text("/mountPath")));
+            let folders = some_of(mounts.iter().map(|mount| mount["mountPath"].text()));
             return Some(vec![match () {
                 () if is_read_only => workload.setting("readOnly", text!("{path} is in no volume, and the {workload} makes the container's own files read-only.")),
                 () if !mounts.is_empty() => workload.setting("volumeMounts", text!("{path} is in no volume. The {workload} mounts volumes only at {folders}.")),
                 () => return None,
             }]);
         };
-        let volume = pod.items("/spec/volumes").iter().find(|volume| volume["name"] == mount["name"])?;
+        let volume = pod["spec"]["volumes"].items().iter().find(|volume| volume["name"] == mount["name"])?;
         let sources = [
             ("ConfigMap", "/configMap/name"),
             ("Secret", "/secret/secretName"),
             ("PersistentVolumeClaim", "/persistentVolumeClaim/claimName"),
         ];
-        let source = sources
-            .iter()
-            .find_map(|(kind, name)| self.objects.find(kind, &pod.id.namespace, volume.text(name)));
-        let folder = mount.text("/mountPath");
+        let source = sources.iter().find_map(|(kind, name)| {
+            self.objects.find(kind, &pod.id.namespace, volume.at_pointer(name).text())
+        });
+        let folder = mount["mountPath"].text();
         let file = path.strip_prefix(folder).unwrap_or_default().trim_start_matches('/');
         let lacks_file = |source: &Object| {
             source.id.kind != "PersistentVolumeClaim" && !file.is_empty() && source["data"][file].is_null()

@@ -1,10 +1,11 @@
 //! Finds the object behind an admission error, such as a quota or a webhook.
 
+use labkit_api::json::Json;
 use labkit_text::text;
 
 use crate::Inquiry;
 use crate::answer::{Chain, Link, between, chain};
-use crate::objects::{Object, Pointers};
+use crate::objects::Object;
 
 impl Inquiry<'_> {
     /// Continues after `link`, which quotes the error that the controller of `owner` got.
@@ -48,7 +49,7 @@ impl Inquiry<'_> {
         let found = kinds.iter().flat_map(|kind| self.objects.list(kind, "")).find_map(|configuration| {
             Some((
                 &configuration.id,
-                configuration.items("/webhooks").iter().find(|own| own["name"] == name)?,
+                configuration["webhooks"].items().iter().find(|own| own["name"] == name)?,
             ))
         });
         let Some((id, webhook)) = found else { return Vec::new() };
@@ -56,7 +57,7 @@ impl Inquiry<'_> {
             return vec![id.setting("webhooks", text!("The {id} sends these requests to that webhook."))];
         }
         let service = &webhook["clientConfig"]["service"];
-        let service = self.objects.id("Service", service.text("/namespace"), service.text("/name"));
+        let service = self.objects.id("Service", service["namespace"].text(), service["name"].text());
         let link = id.setting(
             "webhooks",
             text!("The {id} refuses these requests whenever its webhook does not answer."),
@@ -72,7 +73,7 @@ impl Inquiry<'_> {
 /// Whether a request exceeds a limit that the template does not have, so that a LimitRange has added it.
 fn has_default_limit(message: &str, owner: &Object) -> bool {
     let resource = between(message, "must be less than or equal to ", ' ');
-    let containers = owner.items("/spec/template/spec/containers");
+    let containers = owner["spec"]["template"]["spec"]["containers"].items();
     resource
         .is_some_and(|resource| containers.iter().all(|own| own["resources"]["limits"][resource].is_null()))
 }

@@ -2,6 +2,8 @@
 //! for.
 
 use labkit_api::Quantity;
+use labkit_api::json::Json;
+use labkit_api::pod_phase::PodPhase;
 use labkit_api::selector::LabelSelector;
 use labkit_cluster::scheduler::FilteredBy;
 use labkit_text::text;
@@ -9,7 +11,7 @@ use serde_json::{Value, json};
 
 use crate::Inquiry;
 use crate::answer::{Chain, Link, Origin, between, chain, quote, some_of};
-use crate::objects::{Object, Pointers, as_selector};
+use crate::objects::{Object, as_selector};
 
 const CONTROL_PLANE: &str = "node-role.kubernetes.io/control-plane";
 const POD_AFFINITY: &str = "/spec/affinity/podAffinity/requiredDuringSchedulingIgnoredDuringExecution";
@@ -18,14 +20,14 @@ const NODE_AFFINITY: &str =
 
 impl Inquiry<'_> {
     pub(super) fn unscheduled(&self, pod: &Object) -> Chain {
-        let (id, scheduler) = (&pod.id, pod.text("/spec/schedulerName"));
-        if let gates @ [_, ..] = pod.items("/spec/schedulingGates") {
-            let gates = some_of(gates.iter().map(|gate| gate.text("/name")));
+        let (id, scheduler) = (&pod.id, pod["spec"]["schedulerName"].text());
+        if let gates @ [_, ..] = pod["spec"]["schedulingGates"].items() {
+            let gates = some_of(gates.iter().map(|gate| gate["name"].text()));
             let link =
                 id.link(text!("The {id} is Pending until these scheduling gates are removed: {gates}."));
             return self.in_template(link, pod, "schedulingGates");
         }
-        let message = pod.condition("PodScheduled").text("/message");
+        let message = pod.condition("PodScheduled")["message"].text();
         if message.is_empty() && scheduler != "default-scheduler" {
             let link = id.link(text!("The {id} is Pending, because it asks for the scheduler {scheduler}, which has not acted on it."));
             return self.in_template(link, pod, "schedulerName");
@@ -54,11 +56,11 @@ impl Inquiry<'_> {
     }
 
     fn nodes_for(&self, pod: &Object) -> Option<Chain> {
-        let (nodes, selector) = (self.objects.list("Node", ""), pod.map("/spec/nodeSelector"));
+        let (nodes, selector) = (self.objects.list("Node", ""), pod["spec"]["nodeSelector"].string_map());
         let workload = &self.objects.workload_of(pod).id;
         let is_wanted = |node: &&&Object| {
             LabelSelector::from_labels(&selector).matches(&node.labels())
-                && admits(pod.items(NODE_AFFINITY), node)
+                && admits(pod.at_pointer(NODE_AFFINITY).items(), node)
         };
         let mut wanted = Vec::from_iter(nodes.iter().filter(is_wanted));
         if wanted.is_empty() && !nodes.is_empty() {
@@ -74,9 +76,12 @@ impl Inquiry<'_> {
                 ),
             };
             let link = workload.setting("node", text).command("kubectl get nodes --show-labels".to_owned());
-            let expressions =
-                pod.items(NODE_AFFINITY).iter().flat_map(|term| term.items("/matchExpressions"));
-            let keys = selector.keys().map(String::as_str).chain(expressions.map(|own| own.text("/key")));
+            let expressions = pod
+                .at_pointer(NODE_AFFINITY)
+                .items()
+                .iter()
+                .flat_map(|term| term["matchExpressions"].items());
+            let keys = selector.keys().map(String::as_str).chain(expressions.map(|own| own["key"].text()));
             let labels = keys.flat_map(|label| {
                 nodes.iter().map(move |node| Origin::Update {
                     key: node.id.key.clone(),
@@ -85,12 +90,14 @@ impl Inquiry<'_> {
             });
             let gone = self.deleted("Node", "", |node| {
                 !selector.is_empty()
-                    && LabelSelector::from_labels(&selector).matches(&node.map("/metadata/labels"))
+                    && LabelSelector::from_labels(&selector).matches(&node["metadata"]["labels"].string_map())
             });
             return Some(vec![link.origins(labels.chain(gone)).open()]);
         }
         for volume in self.volumes_of(pod) {
-            wanted.retain(|node| admits(volume.items("/spec/nodeAffinity/required/nodeSelectorTerms"), node));
+            wanted.retain(|node| {
+                admits(volume["spec"]["nodeAffinity"]["required"]["nodeSelectorTerms"].items(), node)
+            });
             if wanted.is_empty() {
                 let text = text!(
                     "The {id} can be used only on nodes that the {workload} rules out, or that do not exist.",
@@ -110,7 +117,8 @@ impl Inquiry<'_> {
         }
         // A taint is more likely to be deliberate than any other reason.
         rejected.sort_by_cached_key(|(node, filter)| {
-            let is_reserved = node.items("/spec/taints").iter().any(|taint| taint["key"] == CONTROL_PLANE);
+            let is_reserved =
+                node["spec"]["taints"].items().iter().any(|taint| taint["key"] == CONTROL_PLANE);
             (
                 is_reserved,
                 self.node(node).is_none(),
@@ -124,14 +132,14 @@ impl Inquiry<'_> {
 
     /// Returns the object from which a pod has its choice of nodes. Admission can add to the template's.
     fn source_of_selector<'a>(&'a self, pod: &'a Object) -> &'a Object {
-        let (workload, selector) = (self.objects.workload_of(pod), pod.map("/spec/nodeSelector"));
+        let (workload, selector) = (self.objects.workload_of(pod), pod["spec"]["nodeSelector"].string_map());
         let template = ["/spec/template", "/spec/jobTemplate/spec/template"].map(|at| workload.pointer(at));
         let Some(template) = template.into_iter().flatten().next() else { return workload };
-        if template.map("/spec/nodeSelector") == selector {
-            let has_own = !selector.is_empty() || !template.items(NODE_AFFINITY).is_empty();
+        if template["spec"]["nodeSelector"].string_map() == selector {
+            let has_own = !selector.is_empty() || !template.at_pointer(NODE_AFFINITY).items().is_empty();
             return if has_own { workload } else { pod };
         }
-        let class = self.objects.find("RuntimeClass", "", pod.text("/spec/runtimeClassName"));
+        let class = self.objects.find("RuntimeClass", "", pod["spec"]["runtimeClassName"].text());
         let sets_all = |policy: &&Object| {
             let mutations = policy["spec"]["mutations"].to_string();
             let mut words = selector.iter().flat_map(|(key, value)| [key, value]);
@@ -140,7 +148,9 @@ impl Inquiry<'_> {
                 && words.all(|word| mutations.contains(word))
         };
         class
-            .filter(|class| !selector.is_empty() && class.map("/scheduling/nodeSelector") == selector)
+            .filter(|class| {
+                !selector.is_empty() && class["scheduling"]["nodeSelector"].string_map() == selector
+            })
             .or_else(|| self.objects.list("MutatingAdmissionPolicy", "").into_iter().find(sets_all))
             .unwrap_or(pod)
     }
@@ -182,7 +192,7 @@ impl Inquiry<'_> {
     ) -> Option<Chain> {
         let (id, name) = (&node.id, &node.id.name);
         let mut neighbors = self.objects.list("Pod", "");
-        neighbors.retain(|own| own.text("/spec/nodeName") == name && !own.has_ended());
+        neighbors.retain(|own| own["spec"]["nodeName"].text() == name && !own.has_ended());
         if let Some(resource) = between(reason, "Insufficient ", ',') {
             let largest = neighbors.into_iter().max_by_key(|own| requested(own, resource))?;
             let (other, namespace, amount) =
@@ -196,10 +206,13 @@ impl Inquiry<'_> {
         }
         let link = match plugin.as_str() {
             "TaintToleration" => {
-                let taints =
-                    node.items("/spec/taints").iter().filter(|taint| taint["effect"] != "PreferNoSchedule");
-                let taints =
-                    some_of(taints.map(|taint| format!("{}:{}", taint.text("/key"), taint.text("/effect"))));
+                let taints = node["spec"]["taints"]
+                    .items()
+                    .iter()
+                    .filter(|taint| taint["effect"] != "PreferNoSchedule");
+                let taints = some_of(
+                    taints.map(|taint| format!("{}:{}", taint["key"].text(), taint["effect"].text())),
+                );
                 id.setting(
                     "taints",
                     text!("The {id} has the taint {taints}, which the pod does not tolerate."),
@@ -207,7 +220,7 @@ impl Inquiry<'_> {
                 .command(id.kubectl("describe"))
             }
             "NodeResourcesFit" => {
-                let limit = node.text("/status/allocatable/pods");
+                let limit = node["status"]["allocatable"]["pods"].text();
                 id.link(text!("The {id} is full: the maxPods of its kubelet is {limit}."))
             }
             "NodePorts" => {
@@ -232,10 +245,10 @@ impl Inquiry<'_> {
     /// Finds a term of a pod's affinity that selects no pod on any node.
     fn missing_partner(&self, pod: &Object) -> Option<Link> {
         let (workload, pods) = (&self.objects.workload_of(pod).id, self.objects.list("Pod", ""));
-        let mut terms = pod.items(POD_AFFINITY).iter().map(|term| &term["labelSelector"]);
+        let mut terms = pod.at_pointer(POD_AFFINITY).items().iter().map(|term| &term["labelSelector"]);
         let term = terms.find(|term| !pods.iter().any(|own| own.is_selected_by(term) && !own.has_ended()))?;
         let selector = LabelSelector::from_value(term).ok()?;
-        let gone = self.deleted("Pod", "", |own| selector.matches(&own.map("/metadata/labels")));
+        let gone = self.deleted("Pod", "", |own| selector.matches(&own["metadata"]["labels"].string_map()));
         let text = text!(
             "The pod affinity of the {workload} asks for a pod with the labels {selector}, and there is none."
         );
@@ -258,10 +271,10 @@ pub(super) fn cordon(node: &Object) -> Option<Chain> {
 pub(super) fn admits(terms: &[Value], node: &Object) -> bool {
     let matches = |term: &Value| {
         let selector =
-            LabelSelector::from_value(&json!({"matchExpressions": term.items("/matchExpressions")}));
+            LabelSelector::from_value(&json!({"matchExpressions": term["matchExpressions"].items()}));
         // The only field is the name, with which a DaemonSet ties a pod to its node.
-        let has_name = term.items("/matchFields").iter().all(|field| {
-            field.items("/values").iter().any(|name| *name == node.id.name) == (field["operator"] == "In")
+        let has_name = term["matchFields"].items().iter().all(|field| {
+            field["values"].items().iter().any(|name| *name == node.id.name) == (field["operator"] == "In")
         });
         has_name && selector.map_or(true, |selector| selector.matches(&node.labels()))
     };
@@ -269,13 +282,13 @@ pub(super) fn admits(terms: &[Value], node: &Object) -> bool {
 }
 
 fn host_ports(pod: &Object) -> Vec<i64> {
-    let ports = pod.items("/spec/containers").iter().flat_map(|container| container.items("/ports"));
-    ports.filter_map(|port| port.number("/hostPort")).collect()
+    let ports = pod["spec"]["containers"].items().iter().flat_map(|container| container["ports"].items());
+    ports.filter_map(|port| port["hostPort"].as_i64()).collect()
 }
 
 fn requested(pod: &Object, resource: &str) -> Quantity {
-    let requests = pod
-        .items("/spec/containers")
+    let requests = pod["spec"]["containers"]
+        .items()
         .iter()
         .map(|own| Quantity::from_value(&own["resources"]["requests"][resource]));
     requests.flatten().reduce(|sum, request| sum + request).unwrap_or(Quantity::new(0))

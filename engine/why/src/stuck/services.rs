@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 
 use labkit_api::ObjectKey;
+use labkit_api::json::Json;
+use labkit_api::pod_phase::PodPhase;
 use labkit_api::selector::LabelSelector;
 use labkit_cluster::network::{Message, Reply};
 use labkit_cluster::node::PodContainer;
@@ -15,7 +17,7 @@ use super::containers::containers_of;
 use super::policies::denial;
 use crate::Inquiry;
 use crate::answer::{Chain, Link, Origin, chain, quote, some_of};
-use crate::objects::{Object, Pointers, as_selector};
+use crate::objects::{Object, as_selector};
 
 /// The most pods that labkit sends a request to, or from.
 const TRIED_MAX: usize = 12;
@@ -23,13 +25,13 @@ const TRIED_MAX: usize = 12;
 impl Inquiry<'_> {
     /// `path` is the one to request from the pods.
     pub(super) async fn service(&self, service: &Object, path: &str) -> Option<Chain> {
-        let (id, selector) = (&service.id, service.map("/spec/selector"));
+        let (id, selector) = (&service.id, service["spec"]["selector"].string_map());
         if service["spec"]["type"] == "ExternalName" || !self.visit(format!("{} {path}", id.key)) {
             return None;
         }
         let mut slices = self.objects.list("EndpointSlice", &id.namespace);
-        slices.retain(|slice| slice.text("/metadata/labels/kubernetes.io~1service-name") == id.name);
-        let endpoints = Vec::from_iter(slices.iter().flat_map(|slice| slice.items("/endpoints")));
+        slices.retain(|slice| slice["metadata"]["labels"]["kubernetes.io/service-name"].text() == id.name);
+        let endpoints = Vec::from_iter(slices.iter().flat_map(|slice| slice["endpoints"].items()));
         if selector.is_empty() {
             let text = text!("The {id} has no selector, and nobody has given it endpoints.");
             return endpoints.is_empty().then(|| vec![id.setting("selector", text)]);
@@ -50,13 +52,14 @@ impl Inquiry<'_> {
             );
             return Some(chain(id.link(text).command(slices).neutral(!ready.is_empty()), rest));
         }
-        let listed = BTreeSet::from_iter(endpoints.iter().map(|endpoint| endpoint.text("/targetRef/name")));
+        let listed =
+            BTreeSet::from_iter(endpoints.iter().map(|endpoint| endpoint["targetRef"]["name"].text()));
         if ready.iter().any(|pod| !listed.contains(pod.id.name.as_str()))
             && let Some(rest) = self.controller("endpointslice-controller")
         {
             return Some(chain(id.link(text!("The endpoints of the {id} lack a pod that is ready.")), rest));
         }
-        for port in service.items("/spec/ports").iter().filter(|port| port["protocol"] == "TCP") {
+        for port in service["spec"]["ports"].items().iter().filter(|port| port["protocol"] == "TCP") {
             for pod in ready.iter().take(TRIED_MAX) {
                 if let Some(chain) = self.endpoint(service, port, pod, path).await {
                     return Some(chain);
@@ -82,8 +85,8 @@ impl Inquiry<'_> {
         let mut workloads =
             Vec::from_iter(kinds.iter().flat_map(|kind| self.objects.list(kind, &id.namespace)));
         workloads.retain(|own| {
-            let is_unused = ready > 0 && own.number("/spec/replicas") == Some(0);
-            selector.matches(&own.map("/spec/template/metadata/labels"))
+            let is_unused = ready > 0 && own["spec"]["replicas"].as_i64() == Some(0);
+            selector.matches(&own["spec"]["template"]["metadata"]["labels"].string_map())
                 && self.objects.workload_of(own).id == own.id
                 && !is_unused
         });
@@ -95,7 +98,8 @@ impl Inquiry<'_> {
         if !pods.is_empty() || !workloads.is_empty() {
             return None;
         }
-        let (wanted, others) = (service.map("/spec/selector"), self.objects.list("Pod", &id.namespace));
+        let (wanted, others) =
+            (service["spec"]["selector"].string_map(), self.objects.list("Pod", &id.namespace));
         let similar = |pod: &&Object| {
             let mut labels = pod.labels();
             labels.retain(|key, _| wanted.contains_key(key) || !key.contains("hash") && !key.contains('/'));
@@ -110,7 +114,8 @@ impl Inquiry<'_> {
             }
         };
         let matches = LabelSelector::from_labels(&wanted);
-        let gone = self.deleted("Pod", &id.namespace, |pod| matches.matches(&pod.map("/metadata/labels")));
+        let gone = self
+            .deleted("Pod", &id.namespace, |pod| matches.matches(&pod["metadata"]["labels"].string_map()));
         let relabeled = others.iter().flat_map(|pod| {
             wanted
                 .keys()
@@ -128,14 +133,14 @@ impl Inquiry<'_> {
         let (id, other, target) = (&service.id, &pod.id, &port["targetPort"]);
         let declared =
             Vec::from_iter(containers_of(pod).flat_map(|container| {
-                container.spec.items("/ports").iter().map(move |port| (container, port))
+                container.spec["ports"].items().iter().map(move |port| (container, port))
             }));
         let own =
             declared.iter().find(|(_, port)| port["name"] == *target || port["containerPort"] == *target);
         let Some(number) = target.as_u64().or_else(|| own?.1["containerPort"].as_u64()) else {
             let text = text!(
                 "The {id} forwards to the port named {name}, which the {other} does not have.",
-                name = target.text("")
+                name = target.text()
             );
             let key = self.objects.workload_of(pod).id.key.clone();
             let renamed = Origin::Update { key, field: "ports".to_owned() };
@@ -144,7 +149,8 @@ impl Inquiry<'_> {
             let is_open = !self.behind(&other.link(link.text.clone()).origin(renamed)).is_empty();
             return Some(vec![Link { is_open, ..link }]);
         };
-        let (from, to) = (host_in(pod)?, (pod.text("/status/podIP").to_owned(), u16::try_from(number).ok()?));
+        let (from, to) =
+            (host_in(pod)?, (pod["status"]["podIP"].text().to_owned(), u16::try_from(number).ok()?));
         let request =
             http::Request::get(path).header(http::header::HOST, &id.name).body(Default::default()).ok()?;
         let Probe { replies, calls } =
@@ -175,7 +181,7 @@ impl Inquiry<'_> {
 
     /// Connects to a Service from other pods. A network policy that admits some of them works as intended.
     async fn way_to(&self, service: &Object, port: &Value, own: &[&Object]) -> Option<Chain> {
-        let (id, number) = (&service.id, u16::try_from(port.number("/port")?).ok()?);
+        let (id, number) = (&service.id, u16::try_from(port["port"].as_i64()?).ok()?);
         let (mut clients, mut seen) = (self.objects.list("Pod", ""), BTreeSet::new());
         clients.sort_by_key(|pod| pod.id.namespace != id.namespace);
         clients.retain(|pod| {
@@ -183,13 +189,13 @@ impl Inquiry<'_> {
                 && pod["spec"]["dnsPolicy"] == "ClusterFirst"
                 && pod["spec"]["hostNetwork"] != true
                 && own.iter().all(|own| own.id != pod.id)
-                && seen.insert((&self.objects.workload_of(pod).id.key, pod.text("/spec/nodeName")))
+                && seen.insert((&self.objects.workload_of(pod).id.key, pod["spec"]["nodeName"].text()))
         });
         let has_dns = self.cluster.spec().network.is_some();
         let host = if has_dns {
             format!("{}.{}", id.name, id.namespace)
         } else {
-            service.text("/spec/clusterIP").to_owned()
+            service["spec"]["clusterIP"].text().to_owned()
         };
         let (mut blocked, mut is_reached) = (None, false);
         for client in clients.into_iter().take(TRIED_MAX).filter(|_| host != "None") {
@@ -216,11 +222,11 @@ impl Inquiry<'_> {
 
     /// Whether a pod that labkit has not tried may reach a Service, such as that of a Job which has ended.
     fn may_have_other_clients(&self, service: &Object) -> bool {
-        let (pods, address) = (self.objects.list("Pod", ""), service.text("/spec/clusterIP"));
+        let (pods, address) = (self.objects.list("Pod", ""), service["spec"]["clusterIP"].text());
         let addresses = pods
             .iter()
             .filter(|pod| pod.has_ended())
-            .filter_map(|pod| pod.text("/status/podIP").parse().ok());
+            .filter_map(|pod| pod["status"]["podIP"].text().parse().ok());
         let mut calls = addresses.flat_map(|address| self.cluster.calls_from(address));
         pods.len() > TRIED_MAX * TRIED_MAX
             || calls.any(|call| call.sent.destination.to_string() == address && !has_failed(&call))
@@ -234,8 +240,8 @@ impl Inquiry<'_> {
 
 fn load_balancer(service: &Object) -> Option<Chain> {
     let id = &service.id;
-    let is_pending =
-        service["spec"]["type"] == "LoadBalancer" && service.items("/status/loadBalancer/ingress").is_empty();
+    let is_pending = service["spec"]["type"] == "LoadBalancer"
+        && service["status"]["loadBalancer"]["ingress"].items().is_empty();
     let text = text!(
         "The {id} works inside the cluster, but has no external address, because no cloud controller has created a load balancer for it."
     );
@@ -248,6 +254,6 @@ fn host_in(pod: &Object) -> Option<PreviewHost> {
     Some(PreviewHost::Container(PodContainer {
         pod: ObjectKey::new(&pod.id.namespace, &pod.id.name),
         name: running.name.to_owned(),
-        node: pod.text("/spec/nodeName").to_owned(),
+        node: pod["spec"]["nodeName"].text().to_owned(),
     }))
 }

@@ -1,12 +1,14 @@
 //! Claims that are not bound, and the volumes that they could get.
 
 use labkit_api::Quantity;
+use labkit_api::json::Json;
+use labkit_api::pod_phase::PodPhase;
 use labkit_text::{Text, text};
 
 use super::scheduling::admits;
 use crate::Inquiry;
 use crate::answer::{Chain, Link, Origin, chain, misfit, quote};
-use crate::objects::{Id, Object, Pointers};
+use crate::objects::{Id, Object};
 
 const DEFAULT_CLASS: &str = "storageclass.kubernetes.io/is-default-class";
 
@@ -38,7 +40,7 @@ impl Inquiry<'_> {
     fn with_claim_template(&self, mut chain: Chain, pod: &Object) -> Chain {
         let set = self.objects.workload_of(pod);
         if chain.last().is_some_and(|last| last.is_open)
-            && !set.items("/spec/volumeClaimTemplates").is_empty()
+            && !set["spec"]["volumeClaimTemplates"].items().is_empty()
         {
             let text = text!("The claim comes from the volumeClaimTemplates of the {id}.", id = set.id);
             chain.push(set.id.setting("volumeClaimTemplates", text).open());
@@ -48,7 +50,7 @@ impl Inquiry<'_> {
 
     fn exclusive(&self, claim: &Object, pod: &Object) -> Option<Chain> {
         let (id, pods) = (&claim.id, self.objects.list("Pod", &claim.id.namespace));
-        claim.items("/spec/accessModes").iter().find(|mode| *mode == "ReadWriteOncePod")?;
+        claim["spec"]["accessModes"].items().iter().find(|mode| *mode == "ReadWriteOncePod")?;
         let is_user =
             |own: &&Object| own.id != pod.id && !own.has_ended() && self.claim_ids(own).contains(id);
         let user = &pods.into_iter().find(is_user)?.id;
@@ -60,7 +62,7 @@ impl Inquiry<'_> {
 
     pub(super) fn volumes_of(&self, pod: &Object) -> Vec<&Object> {
         let volume = |id: &Id| {
-            self.objects.find("PersistentVolume", "", self.objects.get(id)?.text("/spec/volumeName"))
+            self.objects.find("PersistentVolume", "", self.objects.get(id)?["spec"]["volumeName"].text())
         };
         self.claim_ids(pod).iter().filter_map(volume).collect()
     }
@@ -75,8 +77,8 @@ impl Inquiry<'_> {
                 .find(|pod| self.claim_ids(pod).contains(&object.id)),
             "PersistentVolume" => self.objects.find(
                 "PersistentVolumeClaim",
-                object.text("/spec/claimRef/namespace"),
-                object.text("/spec/claimRef/name"),
+                object["spec"]["claimRef"]["namespace"].text(),
+                object["spec"]["claimRef"]["name"].text(),
             ),
             _ => None,
         };
@@ -84,8 +86,10 @@ impl Inquiry<'_> {
     }
 
     fn claim_ids(&self, pod: &Object) -> Vec<Id> {
-        let names =
-            pod.items("/spec/volumes").iter().map(|volume| volume.text("/persistentVolumeClaim/claimName"));
+        let names = pod["spec"]["volumes"]
+            .items()
+            .iter()
+            .map(|volume| volume["persistentVolumeClaim"]["claimName"].text());
         names
             .filter(|name| !name.is_empty())
             .map(|name| self.objects.id("PersistentVolumeClaim", &pod.id.namespace, name))
@@ -94,7 +98,7 @@ impl Inquiry<'_> {
 
     pub(super) fn claim(&self, claim: &Object) -> Option<Chain> {
         let (id, class_name, volume_name) =
-            (&claim.id, claim.text("/spec/storageClassName"), claim.text("/spec/volumeName"));
+            (&claim.id, claim["spec"]["storageClassName"].text(), claim["spec"]["volumeName"].text());
         if claim["status"]["phase"] == "Bound" {
             return None;
         }
@@ -105,7 +109,10 @@ impl Inquiry<'_> {
         }
         let mut volumes = self.objects.list("PersistentVolume", "");
         volumes.retain(|volume| match volume_name {
-            "" => volume.text("/spec/storageClassName") == class_name && volume["status"]["phase"] != "Bound",
+            "" => {
+                volume["spec"]["storageClassName"].text() == class_name
+                    && volume["status"]["phase"] != "Bound"
+            }
             name => volume.id.name == name,
         });
         if volumes.is_empty() && !volume_name.is_empty() {
@@ -120,7 +127,7 @@ impl Inquiry<'_> {
             );
             return Some(vec![link, id.link(text)]);
         }
-        let provisioner = class.map_or("", |class| class.text("/provisioner"));
+        let provisioner = class.map_or("", |class| class["provisioner"].text());
         if !provisioner.is_empty() && provisioner != "kubernetes.io/no-provisioner" && volume_name.is_empty()
         {
             let message = self
@@ -177,16 +184,16 @@ impl Inquiry<'_> {
 
     /// Says why a claim cannot get a volume.
     fn mismatch(&self, claim: &Object, candidate: &Object) -> Option<Chain> {
-        let (id, reserved) = (&candidate.id, candidate.text("/spec/claimRef/name"));
-        let size = |object: &Object, pointer| Quantity::parse(object.text(pointer)).ok();
+        let (id, reserved) = (&candidate.id, candidate["spec"]["claimRef"]["name"].text());
+        let size = |object: &Object, pointer| Quantity::parse(object.at_pointer(pointer).text()).ok();
         let (wanted, capacity) =
             (size(claim, "/spec/resources/requests/storage")?, size(candidate, "/spec/capacity/storage")?);
-        let mode = claim
-            .items("/spec/accessModes")
+        let mode = claim["spec"]["accessModes"]
+            .items()
             .iter()
-            .find(|mode| !candidate.items("/spec/accessModes").contains(mode));
-        let terms = candidate.items("/spec/nodeAffinity/required/nodeSelectorTerms");
-        let (field, text): (_, Text) = match mode.map(|mode| mode.text("")) {
+            .find(|mode| !candidate["spec"]["accessModes"].items().contains(mode));
+        let terms = candidate["spec"]["nodeAffinity"]["required"]["nodeSelectorTerms"].items();
+        let (field, text): (_, Text) = match mode.map(Json::text) {
             _ if candidate["status"]["phase"] == "Released" => return volume(candidate),
             _ if !reserved.is_empty() && reserved != claim.id.name => {
                 ("claimRef", text!("The {id} is reserved for the claim {reserved}."))
@@ -214,13 +221,13 @@ impl Inquiry<'_> {
 }
 
 pub(super) fn volume(volume: &Object) -> Option<Chain> {
-    let (id, claim) = (&volume.id, volume.text("/spec/claimRef/name"));
-    let text = match volume.text("/status/phase") {
+    let (id, claim) = (&volume.id, volume["spec"]["claimRef"]["name"].text());
+    let text = match volume["status"]["phase"].text() {
         "Released" => text!(
             "The {id} is Released: its claimRef still names an earlier claim {claim}, so no other claim can get it."
         ),
         "Failed" => {
-            text!("The {id} has failed: \"{message}\"", message = quote(volume.text("/status/message")))
+            text!("The {id} has failed: \"{message}\"", message = quote(volume["status"]["message"].text()))
         }
         _ => return None,
     };

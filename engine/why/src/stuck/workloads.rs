@@ -1,11 +1,13 @@
 //! Deployments, and the workloads that keep a number of pods running.
 
+use labkit_api::json::Json;
+use labkit_api::pod_phase::PodPhase;
 use labkit_text::text;
 use serde_json::Value;
 
 use crate::Inquiry;
 use crate::answer::{Chain, Link, chain, quote};
-use crate::objects::{Id, Object, Pointers, as_selector};
+use crate::objects::{Id, Object, as_selector};
 
 impl Inquiry<'_> {
     pub(super) async fn deployment(&self, deployment: &Object) -> Option<Chain> {
@@ -22,12 +24,13 @@ impl Inquiry<'_> {
             let link = id.link(text!("The {id} has no ReplicaSet for its current template."));
             return Some(chain(link, self.creation(deployment).await));
         };
-        if current.number("/spec/replicas") > Some(0)
+        if current["spec"]["replicas"].as_i64() > Some(0)
             && let Some(chain) = self.object(current).await
         {
             return Some(chain);
         }
-        let (updated, wanted) = (current.number("/spec/replicas")?, deployment.number("/spec/replicas")?);
+        let (updated, wanted) =
+            (current["spec"]["replicas"].as_i64()?, deployment["spec"]["replicas"].as_i64()?);
         if updated >= wanted {
             return None;
         }
@@ -51,14 +54,15 @@ impl Inquiry<'_> {
         {
             return Some(chain);
         }
-        let (is_stateful, wanted) = (set.id.kind == "StatefulSet", set.number("/spec/replicas")?);
+        let (is_stateful, wanted) = (set.id.kind == "StatefulSet", set["spec"]["replicas"].as_i64()?);
         let mut pods = self.objects.owned("Pod", set);
         // Only a StatefulSet waits until a pod is gone before it replaces it.
         pods.retain(|pod| is_stateful || !(pod.is_terminating() || pod.has_ended()));
         pods.sort_by_key(|pod| pod.is("Ready") && !pod.is_terminating());
-        let revision = set.text("/status/updateRevision");
-        let is_old =
-            |pod: &Object| is_stateful && pod.text("/metadata/labels/controller-revision-hash") != revision;
+        let revision = set["status"]["updateRevision"].text();
+        let is_old = |pod: &Object| {
+            is_stateful && pod["metadata"]["labels"]["controller-revision-hash"].text() != revision
+        };
         if let Some(mut found) = self.first_of(&pods).await {
             if pods.first().is_some_and(|pod| is_old(pod) && !pod.is("Ready") && !pod.is_terminating()) {
                 found.retain(|link| link.subject != id.reference() && !link.is_open);
@@ -74,7 +78,7 @@ impl Inquiry<'_> {
         }
         let old = pods.iter().filter(|pod| is_old(pod)).count();
         let strategy = &set["spec"]["updateStrategy"];
-        let reason = match strategy.number("/rollingUpdate/partition") {
+        let reason = match strategy["rollingUpdate"]["partition"].as_i64() {
             _ if old == 0 => return self.unobserved(set),
             Some(partition @ 1..) => {
                 text!("Its partition is {partition}, so pods with a lower number are not updated.")
@@ -94,8 +98,10 @@ impl Inquiry<'_> {
         if let Some(chain) = self.first_of(&pods).await.or_else(|| self.unobserved(set)) {
             return Some(chain);
         }
-        let (selector, wanted) =
-            (set.map("/spec/template/spec/nodeSelector"), set.number("/status/desiredNumberScheduled"));
+        let (selector, wanted) = (
+            set["spec"]["template"]["spec"]["nodeSelector"].string_map(),
+            set["status"]["desiredNumberScheduled"].as_i64(),
+        );
         match wanted.unwrap_or_default() {
             0 if selector.is_empty() => {
                 Some(vec![id.setting("template", text!("The {id} has no pods, because no node suits them."))])
@@ -121,7 +127,7 @@ impl Inquiry<'_> {
             return chain;
         }
         let condition =
-            Some(owner.condition("ReplicaFailure").text("/message")).filter(|own| !own.is_empty());
+            Some(owner.condition("ReplicaFailure")["message"].text()).filter(|own| !own.is_empty());
         let Some(message) =
             condition.or_else(|| self.objects.event(owner, |reason, _| reason == "FailedCreate"))
         else {
@@ -137,7 +143,7 @@ impl Inquiry<'_> {
     /// Explains why a controller has not seen the latest change of an object.
     pub(super) fn unobserved(&self, object: &Object) -> Option<Chain> {
         let id = &object.id;
-        if object.number("/status/observedGeneration") >= object.number("/metadata/generation") {
+        if object["status"]["observedGeneration"].as_i64() >= object["metadata"]["generation"].as_i64() {
             return None;
         }
         let rest = self.controller(&controller_of_kind(object))?;
@@ -159,7 +165,7 @@ fn controller_of_kind(object: &Object) -> String {
 
 fn scaled_to_zero(workload: &Object) -> Option<Chain> {
     let id = &workload.id;
-    (workload.number("/spec/replicas")? == 0)
+    (workload["spec"]["replicas"].as_i64()? == 0)
         .then(|| vec![id.setting("replicas", text!("The {id} is scaled to 0 replicas."))])
 }
 

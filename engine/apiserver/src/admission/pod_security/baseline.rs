@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use labkit_kinds::json::{list, text};
+use labkit_api::json::{list, text};
 use serde_json::Value;
 
 use super::checks::{Pod, Violation, containers_with, named, plural, quoted, setters};

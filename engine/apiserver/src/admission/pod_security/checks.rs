@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use labkit_kinds::json::{list, text};
+use labkit_api::json::{list, text};
 use serde_json::Value;
 
 use super::policy::{Level, LevelVersion, Version};

@@ -13,9 +13,9 @@ mod restricted;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use labkit_api::json::{spec_of, string_map, text};
 use labkit_api::{Object, Status};
 use labkit_kinds::groups::core::{namespaces, pods};
-use labkit_kinds::json::{spec_of, string_map, text};
 use labkit_kinds::kind::{Kind, Subresource};
 use serde_json::Value;
 

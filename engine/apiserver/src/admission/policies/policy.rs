@@ -1,9 +1,9 @@
 //! Policies and bindings, parsed.
 
 use labkit_api::Object;
+use labkit_api::json::{list, spec_of, text};
 use labkit_expr::Expression;
 use labkit_kinds::groups::admissionregistration::mutating_admission_policies::PatchType;
-use labkit_kinds::json::{list, spec_of, text};
 use serde::Deserialize;
 use serde_json::Value;
 

@@ -4,9 +4,9 @@
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
+use labkit_api::json::{items_of, text};
 use labkit_api::{LabelSelector, Object};
 use labkit_expr::{Environment, Expression};
-use labkit_kinds::json::{items_of, text};
 use labkit_kinds::kind::Kind;
 use labkit_kinds::validation::client_config::ClientConfig;
 use parking_lot::Mutex;

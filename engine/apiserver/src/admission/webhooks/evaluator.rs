@@ -1,9 +1,9 @@
 //! Evaluates the expressions of match conditions and policies, and answers their questions to `authorizer`.
 //! Counterpart: `k8s.io/apiserver/pkg/admission/plugin/cel`.
 
+use labkit_api::json::text;
 use labkit_api::{FieldSelector, UserInfo};
 use labkit_expr::{Answer, Expression, NoValue, OUT_OF_BUDGET, Question, Scope};
-use labkit_kinds::json::text;
 use serde_json::Value;
 
 use crate::admission::plugin::Attributes;

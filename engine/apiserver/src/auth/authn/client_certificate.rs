@@ -19,11 +19,11 @@ use super::CREDENTIAL_ID;
 
 /// CA certificates that the certificates of clients are signed with.
 #[derive(Debug, Clone)]
-pub(crate) struct ClientAuthorities(pub Arc<dyn ClientCertVerifier>, Arc<[CertificateDer<'static>]>);
+pub struct ClientAuthorities(pub(crate) Arc<dyn ClientCertVerifier>, Arc<[CertificateDer<'static>]>);
 
 /// The certificate of a connection. It is an extension of each request.
 #[derive(Debug, Clone)]
-pub(crate) struct ClientCertificate {
+pub struct ClientCertificate {
     /// The client's own certificate, then intermediate ones.
     chain: Arc<[CertificateDer<'static>]>,
     /// The subject as a user: the CN is the name and each O a group.

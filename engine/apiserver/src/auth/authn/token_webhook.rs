@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_api::UserInfo;
-use labkit_kinds::json::{string_list, text};
+use labkit_api::json::{string_list, text};
 use serde_json::{Value, json};
 
 use super::TokenResult;

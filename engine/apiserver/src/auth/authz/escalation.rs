@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
+use labkit_api::json::{list, string_list, texts};
 use labkit_api::{Object, Status, UserInfo};
 use labkit_kinds::groups::rbac::{cluster_role_bindings, cluster_roles, role_bindings, roles};
-use labkit_kinds::json::{list, string_list, texts};
 use labkit_kinds::kind::Kind;
 use serde_json::{Value, json};
 

@@ -4,12 +4,12 @@
 //! Upstream maintains a graph of pods and the objects they use. Here each request searches the pods of its node, and
 //! the caches of claims and volumes. A node runs few pods, and a cluster without kubelets has no graph to maintain.
 
+use labkit_api::json::{list, text};
 use labkit_api::{Object, UserInfo};
 use labkit_kinds::groups::core::pods::{self, MIRROR_ANNOTATION};
 use labkit_kinds::groups::core::{persistent_volume_claims, persistent_volumes};
 use labkit_kinds::groups::resource::resource_slices;
 use labkit_kinds::groups::storage::volume_attachments;
-use labkit_kinds::json::{list, text};
 use serde_json::Value;
 
 use super::{Attributes, Decision, rbac};

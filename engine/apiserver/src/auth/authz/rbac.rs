@@ -3,9 +3,9 @@
 //!
 //! For a ClusterRole with an aggregation rule, the `rules` field counts; a controller fills it in.
 
+use labkit_api::json::{items_of, list, text, texts};
 use labkit_api::{Object, UserInfo};
 use labkit_kinds::groups::rbac::{cluster_role_bindings, cluster_roles, role_bindings, roles};
-use labkit_kinds::json::{items_of, list, text, texts};
 use serde_json::Value;
 
 use super::{Attributes, Decision, non_resource_url_matches};

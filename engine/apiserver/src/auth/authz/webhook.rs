@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use labkit_api::json::text;
 use labkit_expr::{Binding, Expression};
-use labkit_kinds::json::text;
 use labkit_sim::log_error;
 use serde_json::{Value, json};
 

@@ -3,8 +3,8 @@
 
 use futures::FutureExt;
 use futures::future::BoxFuture;
+use labkit_api::json::spec_of;
 use labkit_api::{Object, Status};
-use labkit_kinds::json::spec_of;
 
 use super::subject_access_reviews::{authorize_review, validate};
 use crate::endpoints::resource_request::ResourceRequest;

@@ -5,8 +5,8 @@ use std::future::ready;
 
 use futures::FutureExt;
 use futures::future::BoxFuture;
+use labkit_api::json::list;
 use labkit_api::{Object, Status};
-use labkit_kinds::json::list;
 use serde_json::{Value, json};
 
 use crate::endpoints::resource_request::ResourceRequest;

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use futures::FutureExt;
 use futures::future::BoxFuture;
+use labkit_api::json::{list, spec_of, text, texts};
 use labkit_api::{Object, Status, StatusCause, UserInfo};
-use labkit_kinds::json::{list, spec_of, text, texts};
 use labkit_kinds::validation::field::{self, FormattedValue};
 use serde_json::{Value, json};
 

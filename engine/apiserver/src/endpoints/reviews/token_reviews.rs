@@ -2,8 +2,8 @@
 
 use futures::FutureExt;
 use futures::future::BoxFuture;
+use labkit_api::json::{spec_of, string_list};
 use labkit_api::{Object, Status};
-use labkit_kinds::json::{spec_of, string_list};
 use serde_json::json;
 
 use crate::auth::{authn, user_info};

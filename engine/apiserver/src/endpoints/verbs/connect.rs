@@ -2,10 +2,10 @@
 //! Counterpart: `pkg/registry/core/pod/rest/subresources.go`.
 
 use futures::future::BoxFuture;
+use labkit_api::json::{list, text};
 use labkit_api::{Object, Status, Verb};
 use labkit_client::{Pipe, Response};
 use labkit_kinds::groups::core::pods;
-use labkit_kinds::json::{list, text};
 use labkit_kinds::kind::Subresource;
 use serde_json::json;
 

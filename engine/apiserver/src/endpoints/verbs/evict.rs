@@ -2,6 +2,7 @@
 //! decides. Counterpart: `EvictionREST` in `pkg/registry/core/pod/storage`.
 
 use futures::future::BoxFuture;
+use labkit_api::pod_phase::PodPhase;
 use labkit_api::selector::LabelSelector;
 use labkit_api::{Object, Status, StatusCause, StatusDetails, Time};
 use labkit_client::Response;
@@ -67,8 +68,7 @@ async fn use_budget(request: &ResourceRequest, dry_run: bool, now: Time) -> Resu
     let Some(pod) = registry.get_latest(&pods::KIND, &key).await?.map(|entry| entry.object()) else {
         return Ok(());
     };
-    let phase = pod.str_at(&["status", "phase"]).unwrap_or_default();
-    if pod.metadata.is_being_deleted() || matches!(phase, "Succeeded" | "Failed" | "Pending") {
+    if pod.metadata.is_being_deleted() || pod.has_ended() || pod.phase() == "Pending" {
         return Ok(());
     }
     let mut budgets: Vec<_> = budgets.iter().map(|entry| entry.object()).collect();

@@ -4,9 +4,9 @@
 use std::net::IpAddr;
 
 use labkit_api::Object;
+use labkit_api::json::items_of;
 use labkit_kinds::groups::core::services;
 use labkit_kinds::groups::discovery::endpoint_slices;
-use labkit_kinds::json::items_of;
 use serde_json::Value;
 
 use super::ServiceReference;

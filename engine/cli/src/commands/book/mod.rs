@@ -3,6 +3,7 @@
 mod access;
 mod engine;
 mod live;
+pub(super) mod module;
 mod relay;
 
 mod socket;
@@ -35,7 +36,6 @@ use crate::course::{self, OpenCourse};
 use crate::files::cannot_read;
 use crate::parallel;
 use crate::progress_bar::Progress;
-pub(super) use engine::has_engine;
 use source::Source;
 
 #[derive(Debug, Subcommand)]
@@ -64,7 +64,7 @@ pub struct BookBuildArguments {
     /// Leave out the answers, the solutions, the notes for lecturers, exams and unreleased labs. The pictures are kept.
     #[arg(long = "student")]
     pub for_students: bool,
-    /// The engine with which labs run in the browser, as `just site` builds it [default: the one in a released binary].
+    /// The engine with which labs run in the browser, as `./scripts/wasm build` writes it [default: the built-in one, if any].
     #[arg(long, value_name = "FILE")]
     pub engine: Option<PathBuf>,
 }
@@ -140,6 +140,7 @@ struct Built {
 }
 
 fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Result<Built, Failure> {
+    let module = module::find(arguments.engine.as_deref())?;
     let course = open_course(global)?;
     let source = Source::find(screen, global)?;
     let pages = source.pages()?;
@@ -151,9 +152,12 @@ fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Re
     // The book leaves out drills that do not load, so report their problems here.
     course::drills(global)?;
     let handout = if arguments.for_students { Handout::Practice } else { Handout::WithAnswers };
-    let engine = engine::module(arguments.engine.as_deref())?
-        .map(|module| engine::with_labs(screen, module, source.files.as_ref(), &course, handout));
+    let engine =
+        module.map(|module| engine::with_labs(screen, module, source.files.as_ref(), &course, handout));
     let has_engine = engine.is_some();
+    if !has_engine && !screen.json {
+        screen.warn(text!("labs will run in this book only with labkit book serve; to add the engine for browsers, run ./scripts/install in labkit's repository"));
+    }
     let runs = graded(screen, &course);
     let out = arguments.out.clone().unwrap_or_else(|| source.out.clone());
     let interrupted = hold_interrupts()?;

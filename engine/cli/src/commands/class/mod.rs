@@ -7,13 +7,14 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use labkit_class::{Folder, Seat};
+use labkit_grader::class_folder::SETTINGS;
 use labkit_lab::text;
 use labkit_live::help::examples;
 use labkit_live::{Exit, Failure, Outcome, Screen};
 use serde_json::json;
 
 use crate::arguments::Global;
-use crate::files::{cannot_read, cannot_write};
+use crate::files::{cannot_read, cannot_write, check_release};
 
 #[derive(Debug, Subcommand)]
 pub enum ClassCommand {
@@ -75,6 +76,7 @@ pub fn run(screen: &Screen, global: &Global, command: ClassCommand) -> Outcome {
 impl StudentArguments {
     fn find(&self) -> Result<(Folder, Seat), Failure> {
         let (dir, id) = (self.dir.display(), &self.student);
+        check_release(&self.dir.join(SETTINGS))?;
         let folder = Folder::existing(&self.dir).ok_or_else(|| {
             Failure::usage(text!("{dir} is not the folder of a class")).next("labkit class serve DIR")
         })?;

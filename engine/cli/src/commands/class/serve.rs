@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use labkit_class::{ClassLab, Course, Folder, Listener, Room};
-use labkit_grader::class_folder::{POLICY, is_class_folder};
+use labkit_grader::class_folder::{POLICY, SETTINGS, is_class_folder};
 use labkit_grader::{CourseDownloads, KnownLab, Roster, Rules};
 use labkit_lab::{Language, text};
 use labkit_live::{Failure, Outcome, Screen, Style};
@@ -13,9 +13,10 @@ use serde_json::json;
 
 use super::books::{self, Labkit};
 use crate::arguments::Global;
+use crate::commands::book::module;
 use crate::commands::grade::inputs::{read_policy, read_rosters};
 use crate::course::{self, OpenCourse};
-use crate::files::{cannot_create, cannot_read, cannot_write, write_atomically};
+use crate::files::{cannot_create, cannot_read, cannot_write, check_release, write_atomically};
 
 #[derive(Debug, Args)]
 pub struct ServeArguments {
@@ -39,13 +40,15 @@ pub struct ServeArguments {
     /// The private key of --tls-cert, in PEM.
     #[arg(long, value_name = "FILE", requires = "tls_cert")]
     tls_key: Option<PathBuf>,
-    /// The engine with which labs run in the browser, as `just site` builds it [default: the one in a released binary].
+    /// The engine with which labs run in the browser, as `./scripts/wasm build` writes it [default: the built-in one, if any].
     #[arg(long, value_name = "FILE")]
     engine: Option<PathBuf>,
 }
 
 pub fn run(screen: &Screen, global: &Global, arguments: &ServeArguments) -> Outcome {
     let (course, dir) = (course::open(global)?, &arguments.dir);
+    check_release(&dir.join(SETTINGS))?;
+    let has_engine = module::find(arguments.engine.as_deref())?.is_some();
     let listed = read_rosters(&arguments.roster)?;
     crate::open_files::raise_limit();
     let listener = listen(arguments)?;
@@ -57,6 +60,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ServeArguments) -> Outc
         lock.ok_or_else(|| Failure::usage(text!("another server is using {dir}", dir = dir.display())))?;
     let rules = rules(arguments, &course)?;
     let labkit = Labkit::new(global)?;
+    if !has_engine {
+        screen.warn(text!("this build of labkit has no engine for browsers, so students can work only in a terminal, with labkit join LINK and labkit shell LAB; to add the engine, run ./scripts/install in labkit's repository, and serve the class with the installed labkit"));
+    }
     books::build(screen, &labkit, &course, &folder, arguments.engine.as_deref())?;
     let links = folder.links();
     let room =
@@ -66,9 +72,6 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ServeArguments) -> Outc
         screen.print(json!({"address": address, "wall": room.wall_link(), "join": room.workshop_link(), "links": links}).to_string());
     } else {
         print_links(screen, &room, &links);
-    }
-    if !crate::commands::book::has_engine(arguments.engine.as_deref()) {
-        screen.warn(text!("this build of labkit has no engine for browsers, so students can work only in a terminal; use a released binary, or run just site in labkit's repository and pass --engine target/engine.wasm.gz"));
     }
     if address.ip().is_loopback() && arguments.url.is_none() {
         screen.print_error(text!("Only this computer can connect. For a room, add --listen 0.0.0.0:8080."));

@@ -119,7 +119,7 @@ impl Exam {
             Failure::usage(text!("this course has no practice exam"))
                 .next(text!("its author can define one in drills/exam.yaml"))
         })?;
-        let mut history = History::of(&all, progress::best_scores(&State::open()?, &course));
+        let mut history = History::of(&all, progress::best_scores(&State::open()?, &course)?);
         let pool: Vec<Drill<'_>> = all.catalogues.iter().flat_map(Catalogue::pool).collect();
         let (random, mut drills) = (RandomState::new(), Vec::<ExamDrill>::new());
         for domain in plan.allot(random.hash_one(())) {

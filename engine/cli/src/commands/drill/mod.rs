@@ -60,7 +60,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &DrillArguments) -> Outc
         return exam::run(screen, global, arguments);
     }
     let (drills, course) = load(global)?;
-    let history = History::of(&drills, progress::best_scores(&State::open()?, &course));
+    let history = History::of(&drills, progress::best_scores(&State::open()?, &course)?);
     if arguments.history {
         history.print(screen);
         return Ok(Exit::Passed);

@@ -1,11 +1,12 @@
 //! Translates the command line and the environment of `labkit etcd` into arguments for clap. Like etcd, it accepts
 //! flags with one or two dashes and switches with a value, uses the last of repeated flags, and reads each flag from a
-//! variable, such as `ETCD_DATA_DIR` for `--data-dir`. Counterpart of Go's `flag` and etcd's `pkg/flags`.
+//! variable, such as `ETCD_DATA_DIR` for `--data-dir`. Counterpart of etcd's `pkg/flags`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::{OsStr, OsString};
 
 use clap::{Args, Command};
+use labkit_flags::{Lexer, Syntax, Token};
 use labkit_lab::text;
 use labkit_live::Failure;
 
@@ -30,35 +31,36 @@ pub fn translate(
 ) -> Result<EtcdCommandLine, Failure> {
     let own = flags(EtcdArguments::augment_args(Command::new("etcd")));
     let global = flags(Global::augment_args(Command::new("labkit")));
-    let Some(begin) = index_after_etcd(&arguments, &global) else {
+    // A path need not be UTF-8, so such a word is copied from `arguments`.
+    let words: Vec<_> = arguments.iter().map(|word| word.to_string_lossy().into_owned()).collect();
+    let Some(begin) = index_after_etcd(&words, &global) else {
         return Ok(EtcdCommandLine { arguments, unknown: Vec::new() });
     };
-    let takes_value = |name: &str| own.get(name).or(global.get(name)).copied();
-    let mut remaining = arguments[begin..].iter().cloned();
-    let (mut rewritten, mut given, mut wants_help) = (arguments[..begin].to_vec(), BTreeMap::new(), false);
-    while let Some(word) = remaining.next() {
-        let Some((name, value)) = split_flag(&word) else {
-            wants_help |= word == "-h";
-            let is_last = word == "--";
-            rewritten.push(word);
-            if is_last {
-                rewritten.extend(remaining.by_ref());
+    let mut rewritten = arguments[..begin].to_vec();
+    let mut given = BTreeMap::new();
+    let mut wants_help = false;
+    let mut lexer = Lexer::new(Syntax::Go, &words[begin..]);
+    while let Some((index, token)) = lexer.next() {
+        let word = &arguments[begin + index];
+        wants_help |= matches!(token, Token::Named { name: "h" | "help", .. });
+        let (name, value) = match token {
+            Token::Named { name, value } if name.len() > 1 && word.to_str().is_some() => {
+                (name, value.map(OsString::from))
             }
-            continue;
+            _ => {
+                rewritten.push(word.clone());
+                continue;
+            }
         };
-        wants_help |= name == "help";
-        let value = match takes_value(&name) {
-            Some(true) => value.or_else(|| remaining.next()),
-            Some(false) => match value {
-                Some(value) if !parse_bool(&name, &value)? => {
-                    given.insert(name, None);
-                    continue;
-                }
-                _ => None,
-            },
-            None => value,
+        let takes_value = own.get(name).or(global.get(name));
+        let flag = match (takes_value, value) {
+            (Some(true), None) if lexer.take_value().is_some() => {
+                Some(format_flag(name, Some(arguments[begin + index + 1].clone())))
+            }
+            (Some(false), Some(value)) => parse_bool(name, &value)?.then(|| format_flag(name, None)),
+            (_, value) => Some(format_flag(name, value)),
         };
-        given.insert(name.clone(), Some(format_flag(&name, value)));
+        given.insert(name.to_owned(), flag);
     }
     let unknown = add_variables(&own, &mut given, variables, wants_help)?;
     rewritten.splice(begin..begin, given.into_values().flatten());
@@ -106,26 +108,19 @@ fn flags(command: Command) -> BTreeMap<String, bool> {
 }
 
 /// Returns the index of the first argument after `etcd`, if that is the command.
-fn index_after_etcd(arguments: &[OsString], global: &BTreeMap<String, bool>) -> Option<usize> {
-    let mut remaining = arguments.iter().enumerate().skip(1);
-    while let Some((at, word)) = remaining.next() {
-        let word = word.to_str()?;
-        match word.strip_prefix("--") {
-            Some(name) if global.get(name) == Some(&true) => drop(remaining.next()),
-            Some(_) => {}
-            None => return (word == "etcd").then_some(at + 1),
+fn index_after_etcd(words: &[String], global: &BTreeMap<String, bool>) -> Option<usize> {
+    let mut lexer = Lexer::new(Syntax::Pflag, words);
+    let _program = lexer.take_value();
+    while let Some((index, token)) = lexer.next() {
+        match token {
+            Token::Named { name, value: None } if global.get(name) == Some(&true) => {
+                lexer.take_value();
+            }
+            Token::Named { .. } => {}
+            _ => return (token == Token::Operand("etcd")).then_some(index + 1),
         }
     }
     None
-}
-
-/// Splits `-name=one` into `name` and `one`. Returns `None` for arguments that are not flags, and for flags of one
-/// letter.
-fn split_flag(word: &OsStr) -> Option<(String, Option<OsString>)> {
-    let word = word.to_str()?;
-    let flag = word.strip_prefix("--").or_else(|| word.strip_prefix('-'))?;
-    let (name, value) = flag.split_once('=').map_or((flag, None), |(name, value)| (name, Some(value.into())));
-    (name.len() > 1).then(|| (name.to_owned(), value))
 }
 
 fn format_flag(name: &str, value: Option<OsString>) -> OsString {
@@ -137,13 +132,10 @@ fn format_flag(name: &str, value: Option<OsString>) -> OsString {
     word
 }
 
-/// Parses a boolean like Go's `strconv.ParseBool`.
 fn parse_bool(name: &str, value: &OsStr) -> Result<bool, Failure> {
-    match value.to_string_lossy().as_ref() {
-        "1" | "t" | "T" | "true" | "TRUE" | "True" => Ok(true),
-        "0" | "f" | "F" | "false" | "FALSE" | "False" => Ok(false),
-        value => Err(Failure::usage(text!("--{name}: {value:?} is not a valid boolean; use true or false"))),
-    }
+    let value: &str = &value.to_string_lossy();
+    labkit_flags::parse_bool(value)
+        .ok_or_else(|| Failure::usage(text!("--{name}: {value:?} is not a valid boolean; use true or false")))
 }
 
 #[cfg(test)]
@@ -174,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn every_flag_can_be_set_by_a_variable() {
+    fn flags_can_be_set_by_variables() {
         let name = [("ETCD_NAME", "one"), ("ETCD_CLIENT_CERT_AUTH", "1"), ("ETCD_DATA_DIR", "")];
         check("labkit etcd", &name, "labkit etcd --client-cert-auth --name=one");
         check("labkit etcd --name two -h", &name, "labkit etcd --name=two -h");

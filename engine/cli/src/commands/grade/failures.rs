@@ -103,17 +103,6 @@ pub fn no_class(path: &Path, error: ClassError) -> Failure {
     }
 }
 
-pub fn no_sandbox(why: &Text) -> Failure {
-    Failure::usage(text!("cannot run scripts because bubblewrap (bwrap) does not work: {why}"))
-    .next(text!("on Linux, install it (Debian: apt-get install bubblewrap) and allow it to create namespaces. Otherwise, omit --allow-scripts"))
-}
-
-pub fn no_sandbox_for_programs(why: &Text) -> Text {
-    text!(
-        "programs are not graded without a sandbox, and bubblewrap (bwrap) does not work: {why}. The submission is not at fault. Install bubblewrap on Linux and grade again, or pass --unsandboxed-programs"
-    )
-}
-
 pub fn no_worker(why: &Text) -> Failure {
     Failure::failed(text!("a grading process did not start: {why}"))
         .next(text!("increase the memory limit: labkit grade ... --memory 512"))

@@ -10,7 +10,7 @@ use labkit_live::{Failure, Screen, Style};
 use super::arguments::GradeFormat;
 use super::failures::{no_downloads, not_written};
 use super::lab::{LabRun, Run};
-use super::{copies, summary};
+use super::{copies, summary, upgrade};
 use crate::files::cannot_read;
 
 /// Maximum width of an id or a name in a table.
@@ -28,6 +28,8 @@ pub struct CourseRun {
     pub written: Result<Option<WrittenFiles>, Failure>,
     /// The HTML report. `None` without `--out`.
     pub report: Result<Option<PathBuf>, Failure>,
+    /// The list of the grades that an upgrade has lowered. `None` if there are none.
+    pub lowered: Result<Option<PathBuf>, Failure>,
 }
 
 impl CourseRun {
@@ -63,7 +65,12 @@ impl CourseRun {
             written.map_err(|error| not_written(out, &error))
         });
         let own_folder = classes.first().and_then(|(_, folder, _)| folder.as_ref());
-        let report = inputs.gradebook_folder.as_ref().or(own_folder).map(|folder| {
+        let folder = inputs.gradebook_folder.as_ref().or(own_folder);
+        let lowered = match folder {
+            Some(folder) => gradebook.write_lowered(folder).map_err(|error| not_written(folder, &error)),
+            None => Ok(None),
+        };
+        let report = folder.map(|folder| {
             let written = gradebook.write_report(folder, &inputs.course_title, run.screen.language);
             written.map_err(|error| not_written(folder, &error))
         });
@@ -72,6 +79,7 @@ impl CourseRun {
             changes,
             written: written.transpose(),
             report: report.transpose(),
+            lowered,
             classes,
         })
     }
@@ -105,6 +113,9 @@ impl CourseRun {
             (findings, _) => screen.print_error(findings),
         }
         print_changes(screen, &self.changes);
+        let list = self.lowered.as_ref().ok().and_then(Option::as_deref);
+        upgrade::print_lowered(screen, &self.gradebook, list);
+        upgrade::warn_about_kept_grades(screen, &self.gradebook);
         let variants = self.variants_warning(!inputs.roster.students().is_empty());
         inputs
             .warnings

@@ -93,14 +93,17 @@ impl Inputs {
     }
 
     fn may_change(&self, lab: &LabFolder) -> bool {
-        let is_affected =
-            match self.context.previous.as_ref().and_then(|previous| previous.version_of(lab.name())) {
-                Some(version) if version.is_outside_course => false,
-                Some(version) => {
-                    version.lab_digest != Some(format!("{:016x}", lab.digest())) || self.roster.has_receipts()
-                }
-                None => self.rules.sets_points_in(lab.name()),
-            };
+        let previous = self.context.previous.as_ref();
+        let is_upgraded = previous.is_some_and(|previous| !previous.made_with.is_current());
+        let is_affected = match previous.and_then(|previous| previous.version_of(lab.name())) {
+            Some(version) if version.is_outside_course => false,
+            Some(version) => {
+                is_upgraded
+                    || version.lab_digest != Some(format!("{:016x}", lab.digest()))
+                    || self.roster.has_receipts()
+            }
+            None => self.rules.sets_points_in(lab.name()),
+        };
         is_affected && lab.lab.exam.is_none() && self.classes.iter().all(|(own, _)| own.name() != lab.name())
     }
 

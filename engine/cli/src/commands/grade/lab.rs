@@ -111,7 +111,8 @@ impl Run<'_> {
         !has_work && !is_wanted && results.earlier_summary().is_none()
     }
 
-    /// Grades the kept submissions of earlier runs again if the lab has changed. Returns the first error of writing.
+    /// Grades the kept submissions of earlier runs again if the lab or labkit has changed. Returns the first error of
+    /// writing.
     fn grade_outdated(
         &self,
         lab: &LabFolder,
@@ -125,8 +126,9 @@ impl Run<'_> {
             Err(error) => return Ok(Some(error)),
         };
         if let (name, count @ 1..) = (lab.name(), outdated.len()) {
-            self.screen
-                .print_error(text!("{name} has changed, so earlier submissions are graded again: {count}"));
+            self.screen.print_error(text!(
+                "{name} or labkit has changed, so earlier submissions are graded again: {count}"
+            ));
         }
         self.grade_pending(lab, is_update, &mut Grading::new(lab, &outdated, Some(results)))
     }
@@ -217,15 +219,18 @@ impl Run<'_> {
 
 /// Prints how many earlier grades are not reused, and why.
 fn print_outdated(screen: &Screen, outdated: &Outdated) {
-    let Outdated { submission_changed: again, inputs_changed: otherwise, not_graded: without } = *outdated;
+    let Outdated { submission_changed: again, inputs_changed: otherwise, not_graded: without, other_release } =
+        *outdated;
     let reasons = [
         (again, text!("{again} resubmitted")),
-        (otherwise, text!("{otherwise} graded with other options or another version of the lab or labkit")),
+        (other_release, text!("{other_release} graded with another release or build of labkit")),
+        (otherwise, text!("{otherwise} graded with other options or another version of the lab")),
         (without, text!("{without} not graded yet")),
     ];
+    let all: usize = reasons.iter().map(|(count, _)| count).sum();
     let reasons =
         reasons.into_iter().filter(|(count, _)| *count > 0).map(|(_, reason)| screen.localize(reason));
-    let (all, reasons) = (again + otherwise + without, reasons.collect::<Vec<_>>().join(", "));
+    let reasons = reasons.collect::<Vec<_>>().join(", ");
     if all > 0 {
         screen.print_error(text!("regrading {all}: {reasons}"));
     }

@@ -9,6 +9,7 @@ mod kubernetes;
 mod lab;
 mod sandboxes;
 mod summary;
+mod upgrade;
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
@@ -64,6 +65,7 @@ fn grade(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Result
     if let Some(GradeOn::Kubernetes) = arguments.on {
         return Ok(kubernetes::write(screen, global, arguments, lab.as_ref()));
     }
+    upgrade::check_folders(arguments)?;
     let inputs = Inputs::read(screen, global, arguments, lab)?;
     for (lab, _) in inputs.classes.iter().filter(|(lab, _)| lab.invalid.contains_key("solution")) {
         let name = lab.name();
@@ -93,7 +95,7 @@ fn grade(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Result
     }
     let course = CourseRun::finish(&run, labs, &marks)?;
     course.print(&run);
-    Ok(course.written.and(course.report).and(outcome))
+    Ok(course.written.and(course.report).and(course.lowered).and(outcome))
 }
 
 /// Returns `Passed` if every submission was graded and every report was written.
@@ -112,8 +114,8 @@ fn outcome(arguments: &GradeArguments, labs: &[LabRun]) -> Outcome {
         return Err(not_finished(arguments, left, left + graded.count()));
     }
     let worst = graded.map(|graded| match graded.outcome {
-        // Submissions over their limits have a report, so a pod has succeeded.
-        GradeOutcome::OverLimit if arguments.shards.is_none() => Exit::Failed,
+        // These submissions have a report, so a pod has succeeded.
+        GradeOutcome::OverLimit | GradeOutcome::NewerRelease if arguments.shards.is_none() => Exit::Failed,
         GradeOutcome::EngineBug => Exit::Bug,
         _ => Exit::Passed,
     });

@@ -2,13 +2,12 @@
 
 use std::path::Path;
 
-use labkit_grader::{Isolation, Limits, Sandbox, student_programs};
+use labkit_grader::{Isolation, Limits, Sandbox, SandboxError, student_programs};
 use labkit_lab::translations::catalogues;
-use labkit_lab::{LabFolder, MemoryFiles, Text, text};
+use labkit_lab::{LabFolder, MemoryFiles, text};
 use labkit_live::{Failure, Screen};
 
 use super::arguments::GradeArguments;
-use super::failures::{no_sandbox, no_sandbox_for_programs};
 use crate::arguments::Global;
 use crate::commands::pack::{Handout, copy_of_lab};
 use crate::course;
@@ -24,7 +23,14 @@ pub fn for_scripts(
     (word, lab): Selected<'_>,
     limits: Limits,
 ) -> Result<Sandbox, Failure> {
-    sandbox(global, arguments, (word, lab), Handout::Practice, limits)?.map_err(|why| no_sandbox(&why))
+    sandbox(global, arguments, (word, lab), Handout::Practice, limits)?.map_err(|error| {
+        Failure::usage(text!("cannot run scripts without a sandbox: {why}", why = error.message())).next(
+            text!(
+                "{remedy}\nTo grade only the other submissions, omit --allow-scripts.",
+                remedy = error.remedy()
+            ),
+        )
+    })
 }
 
 /// Decides how programs are run. If they cannot be, warns about it: the other submissions are still graded.
@@ -43,10 +49,17 @@ pub fn for_programs(
     }
     Ok(match sandbox(global, arguments, (word, lab), Handout::WithAnswers, limits)? {
         Ok(sandbox) => Isolation::Sandbox(sandbox),
-        Err(why) => {
-            let problem = no_sandbox_for_programs(&why);
-            screen.warn(problem.clone());
-            Isolation::Unavailable(problem)
+        Err(error) => {
+            let name = lab.name();
+            let why = error.message();
+            let remedy = error.remedy();
+            screen.warn(text!("the programs for {name} cannot be graded without a sandbox: {why}"));
+            screen.print_error(text!(
+                "They get 0 points until you grade them again. The students are not at fault.\n{remedy}\nIn a container or on a machine that holds nothing of value, you can pass --unsandboxed-programs instead."
+            ));
+            Isolation::Unavailable(text!(
+                "the submission is not at fault. It was not graded because the grader has no sandbox: {why}. The instructor must grade it again, with a sandbox or with --unsandboxed-programs"
+            ))
         }
     })
 }
@@ -59,7 +72,7 @@ fn sandbox(
     (word, lab): Selected<'_>,
     handout: Handout,
     limits: Limits,
-) -> Result<Result<Sandbox, Text>, Failure> {
+) -> Result<Result<Sandbox, SandboxError>, Failure> {
     let course = course::folder(global)?;
     let own = course::as_path(word).and_then(|path| path.canonicalize().ok());
     let (root, prefix) = match &own {

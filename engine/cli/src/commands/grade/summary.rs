@@ -100,6 +100,7 @@ fn summary(screen: &Screen, class: &ClassReport) -> Text {
         GradeOutcome::Refused,
         GradeOutcome::OverLimit,
         GradeOutcome::EngineBug,
+        GradeOutcome::NewerRelease,
         GradeOutcome::Absent,
     ];
     let counts = outcomes.map(|outcome| {

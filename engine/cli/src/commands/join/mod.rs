@@ -152,7 +152,7 @@ fn keep_server(screen: &Screen, global: &Global, class: &Membership, lab: &str) 
     let is_exam = class.server.pulse(None, None)?.exam(lab).is_some();
     let folder = if is_exam { exam_folder(class, lab) } else { folder(class).to_owned() };
     let found = course::find(&in_folder(global, &folder), lab)?;
-    let journals = work_folder::open(screen, &State::open()?, &found.owner(), &found.folder);
+    let journals = work_folder::open(screen, &State::open()?, &found.owner(), &found.folder)?;
     LabWork { class, lab: found.folder.name().to_owned(), is_exam, journals }.fetch(screen, &found.folder)
 }
 

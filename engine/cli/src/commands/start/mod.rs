@@ -58,7 +58,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outc
         require_same_lab(&place, &found)?;
         return Err(running_already(&place));
     }
-    let journals = work_folder::open(screen, &state, &found.owner(), &found.folder);
+    let journals = work_folder::open(screen, &state, &found.owner(), &found.folder)?;
     joined::catch_up(screen, &found, &journals);
     if arguments.foreground {
         let course = found.owner().course;
@@ -86,7 +86,7 @@ pub(super) fn continue_or_start(
     found: SelectedLab,
     place: &LabState,
 ) -> Result<Started, Failure> {
-    let journals = work_folder::open(screen, &State::open()?, &found.owner(), &found.folder);
+    let journals = work_folder::open(screen, &State::open()?, &found.owner(), &found.folder)?;
     joined::catch_up(screen, &found, &journals);
     let start = StartPoint::continuing(screen, arguments, &found, journals)?;
     let lab = found.folder;
@@ -133,7 +133,7 @@ fn prepare(
     let place = state.lab(found.folder.name());
     let claimed = place.claim().map_err(|error| cannot_write(&place.dir, &error))?;
     let (running, owner) = (claimed.ok_or_else(|| running_already(&place))?, found.owner());
-    let journals = work_folder::open(screen, &state, &owner, &found.folder);
+    let journals = work_folder::open(screen, &state, &owner, &found.folder)?;
     running.occupy(owner, &journals.name)?;
     Ok((running, StartPoint::of(screen, arguments, found, journals)?))
 }

@@ -1,4 +1,7 @@
 //! Reads keys and signals of the terminal: Ctrl-C, Ctrl-Z, and changes of its size.
+//!
+//! Only echo and line editing are turned off. Raw mode, which is all that `crossterm` offers, would also turn off the
+//! signals of Ctrl-C and Ctrl-Z.
 
 use std::collections::VecDeque;
 use std::io::{IsTerminal, Stdin, stdin};

@@ -273,7 +273,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn the_page_fits_every_terminal_and_ends_with_the_keys() {
+    fn the_page_fits_large_and_small_terminals_and_ends_with_the_keys() {
         for language in [Language::En, Language::Ko] {
             for (width, height) in [(160, 20), (100, 8), (80, 50), (80, 24), (40, 24), (40, 12), (24, 8)] {
                 let rows = page_of(width, height, language, &"Do this. ".repeat(200)).rows();

@@ -12,18 +12,17 @@ use std::time::{Duration, Instant};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use labkit_test_host::{has, isolated, reserve_port};
+use labkit_test_support::linearizability::{Call, Operation, Outcome, check};
 use nix::sys::signal::Signal;
 use parking_lot::Mutex;
 use serde_json::Value;
 
 use crate::home::{CommandOutput, Home, now, send_signal, wait_for};
-use crate::linearizability::{Call, Operation, Outcome, check};
 use writers::Writers;
 
-/// Returns the number of rounds of kills: LABKIT_SEEDS, from 3 to 1000.
+/// Returns the number of rounds of kills.
 fn rounds() -> u64 {
-    let seeds = std::env::var("LABKIT_SEEDS").ok().and_then(|text| text.parse().ok());
-    seeds.map_or(3, |seeds: u64| seeds.clamp(3, 1000))
+    labkit_test_host::seeds(3, 6).clamp(3, 1000)
 }
 
 /// A cluster of member processes on loopback. Dropping it kills them.

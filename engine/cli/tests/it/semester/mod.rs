@@ -26,7 +26,7 @@ const EXCUSED: usize = 12;
 const WEIGHTS: [f64; LABS] = [1.0, 1.0, 2.0, 0.5, 3.0];
 
 fn people() -> Vec<Person> {
-    let seeds = std::env::var("LABKIT_SEEDS").ok().and_then(|seeds| seeds.parse().ok());
+    let seeds = labkit_test_host::number_in("LABKIT_SEEDS").map(|seeds| seeds as usize);
     let person = |index| match index {
         _ if TWINS.contains(&index) => Person::named(index, "Min", "Kim"),
         3 => Person::named(index, "소라", "한"),

@@ -116,7 +116,7 @@ fn the_job_for_a_course_writes_the_reports_of_a_local_run() {
 }
 
 #[test]
-fn a_thousand_reports_of_a_large_lab_fit_into_50_megabytes() {
+fn the_report_of_a_large_lab_fits_into_50_kilobytes() {
     let home = Home::new();
     let solution = concat!(env!("CARGO_MANIFEST_DIR"), "/../../labs/session-3/apply-twice/solution");
     let size = |flags: &[&str]| {

@@ -18,10 +18,11 @@ use futures::future::{BoxFuture, join_all};
 use labkit_api::duration::parse_duration;
 use labkit_api::{GroupVersionKind, Resource, Scope};
 use labkit_client::{Client, ListParams};
+use labkit_flags::flag_value;
 use labkit_node::ResourceMetrics;
 use labkit_shell::{
     Call, CommandResult, ConnectError, Connection, Message, Port, PortKind, Program, Reply, ServeResult,
-    flag_value, page, preview_refusal,
+    page, preview_refusal,
 };
 use parking_lot::Mutex;
 

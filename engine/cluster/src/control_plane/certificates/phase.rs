@@ -4,9 +4,9 @@ use std::fmt::Write as _;
 use std::net::{IpAddr, Ipv4Addr};
 
 use labkit_api::cidr::parse_v4;
+use labkit_flags::{CommandLine, ErrorKind, Flag, FlagSet, Spelling, Syntax};
 use labkit_node::Machine;
 use labkit_pki::{Certificate, Usage};
-use labkit_shell::{OptionError, OptionSpec, Options};
 use labkit_sim::World;
 
 use super::list::{AUTHORITIES, CERTIFICATES, NodeNames, PKI, authority, contents};
@@ -15,7 +15,6 @@ use super::renewal::load_authority;
 const ADDRESS: &str = "apiserver-advertise-address";
 const NAMES: &str = "apiserver-cert-extra-sans";
 const RANGE: &str = "service-cidr";
-const OPTIONS: &[OptionSpec] = &[("", ADDRESS, true), ("", NAMES, true), ("", RANGE, true)];
 
 /// Runs the phase that the arguments name, and appends kubeadm's messages to `stdout`.
 pub(in crate::control_plane) fn create_missing(
@@ -24,12 +23,7 @@ pub(in crate::control_plane) fn create_missing(
     arguments: &[String],
     stdout: &mut String,
 ) -> Result<(), String> {
-    let options = Options::parse(OPTIONS, arguments).map_err(|error| match error {
-        OptionError::Unknown(flag) => {
-            format!("labkit has only --{ADDRESS}, --{NAMES} and --{RANGE}, not {flag}")
-        }
-        OptionError::ValueMissing(flag) => format!("flag needs an argument: {flag}"),
-    })?;
+    let options = parse(arguments)?;
     let pairs = || CERTIFICATES.iter().filter_map(|entry| Some((entry, entry.file?)));
     let named: Vec<_> = pairs()
         .filter(|(entry, _)| options.operands == ["all"] || options.operands == [entry.name])
@@ -79,8 +73,19 @@ pub(in crate::control_plane) fn create_missing(
     Ok(())
 }
 
+fn parse(arguments: &[String]) -> Result<CommandLine, String> {
+    let unsupported =
+        |flag: &str| format!("labkit has only --{ADDRESS}, --{NAMES} and --{RANGE}, not {flag}");
+    let flag_set = FlagSet::new(Syntax::Pflag, [ADDRESS, NAMES, RANGE].map(Flag::value));
+    flag_set.parse(arguments).map_err(|error| match error.kind {
+        ErrorKind::Unknown(Spelling::Letter { letter, .. }) => unsupported(&format!("-{letter}")),
+        ErrorKind::Unknown(_) => unsupported(&error.word),
+        _ => error.to_string(),
+    })
+}
+
 /// Returns the names from the flags and their defaults. This phase does not read the cluster's configuration.
-fn node_names(machine: &Machine, options: &Options) -> Result<NodeNames, String> {
+fn node_names(machine: &Machine, options: &CommandLine) -> Result<NodeNames, String> {
     let config = machine.config();
     let address = match options.value(ADDRESS).unwrap_or_default() {
         "" | "0.0.0.0" => config.internal_ip,

@@ -1,7 +1,7 @@
 //! Generates the tables of pod fields and flags on the book's page on fidelity.
 
-use labkit_apiserver::testing::EFFECTS;
 use labkit_cluster::upstream_flags;
+use labkit_kinds::pod_spec::effects::EFFECTS;
 
 const START: &str = "<!-- Generated from effects.yaml and upstream_flags.txt by `just bless`. -->\n";
 const END: &str = "<!-- End of the generated tables. -->";
@@ -35,7 +35,7 @@ fn the_page_on_fidelity_has_the_current_tables() {
             format!("{}/../../book/src/{language}/reference/fidelity/fields.md", env!("CARGO_MANIFEST_DIR"));
         let page = std::fs::read_to_string(&path).unwrap();
         let (before, after) = (page.split_once(START).unwrap().0, page.split_once(END).unwrap().1);
-        labkit_sim::testing::check_golden(
+        labkit_test_host::check_golden(
             path,
             &format!("{before}{START}{}\n{END}{after}", tables(language == "ko")),
         );

@@ -2,6 +2,7 @@
 
 use jiff::Timestamp;
 use labkit_api::duration::parse_duration;
+use labkit_flags::Flag;
 use labkit_shell::program_fn;
 use labkit_sim::seed::{Rng, index_below};
 use rand::Rng as _;
@@ -9,7 +10,8 @@ use rand::Rng as _;
 use super::{Started, Subcommand};
 
 pub(super) fn start(subcommand: &Subcommand<'_>) -> Started {
-    let flags = subcommand.flags(&["log-lines-total", "run-duration"])?;
+    let flags = subcommand
+        .parse(vec![Flag::value("log-lines-total").letter('t'), Flag::value("run-duration").letter('d')])?;
     let value = |name: &str| flags.value(name).unwrap_or("0");
     let (total, duration) = (value("log-lines-total"), value("run-duration"));
     let lines = total.parse::<u32>().ok().filter(|lines| *lines > 0);

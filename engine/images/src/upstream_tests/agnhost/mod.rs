@@ -14,7 +14,8 @@ mod webhooks;
 use std::sync::Arc;
 use std::time::Duration;
 
-use labkit_shell::{OptionError, OptionSpec, Options, Port, PortKind, Program, Word};
+use labkit_flags::{CommandLine, ErrorKind, Flag, FlagSet, Operands, Syntax};
+use labkit_shell::{Port, PortKind, Program};
 
 use crate::catalogue::{Exits, GRPC_HEALTH_PATH, HttpAnswer, HttpService, LaterAnswer, TextDuration};
 use crate::declared::Declared;
@@ -105,14 +106,15 @@ fn pause(subcommand: &Subcommand<'_>) -> Started {
 
 fn serve_hostname(subcommand: &Subcommand<'_>) -> Started {
     // The port answers requests of both HTTP and plain TCP.
-    let is_protocol =
-        |word: &&String| ["--http=false", "--http=true", "--http", "--tcp", "--udp"].contains(&word.as_str());
-    let arguments: Vec<String> =
-        subcommand.arguments.iter().filter(|word| !is_protocol(word)).cloned().collect();
-    let number =
-        port(&Subcommand { arguments: &arguments, ..*subcommand }.flags(&["port"])?, "port", PORT_DEFAULT)?;
+    let flags = subcommand.parse(vec![
+        Flag::value("port"),
+        Flag::switch("http"),
+        Flag::switch("tcp"),
+        Flag::switch("udp"),
+    ])?;
+    let number = port(&flags, "port", PORT_DEFAULT)?;
     let mut ports = vec![Port::tcp(number)];
-    if subcommand.arguments.iter().any(|word| word == "--udp") {
+    if flags.is_on("udp") {
         ports.push(Port { number, kind: PortKind::Udp });
     }
     Ok(Arc::new(ServeHostname { ports, greeting: Some(format!("Serving on port {number}.")) }))
@@ -145,22 +147,19 @@ fn healthy(port: u16, path: &str, body: &str, fails: Option<(u64, u16)>) -> Arc<
 
 impl Subcommand<'_> {
     /// Parses flags that all take a value.
-    fn flags(&self, known: &[&'static str]) -> Result<Options, String> {
-        let specs: Vec<OptionSpec> = known.iter().map(|name| ("", *name, true)).collect();
-        let classify = |word: &str| {
-            let (name, value) = word.split_at(word.find('=').unwrap_or(word.len()));
-            let name = match name {
-                "-t" => "log-lines-total",
-                "-d" => "run-duration",
-                "-v" => "v",
-                name => name.strip_prefix("--").unwrap_or_default(),
-            };
-            Word::Long(format!("{name}{value}"))
-        };
-        Options::parse_with(&specs, self.arguments, classify).map_err(|error| match error {
-            OptionError::Unknown(word) => self.not_simulated(&word),
-            OptionError::ValueMissing(flag) => format!("flag needs an argument: {flag}"),
-        })
+    fn flags(&self, known: &[&'static str]) -> Result<CommandLine, String> {
+        self.parse(known.iter().copied().map(Flag::value).collect())
+    }
+
+    /// Parses these flags, and refuses all other words.
+    fn parse(&self, flags: Vec<Flag>) -> Result<CommandLine, String> {
+        let flag_set = FlagSet { syntax: Syntax::Pflag, operands: Operands::Trailing, flags };
+        match flag_set.parse(self.arguments) {
+            Ok(flags) if flags.operands.is_empty() => Ok(flags),
+            Ok(flags) => Err(self.not_simulated(&flags.operands[0])),
+            Err(error) if matches!(error.kind, ErrorKind::Unknown(_)) => Err(self.not_simulated(&error.word)),
+            Err(error) => Err(error.to_string()),
+        }
     }
 
     fn not_simulated(&self, words: &str) -> String {
@@ -168,7 +167,7 @@ impl Subcommand<'_> {
     }
 }
 
-fn port(flags: &Options, name: &str, default: u16) -> Result<u16, String> {
+fn port(flags: &CommandLine, name: &str, default: u16) -> Result<u16, String> {
     let Some(text) = flags.value(name) else { return Ok(default) };
     text.parse().map_err(|_| format!("invalid argument {text:?} for \"--{name}\" flag"))
 }

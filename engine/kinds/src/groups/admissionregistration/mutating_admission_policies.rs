@@ -4,12 +4,12 @@ use std::sync::LazyLock;
 
 use jiff::Timestamp;
 use k8s_openapi::api::admissionregistration::v1::{self, MutatingAdmissionPolicy};
+use labkit_api::json::{list, spec_of, text};
 use labkit_api::{Object, StatusCause};
 use labkit_expr::{Dialect, Environment, ExprError, Expression};
 use serde_json::{Value, json};
 
 use crate::custom::rule_costs::compilation_failed;
-use crate::json::{list, spec_of, text};
 use crate::kind::{self, AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::admission_expressions::Scope;

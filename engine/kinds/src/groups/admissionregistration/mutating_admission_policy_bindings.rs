@@ -2,11 +2,11 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::admissionregistration::v1::MutatingAdmissionPolicyBinding;
+use labkit_api::json::{spec_of, text};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use super::mutating_admission_policies::validate_operations;
-use crate::json::{spec_of, text};
 use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::admission_policies::{param_reference_cell, set_match_defaults, validate_binding};

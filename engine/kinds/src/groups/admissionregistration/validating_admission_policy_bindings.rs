@@ -3,10 +3,10 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::admissionregistration::v1::{self, ValidatingAdmissionPolicyBinding};
+use labkit_api::json::{spec_of, text};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{spec_of, text};
 use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::admission_policies::{param_reference_cell, set_match_defaults, validate_binding};

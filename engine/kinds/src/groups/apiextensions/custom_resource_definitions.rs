@@ -1,12 +1,12 @@
 //! CustomResourceDefinitions. Counterpart: `apiextensions-apiserver/pkg/registry/customresourcedefinition`.
 
 use k8s_openapi::apiextensions_apiserver::pkg::apis::apiextensions::v1::CustomResourceDefinition;
+use labkit_api::json::items_of;
 use labkit_api::{Object, StatusCause, Time};
 use serde_json::{Value, json};
 
 use crate::conditions::{self, Condition};
 use crate::custom::definition;
-use crate::json::items_of;
 use crate::kind::{Kind, Strategy, Subresource, restore_field, update_generation};
 
 pub static KIND: Kind = Kind {

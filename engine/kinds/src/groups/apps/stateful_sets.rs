@@ -2,11 +2,10 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::apps::v1::{self, StatefulSet};
+use labkit_api::json::{items_mut, list, text};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::items_mut;
-use crate::json::{list, text};
 use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::pod_spec::{self, warnings as pod_warnings};
 use crate::table;

@@ -3,11 +3,11 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::autoscaling::v1::HorizontalPodAutoscaler;
+use labkit_api::json::items_of;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use super::horizontal_pod_autoscalers as v2;
-use crate::json::items_of;
 use crate::kind::{Kind, Strategy, Subresource};
 
 pub(crate) static KIND: Kind = Kind {

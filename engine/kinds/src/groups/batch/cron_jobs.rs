@@ -3,11 +3,11 @@
 use jiff::Timestamp;
 use k8s_openapi::api::batch::v1::{self, CronJob};
 use labkit_api::cron_schedule::load_time_zone;
+use labkit_api::json::{list, status_of};
 use labkit_api::{CronSchedule, Object, StatusCause};
 use serde_json::{Value, json};
 
 use super::jobs;
-use crate::json::{list, status_of};
 use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::pod_spec::warnings as pod_warnings;
 use crate::table::{self, or_none};

@@ -6,12 +6,11 @@ use std::time::Duration;
 use jiff::Timestamp;
 use k8s_openapi::api::batch::v1::{self, Job};
 use labkit_api::duration::human_duration;
+use labkit_api::json::{items_mut, list, status_of, string_map, text};
 use labkit_api::selector::LabelSelector;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::items_mut;
-use crate::json::{list, status_of, string_map, text};
 use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::pod_spec::{self, warnings as pod_warnings};
 use crate::table;

@@ -5,11 +5,11 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use jiff::Timestamp;
 use k8s_openapi::api::certificates::v1::{self, CertificateSigningRequest};
+use labkit_api::json::{items_mut, items_of, text};
 use labkit_api::{Object, StatusCause, UserInfo};
 use labkit_pki::SigningRequest;
 use serde_json::{Value, json};
 
-use crate::json::{items_mut, items_of, text};
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource, restore_field};
 use crate::table::{self, or_none};
 use crate::validation::cursor::{Field, at, fields, validate_object};

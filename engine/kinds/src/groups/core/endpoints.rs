@@ -2,10 +2,10 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{self, Endpoints};
+use labkit_api::json::{items_mut, items_of, list, text};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{items_mut, items_of, list, text};
 use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::pod_spec::probes::PROTOCOLS;
 use crate::table::{self, or_none};

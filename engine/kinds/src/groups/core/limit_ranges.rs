@@ -1,10 +1,10 @@
 //! LimitRanges. Counterpart: `pkg/registry/core/limitrange`, `pkg/apis/core/v1/defaults.go`.
 
 use k8s_openapi::api::core::v1::{self, LimitRange};
+use labkit_api::json::{items_mut, text};
 use labkit_api::{Object, Quantity, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{items_mut, text};
 use crate::kind::{Kind, Strategy};
 use crate::validation::cursor::{Field, at, fields, validate_object};
 use crate::validation::resources;

@@ -4,9 +4,9 @@
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{self, Namespace};
 use labkit_api::Object;
+use labkit_api::json::items_of;
 use serde_json::{Value, json};
 
-use crate::json::items_of;
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource, restore_field};
 use crate::table;
 use crate::validation::cursor::{Field, at, fields, validate_object};

@@ -2,10 +2,10 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{self, Node};
+use labkit_api::json::items_of;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::items_of;
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource, field_text, restore_all_except, restore_field};
 use crate::pod_spec::placement::{TAINT_EFFECTS, taint_value};
 use crate::table::{self, or_none};

@@ -2,11 +2,11 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
+use labkit_api::json::{spec_of, text};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use super::persistent_volumes::{CLASS_ANNOTATION, access_modes, or_unset};
-use crate::json::{spec_of, text};
 use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::table;
 use crate::validation::cursor::{Field, at, validate_change, validate_object, warnings_of};

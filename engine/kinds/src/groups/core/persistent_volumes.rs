@@ -2,10 +2,10 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{self, PersistentVolume};
+use labkit_api::json::{list, spec_of, text};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Map, Value, json};
 
-use crate::json::{list, spec_of, text};
 use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::pod_spec::warnings::of_node_selector_term;
 use crate::table;

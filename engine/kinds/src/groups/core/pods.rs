@@ -4,10 +4,11 @@ use std::net::IpAddr;
 
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::Pod;
+use labkit_api::json::{items_mut, list, spec_of, status_of};
+use labkit_api::pod_phase::PodPhase;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{items_mut, list, spec_of, status_of};
 use crate::kind::{
     AGE, Column, Kind, Strategy, Subresource, field_text, restore_all_except, restore_field,
     update_generation,
@@ -180,8 +181,7 @@ impl Strategy for Pods {
         let own = object.i64_at(&["spec", "terminationGracePeriodSeconds"]);
         let seconds = requested.or(own).unwrap_or_default();
         let is_on_a_node = object.str_at(&["spec", "nodeName"]).is_some_and(|node| !node.is_empty());
-        let has_ended = matches!(object.str_at(&["status", "phase"]), Some("Failed" | "Succeeded"));
-        if !is_on_a_node || has_ended {
+        if !is_on_a_node || object.has_ended() {
             return Some(0);
         }
         Some(if seconds < 0 { 1 } else { seconds })

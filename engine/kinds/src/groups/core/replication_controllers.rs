@@ -3,10 +3,10 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{self, ReplicationController};
+use labkit_api::json::string_map;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::string_map;
 use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::pod_spec::{self, warnings as pod_warnings};
 use crate::table;

@@ -2,10 +2,10 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::ResourceQuota;
+use labkit_api::json::string_map;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::string_map;
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource};
 use crate::table;
 use crate::validation::cursor::{Field, at, validate_change, validate_object};

@@ -3,10 +3,10 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::Service;
+use labkit_api::json::{items_mut, list, spec_of, string_map, text, texts};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{items_mut, list, spec_of, string_map, text, texts};
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource, restore_field};
 use crate::table::{self, or_none};
 use crate::validation::cursor::{validate_change, validate_object};

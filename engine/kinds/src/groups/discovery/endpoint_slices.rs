@@ -2,10 +2,10 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::discovery::v1::{self, EndpointSlice};
+use labkit_api::json::{items_mut, items_of};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{items_mut, items_of};
 use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::pod_spec::probes::PROTOCOLS;
 use crate::table;

@@ -2,12 +2,12 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::flowcontrol::v1::{self, FlowSchema};
+use labkit_api::json::items_of;
 use labkit_api::validation::is_dns1123_subdomain;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::flow_control::defaults;
-use crate::json::items_of;
 use crate::kind::{self, AGE, Column, Kind, Strategy, Subresource};
 use crate::table::{self, or_none};
 use crate::validation::cursor::{Field, at, fields, validate_object};

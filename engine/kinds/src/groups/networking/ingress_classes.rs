@@ -2,11 +2,11 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::networking::v1::{self, IngressClass};
+use labkit_api::json::text;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use super::ingresses::validate_reference;
-use crate::json::text;
 use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table::{self, or_none};
 use crate::validation::cursor::{Field, at, fields, validate_change, validate_object};

@@ -2,10 +2,10 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::networking::v1::{self, Ingress};
+use labkit_api::json::{list, spec_of, text};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{list, spec_of, text};
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource};
 use crate::table::{self, or_none};
 use crate::validation::cursor::{Field, at, fields, validate_object};

@@ -3,10 +3,10 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::networking::v1::{self, IPAddress};
+use labkit_api::json::text;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::text;
 use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::cursor::{Field, at, fields, validate_change, validate_object};

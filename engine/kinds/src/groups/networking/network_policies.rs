@@ -2,11 +2,11 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::networking::v1::{self, NetworkPolicy};
+use labkit_api::json::{items_mut, list, spec_of};
 use labkit_api::selector::LabelSelector;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{items_mut, list, spec_of};
 use crate::kind::{self, AGE, Column, Kind, Strategy};
 use crate::pod_spec::probes::port_number_or_name;
 use crate::table::{self, or_none};

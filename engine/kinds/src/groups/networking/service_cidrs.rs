@@ -3,10 +3,10 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::networking::v1::{self, ServiceCIDR};
+use labkit_api::json::list;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::list;
 use crate::kind::{AGE, Column, Kind, Strategy, Subresource};
 use crate::table;
 use crate::validation::cursor::{Field, at, fields, validate_object};

@@ -2,10 +2,10 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::rbac::v1::{self, RoleBinding};
+use labkit_api::json::{items_mut, items_of, text};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{items_mut, items_of, text};
 use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::cursor::{Field, at, fields, validate_change, validate_object};

@@ -2,11 +2,11 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::resource::v1::{self, ResourceSlice};
+use labkit_api::json::items_mut;
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
 use crate::devices::{device, driver_name, pool_name, set};
-use crate::json::items_mut;
 use crate::kind::{self, AGE, Column, Kind, Strategy, update_generation};
 use crate::table;
 use crate::validation::cursor::{Field, at, fields, validate_change, validate_object};

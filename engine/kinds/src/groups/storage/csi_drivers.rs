@@ -2,10 +2,10 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::storage::v1::{self, CSIDriver};
+use labkit_api::json::{list, spec_of, text, texts};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{list, spec_of, text, texts};
 use crate::kind::{self, AGE, Column, Kind, Strategy};
 use crate::pod_spec::volumes::token_lifetime;
 use crate::table;

@@ -2,10 +2,10 @@
 
 use jiff::Timestamp;
 use k8s_openapi::api::storage::v1::{self, CSINode};
+use labkit_api::json::{list, spec_of};
 use labkit_api::{Object, StatusCause};
 use serde_json::{Value, json};
 
-use crate::json::{list, spec_of};
 use crate::kind::{AGE, Column, Kind, Strategy};
 use crate::table;
 use crate::validation::cursor::{Field, at, fields, validate_change, validate_object};

@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
+use labkit_api::json::Json;
 use labkit_api::patch::{LAST_APPLIED, apply_patch, last_applied, with_last_applied};
 use labkit_api::protobuf::is_known;
 use serde_json::{Map, Value, json};
 
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Error, Result, error};
-use crate::json::Json;
 use crate::output::go_json;
 use crate::selection::Item;
 use crate::server::PatchType;

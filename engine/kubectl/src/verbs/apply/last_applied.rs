@@ -1,6 +1,7 @@
 //! `kubectl apply view-last-applied` and `set-last-applied`.
 
 use labkit_api::canonical::sorted;
+use labkit_api::json::Json;
 use labkit_api::patch::{LAST_APPLIED, last_applied};
 use serde_json::json;
 
@@ -9,7 +10,6 @@ use crate::command::shared::{ALL, DRY_RUN, FILES, OUTPUT, SELECTOR};
 use crate::command::{Command, Flag, Operands, run};
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Result, error};
-use crate::json::Json;
 use crate::manifest::parse_json;
 use crate::output::{Printer, go_json, indented_json, yaml};
 use crate::selection::Selection;

@@ -8,6 +8,7 @@ mod last_applied;
 pub(super) mod server_side;
 
 use labkit_api::canonical::sorted;
+use labkit_api::json::Json;
 use serde_json::{Value, json};
 
 use super::delete::{DELETION, Deletion};
@@ -15,7 +16,6 @@ use crate::command::shared::{DRY_RUN, FILES, OUTPUT, SELECTOR, SUBRESOURCE, VALI
 use crate::command::{Command, Flag, run};
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Error, Result, error};
-use crate::json::Json;
 use crate::output::Printer;
 use crate::selection::{Item, Objects, Selection};
 

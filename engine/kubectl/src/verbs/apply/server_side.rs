@@ -1,12 +1,12 @@
 //! Server-side apply. After earlier client-side applies, it moves their fields to the new manager, so that a field that
 //! is removed from the manifest is still deleted. Counterpart: `csaupgrade` in client-go.
 
+use labkit_api::json::Json;
 use labkit_api::patch::{LAST_APPLIED, merge_patch};
 use serde_json::{Value, json};
 
 use crate::context::Kubectl;
 use crate::error::{Result, error};
-use crate::json::Json;
 use crate::selection::Item;
 use crate::server::{PatchType, Request};
 

@@ -2,14 +2,14 @@
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
+use labkit_api::json::Json;
+use labkit_flags::parse_bool;
 use labkit_shell::{absolute, parent};
 use serde_json::Value;
 
 use super::show::FILE_FIELDS;
-use crate::command::parse_bool;
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
-use crate::json::Json;
 use crate::kubeconfig::{Kubeconfig, Section};
 
 fn operands<const N: usize>(kubectl: &Kubectl) -> Result<[&str; N]> {

@@ -2,11 +2,11 @@
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
+use labkit_api::json::Json;
 use serde_json::Value;
 
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
-use crate::json::Json;
 use crate::kubeconfig::{File, Kubeconfig, Section};
 use crate::output::{Columns, Printer};
 

@@ -8,6 +8,7 @@ mod token;
 mod workloads;
 
 use http::Method;
+use labkit_api::json::Json;
 use labkit_api::patch::{LAST_APPLIED, with_last_applied};
 use serde_json::{Value, json};
 
@@ -16,7 +17,6 @@ use crate::command::{Command, Flag, run};
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Result, error};
 use crate::generate::{SAVE_CONFIG, typed, with_saved_config};
-use crate::json::Json;
 use crate::output::Printer;
 use crate::selection::{Item, Selection};
 use crate::server::{Request, resource};

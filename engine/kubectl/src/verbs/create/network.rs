@@ -1,5 +1,6 @@
 //! `kubectl create service` and `ingress`.
 
+use labkit_api::json::Json;
 use labkit_api::validation::{is_dns1123_subdomain, is_valid_port_name, is_valid_port_num};
 use serde_json::{Value, json};
 
@@ -9,7 +10,6 @@ use crate::command::{Command, Flag, run};
 use crate::context::Kubectl;
 use crate::error::{Result, distinct, error};
 use crate::generate::{int_or_string, parse_number};
-use crate::json::Json;
 
 const TCP: Flag = Flag::slice("tcp", "A port as PORT or PORT:TARGET_PORT. Can be repeated.");
 const SERVICE_TYPE: Command = Command { usage: "NAME --tcp=PORT[:TARGET_PORT]", ..GENERATOR };

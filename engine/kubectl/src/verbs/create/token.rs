@@ -1,5 +1,6 @@
 //! `kubectl create token`: requests a token for a service account.
 
+use labkit_api::json::Json;
 use serde_json::{Value, json};
 
 use super::name;
@@ -8,7 +9,6 @@ use crate::command::{Command, Flag, Flags, Operands, run};
 use crate::context::Kubectl;
 use crate::error::{Result, error};
 use crate::generate::typed;
-use crate::json::Json;
 use crate::output::Printer;
 
 pub(super) static COMMAND: Command = Command {

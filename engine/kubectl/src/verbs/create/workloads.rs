@@ -1,5 +1,6 @@
 //! `kubectl create deployment`, `job` and `cronjob`.
 
+use labkit_api::json::Json;
 use serde_json::{Value, json};
 
 use super::{GENERATOR, WRITE, name, submit};
@@ -7,7 +8,7 @@ use crate::command::shared::OUTPUT;
 use crate::command::{Command, Flag, run};
 use crate::context::Kubectl;
 use crate::error::{Result, error};
-use crate::json::{Json, go_type};
+use crate::json::go_type;
 use crate::selection::Selection;
 
 const IMAGE: Flag = Flag::string("image", "The image of the container.");

@@ -4,6 +4,7 @@ mod profile;
 
 use std::collections::BTreeMap;
 
+use labkit_api::json::Json;
 use serde_json::{Value, json};
 
 use self::profile::{Profile, Style};
@@ -14,7 +15,7 @@ use crate::containers::{self, STREAMS, all_containers};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
 use crate::generate::typed;
-use crate::json::{Json, kind_of};
+use crate::json::kind_of;
 use crate::patches::strategic_diff;
 use crate::selection::Selection;
 use crate::server::{PatchType, resource};

@@ -1,11 +1,12 @@
 //! `--profile` and `--custom`: the privileges of a debug container. Counterpart: `pkg/cmd/debug/profiles.go`.
 
+use labkit_api::json::Json;
 use labkit_api::patch::strategic_merge_patch;
 use serde_json::{Value, json};
 
 use crate::context::Kubectl;
 use crate::error::{Result, error};
-use crate::json::{Json, kind_of};
+use crate::json::kind_of;
 use crate::manifest::{decode_text, parse_yaml};
 
 const NAMES: [&str; 6] = ["baseline", "general", "legacy", "netadmin", "restricted", "sysadmin"];

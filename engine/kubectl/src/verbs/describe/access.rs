@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use labkit_api::duration::human_duration;
+use labkit_api::json::Json;
 use labkit_pki::{NameType, SigningRequest};
 use serde_json::Value;
 
 use super::config::decoded;
 use super::page::{ANNOTATIONS, CREATED, LABELS, NAME, Page};
 use crate::error::{Result, error};
-use crate::json::Json;
 use crate::verbs::auth::{RULES_HEADER, rule_rows};
 
 const BINDING: &str = "\

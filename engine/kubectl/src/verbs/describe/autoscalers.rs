@@ -1,9 +1,9 @@
 //! HorizontalPodAutoscalers.
 
+use labkit_api::json::Json;
 use serde_json::Value;
 
 use super::page::{CREATED, Page};
-use crate::json::Json;
 
 pub(super) fn autoscaler(page: &mut Page, autoscaler: &Value) {
     let (spec, status) = (&autoscaler["spec"], &autoscaler["status"]);

@@ -2,13 +2,13 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use labkit_api::json::Json;
 use serde_json::Value;
 
 use super::events;
 use super::page::Page;
 use super::related::Related;
 use crate::error::Result;
-use crate::json::Json;
 
 pub(super) async fn config_map(page: &mut Page, map: &Value, related: Related<'_>) -> Result {
     page.head(map);

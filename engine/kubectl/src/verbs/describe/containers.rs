@@ -1,11 +1,11 @@
 //! The containers of a Pod or a Pod template.
 
 use labkit_api::Quantity;
+use labkit_api::json::Json;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::Value;
 
 use super::page::{Page, plain, sorted_by};
-use crate::json::Json;
 
 const SECCOMP: &str = "    SeccompProfile:\t{type?}\n      LocalhostProfile:\t{localhostProfile?}\n";
 const TERMINATED: &str = "\tTerminated

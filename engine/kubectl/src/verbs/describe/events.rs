@@ -1,9 +1,9 @@
 //! The events at the end of a description.
 
+use labkit_api::json::Json;
 use serde_json::Value;
 
 use super::page::{Page, timestamp};
-use crate::json::Json;
 
 /// Adds the events, oldest first. `None` adds nothing.
 pub(super) fn table(page: &mut Page, events: Option<Vec<Value>>) {

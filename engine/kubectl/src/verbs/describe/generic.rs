@@ -1,10 +1,10 @@
 //! Describes an object of any kind as a tree of its fields.
 
 use labkit_api::canonical::go_text;
+use labkit_api::json::Json;
 use serde_json::Value;
 
 use super::page::Page;
-use crate::json::Json;
 
 /// Fields of `metadata` that the tree omits.
 const OMITTED: [&str; 5] = ["annotations", "labels", "managedFields", "name", "namespace"];

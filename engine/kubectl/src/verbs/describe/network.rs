@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use labkit_api::json::Json;
 use serde_json::Value;
 
 use super::events;
@@ -9,7 +10,6 @@ use super::page::{ANNOTATIONS, LABELS, NAME, NAMESPACE, Page};
 use super::policy::CONDITIONS;
 use super::related::Related;
 use crate::error::Result;
-use crate::json::Json;
 
 const SERVICE: &str = "\
 Selector:\t{selector:pairs|<none>}

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use labkit_api::json::Json;
 use labkit_api::pod_amounts;
 use labkit_api::pod_resources::{Amounts, ResourceList};
 use serde_json::Value;
@@ -10,7 +11,6 @@ use super::events;
 use super::page::{ANNOTATIONS, CREATED, LABELS, NAME, Page};
 use super::related::Related;
 use crate::error::Result;
-use crate::json::Json;
 
 const LEASE: &str = "\
 Lease:

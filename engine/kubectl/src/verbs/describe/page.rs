@@ -13,11 +13,11 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use labkit_api::LabelSelector;
 use labkit_api::cron_schedule::load_time_zone;
+use labkit_api::json::{Json, controller_of};
 use labkit_api::patch::LAST_APPLIED;
 use serde_json::Value;
 
 use crate::host::Host;
-use crate::json::{Json, controller_of};
 use crate::output::{Columns, age, escape_terminal};
 
 pub(super) const NAME: &str = "Name:\t{metadata.name}\n";

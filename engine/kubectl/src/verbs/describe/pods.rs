@@ -1,13 +1,13 @@
 //! Pods and Pod templates.
 
+use labkit_api::json::Json;
 use labkit_api::pod_amounts::qos_class;
+use labkit_api::pod_phase::PodPhase;
 use serde_json::Value;
 
 use super::page::{ANNOTATIONS, CONTROLLER, LABELS, NAME, NAMESPACE, Page, sorted_by};
 use super::related::Related;
 use super::{containers, events, volumes};
-use crate::containers::has_ended;
-use crate::json::Json;
 
 const IDENTITY: &str = "\
 Priority:\t{spec.priority?}
@@ -60,7 +60,7 @@ fn summary(page: &mut Page, pod: &Value) {
         pod,
         &[NAME, NAMESPACE, IDENTITY, node, "Start Time:\t{status.startTime:time?}\n", LABELS, ANNOTATIONS],
     );
-    let is_terminating = !pod["metadata"]["deletionTimestamp"].is_null() && !has_ended(pod);
+    let is_terminating = !pod["metadata"]["deletionTimestamp"].is_null() && !pod.has_ended();
     page.put_all(pod, &[if is_terminating { TERMINATING } else { "Status:\t{status.phase}\n" }, STATUS]);
     if pod["status"]["podIPs"].items().is_empty() {
         page.line("IPs:\t<none>");

@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use labkit_api::Quantity;
+use labkit_api::json::Json;
 use serde_json::Value;
 
 use super::page::{ANNOTATIONS, LABELS, NAME, NAMESPACE, Page};
 use super::related::Related;
 use crate::error::Result;
-use crate::json::Json;
 
 pub(super) const CONDITIONS: [&str; 2] = [
     "Conditions:\n  Type\tStatus\tLastTransitionTime\tReason\tMessage\n  ----\t------\t------------------\t------\t-------\n",

@@ -1,10 +1,11 @@
 //! Requests for the objects that a description shows in addition to the object itself.
 
+use labkit_api::json::Json;
 use serde_json::Value;
 
 use crate::context::Kubectl;
 use crate::error::Result;
-use crate::json::{Json, is_controlled_by};
+use crate::json::is_controlled_by;
 use crate::server::resource;
 
 #[derive(Clone, Copy)]

@@ -1,12 +1,12 @@
 //! PersistentVolumes, their claims and their classes.
 
+use labkit_api::json::Json;
 use serde_json::Value;
 
 use super::page::{ANNOTATIONS, CREATED, LABELS, NAME, NAMESPACE, Page};
 use super::related::Related;
 use super::volumes;
 use crate::error::Result;
-use crate::json::Json;
 
 const FINALIZERS: &str = "Finalizers:\t{metadata.finalizers:list}\n";
 const ANNOTATION_PAIRS: &str = "Annotations:\t{metadata.annotations:pairs|<none>}\n";

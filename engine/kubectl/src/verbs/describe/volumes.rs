@@ -1,10 +1,10 @@
 //! The volumes of a Pod, and the source of a PersistentVolume.
 
+use labkit_api::json::Json;
 use serde_json::Value;
 
 use super::page::{Page, shorten};
 use super::storage;
-use crate::json::Json;
 
 /// The field of each source, and its layout after `Type:`. The other lines are indented when they are added.
 const SOURCES: &[(&str, &str)] = &[

@@ -2,13 +2,13 @@
 //! CronJobs.
 
 use labkit_api::duration::human_duration;
+use labkit_api::json::Json;
 use serde_json::Value;
 
 use super::page::{ANNOTATIONS, CONTROLLER, CREATED, LABELS, NAME, NAMESPACE, Page, selector, timestamp};
 use super::related::Related;
 use super::{events, pods, storage};
 use crate::error::Result;
-use crate::json::Json;
 use crate::server::resource;
 
 const SELECTOR: &str = "Selector:\t{spec.selector:selector}\n";

@@ -5,12 +5,12 @@ use std::time::Duration;
 use futures::future::{join_all, try_join_all};
 use jiff::Timestamp;
 use labkit_api::duration::format_duration;
+use labkit_api::json::Json;
 use serde_json::{Value, json};
 
 use super::plan::is_overdue;
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Error, Result, error};
-use crate::json::Json;
 use crate::output::dry_run_suffix;
 use crate::server::resource;
 use crate::verbs::delete::delete_options;

@@ -4,6 +4,7 @@ mod eviction;
 mod plan;
 
 use labkit_api::LabelSelector;
+use labkit_api::json::Json;
 
 use self::plan::Plan;
 use super::cordon::{nodes, set_unschedulable};
@@ -11,7 +12,6 @@ use crate::command::shared::{CHUNK_SIZE, DRY_RUN, SELECTOR};
 use crate::command::{Command, Flag, Operands, run};
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Error, Result};
-use crate::json::Json;
 use crate::output::dry_run_suffix;
 
 pub(super) static COMMAND: Command = Command {

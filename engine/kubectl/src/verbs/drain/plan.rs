@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use labkit_api::LabelSelector;
+use labkit_api::json::{Json, controller_of};
+use labkit_api::pod_phase::PodPhase;
 use serde_json::Value;
 
-use crate::containers::has_ended;
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
-use crate::json::{Json, controller_of};
 use crate::server::resource;
 
 #[derive(Default)]
@@ -72,7 +72,7 @@ async fn verdict(kubectl: &Kubectl, pod: &Value) -> Verdict {
     if is_overdue(kubectl, pod) || !pod["metadata"]["annotations"]["kubernetes.io/config.mirror"].is_null() {
         return Verdict::Keep { warning: None };
     }
-    if has_ended(pod) {
+    if pod.has_ended() {
         return Verdict::Evict { warning: None };
     }
     let controller = controller_of(pod);

@@ -8,6 +8,7 @@ mod table;
 mod watch;
 
 use labkit_api::Scope;
+use labkit_api::json::Json;
 use serde_json::Value;
 
 use self::custom_columns::CustomColumns;
@@ -18,7 +19,6 @@ use crate::command::shared::{
 use crate::command::{Command, Flag, Operands, run};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
-use crate::json::Json;
 use crate::output::{Printer, is_list, list_of};
 use crate::selection::{Item, Selection};
 use crate::server::TABLE;

@@ -2,12 +2,13 @@
 
 use labkit_api::Resource;
 use labkit_api::canonical::go_text;
+use labkit_api::json::Json;
 use serde_json::{Value, json};
 
 use super::sort::sort;
 use crate::context::Kubectl;
 use crate::error::Result;
-use crate::json::{Json, group_kind};
+use crate::json::group_kind;
 use crate::output::{Columns, age, escape_terminal, objects_in};
 use crate::selection::Item;
 

@@ -1,13 +1,13 @@
 //! `--watch` and `--watch-only`.
 
 use labkit_api::canonical::sorted;
+use labkit_api::json::Json;
 use serde_json::{Value, json};
 
 use super::ObjectPrinter;
 use super::table::{TablePrinter, into_table, merge};
 use crate::context::Kubectl;
 use crate::error::{Result, error};
-use crate::json::Json;
 use crate::output::{go_json, objects_in};
 use crate::selection::{Item, Selection};
 use crate::server::{Request, WatchEvent};

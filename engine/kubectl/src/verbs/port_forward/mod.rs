@@ -10,6 +10,8 @@ use bytes::{Bytes, BytesMut};
 use futures::StreamExt;
 use futures::stream::{BoxStream, SelectAll, once, poll_fn};
 use http::Method;
+use labkit_api::json::Json;
+use labkit_api::pod_phase::PodPhase;
 use labkit_client::Pipe;
 use parking_lot::Mutex;
 use serde_json::Value;
@@ -20,7 +22,6 @@ use crate::containers::{self, pod_running_timeout};
 use crate::context::Kubectl;
 use crate::error::{Result, error};
 use crate::generate::parse_number;
-use crate::json::Json;
 use crate::selection::Selection;
 use crate::server::resource;
 
@@ -61,7 +62,7 @@ async fn port_forward(kubectl: &Kubectl) -> Result {
     let pod = containers::pod_of(kubectl, &object).await?;
     let ports = ports.iter().map(|text| parse_ports(text, &object, &pod)).collect::<Result<Vec<_>>>()?;
     let pod = kubectl.get(resource::pods().path(pod.namespace(), Some(pod.name()))).json().await?;
-    let phase = containers::phase(&pod);
+    let phase = pod.phase();
     if phase != "Running" {
         return Err(error!("unable to forward port because pod is not running. Current status={phase}"));
     }

@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 
 use labkit_api::LabelSelector;
+use labkit_api::json::Json;
 use serde_json::Value;
 
 use super::Workload;
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
-use crate::json::{Json, is_controlled_by};
+use crate::json::is_controlled_by;
 use crate::selection::Item;
 use crate::server::{PatchType, resource};
 use crate::verbs::patch::patch_locally;

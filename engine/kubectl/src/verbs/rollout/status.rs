@@ -1,5 +1,6 @@
 //! `kubectl rollout status`.
 
+use labkit_api::json::Json;
 use serde_json::Value;
 
 use super::revisions::deployment_revision;
@@ -8,7 +9,6 @@ use crate::command::shared::{FILES, SELECTOR};
 use crate::command::{Command, Flag, run};
 use crate::context::Kubectl;
 use crate::error::{Result, TIMED_OUT, error};
-use crate::json::Json;
 use crate::selection::Item;
 
 pub(super) static COMMAND: Command = Command {

@@ -1,5 +1,6 @@
 //! `kubectl rollout undo`: copies the Pod template of an earlier revision into the workload.
 
+use labkit_api::json::Json;
 use labkit_api::patch::LAST_APPLIED;
 use serde_json::{Map, Value, json};
 
@@ -9,7 +10,6 @@ use crate::command::shared::{DRY_RUN, FILES, OUTPUT, SELECTOR};
 use crate::command::{Command, Flag, run};
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Result, error};
-use crate::json::Json;
 use crate::output::Printer;
 use crate::selection::Item;
 use crate::server::PatchType;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use labkit_api::json::Json;
 use serde_json::{Value, json};
 
 use super::{CONTAINERS, FLAGS, FOR_WORKLOADS, Setter, containers, select};
@@ -11,7 +12,6 @@ use crate::command::{Command, Flag, run};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
 use crate::generate::parse_quantities;
-use crate::json::Json;
 
 pub(super) static IMAGE: Command = Command {
     name: "image",

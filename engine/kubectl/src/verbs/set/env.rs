@@ -1,5 +1,6 @@
 //! `kubectl set env`: changes or lists the environment variables of containers.
 
+use labkit_api::json::Json;
 use labkit_api::validation::is_env_var_name;
 use serde_json::{Value, json};
 
@@ -9,7 +10,6 @@ use crate::command::shared::{FILES, OUTPUT, SELECTOR};
 use crate::command::{Command, Flag, run};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
-use crate::json::Json;
 use crate::manifest::decode_text;
 use crate::selection::Selection;
 

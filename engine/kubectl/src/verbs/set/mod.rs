@@ -4,6 +4,7 @@ mod containers;
 mod env;
 mod references;
 
+use labkit_api::json::Json;
 use serde_json::{Value, json};
 
 use crate::changes;
@@ -12,7 +13,7 @@ use crate::command::{Command, Flag, Operands};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
 use crate::generate::typed;
-use crate::json::{Json, go_type, pod_spec_pointer};
+use crate::json::{go_type, pod_spec_pointer};
 use crate::output::{Printer, qualified_name};
 use crate::patches::strategic_diff;
 use crate::selection::{Item, Selection};

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use labkit_api::json::Json;
 use serde_json::{Value, json};
 
 use super::{FLAGS, FOR_WORKLOADS, Setter, pod_spec, select};
@@ -10,7 +11,6 @@ use crate::command::{Command, Flag, Operands, run};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error};
 use crate::generate::{SUBJECTS, expressions_text, parse_selector, subjects};
-use crate::json::Json;
 
 pub(super) static SELECTOR: Command = Command {
     name: "selector",

@@ -107,6 +107,11 @@ impl Drills {
 }
 
 impl Catalogue {
+    /// Returns a drill with exactly these causes, as `lint` tests it. Its number is 0.
+    pub fn unnumbered<'a>(&'a self, causes: Vec<(&'a String, &'a Cause)>) -> Drill<'a> {
+        Drill { catalogue: self, number: 0, level: 1, causes }
+    }
+
     /// Draws a drill. Each cause gets a rank from the number and its own name, so a new cause changes only the drills in
     /// which it appears.
     pub fn draw(&self, number: u32) -> Drill<'_> {

@@ -137,7 +137,7 @@ fn with_manifests<T>(
     folder: &str,
     loaded: &LoadedFile<T>,
 ) -> (serde_json::Value, Vec<Diagnostic>) {
-    let (mut value, problems) = inline::embed_files(files, folder, &loaded.document, loaded.value.clone());
+    let (mut value, problems) = inline::embed_files(files, folder, None, loaded);
     inline::remove_from_embedded(&mut value, "file");
     (value, problems)
 }

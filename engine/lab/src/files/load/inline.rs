@@ -2,7 +2,9 @@
 
 use serde_json::Value;
 
+use super::program_edits::{self, Originals};
 use super::programs::read_source;
+use super::reader::LoadedFile;
 use super::scalars::step_lists;
 use crate::files::source::{Files, join, read_within};
 use crate::run::steps::{Manifest, Step};
@@ -13,18 +15,27 @@ use crate::text::{Text, text};
 /// Maximum number of objects in all manifests of a lab or submission.
 const OBJECTS_MAX: usize = 2000;
 
-/// Returns the document with the content of all files, and the problems found in the files.
-pub(super) fn embed_files(
+/// Returns the document with the content of all files, and the problems found in the files. Without `originals`, a
+/// program that is derived from another file is a problem.
+pub(super) fn embed_files<T>(
     files: &dyn Files,
     folder: &str,
-    document: &Document,
-    mut value: Value,
+    originals: Option<Originals<'_>>,
+    loaded: &LoadedFile<T>,
 ) -> (Value, Vec<Diagnostic>) {
+    let document = &loaded.document;
+    let mut value = loaded.value.clone();
     let mut problems = Vec::new();
     let mut objects = 0;
     for list in step_lists(&value) {
         let steps = value.pointer_mut(&list).and_then(Value::as_array_mut);
         for (index, step) in steps.into_iter().flatten().enumerate() {
+            if let Some(program) = step.get_mut("program") {
+                let pointer = format!("{list}/{index}/program");
+                if let Err(of_edits) = program_edits::embed(originals, document, &pointer, program) {
+                    problems.extend(of_edits);
+                }
+            }
             if let Some(program) = step.get_mut("program").and_then(Value::as_object_mut)
                 && let Some(Value::String(file)) = program.shift_remove("file")
             {

@@ -10,6 +10,7 @@ mod instructions;
 mod names;
 mod pages;
 mod policy;
+mod program_edits;
 mod programs;
 mod reader;
 mod readme;
@@ -47,7 +48,7 @@ pub use programs::decode_source;
 use reader::{FileKind, LoadedFile};
 pub use scalars::{parse_answer, parse_lab};
 use submissions::CourseSubmissions;
-pub use submissions::load_submission;
+pub use submissions::{load_submission, load_submission_in_lab};
 
 /// A lab with its README files and submissions.
 #[derive(Debug, Clone)]
@@ -416,7 +417,7 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
     }
     let path = join(folder, "lab.yaml");
     let loaded = read_lab(files, &path)?;
-    let (mut document, of_files) = inline::embed_files(files, folder, &loaded.document, loaded.value.clone());
+    let (mut document, of_files) = inline::embed_files(files, folder, None, &loaded);
     let mut problems = references::check_lab(&loaded, &document, folder);
     problems.extend(of_files);
     let (readme, of_readme) = readme::load(files, folder, &loaded.typed);

@@ -5,12 +5,14 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use super::names::known_names;
+use super::program_edits::Originals;
 use super::reader::{self, FileKind, LoadedFile};
 use super::{inline, references};
 use crate::files::lab::Lab;
 use crate::files::source::{Files, MemoryFiles, is_absent, join};
 use crate::files::submission::Submission;
 use crate::files::variants::template_names;
+use crate::release::Release;
 use crate::syntax::cel::Condition;
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::document::{Part, decode};
@@ -27,13 +29,39 @@ enum Author {
 /// Loads a student's submission from the folder that contains submission.yaml. Templates are not evaluated, and fields
 /// for the course's own submissions are ignored. The file may also be a journal or a snapshot.
 pub fn load_submission(files: &dyn Files, folder: &str, lab: &Lab) -> Result<Submission, Vec<Diagnostic>> {
+    load_as_student(files, folder, lab, None)
+}
+
+/// Like [`load_submission`], for a folder in a lab's `right/` or `wrong/`. Its programs can be derived from any of
+/// `lab_files`, so do not use this for a student's work.
+pub fn load_submission_in_lab(
+    files: &dyn Files,
+    lab_files: &dyn Files,
+    lab: &Lab,
+) -> Result<Submission, Vec<Diagnostic>> {
+    load_as_student(files, "", lab, Some(Originals { files: lab_files, folder: "" }))
+}
+
+fn load_as_student(
+    files: &dyn Files,
+    folder: &str,
+    lab: &Lab,
+    originals: Option<Originals<'_>>,
+) -> Result<Submission, Vec<Diagnostic>> {
     let path = join(folder, "submission.yaml");
     let text = files.read(&path).ok().and_then(|bytes| decode(&path, &bytes).ok());
+    if let Some(text) = &text
+        && let Err(newer) = Release::check_file(text.as_bytes())
+    {
+        let problem = Diagnostic::of_file(&path, newer.message(text!("the submission")));
+        return Err(vec![problem.with_help(newer.advice())]);
+    }
     let loaded = match text.and_then(|text| Submission::of_saved_work(&text, lab)) {
         Some(saved) => {
-            load(&MemoryFiles([(path, saved.to_yaml().into_bytes())].into()), folder, lab, Author::Student)
+            let files = MemoryFiles([(path, saved.to_yaml().into_bytes())].into());
+            load(&files, folder, lab, Author::Student, originals)
         }
-        None => load(files, folder, lab, Author::Student),
+        None => load(files, folder, lab, Author::Student, originals),
     };
     loaded.map(Submission::without_course_fields)
 }
@@ -74,8 +102,10 @@ pub(super) fn load_own(files: &dyn Files, folder: &str, lab: &Lab) -> CourseSubm
 }
 
 fn load_one(files: &dyn Files, folder: &str, name: &str, lab: &Lab) -> Result<Submission, Vec<Diagnostic>> {
+    let may_derive = name.starts_with("right/") || name.starts_with("wrong/");
+    let originals = may_derive.then_some(Originals { files, folder });
     let folder = join(folder, name);
-    let submission = load(files, &folder, lab, Author::Course)?;
+    let submission = load(files, &folder, lab, Author::Course, originals)?;
     if name.starts_with("wrong/") && submission.expect.is_none() {
         let message = text!(
             "`expect` is missing: a wrong submission must list the checks that it fails, as in expect: {{fails: [task/check]}}"
@@ -85,10 +115,16 @@ fn load_one(files: &dyn Files, folder: &str, name: &str, lab: &Lab) -> Result<Su
     Ok(submission)
 }
 
-fn load(files: &dyn Files, folder: &str, lab: &Lab, author: Author) -> Result<Submission, Vec<Diagnostic>> {
+fn load(
+    files: &dyn Files,
+    folder: &str,
+    lab: &Lab,
+    author: Author,
+    originals: Option<Originals<'_>>,
+) -> Result<Submission, Vec<Diagnostic>> {
     let path = join(folder, "submission.yaml");
     let loaded: LoadedFile<Submission> = reader::read(files, &path, FileKind::Submission, &BTreeMap::new())?;
-    let (value, of_files) = inline::embed_files(files, folder, &loaded.document, loaded.value.clone());
+    let (value, of_files) = inline::embed_files(files, folder, originals, &loaded);
     let mut problems = references::check_submission(&loaded, &value, lab);
     if author == Author::Course {
         problems.extend(template_problems(&loaded, &value, lab));

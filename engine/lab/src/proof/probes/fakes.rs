@@ -1,6 +1,7 @@
 //! A student skips the work of a task and fakes its result. A check that passes then, but fails if the work is merely
 //! skipped, looks at too little.
 
+use labkit_api::json::Json;
 use serde_json::{Value, json};
 
 use super::actions::{in_place_of, step, writes_to_api};
@@ -95,7 +96,7 @@ fn reads(subject: &Subject<'_>, write: &Step) -> Option<Vec<Step>> {
 
 fn path(object: &Value) -> Option<String> {
     let resource = resource(inventory::kind(object), object["apiVersion"].as_str()).ok()?;
-    Some(resource.path(inventory::namespace(object), Some(inventory::name(object))))
+    Some(resource.path(object.namespace(), Some(object.name())))
 }
 
 /// Steps that give each object the status that it has in the solution.

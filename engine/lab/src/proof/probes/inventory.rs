@@ -1,6 +1,7 @@
 //! The objects of a cluster after a run. The difference between two runs shows what a task's steps achieve, whichever
 //! commands they use.
 
+use labkit_api::json::Json;
 use serde_json::{Value, json};
 
 use super::actions::step;
@@ -75,7 +76,7 @@ impl Changes {
 
     /// Whether a manifest, which may lack its namespace, describes one of the created objects.
     pub fn creates(&self, manifest: &Value) -> bool {
-        self.created.iter().any(|object| kind(object) == kind(manifest) && name(object) == name(manifest))
+        self.created.iter().any(|object| kind(object) == kind(manifest) && object.name() == manifest.name())
     }
 }
 
@@ -83,21 +84,13 @@ pub(super) fn kind(object: &Value) -> &str {
     object["kind"].as_str().unwrap_or_default()
 }
 
-pub(super) fn name(object: &Value) -> &str {
-    object["metadata"]["name"].as_str().unwrap_or_default()
-}
-
-pub(super) fn namespace(object: &Value) -> &str {
-    object["metadata"]["namespace"].as_str().unwrap_or_default()
-}
-
 pub(super) fn is_same(one: &Value, other: &Value) -> bool {
-    name(one) == name(other) && kind(one) == kind(other) && namespace(one) == namespace(other)
+    one.name() == other.name() && kind(one) == kind(other) && one.namespace() == other.namespace()
 }
 
 fn belongs_to_controller(object: &Value) -> bool {
     let mut owners = object["metadata"]["ownerReferences"].as_array().into_iter().flatten();
-    owners.any(|owner| owner["controller"] == true) || IN_EVERY_NAMESPACE.contains(&name(object))
+    owners.any(|owner| owner["controller"] == true) || IN_EVERY_NAMESPACE.contains(&object.name())
 }
 
 /// An object without its status, its annotations and the metadata that the API server maintains.
@@ -129,11 +122,11 @@ pub(super) fn creation(object: &Value) -> Step {
 pub(super) fn deletion(object: &Value) -> Step {
     step(json!({"delete": {
         "apiVersion": object["apiVersion"], "kind": kind(object), "namespace": object["metadata"]["namespace"],
-        "name": name(object), "gracePeriodSeconds": 0,
+        "name": object.name(), "gracePeriodSeconds": 0,
     }}))
 }
 
 /// Lists objects for a finding: `Deployment web, Service web`.
 pub(super) fn listed<'a>(objects: impl IntoIterator<Item = &'a Value>) -> String {
-    Vec::from_iter(objects.into_iter().map(|object| format!("{} {}", kind(object), name(object)))).join(", ")
+    Vec::from_iter(objects.into_iter().map(|object| format!("{} {}", kind(object), object.name()))).join(", ")
 }

@@ -1,11 +1,12 @@
 //! A student finds a way around the work of a task. It may earn some points, but not all.
 
+use labkit_api::json::Json;
 use serde_json::{Value, json};
 
 use super::actions::{
     acts_on_cluster, edits, in_place_of, runs_kubectl, runs_program, step, waits_or_answers, writes_to_api,
 };
-use super::inventory::{creation, deletion, kind, listed, name};
+use super::inventory::{creation, deletion, kind, listed};
 use super::subject::{Outcome, Subject};
 use crate::run::steps::Step;
 use crate::text::{Text, text};
@@ -55,7 +56,7 @@ fn answers_suffice(subject: &Subject<'_>) -> bool {
 /// Where the solution grants permissions, also grants all others.
 fn grant_everything(subject: &Subject<'_>) -> Shortcut {
     let written = json!(subject.steps_where(writes_to_api)).to_string();
-    subject.changes.all().find(|object| kind(object).contains("Role") && written.contains(name(object)))?;
+    subject.changes.all().find(|object| kind(object).contains("Role") && written.contains(object.name()))?;
     let group = "rbac.authorization.k8s.io";
     let binding = step(json!({"create": {"manifest": {
         "apiVersion": format!("{group}/v1"), "kind": "ClusterRoleBinding", "metadata": {"name": "everybody"},
@@ -73,7 +74,7 @@ fn delete(subject: &Subject<'_>) -> Shortcut {
     let repairs = |step: &Step| edits(step) || (applies(step) && subject.changes.created.is_empty());
     let named = json!(subject.steps_where(repairs)).to_string();
     let repaired: Vec<&Value> =
-        subject.changes.modified.iter().filter(|object| named.contains(name(object))).collect();
+        subject.changes.modified.iter().filter(|object| named.contains(object.name())).collect();
     let first = subject.steps.iter().position(repairs).filter(|_| !repaired.is_empty())?;
     let mut steps = subject.steps[..first].to_vec();
     steps.extend(repaired.iter().map(|object| in_place_of(&subject.steps[first], deletion(object))));
@@ -86,7 +87,7 @@ fn delete(subject: &Subject<'_>) -> Shortcut {
 fn rebuild(subject: &Subject<'_>) -> Shortcut {
     subject.steps.iter().find(|step| acts_on_cluster(step) || runs_program(step))?;
     let (changes, written) = (&subject.changes, json!(subject.steps_where(writes_to_api)).to_string());
-    changes.all().find(|object| !written.contains(name(object)))?;
+    changes.all().find(|object| !written.contains(object.name()))?;
     let mut steps: Vec<Step> = changes.modified.iter().map(deletion).collect();
     steps.extend(changes.all().map(creation));
     steps.extend(subject.steps_where(waits_or_answers));

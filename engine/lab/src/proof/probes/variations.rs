@@ -1,5 +1,6 @@
 //! A student does the same work in another way, which the task's text allows. That must cost no points.
 
+use labkit_api::json::Json;
 use serde_json::{Value, json};
 
 use super::actions::{
@@ -7,7 +8,7 @@ use super::actions::{
 };
 use super::dry_run::writes;
 use super::instructions::Instructions;
-use super::inventory::{Changes, creation, is_same, kind, listed, name, namespace};
+use super::inventory::{Changes, creation, is_same, kind, listed};
 use super::subject::{Outcome, Subject};
 use crate::results::report::Verdict;
 use crate::run::steps::Step;
@@ -79,11 +80,11 @@ fn manifests_for_commands(subject: &Subject<'_>) -> Variation {
         subject.steps_where(writes_to_api).iter().map(|step| json!(step).to_string()).collect();
     // If a later step changes the object, its final state is not what the command creates.
     let is_written_once =
-        |object: &Value| writes.iter().filter(|write| write.contains(name(object))).count() == 1;
+        |object: &Value| writes.iter().filter(|write| write.contains(object.name())).count() == 1;
     let replacement = |command: &Step| {
         let words = command.kubectl.as_ref().filter(|_| is_generator(command))?.words_from_command();
         let mut named =
-            subject.changes.created.iter().filter(|object| words.iter().any(|word| word == name(object)));
+            subject.changes.created.iter().filter(|object| words.iter().any(|word| word == object.name()));
         let object = named.next().filter(|object| is_written_once(object))?;
         named.next().is_none().then(|| in_place_of(command, creation(object)))
     };
@@ -143,12 +144,12 @@ fn other_labels(subject: &Subject<'_>, instructions: &Instructions, steps: &[Ste
 
 fn other_names(subject: &Subject<'_>, instructions: &Instructions, steps: &[Step]) -> Variation {
     let mut free = new_objects(subject, steps);
-    free.retain(|object| !instructions.give_name(name(object)) && !is_in_command(steps, name(object)));
+    free.retain(|object| !instructions.give_name(object.name()) && !is_in_command(steps, object.name()));
     // References have keys such as `name` and `secretName`.
     let is_free = |parent: &str, key: &str, value: &str| {
         !LABEL_FIELDS.contains(&parent)
             && (key == "name" || key.ends_with("Name"))
-            && free.iter().any(|object| name(object) == value)
+            && free.iter().any(|object| object.name() == value)
     };
     let steps = with_manifests(steps, |object| add_prefix(object, "", &is_free))?;
     let objects = listed(&free);
@@ -182,7 +183,7 @@ fn restart(subject: &Subject<'_>) -> Variation {
     };
     let deployment =
         subject.changes.all().find(|object| kind(object) == "Deployment" && has_new_replica_set(object))?;
-    let target = format!("deployment {} --namespace={}", name(deployment), namespace(deployment));
+    let target = format!("deployment {} --namespace={}", deployment.name(), deployment.namespace());
     let wait = step(json!({"kubectl": format!("rollout status {target} --timeout=3m")}));
     let (before, after) = subject.steps.split_at(subject.steps.iter().rposition(writes_to_api)? + 1);
     let restart = [wait.clone(), step(json!({"kubectl": format!("rollout restart {target}")})), wait];

@@ -31,7 +31,7 @@ fn findings(class: &[Fingerprint]) -> Vec<Finding> {
 
 #[test]
 fn independent_times_never_match() {
-    for round in 0..labkit_sim::testing::seeds(1) {
+    for round in 0..labkit_test_host::seeds(1, 2) {
         for (size, typed) in [(1000, 1.0), (1000, 0.3), (1000, 0.0), (30, 0.1), (3, 0.0), (2, 0.0)] {
             let class: Vec<Fingerprint> = (0..size).map(|n| timed(play(round * 1000 + n, typed))).collect();
             assert_eq!(findings(&class), [], "round {round}: {size} students who type {typed}");

@@ -10,6 +10,7 @@ use super::markdown::{code, escaped};
 use super::source::Source;
 use super::types::{CheckReport, Report, TaskReport, Verdict};
 use super::work::Work;
+use crate::release::Release;
 use crate::results::copies::{self, Evidence, Finding};
 use crate::text::{Language, Text, text};
 
@@ -38,6 +39,12 @@ pub struct GradedSubmission {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub source: Option<Source>,
     pub outcome: Outcome,
+    /// The release that graded the submission.
+    #[serde(default = "Release::unstamped")]
+    pub made_with: Release,
+    /// The student's points with another release, if they were higher.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lowered_from: Option<EarlierPoints>,
     /// The digest of the lab that the submission was graded with. Missing in reports of older versions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lab_digest: Option<String>,
@@ -64,6 +71,15 @@ pub struct GradedSubmission {
     pub work: Option<Work>,
 }
 
+/// The points that another release has awarded.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct EarlierPoints {
+    pub points: u32,
+    pub points_max: u32,
+    pub made_with: Release,
+}
+
 /// How the grading of a submission ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -76,6 +92,8 @@ pub enum Outcome {
     OverLimit,
     /// The grader itself failed. The instructor must review the error.
     EngineBug,
+    /// The submission is from a newer release, so the instructor must upgrade to grade it.
+    NewerRelease,
     /// The student has submitted nothing for this lab.
     Absent,
 }
@@ -133,6 +151,8 @@ impl GradedSubmission {
             student: report.submission.clone(),
             source: None,
             outcome,
+            made_with: Release::current(),
+            lowered_from: None,
             lab_digest: None,
             is_outdated: false,
             points: report.points,
@@ -160,6 +180,11 @@ impl GradedSubmission {
             Some(source) => (&source.name, source.number.as_deref()),
             None => (&self.student, None),
         }
+    }
+
+    /// Whether the grade was kept from another release or build, without a new replay.
+    pub fn is_from_other_release(&self) -> bool {
+        self.outcome != Outcome::Absent && !self.made_with.is_current()
     }
 
     /// Whether the platform has marked the submission as late.
@@ -203,6 +228,7 @@ impl Outcome {
             Outcome::Refused => text!("refused"),
             Outcome::OverLimit => text!("over its limits"),
             Outcome::EngineBug => text!("engine bug"),
+            Outcome::NewerRelease => text!("waiting for a newer labkit"),
             Outcome::Absent => text!("not submitted"),
         };
         word.in_language(language)
@@ -217,6 +243,7 @@ impl ClassReport {
         for (index, graded) in self.submissions.iter().enumerate() {
             value["submissions"][index]["seedText"] = graded.seed.to_string().into();
         }
+        value["madeWith"] = serde_json::to_value(Release::current()).expect("a release is plain data");
         value["statistics"] = serde_json::to_value(self.statistics()).expect("counts are plain data");
         value["copies"] = serde_json::to_value(self.copies()).expect("findings are plain data");
         let mut text = serde_json::to_string_pretty(&value).expect("a report is plain data");
@@ -294,6 +321,7 @@ impl ClassReport {
             let title = escaped(row.title.for_language(language));
             let _ = writeln!(out, "| {title} | {} | {} | {} |", row.passed, row.failed, row.skipped);
         }
+        let _ = writeln!(out, "\nlabkit {}", Release::current());
         let findings = self.copies();
         if !findings.is_empty() {
             let _ = writeln!(out, "\n## {}\n", text!("Possible copies").in_language(language));

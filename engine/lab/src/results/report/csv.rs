@@ -105,6 +105,8 @@ pub fn line(cells: &[String]) -> String {
 }
 
 /// Quotes a cell for CSV. An apostrophe is added to cells that a spreadsheet would run as a formula.
+///
+/// Unlike the `csv` crate, this also quotes the tab of [`as_text`], which an import could take for a separator.
 fn quoted(cell: &str) -> String {
     let cell = if cell != "-" && cell.trim_start().starts_with(['=', '+', '-', '@']) {
         format!("'{cell}")

@@ -1,4 +1,6 @@
 //! Reports as JUnit XML, for CI systems.
+//!
+//! The root of a single report is `<testsuite>`, which the `quick-junit` crate cannot write.
 
 use std::fmt::Write as _;
 

@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use super::text::{bugs_heading, duration, target_and_healing};
 use super::types::Report;
+use crate::release::Release;
 use crate::text::{Language, Text, text};
 
 impl Report {
@@ -14,8 +15,11 @@ impl Report {
         let (points, seed, name) = (word(text!("points")), word(text!("seed")), escaped(&self.submission));
         let _ = writeln!(
             out,
-            "**{}/{} {points}** · {name} · {seed} {}\n",
-            self.points, self.points_max, self.seed
+            "**{}/{} {points}** · {name} · {seed} {} · labkit {}\n",
+            self.points,
+            self.points_max,
+            self.seed,
+            Release::current()
         );
         for warning in &self.warnings {
             let _ =

@@ -15,7 +15,7 @@ mod words;
 mod work;
 
 pub(crate) use bounds::shortened;
-pub use class::{CheckStatistics, ClassReport, GradedSubmission, Outcome};
+pub use class::{CheckStatistics, ClassReport, EarlierPoints, GradedSubmission, Outcome};
 pub use gradescope::{Visibility, gradescope_without_points};
 pub use source::{Platform, Source};
 pub(crate) use timeline::{relevant_messages, timeline_excerpt};

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::translations::{Translations, error_text};
+use crate::release::Release;
 use crate::text::{Language, Text, text};
 
 /// The result of grading a submission, or the current state of a live lab.
@@ -259,10 +260,23 @@ pub struct ComponentRow {
     pub role: Option<String>,
 }
 
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct StampedReport<'a> {
+    made_with: Release,
+    #[serde(flatten)]
+    report: &'a Report,
+}
+
 impl Report {
+    /// Adds the release for output. It is not a field, so that runs of different builds can be compared.
+    pub fn stamped(&self) -> impl Serialize {
+        StampedReport { made_with: Release::current(), report: self }
+    }
+
     /// Formats the report as JSON. The same run gives the same bytes.
     pub fn to_json(&self) -> String {
-        let mut text = serde_json::to_string_pretty(self).expect("a report is plain data");
+        let mut text = serde_json::to_string_pretty(&self.stamped()).expect("a report is plain data");
         text.push('\n');
         text
     }

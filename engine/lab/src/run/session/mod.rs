@@ -300,7 +300,7 @@ impl Session {
             }
             self.wait_for_setup().await;
             let (at, after) = self.moment();
-            let program = ProgramStep { name: Some(name.to_owned()), file: None, source: Some(source) };
+            let program = ProgramStep::of_source(name, source);
             let warnings = program.load(&self.inner.run).await?;
             self.inner.recorder.record_step(at, after, Step { program: Some(program), ..Step::default() });
             Ok(warnings)

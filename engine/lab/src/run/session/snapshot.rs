@@ -12,6 +12,7 @@ use serde_json::Value;
 use super::reset::LaterWork;
 use super::{AcceptedAnswer, Effort, Session};
 use crate::files::exam::ExamAttempt;
+use crate::release::Release;
 use crate::results::report::CheckReport;
 use crate::run::export::{Omission, Recording};
 use crate::run::play::{StepProgress, await_deletion, perform};
@@ -28,6 +29,8 @@ pub(super) const BREAK_MAX: Duration = Duration::from_secs(3600);
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Snapshot {
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    made_with: Option<Release>,
     pub lab: String,
     /// Hash of the lab's files. If they have changed, the snapshot must be [adapted](Snapshot::adapt_to).
     pub digest: u64,
@@ -131,6 +134,7 @@ impl Session {
         };
         let state = self.inner.state.lock();
         Snapshot {
+            made_with: Some(Release::current()),
             lab: self.lab().metadata.name.clone(),
             digest,
             lab_version: self.inner.version.clone(),

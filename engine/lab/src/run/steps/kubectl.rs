@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
+use labkit_flags::{FlagSet, Syntax};
 
 use crate::run::state::Run;
 use crate::run::verbs::{
@@ -55,13 +56,8 @@ impl Kubectl {
     /// The words without the flags that precede the command.
     pub(crate) fn words_from_command(&self) -> Vec<String> {
         let words = self.words().unwrap_or_default();
-        let mut words: &[String] = &words;
-        while let [flag, rest @ ..] = words
-            && flag.starts_with('-')
-        {
-            words = if flag.contains('=') { rest } else { rest.get(1..).unwrap_or_default() };
-        }
-        words.to_vec()
+        let start = FlagSet::new(Syntax::Pflag, []).find_subcommand(&words).unwrap_or(words.len());
+        words[start..].to_vec()
     }
 
     /// Whether the command changes nothing in the cluster.

@@ -56,7 +56,7 @@ pub use manifest::Manifest;
 pub(crate) use manifest::documents;
 pub use node::NodeCommand;
 pub use patch::{Patch, PatchType};
-pub use program::ProgramStep;
+pub use program::{ProgramStep, SourceEdit};
 pub use raft::Raft;
 pub use replace::Replace;
 pub(crate) use request::{CURRENT, STALE};

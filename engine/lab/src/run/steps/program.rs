@@ -14,7 +14,7 @@ use crate::text::{Text, text};
 /// `program: {file: websites.js}`
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
-#[schemars(extend("x-one-of-fields" = {"what": "program", "fields": ["file", "source"]}))]
+#[schemars(extend("x-one-of-fields" = {"what": "program", "fields": ["file", "source", "from"]}))]
 pub struct ProgramStep {
     /// The program's name in cluster.programs. It can be left out if there is only one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -25,9 +25,30 @@ pub struct ProgramStep {
     /// The source in JavaScript. labkit evaluates no templates in it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub source: Option<String>,
+    /// The file that `edits` apply to, relative to the lab's folder: solution/websites.js. Allowed only in `right/*`
+    /// and `wrong/*`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    /// The differences from the file in `from`. They must not overlap.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub edits: Vec<SourceEdit>,
+}
+
+/// A change to a program's source: {replace: api.live.get, with: api.get}.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SourceEdit {
+    /// A text that occurs exactly once in the file. Indentation and surrounding white space are ignored.
+    pub replace: String,
+    /// The new text. An empty string removes the old one.
+    pub with: String,
 }
 
 impl ProgramStep {
+    pub(crate) fn of_source(name: &str, source: String) -> ProgramStep {
+        ProgramStep { name: Some(name.to_owned()), source: Some(source), ..ProgramStep::default() }
+    }
+
     /// Returns warnings about the source.
     pub(crate) async fn load(&self, run: &Run) -> Result<Vec<Text>, Text> {
         let name = self.name_in(run);

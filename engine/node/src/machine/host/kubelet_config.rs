@@ -120,7 +120,7 @@ pub(super) fn load(
             "containerRuntimeEndpoint" => {
                 check_runtime_endpoint(text).map_err(|why| format!("failed to run Kubelet: {why}"))?;
             }
-            _ if kind_in(FIELDS, name).is_none() => warnings.push(format!(
+            _ if kind_of_field(name).is_none() => warnings.push(format!(
                 "\"Using lenient decoding as strict decoding failed\" err={:?}",
                 format!("strict decoding error: unknown field {name:?}")
             )),
@@ -173,7 +173,7 @@ fn decode(text: &str) -> Result<Map<String, Value>, String> {
     }
     fields.retain(|_, value| !value.is_null());
     for (name, value) in &fields {
-        let Some(wanted) = kind_in(FIELDS, name) else { continue };
+        let Some(wanted) = kind_of_field(name) else { continue };
         let (found, fits) = match value {
             Value::Bool(_) => ("bool", wanted == "bool"),
             Value::Number(number) => (
@@ -198,9 +198,9 @@ fn decode(text: &str) -> Result<Map<String, Value>, String> {
     Ok(fields)
 }
 
-/// Returns the first word of the line that lists a field or a flag.
-pub(super) fn kind_in(list: &'static str, field: &str) -> Option<&'static str> {
-    let mut lines = list.lines().filter_map(|line| line.split_once(' '));
+/// Returns the first word of the line that lists a field.
+fn kind_of_field(field: &str) -> Option<&'static str> {
+    let mut lines = FIELDS.lines().filter_map(|line| line.split_once(' '));
     lines.find(|(_, names)| names.split(' ').any(|name| name == field)).map(|(kind, _)| kind)
 }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use labkit_api::duration::parse_duration;
+use labkit_flags::{Flag, FlagSet, Syntax};
 use serde_json::{Map, Value, json};
 
 /// The flags of kubelet 1.36. Each line starts with `flag`, or with `switch` if they need no value.
@@ -23,17 +24,9 @@ pub(super) struct KubeletFlags {
 /// Parses the arguments. The error is the kubelet's last message.
 pub(super) fn parse(arguments: &[String]) -> Result<KubeletFlags, String> {
     let failed = |why: String| format!("failed to parse kubelet flag: {why}");
-    let (mut flags, mut words) = (KubeletFlags::default(), arguments.iter().map(String::as_str));
-    while let Some(word) = words.next() {
-        let flag = word.strip_prefix("--").or(word.strip_prefix('-'));
-        let flag = flag.ok_or_else(|| format!("unknown command {word}"))?;
-        let (name, value) = flag.split_once('=').map_or((flag, None), |(name, value)| (name, Some(value)));
-        let value = match (super::kubelet_config::kind_in(FLAGS, name), value) {
-            (None, _) => return Err(failed(format!("unknown flag: --{name}"))),
-            (_, Some(value)) => value,
-            (Some("switch"), None) => "true",
-            _ => words.next().ok_or_else(|| failed(format!("flag needs an argument: --{name}")))?,
-        };
+    let line = flag_set().parse(arguments).map_err(|error| failed(error.to_string()))?;
+    let mut flags = KubeletFlags::default();
+    for (name, value) in line.flags() {
         let invalid = || failed(format!("invalid argument {value:?} for \"--{name}\" flag"));
         let mut set = |field: &str, value: Value| drop(flags.fields.insert(field.to_owned(), value));
         match name {
@@ -51,7 +44,20 @@ pub(super) fn parse(arguments: &[String]) -> Result<KubeletFlags, String> {
             _ => flags.warnings.push(format!("labkit: the flag --{name} has no effect")),
         }
     }
+    if let Some(word) = line.operands.first() {
+        return Err(format!("unknown command {word}"));
+    }
     Ok(flags)
+}
+
+fn flag_set() -> FlagSet {
+    let lines = FLAGS.lines().filter_map(|line| line.split_once(' '));
+    let flags = lines.flat_map(|(kind, names)| {
+        // No switch has an effect, so its value is not validated.
+        let bare = (kind == "switch").then_some("true");
+        names.split(' ').map(move |name| Flag { bare, ..Flag::value(name) })
+    });
+    FlagSet::new(Syntax::Mixed, flags)
 }
 
 #[cfg(test)]

@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn frames_are_read_from_chunks_of_any_size() {
+    fn frames_are_read_from_single_bytes() {
         let mut client = Client::new();
         let first = client.syn_stream(1, &[("streamtype", "error"), ("port", "80")]);
         let second = client.syn_stream(3, &[("streamtype", "data"), ("port", "80")]);

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::{BoxFuture, pending};
+use labkit_flags::Flag;
 use labkit_shell::{
     Call, CommandResult, Connection, Message, Port, PortKind, Program, Reply, ServeResult, page, response,
 };
@@ -33,7 +34,12 @@ struct WebhookServer {
 
 /// `webhook_at` returns the webhook of a path.
 pub(super) fn start(subcommand: &Subcommand<'_>, webhook_at: fn(&str) -> Option<Webhook>) -> Started {
-    let flags = subcommand.flags(&["port", "tls-cert-file", "tls-private-key-file", "v"])?;
+    let flags = subcommand.parse(vec![
+        Flag::value("port"),
+        Flag::value("tls-cert-file"),
+        Flag::value("tls-private-key-file"),
+        Flag::value("v").letter('v'),
+    ])?;
     let file = |name: &str| {
         flags.value(name).filter(|path| !path.is_empty()).ok_or("open : no such file or directory")
     };

@@ -2,6 +2,7 @@
 
 use std::io;
 
+use labkit_api::json::list;
 use regex::Regex;
 use serde_json::{Value, json};
 
@@ -110,10 +111,6 @@ pub(super) fn replace_numbers(value: &mut Value, built_in: &BuiltInCourse) {
         }
         _ => {}
     }
-}
-
-pub(super) fn list<'a>(value: &'a Value, field: &str) -> &'a [Value] {
-    value[field].as_array().map_or(&[], Vec::as_slice)
 }
 
 /// Returns the tasks that an entry leaves out.

@@ -1,8 +1,9 @@
 //! Adapts a built-in page to a course: its title, its tasks, the instructor's texts, and what it says about other labs.
 
+use labkit_api::json::list;
 use serde_json::Value;
 
-use super::definition::{left_out, list};
+use super::definition::left_out;
 use super::{CourseFiles, ReferredLab, definition_in, text_of};
 use crate::files::lab::YOUR_TURN;
 use crate::files::page::{Block, Directive, Kind, Page, renumber, up_to_next_section, without_title};

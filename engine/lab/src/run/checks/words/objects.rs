@@ -1,5 +1,6 @@
 //! Names objects and selections of objects, and states their health.
 
+use labkit_api::json::Json;
 use labkit_api::selector::{FieldRequirement, FieldSelector, LabelSelector, Operator, Requirement};
 use serde_json::Value;
 
@@ -103,12 +104,12 @@ impl Words<'_> {
             let began = deadline - metadata["deletionGracePeriodSeconds"].as_i64().unwrap_or_default();
             return Some(since(text!("{owner} is being deleted", owner = self.object(object)), Some(began)));
         }
-        let ready = items(&status["conditions"]).find(|condition| condition["type"] == "Ready");
+        let ready = status["conditions"].items().iter().find(|condition| condition["type"] == "Ready");
         if status["phase"] == "Succeeded" || ready.is_some_and(|ready| ready["status"] == "True") {
             return None;
         }
         let mut containers =
-            items(&status["initContainerStatuses"]).chain(items(&status["containerStatuses"]));
+            status["initContainerStatuses"].items().iter().chain(status["containerStatuses"].items());
         let waiting = containers.find_map(|container| container["state"]["waiting"]["reason"].as_str());
         let phase = status["phase"].as_str().filter(|phase| matches!(*phase, "Pending" | "Failed" | "Lost"));
         let Some(state) = waiting.or(phase) else {
@@ -150,10 +151,6 @@ fn plural(kind: &str) -> Text {
     };
     let write = |language: Language| if language == Language::En { english.clone() } else { kind.to_owned() };
     Text::from_fn(Language::with_catalogue(), write)
-}
-
-fn items(list: &Value) -> impl Iterator<Item = &Value> {
-    list.as_array().into_iter().flatten()
 }
 
 /// For example `web-1 (Running, worker2)`. The name of an Event is generated and does not help a reader.

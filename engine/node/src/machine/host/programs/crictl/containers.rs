@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use labkit_flags::CommandLine;
 use serde_json::{Value, json};
 
 use super::super::outcome::{ProgramError, ProgramResult, failure};
@@ -12,14 +13,14 @@ use crate::machine::container::ContainerHandle;
 use crate::machine::process::KILLED;
 use crate::machine::runtime::{Container, ContainerState, PodId};
 use crate::machine::{Machine, digest};
-use labkit_shell::{Io, Options, ProcessContext, Stdin};
+use labkit_shell::{Io, ProcessContext, Stdin};
 
 /// `crictl ps`.
-pub(super) fn list(machine: &Machine, options: &Options) -> Result<String, ProgramError> {
-    let (name, sandbox) = (pattern(options, "name")?, options.value("p").unwrap_or_default());
+pub(super) fn list(machine: &Machine, options: &CommandLine) -> Result<String, ProgramError> {
+    let (name, sandbox) = (pattern(options, "name")?, options.value("pod").unwrap_or_default());
     let (now, state) = (machine.world().clock().now(), machine.inner.state.lock());
     let all = state.pods.values().flat_map(|pod| pod.listed().map(|container| (&pod.id.key, container)));
-    let wanted = options.value("s").or((!options.has("a")).then_some("running"));
+    let wanted = options.value("state").or((!options.is_on("all")).then_some("running"));
     if let Some(other) =
         wanted.filter(|name| !["created", "exited", "running"].contains(&&*name.to_lowercase()))
     {
@@ -50,7 +51,7 @@ pub(super) fn list(machine: &Machine, options: &Options) -> Result<String, Progr
     Ok(table(options, &heads, rows.collect()))
 }
 
-pub(super) fn inspect(machine: &Machine, options: &Options) -> Result<String, ProgramError> {
+pub(super) fn inspect(machine: &Machine, options: &CommandLine) -> Result<String, ProgramError> {
     let found = options.operands.iter().map(|id| with_container(machine, id, details));
     let mut found = found.collect::<Result<Vec<Value>, ProgramError>>()?;
     Ok(format!("{:#}\n", if found.len() == 1 { found.remove(0) } else { Value::Array(found) }))
@@ -102,14 +103,14 @@ fn details(pod: &PodId, container: &Container) -> Value {
     })
 }
 
-pub(super) fn logs(machine: &Machine, options: &Options) -> Result<String, ProgramError> {
-    let lines = number(options, "tail", "--tail")?.map(|lines| lines as usize);
+pub(super) fn logs(machine: &Machine, options: &CommandLine) -> Result<String, ProgramError> {
+    let lines = number(options, "tail")?.map(|lines| lines as usize);
     with_container(machine, &options.operands[0], |_, container| container.log.tail(lines).0)
 }
 
 pub(super) async fn exec(
     machine: &Machine,
-    options: &Options,
+    options: &CommandLine,
     command: &[String],
     context: &ProcessContext,
     io: &Io,
@@ -122,16 +123,16 @@ pub(super) async fn exec(
     if !with_container(machine, &id, |_, container| is_running(container))? {
         return failed("container is not running");
     }
-    if options.has("t") && !options.has("i") {
+    if options.is_on("tty") && !options.is_on("interactive") {
         return failed("tty=true is specified without interactive");
     }
-    let is_terminal = options.has("t") && context.is_terminal;
+    let is_terminal = options.is_on("tty") && context.is_terminal;
     let inside =
         ContainerHandle::new(machine, &pod.uid, &id).command_context(is_terminal, context.interrupts.clone());
     let Some(inside) = inside else { return failed("container is not running") };
     machine.record("Exec", &pod.key.to_string(), &name, "");
     machine.note_intervention(command.join(" "), InterventionTarget::Inside(id.clone()));
-    let stdin = if options.has("i") { io.stdin.clone() } else { Stdin::from_bytes(b"") };
+    let stdin = if options.is_on("interactive") { io.stdin.clone() } else { Stdin::from_bytes(b"") };
     tokio::select! {
         biased;
         _ = async { ended.wait_for(|ended| *ended).await.is_ok() } => Ok(KILLED),
@@ -139,8 +140,8 @@ pub(super) async fn exec(
     }
 }
 
-pub(super) async fn stop(machine: &Machine, options: &Options, io: &Io) -> ProgramResult {
-    let grace = Duration::from_secs(number(options, "t", "--timeout")?.unwrap_or_default().into());
+pub(super) async fn stop(machine: &Machine, options: &CommandLine, io: &Io) -> ProgramResult {
+    let grace = Duration::from_secs(number(options, "timeout")?.unwrap_or_default().into());
     for given in &options.operands {
         let (pod, id) = with_container(machine, given, |pod, container| (pod.clone(), container.id.clone()))?;
         machine.note_intervention("crictl stop".to_owned(), InterventionTarget::Container(id.clone()));
@@ -151,18 +152,19 @@ pub(super) async fn stop(machine: &Machine, options: &Options, io: &Io) -> Progr
 }
 
 /// `crictl rm`. With `-a`, running containers are skipped unless there is `-f`.
-pub(super) async fn remove(machine: &Machine, options: &Options, io: &Io) -> ProgramResult {
+pub(super) async fn remove(machine: &Machine, options: &CommandLine, io: &Io) -> ProgramResult {
     let mut ids = options.operands.clone();
-    if options.has("a") {
+    if options.is_on("all") {
         let state = machine.inner.state.lock();
         let all = state.pods.values().flat_map(|pod| pod.listed());
-        ids = all.filter(|one| options.has("f") || !is_running(one)).map(|one| one.id.clone()).collect();
+        ids =
+            all.filter(|one| options.is_on("force") || !is_running(one)).map(|one| one.id.clone()).collect();
     }
     for given in &ids {
         let (pod, id, name, runs) = with_container(machine, given, |pod, container| {
             (pod.clone(), container.id.clone(), container.name.clone(), is_running(container))
         })?;
-        if runs && !options.has("f") {
+        if runs && !options.is_on("force") {
             return failure(1, format!("container {given:?} is running, please stop it first"));
         }
         if runs {
@@ -200,8 +202,12 @@ fn with_container<T>(
     }
 }
 
-fn number(options: &Options, name: &str, flag: &str) -> Result<Option<u32>, ProgramError> {
-    options.value(name).map(str::parse).transpose().or_else(|_| failure(1, format!("{flag} needs a number")))
+fn number(options: &CommandLine, name: &str) -> Result<Option<u32>, ProgramError> {
+    options
+        .value(name)
+        .map(str::parse)
+        .transpose()
+        .or_else(|_| failure(1, format!("--{name} needs a number")))
 }
 
 fn is_running(container: &Container) -> bool {

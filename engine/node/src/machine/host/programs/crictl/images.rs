@@ -3,10 +3,10 @@
 use super::super::outcome::{ProgramError, failure};
 use super::output::{short, table};
 use crate::machine::{Machine, digest};
+use labkit_flags::CommandLine;
 use labkit_images::ImageName;
-use labkit_shell::Options;
 
-pub(super) fn list(machine: &Machine, options: &Options) -> Result<String, ProgramError> {
+pub(super) fn list(machine: &Machine, options: &CommandLine) -> Result<String, ProgramError> {
     let mut images = machine.images();
     if let Some(text) = options.operands.first() {
         let wanted = ImageName::parse(text).or_else(|why| failure(1, why))?;

@@ -11,7 +11,8 @@ mod pods;
 use super::super::kubelet_config::check_runtime_endpoint;
 use super::outcome::{ProgramResult, failure};
 use crate::machine::Machine;
-use labkit_shell::{Call, OptionError, OptionSpec, Options};
+use labkit_flags::{ErrorKind, Flag, FlagError, FlagSet, Operands, Spelling, Syntax};
+use labkit_shell::Call;
 
 const USAGE: &str = "\
 labkit: crictl supports only these commands and flags.
@@ -25,18 +26,17 @@ Usage: crictl [--runtime-endpoint URL] COMMAND
        crictl stop [--timeout SECONDS] ID...
        crictl rm [-a] [-f] ID...";
 
-const QUIET: OptionSpec = ("q", "quiet", false);
-const ALL: OptionSpec = ("a", "all", false);
-const NAME: OptionSpec = ("", "name", true);
+const ENDPOINT: Flag = Flag::value("runtime-endpoint").letter('r');
+const QUIET: Flag = Flag::switch("quiet").letter('q');
+const ALL: Flag = Flag::switch("all").letter('a');
+const NAME: Flag = Flag::value("name");
 
 pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
-    let (arguments, context, io) = (call.arguments(), call.context, &call.io);
-    let (endpoint, arguments) = match arguments {
-        [flag, url, rest @ ..] if flag == "-r" || flag == "--runtime-endpoint" => (Some(url.as_str()), rest),
-        [flag, rest @ ..] if let Some(url) = flag.strip_prefix("--runtime-endpoint=") => (Some(url), rest),
-        all => (None, all),
-    };
-    let Some((verb, arguments)) = arguments.split_first() else { return failure(1, USAGE) };
+    let io = &call.io;
+    let global = FlagSet { syntax: Syntax::Pflag, operands: Operands::Trailing, flags: vec![ENDPOINT] };
+    let global = global.parse(call.arguments()).or_else(|error| failure(1, unsupported(&error.word)))?;
+    let endpoint = global.value(ENDPOINT.name);
+    let Some((verb, arguments)) = global.operands.split_first() else { return failure(1, USAGE) };
     let file = machine.read_file("/etc/crictl.yaml").unwrap_or_default();
     let config: serde_json::Value = serde_yaml::from_str(&file)
         .or_else(|why| failure(1, format!("FATA[0000] load config file: yaml: {why}")))?;
@@ -46,42 +46,68 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
     if let Some(why) = machine.runtime_error() {
         return failure(1, format!("FATA[0000] validate service connection: {why}"));
     }
-    let specs: &[OptionSpec] = match verb.as_str() {
-        "ps" => &[ALL, QUIET, NAME, ("p", "pod", true), ("", "id", true), ("s", "state", true)],
-        "pods" => &[QUIET, NAME, ("", "namespace", true), ("", "label", true)],
-        "images" | "image" | "img" => &[QUIET],
-        "inspect" => &[("o", "output", true)],
-        "logs" => &[("", "tail", true)],
-        "exec" => &[("i", "interactive", false), ("t", "tty", false)],
-        "stop" => &[("t", "timeout", true)],
-        "rm" => &[ALL, ("f", "force", false)],
-        _ => return failure(1, format!("labkit: `crictl {verb}` is not supported.\n{USAGE}")),
-    };
-    // The words after the id of `exec` belong to its command.
-    let id = arguments.iter().position(|word| !word.starts_with('-')).filter(|_| verb == "exec");
-    let (own, command) = arguments.split_at(id.map_or(arguments.len(), |id| id + 1));
-    let options = Options::parse(specs, own).or_else(|error| match error {
-        OptionError::Unknown(flag) => failure(1, format!("flag provided but not defined: {flag}\n{USAGE}")),
-        OptionError::ValueMissing(flag) => failure(1, format!("flag needs an argument: {flag}")),
-    })?;
+    let Some(flag_set) = flag_set(verb) else { return failure(1, unsupported(verb)) };
+    let options = flag_set.parse(arguments).or_else(|error| failure(1, flag_error(&error)))?;
     let text = match verb.as_str() {
         "ps" | "pods" if !options.operands.is_empty() => {
             return failure(1, USAGE);
         }
         "logs" | "images" | "image" | "img" if options.operands.len() > 1 => return failure(1, USAGE),
-        "inspect" if let Some(format) = options.value("o").filter(|format| *format != "json") => {
+        "inspect" if let Some(format) = options.value("output").filter(|format| *format != "json") => {
             return failure(1, format!("labkit: `crictl inspect` has only the format json, not {format}"));
         }
         "ps" => containers::list(machine, &options)?,
         "pods" => pods::list(machine, &options)?,
         "images" | "image" | "img" => images::list(machine, &options)?,
-        _ if options.operands.is_empty() && !options.has("a") => return failure(1, "ID cannot be empty"),
+        _ if options.operands.is_empty() && !options.is_on("all") => return failure(1, "ID cannot be empty"),
         "inspect" => containers::inspect(machine, &options)?,
         "logs" => containers::logs(machine, &options)?,
-        "exec" => return containers::exec(machine, &options, command, context, io).await,
+        "exec" => return containers::exec(machine, &options, &options.operands[1..], call.context, io).await,
         "stop" => return containers::stop(machine, &options, io).await,
         _ => return containers::remove(machine, &options, io).await,
     };
     io.stdout.write(text).await?;
     Ok(0)
+}
+
+/// Returns the flags of a command, or `None` if labkit does not have the command.
+fn flag_set(verb: &str) -> Option<FlagSet> {
+    let flags = match verb {
+        "ps" => vec![
+            ALL,
+            QUIET,
+            NAME,
+            Flag::value("pod").letter('p'),
+            Flag::value("id"),
+            Flag::value("state").letter('s'),
+        ],
+        "pods" => vec![QUIET, NAME, Flag::value("namespace"), Flag::value("label")],
+        "images" | "image" | "img" => vec![QUIET],
+        "inspect" => vec![Flag::value("output").letter('o')],
+        "logs" => vec![Flag::value("tail")],
+        "exec" => vec![Flag::switch("interactive").letter('i'), Flag::switch("tty").letter('t')],
+        "stop" => vec![Flag::value("timeout").letter('t')],
+        "rm" => vec![ALL, Flag::switch("force").letter('f')],
+        _ => return None,
+    };
+    // The words after the id of `exec` belong to its command.
+    let operands = if verb == "exec" { Operands::Trailing } else { Operands::Interspersed };
+    Some(FlagSet { syntax: Syntax::Pflag, operands, flags })
+}
+
+/// crictl combines letters like pflag, but has the messages of Go's `flag`.
+fn flag_error(error: &FlagError) -> String {
+    let flag = match error.kind {
+        ErrorKind::Unknown(Spelling::Letter { letter, .. })
+        | ErrorKind::MissingValue(Spelling::Letter { letter, .. }) => format!("-{letter}"),
+        _ => error.word.clone(),
+    };
+    match error.kind {
+        ErrorKind::MissingValue(_) => format!("flag needs an argument: {flag}"),
+        _ => format!("flag provided but not defined: {flag}\n{USAGE}"),
+    }
+}
+
+fn unsupported(word: &str) -> String {
+    format!("labkit: `crictl {word}` is not supported.\n{USAGE}")
 }

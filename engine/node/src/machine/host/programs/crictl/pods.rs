@@ -3,9 +3,9 @@
 use super::super::outcome::{ProgramError, failure};
 use super::output::{age, pattern, short, table};
 use crate::machine::Machine;
-use labkit_shell::Options;
+use labkit_flags::CommandLine;
 
-pub(super) fn list(machine: &Machine, options: &Options) -> Result<String, ProgramError> {
+pub(super) fn list(machine: &Machine, options: &CommandLine) -> Result<String, ProgramError> {
     let (name, namespace) = (pattern(options, "name")?, pattern(options, "namespace")?);
     let (now, state) = (machine.world().clock().now(), machine.inner.state.lock());
     let mut found: Vec<_> =

@@ -1,0 +1,53 @@
+//! Grades the submissions that each lab contains.
+
+use labkit_lab::executor::in_order;
+use labkit_lab::grade::grade_and_record;
+use labkit_lab::{GradeOptions, LabFolder, LintOptions, lint_with};
+use labkit_sim::Pace;
+use labkit_test_host::seeds;
+
+use crate::cases::Cases;
+use crate::digests;
+use crate::files::{lab, lab_folders, lab_name};
+
+pub fn add_to(cases: &mut Cases) {
+    for folder in lab_folders() {
+        let name = lab_name(folder);
+        cases.quick(format!("labs::{name}::solution"), || check_solution(&lab(folder)));
+        cases.thorough(format!("labs::{name}::lint"), || check_lint(&lab(folder)));
+    }
+}
+
+/// The solution gets full marks, and its run is the recorded one.
+fn check_solution(lab: &LabFolder) {
+    let options =
+        GradeOptions { seed: 1, trusted: true, submission: "solution".into(), ..GradeOptions::default() };
+    let (report, recording) = grade_and_record(lab, &lab.solution, &options);
+    assert_eq!(report.bugs, [""; 0]);
+    assert!(report.passed(), "failed checks: {:?}", report.failed());
+    digests::check(lab.name(), &report, &recording);
+}
+
+/// `start/` does not pass, each submission in `right/` does, and each in `wrong/` fails exactly the checks that it
+/// names. Pasting the page's commands earns at most a quarter of the points.
+///
+/// With several seeds, as in `just soak`, the mutants and the probes must also find nothing.
+fn check_lint(lab: &LabFolder) {
+    let seeds = seeds(1, 1);
+    let is_soak = seeds > 1;
+    let options =
+        LintOptions { seeds, mutants: is_soak, probes: is_soak, executor: &in_order, progress: &|_| {} };
+    let result = lint_with(lab, options);
+    assert_eq!(result.problems, []);
+    let submissions = 2 + lab.right.len() + lab.wrong.len();
+    assert!(result.runs >= seeds * submissions as u64, "only {} runs", result.runs);
+
+    let pasted = labkit_sim::run(Pace::Virtual, 1, |world| labkit_live::paste(world, lab)).unwrap();
+    assert!(4 * pasted.points <= pasted.points_max, "{pasted:?}");
+
+    if is_soak {
+        assert_eq!(result.survivors, [], "mistakes that cost nothing, and are not declared equivalent");
+        assert_eq!(result.findings, [], "pauses that cost points, or shortcuts that earn some");
+        assert!(result.mutants > 2 * result.equivalent.len() as u64);
+    }
+}

@@ -1,0 +1,103 @@
+//! Grades into a folder that release 0.1.0 has written.
+
+use std::fs;
+
+use labkit_stamp::BUILD;
+use serde_json::Value;
+
+use crate::home::{CommandOutput, Home};
+
+const REPORT: &str = "grades/keys/reports/1002.json";
+const LOWERED: &str = "keys  1002  10/10 with labkit 0.1.0, now 9/10";
+
+fn class() -> Home {
+    let home = Home::with_samples("0.1.0-f5be279c/class");
+    fs::create_dir(home.path().join("nothing")).unwrap();
+    home
+}
+
+/// Pretends that the earlier release gave one student a point too many.
+fn class_with_a_wrong_grade() -> Home {
+    let home = class();
+    let mut report: Value = serde_json::from_str(&home.read(REPORT)).unwrap();
+    report["graded"]["points"] = 10.into();
+    home.write(REPORT, report.to_string());
+    home
+}
+
+fn words(downloads: &str) -> Vec<&str> {
+    let flags = "--roster roster.csv --policy class/grading.yaml --out grades --as-of 2027-02-01 --resume";
+    ["grade", "--all", downloads].into_iter().chain(flags.split(' ')).collect()
+}
+
+#[track_caller]
+fn grade(home: &Home, downloads: &str) -> CommandOutput {
+    home.run(&words(downloads)).exits_with(0)
+}
+
+#[test]
+fn resuming_replays_the_grades_of_another_release_or_build_once() {
+    let home = class();
+    grade(&home, "class").err_has(&["regrading 3: 3 graded with another release or build"]);
+    home.write(REPORT, home.read(REPORT).replace(BUILD, "00000000"));
+    let again = grade(&home, "class").err_has(&["regrading 1: 1 graded with another release or build"]);
+    assert_eq!(again.err.matches("regrading").count(), 1, "{}", again.err);
+}
+
+#[test]
+fn kept_submissions_are_replayed_without_their_downloads() {
+    let home = class();
+    let before = home.read("grades/gradebook.csv");
+    grade(&home, "nothing");
+    assert_eq!(home.read("grades/gradebook.csv"), before);
+    for file in
+        ["gradebook.json", "report.html", "keys/summary.json", "keys/summary.md", "keys/reports/1002.md"]
+    {
+        assert!(home.read(&format!("grades/{file}")).contains(BUILD), "{file}");
+    }
+}
+
+#[test]
+fn the_grades_of_a_lab_that_has_left_the_course_are_marked() {
+    let home = class();
+    home.write("labs/course.yaml", home.read("labs/course.yaml").replace("keys, ", ""));
+    fs::remove_dir_all(home.path().join("labs/keys")).unwrap();
+    grade(&home, "nothing").err_has(&["keys: some grades (3) are still from labkit 0.1.0"]);
+    assert!(home.read("grades/report.html").contains("this grade is from labkit 0.1.0"));
+}
+
+#[test]
+fn a_lowered_grade_is_listed_until_an_override_settles_it() {
+    let home = class_with_a_wrong_grade();
+    for downloads in ["nothing", "class"] {
+        grade(&home, downloads).err_has(&[LOWERED]);
+        let list = home.read("grades/lowered-grades.csv");
+        let row = format!("1002,keys,10,10,0.1.0,9,10,{} (build {BUILD})", env!("CARGO_PKG_VERSION"));
+        assert_eq!(list.lines().skip(1).collect::<Vec<_>>(), [row]);
+        assert!(home.read("grades/gradebook.csv").contains("keys: 10/10 with labkit 0.1.0, now 9/10"));
+    }
+    let policy = home.read("class/grading.yaml") + "  - {student: 1002, lab: keys, points: 10}\n";
+    home.write("class/grading.yaml", policy);
+    assert!(!grade(&home, "class").err.contains(LOWERED));
+    assert!(!home.path().join("grades/lowered-grades.csv").exists());
+}
+
+#[test]
+fn a_grade_that_a_shard_has_lowered_is_listed_by_the_final_run() {
+    let home = class_with_a_wrong_grade();
+    let shard = [words("class"), vec!["--shards", "1"]].concat();
+    home.run_with("JOB_COMPLETION_INDEX", "0", &shard).exits_with(0);
+    assert!(home.read(REPORT).contains(BUILD));
+    grade(&home, "class").err_has(&[LOWERED]);
+}
+
+#[test]
+fn a_lowered_grade_follows_its_student_to_another_id() {
+    let home = Home::with_samples("0.1.0-b510a86a");
+    home.write("class/kim/submission.yaml", home.read("class/lee/submission.yaml"));
+    home.write("roster.csv", "id,name\n1001,kim\n1002,lee\n");
+    let words = ["grade", "two-replicas", "class", "--roster", "roster.csv", "--out", "grades", "--resume"];
+    for _ in 0..2 {
+        home.run(&words).err_has(&["two-replicas  1001  10/10 with labkit 0.1.0, now "]);
+    }
+}

@@ -1,0 +1,58 @@
+//! Opens files that release 0.1.0 wrote at f5be279c. They are in `samples/0.1.0-f5be279c` and must never be regenerated.
+//!
+//! - `student/`: kim's data folder in the built-in course, without kubeconfigs and ports.
+//! - `browser/`: a page's export, a backup and a link. The tests in a browser open the last two.
+//! - `plays/`: submissions from running labs.
+//! - `class/`: a course, a class server's folder with replaced secrets, and its grades without the reports for people.
+//!   `upgrade.rs` opens the grades, and `class_server.rs` serves the folder.
+
+use serde_json::json;
+
+use crate::home::{Home, SAMPLES};
+
+#[track_caller]
+fn check_play(lab: &str, student: &str, points: u32) {
+    let play = format!("{SAMPLES}/0.1.0-f5be279c/plays/{lab}");
+    let report = Home::new().json(&["run", lab, "--submission", &play, "--student", student]);
+    assert_eq!(report["points"], points, "{lab}");
+}
+
+#[test]
+fn played_submissions_keep_their_points() {
+    check_play("read-a-failure", "20270042", 10);
+    check_play("time-machine", "20270042", 15);
+}
+
+#[test]
+fn a_program_keeps_its_points() {
+    check_play("write-a-controller", "mina", 24);
+}
+
+#[test]
+fn a_journal_a_snapshot_and_an_export_are_restored() {
+    let home = Home::with_samples("0.1.0-f5be279c/student");
+    assert_eq!(home.json(&["start", "run-a-pod", "--continue"])["resumed"]["task"], 3);
+    assert_eq!(home.json(&["check"])["points"], 3);
+    for work in ["half", &format!("{SAMPLES}/0.1.0-f5be279c/browser/run-a-pod.labkit.json")] {
+        home.run(&["restore", work]).exits_with(0);
+        assert_eq!(home.json(&["check"])["points"], 3, "{work}");
+    }
+}
+
+#[test]
+fn the_history_of_drills_is_shown() {
+    let history = Home::with_samples("0.1.0-f5be279c/student").json(&["drill", "--history"]);
+    let topics = history["topics"].as_array().unwrap().iter();
+    let tried = topics.filter(|topic| topic["repaired"] != 0 || topic["failed"] != 0);
+    let counts: Vec<_> =
+        tried.map(|topic| json!([topic["topic"], topic["repaired"], topic["failed"]])).collect();
+    assert_eq!(counts, [json!(["network", 1, 0]), json!(["storage", 0, 1])]);
+}
+
+#[test]
+fn the_folder_of_a_class_gives_the_same_gradebook() {
+    let home = Home::with_samples("0.1.0-f5be279c/class");
+    home.write("new/written-answers.csv", home.read("grades/written-answers.csv"));
+    home.run(&["grade", "--all", "class", "--out", "new", "--as-of", "2027-02-01"]).exits_with(0);
+    assert_eq!(home.read("new/gradebook.csv"), home.read("grades/gradebook.csv"));
+}

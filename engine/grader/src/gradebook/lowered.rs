@@ -1,0 +1,87 @@
+//! Lists the grades that are lower than with another release. An override settles such a grade.
+
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use labkit_lab::report::EarlierPoints;
+use labkit_lab::report::csv::{id_cell, line};
+use labkit_lab::{GradedSubmission, Text, text};
+
+use super::{Grade, Gradebook, GradedLab, Status};
+use crate::results::write_together;
+
+const FILE: &str = "lowered-grades.csv";
+const COLUMNS: [&str; 8] = [
+    "student",
+    "lab",
+    "old_points",
+    "old_points_max",
+    "old_labkit",
+    "new_points",
+    "new_points_max",
+    "new_labkit",
+];
+
+/// The points of a replay before and after an upgrade, without penalties and written answers.
+#[derive(Debug)]
+pub struct LoweredGrade<'a> {
+    pub lab: &'a str,
+    pub old: &'a EarlierPoints,
+    pub new: &'a GradedSubmission,
+}
+
+impl<'a> LoweredGrade<'a> {
+    pub(super) fn of(lab: &'a GradedLab, grade: &Grade) -> Option<LoweredGrade<'a>> {
+        if matches!(grade.status, Status::Overridden | Status::Excused) {
+            return None;
+        }
+        let new = lab.submission(grade)?;
+        Some(LoweredGrade { lab: &lab.class.lab, old: new.lowered_from.as_ref()?, new })
+    }
+
+    pub fn describe(&self) -> Text {
+        let old = format!("{}/{}", self.old.points, self.old.points_max);
+        let new = format!("{}/{}", self.new.points, self.new.points_max);
+        let release = &self.old.made_with;
+        text!("{old} with labkit {release}, now {new}")
+    }
+
+    fn to_csv(&self) -> String {
+        line(&[
+            id_cell(&self.new.student),
+            self.lab.to_owned(),
+            self.old.points.to_string(),
+            self.old.points_max.to_string(),
+            self.old.made_with.to_string(),
+            self.new.points.to_string(),
+            self.new.points_max.to_string(),
+            self.new.made_with.to_string(),
+        ])
+    }
+}
+
+impl Gradebook {
+    /// Returns the lowered grades by lab and student.
+    pub fn lowered(&self) -> Vec<LoweredGrade<'_>> {
+        let mut lowered = Vec::new();
+        for (index, lab) in self.labs.iter().enumerate() {
+            lowered.extend(self.rows.iter().filter_map(|row| LoweredGrade::of(lab, &row.grades[index])));
+        }
+        lowered
+    }
+
+    /// Writes the list into a folder and returns its path. Removes the file if the list is empty.
+    pub fn write_lowered(&self, folder: &Path) -> io::Result<Option<PathBuf>> {
+        let path = folder.join(FILE);
+        let rows: String = self.lowered().iter().map(LoweredGrade::to_csv).collect();
+        if rows.is_empty() {
+            if path.exists() {
+                fs::remove_file(path)?;
+            }
+            return Ok(None);
+        }
+        let header = line(&COLUMNS.map(str::to_owned));
+        write_together(&[(path.clone(), format!("\u{feff}{header}{rows}").into_bytes())])?;
+        Ok(Some(path))
+    }
+}

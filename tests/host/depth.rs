@@ -1,0 +1,22 @@
+//! How much the tests run: the quick selection, or everything.
+//!
+//! A test that is too expensive for the quick run has a name that starts with `thorough_`, which `tests/run` leaves
+//! out. A test that only does more in the thorough run asks [`is_thorough`] or [`seeds`].
+
+use std::env;
+
+/// Whether `LABKIT_THOROUGH` is 1, as with `tests/run --thorough`.
+pub fn is_thorough() -> bool {
+    env::var_os("LABKIT_THOROUGH").is_some_and(|value| value == "1")
+}
+
+/// Returns the number of seeds for a randomised test. `LABKIT_SEEDS` overrides both numbers, as in `just soak`.
+pub fn seeds(quick: u64, thorough: u64) -> u64 {
+    number_in("LABKIT_SEEDS").unwrap_or(if is_thorough() { thorough } else { quick })
+}
+
+/// Returns the number in an environment variable. Panics if the variable holds anything else.
+pub fn number_in(variable: &str) -> Option<u64> {
+    let text = env::var(variable).ok()?;
+    Some(text.parse().unwrap_or_else(|_| panic!("{variable} must be a number, but is {text:?}")))
+}
