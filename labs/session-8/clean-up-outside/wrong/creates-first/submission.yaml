@@ -4,5 +4,13 @@ kind: Submission
 lab: clean-up-outside
 # Creates the instance before it adds the finalizer.
 steps:
-  - program: {file: databases.js}
-expect: {fails: [delete/short-lived, share/others, retain/same-name]}
+  - program:
+      from: solution/databases.js
+      edits:
+        - replace: |
+            const latest = finalizers.includes(FINALIZER) ? database : await setFinalizers([...finalizers, FINALIZER]);
+            const instanceId = (await cloud.find(api, tags))[0] ?? (await cloud.create(api, tags));
+          with: |
+            const instanceId = (await cloud.find(api, tags))[0] ?? (await cloud.create(api, tags));
+            const latest = finalizers.includes(FINALIZER) ? database : await setFinalizers([...finalizers, FINALIZER]);
+expect: {fails: [delete/short-lived]}

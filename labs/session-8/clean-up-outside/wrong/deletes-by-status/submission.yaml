@@ -4,5 +4,11 @@ kind: Submission
 lab: clean-up-outside
 # Concludes from an empty status that there is no instance to delete.
 steps:
-  - program: {file: databases.js}
-expect: {fails: [delete/short-lived, share/others, retain/same-name]}
+  - program:
+      from: solution/databases.js
+      edits:
+        - replace: for (const id of await cloud.find(api, tags)) await cloud.delete(api, id);
+          with: |
+            const id = database.status?.instanceId;
+            if ((await cloud.find(api, tags)).includes(id)) await cloud.delete(api, id);
+expect: {fails: [delete/short-lived]}

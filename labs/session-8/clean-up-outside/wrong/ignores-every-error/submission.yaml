@@ -4,5 +4,9 @@ kind: Submission
 lab: clean-up-outside
 # Takes every error of the delete for NotFound, and removes the finalizer anyway.
 steps:
-  - program: {file: databases.js}
-expect: {fails: [delete/deleted, share/others, retain/same-name]}
+  - program:
+      from: solution/databases.js
+      edits:
+        - replace: cloud.delete(api, id)
+          with: cloud.delete(api, id).catch(() => {})
+expect: {fails: [delete/deleted]}

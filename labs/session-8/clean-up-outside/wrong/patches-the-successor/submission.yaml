@@ -4,5 +4,10 @@ kind: Submission
 lab: clean-up-outside
 # Removes its finalizer without a resourceVersion, so the patch can hit a new Database of the same name.
 steps:
-  - program: {file: databases.js}
+  - program:
+      from: solution/databases.js
+      edits:
+        - replace: await setFinalizers(finalizers.filter((name) => name !== FINALIZER));
+          with: |
+            await api.patch(database, { metadata: { finalizers: finalizers.filter((name) => name !== FINALIZER) } });
 expect: {fails: [retain/successor]}

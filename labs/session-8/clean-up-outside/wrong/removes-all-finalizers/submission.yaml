@@ -4,5 +4,9 @@ kind: Submission
 lab: clean-up-outside
 # Removes the finalizers of other controllers along with its own.
 steps:
-  - program: {file: databases.js}
+  - program:
+      from: solution/databases.js
+      edits:
+        - replace: await setFinalizers(finalizers.filter((name) => name !== FINALIZER));
+          with: await setFinalizers(null);
 expect: {fails: [share/others]}

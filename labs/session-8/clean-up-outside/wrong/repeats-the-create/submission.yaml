@@ -4,5 +4,9 @@ kind: Submission
 lab: clean-up-outside
 # Repeats a failed create without looking whether it has had its effect.
 steps:
-  - program: {file: databases.js}
-expect: {fails: [create/once, delete/deleted, share/others, retain/same-name]}
+  - program:
+      from: solution/databases.js
+      edits:
+        - replace: cloud.create(api, tags)
+          with: cloud.create(api, tags).catch(() => cloud.create(api, tags))
+expect: {fails: [create/once]}

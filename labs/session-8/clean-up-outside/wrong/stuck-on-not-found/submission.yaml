@@ -4,5 +4,11 @@ kind: Submission
 lab: clean-up-outside
 # Never gets past the NotFound of an instance that it has already deleted.
 steps:
-  - program: {file: databases.js}
-expect: {fails: [delete/deleted, share/others, retain/same-name]}
+  - program:
+      from: solution/databases.js
+      edits:
+        - replace: for (const id of await cloud.find(api, tags)) await cloud.delete(api, id);
+          with: |
+            const id = database.status?.instanceId ?? (await cloud.find(api, tags))[0];
+            if (id) await cloud.delete(api, id);
+expect: {fails: [delete/deleted, retain/successor]}

@@ -4,5 +4,14 @@ kind: Submission
 lab: elect-a-leader
 # Tests the term before the loop, and not again after a conflict.
 steps:
-  - program: {file: clerk.js}
+  - program:
+      from: solution/clerk.js
+      edits:
+        - replace: async function append(api, term) {
+          with: |
+            async function append(api, term) {
+              const first = await api.live.get("Ledger", LEDGER);
+              if (first.spec.entries.some((entry) => entry.term > term)) return;
+        - replace: if (ledger.spec.entries.some((entry) => entry.term > term)) return;
+          with: ""
 expect: {fails: [fence/before-write]}

@@ -4,5 +4,11 @@ kind: Submission
 lab: elect-a-leader
 # Waits for the Lease to disappear, which it never does.
 steps:
-  - program: {file: clerk.js}
+  - program:
+      from: solution/clerk.js
+      edits:
+        - replace: |
+            if (!hasExpired(lease)) return null;
+            term += 1;
+          with: return null;
 expect: {fails: [take-over/replaced, clocks/fast-leader, fence/before-read]}

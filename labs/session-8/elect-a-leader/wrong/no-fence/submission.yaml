@@ -4,5 +4,9 @@ kind: Submission
 lab: elect-a-leader
 # Renews the Lease and then appends without a fence, retrying after a conflict.
 steps:
-  - program: {file: clerk.js}
+  - program:
+      from: solution/clerk.js
+      edits:
+        - replace: if (ledger.spec.entries.some((entry) => entry.term > term)) return;
+          with: ""
 expect: {fails: [fence/before-write]}

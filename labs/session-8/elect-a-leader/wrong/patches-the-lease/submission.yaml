@@ -4,5 +4,9 @@ kind: Submission
 lab: elect-a-leader
 # Takes the Lease with a patch that has no resourceVersion, so both replicas can win.
 steps:
-  - program: {file: clerk.js}
+  - program:
+      from: solution/clerk.js
+      edits:
+        - replace: api.update({ ...lease, spec
+          with: api.patch(lease, { spec
 expect: {fails: [take-over/race, fence/before-write]}

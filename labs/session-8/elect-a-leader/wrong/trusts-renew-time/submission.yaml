@@ -4,5 +4,9 @@ kind: Submission
 lab: elect-a-leader
 # Compares the other replica's renewTime with its own clock.
 steps:
-  - program: {file: clerk.js}
+  - program:
+      from: solution/clerk.js
+      edits:
+        - replace: Date.now() - seen.at
+          with: Date.now() - Date.parse(lease.spec.renewTime)
 expect: {fails: [clocks/fast-standby, clocks/fast-leader]}

@@ -4,5 +4,13 @@ kind: Submission
 lab: pack-the-nodes
 # Notes a binding only when its response has arrived.
 steps:
-  - program: {file: packer.js}
+  - program:
+      from: solution/packer.js
+      edits:
+        - replace: assumed.set(pod.metadata.uid, node);
+          with: ""
+        - replace: await api.bind(pod, node);
+          with: |
+            await api.bind(pod, node);
+            assumed.set(pod.metadata.uid, node);
 expect: {fails: [assume/survives]}

@@ -4,5 +4,10 @@ kind: Submission
 lab: pack-the-nodes
 # Compares only the CPU.
 steps:
-  - program: {file: packer.js}
+  - program:
+      from: wrong/trusts-the-cache/packer.js
+      edits:
+        - replace: |
+            ["cpu", "memory"].every((resource) => requested(pod, resource) <= free(node, resource))
+          with: requested(pod, "cpu") <= free(node, "cpu")
 expect: {fails: [fit/fits, stale/burst, assume/remembers]}

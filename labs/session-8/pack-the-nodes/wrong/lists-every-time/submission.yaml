@@ -4,5 +4,9 @@ kind: Submission
 lab: pack-the-nodes
 # Asks the API server for all pods before each decision.
 steps:
-  - program: {file: packer.js}
+  - program:
+      from: wrong/trusts-the-cache/packer.js
+      edits:
+        - replace: api.list("Pod")
+          with: api.live.list("Pod")
 expect: {fails: [assume/remembers]}

@@ -4,5 +4,9 @@ kind: Submission
 lab: pack-the-nodes
 # Logs a failed binding, and never tries again.
 steps:
-  - program: {file: packer.js}
+  - program:
+      from: wrong/trusts-the-cache/packer.js
+      edits:
+        - replace: api.bind(pod, node)
+          with: api.bind(pod, node).catch(console.log)
 expect: {fails: [fit/freed, stale/burst, assume/remembers]}

@@ -4,5 +4,9 @@ kind: Submission
 lab: pack-the-nodes
 # Takes NoResponse for a lost reply, so a pod whose request was lost waits forever.
 steps:
-  - program: {file: packer.js}
+  - program:
+      from: solution/packer.js
+      edits:
+        - replace: error.reason !== "Conflict"
+          with: error.reason !== "Conflict" && error.reason !== "NoResponse"
 expect: {fails: [assume/survives]}

@@ -4,5 +4,12 @@ kind: Submission
 lab: pack-the-nodes
 # Waits after each binding until the cache shows it.
 steps:
-  - program: {file: packer.js}
+  - program:
+      from: wrong/trusts-the-cache/packer.js
+      edits:
+        - replace: if (node) await api.bind(pod, node);
+          with: |
+            if (!node) return;
+            await api.bind(pod, node);
+            while (!(await api.get("Pod", pod.metadata))?.spec.nodeName) await sleep(0.5);
 expect: {fails: [stale/burst, assume/remembers]}

@@ -4,5 +4,9 @@ kind: Submission
 lab: write-a-controller
 # Takes any Deployment of the right name for its own, and changes it.
 steps:
-  - program: {file: websites.js}
+  - program:
+      from: solution/websites.js
+      edits:
+        - replace: requireOwner(site, deployment);
+          with: ""
 expect: {fails: [own/owned]}

@@ -4,5 +4,11 @@ kind: Submission
 lab: write-a-controller
 # Sets no owner on the Secret, which then outlives its Website.
 steps:
-  - program: {file: websites.js}
+  - program:
+      from: solution/websites.js
+      edits:
+        - replace: ownedBy(site, newSecret(site))
+          with: newSecret(site)
+        - replace: requireOwner(site, secret);
+          with: ""
 expect: {fails: [own/owned]}

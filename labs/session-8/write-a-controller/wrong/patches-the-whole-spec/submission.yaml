@@ -4,5 +4,10 @@ kind: Submission
 lab: write-a-controller
 # Patches the whole spec, whose list of containers replaces the stored one with the fields of others.
 steps:
-  - program: {file: websites.js}
+  - program:
+      from: solution/websites.js
+      edits:
+        - replace: api.update(copy)
+          with: |
+            api.patch(deployment, { spec: newDeployment(site, key.name).spec })
 expect: {fails: [update/follows, own/repairs]}

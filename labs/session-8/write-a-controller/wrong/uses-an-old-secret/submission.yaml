@@ -4,5 +4,9 @@ kind: Submission
 lab: write-a-controller
 # Takes any Secret of the right name for its own, so a new Website gets the password of a deleted one.
 steps:
-  - program: {file: websites.js}
+  - program:
+      from: solution/websites.js
+      edits:
+        - replace: requireOwner(site, secret);
+          with: ""
 expect: {fails: [own/owned]}

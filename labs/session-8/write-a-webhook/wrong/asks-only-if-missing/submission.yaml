@@ -2,7 +2,12 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: write-a-webhook
+# Asks the API server only if the cache lacks the namespace.
 # A stale cache has the namespace, but with its old labels.
 steps:
-  - program: {file: gate.js}
+  - program:
+      from: solution/gate.js
+      edits:
+        - replace: await api.live.get("Namespace", { name })
+          with: (await api.get("Namespace", { name })) ?? (await api.live.get("Namespace", { name }))
 expect: {fails: [exemption/current]}

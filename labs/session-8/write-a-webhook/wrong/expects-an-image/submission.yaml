@@ -4,5 +4,9 @@ kind: Submission
 lab: write-a-webhook
 # Throws for a container without an image.
 steps:
-  - program: {file: gate.js}
+  - program:
+      from: solution/gate.js
+      edits:
+        - replace: flatMap((container) => container.image ?? [])
+          with: map((container) => container.image)
 expect: {fails: [sidecar/injected]}

@@ -4,5 +4,10 @@ kind: Submission
 lab: write-a-webhook
 # Throws for a pod without containers.
 steps:
-  - program: {file: gate.js}
+  - program:
+      from: solution/gate.js
+      edits:
+        - replace: |
+            if (!pod.spec.containers) return { allowed: true };
+          with: ""
 expect: {fails: [sidecar/injected]}

@@ -2,7 +2,13 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: write-a-webhook
+# Assumes that every pod has annotations.
 # The patch cannot be applied to a pod without annotations.
 steps:
-  - program: {file: gate.js}
+  - program:
+      from: solution/gate.js
+      edits:
+        - replace: |
+            if (!pod.metadata.annotations) patch.push({ op: "add", path: "/metadata/annotations", value: {} });
+          with: ""
 expect: {fails: [sidecar/injected]}

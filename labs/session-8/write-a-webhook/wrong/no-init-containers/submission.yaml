@@ -2,7 +2,12 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: write-a-webhook
+# Forgets init containers.
 # A foreign image gets in as an init container.
 steps:
-  - program: {file: gate.js}
+  - program:
+      from: solution/gate.js
+      edits:
+        - replace: return [...(pod.spec.initContainers ?? []), ...pod.spec.containers];
+          with: return pod.spec.containers;
 expect: {fails: [images/enforced, old-pods/tolerated, sidecar/injected]}

@@ -2,7 +2,14 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: write-a-webhook
+# Checks only new pods.
 # kubectl set image brings in a foreign image.
 steps:
-  - program: {file: gate.js}
+  - program:
+      from: solution/gate.js
+      edits:
+        - replace: const pod = request.object;
+          with: |
+            if (request.operation !== "CREATE") return { allowed: true };
+            const pod = request.object;
 expect: {fails: [images/enforced, old-pods/tolerated]}

@@ -4,5 +4,9 @@ kind: Submission
 lab: write-a-webhook
 # Adds a second shipper to a pod whose init container has this name.
 steps:
-  - program: {file: gate.js}
+  - program:
+      from: solution/gate.js
+      edits:
+        - replace: containers(pod).some
+          with: pod.spec.containers.some
 expect: {fails: [sidecar/injected]}

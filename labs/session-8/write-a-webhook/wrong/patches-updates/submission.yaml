@@ -2,7 +2,12 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: write-a-webhook
+# Also adds the sidecar to existing pods.
 # An update cannot add a container, so an old pod can no longer be changed.
 steps:
-  - program: {file: gate.js}
+  - program:
+      from: solution/gate.js
+      edits:
+        - replace: if (request.operation !== "CREATE" || pod.metadata
+          with: if (pod.metadata
 expect: {fails: [sidecar/injected]}

@@ -2,7 +2,14 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: write-a-webhook
+# Gives the cache a second to catch up.
 # No pause is long enough for every stale cache.
 steps:
-  - program: {file: gate.js}
+  - program:
+      from: solution/gate.js
+      edits:
+        - replace: const namespace = await api.live.get("Namespace", { name });
+          with: |
+            await sleep(1);
+            const namespace = await api.get("Namespace", { name });
 expect: {fails: [exemption/current]}
