@@ -12,29 +12,28 @@ check:
 fix:
     cargo fmt --all
     scripts/npm && npm run --silent fix
-    cargo clippy --workspace --all-targets --fix --allow-dirty --allow-staged
+    cargo clippy --workspace --all-targets --features labkit-tests/kube --fix --allow-dirty --allow-staged
     cargo run --quiet -p labkit-cli -- schema
 
 # Compiles the .proto files of etcd and Kubernetes. Commit the result.
 protos:
     cargo run --quiet --manifest-path scripts/protos/Cargo.toml --target-dir target/protos
 
-# The Rust tests, or those whose name contains FILTER.
+# The quick tests, or those whose name contains FILTER. `just test --thorough` runs all tests.
 test *FILTER:
     ./tests/run {{FILTER}}
 
 # The tests that need neither real time nor other programs. Requires cargo-nextest.
 test-fast *FILTER:
-    LABKIT_SEEDS=1 cargo nextest run --workspace -E 'group(computing)' {{FILTER}}
+    cargo nextest run --workspace -E 'group(computing)' -- --skip thorough_ {{FILTER}}
 
-# Plays every lab in its page from a plain web server, with storage and network faults, and runs axe-core. Requires Firefox.
-test-pages: site
-    scripts/npm
-    node --test --test-concurrency=1 --test-reporter=spec tests/browser/*.test.js
+# The tests in a browser. `--help` lists the FLAGS.
+test-browser *FLAGS:
+    tests/browser/run {{FLAGS}}
 
 # Rewrites golden files. Read the diff.
 bless:
-    LABKIT_BLESS=1 cargo test --workspace
+    LABKIT_BLESS=1 cargo test --workspace -- --skip thorough_
 
 # Grades one lab's solution.
 lab NAME:
@@ -57,20 +56,19 @@ site *FLAGS:
     scripts/wasm build
     cargo run -- book build --engine "${CARGO_TARGET_DIR:-target}/engine.wasm.gz" {{FLAGS}}
 
-# Compares the reports of the engine for browsers with the native ones, and tests and measures it in Chromium.
-test-engine: site
-    scripts/npm
-    node --test --test-concurrency=1 --test-reporter=spec tests/engine/*.test.js
+# Builds labkit with its engine for browsers, and installs it. `--root DIR` chooses the folder.
+install *FLAGS:
+    scripts/install {{FLAGS}}
 
-# Builds and tests the files of a release in dist/: the binary, its Python wheel, and checksums.
+# Builds and tests the files of a release in dist/: the binary, its Python wheel, the engine for browsers, and checksums.
 dist:
     scripts/dist
 
 # Installs labkit into a temporary folder and tests it there: from WHEEL, or else with `cargo install --git`.
-install *WHEEL:
+test-install *WHEEL:
     scripts/release/test-install {{WHEEL}}
 
-# Runs benchmarks: budgets, etcd, api, cluster, course, live and kubectl, or those in NAMES. `class` loads the class server, and `build` times the first build.
+# Runs benchmarks: budgets, etcd, api, cluster, course, live and kubectl, or those in NAMES. `browser` measures the page, `class` loads the class server, and `build` times the first build.
 bench *NAMES:
     scripts/bench {{NAMES}}
 
@@ -88,18 +86,14 @@ fuzz TARGET SECONDS="60":
 # Random faults in a whole cluster, on all cores. `just heal 1 1000 17` repeats seed 17.
 heal SEEDS="200" MINUTES="1000" FIRST="1":
     LABKIT_SEEDS={{SEEDS}} LABKIT_MINUTES={{MINUTES}} LABKIT_FIRST_SEED={{FIRST}} \
-        cargo test --workspace --test suite -- invariant_the_cluster_heals --nocapture
+        cargo test --workspace --test suite -- --exact invariant_the_cluster_heals::invariant_the_cluster_heals --nocapture
 
-# The full seed counts, a thousand rounds of kill -9, an installation from git, and `heal`: takes hours.
+# The randomized tests with many seeds, a thousand rounds of kill -9, and `heal`: takes hours.
 soak: && heal
     LABKIT_SEEDS=1000 cargo test --workspace --test suite -- invariant_ --skip the_cluster_heals
-    LABKIT_SEEDS=1000 cargo test --package labkit-scheduler --lib -- random_clusters
+    LABKIT_SEEDS=1000 cargo test --workspace --lib -- random_clusters
     LABKIT_SEEDS=200 cargo test --workspace --test suite -- short_runs
-    LABKIT_SEEDS=200 cargo test --workspace --test suite -- labs::
-    LABKIT_SEEDS=1000 cargo test --workspace --test it -- a_class
-    LABKIT_SEEDS=5 cargo test --workspace --test it -- a_new_lab_passes_lint
-    LABKIT_PAGES=all cargo test --workspace --test it -- own_kubectl:: readmes::
-    LABKIT_SEEDS=200 cargo test --package labkit-lab -- copies::
-    LABKIT_PLAYS=300 cargo test --package labkit-lab --test it -- random_play
-    LABKIT_SEEDS=1000 cargo test --workspace --test it -- etcd::invariant_
-    scripts/release/test-install
+    LABKIT_SEEDS=40 LABKIT_THOROUGH=1 cargo test --workspace --test course -- ::lint
+    LABKIT_SEEDS=1000 cargo test --workspace --test it -- a_class etcd::invariant_
+    LABKIT_SEEDS=200 cargo test --workspace --lib --test it -- copies::
+    LABKIT_SEEDS=300 cargo test --workspace --test it -- random_play
