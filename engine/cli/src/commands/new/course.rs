@@ -1,4 +1,4 @@
-//! `labkit new course`: creates a course with one working lab, in one language.
+//! `labkit new course`: creates a course with one working lab, in one language, and a workflow that publishes it.
 
 use std::path::{Path, PathBuf};
 
@@ -38,6 +38,7 @@ pub fn course(screen: &Screen, arguments: &NewCourseArguments) -> Outcome {
             ("@@NAME@@: two replicas", "Two replicas"),
             ("@@NAME@@: 레플리카 두 개", "레플리카 두 개"),
             ("@@LAB@@", FIRST_LAB),
+            ("@@RELEASE@@", env!("CARGO_PKG_VERSION")),
         ],
         languages: &[language],
         schemas: &whole.join("schemas"),
@@ -70,4 +71,8 @@ fn print_next_steps(screen: &Screen, folder: &Path) {
             ("labkit new lab NAME".to_owned(), text!("creates another lab")),
         ],
     );
+    screen.print("");
+    screen.print_prose(&text!(
+        "To publish the students' edition on GitHub Pages, set LABKIT_SOURCE in .github/workflows/publish.yml, and push the course to a private repository."
+    ));
 }
