@@ -1,4 +1,4 @@
-# Publishes the book, with labs that run in the browser, on GitHub Pages. In the repository's settings, choose
+# Publishes the students' edition of the built-in course on GitHub Pages. In the repository's settings, choose
 # "GitHub Actions" as the source of Pages. Then run this workflow from the Actions tab.
 name: pages
 
@@ -8,14 +8,12 @@ on:
       student:
         description: Leave out solutions, answers and lecturers' notes
         type: boolean
+        default: true
 
 permissions: {}
 
 concurrency:
   group: pages
-
-env:
-  RUSTUP_TOOLCHAIN: 1.95.0
 
 jobs:
   build:
@@ -27,7 +25,9 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
-      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal
+      - uses: ./.github/actions/rust
+        with:
+          cache: pages
       - run: sudo apt-get update -q && sudo apt-get install -qy --no-install-recommends clang just libdeflate-tools llvm wasi-libc
       - run: just site ${STUDENT:+--student}
         env:

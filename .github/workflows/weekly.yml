@@ -1,0 +1,58 @@
+# Runs what takes hours, or depends on more than labkit's source. A failure here blocks no release.
+name: weekly
+
+on:
+  schedule:
+    - cron: "17 3 * * 0"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  kubectl:
+    strategy:
+      fail-fast: false
+      matrix:
+        # The oldest kubectl that the manual names, the one that labkit's own kubectl imitates, and the newest.
+        release: [stable-1.30, stable-1.36, stable]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/rust
+        with:
+          cache: tests
+      - run: .ci/runner "$RELEASE"
+        env:
+          RELEASE: ${{ matrix.release }}
+      - run: .ci/run tests
+
+  thorough:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/rust
+        with:
+          cache: thorough
+      - run: .ci/runner
+      - run: ./tests/run --thorough
+
+  # The number of instructions also depends on the distribution's C library.
+  budgets:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/rust
+        with:
+          cache: budgets
+      - run: .ci/runner
+      - run: scripts/bench budgets browser
