@@ -1,4 +1,4 @@
-# A tag such as v0.2.0 creates a release. If you run the workflow on a branch, it builds the files and publishes nothing.
+# A tag such as v0.2.0 creates a release. If you run the workflow on main, it builds the files and publishes nothing.
 name: release
 
 on:
@@ -27,8 +27,9 @@ jobs:
       - uses: ./.github/actions/rust
         with:
           cache: engine
-      - run: sudo apt-get update -q && sudo apt-get install -qy --no-install-recommends clang libdeflate-tools llvm wasi-libc
-      - run: scripts/wasm build --locked
+      - run: .ci/runner
+      - run: scripts/wasm build --locked --lib --example grader
+      - run: tests/browser/run --engine target/engine.wasm.gz --grader target/wasm32-wasip1/web/examples/grader.wasm
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: engine

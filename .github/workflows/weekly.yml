@@ -30,7 +30,12 @@ jobs:
           RELEASE: ${{ matrix.release }}
       - run: .ci/run tests
 
-  thorough:
+  recipe:
+    name: just ${{ matrix.recipe }}
+    strategy:
+      fail-fast: false
+      matrix:
+        recipe: [test --thorough, labs, bench budgets, bench browser]
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     steps:
@@ -39,20 +44,8 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/rust
         with:
-          cache: thorough
+          cache: weekly-${{ strategy.job-index }}
       - run: .ci/runner
-      - run: ./tests/run --thorough
-
-  # The number of instructions also depends on the distribution's C library.
-  budgets:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 120
-    steps:
-      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
-        with:
-          persist-credentials: false
-      - uses: ./.github/actions/rust
-        with:
-          cache: budgets
-      - run: .ci/runner
-      - run: scripts/bench budgets browser
+      - run: xargs just <<<"$RECIPE"
+        env:
+          RECIPE: ${{ matrix.recipe }}

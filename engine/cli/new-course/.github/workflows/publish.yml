@@ -54,7 +54,9 @@ jobs:
         run: |
           sudo apt-get update -q
           sudo apt-get install -qy --no-install-recommends clang libdeflate-tools llvm wasi-libc
-          "$RUNNER_TEMP/labkit-source/scripts/install" --root "$RUNNER_TEMP/labkit"
+          cd "$RUNNER_TEMP/labkit-source"
+          rust=$(sed -n 's/^rust-version = "\(.*\)"/\1.0/p' Cargo.toml)
+          rustup run --install "$rust" scripts/install --root "$RUNNER_TEMP/labkit"
 
       # This comes before the tests, so that a failed test does not cost another build.
       - name: Save labkit in the cache
