@@ -19,7 +19,7 @@ const MARKUP = "<img src=x>";
 const DAY_MS = 24 * 60 * 60 * 1000;
 const ROSTER = [
   "id,name",
-  ...["id1", "id2", "id3", "id4", "id5", "id6", "id7"].map((id) => `${id},Student ${id}`),
+  ...["id1", "id2", "id3", "id4", "id5", "id6", "id7", "id8"].map((id) => `${id},Student ${id}`),
 ].join("\n");
 
 const [browser, room] = await Promise.all([launch(), serveClass({ roster: ROSTER })]);
@@ -97,6 +97,23 @@ test("a student joins and works, and the wall and the gradebook show it", async 
   await staff.sees(".wall-hand", "Student id7");
   await staff.press("Lower the hand");
   assert.equal(await gradeOf(staff, "id7", "colors"), points);
+});
+
+test("a page neither takes nor replaces the work that a newer release has sent", async () => {
+  const sample = await readFile("engine/cli/tests/samples/0.1.0-f5be279c/browser/run-a-pod.labkit.json", "utf8");
+  const newer = sample
+    .replaceAll("run-a-pod", "colors")
+    .replace('"snapshot":{', '"snapshot":{"madeWith":{"labkit":"10.0.0"},');
+  await room.ask(await room.linkOf("id8"), "PUT", "work/colors", newer);
+  const student = await computer();
+  await joinAs(student, "id8");
+  await student.page.goto(`${room.url}en/${LAB}`);
+  await student.press("Continue the lab");
+  await student.sees(".lab-cover", /labkit 10\.0\.0.*Continue in your terminal/);
+  assert.deepEqual(await student.page.locator(".lab-cover button").allInnerTexts(), ["Try again", "Close"]);
+  const saved = `import("${room.url}assets/lab/storage.js").then(({ readWork }) => readWork("colors"))`;
+  assert.equal(await student.page.evaluate(saved), undefined);
+  assert.equal(await workOf("id8"), newer);
 });
 
 /** Downloads the gradebook, and returns one of its cells. @param {Student} staff @param {string} id @param {string} lab */

@@ -159,10 +159,12 @@ test("My work refuses an export and a backup of a newer release, and changes not
   await seed(student, {}, { [NAME]: SAVED });
   const before = await storage(student);
   const backup = JSON.parse((await fileOf(student, "Make a backup")).buffer.toString());
+  assert.match(backup.madeWith.labkit, /^\d+\.\d+\.\d+/);
   backup.labs[NAME].work = NEWER;
   for (const [name, text] of [
     ["export.json", NEWER],
     ["backup.json", JSON.stringify(backup)],
+    ["other-format.json", JSON.stringify({ apiVersion: "labkit.dev/v2", madeWith: { labkit: "10.0.0" } })],
   ]) {
     await upload(student, { name, mimeType: "application/json", buffer: Buffer.from(text) });
     await student.sees(".work-status.failed", `${name} is from labkit 10.0.0`);

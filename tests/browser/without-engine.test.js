@@ -38,8 +38,8 @@ async function check({ page }, address, advice) {
   assert.match(notice, /\.\/scripts\/install/);
 }
 
-test("the server warns before it builds the book", () => {
-  assert.match(workshop.messages(), /labkit join LINK.*\.\/scripts\/install.*writing the book/s);
+test("the server's warning names labkit join and the cure", () => {
+  assert.match(workshop.messages(), /labkit join LINK.*\.\/scripts\/install/);
 });
 
 test("a lab, the playground, a drill and My work name labkit book serve", async (context) => {

@@ -4,6 +4,7 @@
 import { t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { button, openDialog } from "../lab/controls.js";
+import { newerRelease } from "../lab/release.js";
 import { askWhichVersion } from "./conflict.js";
 import { fetchWork, isDelivered, openWork, put, send, stateOf, update } from "./outbox.js";
 import { setText } from "./parts.js";
@@ -45,7 +46,7 @@ export class ClassControls {
     this.#clock = clock;
     openWork.set(this.#lab, this.#work);
     clock.advice = this.#explanation;
-    session.beforeStart = () => this.#catchUp();
+    session.beforeStart = (release) => this.#catchUp(release);
     session.on("started", () => this.#setDeadline());
     session.on("halted", () => {
       status.lab = undefined;
@@ -64,8 +65,12 @@ export class ClassControls {
     return this.#session.isRunning ? { ...entry, text: this.#work.text } : entry;
   }
 
-  /** Sends this computer's work, and then takes the server's if that is newer. */
-  async #catchUp() {
+  /**
+   * Sends this computer's work, and then takes the server's if that is newer.
+   * @param {string} current The book's release.
+   * @returns {Promise<import("../lab/connection").Halt | undefined>}
+   */
+  async #catchUp(current) {
     const [lab, wantsOther] = [this.#lab, this.#wantsOtherVersion];
     status.lab = lab;
     this.#wantsOtherVersion = false;
@@ -77,6 +82,15 @@ export class ClassControls {
     };
     const patience = new Promise((resolve) => setTimeout(resolve, PATIENCE_MS, null));
     const other = await Promise.race([exchange().catch(() => null), patience]);
+    // The lab cannot continue such work, and a fresh attempt would replace it on the server.
+    const release = other && newerRelease(other.text, current);
+    if (release) {
+      const message = t(
+        "Your work on the server is from labkit {release}, and this book has {current}. Continue in your terminal, or ask your instructor to upgrade. Nothing was changed.",
+        { release, current },
+      );
+      return { reason: "newer", message };
+    }
     const { text } = await update(lab, (entry) => {
       const mayReplace = stateOf(entry) === "conflict" ? wantsOther : isDelivered(entry);
       const isNewer = other && other.revision !== entry.receipt.revision;

@@ -19,12 +19,13 @@ const EXPLANATIONS = {
 };
 
 /**
- * Returns the size of the module and the labs that it can run, or null if this book has no module.
- * @returns {Promise<{bytes: number, labs: string[]} | null>}
+ * Returns the size and the release of the module, and the labs that it can run, or null if this book has no module.
+ * @returns {Promise<{bytes: number, release: string, labs: string[]} | null>}
  */
 export async function findEngine() {
   const edition = location.protocol === "file:" ? null : await fetchEdition().catch(() => null);
-  return edition?.module ? { bytes: edition.module.bytes, labs: Object.keys(edition.labs) } : null;
+  if (!edition?.module) return null;
+  return { bytes: edition.module.bytes, release: edition.release, labs: Object.keys(edition.labs) };
 }
 
 /** The worker for the next connection. @type {Worker | undefined} */

@@ -14,7 +14,7 @@ export type Ask = <V extends Verb>(request: { verb: V } & Requests[V]) => Promis
 
 /** Why a lab is not running. The lab sends `stopped`, and the other reasons come from the connection or the storage. */
 export type Halt = {
-  reason: "stopped" | "failed" | "rejected" | "download" | "unsupported" | "crash" | "disconnected" | "taken";
+  reason: "stopped" | "failed" | "rejected" | "newer" | "download" | "unsupported" | "crash" | "disconnected" | "taken";
   message: string;
   /** The id of the program's source that was running when the lab hung or crashed. */
   source?: string;
@@ -36,8 +36,11 @@ export type Listener = {
 export type Connection = { send(message: FromPage): void; close(): void };
 
 /** A program that runs labs: `labkit book serve`, or the engine in a worker. */
-export type Host = {
-  isNative: boolean;
+export type Host = NativeHost | WorkerHost;
+type NativeHost = HostBase & { isNative: true };
+export type WorkerHost = HostBase & { isNative: false; release: string };
+
+type HostBase = {
   downloadBytes: number;
   canRun(lab: string): boolean;
   /** Begins to load the engine for the next connection. */

@@ -15,6 +15,7 @@ const HALTS = {
   stopped: [t("The lab has stopped"), t("Continue")],
   failed: [t("The lab could not start"), RETRY],
   rejected: [t("Your saved work does not fit this lab"), RETRY],
+  newer: [t("Your work is from a newer labkit"), RETRY],
   download: [t("The download was interrupted"), RETRY],
   unsupported: [t("Unsupported browser"), RETRY],
   crash: [t("The lab cannot continue"), RETRY],

@@ -17,6 +17,7 @@ export async function findHost() {
   if (!engine) return null;
   return {
     isNative: false,
+    release: engine.release,
     downloadBytes: engine.bytes,
     canRun: (lab) => engine.labs.some((entry) => runsLab(entry, lab)),
     prepare,

@@ -6,16 +6,14 @@ const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]/g;
 /**
  * Returns `null` if the text is not a journal.
  * @param {unknown} text
- * @returns {{ lab: string, savedAt: Date, student: string, release: string } | null}
+ * @returns {{ lab: string, savedAt: Date, student: string } | null}
  */
 export function readJournal(text) {
   try {
     const { kept, snapshot } = JSON.parse(typeof text === "string" ? text : "");
     const [lab, savedAt, student] = [snapshot.lab, new Date(kept.at), kept.student ?? ""];
-    // Release 0.1.0 did not record itself.
-    const release = String(snapshot.madeWith?.labkit ?? "0.1.0");
     const isValid = typeof lab === "string" && typeof student === "string" && !Number.isNaN(savedAt.getTime());
-    return isValid ? { lab, savedAt, student, release } : null;
+    return isValid ? { lab, savedAt, student } : null;
   } catch {
     return null;
   }

@@ -32,8 +32,11 @@ export class Session {
   isCopy;
   /** The latest work of a copy. */
   #copied;
-  /** Can replace the saved work before each start. */
-  beforeStart = async () => {};
+  /**
+   * Can replace the saved work before each start in a worker, or prevent that start.
+   * @type {(release: string) => Promise<Halt | undefined>}
+   */
+  beforeStart = async () => undefined;
   #host;
   #notices;
   /** @type {Connection | undefined} */
@@ -86,7 +89,8 @@ export class Session {
     await this.work?.claim();
     this.#connection?.close();
     this.#interrupt();
-    await this.beforeStart();
+    const halt = this.#host.isNative ? undefined : await this.beforeStart(this.#host.release);
+    if (halt) return this.#halt(halt);
     if (this.lab && this.work && !this.work.text) holdProgress(this.lab);
     this.#hasStarted = false;
     this.#connection = this.#host.connect({

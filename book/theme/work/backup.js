@@ -4,6 +4,7 @@ import { t } from "../book/messages.js";
 import { store, stored } from "../book/page.js";
 import { labsWithProgress, progressOf, storeProgress } from "../book/progress.js";
 import { exported, readJournal } from "../lab/journal.js";
+import { newerRelease } from "../lab/release.js";
 import { keyOf, readAllWork, SavedWork } from "../lab/storage.js";
 
 /**
@@ -42,29 +43,53 @@ export async function zipExports(labs, student) {
   return /** @type {Uint8Array<ArrayBuffer>} */ (zipSync(Object.fromEntries(files)));
 }
 
-/** @param {Backup} backup */
-export const writeBackup = ({ student, labs }) =>
-  JSON.stringify({ ...FORMAT, student, labs: Object.fromEntries(labs) });
+/** @param {Backup} backup @param {string} release */
+export const writeBackup = ({ student, labs }, release) =>
+  JSON.stringify({ ...FORMAT, madeWith: { labkit: release }, student, labs: Object.fromEntries(labs) });
 
 /**
- * Reads a backup, a ZIP file with exports, or one export. Rejects with a message if any part of it is damaged.
- * @param {File} file
+ * Reads a backup, a ZIP file with exports, or one export. Rejects with a message if any part of it is damaged, or
+ * from a newer release.
+ * @param {File} file @param {string} release The book's release.
  * @returns {Promise<Backup>}
  */
-export async function readBackup(file) {
-  const backup = file.size > BYTES_MAX ? null : await parse(file).catch(() => null);
+export async function readBackup(file, release) {
+  const texts = await readTexts(file).catch(() => []);
+  const backup = parse(texts);
+  const journals = [...(backup?.labs.values() ?? [])].map((state) => state?.work ?? "");
+  refuseNewer(file, [...texts, ...journals], release);
   if (backup && backup.labs.size > 0 && [...backup.labs].every(isValid)) return backup;
   throw new Error(t("{file} is not a backup, or it is damaged. Nothing was changed.", { file: file.name }));
 }
 
-/** @param {File} file @returns {Promise<Backup | null>} */
-async function parse(file) {
-  if ((await file.slice(0, 2).text()) === "PK") return backupOfExports(await unzipExports(file));
-  const text = await file.text();
-  const { apiVersion, kind, student, labs } = JSON.parse(text);
-  if (kind !== FORMAT.kind) return backupOfExports([text]);
-  const isKnown = apiVersion === FORMAT.apiVersion && typeof student === "string";
-  return isKnown ? { student, labs: new Map(Object.entries(labs)) } : null;
+/** @param {File} file @param {string[]} texts @param {string} current */
+function refuseNewer(file, texts, current) {
+  const release = texts.map((text) => newerRelease(text, current)).find(Boolean);
+  if (!release) return;
+  const values = { file: file.name, release, current };
+  throw new Error(
+    t("{file} is from labkit {release}, which is newer than this book's {current}. Nothing was changed.", values),
+  );
+}
+
+/** Returns the text of a file, or of the exports in a ZIP file. @param {File} file */
+async function readTexts(file) {
+  if (file.size > BYTES_MAX) throw new RangeError("the file is too large");
+  const isZip = (await file.slice(0, 2).text()) === "PK";
+  return isZip ? unzipExports(file) : [await file.text()];
+}
+
+/** @param {string[]} texts @returns {Backup | null} */
+function parse(texts) {
+  if (texts.length !== 1) return backupOfExports(texts);
+  try {
+    const { apiVersion, kind, student, labs } = JSON.parse(texts[0]);
+    if (kind !== FORMAT.kind) return backupOfExports(texts);
+    const isKnown = apiVersion === FORMAT.apiVersion && typeof student === "string";
+    return isKnown ? { student, labs: new Map(Object.entries(labs)) } : null;
+  } catch {
+    return null;
+  }
 }
 
 /** @param {File} file */

@@ -15,7 +15,7 @@ import { unavailableNotice } from "../lab/unavailable.js";
 import { readLabs, writeBackup, zipExports } from "./backup.js";
 import { restore } from "./restore.js";
 
-/** @import { Host } from "../lab/connection" */
+/** @import { Host, WorkerHost } from "../lab/connection" */
 /** @import { LabState } from "./backup.js" */
 
 /** @param {HTMLElement} place */
@@ -123,7 +123,7 @@ function submitCard(input) {
   return card(t("Submit your work"), text, [element("label", {}, t("Student ID"), input), save], status);
 }
 
-/** @param {Host} host @param {() => Promise<void>} refresh */
+/** @param {WorkerHost} host @param {() => Promise<void>} refresh */
 function backupCard(host, refresh) {
   const [status, text] = [statusLine(), element("p", {}, t("A backup contains your work, scores, drills and ID."))];
   askToKeep().then((risk) => text.append(" ", risk || t("This browser keeps them until you delete the site's data.")));
@@ -132,7 +132,7 @@ function backupCard(host, refresh) {
     if (labs.size === 0) throw new Error(t("This browser has no work for these labs."));
     // Swedish writes the local date as 2026-03-31.
     const name = `${fileStem(student) || "labkit"}-backup-${new Date().toLocaleDateString("sv")}.json`;
-    download(name, writeBackup({ student, labs }));
+    download(name, writeBackup({ student, labs }, host.release));
     return t("Keep {name} outside this browser.", { name });
   });
   const input = element("input", { type: "file", accept: ".json,.zip", hidden: "" });

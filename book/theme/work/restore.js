@@ -2,7 +2,6 @@
 
 import { dateAndTime, plural, t } from "../book/messages.js";
 import { element } from "../book/page.js";
-import { fetchEdition } from "../engine/edition.js";
 import { button, messageOf, openDialog } from "../lab/controls.js";
 import { readJournal } from "../lab/journal.js";
 import { rememberStudent, studentId } from "../lab/student.js";
@@ -12,12 +11,11 @@ import { compare, readBackup, readLabs, restoreLab } from "./backup.js";
 
 /**
  * Returns the lines of a report.
- * @param {File} file @param {import("../lab/connection").Host} host
+ * @param {File} file @param {import("../lab/connection").WorkerHost} host
  * @param {(lab: string) => string | undefined} titleOf Returns nothing for a lab that this book does not have.
  */
 export async function restore(file, host, titleOf) {
-  const [backup, labs, student] = [await readBackup(file), await readLabs(), studentId(host)];
-  await refuseNewerWork(file, backup);
+  const [backup, labs, student] = [await readBackup(file, host.release), await readLabs(), studentId(host)];
   /** @type {Record<"restore" | "keep" | "ask", Difference[]>} */
   const plan = { restore: [], keep: [], ask: [] };
   const [unknown, lines] = /** @type {string[][]} */ ([[], []]);
@@ -53,27 +51,6 @@ export async function restore(file, host, titleOf) {
   if (known > restored)
     lines.unshift(plural("{count} lab is unchanged.", "{count} labs are unchanged.", known - restored));
   return [plural("{count} lab was restored.", "{count} labs were restored.", restored), ...lines];
-}
-
-/**
- * The engine refuses the work of a newer release, but only when the lab starts. By then, it would have replaced the
- * reader's work.
- * @param {File} file @param {import("./backup.js").Backup} backup
- */
-async function refuseNewerWork(file, backup) {
-  const { release: current } = await fetchEdition();
-  for (const { work } of backup.labs.values()) {
-    const release = readJournal(work)?.release;
-    if (release && release.localeCompare(current, "en", { numeric: true }) > 0) {
-      throw new Error(
-        t("{file} is from labkit {release}, which is newer than this book's {current}. Nothing was changed.", {
-          file: file.name,
-          release,
-          current,
-        }),
-      );
-    }
-  }
 }
 
 /** @param {import("./backup.js").LabState} [state] */
