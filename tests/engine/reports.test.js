@@ -9,6 +9,7 @@ import { after, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { parse } from "yaml";
 import { instantiate } from "../../book/theme/engine/wasi.js";
+import { isThorough } from "../browser/depth.js";
 import { ENGINE, GRADER, LABS, labkit } from "../browser/site.js";
 
 /** @typedef {{ lab: string, submission: string, seed: number }} Job See engine/web/examples/grader.rs. */
@@ -62,11 +63,14 @@ test("a panic is reported with its message", async () => {
 });
 
 const labs = [...LABS.map((lab) => `labs/${lab}`), "tests/browser/course/copy-a-map"];
+const seeds = isThorough ? [1, 2, 3] : [1];
 const options = { skip: !grader && "--engine was given without --grader" };
-for (const [index, lab] of labs.entries()) {
-  for (const submission of ["solution", ...otherSubmissions(lab)]) {
-    const job = { lab, submission, seed: submission === "solution" ? 1 + (index % 3) : 1 };
-    test(`the report of ${lab}/${submission} with seed ${job.seed} equals the native one`, options, async () => {
+for (const lab of labs) {
+  const solutions = seeds.map((seed) => ({ lab, submission: "solution", seed }));
+  // Each run of a program's trial boots a cluster, so right and wrong programs get one seed.
+  const others = otherSubmissions(lab).map((submission) => ({ lab, submission, seed: 1 }));
+  for (const job of [...solutions, ...others]) {
+    test(`the report of ${lab}/${job.submission} with seed ${job.seed} equals the native one`, options, async () => {
       const expected = gradeNatively(job);
       const actual = await gradeInWebAssembly(job);
       const line = expected.findIndex((text, index) => text !== actual[index]);
