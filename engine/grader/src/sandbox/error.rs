@@ -150,11 +150,11 @@ impl SandboxError {
         match self.cause {
             Cause::NotLinux => text!("Grade on a Linux computer or virtual machine."),
             Cause::NotInstalled => {
-                text!("Install it. On Debian or Ubuntu, run:\n  sudo apt-get install bubblewrap")
+                text!("Install bubblewrap. On Debian or Ubuntu, run:\n  sudo apt-get install bubblewrap")
             }
             Cause::TooOld => text!("Install bubblewrap 0.8 or later."),
             Cause::AppArmor => text!(
-                "This is the default since Ubuntu 24.04. To exempt bubblewrap, add an AppArmor profile:\n{APPARMOR_COMMANDS}"
+                "Ubuntu restricts user namespaces by default since 24.04. To exempt bubblewrap, add an AppArmor profile:\n{APPARMOR_COMMANDS}"
             ),
             Cause::Disabled(Sysctl { name, suggested_value }) => text!(
                 "To allow user namespaces until the next reboot, run this on the host:\n  sudo sysctl -w {name}={suggested_value}"

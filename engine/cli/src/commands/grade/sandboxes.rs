@@ -55,7 +55,7 @@ pub fn for_programs(
             let remedy = error.remedy();
             screen.warn(text!("the programs for {name} cannot be graded without a sandbox: {why}"));
             screen.print_error(text!(
-                "They get 0 points until you grade them again. The students are not at fault.\n{remedy}\nIn a container or on a machine that holds nothing of value, you can pass --unsandboxed-programs instead."
+                "Newly submitted programs get 0 points until you grade them again. The students are not at fault.\n{remedy}\nIn a container or on a machine that holds nothing of value, you can pass --unsandboxed-programs instead."
             ));
             Isolation::Unavailable(text!(
                 "the submission is not at fault. It was not graded because the grader has no sandbox: {why}. The instructor must grade it again, with a sandbox or with --unsandboxed-programs"
