@@ -32,7 +32,7 @@ fn an_edit_of_the_solution_runs_only_from_the_folder_of_its_lab() {
 
     let edit = home.read("keys/wrong/ignores-errors/submission.yaml");
     home.write("class/kim/submission.yaml", &edit);
-    run("class/kim").exits_with(2).err_has(&["`from` is allowed only in"]);
+    run("class/kim").exits_with(2).err_has(&["`from` is allowed only in", "--submission LAB/wrong/NAME"]);
     let class = grades(home.run(&["grade", "./keys", "class", "--unsandboxed-programs", "--format", "json"]));
     assert!(row(&class, "kim")["problems"].to_string().contains("`from` is allowed only in"), "{class}");
 

@@ -47,7 +47,10 @@ pub(super) fn embed(
     let written = std::mem::replace(program, json!({}));
     let Some(Originals { files, folder }) = originals else {
         let message = text!("`{field}` is allowed only in a lab's own right/ and wrong/ folders");
-        return Err(vec![problem(message).with_help(text!("use `file` with a complete program"))]);
+        let help = text!(
+            "use `file` with a complete program; to try one of the lab's own submissions, run labkit run LAB --submission LAB/wrong/NAME"
+        );
+        return Err(vec![problem(message).with_help(help)]);
     };
     let step: ProgramStep =
         serde_json::from_value(written).map_err(|error| vec![problem(error.to_string().into())])?;
