@@ -83,6 +83,8 @@ $ get
 ! 128 Error: get command needs one argument as key and an optional argument as range_end
 $ get foo --nosuch
 ! 1 Error: unknown flag: --nosuch
+$ --order get
+! 1 Error: unknown command \"get\" for \"etcdctl\"
 ",
     );
 }
