@@ -93,7 +93,8 @@ soak: && heal
     LABKIT_SEEDS=1000 cargo test --workspace --test suite -- invariant_ --skip the_cluster_heals
     LABKIT_SEEDS=1000 cargo test --workspace --lib -- random_clusters
     LABKIT_SEEDS=200 cargo test --workspace --test suite -- short_runs
-    LABKIT_SEEDS=40 LABKIT_THOROUGH=1 cargo test --workspace --test course -- ::lint
+    LABKIT_SEEDS=40 LABKIT_THOROUGH=1 cargo test --workspace --test course -- ::submissions
+    LABKIT_SEEDS=200 LABKIT_THOROUGH=1 cargo test --workspace --test course -- ::number-
     LABKIT_SEEDS=1000 cargo test --workspace --test it -- a_class etcd::invariant_
     LABKIT_SEEDS=200 cargo test --workspace --lib --test it -- copies::
     LABKIT_SEEDS=300 cargo test --workspace --test it -- random_play

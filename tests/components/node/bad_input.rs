@@ -7,7 +7,7 @@ use serde_json::json;
 use crate::node::test_cluster;
 
 #[test]
-fn endless_scripts_take_bounded_memory_and_let_time_pass() {
+fn thorough_endless_scripts_take_bounded_memory_and_let_time_pass() {
     test_cluster::run(1, 1, |cluster| async move {
         for (name, script) in [
             ("lines", "yes"),

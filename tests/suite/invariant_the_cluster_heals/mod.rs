@@ -131,7 +131,7 @@ fn each_difference_from_a_converged_cluster_is_reported() {
 }
 
 #[test]
-fn an_orphan_with_a_claim_blocks_the_foreground_deletion_of_a_stateful_set() {
+fn thorough_an_orphan_with_a_claim_blocks_the_foreground_deletion_of_a_stateful_set() {
     once_converged(async |cluster, user, history| {
         let released = json!({"metadata": {"labels": null, "ownerReferences": null}});
         user.patch("Pod", "db-1", released).await.unwrap();

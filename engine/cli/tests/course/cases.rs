@@ -10,10 +10,9 @@ use libtest_mimic::{Arguments, Trial};
 
 /// The thorough tests that the quick run includes, so that each kind of test always runs.
 const SAMPLE: &[&str] = &[
-    "labs::the-first-pod::lint",
-    "labs::kill-the-leader::lint",
-    "labs::lost-update::lint",
-    "labs::finalizers::lint",
+    "labs::kill-the-leader::submissions",
+    "labs::lost-update::submissions",
+    "labs::write-a-webhook::submissions",
     "readmes::the-first-pod::real_clients",
     "readmes::kill-the-leader::real_clients",
     "readmes::apply-twice::real_clients",
@@ -23,13 +22,17 @@ const SAMPLE: &[&str] = &[
     "readmes::rest-by-curl::workstation",
     "readmes::restore-a-snapshot::workstation",
     "readmes::who-are-you::workstation",
-    "drills::main::healthy::why",
     "drills::main::etcd-manifest::why",
     "drills::main::role-verb::why",
-    "drills::main::role-verb::lint",
-    "drills::main::number-1::lint",
+    "drills::reports::suspended::lint",
     #[cfg(target_os = "linux")]
     "own_kubectl::pages::session-3/apply-twice",
+    #[cfg(target_os = "linux")]
+    "own_kubectl::scripts::change",
+    #[cfg(target_os = "linux")]
+    "own_kubectl::scripts::create",
+    #[cfg(target_os = "linux")]
+    "own_kubectl::scripts::get",
 ];
 
 pub struct Cases {

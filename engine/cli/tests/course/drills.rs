@@ -19,6 +19,7 @@ pub fn add_to(cases: &mut Cases) {
         let folder = format!("{APPLICATIONS}/{application}");
         add_application(cases, application.leak(), &folder);
     }
+    cases.quick("drills::every_cause_has_an_expected_explanation", why::check_table);
     cases.quick("drills::the_practice_exam_covers_every_topic", the_practice_exam_covers_every_topic);
     cases.quick(
         "drills::every_cause_is_in_the_first_thousand_drills",

@@ -14,7 +14,7 @@ pub fn add_to(cases: &mut Cases) {
     for folder in lab_folders() {
         let name = lab_name(folder);
         cases.quick(format!("labs::{name}::solution"), || check_solution(&lab(folder)));
-        cases.thorough(format!("labs::{name}::lint"), || check_lint(&lab(folder)));
+        cases.thorough(format!("labs::{name}::submissions"), || check_submissions(&lab(folder)));
     }
 }
 
@@ -32,7 +32,7 @@ fn check_solution(lab: &LabFolder) {
 /// names. Pasting the page's commands earns at most a quarter of the points.
 ///
 /// With several seeds, as in `just soak`, the mutants and the probes must also find nothing.
-fn check_lint(lab: &LabFolder) {
+fn check_submissions(lab: &LabFolder) {
     let seeds = seeds(1, 1);
     let is_soak = seeds > 1;
     let options =

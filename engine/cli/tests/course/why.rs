@@ -6,6 +6,8 @@ use labkit_lab::why::{Explanation, Question, State};
 use labkit_lab::{Session, load_lab};
 use labkit_sim::Pace;
 
+use crate::files::DRILLS;
+
 /// A line of `why.txt`.
 struct Expected {
     asked: &'static str,
@@ -17,6 +19,13 @@ fn expected(cause: &str) -> Expected {
     let line = line.unwrap_or_else(|| panic!("why.txt has no line for {cause}"));
     let (asked, broken) = line.split_once(' ').unwrap();
     Expected { asked, broken }
+}
+
+/// `why.txt` has a line for each cause.
+pub fn check_table() {
+    for cause in DRILLS.catalogues.iter().flat_map(|catalogue| catalogue.causes.keys()) {
+        expected(cause);
+    }
 }
 
 /// `why` finds no fault in an application without causes.

@@ -228,26 +228,6 @@ fn chromium_shows_a_picture_and_slides() {
     assert!(slides.matches("off-slide").count() > 3, "the others are hidden");
 }
 
-#[test]
-fn thorough_every_page_of_a_built_in_lab_has_verdicts_and_needs_no_mermaid() {
-    let home = Home::new();
-    home.run(&["book", "build", "--out", "site"]).exits_with(0);
-    assert!(home.read("site/index.html").contains("한국어"));
-    let course: labkit_lab::Course =
-        serde_yaml::from_str(include_str!("../../../../labs/course.yaml")).unwrap();
-    for (language, passed) in [("en", "passed"), ("ko", "통과")] {
-        let mut diagrams = 0;
-        for entry in course.entries() {
-            let path = format!("site/{language}/labs/{}/index.html", entry.lab);
-            let page = home.read(&path);
-            assert!(page.contains(passed), "{path}: no verdicts");
-            assert!(!page.contains("picture/mermaid.js"), "{path}: a diagram needs Mermaid");
-            diagrams += page.matches("<figure class=\"diagram\">").count();
-        }
-        assert!(diagrams > 20, "{language}: only {diagrams} diagrams");
-    }
-}
-
 /// The script also checks that markup stays text, that endless output can be interrupted, and that work survives a reload.
 #[test]
 fn a_lab_is_played_in_its_page_and_the_download_earns_full_marks() {

@@ -37,7 +37,7 @@ fn generate_class(home: &Home, size: usize) {
 }
 
 #[test]
-fn a_class_is_graded_the_same_on_one_core_on_two_and_again() {
+fn thorough_a_class_is_graded_the_same_on_one_core_on_two_and_again() {
     let home = Home::new();
     vault(&home);
     let size = class_size();

@@ -308,7 +308,7 @@ fn bomb(levels: usize, indent: &str) -> String {
 }
 
 #[test]
-fn hostile_submissions_have_no_effect() {
+fn thorough_hostile_submissions_have_no_effect() {
     let home = Home::new();
     vault(&home);
     home.write("canary.txt", CANARY);

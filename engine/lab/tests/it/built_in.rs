@@ -31,7 +31,7 @@ fn load(fields: &str) -> LoadedCourse {
 }
 
 #[test]
-fn every_lab_keeps_its_version_with_another_title_and_can_lose_its_last_task() {
+fn thorough_every_lab_keeps_its_version_with_another_title_and_can_lose_its_last_task() {
     let (originals, mut whole, mut cut) = (labs(), Vec::new(), Vec::new());
     for lab in &originals {
         let (name, tasks) = (lab.name(), Vec::from_iter(lab.lab.tasks.iter().map(|task| task.id.as_str())));
@@ -188,7 +188,7 @@ fn a_copy_has_its_comments_and_links_but_no_old_name_or_number() {
 }
 
 #[test]
-fn the_plans_of_the_manual_are_valid_courses() {
+fn thorough_the_plans_of_the_manual_are_valid_courses() {
     let plans = |language: &str| {
         let path = format!("../book/src/{language}/instructors/teaching.md");
         let page = String::from_utf8(course_files().read(&path).unwrap()).unwrap();

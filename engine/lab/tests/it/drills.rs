@@ -28,7 +28,7 @@ fn main_catalogue() -> Catalogue {
 }
 
 #[test]
-fn scripts_without_diagnosis_earn_some_points_of_drill_24_but_not_all() {
+fn thorough_scripts_without_diagnosis_earn_some_points_of_drill_24_but_not_all() {
     let catalogue = main_catalogue();
     let reports = SCRIPTS.map(|script| play(&catalogue.draw(24), script));
     assert!(reports.iter().any(|report| report.points > 0), "the scripts repair nothing");

@@ -16,6 +16,10 @@ fn the_number_of_a_drill_keeps_its_causes() {
         let names: Vec<&str> = drill.causes.iter().map(|(name, _)| name.as_str()).collect();
         assert_eq!(names.join(" "), causes, "drill {number}");
     }
+    // The table has only the first drills, but students also share higher numbers.
+    let causes = (1..=1000).flat_map(|number| catalogue.draw(number).causes);
+    let names: Vec<&str> = causes.map(|(name, _)| name.as_str()).collect();
+    assert_eq!(labkit_sim::seed::fnv1a(names.join(" ").as_bytes()), 5_287_980_285_517_652_138);
 }
 
 /// If this fails after you changed a lab, and the saved work still fits it, add the digest to its `submission.continues`.

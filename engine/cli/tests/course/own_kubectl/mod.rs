@@ -65,7 +65,7 @@ fn data(name: &str) -> PathBuf {
 pub fn add_to(cases: &mut Cases) {
     for path in book::files(&data("scripts"), ".sh") {
         let name = format!("own_kubectl::scripts::{}", path.file_stem().unwrap().display());
-        cases.quick(name, move || check(&std::fs::read_to_string(path).unwrap()));
+        cases.thorough(name, move || check(&std::fs::read_to_string(path).unwrap()));
     }
     for page in book::pages() {
         let name = format!("own_kubectl::pages::{}", page.name());

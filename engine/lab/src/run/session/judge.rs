@@ -323,7 +323,8 @@ impl Session {
         answered
     }
 
-    /// The correct answers at this moment, for tests.
+    /// The correct answers at this moment. Only the test that works through labs at random calls this: an answer can
+    /// depend on the state of the run, which is private.
     #[doc(hidden)]
     pub fn correct_answers<'a>(&'a self, id: &'a str) -> BoxFuture<'a, Vec<Value>> {
         Box::pin(async move {
