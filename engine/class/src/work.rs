@@ -130,7 +130,9 @@ impl Journal {
             Ok(()) => Refusal::from(error),
             Err(newer) => {
                 let reason = newer.message(text!("the submission"));
-                Refusal::invalid(text!("Ask your instructor to upgrade the class server: {reason}"))
+                let message = text!("Ask your instructor to upgrade the class server: {reason}");
+                // Clients never resend work that got status 400.
+                Refusal::new(warp::http::StatusCode::SERVICE_UNAVAILABLE, message)
             }
         })
     }

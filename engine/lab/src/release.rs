@@ -1,7 +1,8 @@
 //! The release and the build of labkit, which reports and saved work record as `madeWith`.
 //!
 //! Invariants: whatever else changes in a format, `madeWith.labkit` keeps its place, so that an older labkit can tell a newer
-//! file from a damaged one. A replay never depends on the stamp.
+//! file from a damaged one. A patch release changes no format, so its files are never too new. A replay never depends on
+//! the stamp.
 
 use std::fmt;
 use std::sync::{LazyLock, OnceLock};
@@ -74,12 +75,12 @@ impl Release {
 
     /// Fails if a JSON file or a submission is from a newer release. A damaged file passes, and its reader reports it.
     pub fn check_file(content: &[u8]) -> Result<(), NewerRelease> {
-        match Release::of_file(content) {
-            Some(Release { version, .. }) if version > Release::current().version => {
-                Err(NewerRelease(version))
-            }
-            _ => Ok(()),
+        let Some(Release { version, .. }) = Release::of_file(content) else { return Ok(()) };
+        let current = Release::current().version;
+        if (version.major, version.minor) > (current.major, current.minor) {
+            return Err(NewerRelease(version));
         }
+        Ok(())
     }
 
     fn of_file(content: &[u8]) -> Option<Release> {
@@ -134,7 +135,10 @@ mod tests {
     }
 
     #[test]
-    fn older_files_other_builds_and_damaged_files_pass() {
+    fn older_files_patch_releases_other_builds_and_damaged_files_pass() {
+        let mut patched = Release::current();
+        patched.version.patch += 1;
+        check(&patched.to_yaml_comment(), None);
         check(r#"{"madeWith": {"labkit": "0.1.0"}}"#, None);
         check(&Release { build: Some("ffffffff".to_owned()), ..Release::current() }.to_yaml_comment(), None);
         check("lab: a\n# madeWith: {\"labkit\": \"99.0.0\"}", None);

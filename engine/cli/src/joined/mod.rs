@@ -94,9 +94,11 @@ impl Membership {
         all.into_iter().filter_map(own).collect()
     }
 
-    /// Sends all work that is waiting. Stops at the first error.
+    /// Sends all work that is waiting. Stops at the first error, so labs with work of a newer release come last.
     pub fn send_all(&self, pulse: &Pulse) -> Result<(), Failure> {
-        self.labs().iter().try_for_each(|work| work.send(pulse))
+        let mut labs = self.labs();
+        labs.sort_by_cached_key(|work| work.journals.check_release().is_err());
+        labs.iter().try_for_each(|work| work.send(pulse))
     }
 
     /// Sends a pulse and all work that is waiting.

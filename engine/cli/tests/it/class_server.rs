@@ -329,6 +329,7 @@ fn a_folder_of_release_0_1_0_is_served_and_a_stamp_is_no_change_of_the_work() {
 
     journal["snapshot"]["steps"] = "another format".into();
     let refusal = server.send(&student, "PUT work/secret", &journal.to_string());
+    assert_eq!(refusal.status, 503);
     assert!(
         refusal.body.contains("upgrade the class server") && refusal.body.contains("99.0.0"),
         "{}",

@@ -7,7 +7,7 @@ use std::{fs, io};
 use jiff::Timestamp;
 use labkit_lab::copies::Finding;
 use labkit_lab::report::csv::{id_cell, line};
-use labkit_lab::{Language, Release, Text, text};
+use labkit_lab::{GradedSubmission, Language, Release, Text, text};
 use serde::{Deserialize, Serialize};
 
 use super::exports::{Export, PLATFORMS};
@@ -25,7 +25,7 @@ const JSON: &str = "gradebook.json";
 #[serde(rename_all = "camelCase")]
 pub struct StoredGradebook {
     #[serde(default = "Release::unstamped")]
-    pub made_with: Release,
+    made_with: Release,
     pub has_policy: bool,
     labs: Vec<StoredLab>,
     students: Vec<Row>,
@@ -56,6 +56,8 @@ struct StoredLab {
     due: Option<Timestamp>,
     #[serde(flatten)]
     version: LabVersion,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_grades_of_other_release: bool,
     #[serde(skip_deserializing)]
     copies: Vec<Finding>,
 }
@@ -78,6 +80,12 @@ impl StoredGradebook {
             points_max: lab.points_max,
             programs: Vec::new(),
         })
+    }
+
+    /// Whether a lab may have grades that this release has not replayed.
+    pub fn needs_replay(&self, name: &str) -> bool {
+        !self.made_with.is_current()
+            || self.labs.iter().any(|lab| lab.name == name && lab.has_grades_of_other_release)
     }
 
     pub fn version_of(&self, lab: &str) -> Option<&LabVersion> {
@@ -173,6 +181,11 @@ impl Gradebook {
             weight: lab.weight,
             due: lab.due,
             version: lab.version.clone(),
+            has_grades_of_other_release: lab
+                .class
+                .submissions
+                .iter()
+                .any(GradedSubmission::is_from_other_release),
             copies: lab.class.copies(),
         });
         let (has_policy, students) = (rules.is_from_file, self.rows.clone());
@@ -222,8 +235,9 @@ impl Gradebook {
             let graded = lab.submission(grade);
             let as_played = graded.and_then(|graded| graded.points_as_played);
             let mut remarks = grade.remarks(as_played, language);
-            remarks
-                .extend(LoweredGrade::of(lab, grade).map(|lowered| lowered.describe().in_language(language)));
+            remarks.extend(
+                LoweredGrade::of(lab, grade).map(|lowered| lowered.describe(language).in_language(language)),
+            );
             if let Some(graded) = graded.filter(|graded| graded.is_outdated) {
                 let (points, most) = (graded.points, graded.points_max);
                 remarks

@@ -1,17 +1,17 @@
-//! Lists the grades that are lower than with another release. An override settles such a grade.
+//! Lists the grades that are lower than with another release. A grade that the instructor has set is not listed.
 
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use labkit_lab::report::EarlierPoints;
 use labkit_lab::report::csv::{id_cell, line};
-use labkit_lab::{GradedSubmission, Text, text};
+use labkit_lab::{GradedSubmission, Language, Outcome, Text, text};
 
 use super::{Grade, Gradebook, GradedLab, Status};
 use crate::results::write_together;
 
 const FILE: &str = "lowered-grades.csv";
-const COLUMNS: [&str; 8] = [
+const COLUMNS: [&str; 11] = [
     "student",
     "lab",
     "old_points",
@@ -20,6 +20,9 @@ const COLUMNS: [&str; 8] = [
     "new_points",
     "new_points_max",
     "new_labkit",
+    "outcome",
+    "submission_changed",
+    "lab_changed",
 ];
 
 /// The points of a replay before and after an upgrade, without penalties and written answers.
@@ -36,14 +39,27 @@ impl<'a> LoweredGrade<'a> {
             return None;
         }
         let new = lab.submission(grade)?;
+        if new.outcome == Outcome::NewerRelease {
+            return None;
+        }
         Some(LoweredGrade { lab: &lab.class.lab, old: new.lowered_from.as_ref()?, new })
     }
 
-    pub fn describe(&self) -> Text {
+    pub fn describe(&self, language: Language) -> Text {
         let old = format!("{}/{}", self.old.points, self.old.points_max);
-        let new = format!("{}/{}", self.new.points, self.new.points_max);
+        let new = match self.new.outcome {
+            Outcome::Graded => format!("{}/{}", self.new.points, self.new.points_max),
+            outcome => outcome.word(language),
+        };
         let release = &self.old.made_with;
-        text!("{old} with labkit {release}, now {new}")
+        let mut parts = vec![text!("{old} with labkit {release}, now {new}")];
+        if self.old.has_submission_changed {
+            parts.push(text!("the submission has also changed"));
+        }
+        if self.old.has_lab_changed {
+            parts.push(text!("the lab has also changed"));
+        }
+        Text::joined(&parts, "; ")
     }
 
     fn to_csv(&self) -> String {
@@ -53,9 +69,12 @@ impl<'a> LoweredGrade<'a> {
             self.old.points.to_string(),
             self.old.points_max.to_string(),
             self.old.made_with.to_string(),
-            self.new.points.to_string(),
+            if self.new.outcome == Outcome::Graded { self.new.points.to_string() } else { String::new() },
             self.new.points_max.to_string(),
             self.new.made_with.to_string(),
+            self.new.outcome.word(Language::En),
+            self.old.has_submission_changed.to_string(),
+            self.old.has_lab_changed.to_string(),
         ])
     }
 }

@@ -94,7 +94,7 @@ fn urgent(
     let best =
         grade.earlier_percents.iter().copied().reduce(f64::max).zip(now).filter(|(best, now)| best > now);
     let fallen = best.map(|(best, now)| text!("the score has fallen from {best}% to {now}%"));
-    let lowered = LoweredGrade::of(lab, grade).map(|lowered| lowered.describe());
+    let lowered = LoweredGrade::of(lab, grade).map(|lowered| lowered.describe(language));
     let reasons = [
         failure,
         unmarked,

@@ -136,7 +136,7 @@ impl Results {
                     if let Some(renamed) =
                         class.submissions.iter_mut().find(|graded| graded.student == own.student)
                     {
-                        self.compare_renamed(&stored.graded, renamed)?;
+                        self.compare_renamed(&stored, own, renamed)?;
                     }
                     self.remove_reports(&student)?;
                     merge.renamed.push((student, own.student.clone()));
@@ -165,15 +165,20 @@ impl Results {
             roster.receipt_of(source).inspect(|receipt| receipt.complete(source));
         }
         self.update_source(&mut graded, source)?;
+        Ok(self.marked(graded, &made_with))
+    }
+
+    /// Adds warnings to a stored grade if the lab or labkit has changed since.
+    pub(super) fn marked(&self, mut graded: GradedSubmission, made_with: &MadeWith) -> GradedSubmission {
         graded.is_outdated = made_with.lab_digest != self.made_with.lab_digest;
-        graded.lab_digest = Some(made_with.lab_digest);
+        graded.lab_digest = Some(made_with.lab_digest.clone());
         if graded.is_outdated {
             graded
                 .warnings
                 .push(text!("this grade is from an earlier version of the lab; grade the submission again"));
         }
         upgrade::mark(&mut graded);
-        Ok(graded)
+        graded
     }
 
     fn remove_reports(&self, student: &str) -> io::Result<()> {

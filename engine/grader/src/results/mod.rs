@@ -195,7 +195,8 @@ impl Results {
         let _ = fs::remove_dir(self.folder().join("reports")).and_then(|()| fs::remove_dir(self.folder()));
     }
 
-    /// Writes the reports of one student. Warns if the work has changed, but its time has not.
+    /// Writes the reports of one student. Warns if the work has changed, but its time has not. If the stored grade
+    /// stays, it replaces `graded`.
     pub(crate) fn write_reports(
         &self,
         submitted: &StudentSubmission,
@@ -204,13 +205,16 @@ impl Results {
     ) -> io::Result<()> {
         let Reports { report, claim, picture, kept } = *reports;
         let stored: Option<StoredReport> = read_json(&self.report(&graded.student, "json"));
-        let had_grade = stored.as_ref().is_some_and(|stored| stored.graded.outcome == Outcome::Graded);
-        if submitted.is_kept && had_grade && graded.outcome != Outcome::Graded {
-            // The work was valid when it was submitted. Its grade stays, and is marked as outdated.
-            return Ok(());
+        if let Some(stored) = &stored {
+            if self.keeps_grade(stored, submitted, graded.outcome) {
+                *graded = self.keep_grade(stored, submitted, graded)?;
+                return self.write_gradescope(graded);
+            }
+            if stored.graded.outcome == Outcome::Graded && graded.outcome == Outcome::NewerRelease {
+                self.back_up(&graded.student)?;
+            }
+            graded.lowered_from = self.compare(stored, submitted, graded);
         }
-        graded.lowered_from =
-            stored.as_ref().and_then(|stored| upgrade::lowered_from(&stored.graded, graded));
         let zip = kept.map(Kept::zip);
         let digest = zip.as_ref().map(|zip| format!("{:016x}", fnv1a(zip)));
         let time =

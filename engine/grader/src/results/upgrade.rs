@@ -5,16 +5,20 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use labkit_lab::report::EarlierPoints;
-use labkit_lab::{GradedSubmission, text};
+use labkit_lab::{GradedSubmission, Outcome, text};
 use serde_json::Value;
 
-use super::Results;
+use super::{Results, StoredReport};
+use crate::class::StudentSubmission;
 use crate::gradebook::StoredGradebook;
+
+/// The folder for grades whose students have resubmitted with a newer release, beside `reports/`.
+const REPLACED: &str = ".replaced";
 
 /// Returns the student's best points with another release, if the grade that replaces `stored` is lower.
 ///
 /// The lab and the submission may have changed as well. That does not rule out the upgrade as the cause.
-pub(super) fn lowered_from(stored: &GradedSubmission, new: &GradedSubmission) -> Option<EarlierPoints> {
+fn lowered_from(stored: &GradedSubmission, new: &GradedSubmission) -> Option<EarlierPoints> {
     let best = match &stored.lowered_from {
         Some(earlier) => earlier.clone(),
         None if stored.made_with == new.made_with => return None,
@@ -22,6 +26,8 @@ pub(super) fn lowered_from(stored: &GradedSubmission, new: &GradedSubmission) ->
             points: stored.points,
             points_max: stored.points_max,
             made_with: stored.made_with.clone(),
+            has_submission_changed: false,
+            has_lab_changed: false,
         },
     };
     let is_lower = share(new.points, new.points_max) < share(best.points, best.points_max);
@@ -45,13 +51,71 @@ pub(super) fn mark(graded: &mut GradedSubmission) {
 }
 
 impl Results {
+    /// Whether a stored grade stays because the same work, which was valid then, cannot be replayed now.
+    pub(super) fn keeps_grade(
+        &self,
+        stored: &StoredReport,
+        submitted: &StudentSubmission,
+        outcome: Outcome,
+    ) -> bool {
+        if stored.graded.outcome != Outcome::Graded || outcome == Outcome::Graded {
+            return false;
+        }
+        submitted.is_kept || (stored.graded.is_from_other_release() && !self.has_changed(stored, submitted))
+    }
+
+    /// Returns the stored grade with its marks, and with the reason why the new replay has failed.
+    pub(super) fn keep_grade(
+        &self,
+        stored: &StoredReport,
+        submitted: &StudentSubmission,
+        failed: &GradedSubmission,
+    ) -> io::Result<GradedSubmission> {
+        let mut graded = stored.graded.clone();
+        self.update_source(&mut graded, submitted.source.clone())?;
+        graded.problems.extend(failed.problems.last().cloned());
+        Ok(self.marked(graded, &stored.made_with))
+    }
+
+    /// Copies a student's reports and submission to [`REPLACED`].
+    pub(super) fn back_up(&self, student: &str) -> io::Result<()> {
+        let files = [self.report(student, "json"), self.report(student, "md"), self.kept_path(student)];
+        for file in files.iter().filter(|file| file.exists()) {
+            let name = file.file_name().expect("the file is named after the student");
+            self.replace(&self.folder().join(REPLACED).join(name), Some(&fs::read(file)?))?;
+        }
+        Ok(())
+    }
+
+    /// Like [`lowered_from`], and notes what else has changed.
+    pub(super) fn compare(
+        &self,
+        stored: &StoredReport,
+        submitted: &StudentSubmission,
+        new: &GradedSubmission,
+    ) -> Option<EarlierPoints> {
+        let mut earlier = lowered_from(&stored.graded, new)?;
+        earlier.has_submission_changed |= self.has_changed(stored, submitted);
+        earlier.has_lab_changed |= stored.made_with.lab_digest != self.made_with.lab_digest;
+        Some(earlier)
+    }
+
+    /// Whether the submission is known to differ from the one in the report.
+    fn has_changed(&self, stored: &StoredReport, submitted: &StudentSubmission) -> bool {
+        stored
+            .submission_digest
+            .as_ref()
+            .is_some_and(|digest| self.digests.get(&submitted.folder) != Some(digest))
+    }
+
     /// Compares a grade with the one that is stored under the student's former id, and updates its report.
     pub(super) fn compare_renamed(
         &self,
-        stored: &GradedSubmission,
+        stored: &StoredReport,
+        submitted: &StudentSubmission,
         renamed: &mut GradedSubmission,
     ) -> io::Result<()> {
-        let Some(earlier) = lowered_from(stored, renamed) else { return Ok(()) };
+        let Some(earlier) = self.compare(stored, submitted, renamed) else { return Ok(()) };
         let path = self.report(&renamed.student, "json");
         let mut report: Value = serde_json::from_slice(&fs::read(&path)?)?;
         report["graded"]["loweredFrom"] = serde_json::to_value(&earlier)?;

@@ -94,11 +94,11 @@ impl Inputs {
 
     fn may_change(&self, lab: &LabFolder) -> bool {
         let previous = self.context.previous.as_ref();
-        let is_upgraded = previous.is_some_and(|previous| !previous.made_with.is_current());
+        let needs_replay = previous.is_some_and(|previous| previous.needs_replay(lab.name()));
         let is_affected = match previous.and_then(|previous| previous.version_of(lab.name())) {
             Some(version) if version.is_outside_course => false,
             Some(version) => {
-                is_upgraded
+                needs_replay
                     || version.lab_digest != Some(format!("{:016x}", lab.digest()))
                     || self.roster.has_receipts()
             }

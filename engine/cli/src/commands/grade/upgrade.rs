@@ -27,11 +27,11 @@ pub fn print_lowered(screen: &Screen, gradebook: &Gradebook, file: Option<&Path>
     }
     screen.print_error(text!("Lower than before the upgrade:"));
     for grade in lowered {
-        let points = screen.localize(grade.describe());
+        let points = screen.localize(grade.describe(screen.language));
         screen.print_error(format!("  {}  {}  {points}", grade.lab, grade.new.student));
     }
     if let Some(file) = file.map(Path::display) {
-        screen.print_error(text!("{file} has this list. To settle a grade, add an override to the policy."));
+        screen.print_error(text!("{file} has this list. The new points count. An override in the policy replaces the final score, including written answers and the late penalty."));
     }
 }
 

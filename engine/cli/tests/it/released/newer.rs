@@ -41,6 +41,9 @@ fn the_version_and_the_reports_of_runs_name_the_same_build() {
     let release = json!({"labkit": VERSION, "build": BUILD});
     assert_eq!(home.json(&["run", "keys"])["madeWith"], release);
     assert_eq!(home.json(&["run", "keys", "secret"])[1]["madeWith"], release);
+    let graded =
+        home.run(&["grade", "keys", "labs/keys/solution", "--student", "kim", "--format", "gradescope"]);
+    graded.out_has(&[BUILD]);
 }
 
 #[test]
@@ -48,6 +51,7 @@ fn saved_work_is_refused_and_left_unchanged() {
     let home = course();
     let work = "labkit etcdctl put a b && labkit snapshot half && labkit submit --out kim";
     home.run(&["shell", "keys", "-c", work]).exits_with(0);
+    home.run(&["stop"]).exits_with(0);
     let commands = ["start keys", "start keys --fresh", "shell keys -c true", "submit --all"];
     check_refused(&home, &format!("{DATA}/journals/keys/previous.json"), &commands);
     check_refused(&home, "kim/submission.yaml", &["run keys --submission kim"]);

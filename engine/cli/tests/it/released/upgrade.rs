@@ -50,9 +50,14 @@ fn kept_submissions_are_replayed_without_their_downloads() {
     let before = home.read("grades/gradebook.csv");
     grade(&home, "nothing");
     assert_eq!(home.read("grades/gradebook.csv"), before);
-    for file in
-        ["gradebook.json", "report.html", "keys/summary.json", "keys/summary.md", "keys/reports/1002.md"]
-    {
+    for file in [
+        "gradebook.json",
+        "report.html",
+        "keys/summary.json",
+        "keys/summary.md",
+        "keys/junit.xml",
+        "keys/reports/1002.md",
+    ] {
         assert!(home.read(&format!("grades/{file}")).contains(BUILD), "{file}");
     }
 }
@@ -72,7 +77,10 @@ fn a_lowered_grade_is_listed_until_an_override_settles_it() {
     for downloads in ["nothing", "class"] {
         grade(&home, downloads).err_has(&[LOWERED]);
         let list = home.read("grades/lowered-grades.csv");
-        let row = format!("1002,keys,10,10,0.1.0,9,10,{} (build {BUILD})", env!("CARGO_PKG_VERSION"));
+        let row = format!(
+            "1002,keys,10,10,0.1.0,9,10,{} (build {BUILD}),graded,false,false",
+            env!("CARGO_PKG_VERSION")
+        );
         assert_eq!(list.lines().skip(1).collect::<Vec<_>>(), [row]);
         assert!(home.read("grades/gradebook.csv").contains("keys: 10/10 with labkit 0.1.0, now 9/10"));
     }
@@ -98,6 +106,48 @@ fn a_lowered_grade_follows_its_student_to_another_id() {
     home.write("roster.csv", "id,name\n1001,kim\n1002,lee\n");
     let words = ["grade", "two-replicas", "class", "--roster", "roster.csv", "--out", "grades", "--resume"];
     for _ in 0..2 {
-        home.run(&words).err_has(&["two-replicas  1001  10/10 with labkit 0.1.0, now "]);
+        home.run(&words).err_has(&[
+            "two-replicas  1001  10/10 with labkit 0.1.0, now ",
+            "the submission has also changed",
+        ]);
     }
+}
+
+#[test]
+fn a_grade_stays_until_its_replay_can_run() {
+    let home = Home::new();
+    home.run(&["new", "course", "labs"]).exits_with(0);
+    home.run_in("labs", &["new", "lab", "keys", "--program"]).exits_with(0);
+    home.write("class/kim.js", home.read("labs/keys/solution/passwords.js"));
+    home.write("roster.csv", "id,name\nkim,Kim\n");
+    fs::create_dir(home.path().join("nothing")).unwrap();
+    let without_bubblewrap = |arguments: &str| {
+        let command = format!("grade {arguments} --roster roster.csv --out grades --resume");
+        let words: Vec<&str> = command.split(' ').collect();
+        home.run_with("PATH", home.path().join("nothing"), &words).exits_with(0)
+    };
+    without_bubblewrap("keys class --unsandboxed-programs");
+    let file = "grades/reports/kim.json";
+    let report = home.read(file).replace(BUILD, "00000000");
+    home.write(file, &report);
+
+    without_bubblewrap("keys class").err_has(&["keys: some grades (1) are still from"]);
+    assert_eq!(home.read(file), report);
+    assert!(home.read("grades/gradebook.csv").contains(",100,keys: graded with labkit"));
+
+    without_bubblewrap("--all nothing --unsandboxed-programs");
+    assert!(home.read(file).contains(BUILD));
+}
+
+#[test]
+fn a_resubmission_from_a_newer_release_is_no_lower_grade_and_loses_no_report() {
+    let home = class();
+    let report = home.read(REPORT);
+    home.write("late/1002/keys/submission.yaml", "# madeWith: {\"labkit\": \"99.0.0\"}\nlab: keys\n");
+    for _ in 0..2 {
+        home.run(&words("late")).exits_with(1);
+        assert_eq!(home.read("grades/keys/.replaced/1002.json"), report);
+    }
+    assert!(home.path().join("grades/keys/.replaced/1002.zip").exists());
+    assert!(!home.path().join("grades/lowered-grades.csv").exists());
 }

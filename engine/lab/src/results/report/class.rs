@@ -78,6 +78,9 @@ pub struct EarlierPoints {
     pub points: u32,
     pub points_max: u32,
     pub made_with: Release,
+    /// Whether the student's files have changed since, which may explain the difference.
+    pub has_submission_changed: bool,
+    pub has_lab_changed: bool,
 }
 
 /// How the grading of a submission ended.

@@ -38,6 +38,7 @@ impl GradedSubmission {
             "seed": self.seed,
             "seedText": self.seed.to_string(),
             "selfReported": self.self_reported,
+            "madeWith": self.made_with,
         });
         let visibility = if self.outcome == Outcome::Graded { visibility } else { Visibility::Visible };
         results(self.points, &output.join("\n"), &tests, &about, visibility)

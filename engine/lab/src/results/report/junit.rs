@@ -6,6 +6,7 @@ use std::fmt::Write as _;
 
 use super::class::{ClassReport, Outcome};
 use super::types::{CheckReport, Report, Verdict};
+use crate::release::Release;
 use crate::text::Language;
 
 impl Report {
@@ -24,6 +25,7 @@ impl Report {
             self.checks().count() + self.bugs.len(),
             self.bugs.len(),
         );
+        out.push_str(&properties(&Release::current()));
         for (task, check) in self.checks() {
             out.push_str(&case(&self.lab, task, check));
         }
@@ -51,6 +53,7 @@ impl ClassReport {
                 errors.len(),
                 count(Verdict::Skipped),
             );
+            out.push_str(&properties(&graded.made_with));
             let whose = format!("{}.{}", self.lab, graded.student);
             graded.checks().for_each(|(task, check)| out.push_str(&case(&whose, task, check)));
             for error in errors {
@@ -62,6 +65,11 @@ impl ClassReport {
         out.push_str("</testsuites>\n");
         out
     }
+}
+
+fn properties(release: &Release) -> String {
+    let release = escaped(&release.to_string());
+    format!("  <properties><property name=\"labkit\" value=\"{release}\"/></properties>\n")
 }
 
 fn case(whose: &str, task: &str, check: &CheckReport) -> String {
