@@ -4,13 +4,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { newerRelease } from "../../book/theme/lab/release.js";
 
-test("releases are ordered by their numbers, and after their pre-releases", () => {
-  const releases = ["0.2.0-rc.2", "0.2.0-rc.10", "0.2.0", "0.2.1-rc.1", "0.10.0", "1.0.0"];
-  for (const [index, labkit] of releases.entries()) {
-    const journal = JSON.stringify({ snapshot: { madeWith: { labkit } } });
-    const older = releases.filter((current) => newerRelease(journal, current) === labkit);
-    assert.deepEqual(older, releases.slice(0, index));
-  }
+test("only a higher major or minor version is newer", () => {
+  const releases = ["0.9.0", "1.1.9", "1.2.0-rc.1", "1.2.0", "1.2.1", "1.3.0-rc.1", "1.10.0", "2.0.0"];
+  const journals = releases.map((labkit) => JSON.stringify({ snapshot: { madeWith: { labkit } } }));
+  const newer = journals.flatMap((journal) => newerRelease(journal, "1.2.0") ?? []);
+  assert.deepEqual(newer, ["1.3.0-rc.1", "1.10.0", "2.0.0"]);
 });
 
 test("a damaged file and one without a stamp are not newer", () => {

@@ -11,20 +11,15 @@ export function newerRelease(text, current) {
   try {
     const { madeWith, snapshot } = JSON.parse(text);
     const release = (madeWith ?? snapshot?.madeWith)?.labkit;
-    return typeof release === "string" && compareVersions(release, current) > 0 ? release : undefined;
+    return typeof release === "string" && isNewer(release, current) ? release : undefined;
   } catch {
     return undefined;
   }
 }
 
-/** A pre-release such as 0.3.0-rc.1 comes before its release. @param {string} one @param {string} other */
-function compareVersions(one, other) {
-  const { compare } = new Intl.Collator("en", { numeric: true });
-  const [numbers, suffix] = one.split(/-(.*)/);
-  const [otherNumbers, otherSuffix] = other.split(/-(.*)/);
-  if (numbers !== otherNumbers) return compare(numbers, otherNumbers);
-  if (suffix === otherSuffix) return 0;
-  if (!suffix) return 1;
-  if (!otherSuffix) return -1;
-  return compare(suffix, otherSuffix);
+/** A patch release changes no format, so only two numbers count. @param {string} release @param {string} current */
+function isNewer(release, current) {
+  const [major, minor] = release.split(".").map(Number);
+  const [currentMajor, currentMinor] = current.split(".").map(Number);
+  return major === currentMajor ? minor > currentMinor : major > currentMajor;
 }
