@@ -7,13 +7,14 @@ import { basename } from "node:path";
 import { after, describe, test } from "node:test";
 import { parse } from "yaml";
 import { launch, serveFolder } from "./browser.js";
-import { THOROUGH } from "./depth.js";
+import { isThorough, THOROUGH } from "./depth.js";
 import { grade, LABS, pageOf, SITE } from "./site.js";
 import { Student } from "./student.js";
 
 const BLOCKS = "main pre > code:not([class*=language-])";
 /** Blocks whose commands do not end by themselves. Their output goes to the file `shown`, where `find` scripts read it. */
 const LONG_RUNNING = /--watch|etcdctl watch|sh controller\.sh/;
+const IN_CHROMIUM = isThorough ? LABS : ["session-0/run-a-pod"];
 const IN_FIREFOX = ["session-1/the-first-pod", "session-2/kill-the-leader", "session-3/who-are-you"];
 /** Advances the lab's clock by the time that a student needs to read a paragraph. */
 const READ_ON = `labkit clock --json | grep -q '"paused": *true' || labkit clock +3s`;
@@ -100,7 +101,7 @@ function testIn(name, labs, drills) {
     }
   };
 
-  test(`drill 7484 is repaired in ${name}`, inNewPage(repairDrill));
+  test(`drill 7484 is repaired in ${name}`, THOROUGH, inNewPage(repairDrill));
   for (const drill of drills) {
     test(
       `drill ${drill} is given up in ${name}`,
@@ -148,6 +149,6 @@ describe("pages of labs", () => {
 
   const drills = readdirSync("labs/drills/applications").map((application) => `${application}-42`);
   // The labs run at the same time, because they wait most of the time. In Firefox, only one page can have the focus.
-  describe("Chromium", { concurrency: 3 }, () => testIn("chromium", LABS, drills));
+  describe("Chromium", { concurrency: 3 }, () => testIn("chromium", IN_CHROMIUM, drills));
   describe("Firefox", THOROUGH, () => testIn("firefox", IN_FIREFOX, ["ledger-42"]));
 });

@@ -3,10 +3,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { launch, serveFolder } from "./browser.js";
+import { THOROUGH } from "./depth.js";
 import { SMALL_SITE } from "./site.js";
 import { Student } from "./student.js";
 
-test("a failed trial can be opened, and passes after a repair", async (context) => {
+test("a failed trial can be opened, and passes after a repair", THOROUGH, async (context) => {
   const [site, browser] = [await serveFolder(SMALL_SITE), await launch()];
   context.after(() => site.close());
   context.after(() => browser.close());

@@ -64,7 +64,7 @@ function run(page, lab, command = "", expected = "~# ") {
   );
 }
 
-test("a lab fast-forwards, grades its submission and stops", async (context) => {
+test("a lab fast-forwards, grades its submission and stops", THOROUGH, async (context) => {
   const { page } = await visit(context);
   const commands = "labkit fault kill etcd/leader; labkit clock +10s; labkit submit; echo exit=$?\r";
   assert.match(await run(page, "kill-the-leader", commands, "exit=0"), /earns \d+ of 24 points/);
