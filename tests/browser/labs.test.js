@@ -1,5 +1,5 @@
 // Plays labs by clicking the commands of their pages, on a plain web server. A student who answers correctly must get
-// full marks, in the page and from the native program. The languages alternate, because their commands are the same.
+// full marks, in the page and from the native program.
 
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
@@ -109,11 +109,15 @@ function testIn(name, labs, drills) {
       inNewPage((student) => giveUpDrill(student, drill)),
     );
   }
-  for (const [index, lab] of labs.entries()) {
-    const language = index % 2 === 0 ? "ko" : "en";
+  for (const lab of labs) {
     test(
-      `${language}/${lab} earns full marks in ${name}`,
-      inNewPage((student) => play(student, language, lab)),
+      `ko/${lab} earns full marks in ${name}`,
+      inNewPage((student) => play(student, "ko", lab)),
+    );
+    test(
+      `en/${lab} earns full marks in ${name}`,
+      THOROUGH,
+      inNewPage((student) => play(student, "en", lab)),
     );
   }
 }
