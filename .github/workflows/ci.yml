@@ -1,4 +1,4 @@
-# Runs the steps of .ci/run side by side. They must pass for each change and for a release.
+# Runs the steps of .ci/run side by side, lints the module, and builds the book. These must pass for each change and for a release.
 name: ci
 
 on:
@@ -36,3 +36,5 @@ jobs:
           STEP: ${{ matrix.step }}
       - if: matrix.step == 'check'
         run: scripts/wasm clippy --no-deps --lib --examples -- -D warnings
+      - if: matrix.step == 'tests'
+        run: target/debug/labkit book build
