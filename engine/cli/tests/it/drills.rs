@@ -1,4 +1,4 @@
-//! Tests drills with a small catalogue of an instructor's own. `tests/suite/labs.rs` tests the built-in one.
+//! Tests drills with a small catalogue of an instructor's own. `../course/drills.rs` tests the built-in one.
 
 use serde_json::{Value, json};
 

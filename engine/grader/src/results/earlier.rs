@@ -136,6 +136,7 @@ impl Results {
                     if let Some(renamed) =
                         class.submissions.iter_mut().find(|graded| graded.student == own.student)
                     {
+                        self.back_up(&stored.graded, renamed.outcome)?;
                         self.compare_renamed(&stored, own, renamed)?;
                     }
                     self.remove_reports(&student)?;

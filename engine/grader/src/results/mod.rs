@@ -210,9 +210,7 @@ impl Results {
                 *graded = self.keep_grade(stored, submitted, graded)?;
                 return self.write_gradescope(graded);
             }
-            if stored.graded.outcome == Outcome::Graded && graded.outcome == Outcome::NewerRelease {
-                self.back_up(&graded.student)?;
-            }
+            self.back_up(&stored.graded, graded.outcome)?;
             graded.lowered_from = self.compare(stored, submitted, graded);
         }
         let zip = kept.map(Kept::zip);

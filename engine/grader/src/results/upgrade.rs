@@ -12,7 +12,7 @@ use super::{Results, StoredReport};
 use crate::class::StudentSubmission;
 use crate::gradebook::StoredGradebook;
 
-/// The folder for grades whose students have resubmitted with a newer release, beside `reports/`.
+/// The folder for grades that a submission without a grade has replaced, beside `reports/`.
 const REPLACED: &str = ".replaced";
 
 /// Returns the student's best points with another release, if the grade that replaces `stored` is lower.
@@ -74,11 +74,16 @@ impl Results {
         let mut graded = stored.graded.clone();
         self.update_source(&mut graded, submitted.source.clone())?;
         graded.problems.extend(failed.problems.last().cloned());
+        graded.failed_replay = Some(failed.outcome);
         Ok(self.marked(graded, &stored.made_with))
     }
 
-    /// Copies a student's reports and submission to [`REPLACED`].
-    pub(super) fn back_up(&self, student: &str) -> io::Result<()> {
+    /// Copies a student's reports and submission to [`REPLACED`], if they have a grade and their successor has none.
+    pub(super) fn back_up(&self, stored: &GradedSubmission, successor: Outcome) -> io::Result<()> {
+        if stored.outcome != Outcome::Graded || successor == Outcome::Graded {
+            return Ok(());
+        }
+        let student = &stored.student;
         let files = [self.report(student, "json"), self.report(student, "md"), self.kept_path(student)];
         for file in files.iter().filter(|file| file.exists()) {
             let name = file.file_name().expect("the file is named after the student");

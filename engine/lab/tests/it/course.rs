@@ -1,4 +1,4 @@
-//! Grades lab 2.4 as an example of the course. `tests/suite/labs.rs` lints all labs.
+//! Grades lab 2.4 as an example of the course. `engine/cli/tests/course/` tests all labs.
 
 use labkit_lab::{
     GradeOptions, LabFolder, Language, MemoryFiles, Submission, Verdict, grade, load_submission,

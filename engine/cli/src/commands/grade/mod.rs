@@ -113,7 +113,7 @@ fn outcome(arguments: &GradeArguments, labs: &[LabRun]) -> Outcome {
     if left > 0 {
         return Err(not_finished(arguments, left, left + graded.count()));
     }
-    let worst = graded.map(|graded| match graded.outcome {
+    let worst = graded.map(|graded| match graded.failed_replay.unwrap_or(graded.outcome) {
         // These submissions have a report, so a pod has succeeded.
         GradeOutcome::OverLimit | GradeOutcome::NewerRelease if arguments.shards.is_none() => Exit::Failed,
         GradeOutcome::EngineBug => Exit::Bug,

@@ -151,3 +151,26 @@ fn a_resubmission_from_a_newer_release_is_no_lower_grade_and_loses_no_report() {
     assert!(home.path().join("grades/keys/.replaced/1002.zip").exists());
     assert!(!home.path().join("grades/lowered-grades.csv").exists());
 }
+
+#[test]
+fn a_grade_is_backed_up_if_work_under_a_new_id_cannot_be_graded() {
+    for submission in ["# madeWith: {\"labkit\": \"99.0.0\"}\nlab: two-replicas\n", "steps: ["] {
+        let home = Home::with_samples("0.1.0-b510a86a");
+        let report = home.read("grades/reports/kim.json");
+        home.write("late/kim/submission.yaml", submission);
+        home.write("roster.csv", "id,name\n1001,kim\n");
+        home.run(&["grade", "two-replicas", "late", "--roster", "roster.csv", "--out", "grades"]);
+        assert_eq!(home.read("grades/.replaced/kim.json"), report);
+    }
+}
+
+#[test]
+fn a_failed_replay_sets_the_exit_code_although_the_grade_stays() {
+    let home = class();
+    // Without a digest, as in the first release, no submission counts as changed.
+    let mut report: Value = serde_json::from_str(&home.read(REPORT)).unwrap();
+    report["submissionDigest"].take();
+    home.write(REPORT, report.to_string());
+    home.write("late/1002/keys/submission.yaml", "# madeWith: {\"labkit\": \"99.0.0\"}\nlab: keys\n");
+    home.run(&words("late")).exits_with(1).err_has(&["keys: some grades (1) are still from labkit 0.1.0"]);
+}

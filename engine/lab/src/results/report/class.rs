@@ -45,6 +45,9 @@ pub struct GradedSubmission {
     /// The student's points with another release, if they were higher.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lowered_from: Option<EarlierPoints>,
+    /// The outcome of this run's replay, if it has failed and a stored grade stays.
+    #[serde(skip)]
+    pub failed_replay: Option<Outcome>,
     /// The digest of the lab that the submission was graded with. Missing in reports of older versions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lab_digest: Option<String>,
@@ -156,6 +159,7 @@ impl GradedSubmission {
             outcome,
             made_with: Release::current(),
             lowered_from: None,
+            failed_replay: None,
             lab_digest: None,
             is_outdated: false,
             points: report.points,
