@@ -202,8 +202,8 @@ tasks:
       - afterFailed: recording
         en: "How far did each pod get in the order of calls?"
         ko: "각 Pod는 호출 순서에서 어디까지 갔나요?"
-      - en: "Read the events in `kubectl describe pods -l app=recorder`, and the Ready conditions in `kubectl describe nodes`. A node can be Ready although one of the three is down. Events expire after an hour; delete a pod to get new ones."
-        ko: "`kubectl describe pods -l app=recorder`의 이벤트와 `kubectl describe nodes`의 Ready 컨디션을 읽어 보세요. 셋 중 하나가 멈춰도 노드는 Ready일 수 있습니다. 한 시간이 지나 이벤트가 사라졌다면 Pod를 지워서 새로 만드세요."
+      - en: "Read the events in `kubectl describe pods -l app=recorder --show-events`, and the Ready conditions in `kubectl describe nodes`. A node can be Ready although one of the three is down. Events expire after an hour; delete a pod to get new ones."
+        ko: "`kubectl describe pods -l app=recorder --show-events`의 이벤트와 `kubectl describe nodes`의 Ready 컨디션을 읽어 보세요. 셋 중 하나가 멈춰도 노드는 Ready일 수 있습니다. 한 시간이 지나 이벤트가 사라졌다면 Pod를 지워서 새로 만드세요."
       - en: "FailedMount points to csi, NetworkNotReady to cni, and an error about containerd.sock to cri. Run `labkit fault start NAME/NODE` for each node, and then `labkit clock +70s`."
         ko: "FailedMount는 csi, NetworkNotReady는 cni, containerd.sock 오류는 cri의 문제입니다. 노드마다 `labkit fault start 이름/노드`를 실행한 뒤 `labkit clock +70s`를 실행하세요."
     explanation:

@@ -174,8 +174,8 @@ tasks:
     hints:
       - en: "Does the program exit on its own, or does something stop it?"
         ko: "프로그램이 스스로 종료하나요, 아니면 무언가가 종료시키나요?"
-      - en: "There are three places to look: Last State and Events in `kubectl describe pods -n parcels`, and the log of the last run (`kubectl logs --previous`)."
-        ko: "볼 곳은 세 군데입니다. `kubectl describe pods -n parcels`의 Last State와 Events, 그리고 지난 실행의 로그(`kubectl logs --previous`)입니다."
+      - en: "There are three places to look: Last State and Events in `kubectl describe pods -n parcels --show-events`, and the log of the last run (`kubectl logs --previous`)."
+        ko: "볼 곳은 세 군데입니다. `kubectl describe pods -n parcels --show-events`의 Last State와 Events, 그리고 지난 실행의 로그(`kubectl logs --previous`)입니다."
       - en: "The program needs the variable DB_HOST, 200Mi of memory, and 20 seconds before it can answer a probe. Use `kubectl edit deployment tracker -n parcels` to give it the one that is missing, and then advance the clock."
         ko: "이 프로그램에는 환경 변수 DB_HOST, 메모리 200Mi, 그리고 프로브에 응답하기까지 20초가 필요합니다. `kubectl edit deployment tracker -n parcels`로 모자란 것을 채우고 시간을 앞으로 돌리세요."
     explanation:

@@ -465,8 +465,8 @@ tasks:
     hints:
       - en: "The scheduler reports its problem first, and then the kubelet reports another. See labs 5.2 and 5.5."
         ko: "먼저 스케줄러가 문제를 알리고, 그다음에 kubelet이 다른 문제를 알립니다. 실습 5.2와 5.5를 참고하세요."
-      - en: "After each change, read the events in `kubectl describe pod -n task5`."
-        ko: "무언가를 바꿀 때마다 `kubectl describe pod -n task5`에서 이벤트를 읽으세요."
+      - en: "After each change, read the events in `kubectl describe pod -n task5 --show-events`."
+        ko: "무언가를 바꿀 때마다 `kubectl describe pod -n task5 --show-events`에서 이벤트를 읽으세요."
       - en: "Compare the toleration, the node selector and the CPU request with worker2. Then compare the variable's key with the ConfigMap, and the probe's port with the log."
         ko: "톨러레이션, 노드 셀렉터, CPU 요청량을 worker2와 비교하세요. 그다음 환경 변수의 키는 ConfigMap과, 프로브의 포트는 로그와 비교하세요."
     checks:

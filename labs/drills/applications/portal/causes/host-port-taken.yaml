@@ -39,5 +39,5 @@ explanation:
   en: The DaemonSet `status-page` asked for the host port 80, which only one pod on a node can have. When the ingress controller's pod was replaced, the DaemonSet got the port on the last node, too. Delete the DaemonSet, or take the host port from one of the two. The load balancer does not need it.
   ko: DaemonSet `status-page`가 호스트 포트 80을 요청했는데, 호스트 포트는 노드마다 Pod 하나만 쓸 수 있습니다. 인그레스 컨트롤러의 Pod가 교체되는 사이에 DaemonSet이 마지막 노드의 포트까지 차지했습니다. DaemonSet을 지우거나 둘 중 하나의 호스트 포트를 없애면 됩니다. 로드 밸런서에는 호스트 포트가 필요 없습니다.
 find:
-  - kubectl describe pods -n ingress-nginx
+  - kubectl describe pods -n ingress-nginx --show-events
   - kubectl get pods -A -o custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name,PORT:.spec.containers[*].ports[*].hostPort

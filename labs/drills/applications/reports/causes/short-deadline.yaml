@@ -27,4 +27,4 @@ explanation:
   ko: 제한 시간을 5분으로 하려다 `activeDeadlineSeconds`에 5를 넣었습니다. Job 컨트롤러는 5초가 지나면 Pod를 삭제하고, 재시도 없이 Job을 `DeadlineExceeded`로 실패 처리했습니다. 제한 시간을 실행 시간보다 길게 잡으면 됩니다.
 find:
   - kubectl get jobs -n reports
-  - kubectl describe jobs -n reports
+  - kubectl describe jobs -n reports --show-events
