@@ -151,6 +151,7 @@ test("a program and a drill continue from a backup of release f5be279c", THOROUG
   await student.start(`${site.url}en/${pageOf("session-8/write-a-controller")}`);
   await student.sees(".lab-points", /\b2 \/ 24/);
   await student.start(`${site.url}en/drills.html?drill=42`);
+  await student.press("Explanation");
   await student.sees(".drill-explanation", "Cause: ");
 });
 

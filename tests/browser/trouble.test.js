@@ -159,14 +159,15 @@ test("a reset can be undone", THOROUGH, async (context) => {
   await hasWork(student);
 });
 
-test("work from another edition of a lab is exported before it is replaced", THOROUGH, async (context) => {
+test("work in a task that a new edition lacks is exported before it is replaced", THOROUGH, async (context) => {
   const student = await newStudent(context);
   await work(student);
   await saved(student);
   const { labs } = JSON.parse(readFileSync(`${SITE}/assets/engine/edition.json`, "utf8"));
   const lab = JSON.parse(readFileSync(`${SITE}/${labs["kill-the-leader"]}`, "utf8"));
-  const file = `${lab.folder}/lab.yaml`;
-  lab.files[file] = btoa(atob(lab.files[file]).replace("members: 3", "members: 5"));
+  for (const [file, content] of Object.entries(lab.files)) {
+    lab.files[file] = btoa(atob(content).replaceAll("survive", "endure"));
+  }
   site.intercept = (path, response) => path === labs["kill-the-leader"] && Boolean(response.end(JSON.stringify(lab)));
   await student.page.reload();
   assert.match(await student.download(() => student.press("Export it and start over")), /note/);
