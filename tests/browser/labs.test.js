@@ -15,7 +15,11 @@ const BLOCKS = "main pre > code:not([class*=language-])";
 /** Blocks whose commands do not end by themselves. Their output goes to the file `shown`, where `find` scripts read it. */
 const LONG_RUNNING = /--watch|etcdctl watch|sh controller\.sh/;
 const IN_CHROMIUM = isThorough ? LABS : ["session-0/run-a-pod"];
-const IN_FIREFOX = ["session-1/the-first-pod", "session-2/kill-the-leader", "session-3/who-are-you"];
+/**
+ * These labs are also played in English, and in Firefox. The other English pages are compared with the Korean ones, and
+ * the tests `readmes::` run their commands.
+ */
+const SAMPLE = ["session-1/the-first-pod", "session-2/kill-the-leader", "session-3/who-are-you"];
 /** Advances the lab's clock by the time that a student needs to read a paragraph. */
 const READ_ON = `labkit clock --json | grep -q '"paused": *true' || labkit clock +3s`;
 
@@ -114,6 +118,8 @@ function testIn(name, labs, drills) {
       `ko/${lab} earns full marks in ${name}`,
       inNewPage((student) => play(student, "ko", lab)),
     );
+  }
+  for (const lab of SAMPLE) {
     test(
       `en/${lab} earns full marks in ${name}`,
       THOROUGH,
@@ -154,5 +160,5 @@ describe("pages of labs", () => {
   const drills = readdirSync("labs/drills/applications").map((application) => `${application}-42`);
   // The labs run at the same time, because they wait most of the time. In Firefox, only one page can have the focus.
   describe("Chromium", { concurrency: 3 }, () => testIn("chromium", IN_CHROMIUM, drills));
-  describe("Firefox", THOROUGH, () => testIn("firefox", IN_FIREFOX, ["ledger-42"]));
+  describe("Firefox", THOROUGH, () => testIn("firefox", SAMPLE, ["ledger-42"]));
 });
