@@ -12,17 +12,18 @@ import { instantiate } from "../../book/theme/engine/wasi.js";
 import { isThorough } from "../browser/depth.js";
 import { ENGINE, GRADER, LABS, labkit } from "../browser/site.js";
 
-/** @typedef {{ lab: string, submission: string, seed: number }} Job See engine/web/examples/grader.rs. */
+/** @typedef {{ course: string, lab: string, submission: string, seed: number }} Job See engine/web/examples/grader.rs. */
 
 const grader = GRADER && (await WebAssembly.compile(fs.readFileSync(GRADER)));
 const home = fs.mkdtempSync(path.join(os.tmpdir(), "labkit-"));
 after(() => fs.rmSync(home, { recursive: true }));
 
-/** Returns the bytes of all files below a folder, by path. @param {string} folder */
-function readFiles(folder) {
+/** Returns the bytes of a lab's files, by their path in the course. @param {Job} job */
+function readFiles({ course, lab }) {
+  const folder = path.join(course, lab);
   const names = fs.readdirSync(folder, { recursive: true, encoding: "utf8" }).map((name) => path.join(folder, name));
   const files = names.filter((name) => fs.statSync(name).isFile());
-  return Object.fromEntries(files.map((name) => [name, [...fs.readFileSync(name)]]));
+  return Object.fromEntries(files.map((name) => [path.relative(course, name), [...fs.readFileSync(name)]]));
 }
 
 /**
@@ -37,9 +38,10 @@ function otherSubmissions(folder) {
 }
 
 /** Returns the lines of the report. @param {Job} job */
-function gradeNatively({ lab, submission, seed }) {
-  const choice = submission === "solution" ? ["--solution"] : ["--submission", `${lab}/${submission}`];
-  const words = ["run", lab, ...choice, "--seed", String(seed), "--format", "json"];
+function gradeNatively({ course, lab, submission, seed }) {
+  const folder = path.join(course, lab);
+  const choice = submission === "solution" ? ["--solution"] : ["--submission", `${folder}/${submission}`];
+  const words = ["run", folder, ...choice, "--seed", String(seed), "--format", "json"];
   const run = spawnSync(labkit, words, { env: { HOME: home }, encoding: "utf8", maxBuffer: 1 << 28 });
   assert.equal(run.status, submission.startsWith("wrong/") ? 1 : 0, run.stderr);
   return run.stdout.trimEnd().split("\n");
@@ -51,7 +53,7 @@ async function gradeInWebAssembly(job) {
   /** @type {string[]} */
   const lines = [];
   const instance = await instantiate(grader, (line) => lines.push(line));
-  instance.call("run", [JSON.stringify({ ...job, files: readFiles(job.lab) })]);
+  instance.call("run", [JSON.stringify({ ...job, files: readFiles(job) })]);
   return lines;
 }
 
@@ -62,13 +64,13 @@ test("a panic is reported with its message", async () => {
   assert.throws(() => engine.call("start", [start, "{}"]), /panicked at .*\n.*missing field `folder`/);
 });
 
-const labs = [...LABS.map((lab) => `labs/${lab}`), "tests/browser/course/copy-a-map"];
+const labs = [...LABS.map((lab) => ({ course: "labs", lab })), { course: "tests/browser/course", lab: "copy-a-map" }];
 const seeds = isThorough ? [1, 2, 3] : [1];
 const options = { skip: !grader && "--engine was given without --grader" };
-for (const lab of labs) {
-  const solutions = seeds.map((seed) => ({ lab, submission: "solution", seed }));
+for (const { course, lab } of labs) {
+  const solutions = seeds.map((seed) => ({ course, lab, submission: "solution", seed }));
   // Each run of a program's trial boots a cluster, so right and wrong programs get one seed.
-  const others = otherSubmissions(lab).map((submission) => ({ lab, submission, seed: 1 }));
+  const others = otherSubmissions(path.join(course, lab)).map((submission) => ({ course, lab, submission, seed: 1 }));
   for (const job of [...solutions, ...others]) {
     test(`the report of ${lab}/${job.submission} with seed ${job.seed} equals the native one`, options, async () => {
       const expected = gradeNatively(job);
