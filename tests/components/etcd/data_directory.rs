@@ -97,7 +97,7 @@ async fn check_serves(world: &World, data_dir: &Path) {
     for number in 0..50 {
         put(&client, "new", &number.to_string()).await.unwrap();
     }
-    world.find("m1").unwrap().kill().await;
+    kill_and_await_unlock(world, "m1", data_dir).await;
 }
 
 #[test]
@@ -179,7 +179,7 @@ fn a_snapshot_of_another_cluster_is_rejected() {
         while name(&other) <= name(&own) {
             put(&client, "k", "v").await.unwrap();
         }
-        world.find("m1").unwrap().kill().await;
+        kill_and_await_unlock(&world, "m1", other.path()).await;
         let foreign = newest(&other, "snap");
         let copied = own.path().join("member/snap").join(foreign.file_name().unwrap());
         std::fs::copy(foreign, &copied).unwrap();

@@ -49,6 +49,14 @@ fn run_cluster<Fut: Future>(seed: u64, members: u8, body: impl FnOnce(World, Etc
     })
 }
 
+/// Kills a member, and waits until its real directory is unlocked. The member runs in the test's process, so a write on
+/// another thread can outlive it.
+async fn kill_and_await_unlock(world: &World, member: &str, data_dir: &std::path::Path) {
+    world.find(member).unwrap().kill().await;
+    let file = std::fs::File::open(data_dir.join("member/lock")).unwrap();
+    tokio::task::spawn_blocking(move || file.lock()).await.unwrap().unwrap();
+}
+
 fn follower(etcd: &Etcd) -> String {
     etcd.members().into_iter().find(|member| !member.is_leader).expect("three members").name
 }

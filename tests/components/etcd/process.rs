@@ -144,7 +144,7 @@ fn check_members_communicate(tls: bool) {
         assert_eq!(listed[0].client_urls, [url], "members publish where their clients reach them");
 
         // A member that was down gets a snapshot, which includes values of a megabyte.
-        world.find("m3").unwrap().kill().await;
+        kill_and_await_unlock(&world, "m3", &founders.config("m3").data_dir).await;
         drop(processes.remove("m3"));
         for n in 0..120 {
             put_with_retries(&clients[0], &format!("late/{n}"), "v").await;
@@ -367,7 +367,7 @@ fn a_member_that_lost_its_data_directory_does_not_start() {
         for other in processes.values() {
             put(&client_with_long_deadline(other), "k", "v").await.unwrap();
         }
-        world.find("m3").unwrap().kill().await;
+        kill_and_await_unlock(&world, "m3", &founders.config("m3").data_dir).await;
         std::fs::remove_dir_all(founders.config("m3").data_dir).unwrap();
         let listener = founders.listen_again("m3").await;
         let refused = founders.try_start(&world, founders.config("m3"), listener).await.unwrap_err();

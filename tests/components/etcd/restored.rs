@@ -84,7 +84,7 @@ fn members_start_on_directories_restored_by_etcdctl() {
         let client = processes[0].client("test").with_deadline(Duration::from_secs(10));
         put(&client, "k007", "later").await.unwrap();
         // After the conversion, the directory is like any other.
-        world.find("r1").unwrap().kill().await;
+        kill_and_await_unlock(&world, "r1", &folder.path().join("r1")).await;
         drop(processes.remove(0));
         let again = start(&world, &folder.path().join("r1"), &peers["r1"]).await.unwrap();
         assert_eq!(again.restored, None);
