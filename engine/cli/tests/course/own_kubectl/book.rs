@@ -21,6 +21,13 @@ static REWRITES: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
         (r"^(?:no_proxy=\S+ )?curl .*(\$\(kubectl [^)]*\)).*", "echo $1"),
         (r"^until (.*); do sleep 1; done", "$1"),
         (r"^sh (controller.sh)", "sed 's/while true/for once in 1/' $1 >once.sh; sh once.sh"),
+        // A script loads no programs.
+        (r"^labkit fault .* program/.*", ""),
+        // kubectl adds a random suffix to the container's name, so the names of the Pods would differ.
+        (
+            r"^kubectl create deployment .*serve_hostname.*",
+            r"$0 --dry-run=client -o yaml | sed 's/serve-hostname-.*/server/' | kubectl create -f -",
+        ),
         // A restart puts the client's time into the template, so the names of the new Pods would differ.
         (r"(.*)rollout restart (.*)", "# left out: $0\nsince 99 ${1}set env $2 RESTARTED=yes"),
         (
@@ -32,7 +39,8 @@ static REWRITES: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
         (r"kubectl (logs (--selector|-l)|label \S+ --list) ", "unordered $0"),
         (r"^kubectl certificate approve .*", "$0; advance 5s"),
         (r"(?s)^.*openssl req .*", "# mask: all LS0tLS1CRUdJTi[\\w+/=]+|X509SHA256=\\w+ => RANDOM_KEY\nopenssl() { command openssl \"$$@\" 2>/dev/null; }\n$0"),
-        (r"kubectl .*--token=nonsense", "differs 'discovery is not cached, so it fails first' $0"),
+        // A script runs no commands on nodes, so the server never accepts the token of `jane` either.
+        (r"kubectl (.*--token=nonsense|--user=jane get)", "differs 'discovery is not cached, so it fails first' $0"),
         (r"^kubectl exec .*-c nope.*", "# left out: before 1.36: $0\nsince 36 $0"),
         (r"^kubectl cp \S+/nope ", "differs 'the real kubectl can miss the failure of tar' $0"),
         (r"^kubectl debug .*=probe --profile=general$", "differs 'debug rejects a used name itself' $0"),
@@ -122,7 +130,9 @@ fn lab(folder: &str) -> String {
 fn chapter(page: &str) -> String {
     let lines =
         blocks(page).flatten().filter(|line| line.trim_start_matches("labkit ").starts_with("kubectl "));
-    format!("# up: --nodes=3\n{}", lines.map(|line| command(&line) + "advance 5s\n").collect::<String>())
+    let commands: String = lines.map(|line| command(&line) + "advance 5s\n").collect();
+    let network = if page.contains(" --network") { "--network" } else { "" };
+    format!("# up: --nodes=3 {network}\n{commands}")
 }
 
 /// Returns the script for a file of `book/kubectl`.
