@@ -1,7 +1,10 @@
 //! Ends a program that hangs. The engine counts steps, but one call of a built-in function can take minutes.
 //!
 //! Natively, JavaScript runs on a second thread while the simulation waits, and a thread that does not return is
-//! abandoned. A browser has to end the whole worker, so its page does that, with [`on_enter`] and [`forbid`].
+//! suspended. A browser has to end the whole worker, so its page does that, with [`on_enter`] and [`forbid`].
+
+#[cfg(not(target_family = "wasm"))]
+mod thread;
 
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
@@ -42,7 +45,7 @@ pub(crate) fn guard<T: Send + 'static>(id: u64, work: impl FnOnce() -> T + Send 
     #[cfg(target_family = "wasm")]
     let output = Some(work());
     #[cfg(not(target_family = "wasm"))]
-    let output = native::run(work);
+    let output = thread::run(work);
     ON_LEAVE.get().inspect(|hook| hook());
     if output.is_none() {
         forbid(id);
@@ -55,42 +58,5 @@ pub(crate) fn give_up() {
     #[cfg(not(target_family = "wasm"))]
     loop {
         std::thread::park();
-    }
-}
-
-#[cfg(not(target_family = "wasm"))]
-mod native {
-    use std::cell::Cell;
-    use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
-    use std::time::Duration;
-
-    use crate::limits::{HANG_SECONDS, STACK_BYTES};
-
-    type Job = Box<dyn FnOnce() + Send>;
-
-    thread_local!(static THREAD: Cell<Option<Sender<Job>>> = const { Cell::new(None) });
-
-    pub(super) fn run<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
-        let (thread, (sender, output)) = (THREAD.take().unwrap_or_else(spawn), channel());
-        thread.send(Box::new(move || drop(sender.send(work())))).expect("the thread waits for jobs");
-        // With one long timeout, a computer that was suspended meanwhile would blame the program.
-        for _ in 0..HANG_SECONDS {
-            match output.recv_timeout(Duration::from_secs(1)) {
-                Ok(output) => {
-                    THREAD.set(Some(thread));
-                    return Some(output);
-                }
-                Err(RecvTimeoutError::Timeout) => {}
-                Err(RecvTimeoutError::Disconnected) => panic!("the thread for JavaScript has panicked"),
-            }
-        }
-        None
-    }
-
-    fn spawn() -> Sender<Job> {
-        let (sender, jobs) = channel::<Job>();
-        let thread = std::thread::Builder::new().name("javascript".to_owned()).stack_size(4 * STACK_BYTES);
-        thread.spawn(move || jobs.into_iter().for_each(|job| job())).expect("the host can start a thread");
-        sender
     }
 }
