@@ -3,3 +3,4 @@
 pub mod patches;
 pub mod selectors;
 pub mod strategic_merge;
+pub mod work;

@@ -1,0 +1,288 @@
+//! Decides which version of the work counts.
+//!
+//! That is the version with the most points after penalties. In an exam, where the student sees no points, it is the last
+//! one that arrived in time, so that branching buys no extra guesses.
+
+use std::cmp::Ordering;
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use crate::entry::{Cause, EntryId, Receipt, Version};
+use crate::work::Work;
+
+/// Maximum number of replays for the claims of one attempt, and for versions whose points are unknown. All claims together
+/// get twice as many. Most work needs one replay.
+const REPLAYS_MAX: usize = 8;
+
+/// A version that could count.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Candidate {
+    pub version: Version,
+    /// The points that the running lab has shown. They earn nothing.
+    pub claimed: u32,
+    /// Whether the version may earn more than it claims: it is from an exam, or from a journal without a history.
+    pub is_estimate: bool,
+    pub receipt: Option<Receipt>,
+    pub is_exam: bool,
+    /// The index of its attempt.
+    pub attempt: usize,
+    /// For an estimate, the checks that pass in addition to the claimed points.
+    checks_passed: usize,
+    answers: usize,
+    recency: (i64, u32, Timestamp),
+}
+
+pub struct Policy<'a> {
+    pub is_exam: bool,
+    pub points_max: u32,
+    /// The share of its points that a version keeps after penalties, from 0 to 1. In an exam, less than 1 is too late.
+    pub share: &'a dyn Fn(&Candidate) -> f64,
+    /// The instructor has accepted this entry. It has no penalty, and in an exam it counts.
+    pub accepted: Option<EntryId>,
+}
+
+/// The result of replaying a version.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Replay {
+    Points(u32),
+    /// labkit could not grade the version, which is not the student's fault.
+    Failed,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub enum Choice {
+    /// Replay this version, and choose again.
+    Replay(Candidate),
+    /// The grade stays open, because the replay of this version has failed.
+    Open(Candidate),
+    Decided(Decision),
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub struct Decision {
+    /// `None` if there is no work, or if all of it arrived after an exam.
+    pub counted: Option<Confirmed>,
+    /// A version that earns more points before penalties.
+    pub better: Option<Confirmed>,
+    /// A version that would count if its replay had confirmed its claim.
+    pub unconfirmed: Option<Confirmed>,
+}
+
+/// A version with the result of its replay.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct Confirmed {
+    pub candidate: Candidate,
+    pub points: u32,
+    pub share: f64,
+}
+
+/// A version with points that it claims or has earned.
+type Scored = Confirmed;
+
+impl Policy<'_> {
+    pub fn without_deadline(is_exam: bool, points_max: u32) -> Policy<'static> {
+        Policy { is_exam, points_max, share: &|_| 1.0, accepted: None }
+    }
+
+    fn accepts(&self, candidate: &Candidate) -> bool {
+        self.accepted == Some(candidate.version.entry)
+    }
+
+    fn score_claim(&self, candidate: &Candidate) -> Scored {
+        let share = if self.accepts(candidate) { 1.0 } else { (self.share)(candidate) };
+        Scored { candidate: *candidate, points: candidate.claimed.min(self.points_max), share }
+    }
+}
+
+impl Candidate {
+    /// Orders versions by their claims. An answer without points may be one that the instructor marks.
+    pub(crate) fn merit(&self) -> (u32, usize, usize) {
+        (self.claimed, self.checks_passed, self.answers)
+    }
+}
+
+impl Confirmed {
+    /// The points after penalties.
+    pub fn value(&self) -> f64 {
+        f64::from(self.points) * self.share
+    }
+
+    fn compare(&self, other: &Confirmed) -> Ordering {
+        let tie = |scored: &Scored| (scored.points, scored.candidate.answers, scored.candidate.recency);
+        self.compare_values(other).then_with(|| tie(self).cmp(&tie(other)))
+    }
+
+    fn compare_values(&self, other: &Confirmed) -> Ordering {
+        self.value().total_cmp(&other.value()).then(self.share.total_cmp(&other.share))
+    }
+}
+
+impl Work {
+    /// Returns each entry at its first and at its last moment, from the oldest to the latest.
+    pub fn candidates(&self) -> Vec<Candidate> {
+        let mut candidates = Vec::new();
+        for (attempt, entries) in self.attempts().into_iter().enumerate() {
+            for (id, entry) in entries {
+                let is_estimate = entry.is_exam || entry.cause == Cause::Import;
+                let last = self.last_moment(id).filter(|last| last.at_ms > entry.moment.at_ms);
+                candidates.extend(std::iter::once(&entry.moment).chain(last).map(|moment| Candidate {
+                    version: Version { entry: id, at_ms: moment.at_ms },
+                    claimed: moment.points,
+                    is_estimate,
+                    receipt: self.receipt(id),
+                    is_exam: entry.is_exam,
+                    attempt,
+                    checks_passed: if is_estimate { moment.checks_passed() } else { 0 },
+                    answers: entry.answers,
+                    recency: (entry.order, entry.depth, moment.date),
+                }));
+            }
+        }
+        candidates.sort_by_key(|candidate| (candidate.recency, candidate.version));
+        candidates
+    }
+
+    /// Returns the version that counts if there is no deadline and its replay confirms its claim.
+    pub fn best(&self) -> Option<Candidate> {
+        let candidates = self.candidates();
+        let policy = Policy::without_deadline(candidates.last()?.is_exam, u32::MAX);
+        match choose(&candidates, &policy, &BTreeMap::new()) {
+            Choice::Replay(candidate) => Some(candidate),
+            Choice::Open(_) | Choice::Decided(_) => None,
+        }
+    }
+}
+
+/// Chooses among [`Work::candidates`]. The result does not depend on replays that it has not asked for.
+pub fn choose(candidates: &[Candidate], policy: &Policy<'_>, replays: &BTreeMap<Version, Replay>) -> Choice {
+    let mut claims: Vec<Scored> = candidates.iter().map(|candidate| policy.score_claim(candidate)).collect();
+    // Practice does not count for an exam in the same lab, and the reverse.
+    if candidates.iter().any(|candidate| candidate.is_exam == policy.is_exam) {
+        claims.retain(|claim| claim.candidate.is_exam == policy.is_exam);
+    }
+    let mut search = Search { claims: &claims, policy, replays, confirmed: Vec::new() };
+    let decision = if policy.is_exam { search.last_in_time() } else { search.most_points() };
+    decision.map_or_else(|choice| choice, Choice::Decided)
+}
+
+/// Its methods return the [`Choice`] as an error if they cannot decide yet.
+struct Search<'a> {
+    /// From the oldest to the latest.
+    claims: &'a [Scored],
+    policy: &'a Policy<'a>,
+    replays: &'a BTreeMap<Version, Replay>,
+    confirmed: Vec<Confirmed>,
+}
+
+impl Search<'_> {
+    fn last_in_time(&mut self) -> Result<Decision, Choice> {
+        let accepted = self.claims.iter().rfind(|claim| self.policy.accepts(&claim.candidate));
+        let mut counted = None;
+        if let Some(last) = accepted.or_else(|| self.claims.iter().rfind(|claim| claim.share >= 1.0)) {
+            counted = Some(self.confirm(last)?.ok_or(Choice::Open(last.candidate))?);
+        }
+        for claim in self.uncertain() {
+            if self.confirmed.iter().all(|confirmed| confirmed.points < self.policy.points_max) {
+                self.confirm(&claim)?;
+            }
+        }
+        Ok(Decision { counted, better: self.better_than(counted), unconfirmed: None })
+    }
+
+    fn most_points(&mut self) -> Result<Decision, Choice> {
+        let mut failed: Option<Scored> = None;
+        for claim in self.promising() {
+            // After a failure, only an equal claim can still decide the grade.
+            if !self.would_win(&claim) || failed.is_some_and(|failed| failed.value() > claim.value()) {
+                break;
+            }
+            if self.confirm(&claim)?.is_none() {
+                failed.get_or_insert(claim);
+            }
+        }
+        if let Some(failed) = failed.filter(|failed| self.would_win(failed)) {
+            return Err(Choice::Open(failed.candidate));
+        }
+        for claim in self.uncertain() {
+            let at_best = Scored { points: self.policy.points_max, ..claim };
+            if self.would_win(&at_best) || self.winner().is_some_and(|winner| winner.points < at_best.points)
+            {
+                self.confirm(&claim)?;
+            }
+        }
+        let counted = self.winner();
+        let unconfirmed = self
+            .confirmed
+            .iter()
+            .find(|confirmed| self.would_win(&self.policy.score_claim(&confirmed.candidate)));
+        Ok(Decision { counted, better: self.better_than(counted), unconfirmed: unconfirmed.copied() })
+    }
+
+    /// Returns `None` if the replay has failed.
+    fn confirm(&mut self, claim: &Scored) -> Result<Option<Confirmed>, Choice> {
+        let replay = self.replays.get(&claim.candidate.version).ok_or(Choice::Replay(claim.candidate))?;
+        let Replay::Points(points) = *replay else { return Ok(None) };
+        let confirmed = Confirmed { points, ..*claim };
+        self.confirmed.push(confirmed);
+        Ok(Some(confirmed))
+    }
+
+    fn winner(&self) -> Option<Confirmed> {
+        self.confirmed.iter().copied().max_by(Confirmed::compare)
+    }
+
+    fn would_win(&self, claim: &Scored) -> bool {
+        self.winner().is_none_or(|winner| claim.value() > winner.value())
+    }
+
+    fn better_than(&self, counted: Option<Confirmed>) -> Option<Confirmed> {
+        let most =
+            self.confirmed.iter().max_by_key(|confirmed| (confirmed.points, confirmed.candidate.recency))?;
+        counted.is_none_or(|counted| most.points > counted.points).then_some(*most)
+    }
+
+    /// Returns the highest claims first. Of the versions of one attempt with the same claim, it takes only the last and the
+    /// first. Other attempts keep their turn, however many claims one attempt has that do not replay.
+    fn promising(&self) -> Vec<Scored> {
+        let mut groups: BTreeMap<_, (Scored, Scored)> = BTreeMap::new();
+        for claim in self.claims {
+            let group =
+                (claim.candidate.attempt, claim.points, claim.candidate.checks_passed, claim.share.to_bits());
+            let (_, last) = groups.entry(group).or_insert((*claim, *claim));
+            *last = std::cmp::max_by(*last, *claim, Scored::compare);
+        }
+        let mut claims: Vec<Scored> = groups.into_values().flat_map(<[Scored; 2]>::from).collect();
+        claims.sort_by(|one, other| {
+            let by_checks = other.candidate.checks_passed.cmp(&one.candidate.checks_passed);
+            other.compare_values(one).then(by_checks).then_with(|| other.compare(one))
+        });
+        claims.dedup();
+        let mut taken = BTreeMap::new();
+        claims.retain(|claim| {
+            let count = taken.entry((claim.candidate.attempt, claim.share.to_bits())).or_insert(0);
+            *count += 1;
+            *count <= REPLAYS_MAX
+        });
+        claims.truncate(2 * REPLAYS_MAX);
+        claims
+    }
+
+    /// Returns the versions that may earn more than they claim, or that the instructor may want to accept: the latest, the
+    /// latest on time, the highest claim, and the end of each attempt whose points are an estimate.
+    fn uncertain(&self) -> Vec<Scored> {
+        let latest = self.claims.last();
+        let on_time = self.claims.iter().max_by(|one, other| one.share.total_cmp(&other.share));
+        let highest = self.claims.iter().max_by_key(|claim| claim.candidate.merit());
+        let mut ends = BTreeMap::new();
+        for claim in self.claims.iter().filter(|claim| claim.candidate.is_estimate) {
+            ends.insert((claim.share.to_bits(), claim.candidate.attempt), claim);
+        }
+        let all = [latest, on_time, highest]
+            .into_iter()
+            .flatten()
+            .chain(ends.into_values().rev().take(REPLAYS_MAX));
+        all.copied().collect()
+    }
+}

@@ -1,0 +1,115 @@
+//! Work on a disk. A save appends its lines, so a crash or a full disk can cut only lines that were not acknowledged.
+//! When most lines have been replaced, the file is written again under another name and renamed.
+//!
+//! The caller makes sure that there is one writer at a time. Readers need no lock.
+
+use std::fs::{self, File, OpenOptions};
+use std::io::{self, ErrorKind, Write};
+use std::os::unix::fs::{FileExt, OpenOptionsExt};
+use std::path::{Path, PathBuf};
+
+use crate::error::WorkError;
+use crate::record::Changes;
+use crate::work::{Merged, Work, parse_lines};
+
+/// The size of replaced lines that is never worth a rewrite, in bytes.
+const SLACK: usize = 16 * 1024;
+
+#[derive(Debug, Clone)]
+pub struct WorkFile {
+    /// Its folder must exist.
+    pub path: PathBuf,
+}
+
+#[derive(Debug)]
+pub enum FileError {
+    Read(io::Error),
+    Content(WorkError),
+}
+
+impl WorkFile {
+    /// Merges the file into `work`. A missing file is empty. While somebody appends, the last line may count as damaged.
+    pub fn read_into(&self, work: &mut Work) -> Result<Merged, FileError> {
+        work.merge_lines(&self.read().map_err(FileError::Read)?).map_err(FileError::Content)
+    }
+
+    fn read(&self) -> io::Result<Vec<u8>> {
+        match fs::read(&self.path) {
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(Vec::new()),
+            content => content,
+        }
+    }
+
+    /// Stores changes, and returns once they are durable. `work` must contain them and everything in the file.
+    pub fn store(&self, work: &Work, changes: &Changes) -> io::Result<()> {
+        if changes.is_empty() {
+            return Ok(());
+        }
+        let size = self.append(changes)?;
+        if size < work.bytes() as u64 {
+            // The file has been cut or deleted.
+            return self.rewrite(work);
+        }
+        let is_pruned = changes.0.values().any(Option::is_none);
+        if is_pruned || size > (2 * work.bytes() + SLACK) as u64 {
+            // The changes are durable even if there is no space for a second file.
+            let _ = self.rewrite(work);
+        }
+        Ok(())
+    }
+
+    /// Returns the new size of the file.
+    fn append(&self, changes: &Changes) -> io::Result<u64> {
+        let mut file =
+            OpenOptions::new().read(true).append(true).create(true).mode(0o600).open(&self.path)?;
+        let size = file.metadata()?.len();
+        let mut last = [b'\n'];
+        if size > 0 {
+            file.read_exact_at(&mut last, size - 1)?;
+        }
+        let mut text = changes.to_text();
+        if last != [b'\n'] {
+            text.insert(0, '\n');
+        }
+        if let Err(error) = file.write_all(text.as_bytes()).and_then(|()| file.sync_data()) {
+            // If this fails too, the next reader skips the cut line.
+            let _ = file.set_len(size);
+            return Err(error);
+        }
+        if size == 0 {
+            self.sync_folder()?;
+        }
+        Ok(size + text.len() as u64)
+    }
+
+    /// Replaces the file atomically. If it has damaged lines, it is kept at [`WorkFile::damaged_path`].
+    pub fn rewrite(&self, work: &Work) -> io::Result<()> {
+        let old = self.read()?;
+        if let (_, 1..) = parse_lines(&old) {
+            write_synced(&self.damaged_path(), &old)?;
+        }
+        let new = self.path.with_added_extension("new");
+        write_synced(&new, work.lines().to_text().as_bytes())?;
+        fs::rename(&new, &self.path)?;
+        self.sync_folder()
+    }
+
+    pub fn damaged_path(&self) -> PathBuf {
+        self.path.with_added_extension("damaged")
+    }
+
+    fn sync_folder(&self) -> io::Result<()> {
+        let folder = self.path.parent().filter(|folder| !folder.as_os_str().is_empty());
+        File::open(folder.unwrap_or(Path::new(".")))?.sync_all()
+    }
+}
+
+fn write_synced(path: &Path, content: &[u8]) -> io::Result<()> {
+    let mut file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(path)?;
+    let written = file.write_all(content).and_then(|()| file.sync_all());
+    if written.is_err() {
+        // A part of the file would only take the space that the next save needs.
+        let _ = fs::remove_file(path);
+    }
+    written
+}

@@ -1,0 +1,86 @@
+//! The limits of the work in one lab. Beyond them, its oldest branches are pruned, and those with a named snapshot last.
+//!
+//! Pruning never takes the latest version, the last one of an exam, or a version that claims more than all that arrived
+//! before it. So whatever the deadline is, the best work that was on time stays.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::entry::EntryId;
+use crate::error::WorkError;
+use crate::record::{Changes, Key};
+use crate::work::Work;
+
+/// Maximum number of branches. Each reset, restore and undo adds one.
+pub const BRANCHES_MAX: usize = 500;
+
+/// Maximum size of all lines. This is enough for two attempts of the largest size and a full home folder.
+pub const BYTES_MAX: usize = 24 << 20;
+
+/// Maximum number of records, and of the items in a snapshot. An attempt has at most 10,000 steps.
+pub const RECORDS_MAX: usize = 60_000;
+
+/// Maximum size of a file with work. It may contain replaced lines, or one version in addition to the history.
+pub const FILE_BYTES_MAX: usize = 64 << 20;
+
+impl Work {
+    /// Fails if the parts that pruning keeps exceed a limit. The student's own computer stores them anyway.
+    pub fn check_limits(&self) -> Result<(), WorkError> {
+        if self.is_too_large() { Err(WorkError::TooLarge) } else { Ok(()) }
+    }
+
+    fn is_too_large(&self) -> bool {
+        self.bytes() > BYTES_MAX || self.records().len() > RECORDS_MAX
+    }
+
+    pub(crate) fn prune(&mut self, changes: &mut Changes) {
+        let mut children: BTreeMap<EntryId, usize> = BTreeMap::new();
+        for parent in self.entries().filter_map(|(_, entry)| entry.parent) {
+            *children.entry(parent).or_default() += 1;
+        }
+        let leaves: Vec<_> =
+            self.entries().map(|(id, _)| id).filter(|id| !children.contains_key(id)).collect();
+        if leaves.len() <= BRANCHES_MAX && !self.is_too_large() {
+            return;
+        }
+        let protected = self.protected();
+        let named: BTreeSet<_> = self.snapshots().values().map(|version| version.entry).collect();
+        let rank = |work: &Work, id: EntryId| {
+            let recency = work.entry(id).map(|entry| entry.recency());
+            (protected.contains(&id), named.contains(&id), work.receipt(id), recency, id)
+        };
+        let mut leaves: BTreeSet<_> = leaves.into_iter().map(|id| rank(self, id)).collect();
+        while leaves.len() > BRANCHES_MAX || self.is_too_large() {
+            let Some((false, .., id)) = leaves.pop_first() else { return };
+            if let Some(parent) = self.entry(id).and_then(|entry| entry.parent) {
+                let count = children.get_mut(&parent).expect("a parent has children");
+                *count -= 1;
+                if *count == 0 {
+                    leaves.insert(rank(self, parent));
+                }
+            }
+            self.remove(&Key::Entry(id), changes);
+            self.remove(&Key::Tail(id), changes);
+        }
+    }
+
+    fn protected(&self) -> BTreeSet<EntryId> {
+        let mut candidates = self.candidates();
+        let last_of_exam = candidates.iter().rfind(|candidate| {
+            candidate.is_exam && candidate.receipt.is_none_or(|receipt| !receipt.is_after_exam())
+        });
+        let mut protected: Vec<_> = candidates.last().into_iter().chain(last_of_exam).copied().collect();
+        protected.extend(self.best());
+        candidates.sort_by_key(|candidate| {
+            (candidate.receipt.is_none(), candidate.receipt, Reverse(candidate.merit()))
+        });
+        let mut best = None;
+        for candidate in candidates {
+            if Some(candidate.merit()) > best {
+                best = Some(candidate.merit());
+                protected.push(candidate);
+            }
+        }
+        protected.into_iter().map(|candidate| candidate.version.entry).collect()
+    }
+}

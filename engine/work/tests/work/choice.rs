@@ -1,0 +1,100 @@
+//! Which work counts.
+
+use labkit_work::{Decision, Policy, Receipt, Replay, Work};
+
+use crate::{LAB, Lab, Snapshot, grade, grade_with, half_after, minute, policy, received, snapshot_at};
+
+/// The deadline is at minute 10.
+fn server(mut lab: Lab, in_time: &str, late: &str) -> Work {
+    let mut server = Work::new(LAB);
+    let due = lab.snapshot.exam.map(|_| minute(10));
+    lab.play(in_time);
+    lab.send(&mut server, Receipt { due, ..received(5) });
+    lab.play(late);
+    lab.send(&mut server, Receipt { due, ..received(15) });
+    server
+}
+
+/// The grade, and the points of better work.
+fn summary(decision: &Decision) -> (f64, Option<u32>) {
+    (decision.counted.unwrap().value(), decision.better.map(|better| better.points))
+}
+
+#[track_caller]
+fn check(lab: Lab, in_time: &str, late: &str, expected: (f64, Option<u32>)) {
+    let is_exam = lab.snapshot.exam.is_some();
+    let decision = grade(&server(lab, in_time, late), &Policy { is_exam, ..policy(&half_after(10)) });
+    assert_eq!(summary(&decision), expected);
+}
+
+#[test]
+fn the_most_points_after_penalties_count() {
+    check(Lab::new(), "5 4 -9", "", (9.0, None));
+    check(Lab::new(), "9 reset 1 reset", "reset", (9.0, None));
+    check(Lab::new(), "9", "1 reset", (9.0, Some(10)));
+    check(Lab::new(), "4", "6", (5.0, None));
+}
+
+#[test]
+fn in_an_exam_the_last_work_in_time_counts() {
+    check(Lab::exam(), "9 -2", "-7", (7.0, Some(9)));
+    check(Lab::exam(), "9 reset 1", "", (1.0, Some(9)));
+    check(Lab::exam(), "1", "19", (1.0, Some(20)));
+}
+
+#[test]
+fn no_time_passes_after_an_exam() {
+    assert_eq!(server(Lab::exam(), "1 wait", "wait").latest().unwrap().at_ms, 10_000);
+}
+
+#[test]
+fn accepted_work_counts_in_full() {
+    for (lab, is_exam) in [(Lab::new(), false), (Lab::exam(), true)] {
+        let work = server(lab, "9", "1");
+        let share = half_after(10);
+        let policy = Policy { is_exam, ..policy(&share) };
+        let accepted = grade(&work, &policy).better.map(|better| better.candidate.version.entry);
+        assert_eq!(summary(&grade(&work, &Policy { accepted, ..policy })), (10.0, None));
+    }
+}
+
+#[test]
+fn a_written_answer_decides_a_tie() {
+    let work = server(Lab::new(), "5 answer answer reset 5", "");
+    assert_eq!(snapshot_at(&work, work.best().unwrap().version).answers["essay"], 2);
+}
+
+#[test]
+fn a_student_cannot_bring_a_receipt() {
+    let forged = server(Lab::new(), "8", "");
+    let mut work = Work::new(LAB);
+    work.receive(forged.lines().to_text().as_bytes(), received(15)).unwrap();
+    assert_eq!(summary(&grade(&work, &policy(&half_after(10)))), (4.0, None));
+}
+
+/// Grades work in which the attempt that begins with the step 2 has this result.
+fn grade_with_bad_attempt(words: &str, result: Replay) -> (Option<Decision>, usize) {
+    let replay = |snapshot: &Snapshot| {
+        if snapshot.steps.starts_with(&[2]) { result } else { Replay::Points(snapshot.points()) }
+    };
+    grade_with(&server(Lab::new(), words, ""), &policy(&half_after(10)), replay)
+}
+
+#[test]
+fn steady_work_takes_one_replay() {
+    assert_eq!(grade_with_bad_attempt("1 wait 3 read 4 wait", Replay::Failed).1, 1);
+}
+
+#[test]
+fn a_claim_that_the_replay_refutes_gives_way_to_another_attempt() {
+    let words = format!("3 reset 2 {} reset", "1 read ".repeat(18));
+    let decision = grade_with_bad_attempt(&words, Replay::Points(0)).0.unwrap();
+    assert_eq!(summary(&decision), (3.0, None));
+    assert_eq!(decision.unconfirmed.unwrap().candidate.claimed, 20);
+}
+
+#[test]
+fn a_failed_replay_leaves_the_grade_open_unless_other_work_is_as_good() {
+    assert_eq!(grade_with_bad_attempt("5 reset 2 4", Replay::Failed).0, None);
+    assert_eq!(summary(&grade_with_bad_attempt("6 reset 2 4", Replay::Failed).0.unwrap()), (6.0, None));
+}
