@@ -7,6 +7,7 @@ import fs from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { launch, serveFolder } from "../tests/browser/browser.js";
 import { Student } from "../tests/browser/student.js";
+import { usage } from "./browser-usage.js";
 
 const SITE = process.argv[2] ?? assert.fail("usage: node scripts/browser-cost.js BOOK");
 const MODULE_BYTES_MAX = 10_000_000;
@@ -14,19 +15,6 @@ const PAGE_BYTES_MAX = 500_000;
 const LABS = ["labs/session-2/kill-the-leader/", "labs/session-1/the-first-pod/", "playground.html"];
 
 const [browser, site] = await Promise.all([launch(), serveFolder(SITE)]);
-
-/** Returns the processor time and the private memory of the page's process. Chromium also starts a spare one. */
-async function usage() {
-  const session = await browser.newBrowserCDPSession();
-  const { processInfo } = await session.send("SystemInfo.getProcessInfo");
-  const renderers = processInfo.filter(({ type }) => type === "renderer");
-  const usages = renderers.map(({ id, cpuTime }) => ({
-    seconds: cpuTime,
-    megabytes: Number(fs.readFileSync(`/proc/${id}/status`, "utf8").match(/RssAnon:\s+(\d+)/)?.[1]) / 1000,
-    clock: performance.now() / 1000,
-  }));
-  return usages.sort((one, other) => other.megabytes - one.megabytes)[0];
-}
 
 /** @param {string} name @param {number} bytes @param {number} bytesMax */
 function reportSize(name, bytes, bytesMax) {
@@ -77,9 +65,9 @@ async function measureLabs() {
       return performance.now() - began;
     });
     await sleep(15_000);
-    const settled = await usage();
+    const settled = await usage(browser);
     await sleep(45_000);
-    const idle = await usage();
+    const idle = await usage(browser);
     const share = (100 * (idle.seconds - settled.seconds)) / (idle.clock - settled.clock);
     console.log(
       `${lab}: prompt after ${(milliseconds / 1000).toFixed(1)} s; ` +
@@ -90,34 +78,10 @@ async function measureLabs() {
   }
 }
 
-/** Resumes a lab after two idle hours. */
-async function measureResuming() {
-  const student = new Student(await browser.newPage());
-  await student.start(`${site.url}en/${LABS[1]}`);
-  await student.run("kubectl run early --image=nginx");
-  const started = await usage();
-  await student.run("labkit clock +2h; kubectl run late --image=nginx");
-  await student.reads("pod/late created");
-  const advanced = await usage();
-  const saved = `import("${site.url}assets/lab/storage.js").then(({ readWork }) => readWork("the-first-pod"))`;
-  while (!/\blate\b/.test(await student.page.evaluate(saved))) await sleep(200);
-  await student.page.reload();
-  await student.waitForPrompt();
-  const resumed = await usage();
-  await student.run("kubectl get pods");
-  await student.reads(/^early .* 12\dm/);
-  console.log(
-    `CPU time of clock +2h: ${(advanced.seconds - started.seconds).toFixed(1)} s; ` +
-      `of the reload after it: ${(resumed.seconds - advanced.seconds).toFixed(1)} s`,
-  );
-  await student.page.close();
-}
-
 try {
   measureModule();
   await measurePages();
   await measureLabs();
-  await measureResuming();
 } finally {
   site.close();
   await browser.close();

@@ -1,5 +1,5 @@
-// Measures `labkit class serve` with scripted students on the loopback. Each saves and sends a pulse every five seconds.
-// With KILLS, the server is killed that often instead, and each acknowledged version must be there after the restart.
+// Measures `labkit class serve` with scripted students on the loopback. Each saves a step and sends a pulse every five seconds.
+// With KILLS, the server is killed that often instead, and each acknowledged step must be there after the restart.
 //
 //   node scripts/class-load.js LABKIT STUDENTS SECONDS [KILLS]
 
@@ -13,6 +13,8 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 
 const PERIOD_MS = 5000;
+/** The server takes ten requests a second from one link. */
+const REQUEST_MS = 100;
 const SAMPLES = "engine/cli/tests/samples/0.1.0-2718534";
 const labkit = process.argv[2] ?? "target/release/labkit";
 const [count = 1000, seconds = 600, kills = 0] = process.argv.slice(3).map(Number);
@@ -21,8 +23,33 @@ const journal = readFileSync(`${SAMPLES}/browser/kill-the-leader.labkit.json`, "
 
 /** @typedef {{ id: string, token: string, agent: Agent, saved: number, savedAt: number[], base: string }} Student */
 
-/** The number of hints carries the version, because the wall shows it. @param {number} version */
-const work = (version) => journal.replace(/"effort":\{"hints":\{[^}]*\}/, `"effort":{"hints":{"survive":${version}}`);
+/** Returns a journal with more steps. Their number is also that of the hints, which the wall shows. @param {number} steps */
+function journalWith(steps) {
+  const { kept, snapshot } = JSON.parse(journal);
+  for (let step = 1; step <= steps; step++) {
+    snapshot.atMs += PERIOD_MS;
+    snapshot.steps.push({ atMs: snapshot.atMs, task: 0, step: { etcdctl: `put -- step ${step}` } });
+  }
+  snapshot.effort.hints = { survive: steps };
+  return JSON.stringify({ kept, snapshot });
+}
+
+/** Lets the server turn journals into records, and returns the line of each step. @param {Student} author @param {number} steps */
+async function recordSteps(author, steps) {
+  for (let step = 1; step <= steps; step++) {
+    await send(author, "PUT", "work/kill-the-leader", journalWith(step));
+    await sleep(REQUEST_MS);
+  }
+  const lines = await fetchEntries(author);
+  if (lines.length !== steps) throw new Error(`the server has stored ${lines.length} of ${steps} journals`);
+  return lines;
+}
+
+/** @param {Student} student */
+async function fetchEntries(student) {
+  const { text } = await send(student, "GET", "records/kill-the-leader");
+  return text.split("\n").filter((line) => line.startsWith('{"entry"'));
+}
 
 async function start(address = "127.0.0.1:0") {
   const words = ["class", "serve", `${folder}/class`, "--course", folder, "--roster", `${folder}/roster.csv`];
@@ -55,13 +82,15 @@ function send({ token, agent }, method, path, body = "") {
 /** @param {Student} student */
 async function study(student) {
   await sleep(Math.random() * PERIOD_MS);
-  while (isRunning) {
+  while (isRunning && student.saved < entries.length) {
     const next = sleep(PERIOD_MS);
-    // After a lost reply, the same version is sent again.
-    const saved = await send(student, "PUT", `work/kill-the-leader?base=${student.base}`, work(student.saved + 1));
+    const query = student.base ? `?base=${student.base}` : "";
+    const saved = await send(student, "POST", `records/kill-the-leader${query}`, `${entries[student.saved]}\n`);
     if (saved.status === 200) {
-      student.base = JSON.parse(saved.text).revision;
-      student.savedAt[++student.saved] = performance.now();
+      const { revision, needsAll } = JSON.parse(saved.text);
+      student.base = revision;
+      // A real client would now send everything, which could hide a loss. This one repeats only the last step.
+      if (!needsAll) student.savedAt[++student.saved] = performance.now();
     }
     const replies = [saved, await send(student, "POST", "pulse", '{"lab":"kill-the-leader"}')];
     times.push(...replies.map(({ status, ms }) => (status === 200 ? ms : Number.POSITIVE_INFINITY)));
@@ -69,7 +98,7 @@ async function study(student) {
   }
 }
 
-/** Fetches the wall, and notes its age and the acknowledged versions that it lacks. */
+/** Fetches the wall, and notes its age and the acknowledged steps that it lacks. */
 async function look() {
   const acknowledged = new Map(students.map(({ id, saved }) => [id, saved]));
   const { text } = await send(staff, "GET", "staff/wall?lab=kill-the-leader");
@@ -77,13 +106,12 @@ async function look() {
   const rows = JSON.parse(text).students;
   lost += rows.filter(({ id, work }) => (work?.hints ?? 0) < (acknowledged.get(id) ?? 0)).length;
   const now = performance.now();
-  // The last look comes late, because it waits for the students to stop.
-  for (const { id, savedAt } of isRunning ? students : [])
+  for (const { id, savedAt } of students)
     behindMs = Math.max(behindMs, now - (savedAt[(shown.get(id) ?? 0) + 1] ?? now));
   for (const { id, work } of rows) shown.set(id, work?.hints ?? 0);
 }
 
-const ids = Array.from({ length: count }, (_, index) => String(20260000 + index));
+const ids = Array.from({ length: count + 1 }, (_, index) => String(20260000 + index));
 writeFileSync(`${folder}/roster.csv`, `id\n${ids.join("\n")}\n`);
 const sessions = "[{id: a, title: A, labs: ['builtin:kill-the-leader']}]";
 writeFileSync(
@@ -93,11 +121,13 @@ writeFileSync(
 let server = await start();
 const staff = { token: server.wall.split("=")[1] ?? "", agent: new Agent() };
 /** @type {Student[]} */
-const students = [...readFileSync(server.links, "utf8").matchAll(/^(\d+),.*=(\w+)/gm)].map(
+const [author, ...students] = [...readFileSync(server.links, "utf8").matchAll(/^(\d+),.*=(\w+)/gm)].map(
   ([, id = "", token = ""]) => {
     return { id, token, agent: new Agent({ keepAlive: true }), saved: 0, savedAt: [], base: "" };
   },
 );
+// Each restart makes the run longer.
+const entries = await recordSteps(author, Math.ceil((1000 * seconds) / PERIOD_MS) + kills + 1);
 /** @type {number[]} */
 const times = [];
 /** @type {Map<string, number>} */
@@ -117,7 +147,10 @@ for (const end = performance.now() + 1000 * seconds; kills === 0 && performance.
 }
 isRunning = false;
 await studying;
-await look();
+for (const student of students) {
+  const stored = new Set(await fetchEntries(student));
+  lost += entries.slice(0, student.saved).filter((line) => !stored.has(line)).length;
+}
 server.child.kill();
 rmSync(folder, { recursive: true });
 

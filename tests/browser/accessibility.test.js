@@ -83,8 +83,8 @@ test("a lab works with the keyboard alone", THOROUGH, async () => {
   await student.run();
   await press("Control+`", "Tab", "Enter");
   await student.reads("kubectl get pods -n kube-system");
-  // Back past the two menus and a setting, to the button for a new terminal.
-  await press(...Array(4).fill("Shift+Tab"), "Enter");
+  // Back past the two menus, a setting and the history, to the button for a new terminal.
+  await press(...Array(5).fill("Shift+Tab"), "Enter");
   await student.sees("[aria-selected=true]", "Terminal 2");
   await press("F6", "ArrowRight");
   await student.sees("[aria-selected=true]", "Files");

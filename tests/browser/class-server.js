@@ -59,7 +59,7 @@ export async function serveClass({ roster, course = COURSE, engine = ENGINE } = 
       const rows = (await readFile(printed.links, "utf8")).split(/\r?\n/).map((row) => row.split(","));
       return rows.find(([own]) => own === id)?.at(-1) ?? assert.fail(`no link for ${id}`);
     },
-    /** @returns {Promise<import("../../book/theme/class/replies").Wall>} */
+    /** @returns {Promise<import("../../book/theme/class/protocol").Wall>} */
     readWall: async (lab = "colors") => JSON.parse(await ask(printed.wall, "GET", `staff/wall?lab=${lab}`)),
     async close() {
       server.kill();

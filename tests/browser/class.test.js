@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, test } from "node:test";
@@ -19,7 +19,7 @@ const MARKUP = "<img src=x>";
 const DAY_MS = 24 * 60 * 60 * 1000;
 const ROSTER = [
   "id,name",
-  ...["id1", "id2", "id3", "id4", "id5", "id6", "id7", "id8"].map((id) => `${id},Student ${id}`),
+  ...["id1", "id2", "id3", "id4", "id5", "id6", "id7", "id8", "id9"].map((id) => `${id},Student ${id}`),
 ].join("\n");
 
 const [browser, room] = await Promise.all([launch(), serveClass({ roster: ROSTER })]);
@@ -62,6 +62,12 @@ async function until(what, holds) {
 /** @param {string} id */
 const workOf = async (id, lab = "colors") => room.ask(await room.linkOf(id), "GET", `work/${lab}`);
 
+/** @param {string} id */
+const recordsOf = async (id) => room.ask(await room.linkOf(id), "GET", "records/colors");
+
+/** @param {string} id */
+const onWall = async (id) => (await room.readWall()).students.find((student) => student.id === id) ?? assert.fail(id);
+
 /** @param {string} id @param {string} text */
 const arrives = (id, text) => until(`${text} arrives`, async () => (await workOf(id)).includes(text));
 
@@ -90,6 +96,7 @@ test("a student joins and works, and the wall and the gradebook show it", async 
   await student.sees(".class-state", "Saved");
   const points = Number.parseInt(await student.page.locator(".lab-points").innerText(), 10);
   assert.ok(points > 0);
+  await until("the wall has the points", async () => (await onWall("id7")).work?.points === points);
   await student.press("Raise your hand");
 
   const staff = await computer();
@@ -99,21 +106,34 @@ test("a student joins and works, and the wall and the gradebook show it", async 
   assert.equal(await gradeOf(staff, "id7", "colors"), points);
 });
 
-test("a page neither takes nor replaces the work that a newer release has sent", async () => {
-  const sample = await readFile("engine/cli/tests/samples/0.1.0-f5be279c/browser/run-a-pod.labkit.json", "utf8");
-  const newer = sample
-    .replaceAll("run-a-pod", "colors")
-    .replace('"snapshot":{', '"snapshot":{"madeWith":{"labkit":"10.0.0"},');
-  await room.ask(await room.linkOf("id8"), "PUT", "work/colors", newer);
-  const student = await computer();
+test("a page does not start from the work that a newer release has sent", async () => {
+  const student = await computer({ serviceWorkers: "block" });
   await joinAs(student, "id8");
+  const body = '{"about":{"madeWith":{"labkit":"10.0.0"},"lab":"colors"}}\n{"future":{}}\n';
+  await student.page.route("**/class/records/*", (route) => route.fulfill({ body, contentType: "application/jsonl" }));
   await student.page.goto(`${room.url}en/${LAB}`);
-  await student.press("Continue the lab");
+  await student.press("Start the lab");
   await student.sees(".lab-cover", /labkit 10\.0\.0.*Continue in your terminal/);
   assert.deepEqual(await student.page.locator(".lab-cover button").allInnerTexts(), ["Try again", "Close"]);
-  const saved = `import("${room.url}assets/lab/storage.js").then(({ readWork }) => readWork("colors"))`;
-  assert.equal(await student.page.evaluate(saved), undefined);
-  assert.equal(await workOf("id8"), newer);
+  const saved = `import("${room.url}assets/lab/storage.js").then(async ({ listWork }) => (await listWork()).size)`;
+  assert.equal(await student.page.evaluate(saved), 0);
+});
+
+test("any page sends the work that release 0.1.0 has left unsent", async () => {
+  const sample = await readFile("engine/cli/tests/samples/0.1.0-f5be279c/browser/run-a-pod.labkit.json", "utf8");
+  const sending = sample.replaceAll("run-a-pod", "colors");
+  const afterReset = JSON.parse(sending);
+  Object.assign(afterReset.snapshot, { done: {}, steps: [{ atMs: 1, step: { etcdctl: "put practice 1" } }] });
+  const student = await computer();
+  await joinAs(student, "id9");
+  await student.page.evaluate(`import("${room.url}assets/lab/storage.js").then(({ keyOf, transact }) => transact((store) => {
+    store.put(${JSON.stringify(JSON.stringify(afterReset))}, [keyOf("colors"), "text"]);
+    store.put(${JSON.stringify({ sending })}, [keyOf("colors"), "receipt"]);
+  }))`);
+  await student.page.reload();
+  await student.sees(".class-list", "Saved");
+  await arrives("id9", "practice");
+  assert.match(await recordsOf("id9"), /nginx/);
 });
 
 /** Downloads the gradebook, and returns one of its cells. @param {Student} staff @param {string} id @param {string} lab */
@@ -124,7 +144,7 @@ async function gradeOf(staff, id, lab) {
   return Number(rows.find((row) => row.includes(id))?.split(",")[column] ?? assert.fail(gradebook));
 }
 
-test("work follows a student to another computer, and a conflict offers both versions", THOROUGH, async () => {
+test("work follows a student to another computer, merges, and repairs the server", THOROUGH, async () => {
   const [home, campus] = [await computer(), await computer()];
   await joinAs(home, "id1");
   assert.equal(home.page.url(), `${room.url}en/students/class.html`);
@@ -141,26 +161,27 @@ test("work follows a student to another computer, and a conflict offers both ver
   await put(campus, "second");
   await home.sees(".lab-notice", "You have continued this lab on another computer");
   await arrives("id1", "second");
-  // A lab that is only open saves every 30 seconds, which is no conflict.
-  await home.page.waitForResponse(/class\/work/);
   await home.press("Continue from there");
   await home.page.locator(".lab-notice", { hasText: "another computer" }).waitFor({ state: "detached" });
+  await hasKeys(home, "first second");
   await put(home, "home");
   await arrives("id1", "home 1");
 
   await put(campus, "campus");
-  await campus.sees(".class-versions section:last-child", "etcdctl put home 1");
-  await look(campus, "conflict");
-  await campus.press("Keep this version");
   await arrives("id1", "campus 1");
-  await put(home, "lost");
-  await home.press("Continue with that version");
-  await home.page.locator(".lab-cover").waitFor();
+  await home.sees(".lab-notice", "You have continued this lab on another computer");
+  await look(home, "other-computer");
+  await campus.page.close();
+  await home.page.reload();
   await hasKeys(home, "campus first second");
-  const { key } = (await room.readWall()).students.find(({ id }) => id === "id1") ?? assert.fail();
-  const others = join(room.folder, "work", key, "other");
-  const kept = await Promise.all((await readdir(others)).map((name) => readFile(join(others, name), "utf8")));
-  assert.match(kept.join(), /put -- lost 1/);
+  assert.match(await recordsOf("id1"), /put -- home 1/);
+
+  await home.sees(".class-state", "Saved");
+  const file = join(room.folder, "work", (await onWall("id1")).key, "colors.work.jsonl");
+  await truncate(file, 300);
+  await arrives("id1", "campus 1");
+  assert.match(await recordsOf("id1"), /put -- home 1/);
+  assert.match(room.messages(), /colors\.work\.jsonl is damaged/);
 
   await home.sees(".class-state", "Saved");
   await put(home, "closing");
@@ -181,7 +202,7 @@ test("work waits for five minutes offline, and another page sends it after a rel
     (await Promise.all(paths.map((path) => caches.match(`/${path}`)))).every(Boolean);
   await until("the book is stored", () => page.evaluate(isStored, assets));
   // The server stores this request, but its reply is lost.
-  await page.context().route("**/class/work/**", (route) => route.fetch().then(() => route.abort()));
+  await page.context().route("**/class/records/**", (route) => route.fetch().then(() => route.abort()));
   await put(student, "before");
   await arrives("id2", "before");
   await page.context().unrouteAll({ behavior: "wait" });
@@ -202,7 +223,7 @@ test("work waits for five minutes offline, and another page sends it after a rel
   await page.context().unrouteAll();
   await arrives("id2", "offline");
   await student.sees(".class-list", "Saved");
-  assert.equal((await room.readWall()).students.find(({ id }) => id === "id2")?.work?.otherVersions, 0);
+  assert.equal((await onWall("id2")).work?.otherVersions, 0);
 });
 
 test("on a shared computer, nobody sends or sees the work of another student", THOROUGH, async () => {
@@ -214,7 +235,7 @@ test("on a shared computer, nobody sends or sees the work of another student", T
   await joinAs(student, "id3");
   await student.sees(".class-card .notice", "work from before you joined");
   await look(student, "overview");
-  await page.context().route("**/class/work/**", (route) => route.abort());
+  await page.context().route("**/class/records/**", (route) => route.abort());
   await student.press("This is my work");
   await student.sees(".class-list", "Waiting to send");
 
@@ -498,7 +519,7 @@ async function addParticipant(workshop, index, journals) {
   if (!journal || index % 8 !== 0) return link;
   // The server reads a student's files again when the link changes, and takes their times from there.
   const { key } = (await workshop.readWall()).students.find(({ id }) => id === name) ?? assert.fail();
-  const file = join(workshop.folder, "work", key, "colors.labkit.json");
+  const file = join(workshop.folder, "work", key, "colors.work.jsonl");
   const received = `"received":"${new Date(Date.now() - 7 * 60_000).toISOString()}"`;
   await writeFile(file, (await readFile(file, "utf8")).replace(/"received":"[^"]+"/, received));
   return JSON.parse(await workshop.ask(workshop.wall, "POST", "staff/revoke", { key })).link;

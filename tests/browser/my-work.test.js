@@ -6,10 +6,10 @@ import { after, test } from "node:test";
 import { deflateSync, inflateSync } from "node:zlib";
 import axe from "axe-core";
 import { unzipSync } from "fflate";
-import { exported } from "../../book/theme/lab/journal.js";
 import { launch, serveFolder } from "./browser.js";
 import { THOROUGH } from "./depth.js";
 import { pageOf, SITE } from "./site.js";
+import { storeAsReleased, storedWork, waitUntilStored } from "./stored.js";
 import { Student } from "./student.js";
 
 const [browser, site] = await Promise.all([launch(), serveFolder(SITE)]);
@@ -24,6 +24,7 @@ const MY_WORK = `${site.url}en/students/my-work.html`;
 const SCORE = `labkit-progress:/course/:${NAME}`;
 /** Its numbers are too large for JavaScript. */
 const EXPORT = (await readFile(`engine/cli/tests/samples/0.1.0-2718534/browser/${NAME}.labkit.json`, "utf8")).trim();
+const CHANCE = EXPORT.match(/"chance":\d{17,}/)?.[0] ?? assert.fail("the sample has a large seed");
 const SAVED = EXPORT.replace('"20260001"}', '"20260001","secret":18446744073709551615}').replace(
   '"files":{',
   '"files":{".kube/config":{"mode":384,"base64":"a2V5"},',
@@ -49,38 +50,18 @@ async function newStudent(context, serviceWorkers = "block") {
   return student;
 }
 
-/** Fills the storage, and opens My work. @param {Student} student @param {Record<string, string>} local @param {Record<string, string>} work */
+/** Fills the storage as release 0.1.0 did, and opens My work. @param {Student} student @param {Record<string, string>} local @param {Record<string, string>} work */
 async function seed({ page }, local, work = {}) {
   await page.goto(MY_WORK);
   await page.locator(".work-state").first().waitFor({ state: "attached" });
-  /** @param {Record<string, string>[]} values */
-  const write = ([local, work]) =>
-    new Promise((resolve) => {
-      Object.assign(localStorage, local);
-      const opening = indexedDB.open("labkit");
-      opening.onsuccess = () => {
-        const transaction = opening.result.transaction("work", "readwrite");
-        for (const lab in work) transaction.objectStore("work").put(work[lab], [`labkit:/course/${lab}`, "text"]);
-        transaction.oncomplete = resolve;
-      };
-    });
-  await page.evaluate(write, [local, work]);
+  await page.evaluate((local) => void Object.assign(localStorage, local), local);
+  for (const [lab, journal] of Object.entries(work)) await storeAsReleased(page, lab, journal);
   await page.reload();
 }
 
 /** Returns all that the site has stored, except for the owners of the work. @param {Student} student */
-function storage({ page }) {
-  return page.evaluate(async () => {
-    /** @type {unknown[]} */
-    const values = await new Promise((resolve) => {
-      const opening = indexedDB.open("labkit");
-      opening.onsuccess = () => {
-        const reading = opening.result.transaction("work").objectStore("work").getAll();
-        reading.onsuccess = () => resolve(reading.result);
-      };
-    });
-    return { local: { ...localStorage }, work: values.filter((value) => typeof value === "string") };
-  });
+async function storage({ page }) {
+  return { local: await page.evaluate(() => ({ ...localStorage })), work: await storedWork(page) };
 }
 
 /** @param {Student} student @param {string} label */
@@ -191,14 +172,6 @@ test("a lab refuses to import the work of a newer release, and keeps its own", T
   assert.match(await student.download(() => student.choose("Export work")), /color blue/);
 });
 
-test("an export loses the credentials, and keeps every other byte", () => {
-  assert.match(SAVED, /"secret".*\.kube/);
-  assert.equal(exported(SAVED), EXPORT);
-  const snapshot = String.raw`"snapshot":{"secret":[1.0,{"files":"\\\"},:"}]}`;
-  const text = `{"kept":{"secret":1},${snapshot},"files":{".kube/config":{}}}`;
-  assert.equal(exported(text, "kim"), `{"kept":{"student":"kim"},${snapshot}}`);
-});
-
 test("the download has the student's name and the exports, and restores the work", async (context) => {
   const student = await newStudent(context);
   await seed(student, {}, { [NAME]: SAVED, [`other-book/${NAME}`]: SAVED });
@@ -206,8 +179,13 @@ test("the download has the student's name and the exports, and restores the work
   await student.sees(".work-status", "Enter your student ID");
   await student.page.getByLabel("Student ID").fill("a/kim");
   const zip = await fileOf(student, "Download the whole course");
-  const files = Object.entries(unzipSync(zip.buffer)).map(([name, bytes]) => [name, Buffer.from(bytes).toString()]);
-  assert.deepEqual([zip.name, files], ["a_kim.zip", [[`${NAME}.labkit.json`, EXPORT]]]);
+  const files = unzipSync(zip.buffer);
+  assert.deepEqual([zip.name, Object.keys(files)], ["a_kim.zip", [`${NAME}.labkit.json`]]);
+  const exported = Buffer.from(files[`${NAME}.labkit.json`]).toString();
+  assert.match(SAVED, /"secret".*\.kube/);
+  assert.doesNotMatch(exported, /secret|\.kube/);
+  assert.ok(exported.includes(CHANCE));
+  assert.deepEqual({ ...JSON.parse(exported), history: "" }, { ...JSON.parse(EXPORT), history: "" });
   await student.sees(".work-state", "Student ID: 20260001");
   await isAccessible(student);
 
@@ -215,10 +193,10 @@ test("the download has the student's name and the exports, and restores the work
   await seed(other, {});
   await upload(other, zip);
   await other.sees(".work-status", "1 lab was restored");
-  assert.deepEqual((await storage(other)).work, [EXPORT]);
+  assert.deepEqual((await storage(other)).work, [JSON.parse(exported).history]);
 });
 
-test("a backup restores everything, and replaces other work only if the student chooses that", async (context) => {
+test("a backup restores everything, and asks before it adds the work of another ID", async (context) => {
   const [student, other] = [await newStudent(context), await newStudent(context)];
   const local = {
     [SCORE]: "7 10 1700000000000",
@@ -235,27 +213,54 @@ test("a backup restores everything, and replaces other work only if the student 
   assert.deepEqual(await storage(other), { local: {}, work: [] });
   await upload(other, backup);
   await other.sees(".work-status", "3 labs were restored");
-  const original = await storage(student);
-  assert.deepEqual(await storage(other), original);
-
-  await seed(
-    other,
-    { [SCORE]: "9 10 1800000000000", "labkit-student:/course/": "lee" },
-    { [NAME]: SAVED.replace("71209", "99999") },
+  const restored = await storage(other);
+  assert.deepEqual(restored.local, local);
+  assert.deepEqual(
+    restored.work.map((lines) => lines.includes(CHANCE)),
+    [true, true],
   );
+
+  await seed(other, { [SCORE]: "9 10 1800000000000", "labkit-student:/course/": "lee" });
   const newer = await storage(other);
   await upload(other, backup);
-  await other.sees(".work-differences", /9 \/ 10.*7 \/ 10/);
+  await other.sees("dialog", /20260001.*lee/);
   await isAccessible(other);
-  await other.press("Restore");
+  await other.page.keyboard.press("Enter");
+  await other.sees(".work-status", "Nothing was changed");
+  await upload(other, backup);
+  await other.press("This is my work");
   await other.sees(".work-status", "3 labs are unchanged");
   assert.deepEqual(await storage(other), newer);
-  await upload(other, backup);
-  await other.sees(".work-differences", "lee");
-  for (const choice of await other.page.getByLabel("The file").all()) await choice.check();
-  await other.press("Restore");
-  await other.sees(".work-status", "1 lab was restored");
-  assert.deepEqual(await storage(other), original);
+});
+
+test("a backup is merged with the work that the browser has", THOROUGH, async (context) => {
+  const [home, school] = [await newStudent(context), await newStudent(context)];
+  await home.start(RELEASED_LAB);
+  await home.run("echo home > note; kubectl run web --image=nginx");
+  await home.sees(".lab-points", "3 / 10");
+  await waitUntilStored(home.page, /"points":3/);
+  await home.page.goto(MY_WORK);
+  await school.start(RELEASED_LAB);
+  await school.run("echo school > note; kubectl run other --image=nginx");
+  await waitUntilStored(school.page, /kubectl run other/);
+  await school.page.goto(MY_WORK);
+  await upload(school, await fileOf(home, "Make a backup"));
+  await school.sees(".work-status", "1 lab was restored");
+  await school.sees(".session li", "3 / 10");
+  await school.page.goto(RELEASED_LAB);
+  await school.waitForPrompt();
+  await school.run("echo $(cat note note.restored) $(kubectl get pods -o name)");
+  await school.reads(/^school home pod\/other/);
+  await school.press("History");
+  await school.sees(".lab-attempts button", /kubectl run web.*Counts/);
+});
+
+test("the download names a lab whose work is unreadable, and has the others", THOROUGH, async (context) => {
+  const student = await newStudent(context);
+  await seed(student, { "labkit-student:/course/": "kim" }, { [NAME]: SAVED, "run-a-pod": "{" });
+  const zip = await fileOf(student, "Download the whole course");
+  assert.deepEqual(Object.keys(unzipSync(zip.buffer)), [`${NAME}.labkit.json`]);
+  await student.sees(".work-status.failed", "run-a-pod is not in the file");
 });
 
 test("lost work is reported and keeps its score, and the risk is mentioned once", THOROUGH, async (context) => {
@@ -298,7 +303,10 @@ test(
     await student.choose("Copy a link");
     await student.sees("dialog", "on the clipboard");
     const link = await student.page.getByLabel("Link", { exact: true }).inputValue();
-    assert.doesNotMatch(inflateSync(Buffer.from(link.split("=")[1], "base64url")).toString(), /"secret"|\.kube/);
+    assert.doesNotMatch(
+      inflateSync(Buffer.from(link.split("=")[1], "base64url")).toString(),
+      /"secret"|\.kube|"history"/,
+    );
     await student.page.close();
 
     const drafts = { [`labkit:/course/${NAME}:drafts`]: '[["note",{"text":"own"}]]' };

@@ -31,6 +31,17 @@ async function start() {
   await student.sees(".lab-points", "6 / 10");
 }
 
+async function aCommandIsUndone() {
+  await student.run("kubectl scale deployment web --replicas=7");
+  await student.restart(() => student.press(/^Undo: kubectl scale/));
+  await student.reads(/^Undid.* kubectl scale/);
+  await student.sees(".lab-points", "6 / 10");
+  await student.press("History");
+  await student.sees(".lab-attempts button", /--replicas=7.*Undone/);
+  await page.keyboard.press("Escape");
+  await page.locator(".xterm").click();
+}
+
 async function markupStaysText() {
   const markup = "<img src=x>";
   await student.run(`echo 'a: ${markup}' | tee '${markup}.yaml'`);
@@ -110,6 +121,7 @@ async function anInterruptedEditSurvivesAReload() {
 
 try {
   await start();
+  await aCommandIsUndone();
   await markupStaysText();
   await filesKeepTheirBytes();
   await endlessOutputCanBeInterrupted();

@@ -42,9 +42,9 @@ export function pageOf(folder) {
  * @param {string} lab @param {string} submission
  * @returns {Promise<{ points: number, pointsMax: number }>}
  */
-export async function grade(lab, submission) {
+export async function grade(lab, submission, file = "submission.yaml") {
   const home = await mkdtemp(join(tmpdir(), "labkit-"));
-  await writeFile(join(home, "submission.yaml"), submission);
+  await writeFile(join(home, file), submission);
   const options = { cwd: home, env: { HOME: home }, maxBuffer: 2 ** 28 };
   // The exit code is 1 if points are missing.
   const { stdout } = await promisify(execFile)(labkit, ["run", lab, "--submission", ".", "--json"], options).catch(

@@ -25,6 +25,20 @@ export class Student {
     return this.page.locator(".lab-bar:not([inert]) [aria-selected=true][data-state=prompt]").waitFor();
   }
 
+  /** Waits until an action has restarted the lab. @param {() => Promise<unknown>} action */
+  async restart(action) {
+    const cover = await this.page.locator(".lab-cover").evaluateHandle((/** @type {HTMLElement} */ cover) => {
+      const state = { wasLifted: false };
+      new MutationObserver(() => Object.assign(state, { wasLifted: cover.hidden })).observe(cover, {
+        attributes: true,
+      });
+      return state;
+    });
+    await action();
+    await this.page.waitForFunction((state) => state.wasLifted, cover);
+    await this.waitForPrompt();
+  }
+
   /** Waits until an element contains a text. @param {string} selector @param {string | RegExp} hasText */
   sees(selector, hasText) {
     return this.page.locator(`${selector} >> visible=true`).filter({ hasText }).first().waitFor();

@@ -6,10 +6,12 @@ import { after, test } from "node:test";
 import { launch, serveFolder } from "./browser.js";
 import { THOROUGH } from "./depth.js";
 import { pageOf, SITE } from "./site.js";
+import { storeAsReleased, waitUntilStored } from "./stored.js";
 import { Student } from "./student.js";
 
 const [browser, site] = await Promise.all([launch(), serveFolder(SITE)]);
 const LAB = `${site.url}en/${pageOf("session-2/kill-the-leader")}`;
+const RELEASED = readFileSync("engine/cli/tests/samples/0.1.0-2718534/browser/kill-the-leader.labkit.json", "utf8");
 after(() => {
   site.close();
   return browser.close();
@@ -36,17 +38,7 @@ async function work(student) {
 }
 
 /** Waits until the browser has stored the last change of `work`. @param {Student} student */
-async function saved({ page }) {
-  const read = () =>
-    new Promise((resolve) => {
-      const opening = indexedDB.open("labkit");
-      opening.onsuccess = () => {
-        const reading = opening.result.transaction("work").objectStore("work").getAll();
-        reading.onsuccess = () => resolve(reading.result.join());
-      };
-    });
-  while (!/"[^"]*note"/.test(String(await page.evaluate(read)))) await page.waitForTimeout(100);
-}
+const saved = ({ page }) => waitUntilStored(page, /"path":"note"/);
 
 /** @param {Student} student */
 async function hasWork(student) {
@@ -71,22 +63,52 @@ test("work survives a reload and a crash", async (context) => {
 
 test("work that release 2718534 stored in the browser is continued", THOROUGH, async (context) => {
   const student = await newStudent(context);
-  const text = readFileSync("engine/cli/tests/samples/0.1.0-2718534/browser/kill-the-leader.labkit.json", "utf8");
   // The page of a lab would create the database.
   await student.page.goto(`${site.url}en/glossary.html`);
-  /** @param {string} text */
-  const store = (text) =>
-    new Promise((resolve) => {
-      localStorage.setItem("labkit-student", "20260001");
-      const opening = indexedDB.open("labkit", 1);
-      opening.onupgradeneeded = () =>
-        opening.result.createObjectStore("work").put(text, ["labkit:/course/kill-the-leader", "text"]);
-      opening.onsuccess = resolve;
-    });
-  await student.page.evaluate(store, text);
+  await student.page.evaluate(() => localStorage.setItem("labkit-student", "20260001"));
+  await storeAsReleased(student.page, "kill-the-leader", RELEASED);
   await student.start(LAB);
   await student.run("history");
   await student.reads("labkit answer outage 1.5");
+});
+
+test("a tab of release 0.1.0 that is still open adds its work, and destroys none", THOROUGH, async (context) => {
+  const student = await newStudent(context);
+  await work(student);
+  await saved(student);
+  const later = JSON.stringify(new Date(Date.now() + 1000));
+  await storeAsReleased(student.page, "kill-the-leader", RELEASED.replace(/"at":"[^"]*"/, `"at":${later}`));
+  await student.restart(() => student.press("Continue here"));
+  await student.run("history");
+  await student.reads("labkit answer outage 1.5");
+  await student.press("History");
+  await student.page.locator(".lab-attempts summary", { hasText: "Attempt 1" }).click();
+  await student.restart(() => student.press(/etcdctl put color blue/));
+  await hasWork(student);
+});
+
+test("a damaged journal is exported before the lab starts without it", THOROUGH, async (context) => {
+  const student = await newStudent(context);
+  await student.page.goto(LAB);
+  await storeAsReleased(student.page, "kill-the-leader", RELEASED.slice(0, 200));
+  await student.page.locator(".lab-start > button").click();
+  assert.equal(await student.download(() => student.press("Export it and start over")), RELEASED.slice(0, 200));
+  await waitUntilStored(student.page, /"entry"/);
+  await student.page.reload();
+  await student.waitForPrompt();
+});
+
+test("work is stored again if the site's data is cleared while the lab runs", THOROUGH, async (context) => {
+  const student = await newStudent(context);
+  await work(student);
+  await saved(student);
+  await student.page.evaluate(
+    () => new Promise((resolve) => indexedDB.deleteDatabase("labkit").addEventListener("success", resolve)),
+  );
+  await student.run("etcdctl put shape round");
+  await waitUntilStored(student.page, /shape round/);
+  await student.page.reload();
+  await hasWork(student);
 });
 
 test("a cleared screen stays clear when a wide table stops the wrapping", THOROUGH, async (context) => {
@@ -146,20 +168,58 @@ for (const [state, prepare, message] of /** @type {const} */ ([
   });
 }
 
+test(
+  "a storage that fills up loses its checkpoint first, and later gets all that it refused",
+  THOROUGH,
+  async (context) => {
+    const student = await newStudent(context);
+    const { page } = student;
+    await student.start(LAB);
+    // Chromium notices a new quota only after a while, so the test refuses the writes itself.
+    const storage = await page.evaluateHandle(() => {
+      const state = { full: "until the checkpoint is dropped" };
+      const { put } = IDBObjectStore.prototype;
+      const { deleteDatabase } = IDBFactory.prototype;
+      /** @param {unknown} value @param {IDBValidKey} [key] */
+IDBObjectStore.prototype.put = function (value, key) {
+        if (state.full) throw new DOMException("", "QuotaExceededError");
+        return put.call(this, value, key);
+      };
+      /** @param {string} name */
+IDBFactory.prototype.deleteDatabase = function (name) {
+        if (name === "labkit-checkpoint" && state.full !== "for good") state.full = "";
+        return deleteDatabase.call(this, name);
+      };
+      return state;
+    });
+    await student.run("echo sky > note");
+    await saved(student);
+    assert.equal(await page.locator(".lab-notice", { hasText: /storage is full|saved again/ }).count(), 0);
+    await storage.evaluate((state) => Object.assign(state, { full: "for good" }));
+    await student.run("etcdctl put color blue");
+    await student.sees(".lab-notice", "storage is full");
+    await student.choose("Stop");
+    await student.press("Continue the lab");
+    await hasWork(student);
+    await storage.evaluate((state) => Object.assign(state, { full: "" }));
+    await student.sees(".lab-notice", "saved again");
+    await page.reload();
+    await hasWork(student);
+  },
+);
+
 test("a reset can be undone", THOROUGH, async (context) => {
   const student = await newStudent(context);
   await work(student);
   await student.choose("Reset…");
-  await student.press("Reset everything");
-  await student.reads("new shell");
+  await student.restart(() => student.press("Reset everything"));
   await student.run("clear; echo keys $(etcdctl get color | wc -l)");
   await student.reads(/^keys 0/);
-  await student.press("Undo");
-  await student.reads("new shell");
+  await student.restart(() => student.press(/^Undo: /));
   await hasWork(student);
 });
 
-test("work in a task that a new edition lacks is exported before it is replaced", THOROUGH, async (context) => {
+test("work in a task that a new edition lacks is exported, and stays in the history", THOROUGH, async (context) => {
   const student = await newStudent(context);
   await work(student);
   await saved(student);
@@ -172,6 +232,7 @@ test("work in a task that a new edition lacks is exported before it is replaced"
   await student.page.reload();
   assert.match(await student.download(() => student.press("Export it and start over")), /note/);
   await student.waitForPrompt();
+  assert.match(await student.download(() => student.choose("Export work")), /color blue/);
 });
 
 test("a download that has failed can be repeated", THOROUGH, async (context) => {

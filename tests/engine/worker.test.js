@@ -57,7 +57,7 @@ function run(page, lab, command = "", expected = "~# ") {
             }
           },
         });
-        send({ type: "start", lab, language: "en" });
+        send({ type: "start", lab, language: "en", computer: "browser" });
       });
     },
     { script: "/course/assets/engine/connect.js", lab, command, expected, timeout: TIMEOUT_MS },

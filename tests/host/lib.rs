@@ -6,6 +6,7 @@
 mod depth;
 mod golden;
 pub mod masks;
+pub mod typescript;
 
 use std::env;
 use std::ffi::OsStr;

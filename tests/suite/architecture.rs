@@ -13,6 +13,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("flags", &["sim"]),
     ("text", &["placeholders"]),
     ("templates", &["text"]),
+    ("work", &["text"]),
     ("api", &["sim"]),
     ("etcd", &["sim", "flags"]),
     ("client", &["api", "sim"]),
@@ -50,14 +51,17 @@ const LAYERS: &[(&str, &[&str])] = &[
         ],
     ),
     ("why", &["cluster", "kinds", "api", "sim", "text"]),
-    ("lab", &["cluster", "why", "api", "sim", "flags", "expr", "text"]),
+    ("lab", &["work", "cluster", "why", "api", "sim", "flags", "expr", "text"]),
     ("book", &["lab", "sim", "templates"]),
-    ("live", &["lab", "cluster", "sim"]),
-    ("grader", &["lab", "sim", "templates"]),
-    ("class", &["grader", "lab"]),
+    ("live", &["work", "lab", "cluster", "sim"]),
+    ("grader", &["work", "lab", "sim", "templates"]),
+    ("class", &["work", "grader", "lab"]),
     ("stamp", &[]),
     ("web", &["stamp", "live", "lab", "sim"]),
-    ("cli", &["stamp", "book", "live", "class", "grader", "lab", "cluster", "kubectl", "sim", "flags"]),
+    (
+        "cli",
+        &["work", "stamp", "book", "live", "class", "grader", "lab", "cluster", "kubectl", "sim", "flags"],
+    ),
 ];
 
 fn dependencies(manifest: &str) -> BTreeSet<String> {

@@ -1,4 +1,4 @@
-//! Runs the fuzz targets of `labkit-api` on their corpora, as regression tests. The other crates replay their own.
+//! Runs the fuzz targets of `labkit-api` and `labkit-work` on their corpora, as regression tests. The other crates replay their own.
 
 #[path = "../fuzz/src/patches.rs"]
 mod patches;
@@ -6,6 +6,8 @@ mod patches;
 mod selectors;
 #[path = "../fuzz/src/strategic_merge.rs"]
 mod strategic_merge;
+#[path = "../fuzz/src/work.rs"]
+mod work;
 
 /// Runs a target on each file of its corpus.
 #[track_caller]
@@ -23,4 +25,9 @@ fn the_corpora_of_selectors_and_patches_cause_no_failure() {
     replay("selectors", selectors::run);
     replay("patches", patches::run);
     replay("strategic_merge", strategic_merge::run);
+}
+
+#[test]
+fn the_corpus_of_work_causes_no_failure() {
+    replay("work", work::run);
 }

@@ -1,4 +1,4 @@
-// The reader's points in each lab. They are kept in local storage, and shown in the contents and the table of labs.
+// The reader's best points in each lab. They are kept in local storage, and shown in the contents and the table of labs.
 
 import { storagePath } from "./membership.js";
 import { t } from "./messages.js";
@@ -57,7 +57,7 @@ export const isDone = (progress) => progress !== null && progress.points >= prog
  */
 export function recordProgress(lab, points, pointsMax, gaveUp = false) {
   const old = progressOf(lab);
-  const score = old?.isOfLostWork && old.points > points && old.pointsMax === pointsMax ? old : { points, pointsMax };
+  const score = old && old.points > points && old.pointsMax === pointsMax ? old : { points, pointsMax };
   storeProgress(lab, { ...score, changed: Date.now(), gaveUp: gaveUp || Boolean(old?.gaveUp) });
 }
 

@@ -8,11 +8,10 @@ const TIMEOUT_MS = 10_000;
 const BYTES_PER_MS = 20;
 
 export class RequestError extends Error {
-  /** @param {string} message @param {number} status 0 if no class server has answered. @param {string} [revision] */
-  constructor(message, status, revision) {
+  /** @param {string} message @param {number} status 0 if no class server has answered. */
+  constructor(message, status) {
     super(message);
     this.status = status;
-    this.revision = revision;
   }
 }
 
@@ -25,16 +24,17 @@ const unreachable = () => new RequestError(t("The class server cannot be reached
  * Sends a request, and rejects with a `RequestError` unless it succeeds.
  * @param {string} token @param {string} path @param {RequestInit & { body?: string }} [options]
  */
-export async function request(token, path, options = {}) {
+export async function request(token, path, options = {}, type = "application/json") {
   const response = await fetch(new URL(`class/${path}`, classUrl), {
-    headers: { Authorization: `Bearer ${token}`, "Accept-Language": language, "Content-Type": "application/json" },
+    headers: { Authorization: `Bearer ${token}`, "Accept-Language": language, "Content-Type": type },
     cache: "no-store",
     signal: AbortSignal.timeout(TIMEOUT_MS + Math.ceil((options.body?.length ?? 0) / BYTES_PER_MS)),
     ...options,
   }).catch(() => Promise.reject(unreachable()));
   if (response.ok) return response;
-  const { error, revision } = await read(response);
-  throw error || revision ? new RequestError(error, response.status, revision) : unreachable();
+  /** @type {Partial<import("./protocol").Refused>} */
+  const { error } = await read(response);
+  throw error ? new RequestError(error, response.status) : unreachable();
 }
 
 /** A proxy or a network's login page answers with something other than JSON. @param {Response} response */

@@ -7,7 +7,7 @@ import { button, openDialog } from "../lab/controls.js";
 import { form, formatTime, linkField, redraw } from "./parts.js";
 import { byName, isPresent, MARKS } from "./staff.js";
 
-/** @import { WallLab, WallStudent } from "./replies" */
+/** @import { WallLab, WallStudent } from "./protocol" */
 /** @import { Staff } from "./staff.js" */
 
 const MINUTE_MS = 60_000;
@@ -166,7 +166,7 @@ function describe(staff, student) {
       }),
     work && t("Last received: {time}", { time: formatTime(work.received) }),
     work?.isLate && t("Sent too late"),
-    work?.otherVersions && t("Other versions on the server: {count}", { count: work.otherVersions }),
+    work?.otherVersions && t("Attempts: {count}", { count: work.otherVersions + 1 }),
   ];
   return facts.flatMap((fact) => (fact ? [element("li", {}, fact)] : []));
 }
@@ -185,6 +185,7 @@ export function showStudent(staff, key) {
   };
   /** @param {string} path @param {string} text */
   const showLink = async (path, text) => {
+    /** @type {import("./protocol").Link} */
     const { link } = await staff.post(path, { key });
     result.replaceChildren(element("p", {}, text), linkField(link));
   };

@@ -60,7 +60,7 @@ export class Lanes {
     this.#fitted = shape;
   }
 
-  /** @param {import("./replies").WallStudent} student */
+  /** @param {import("./protocol").WallStudent} student */
   #rank(student) {
     if (student.secondsWithHand !== null) return 0;
     return this.#staff.isStuck(student) ? 1 : isPresent(student) ? 2 : 3;

@@ -1,146 +1,148 @@
-// Sends the member's saved work to the class server. A receipt is stored beside the work of each lab, so any page of the
-// book can send any lab, also after a reload.
+// Sends the member's work to the class server: the lines that are new since the last receipt, or all of them if the server
+// asks. Counterpart: `engine/class/src/work`.
 
 import { member } from "../book/membership.js";
 import { isDrill } from "../engine/edition.js";
-import { keyOf, transact } from "../lab/storage.js";
-import { RequestError, read, request } from "./api.js";
+import { messageOf } from "../lab/controls.js";
+import { keyOf, listWork, readWork, textOf } from "../lab/storage.js";
+import { read, request, statusOf } from "./api.js";
+import { readReceipts, writeReceipt } from "./receipts.js";
+
+/** @import { Acknowledgement, JournalStored, Pulse } from "./protocol" */
+/** @import { RecordsReceipt } from "./receipts.js" */
+/** @import { StoredWork } from "../lab/storage.js" */
 
 /**
- * @typedef {object} Receipt
- * @property {string} [revision] The server's revision that the work continues.
- * @property {string} [sent] The text for which the server has last replied.
- * @property {string} [sending] It is repeated until a reply arrives, from whichever tab. Otherwise, a lost reply would
- *   make this computer's own revision look like that of another one.
- * @property {string} [conflict] The revision of another computer. Nothing is sent until the student has chosen.
- * @property {boolean} [replaces] The student has chosen this computer's work.
- * @property {boolean} [isLate]
- * @property {string} [refusal] Why the server will never accept `sent`.
- * @typedef {{ text?: string, receipt: Receipt }} Entry
- * @typedef {"saved" | "waiting" | "conflict" | "late" | "refused"} State
+ * @typedef {import("../lab/storage.js").Head & import("./receipts.js").Receipts} Entry
+ * @typedef {"saved" | "waiting" | "late" | "refused"} State
  */
 
 const TOKEN = member?.token ?? "";
-const RECEIPT = "receipt";
+const RECORDS_TYPE = "application/jsonl";
 
-/** The labs of this page. Their work is sent from memory if the browser cannot store it. @type {Map<string, import("../lab/storage.js").SavedWork>} */
+/** @type {Entry} */
+export const NO_WORK = { revision: 0, records: {}, journal: {} };
+
+/** The labs of this page. Their work is sent from memory if the browser cannot store it. @type {Map<string, StoredWork>} */
 export const openWork = new Map();
-/** @type {Map<string, Receipt>} */
-const unstoredReceipts = new Map();
+
+/** The labs whose work on the server has changed since its last reply. It may have lost something. @type {Set<string>} */
+const unconfirmed = new Set();
+
+/** Whether the same request would be refused again. @param {unknown} error */
+const isFinal = (error) => [400, 404, 413].includes(statusOf(error));
+
+/** The playground and the drills are not part of a class. @param {string} lab */
+export const isClassLab = (lab) => /^[^/:]+$/.test(lab) && !isDrill(lab);
+
+/** @param {Entry} entry */
+const hasUnsentLines = ({ revision, records }) => revision > (records.refusal?.revision ?? records.sent ?? 0);
+
+/** Returns the oldest first: the student may have reset the lab in between. @param {Entry} entry */
+function unsentJournals({ released, journal }) {
+  const texts = new Set([journal.sending ?? "", released ?? ""]);
+  return [...texts].filter((text) => text !== "" && text !== journal.sent);
+}
+
+/** @param {Entry} entry */
+export const refusalOf = ({ released, records, journal }) =>
+  records.refusal?.message ?? (released ? journal.refusal : undefined);
 
 /** @param {Entry} entry @returns {State} */
-export function stateOf({ text, receipt }) {
-  if (receipt.conflict) return "conflict";
-  if (receipt.sending || (text && text !== receipt.sent)) return "waiting";
-  if (receipt.refusal) return "refused";
-  return receipt.isLate ? "late" : "saved";
+export function stateOf(entry) {
+  if (hasUnsentLines(entry) || unsentJournals(entry).length > 0) return "waiting";
+  if (refusalOf(entry)) return "refused";
+  return (entry.records.reply ?? entry.journal).isLate ? "late" : "saved";
 }
 
 /** Whether the server has the work. @param {Entry} entry */
 export const isDelivered = (entry) => ["saved", "late"].includes(stateOf(entry));
 
-/** @param {string} lab @param {string} [text] @param {Receipt} [receipt] @returns {Entry} */
-function entryOf(lab, text, receipt) {
-  const work = openWork.get(lab);
-  return { text: work?.isUnsaved ? work.text : text, receipt: unstoredReceipts.get(lab) ?? receipt ?? {} };
-}
-
-/** Selects all records whose first key begins with a text. @param {string} prefix */
-export const recordsBelow = (prefix) => IDBKeyRange.bound([prefix], [`${prefix}\uffff`]);
-
-/** Returns the labs that have work in this browser. The playground and the drills are not part of a class. */
-export async function listEntries(prefix = keyOf(null)) {
-  /** @type {Map<string, Record<string, any>>} */
-  const records = new Map([...openWork.keys()].map((lab) => [lab, {}]));
-  await transact((store) => {
-    const [keys, values] = [store.getAllKeys(recordsBelow(prefix)), store.getAll(recordsBelow(prefix))];
-    values.onsuccess = () => {
-      for (const [index, [key, part]] of /** @type {string[][]} */ (keys.result).entries()) {
-        const lab = key.slice(prefix.length);
-        records.set(lab, { ...records.get(lab), [part]: values.result[index] });
-      }
-    };
-  }).catch(() => {});
-  const labs = [...records].filter(([lab]) => /^[^/:]+$/.test(lab) && !isDrill(lab));
-  const entries = labs.map(([lab, parts]) => /** @type {const} */ ([lab, entryOf(lab, parts.text, parts[RECEIPT])]));
-  return new Map(entries.filter(([, { text }]) => text));
-}
-
-/**
- * Changes an entry in one transaction, and returns the result.
- * @param {string} lab @param {(entry: Entry) => Partial<Entry> | false} change
- */
-export async function update(lab, change) {
-  /** @type {Entry | undefined} */
-  let result;
-  try {
-    await transact((store) => {
-      const [text, receipt] = [store.get([keyOf(lab), "text"]), store.get([keyOf(lab), RECEIPT])];
-      receipt.onsuccess = () => {
-        const entry = entryOf(lab, text.result, receipt.result);
-        const changes = change(entry) || {};
-        result = { ...entry, ...changes };
-        if (changes.text) store.put(changes.text, [keyOf(lab), "text"]);
-        if (changes.receipt || unstoredReceipts.has(lab)) store.put(result.receipt, [keyOf(lab), RECEIPT]);
-      };
-    });
-    unstoredReceipts.delete(lab);
-  } catch {
-    result ??= { ...entryOf(lab), ...change(entryOf(lab)) };
-    unstoredReceipts.set(lab, result.receipt);
+/** Returns the labs that have work in this browser. @returns {Promise<Map<string, Entry>>} */
+export async function listEntries() {
+  /** @type {Map<string, import("../lab/storage.js").Head>} */
+  const heads = await listWork().catch(() => new Map());
+  for (const [lab, { revision, released }] of openWork) {
+    if (revision > (heads.get(lab)?.revision ?? 0)) heads.set(lab, { revision, released });
   }
-  return /** @type {Entry} */ (result);
+  const labs = [...heads].filter(([lab]) => isClassLab(lab));
+  const receipts = await readReceipts(labs.map(([lab]) => lab));
+  return new Map(labs.map(([lab, head], index) => [lab, { ...head, ...receipts[index] }]));
 }
 
-/** Sends the work of a lab if it has changed. Rejects if that has to be tried again. @param {string} lab */
-export async function send(lab) {
-  // The first round may only repeat an earlier request.
-  for (let round = 0; round < 2; round++) {
-    const { receipt } = await update(
-      lab,
-      (entry) =>
-        stateOf(entry) === "waiting" &&
-        !entry.receipt.sending && { receipt: { ...entry.receipt, sending: entry.text } },
-    );
-    if (!receipt.sending) return;
-    const next = await put(lab, receipt);
-    const isCurrent = (/** @type {Receipt} */ { sending, revision }) =>
-      sending === receipt.sending && revision === receipt.revision;
-    await update(lab, (entry) => isCurrent(entry.receipt) && { receipt: next });
+/** Compares a pulse with the receipts from before it. @param {Pulse} pulse @param {Map<string, Entry>} entries */
+export async function compareReceipts(pulse, entries) {
+  for (const [lab, entry] of entries) {
+    if (!isDelivered(entry)) continue;
+    const revision = pulse.records?.[lab] ?? null;
+    if (entry.records.reply && entry.records.reply.revision !== revision) unconfirmed.add(lab);
+    if (entry.released && revision === null) await writeReceipt(lab, "journal", {});
   }
 }
 
-/**
- * Returns the next receipt. With `keepalive`, the request outlives the page.
- * @param {string} lab @param {Receipt} receipt @returns {Promise<Receipt>}
- */
-export async function put(lab, { revision, sent, sending, replaces }, keepalive = false) {
-  const query = revision ? `?base=${encodeURIComponent(revision)}${replaces ? "&replace=true" : ""}` : "";
+/** Makes the next request send all lines of a lab. @param {string} lab */
+export const markAllUnsent = (lab) => writeReceipt(lab, "records", {});
+
+/** Sends what the server may lack. Rejects if that has to be tried again. @param {string} lab @param {Entry} entry */
+export async function send(lab, entry) {
+  await sendJournals(lab, entry);
+  if (!hasUnsentLines(entry) && !unconfirmed.has(lab)) return;
+  const open = openWork.get(lab);
+  const work = open && open.revision >= entry.revision ? open : await readWork(keyOf(lab));
+  await sendLines(lab, work, entry.records);
+  unconfirmed.delete(lab);
+}
+
+/** @param {string} lab @param {StoredWork} work @param {RecordsReceipt} receipt @returns {Promise<void>} */
+async function sendLines(lab, work, receipt) {
+  // A running lab goes on saving while the request is under way.
+  const { revision } = work;
+  /** @type {Acknowledgement} */
+  let reply;
   try {
-    const reply = await read(await request(TOKEN, `work/${lab}${query}`, { method: "PUT", body: sending, keepalive }));
-    return { revision: reply.revision, sent: sending, isLate: reply.isLate };
+    reply = await postLines(lab, work, receipt);
   } catch (error) {
-    if (!(error instanceof RequestError)) throw error;
-    if (error.status === 409) {
-      // A lab also saves while it is only open. The student then has nothing to choose from.
-      const isIdle = actionsIn(sending) === actionsIn(sent);
-      return isIdle ? { revision, sent: sending } : { revision, conflict: error.revision };
+    if (!isFinal(error)) throw error;
+    return writeReceipt(lab, "records", { ...receipt, refusal: { revision, message: messageOf(error) } });
+  }
+  if (!reply.needsAll) return writeReceipt(lab, "records", { sent: revision, reply });
+  await markAllUnsent(lab);
+  return sendLines(lab, work, {});
+}
+
+/**
+ * Sends the lines that a receipt does not cover. With `keepalive`, the request outlives the page.
+ * @param {string} lab @param {StoredWork} work @param {RecordsReceipt} receipt @returns {Promise<Acknowledgement>}
+ */
+export async function postLines(lab, work, { sent, reply }, { keepalive = false } = {}) {
+  const base = reply?.revision;
+  const body = textOf(work, base ? sent : 0);
+  const options = { method: "POST", body, keepalive };
+  return read(await request(TOKEN, `records/${lab}${queryOf(base)}`, options, RECORDS_TYPE));
+}
+
+/** Sends the work that a page of release 0.1.0 has left unsent. @param {string} lab @param {Entry} entry */
+async function sendJournals(lab, entry) {
+  let { revision } = entry.journal;
+  for (const body of unsentJournals(entry)) {
+    try {
+      /** @type {JournalStored} */
+      const reply = await read(await request(TOKEN, `work/${lab}${queryOf(revision)}`, { method: "PUT", body }));
+      revision = reply.revision;
+      await writeReceipt(lab, "journal", { revision, sent: body, isLate: reply.isLate });
+    } catch (error) {
+      if (!isFinal(error)) throw error;
+      await writeReceipt(lab, "journal", { revision, sent: body, refusal: messageOf(error) });
     }
-    if ([400, 404, 413].includes(error.status)) return { revision, replaces, sent: sending, refusal: error.message };
-    throw error;
   }
 }
 
-/** Returns what the student has done in a journal, without any times. @param {string} [journal] */
-function actionsIn(journal = "{}") {
-  const { snapshot: { steps = [], answers = {}, hints = [], tasks = [0] } = {}, files = {} } = JSON.parse(journal);
-  const actions = steps.map((/** @type {{ step: unknown }} */ { step }) => step);
-  return JSON.stringify([actions, answers, hints, tasks.length, { ...files, ".kube/config": undefined }]);
-}
+/** @param {string | null | undefined} base */
+const queryOf = (base) => (base ? `?base=${encodeURIComponent(base)}` : "");
 
-/** Returns the server's work. @param {string} lab */
-export async function fetchWork(lab) {
-  const response = await request(TOKEN, `work/${lab}`);
-  const revision = response.headers.get("X-Revision");
-  return revision ? { revision, text: await response.text() } : null;
+/** Returns the server's lines, or `undefined` if a network's login page has answered. @param {string} lab */
+export async function fetchLines(lab) {
+  const response = await request(TOKEN, `records/${lab}`);
+  if (!response.headers.get("Content-Type")?.startsWith(RECORDS_TYPE)) return undefined;
+  return new Set((await response.text()).split("\n").filter(Boolean));
 }

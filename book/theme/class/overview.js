@@ -5,9 +5,10 @@ import { localized, plural, t } from "../book/messages.js";
 import { bookUrl, element, store } from "../book/page.js";
 import { lacksEngine } from "../engine/edition.js";
 import { button, openDialog, prose } from "../lab/controls.js";
-import { keyOf, transact } from "../lab/storage.js";
+import { mergeWork } from "../lab/saved-work.js";
+import { copiesOf, deleteWork, keyOf, listWork, readWork, transact } from "../lab/storage.js";
 import { missingEngineNotice } from "../lab/unavailable.js";
-import { isDelivered, listEntries, recordsBelow, stateOf, update } from "./outbox.js";
+import { isClassLab, isDelivered, listEntries, markAllUnsent, NO_WORK, stateOf } from "./outbox.js";
 import { examBook, form, formatTime, linkField, linkToLab, redraw } from "./parts.js";
 import { follow, sendWork, status } from "./pulse.js";
 import { examAction, REVOKED, STATES } from "./student.js";
@@ -77,10 +78,10 @@ function list(title, rows) {
 }
 
 function describeClass() {
-  const { exams = [], announcements = [], work = {} } = status.pulse ?? {};
+  const { exams = [], announcements = [], records } = status.pulse ?? {};
   const problem = status.isRevoked ? REVOKED : status.problems.work || status.problems.pulse;
-  const labs = [...new Set([...Object.keys(work), ...status.entries.keys()])].map((lab) => {
-    const [label, kind] = STATES[stateOf(status.entries.get(lab) ?? { receipt: {} })];
+  const labs = [...new Set([...Object.keys(records ?? {}), ...status.entries.keys()])].map((lab) => {
+    const [label, kind] = STATES[stateOf(status.entries.get(lab) ?? NO_WORK)];
     const [page, exam] = [linkToLab(lab), exams.find((exam) => exam.lab === lab)];
     const href = page?.getAttribute("href") ?? `${examBook(lab)}#exam`;
     const title = exam ? localized(exam.title) : (page?.textContent ?? lab);
@@ -107,19 +108,18 @@ function describeClass() {
 
 /** On a shared computer, work from before joining may be somebody else's, so the student decides. @param {HTMLElement} place */
 async function offerGuestWork(place) {
-  const own = await listEntries();
-  const labs = [...(await listEntries(GUEST_PREFIX))].filter(([lab]) => !own.has(lab));
+  const guestWork = await listWork(GUEST_PREFIX).catch(() => new Map());
+  const labs = [...guestWork.keys()].filter(isClassLab);
   if (labs.length === 0) return;
   const adopt = async () => {
-    for (const [lab, { text }] of labs) await update(lab, (entry) => !entry.text && { text });
-    const adopted = await listEntries();
-    await transact((records) => {
-      for (const [lab] of labs) if (adopted.has(lab)) records.delete([GUEST_PREFIX + lab, "text"]);
-    });
+    for (const lab of labs) {
+      await mergeWork(lab, copiesOf(await readWork(GUEST_PREFIX + lab)));
+      await deleteWork(GUEST_PREFIX + lab);
+    }
     place.remove();
     await sendWork();
   };
-  const names = labs.map(([lab]) => linkToLab(lab)?.textContent ?? lab).join(", ");
+  const names = labs.map((lab) => linkToLab(lab)?.textContent ?? lab).join(", ");
   const text = t("This browser has work from before you joined: {names}. It is not sent unless it is yours.", {
     names,
   });
@@ -129,6 +129,8 @@ async function offerGuestWork(place) {
 
 /** @param {string} link */
 async function askToLeave(link) {
+  // Leaving deletes this copy of the work, so the server must confirm that it has every line.
+  if (!status.problems.pulse) await Promise.all([...status.entries.keys()].map(markAllUnsent));
   await sendWork();
   const unsent = [...status.entries.values()].filter((entry) => !isDelivered(entry)).length;
   const warning = plural(
@@ -156,10 +158,11 @@ async function leave() {
   store(MEMBER_KEY, null);
   const unsent = [...(await listEntries())].filter(([, entry]) => !isDelivered(entry)).map(([lab]) => keyOf(lab));
   for (const key of Object.keys(localStorage)) if (key.includes(storagePath)) store(key, null);
-  await transact((records) => {
-    const keys = records.getAllKeys(recordsBelow(keyOf(null)));
-    keys.onsuccess = () => {
-      for (const key of /** @type {string[][]} */ (keys.result)) if (!unsent.includes(key[0])) records.delete(key);
-    };
-  }).finally(() => location.reload());
+  try {
+    const records = await transact((store) => store.getAllKeys(), "readonly");
+    const keys = new Set(/** @type {string[][]} */ (records.result).flat());
+    for (const key of keys) if (key.startsWith(keyOf(null)) && !unsent.includes(key)) await deleteWork(key);
+  } finally {
+    location.reload();
+  }
 }

@@ -9,7 +9,7 @@ import { missingEngineNotice } from "../lab/unavailable.js";
 import { post, statusOf } from "./api.js";
 import { form, loadClassStyle, loadDialogStyle } from "./parts.js";
 
-/** @import { Joined } from "./replies" */
+/** @import { Welcome } from "./protocol" */
 
 /** Session storage keeps a link for a reload or another language, but not for the next user of this computer. */
 const LINK_KEY = `${MEMBER_KEY}:link`;
@@ -45,7 +45,7 @@ export async function mount(place) {
 
 /** @param {HTMLElement} card @param {string} token @returns {Promise<void>} */
 async function invite(card, token) {
-  /** @type {Joined} */
+  /** @type {Welcome} */
   let reply;
   try {
     reply = await post(token, "join", {});
@@ -57,7 +57,7 @@ async function invite(card, token) {
   }
   if (member) {
     // A new link for the same student replaces a revoked one.
-    if (!reply.needsName && reply.id === member.id) return join(reply);
+    if ("id" in reply && reply.id === member.id) return join(reply);
     const text = t(
       "This browser has already joined as {name}. If that is not you, leave the class below, and then join.",
       { name: member.name },
@@ -72,16 +72,16 @@ async function invite(card, token) {
     element("h2", {}, localized(reply.course)),
     (await lacksEngine()) ? missingEngineNotice(prose(advice)) : "",
     element("p", {}, text),
-    reply.needsName
+    "needsName" in reply
       ? form([element("label", {}, t("Your name"), name)], t("Join the class"), joinWithName)
       : form([], t("Join as {name}", { name: reply.name }), async () => join(reply)),
   );
   name.focus();
 }
 
-/** @param {Joined} reply */
+/** @param {Welcome} reply */
 function join(reply) {
-  if (reply.needsName) return;
+  if ("needsName" in reply) return;
   const { token, id, name } = reply;
   if (!store(MEMBER_KEY, JSON.stringify({ token, id, name }))) {
     throw new Error(t("The browser does not let this page save data."));

@@ -6,7 +6,7 @@ import { button, openDialog, prose } from "../lab/controls.js";
 import { redraw } from "./parts.js";
 import { byName, showFailure } from "./staff.js";
 
-/** @import { Poll, WallStudent } from "./replies" */
+/** @import { Poll, WallStudent } from "./protocol" */
 
 const ROWS_MAX = 6;
 const NAMES_MAX = 5;
@@ -78,13 +78,12 @@ export class Panels {
   #wrongAnswers() {
     const answers = this.#staff.wall.wrongAnswers.toSorted((one, other) => other.count - one.count);
     const rows = answers.slice(0, ROWS_MAX).map(({ question, answer, count }) => {
-      const text = typeof answer === "string" ? answer : JSON.stringify(answer);
       return countedRow(
         count,
         element(
           "p",
           { class: "wall-answer" },
-          element("code", {}, text),
+          element("code", {}, answer),
           element("small", {}, ...prose(localized(question))),
         ),
       );

@@ -3,9 +3,9 @@
 import { member } from "../book/membership.js";
 import { messageOf } from "../lab/controls.js";
 import { post, statusOf } from "./api.js";
-import { listEntries, send, stateOf, update } from "./outbox.js";
+import { compareReceipts, listEntries, send } from "./outbox.js";
 
-/** @import { Pulse, Vote } from "./replies" */
+/** @import { Pulse, PulseRequest, Vote } from "./protocol" */
 
 export const INTERVAL_MS = 5000;
 
@@ -70,37 +70,41 @@ function inTurn(name, action) {
 }
 
 export const sendWork = inTurn("work", async () => {
-  const waiting = [...(await listEntries())].filter(([, entry]) => stateOf(entry) === "waiting").map(([lab]) => lab);
+  const entries = [...(await listEntries())];
   const failures = [];
   // The open lab may be an exam, so it goes first.
-  for (const lab of waiting.sort((one, other) => Number(other === status.lab) - Number(one === status.lab))) {
+  entries.sort(([one], [other]) => Number(other === status.lab) - Number(one === status.lab));
+  for (const [lab, entry] of entries) {
     try {
-      await send(lab);
+      await send(lab, entry);
     } catch (error) {
       failures.push(error);
-      // Only an exam that is not open is a problem of one lab.
-      if (statusOf(error) !== 403) break;
+      // Any other failure may concern only this lab.
+      if ([0, 401].includes(statusOf(error))) break;
     }
   }
   if (failures.length > 0) throw failures[0];
 });
 
 export const sendPulse = inTurn("pulse", async () => {
-  const [{ lab, hand, entries }, [vote]] = [status, votes];
+  const { lab, hand, entries } = status;
+  const [vote] = votes;
+  /** @type {PulseRequest} */
+  const body = { lab, hand, vote };
+  /** @type {Pulse} */
+  let pulse;
   try {
-    status.pulse = await post(member?.token ?? "", "pulse", { lab, hand, vote });
+    pulse = await post(member?.token ?? "", "pulse", body);
   } catch (error) {
     // A vote that the server refuses must not block all later pulses.
     if ([400, 413].includes(statusOf(error))) votes.shift();
     throw error;
   }
+  status.pulse = pulse;
   pulsedAtMs = performance.now();
   if (vote) votes.shift();
   if (status.hand === hand) status.hand = undefined;
-  for (const [lab, { receipt }] of entries) {
-    const isLost = receipt.revision && !receipt.refusal && !status.pulse?.work[lab];
-    if (isLost) await update(lab, ({ receipt }) => ({ receipt: { ...receipt, sent: undefined } }));
-  }
+  await compareReceipts(pulse, entries);
 });
 
 /** @param {boolean} isRaised */

@@ -7,7 +7,7 @@ import { copyLink } from "../lab/link.js";
 import { post, read, request } from "./api.js";
 import { examBook, linkToLab } from "./parts.js";
 
-/** @import { Wall, WallStudent } from "./replies" */
+/** @import { Wall, WallStudent } from "./protocol" */
 
 /** A page sends a pulse every five seconds, but none while its student reads another tab. */
 const AWAY_SECONDS = 90;
@@ -18,7 +18,7 @@ export class Staff {
   /** The last reply. @type {Wall} */
   wall = {
     now: "",
-    course: { en: "" },
+    course: { en: "", ko: "" },
     joinLink: null,
     lab: "",
     labs: [],

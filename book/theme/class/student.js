@@ -5,7 +5,6 @@ import { localized, t } from "../book/messages.js";
 import { element, siteUrl, store, stored } from "../book/page.js";
 import { formatDuration } from "../lab/clock.js";
 import { button } from "../lab/controls.js";
-import { stateOf } from "./outbox.js";
 import { classPage, examBook, linkToLab, loadClassStyle, redraw, setText } from "./parts.js";
 import { castVote, follow, remaining, sendPulse, startPulse, status } from "./pulse.js";
 
@@ -41,7 +40,7 @@ export async function start() {
     name.classList.toggle("troubled", Boolean(status.problems.pulse || status.problems.work));
     showNews();
     const place = document.querySelector(".lab-start");
-    if (status.pulse?.work[place?.getAttribute("data-lab") ?? ""]) {
+    if (status.pulse?.records?.[place?.getAttribute("data-lab") ?? ""]) {
       place?.querySelector(":scope > .button span")?.replaceChildren(t("Continue the lab"));
     }
   });
@@ -62,7 +61,7 @@ function vote(option) {
   });
 }
 
-/** Returns the link to an open exam, or the countdown. @param {import("./replies").Exam} exam */
+/** Returns the link to an open exam, or the countdown. @param {import("./protocol").Exam} exam */
 export function examAction({ lab, state, secondsUntilOpen }) {
   if (state === "closed") return element("span", { class: "badge" }, t("Closed"));
   if (state === "open") {
@@ -109,11 +108,9 @@ function listNews(onDismiss) {
     element("a", { class: "button small", href }, t("Open", { context: "verb" }));
   if (status.isRevoked) return [item("problem", t("Your work is not being sent"), REVOKED, open(classPage))];
   const { now = "", announcements = [], exams = [] } = status.pulse ?? {};
-  const isNear = (/** @type {import("./replies").Exam} */ { state, secondsUntilOpen: seconds }) =>
+  const isNear = (/** @type {import("./protocol").Exam} */ { state, secondsUntilOpen: seconds }) =>
     !isExamBook && (state === "open" || (state === "scheduled" && seconds && seconds < NEWS_SECONDS));
-  const hasConflict = [...status.entries].some(([lab, entry]) => lab !== status.lab && stateOf(entry) === "conflict");
   return [
-    hasConflict ? item("problem", t("Two versions"), t("A lab has changed on two computers."), open(classPage)) : "",
     ...exams
       .filter(isNear)
       .map((exam) =>
@@ -135,7 +132,6 @@ export const REVOKED = t(
 export const STATES = {
   saved: [t("Saved"), "passed"],
   waiting: [t("Waiting to send"), "warning"],
-  conflict: [t("Two versions"), "failed"],
   late: [t("Sent too late"), "failed"],
   refused: [t("Not sent"), "failed"],
 };

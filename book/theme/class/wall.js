@@ -127,7 +127,7 @@ function header(staff, forgetToken) {
 
   const draw = () => {
     const { wall, lab } = staff;
-    const titleOf = (/** @type {import("./replies").WallLab} */ { number, title }) =>
+    const titleOf = (/** @type {import("./protocol").WallLab} */ { number, title }) =>
       `${number ?? ""} ${localized(title)}`.trim();
     setText(course, localized(wall.course));
     if (lab) setText(title, titleOf(lab));

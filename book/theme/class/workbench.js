@@ -3,10 +3,9 @@
 
 import { t } from "../book/messages.js";
 import { element } from "../book/page.js";
+import { WorkError } from "../lab/ask-engine.js";
 import { button, openDialog } from "../lab/controls.js";
-import { newerRelease } from "../lab/release.js";
-import { askWhichVersion } from "./conflict.js";
-import { fetchWork, isDelivered, openWork, put, send, stateOf, update } from "./outbox.js";
+import { fetchLines, markAllUnsent, NO_WORK, openWork, postLines, refusalOf, stateOf } from "./outbox.js";
 import { setText } from "./parts.js";
 import { follow, INTERVAL_MS, remaining, sendPulse, sendWork, setHand, status } from "./pulse.js";
 import { REVOKED, STATES } from "./student.js";
@@ -15,7 +14,7 @@ import { REVOKED, STATES } from "./student.js";
 const PATIENCE_MS = 8000;
 
 export class ClassControls {
-  #state = button("", () => this.#explain(), "small quiet class-state");
+  #state = button("", () => openDialog(t("Your work"), this.#explanation), "small quiet class-state");
   #hand = button(t("Raise your hand"), () => setHand(this.#hand.ariaPressed !== "true"), "small quiet icon", "hand");
   element = element("div", { class: "class-controls" }, this.#state, this.#hand);
   #explanation = element("p", { class: "notice", role: "status" });
@@ -24,13 +23,8 @@ export class ClassControls {
   #work;
   #notices;
   #clock;
-  #wantsOtherVersion = false;
-  /** The conflict that the student has been asked about. @type {string | undefined} */
-  #asked;
-  /** @type {import("./replies").Pulse | undefined} */
+  /** @type {import("./protocol").Pulse | undefined} */
   #pulse;
-  /** The revisions of this computer and of the server, if they differed at the last pulse. */
-  #difference = "";
   /** @type {HTMLElement | null | undefined} */
   #otherComputer;
 
@@ -41,7 +35,7 @@ export class ClassControls {
   constructor(session, notices, clock) {
     this.#session = session;
     this.#lab = session.lab ?? "";
-    this.#work = /** @type {import("../lab/storage.js").SavedWork} */ (session.work);
+    this.#work = /** @type {import("../lab/saved-work.js").SavedWork} */ (session.work);
     this.#notices = notices;
     this.#clock = clock;
     openWork.set(this.#lab, this.#work);
@@ -61,56 +55,53 @@ export class ClassControls {
   }
 
   get #entry() {
-    const entry = status.entries.get(this.#lab) ?? { receipt: {} };
-    return this.#session.isRunning ? { ...entry, text: this.#work.text } : entry;
+    const entry = status.entries.get(this.#lab) ?? NO_WORK;
+    return { ...entry, revision: Math.max(entry.revision, this.#work.revision) };
   }
 
   /**
-   * Sends this computer's work, and then takes the server's if that is newer.
+   * Merges the server's work into this computer's.
    * @param {string} current The book's release.
    * @returns {Promise<import("../lab/connection").Halt | undefined>}
    */
   async #catchUp(current) {
-    const [lab, wantsOther] = [this.#lab, this.#wantsOtherVersion];
-    status.lab = lab;
-    this.#wantsOtherVersion = false;
-    const exchange = async () => {
-      // The server keeps what it refuses, so this also preserves the changes since the conflict.
-      if (wantsOther) await update(lab, ({ receipt }) => ({ receipt: { revision: receipt.revision } }));
-      await Promise.all([send(lab), sendPulse()]);
-      return status.pulse?.work[lab] ? fetchWork(lab) : null;
-    };
-    const patience = new Promise((resolve) => setTimeout(resolve, PATIENCE_MS, null));
-    const other = await Promise.race([exchange().catch(() => null), patience]);
-    // The lab cannot continue such work, and a fresh attempt would replace it on the server.
-    const release = other && newerRelease(other.text, current);
-    if (release) {
-      const message = t(
-        "Your work on the server is from labkit {release}, and this book has {current}. Continue in your terminal, or ask your instructor to upgrade. Nothing was changed.",
-        { release, current },
-      );
-      return { reason: "newer", message };
+    status.lab = this.#lab;
+    this.#hideOtherComputer();
+    const fetching = Promise.all([fetchLines(this.#lab).catch(() => undefined), sendPulse()]);
+    /** @type {Promise<undefined>} */
+    const patience = new Promise((resolve) => setTimeout(resolve, PATIENCE_MS));
+    const remote = await Promise.race([fetching.then(([lines]) => lines), patience]);
+    if (!remote) return;
+    const local = new Set([...this.#work.lines.values()].map(({ line }) => line));
+    if ([...local].some((line) => !remote.has(line))) await markAllUnsent(this.#lab);
+    if ([...remote].every((line) => local.has(line))) return;
+    try {
+      await this.#work.merge([[...remote].join("\n")]);
+    } catch (error) {
+      if (!(error instanceof WorkError)) throw error;
+      if (error.newerRelease) {
+        const message = t(
+          "Your work on the server is from labkit {release}, and this book has {current}. Continue in your terminal, or ask your instructor to upgrade. Nothing was changed.",
+          { release: error.newerRelease, current },
+        );
+        return { reason: "newer", message };
+      }
+      const text = t("Your work on the server cannot be read, so the lab continues from this computer's: {reason}", {
+        reason: error.message,
+      });
+      this.#notices.show(text, { kind: "warning" });
     }
-    const { text } = await update(lab, (entry) => {
-      const mayReplace = stateOf(entry) === "conflict" ? wantsOther : isDelivered(entry);
-      const isNewer = other && other.revision !== entry.receipt.revision;
-      return isNewer && mayReplace && { text: other.text, receipt: { revision: other.revision, sent: other.text } };
-    });
-    if (other && text === other.text) await this.#work.save(text);
-    this.#otherComputer?.remove();
-    this.#asked = this.#otherComputer = undefined;
   }
 
   /** A page that closes has no time for its storage. The next page repeats the request, and gets the reply. */
   #sendLast() {
-    const { receipt, text } = this.#entry;
-    if (!this.#session.isRunning || receipt.sending || receipt.conflict || !text || text === receipt.sent) return;
-    put(this.#lab, { ...receipt, sending: text }, true).catch(() => {});
+    if (!this.#session.isRunning || stateOf(this.#entry) !== "waiting") return;
+    postLines(this.#lab, this.#work, this.#entry.records, { keepalive: true }).catch(() => {});
   }
 
   #setDeadline() {
     const exam = status.pulse?.exams.find(({ lab }) => lab === this.#lab);
-    if (!exam || !this.#session.isRunning || (exam.state === "open" && exam.secondsLeft === null)) return;
+    if (!exam || !this.#session.isRunning) return;
     const secondsLeft = exam.state === "open" ? remaining(exam.secondsLeft) : 0;
     const request = /** @type {const} */ ({ verb: "deadline", secondsLeft, minutes: exam.minutes });
     this.#notices.attempt(() => this.#session.request(request));
@@ -133,11 +124,10 @@ export class ClassControls {
     setText(this.#explanation, this.#describe(exact, problem));
     this.#hand.ariaPressed = String(status.hand ?? status.pulse?.hand ?? false);
     if (!this.#session.isRunning) return;
-    if (state === "conflict" && this.#asked !== this.#entry.receipt.conflict) this.#explain();
+    this.#showOtherComputer();
     if (this.#pulse === status.pulse) return;
     this.#pulse = status.pulse;
     this.#setDeadline();
-    this.#noticeOtherComputer();
   }
 
   /** @param {import("./outbox.js").State} state @param {string} problem */
@@ -148,42 +138,24 @@ export class ClassControls {
     return {
       saved: t("The class server has your work. You do not need to submit a file."),
       waiting: `${problem} ${waits}`.trim(),
-      conflict: t("A lab has changed on two computers."),
       late: t(
         "Your last changes arrived after the end. They are kept, but do not count. If you made them in time, tell your instructor.",
       ),
-      refused: status.isRevoked ? REVOKED : (this.#entry.receipt.refusal ?? ""),
+      refused: status.isRevoked ? REVOKED : (refusalOf(this.#entry) ?? ""),
     }[state];
   }
 
-  /** One pulse can be older than the last reply, so the difference must last for two. */
-  #noticeOtherComputer() {
-    const [{ receipt }, revision] = [this.#entry, status.pulse?.work[this.#lab]];
-    const differs = revision && revision !== receipt.revision && !receipt.conflict;
-    const difference = differs ? `${receipt.revision} ${revision}` : "";
-    if (difference && difference === this.#difference) {
-      this.#otherComputer ??= this.#notices.show(t("You have continued this lab on another computer."), {
-        kind: "warning",
-        action: [t("Continue from there"), () => this.#session.connect()],
-      });
-    }
-    this.#difference = difference;
+  #showOtherComputer() {
+    const latest = this.#entry.records.reply?.latest;
+    if (!latest || this.#work.lines.has(latest)) return this.#hideOtherComputer();
+    this.#otherComputer ??= this.#notices.show(t("You have continued this lab on another computer."), {
+      kind: "warning",
+      action: [t("Continue from there"), () => this.#session.connect()],
+    });
   }
 
-  #explain() {
-    const { conflict } = this.#entry.receipt;
-    if (!conflict) return openDialog(t("Your work"), this.#explanation);
-    this.#asked = conflict;
+  #hideOtherComputer() {
     this.#otherComputer?.remove();
-    askWhichVersion(this.#lab, this.#work.text ?? "", {
-      keepThis: async () => {
-        await update(this.#lab, () => ({ receipt: { revision: conflict, replaces: true } }));
-        await sendWork();
-      },
-      takeOther: () => {
-        this.#wantsOtherVersion = true;
-        this.#session.connect();
-      },
-    });
+    this.#otherComputer = undefined;
   }
 }

@@ -2,12 +2,22 @@
 
 import { t } from "../book/messages.js";
 import { fetchEdition } from "./edition.js";
+import { Gradings } from "./gradings.js";
 import { LIMIT_SECONDS, Watchdog } from "./watchdog.js";
 
 /**
  * @typedef {"download" | "unsupported" | "crash" | "stopped"} CloseReason
  * @typedef {{loaded: number, total: number}} Progress Bytes of the module.
- * @typedef {{message?: string, progress?: Progress, closed?: {reason: CloseReason, detail: string}}} WorkerEvent
+ * @typedef {import("./running-lab.js").CheckpointProblem} CheckpointProblem
+ */
+
+/**
+ * @typedef {object} WorkerEvent
+ * @property {string} [message] A message of the lab.
+ * @property {Progress} [progress]
+ * @property {CheckpointProblem} [problem]
+ * @property {import("./gradings.js").Grading} [grading]
+ * @property {{reason: CloseReason, detail: string}} [closed]
  */
 
 /** @type {Record<CloseReason, string>} */
@@ -16,6 +26,13 @@ const EXPLANATIONS = {
   unsupported: t("This browser cannot run labs. Update it, or allow WebAssembly for this site."),
   crash: t("The lab has crashed."),
   stopped: t("The lab has stopped."),
+};
+
+/** @type {Record<CheckpointProblem, string>} */
+const PROBLEMS = {
+  damaged: t("The cached copy of the cluster was damaged, so the lab replayed your work. Nothing is lost."),
+  storage: t("The browser has no room to cache the cluster. A reload takes longer, because the lab replays your work."),
+  memory: t("The cluster is too large to cache. Undo and reload take longer, because the lab replays your work."),
 };
 
 /**
@@ -43,7 +60,8 @@ export function prepare() {
 }
 
 /**
- * Connects to a new worker. The first message must be `start`; all messages wait until the module is loaded.
+ * Connects to a new worker. The first message must be `start`, unless all are of the type `work`. Messages wait until the
+ * module is loaded.
  * @param {object} handlers
  * @param {(message: any) => void} handlers.onMessage
  * @param {(progress: Progress) => void} handlers.onProgress Called only while the module is downloaded.
@@ -55,7 +73,11 @@ export function connect({ onMessage, onProgress, onClose }) {
   prepare();
   let worker = prepared;
   prepared = undefined;
+  /** @param {object} message */
+  const send = (message) => worker?.postMessage(JSON.stringify(message));
+  const gradings = new Gradings({ onProgress: onMessage, onResult: send });
   const close = () => {
+    gradings.cancel();
     worker?.terminate();
     worker = undefined;
     watchdog.stop();
@@ -81,14 +103,17 @@ export function connect({ onMessage, onProgress, onClose }) {
   worker?.addEventListener("message", (/** @type {MessageEvent<WorkerEvent>} */ { data }) => {
     if (!worker) return;
     if (data.progress) onProgress(data.progress);
+    if (data.problem) onMessage({ type: "warning", message: PROBLEMS[data.problem] });
+    if (data.grading) gradings.add(data.grading);
     if (data.closed) end(data.closed.reason, data.closed.detail);
     if (data.message) {
       const message = JSON.parse(data.message);
       if (message.type === "running") return watchdog.note(message.source);
+      if (message.type === "restarting") gradings.cancel();
       // Without storage, the book still works online.
       if (message.type === "started") import("./offline.js").then(({ storeBook }) => storeBook()).catch(() => {});
       onMessage(message);
     }
   });
-  return { send: (message) => worker?.postMessage(JSON.stringify(message)), close };
+  return { send, close };
 }

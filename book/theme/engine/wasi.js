@@ -10,6 +10,7 @@ const REALTIME_CLOCK = 0;
  * @property {(name: string, input: string[]) => number} call Calls an exported function with these
  *   lines on standard input. Throws if the engine crashes; the instance cannot be used afterwards.
  * @property {WebAssembly.Memory} memory
+ * @property {MonotonicClock} clock
  */
 
 /**
@@ -19,7 +20,8 @@ const REALTIME_CLOCK = 0;
  */
 export async function instantiate(module, onLine) {
   const streams = new Streams(onLine);
-  const functions = systemCalls(() => memory.buffer, streams);
+  const clock = new MonotonicClock();
+  const functions = systemCalls(() => memory.buffer, streams, clock);
   /** @type {Record<string, WebAssembly.ModuleImports>} */
   const imports = {};
   for (const { module: from, name } of WebAssembly.Module.imports(module)) {
@@ -29,6 +31,7 @@ export async function instantiate(module, onLine) {
   const memory = /** @type {WebAssembly.Memory} */ (exports.memory);
   return {
     memory,
+    clock,
     call(name, input) {
       streams.input = new TextEncoder().encode(input.join("\n"));
       try {
@@ -39,6 +42,19 @@ export async function instantiate(module, onLine) {
       }
     },
   };
+}
+
+/** The module's memory holds readings of this clock, so a restored checkpoint must continue from its own time. */
+class MonotonicClock {
+  #offsetMs = 0;
+
+  get milliseconds() {
+    return performance.now() + this.#offsetMs;
+  }
+
+  set milliseconds(value) {
+    this.#offsetMs = value - performance.now();
+  }
 }
 
 class Streams {
@@ -81,9 +97,10 @@ class Streams {
 /**
  * @param {() => ArrayBuffer} memory The buffer is replaced whenever the memory grows.
  * @param {Streams} streams
+ * @param {MonotonicClock} monotonic
  * @returns {Record<string, ((...values: number[]) => number) | undefined>}
  */
-function systemCalls(memory, streams) {
+function systemCalls(memory, streams, monotonic) {
   let lastView = new DataView(new ArrayBuffer(0));
   // Tokio reads the clock at every timer, and a new view would cost more than the clock.
   const view = () => {
@@ -101,7 +118,7 @@ function systemCalls(memory, streams) {
   };
   return {
     clock_time_get(clock, _precision, result) {
-      const milliseconds = clock === REALTIME_CLOCK ? Date.now() : performance.now();
+      const milliseconds = clock === REALTIME_CLOCK ? Date.now() : monotonic.milliseconds;
       view().setBigUint64(result >>> 0, BigInt(Math.round(milliseconds * 1000)) * 1000n, true);
       return SUCCESS;
     },

@@ -1,68 +1,88 @@
 // The worker in which a lab runs. It receives the page's messages as JSON, and sends the events of connect.js.
 
+import { browserStore } from "./checkpoints.js";
 import { loadModule } from "./download.js";
 import { fetchEdition, fetchJson, runsLab } from "./edition.js";
+import { RunningLab } from "./running-lab.js";
 import { instantiate } from "./wasi.js";
 
 /** @type {string[]} */
 const inbox = [];
-/** @type {import("./wasi.js").Instance | undefined} */
-let engine;
-/** @type {ReturnType<typeof setTimeout> | undefined} */
-let timer;
+/** Ends the current pause. */
+let wake = () => {};
 
 /** @param {import("./connect.js").WorkerEvent} event */
 const send = (event) => self.postMessage(event);
 
 // The module is loaded at once, while the page is still loading its terminal. `run` reports a failure.
 const edition = fetchEdition();
-const module = edition.then(({ module: file }) => {
+const loading = edition.then(({ module: file }) => {
   if (!file) throw new Error("this book has no engine");
   return loadModule(file, (loaded) => send({ progress: { loaded, total: file.bytes } }));
 });
-module.catch(() => {});
+loading.catch(() => {});
 
-self.onmessage = ({ data: start }) => {
+self.onmessage = ({ data: first }) => {
   self.onmessage = ({ data }) => {
     inbox.push(data);
     // Messages that arrive together are handled in one turn.
-    if (engine && inbox.length === 1) scheduleTurn(0);
+    if (inbox.length === 1) setTimeout(wake);
   };
-  run(start).catch((error) => end("crash", error));
+  run(first).catch((error) => end("crash", error));
 };
 
-/** @param {string} start The first message. */
-async function run(start) {
-  const loaded = await Promise.all([module, loadFiles(JSON.parse(start).lab)]).catch((error) => {
+/** @param {string} first The page's first message. */
+async function run(first) {
+  const { type, lab, storageKey } = JSON.parse(first);
+  const loaded = await Promise.all([loading, loadFiles(type === "start" ? lab : null)]).catch((error) => {
     end(error instanceof WebAssembly.CompileError ? "unsupported" : "download", error);
   });
   if (!loaded) return;
-  const instance = await instantiate(loaded[0], (message) => send({ message }));
-  instance.call("start", [start, ...loaded[1]]);
-  engine = instance;
-  turn();
+  const [module, { paths, files }] = loaded;
+  if (type === "work") return answerQuestions(module, first);
+  // Each path contains the hash of its file.
+  const owner = JSON.stringify([(await edition).module?.path, paths, storageKey]);
+  const storage = storageKey ? { store: browserStore, owner } : undefined;
+  return runLab(new RunningLab({ module, files, storage, send }), first);
 }
 
 /** @param {string | null} lab */
 async function loadFiles(lab) {
-  const paths = Object.entries((await edition).labs).filter(([name]) => runsLab(name, lab ?? ""));
-  return Promise.all(paths.map(async ([, path]) => JSON.stringify(await fetchJson(path))));
+  const entries = Object.entries((await edition).labs).filter(([name]) => runsLab(name, lab ?? ""));
+  const paths = entries.map(([, path]) => path);
+  const files = await Promise.all(paths.map(async (path) => JSON.stringify(await fetchJson(path))));
+  return { paths, files };
 }
 
-function turn() {
-  try {
-    const pause = engine?.call("turn", inbox.splice(0)) ?? -1;
-    if (pause < 0) end("stopped", "");
-    else scheduleTurn(pause);
-  } catch (error) {
-    end("crash", error);
+/** @param {RunningLab} lab @param {string} start */
+async function runLab(lab, start) {
+  await lab.start(start);
+  for (;;) {
+    const milliseconds = await lab.turn(inbox.splice(0));
+    if (milliseconds < 0) return end("stopped", "");
+    await pause(inbox.length > 0 ? 0 : milliseconds);
   }
 }
 
-/** @param {number} milliseconds */
-function scheduleTurn(milliseconds) {
-  clearTimeout(timer);
-  timer = setTimeout(turn, milliseconds);
+/** Answers questions about saved work, which need no lab. @param {WebAssembly.Module} module @param {string} first */
+async function answerQuestions(module, first) {
+  const instance = await instantiate(module, (message) => send({ message }));
+  inbox.unshift(first);
+  for (;;) {
+    instance.call("answer", inbox.splice(0));
+    await pause();
+  }
+}
+
+/** Waits for a message, or until the time has passed. @param {number} [milliseconds] @returns {Promise<void>} */
+function pause(milliseconds) {
+  return new Promise((resolve) => {
+    const timer = milliseconds === undefined ? undefined : setTimeout(resolve, milliseconds);
+    wake = () => {
+      clearTimeout(timer);
+      resolve();
+    };
+  });
 }
 
 /**
@@ -70,6 +90,5 @@ function scheduleTurn(milliseconds) {
  * @param {unknown} error
  */
 function end(reason, error) {
-  engine = undefined;
   send({ closed: { reason, detail: error instanceof Error ? error.message : String(error) } });
 }

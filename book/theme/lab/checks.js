@@ -11,7 +11,7 @@ import { ExamClock, ExamTasks } from "./exam.js";
 import { GiveUp } from "./give-up.js";
 import { followChecks } from "./news.js";
 import { followPreferences, prefer, preference } from "./preferences.js";
-import { submit } from "./submit.js";
+import { Submit } from "./submit.js";
 import { showTrial } from "./trial.js";
 
 /** @import { Notices } from "./notices.js" */
@@ -48,13 +48,13 @@ export class Checks {
   constructor(session, notices, insert) {
     this.#session = session;
     this.#examTasks = new ExamTasks(session, notices);
-    this.exam = new ExamClock(session);
+    const submit = new Submit(session, notices);
+    this.exam = new ExamClock(session, () => submit.open());
     this.#actions = { insert, openTrial: (/** @type {CheckView} */ check) => this.#openTrial(check) };
     const showHint = () => notices.attempt(async () => this.#showHints(await session.request({ verb: "hint" })));
     this.#hintButton = button(t("Hint"), showHint, "small", "hint");
     this.#giveUp = new GiveUp(session, notices);
-    this.#submitButton = button(t("Submit"), () => submit(session), "small", "download");
-    this.#submitButton.hidden = session.isCopy || session.isInClass;
+    this.#submitButton = submit.button;
     const flip = () => {
       const isExpanded = this.#body.hidden === true;
       prefer("checks", isExpanded ? "unfolded" : "folded");
@@ -119,6 +119,7 @@ export class Checks {
   /** @param {CheckResults} results */
   #show(results) {
     const { tasks, currentTask, exam, points, pointsMax } = results;
+    this.#session.results = results;
     if (exam && !this.#session.isCopy) this.exam.set(exam.secondsLeft);
     const task = currentTask === null ? undefined : tasks[currentTask];
     // The hints may be about a check that has just passed. The button shows them again.
@@ -146,7 +147,9 @@ export class Checks {
     this.#findButton(focused)?.focus({ preventScroll: true });
     this.element.hidden = false;
     markText(tasks);
-    if (!exam && this.#session.lab) recordProgress(this.#session.lab, points, pointsMax, results.gaveUp);
+    // Better work may have come from another computer.
+    const best = Math.min(Math.max(points, this.#session.work?.summary?.bestPoints ?? 0), pointsMax);
+    if (!exam && this.#session.lab) recordProgress(this.#session.lab, best, pointsMax, results.gaveUp);
   }
 
   /** Shows the first open check in the line. @param {CheckResults} results @param {TaskView | undefined} task */

@@ -1,6 +1,6 @@
 // The page's side of the connection to a lab. The messages themselves are in protocol.d.ts.
 
-import type { FromPage, Reply, Requests, Results, ToPage } from "./protocol";
+import type { FromGrader, FromPage, Reply, Requests, Results, ToPage, WorkQuestions } from "./protocol";
 
 export type Verb = keyof Requests;
 
@@ -23,6 +23,7 @@ export type Halt = {
 /** The lab's messages, and the changes of the connection. */
 export type SessionEvent =
   | ToPage
+  | Extract<FromGrader, { type: "grading" }>
   | { type: "connecting"; loaded?: number; total?: number }
   | { type: "interrupted" }
   | { type: "stored"; error?: unknown }
@@ -33,7 +34,7 @@ export type Listener = {
   onProgress(bytes: { loaded: number; total: number }): void;
   onClose(halt: Halt): void;
 };
-export type Connection = { send(message: FromPage): void; close(): void };
+export type Connection = { send(message: FromPage | WorkQuestions): void; close(): void };
 
 /** A program that runs labs: `labkit book serve`, or the engine in a worker. */
 export type Host = NativeHost | WorkerHost;

@@ -14,14 +14,17 @@ const ICONS = {
   file: "M14 3H6v18h13V8zm0 0v5h5",
   hand: "M8 13V5.5a1.5 1.5 0 0 1 3 0V11 4a1.5 1.5 0 0 1 3 0v7-5.5a1.5 1.5 0 0 1 3 0V12 8.5a1.5 1.5 0 0 1 3 0V15a6.5 6.5 0 0 1-12 3.5L4.3 13a1.5 1.5 0 0 1 2.3-1.8z",
   hint: "M9.5 21h5M9 17c0-3-3-4-3-8a6 6 0 0 1 12 0c0 4-3 5-3 8z",
+  history: "M9 6h11M9 12h11M9 18h11M4 6h1m-1 6h1m-1 6h1",
   join: "M5 12h14",
   more: "M4.5 12a.5.5 0 1 0 1 0 .5.5 0 0 0-1 0m7 0a.5.5 0 1 0 1 0 .5.5 0 0 0-1 0m7 0a.5.5 0 1 0 1 0 .5.5 0 0 0-1 0",
   play: "M7 4.5v15L19.5 12z",
   plus: "M12 5v14M5 12h14",
+  redo: "M15 4l5 5-5 5m5-5H9.5a5.5 5.5 0 0 0 0 11H13",
   split: "M4 5h16v14H4zm8 0v14",
   terminal: "M4 6l6 6-6 6m9 0h7",
   trash: "M4 7h16M9 7V4h6v3M6 7l1 13h10l1-13",
   turn: "M4 11h9v9H4zm6-6h4a5 5 0 0 1 5 5v4m-2.5-2.5L19 14l2.5-2.5",
+  undo: "M9 4L4 9l5 5M4 9h10.5a5.5 5.5 0 0 1 0 11H11",
   upload: "M12 15V4M7 9l5-5 5 5M5 20h14",
   wrap: "M4 6h16M4 12h13a3 3 0 0 1 0 6h-4m2-2.5L12.5 18l2.5 2.5M4 18h5",
 };
@@ -85,6 +88,30 @@ export function openDialog(title, ...content) {
   document.body.append(dialog);
   dialog.showModal();
   return dialog;
+}
+
+/**
+ * Asks a question in a dialog. Resolves to the chosen value, or to nothing if the reader declines.
+ * @template T
+ * @param {string} title @param {string[]} paragraphs @param {{ value: T, label: string }[]} choices
+ * @param {string} [safeLabel] For risky choices: the label of the main button, which declines and has the focus.
+ * @returns {Promise<T | undefined>}
+ */
+export function askToChoose(title, paragraphs, choices, safeLabel) {
+  const buttons = choices.map(({ label }, index) => button(label, () => dialog.close(String(index))));
+  if (safeLabel) {
+    const decline = button(safeLabel, () => dialog.close());
+    decline.autofocus = true;
+    buttons.push(decline);
+  }
+  buttons.at(-1)?.classList.add("primary");
+  const question = element("div", { id: "lab-question" }, ...paragraphs.map((text) => element("p", {}, text)));
+  const dialog = openDialog(title, question, element("div", { class: "lab-actions" }, ...buttons));
+  dialog.classList.add("lab-question");
+  dialog.setAttribute("aria-describedby", question.id);
+  return new Promise((resolve) => {
+    dialog.addEventListener("close", () => resolve(choices[Number.parseInt(dialog.returnValue, 10)]?.value));
+  });
 }
 
 /** Converts Markdown with `code` and **bold** text to nodes. @param {string} text */

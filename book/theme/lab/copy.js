@@ -3,7 +3,7 @@
 import { dateAndTime, t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { button, messageOf, openDialog } from "./controls.js";
-import { copyLink, readLink } from "./link.js";
+import { linkToExport, readLink } from "./link.js";
 
 /** Chat programs and mail programs may cut a longer link. */
 const SAFE_LENGTH = 8000;
@@ -18,15 +18,22 @@ const ownLab = () => element("a", { href: location.pathname + location.search },
  */
 export async function openCopy(place, lab, canRun) {
   keepAddress();
+  const bar = element("progress", { "aria-label": t("Progress") });
+  const waiting = element("p", { class: "notice", role: "status" }, t("Opening the link…"), bar);
+  place.before(waiting);
   try {
     if (!canRun) throw new Error(t("This book cannot open a copy, because its labs do not run in the browser."));
-    const copy = await readLink(location.hash, lab);
+    const copy = await readLink(location.hash, lab, ({ loaded, total }) => {
+      bar.value = loaded / total;
+    });
     document.title = t("Copy: {title}", { title: document.title });
     return copy;
   } catch (error) {
     const text = `${messageOf(error)} ${t("Your own work is unchanged.")} `;
     place.before(element("p", { class: "notice failed", role: "alert" }, text, ownLab()));
     return undefined;
+  } finally {
+    waiting.remove();
   }
 }
 
@@ -47,7 +54,7 @@ function keepAddress() {
 
 /** Creates the line that marks a copy. @param {Copy} copy */
 export function copyMark({ student, savedAt }) {
-  const origin = element("span", {}, [student, dateAndTime(savedAt)].filter(Boolean).join(" · "));
+  const origin = element("span", {}, [student, dateAndTime(new Date(savedAt))].filter(Boolean).join(" · "));
   const rule = element("span", {}, t("Nothing here is saved or can be submitted."));
   return element(
     "p",
@@ -63,9 +70,8 @@ export function copyMark({ student, savedAt }) {
 export async function shareWork(session) {
   const page = new URL(location.href);
   page.searchParams.delete("embed");
-  const work = await session.request({ verb: "export" });
-  if (JSON.parse(work).snapshot.exam) throw new Error(t("You cannot share your work in an exam."));
-  const link = await copyLink(page, work);
+  if (await session.exam()) throw new Error(t("You cannot share your work in an exam."));
+  const link = await linkToExport(page, await session.request({ verb: "export", withoutHistory: true }));
   const input = element("input", { value: link, readonly: "" });
   const status = element("p", { role: "status" });
   const copy = async () => {

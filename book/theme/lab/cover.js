@@ -3,6 +3,7 @@
 import { t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { button, prose } from "./controls.js";
+import { hasWork } from "./storage.js";
 import { exportWork } from "./work.js";
 
 /** @import { Halt } from "./connection" */
@@ -71,14 +72,13 @@ export function cover(session, close) {
 /** Returns the buttons for work that may be the reason why the lab does not start. @param {Session} session @param {Halt["reason"]} reason */
 function rescue(session, reason) {
   const { work } = session;
-  if (!work?.text) return [];
+  if (!work || !hasWork(work)) return [];
   if (reason !== "rejected" && reason !== "crash") {
     return work.isUnsaved ? [button(t("Export work"), () => exportWork(session))] : [];
   }
   const startOver = async () => {
     await exportWork(session);
-    await work.save(undefined);
-    await session.connect();
+    await session.connect({ startsOver: true });
   };
   return [button(t("Export it and start over"), startOver)];
 }

@@ -5,7 +5,6 @@ import { localized, plural, t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { formatDuration } from "./clock.js";
 import { button, openDialog } from "./controls.js";
-import { submit } from "./submit.js";
 
 const WARNING_SECONDS = { first: 300, last: 60 };
 
@@ -70,11 +69,11 @@ export class ExamClock {
   /** @type {HTMLDialogElement | undefined} */
   #dialog;
 
-  /** @param {import("./session.js").Session} session */
-  constructor(session) {
+  /** @param {import("./session.js").Session} session @param {() => void} submit */
+  constructor(session, submit) {
     const handIn = () => {
       this.#dialog?.close();
-      submit(session);
+      submit();
     };
     this.advice = element("p", {}, button(t("Submit your work"), handIn, "primary", "download"));
     // The next start reports the time again.

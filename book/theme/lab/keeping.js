@@ -4,7 +4,7 @@ import { t } from "../book/messages.js";
 import { bookUrl, element, siteUrl, store, stored } from "../book/page.js";
 import { progressOf } from "../book/progress.js";
 import { findHost } from "./host.js";
-import { readWork } from "./storage.js";
+import { hasWork, keyOf, readHead } from "./storage.js";
 
 const isInFrame = self !== top;
 
@@ -18,12 +18,13 @@ const myWork = (label) => element("a", { href: new URL("students/my-work.html", 
  */
 export async function stateOfWork(lab, host) {
   const isStarted = progressOf(lab) !== null;
-  const work = host?.isNative ? null : await readWork(lab).catch(() => null);
-  if (work) return "saved";
+  // The browser stores the playground even under `labkit book serve`.
+  const head = host?.isNative && lab ? null : await readHead(keyOf(lab)).catch(() => null);
+  if (head && hasWork(head)) return "saved";
   if (!isStarted) return "none";
   host ??= await findHost();
   // Work that cannot be read may still exist. The lab reports that failure when it starts.
-  return work === undefined && host && !host.isNative ? "gone" : "saved";
+  return head && host && !host.isNative ? "gone" : "saved";
 }
 
 export function goneNotice() {

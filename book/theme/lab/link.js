@@ -3,7 +3,7 @@
 
 import { t } from "../book/messages.js";
 import { COPY_PREFIX } from "../book/page.js";
-import { exported, readJournal } from "./journal.js";
+import { accepted, askEngine } from "./ask-engine.js";
 
 /** Firefox refuses addresses of more than 1 MiB. */
 const ENCODED_LENGTH_MAX = 1_000_000;
@@ -13,12 +13,21 @@ const JOURNAL_BYTES_MAX = 16 * 1024 * 1024;
 const PIECE_BYTES = 1024;
 
 /**
- * Returns a link that opens a copy of the work. Rejects with a message for the reader if the work is too large.
- * @param {URL | string} labPageUrl @param {string} journalText
+ * Returns a link that opens a copy of the latest state of any work.
+ * @param {URL | string} labPageUrl @param {string} work
+ */
+export async function copyLink(labPageUrl, work) {
+  const [answer] = await askEngine([{ copies: [work], action: { verb: "share" } }]);
+  return linkToExport(labPageUrl, accepted(answer).text);
+}
+
+/**
+ * Returns a link that contains an export. Rejects with a message for the reader if the work is too large.
+ * @param {URL | string} labPageUrl @param {string} exported
  * @returns {Promise<string>}
  */
-export async function copyLink(labPageUrl, journalText) {
-  const journal = new Blob([exported(journalText)]);
+export async function linkToExport(labPageUrl, exported) {
+  const journal = new Blob([exported]);
   const bytes = await new Response(journal.stream().pipeThrough(new CompressionStream("deflate"))).arrayBuffer();
   const base64 = btoa(Array.from(new Uint8Array(bytes), (byte) => String.fromCharCode(byte)).join(""));
   if (base64.length > ENCODED_LENGTH_MAX || journal.size > JOURNAL_BYTES_MAX) {
@@ -31,16 +40,19 @@ export async function copyLink(labPageUrl, journalText) {
 
 /**
  * Returns the journal in a link. Rejects with a message for the reader.
- * @param {string} hash @param {string} lab
+ * @param {string} hash @param {string} lab @param {import("./connection").Listener["onProgress"]} onProgress
  */
-export async function readLink(hash, lab) {
+export async function readLink(hash, lab, onProgress) {
   const encoded = hash.slice(COPY_PREFIX.length);
   const text = encoded.length > ENCODED_LENGTH_MAX ? null : await inflate(encoded).catch(() => "");
   if (text === null) throw new Error(t("This link contains too much data to be the work of a lab."));
-  const journal = readJournal(text);
-  if (!journal) throw new Error(t("This link is damaged or incomplete. Ask for it again, and copy all of it."));
-  if (journal.lab !== lab) throw new Error(t("This link contains the work of another lab."));
-  return { text, ...journal };
+  const damaged = new Error(t("This link is damaged or incomplete. Ask for it again, and copy all of it."));
+  if (!text) throw damaged;
+  const [answer] = await askEngine([{ copies: [text], action: { verb: "summarize" } }], onProgress);
+  if ("refused" in answer && !answer.refused.newerRelease) throw damaged;
+  const { summary } = accepted(answer);
+  if (summary.lab !== lab) throw new Error(t("This link contains the work of another lab."));
+  return { text, ...summary };
 }
 
 /** Returns `null` if the text exceeds the limit. @param {string} encoded */

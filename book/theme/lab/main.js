@@ -63,10 +63,10 @@ function opener(start, options) {
 /** @param {HTMLElement} place @param {Host} host */
 async function offerStart(place, host) {
   const lab = place.dataset.lab ?? null;
-  let state = lab ? await stateOfWork(lab, host) : "none";
+  let state = await stateOfWork(lab ?? "", host);
   if (state === "gone" && !member) place.before(goneNotice());
   const label = () => {
-    if (!lab) return t("Start the cluster");
+    if (!lab) return state === "saved" ? t("Continue with your cluster") : t("Start the cluster");
     return state === "saved" ? t("Continue the lab") : t("Start the lab");
   };
   const start = button(label(), () => open(), "primary", "play");

@@ -20,12 +20,16 @@ export class Notices {
     const dismiss = () => notice.remove();
     if (action) {
       const [label, run] = action;
+      notice.classList.add("has-action");
       notice.append(button(label, () => this.attempt(run).then(dismiss), "small"));
     }
     notice.append(button(t("Dismiss"), dismiss, "small quiet icon", "close"));
-    const others = [...this.element.children].filter((other) => other.textContent !== notice.textContent);
     for (const other of [...this.element.children]) {
-      if (!others.slice(1 - COUNT_MAX).includes(other)) other.remove();
+      if (other.textContent === notice.textContent) other.remove();
+    }
+    // A notice with an action, such as the export of unsaved work, is never displaced.
+    for (const other of [...this.element.children].slice(0, 1 - COUNT_MAX)) {
+      if (!other.classList.contains("has-action")) other.remove();
     }
     this.element.append(notice);
     if (!kind && !action) setTimeout(dismiss, READING_TIME_MS);

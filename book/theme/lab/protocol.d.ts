@@ -125,10 +125,19 @@ export type Requests = {
       ko?: string;
     }>;
   };
-  /** Returns everything that was done in the lab. */
-  snapshot: {};
-  /** Returns the journal as a text. */
-  export: {};
+  /** Returns everything that was done in this attempt. With a name, the history lists the snapshot. */
+  snapshot: { name?: string | null };
+  /** Returns the work as a text. */
+  export: { withoutHistory?: boolean };
+  history: {};
+  /** Adds lines from another copy of the work. The running lab stays where it is. */
+  merge: { records: string };
+  /** Restarts the lab before the last command that changed something. */
+  undo: {};
+  /** Takes back the last undo. */
+  redo: {};
+  /** Restarts the lab at an entry of the history, given by its ID or by a name such as `previous`. */
+  return: { to: string };
   /** Restarts the lab from a journal or a snapshot in a file of the client's computer. */
   restore: { file: string };
   /** Restarts the lab from the text of a journal or a snapshot. */
@@ -193,6 +202,11 @@ export type Results = {
   page: null;
   snapshot: unknown;
   export: string;
+  history: HistoryView;
+  merge: null;
+  undo: unknown;
+  redo: unknown;
+  return: unknown;
   restore: unknown;
   import: unknown;
   reset: unknown;
@@ -207,11 +221,31 @@ export type FromPage = {
   lab?: string | null;
   language: string;
   student?: string | null;
-  /** The work that the page has stored. A host with its own storage ignores it. */
+  /** The lines that the page has stored, or the journal in a link. A host with its own storage ignores it. */
   work?: string | null;
+  /** A random ID that the browser keeps. */
+  computer?: string;
+  /** The key under which the page stores the work. Without one, no checkpoint is stored either. */
+  storageKey?: string | null;
+  /** Begins a new attempt without replaying the latest one, which stays in the work. */
+  startsOver?: boolean;
   /** The ids of the sources that have hung a worker. They are texts, because JavaScript would round the numbers. */
   forbidden?: Array<string>;
 } | { type: "request"; id: number; request: unknown } | { type: "open"; terminal: number; columns: number; rows: number } | { type: "input"; terminal: number; text: string } | { type: "resize"; terminal: number; columns: number; rows: number } | { type: "ack"; terminal: number } | { type: "close"; terminal: number } | { type: "edited"; id: number; text?: string | null };
+
+/** A page sends this instead of `start`. */
+export type WorkQuestions = {
+  type: "work";
+  language: string;
+  questions: Array<{
+    /** Lines, journals or exports of one lab. The action applies to their union. */
+    copies: Array<string>;
+    action: { verb: "summarize" } | { verb: "merge"; stored: string } | { verb: "export"; student?: string | null } | { verb: "share" };
+  }>;
+};
+
+/** The result of a job, which the lab gets as `{"graded": ...}`. */
+export type Graded = { id: number; outcome: { report: string } | { error: string } };
 
 export type CheckResults = {
   lab: string;
@@ -225,7 +259,7 @@ export type CheckResults = {
   currentTask: number | null;
   /** Whether the current task has changed since `check` or `task` last showed its text. */
   isNewTask: boolean;
-  /** Whether the student has given up the drill since the lab started. */
+  /** Whether the student has given up the drill. */
   gaveUp?: boolean;
   /** Whether the student has done something in the current task. */
   isAttempted?: boolean;
@@ -315,6 +349,7 @@ export type ExamView = {
   isPractice?: boolean;
   /** The tasks can be done in any order. */
   anyOrder?: boolean;
+  allowsUndo?: boolean;
 };
 
 /** A check that gets fewer points in grading than in the running lab. */
@@ -330,9 +365,26 @@ export type LostPoints = {
   inOtherLanguages?: Record<string, Values>;
   /** Steps that succeeded in the running lab but failed in grading, with the error. */
   failedSteps?: Array<string>;
+  /** The first step that had another result in grading. */
+  divergence?: Divergence | null;
   /** Verbs and actions that the submission leaves out. */
   leftOut?: Array<string>;
 };
+
+/** A step that had another result in a replay. */
+export type Divergence = {
+  task: string;
+  /** Time since the start of the task. */
+  atMs: number;
+  /** Equivalent command line. */
+  command: string;
+  live: StepOutcome;
+  /** The error in the replay, if the step was accepted live. */
+  error?: Text | null;
+};
+
+/** The result of a step in the live lab. */
+export type StepOutcome = "accepted" | "refused";
 
 export type CheckUpdate = {
   /** The lab's change count before the check. */
@@ -460,10 +512,14 @@ export type ExportedSubmission = {
   /** Points that the submission gets when it is graded. The lab grades it before it replies. */
   points?: number | null;
   pointsMax: number;
+  /** Says that the submission has earlier work instead of the current state, or why it does not. */
+  earlierWork?: Text | null;
   /** Why grading may give fewer points. */
   pointsCaveat?: Text | null;
   /** Checks that get fewer points in grading than in the running lab. */
   lost?: Array<LostPoints>;
+  /** The first step that had another result in grading, whether or not that costs points. */
+  divergence?: Divergence | null;
   /** Advice, if the work does not have the variants of the student's ID. */
   studentAdvice?: Text | null;
   /** Verbs that the lab does not allow, and actions that could not be recorded, with the number of each. */
@@ -555,6 +611,55 @@ export type ObjectRow = { namespace: string | null; name: string; cells: Array<u
 /** A file in the workstation's home folder. */
 export type FileView = { path: string; size: number };
 
+export type HistoryView = {
+  lab: string;
+  /** An exam and the playground show no points. */
+  pointsMax: number | null;
+  /** Whether the lab allows undo, redo and the return to an entry. */
+  canReturn: boolean;
+  /** The command that undo would take back. */
+  undo: Text | null;
+  /** The command that redo would bring back. */
+  redo: Text | null;
+  /** Oldest first. */
+  attempts: Array<AttemptView>;
+  snapshots: Array<NamedState>;
+  /** `previous`, `previous-2` and so on. */
+  previous: Array<NamedState>;
+};
+
+export type AttemptView = {
+  /** From 1. */
+  number: number;
+  /** The name of its end for `labkit restore`, such as `previous`. */
+  name: string | null;
+  /** The most points that it has reached. */
+  points: number | null;
+  /** Oldest first. */
+  entries: Array<EntryView>;
+};
+
+export type EntryView = {
+  id: string;
+  /** The date on the student's computer. */
+  at: string;
+  /** The lab time at which a return to this entry continues. */
+  atMs: number;
+  kind: EntryKind;
+  label: Text;
+  /** The points after the command. */
+  points: number | null;
+  isCurrent: boolean;
+  /** Whether this is the work with the most points. Deadlines are not considered. */
+  counts: boolean;
+  isUndone: boolean;
+};
+
+export type EntryKind = "start" | "command" | "reset" | "resetTask" | "restore" | "snapshot" | "import" | "progress";
+
+/** A state that `labkit restore` finds by its name. */
+export type NamedState = { snapshot: string; atMs: number; steps: number; points: number | null };
+
 export type ToPage = {
   type: "started";
   lab: string;
@@ -563,6 +668,8 @@ export type ToPage = {
   /** Number of the current task, from 1. */
   task: number;
   notes: Array<string>;
+  /** The description of the undo or other move that has led to this start. */
+  moved?: string | null;
   /** The names of the programs that the lab declares. */
   programs: Array<string>;
 } | { type: "restarting" } | { type: "replaying"; done: number; total: number } | {
@@ -578,7 +685,12 @@ export type ToPage = {
   program: string;
   file: string;
   text: string;
-} | { type: "editCancelled"; id: number } | { type: "saved"; work: string; points?: number | null; pointsMax: number } | { type: "student"; id: string } | { type: "download"; name: string; text: string } | { type: "warning"; message: string };
+} | { type: "editCancelled"; id: number } | {
+  type: "saved";
+  /** Lines by key. A record without a line is removed. */
+  changes: Record<string, string | null>;
+  summary?: WorkSummary | null;
+} | { type: "student"; id: string } | { type: "download"; name: string; text: string } | { type: "warning"; message: string };
 
 /** A [`Failure`] in the language of the person who started the lab. */
 export type ErrorReply = { exit: Exit; message: string; next: string | null };
@@ -588,3 +700,47 @@ export type Exit = "passed" | "failed" | "usage" | "bug";
 
 /** A line that the lab sends back. */
 export type Reply = { progress: { done: number; total: number } } | { warning: string } | { done: unknown } | { failed: ErrorReply };
+
+/** The facts about work that a page shows without the engine. */
+export type WorkSummary = {
+  lab: string;
+  student: string | null;
+  savedAt: string;
+  /** The most points in any attempt. An exam shows none. */
+  bestPoints: number | null;
+};
+
+/** A message for the worker itself. The worker acts on it before the next turn. */
+export type ToWorker = { worker: "keep"; position: WorkPosition } | { worker: "store"; position: WorkPosition } | { worker: "move" } | { worker: "handover"; index: number; input: string } | { worker: "grade"; id: number; job: string };
+
+/** Identifies a moment in a student's work. */
+export type WorkPosition = {
+  /** A digest of everything that has led to the moment, apart from the time since the last step. */
+  state: string;
+  steps: number;
+  atMs: number;
+};
+
+/** A message of the second worker. */
+export type FromGrader = { type: "grading"; done: number; total: number } | { type: "report"; report: string } | { type: "failed"; error: string };
+
+/** One answer for each question. */
+export type WorkAnswers = { type: "work"; answers: Array<WorkAnswer> };
+
+export type WorkAnswer = {
+  done: {
+    summary: WorkSummary;
+    /** The result of `merge`. */
+    changes: Record<string, string | null>;
+    /** The result of `export` and `share`. */
+    text: string;
+    /** The number of lines in the copies that could not be read. */
+    lost: number;
+  };
+} | {
+  refused: {
+    message: string;
+    /** The release that wrote a copy, if that is the reason. */
+    newerRelease: string | null;
+  };
+};

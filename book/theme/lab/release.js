@@ -1,16 +1,14 @@
-// Recognizes the files of a newer labkit, before the page stores them. The engine would refuse them only when the lab
-// starts, and by then they would have replaced the reader's work.
+// Recognizes the backup of a newer labkit. The engine recognizes newer work.
 
 /**
- * Returns the release that wrote a journal or a backup, if it is newer than `current`. Only the stamp is read, because
+ * Returns the release that wrote a backup, if it is newer than `current`. Only the stamp is read, because
  * the rest of the format may have changed. A damaged file passes, and its reader reports it.
  * @param {string} text @param {string} current
  * @returns {string | undefined}
  */
 export function newerRelease(text, current) {
   try {
-    const { madeWith, snapshot } = JSON.parse(text);
-    const release = (madeWith ?? snapshot?.madeWith)?.labkit;
+    const release = JSON.parse(text).madeWith?.labkit;
     return typeof release === "string" && isNewer(release, current) ? release : undefined;
   } catch {
     return undefined;

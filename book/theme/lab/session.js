@@ -5,8 +5,12 @@ import { member } from "../book/membership.js";
 import { language, t } from "../book/messages.js";
 import { holdProgress } from "../book/progress.js";
 import { isDrill } from "../engine/edition.js";
+import { WorkError } from "./ask-engine.js";
+import { computerId } from "./computer.js";
+import { messageOf } from "./controls.js";
 import { ForbiddenSources } from "./forbidden.js";
-import { SavedWork } from "./storage.js";
+import { SavedWork } from "./saved-work.js";
+import { hasWork, keyOf, textOf } from "./storage.js";
 import { rememberStudent, studentId } from "./student.js";
 
 /** @import { Connection, Halt, Progress, SessionEvent, Verb } from "./connection" */
@@ -24,16 +28,26 @@ export class Interrupted extends Error {
 /** @param {ErrorReply} failure */
 const describe = ({ message, next }) => (next ? `${message}\n${next}` : message);
 
+/** Explains why the saved work could not be prepared. @param {unknown} error @returns {Halt} */
+function haltOf(error) {
+  if (!(error instanceof WorkError)) return { reason: "failed", message: messageOf(error) };
+  return { reason: error.newerRelease ? "newer" : "rejected", message: error.message };
+}
+
 export class Session {
   isRunning = false;
   /** `null` if the host saves the work itself, for a copy, and for a cluster inside the text, which is only for trying. */
   work;
   /** Whether the lab continues the work in a link. Nothing of it may be stored, sent or submitted. */
   isCopy;
-  /** The latest work of a copy. */
-  #copied;
+  /** The latest results of the checks. @type {import("./protocol").CheckResults | undefined} */
+  results;
+  /** The work in the link of a copy. */
+  #linked;
+  /** The lines of a lab that stores nothing, for its restart after a crash. @type {Map<string, string | null>} */
+  #unstored = new Map();
   /**
-   * Can replace the saved work before each start in a worker, or prevent that start.
+   * Can add to the saved work before each start in a worker, or prevent that start.
    * @type {(release: string) => Promise<Halt | undefined>}
    */
   beforeStart = async () => undefined;
@@ -55,7 +69,7 @@ export class Session {
   constructor({ host, lab, container, copy }, notices) {
     this.lab = lab;
     this.isCopy = copy !== undefined;
-    this.#copied = copy?.text;
+    this.#linked = copy?.text;
     this.#host = host;
     this.#notices = notices;
     this.#forbidden = new ForbiddenSources(lab);
@@ -63,10 +77,12 @@ export class Session {
       (host.isNative && lab) || container || copy
         ? null
         : new SavedWork(lab, {
-            onTaken: () => this.#yield(),
+            onTaken: () => this.#connection && this.#halt({ reason: "taken", message: "" }),
             onSaved: () => this.#emit({ type: "stored" }),
             onFailed: (error) => this.#emit({ type: "stored", error }),
+            onProgress: (bytes) => this.#emit({ type: "connecting", ...bytes }),
           });
+    addEventListener("beforeunload", (event) => this.work?.isUnsaved && event.preventDefault());
   }
 
   /** Whether the work goes to a class server. */
@@ -83,24 +99,49 @@ export class Session {
     this.#events.addEventListener(type, (event) => handle(/** @type {CustomEvent} */ (event).detail));
   }
 
-  /** Starts the lab, or continues it from the saved work. */
-  async connect() {
+  /** Starts the lab, or continues it from the saved work. With `startsOver`, it adds a new attempt to that work. */
+  async connect({ startsOver = false } = {}) {
     this.#emit({ type: "connecting" });
-    await this.work?.claim();
     this.#connection?.close();
+    this.#connection = undefined;
     this.#interrupt();
-    const halt = this.#host.isNative ? undefined : await this.beforeStart(this.#host.release);
+    const halt = await this.#prepareWork(startsOver).catch(haltOf);
     if (halt) return this.#halt(halt);
-    if (this.lab && this.work && !this.work.text) holdProgress(this.lab);
+    if (this.lab && this.work && !hasWork(this.work)) holdProgress(this.lab);
     this.#hasStarted = false;
     this.#connection = this.#host.connect({
       onMessage: (message) => this.#receive(message),
       onProgress: (bytes) => this.#emit({ type: "connecting", ...bytes }),
       onClose: (halt) => this.#recover(halt),
     });
-    const [student, forbidden] = [this.isCopy ? null : studentId(this.#host), this.#forbidden.list()];
-    const work = this.#copied ?? this.work?.text;
-    this.#connection.send({ type: "start", lab: this.lab, language, student, work, forbidden });
+    this.#connection.send({
+      type: "start",
+      lab: this.lab,
+      language,
+      student: this.isCopy ? null : studentId(this.#host),
+      work: this.#lines() || this.#linked,
+      computer: computerId(),
+      storageKey: this.work ? keyOf(this.lab) : null,
+      startsOver,
+      forbidden: this.#forbidden.list(),
+    });
+  }
+
+  /** @param {boolean} startsOver */
+  async #prepareWork(startsOver) {
+    await this.work?.claim();
+    try {
+      await this.work?.merge([]);
+    } catch (error) {
+      if (!(startsOver && error instanceof WorkError)) throw error;
+      this.work?.dismissReleased();
+    }
+    return this.#host.isNative ? undefined : this.beforeStart(this.#host.release);
+  }
+
+  #lines() {
+    if (this.work) return textOf(this.work);
+    return [...this.#unstored.values()].map((line) => (line ? `${line}\n` : "")).join("");
   }
 
   /** @param {FromPage} message */
@@ -119,6 +160,13 @@ export class Session {
     const id = ++this.#lastId;
     this.send({ type: "request", id, request });
     return new Promise((resolve, reject) => this.#requests.set(id, { resolve, reject, onProgress }));
+  }
+
+  /** Returns the rules of the exam, if the lab is one. */
+  async exam() {
+    if (!this.lab) return undefined;
+    this.results ??= (await this.request({ verb: "news", after: null })).checked;
+    return this.results.exam;
   }
 
   /** @param {SessionEvent} event */
@@ -148,8 +196,8 @@ export class Session {
         this.#settle(message.id, message.reply);
         break;
       case "saved":
-        if (this.isCopy) this.#copied = message.work;
-        this.work?.save(message.work);
+        if (this.work) this.work.save(message);
+        else for (const [name, line] of Object.entries(message.changes)) this.#unstored.set(name, line);
         break;
       case "student":
         rememberStudent(this.#host, message.id);
@@ -173,17 +221,6 @@ export class Session {
       if ("done" in reply) request?.resolve(reply.done);
       else request?.reject(new Error(describe(reply.failed)));
     }
-  }
-
-  /** Leaves the saved work to another tab. The playground goes on, because no other tab can continue its cluster. */
-  #yield() {
-    if (!this.#connection) return;
-    if (this.lab) {
-      this.#halt({ reason: "taken", message: "" });
-      return;
-    }
-    const text = t("The playground is also open in another tab, so the files of this tab are no longer saved.");
-    this.#notices.show(text, { kind: "warning" });
   }
 
   #interrupt() {

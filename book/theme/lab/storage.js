@@ -1,8 +1,26 @@
-// Keeps the work of a lab in IndexedDB. The tab that started the lab last owns the work. Every write checks the owner,
-// so a tab that wakes up late cannot overwrite newer work.
+// The records of work in IndexedDB. Only the engine reads the lines, because JavaScript would round their numbers.
+//
+//   ["line", KEY, NAME]   one record of the work, with the revision at which it was saved
+//   ["head", KEY]         the latest revision, and the engine's summary
+//   [KEY, "owner"]        the tab that started the lab last
+//   [KEY, "text"]         the journal of release 0.1.0, which a tab of that release may still replace
+//   ["merged", KEY]       that journal, as it was when it was last merged into the lines
+//
+// A tab of release 0.1.0 overwrites and deletes records that begin with KEY, so the work is not stored under those.
 
 import { storagePath } from "../book/membership.js";
 import { isCopy } from "../book/page.js";
+import { dropCheckpoints } from "../engine/checkpoints.js";
+
+/**
+ * @typedef {object} Head
+ * @property {number} revision Grows with every save. It is 0 if there are no lines.
+ * @property {import("./protocol").WorkSummary} [summary]
+ * @property {string} [released] A journal of release 0.1.0 that the lines do not contain yet.
+ *
+ * @typedef {{ line: string, revision: number }} StoredLine
+ * @typedef {Head & { lines: Map<string, StoredLine> }} StoredWork
+ */
 
 const STORE = "work";
 
@@ -12,117 +30,147 @@ const STORE = "work";
  */
 export const keyOf = (lab) => `${isCopy ? "labkit-copy" : "labkit"}:${storagePath}${lab ?? ""}`;
 
-/** Runs a transaction, and waits until it is committed. @param {(store: IDBObjectStore) => void} use */
-export async function transact(use) {
+/** Selects the records whose keys begin with these parts. An array sorts after every string. @param {string[]} parts */
+const below = (...parts) => IDBKeyRange.bound(parts, [...parts, []]);
+
+/** @template T @param {IDBRequest<T>} request @returns {Promise<T>} */
+function resultOf(request) {
+  return new Promise((resolve, reject) => {
+    request.onsuccess = () => resolve(request.result);
+    request.onerror = () => reject(request.error);
+  });
+}
+
+/**
+ * Runs a transaction, and waits until it is committed. `use` may wait only for requests of that transaction.
+ * @template T @param {(store: IDBObjectStore) => T} use @param {IDBTransactionMode} [mode]
+ * @returns {Promise<Awaited<T>>}
+ */
+export async function transact(use, mode = "readwrite") {
   const opening = indexedDB.open("labkit", 1);
   opening.onupgradeneeded = () => opening.result.createObjectStore(STORE);
-  await new Promise((resolve, reject) => {
-    opening.onsuccess = resolve;
-    opening.onerror = () => reject(opening.error);
-  });
-  const transaction = opening.result.transaction(STORE, "readwrite");
-  opening.result.close();
-  await new Promise((resolve, reject) => {
+  const database = await resultOf(opening);
+  const transaction = database.transaction(STORE, mode);
+  database.close();
+  const committed = new Promise((resolve, reject) => {
     transaction.oncomplete = resolve;
     transaction.onabort = () => reject(transaction.error);
-    use(transaction.objectStore(STORE));
   });
+  const [result] = await Promise.all([use(transaction.objectStore(STORE)), committed]);
+  return result;
 }
 
-/** Reads the work of a lab without taking the lab over. @param {string} lab @returns {Promise<string | undefined>} */
-export async function readWork(lab) {
-  /** @type {IDBRequest | undefined} */
-  let reading;
-  await transact((store) => {
-    reading = store.get([keyOf(lab), "text"]);
-  });
-  return reading?.result;
+/**
+ * Like `transact`, but makes room and tries again if that fails. Checkpoints are only a cache.
+ * @template T @param {(store: IDBObjectStore) => T} use
+ */
+async function transactWithRoom(use) {
+  try {
+    return await transact(use);
+  } catch {
+    await dropCheckpoints();
+    return transact(use);
+  }
 }
 
-/** Reads all work of this book, by lab. The name of the playground is empty. */
-export async function readAllWork() {
-  const prefix = keyOf(null);
-  /** @type {Map<string, string>} */
-  const work = new Map();
-  await transact((store) => {
-    const reading = store.openCursor(IDBKeyRange.bound([prefix], [`${prefix}\uffff`]));
-    reading.onsuccess = () => {
-      if (!reading.result) return;
-      const [key, part] = /** @type {string[]} */ (reading.result.key);
+/** @param {IDBObjectStore} store @param {IDBKeyRange} range */
+const keysIn = async (store, range) => /** @type {string[][]} */ (await resultOf(store.getAllKeys(range)));
+
+/** @param {IDBObjectStore} store @param {string} key @returns {Promise<Head>} */
+async function headIn(store, key) {
+  const head = await resultOf(store.get(["head", key]));
+  const journal = await resultOf(store.get([key, "text"]));
+  const isMerged = !journal || journal === (await resultOf(store.get(["merged", key])));
+  return { revision: head?.revision ?? 0, summary: head?.summary, released: isMerged ? undefined : journal };
+}
+
+/** @param {Head} head */
+export const hasWork = ({ revision, released }) => revision > 0 || released !== undefined;
+
+/** @param {string} key */
+export const readHead = (key) => transact((store) => headIn(store, key), "readonly");
+
+/** Returns the labs that have work, without reading their lines. The name of the playground is empty. */
+export function listWork(prefix = keyOf(null)) {
+  return transact(async (store) => {
+    const end = `${prefix}\uffff`;
+    const withLines = await keysIn(store, IDBKeyRange.bound(["head", prefix], ["head", end]));
+    const released = await keysIn(store, IDBKeyRange.bound([prefix], [end]));
+    /** @type {Map<string, Head>} */
+    const labs = new Map();
+    for (const key of new Set([...withLines.map(([, key]) => key), ...released.map(([key]) => key)])) {
       const lab = key.slice(prefix.length);
       // A book in a folder of this one has the same prefix.
-      if (part === "text" && reading.result.value && !lab.includes("/")) work.set(lab, reading.result.value);
-      reading.result.continue();
-    };
-  });
-  return work;
+      if (lab.includes("/")) continue;
+      const head = await headIn(store, key);
+      if (hasWork(head)) labs.set(lab, head);
+    }
+    return labs;
+  }, "readonly");
 }
 
-export class SavedWork {
-  /** The latest work. It is opaque, because it contains numbers that JavaScript would round. @type {string | undefined} */
-  text;
-  /** Whether `text` exists only in this tab. */
-  isUnsaved = false;
-  #key;
-  #tab = Math.random();
-  #isOwner = false;
-  #isWriting = false;
-  #channel;
-  #listener;
+/** Reads the work of a lab without taking the lab over. @param {string} key @returns {Promise<StoredWork>} */
+export function readWork(key) {
+  return transact(async (store) => {
+    const keys = await keysIn(store, below("line", key));
+    const values = await resultOf(store.getAll(below("line", key)));
+    const lines = new Map(keys.map(([, , name], index) => [name, values[index]]));
+    return { ...(await headIn(store, key)), lines };
+  }, "readonly");
+}
 
-  /**
-   * @param {string | null} lab
-   * @param {{ onTaken(): void, onSaved(): void, onFailed(error: unknown): void }} listener
-   */
-  constructor(lab, listener) {
-    this.#key = keyOf(lab);
-    this.#listener = listener;
-    this.#channel = new BroadcastChannel(this.#key);
-    this.#channel.onmessage = () => this.#isOwner && listener.onTaken();
-    addEventListener("beforeunload", (event) => this.isUnsaved && event.preventDefault());
-  }
+/** Returns the lines that were saved after a revision, each after those that it refers to. @param {Pick<StoredWork, "lines">} work */
+export function textOf({ lines }, since = 0) {
+  const newer = [...lines].filter(([, { revision }]) => revision > since);
+  newer.sort(([one], [other]) => (one < other ? -1 : 1));
+  return newer.map(([, { line }]) => `${line}\n`).join("");
+}
 
-  /** Takes the lab over from other tabs, and reads its work. */
-  async claim() {
-    try {
-      // Reading comes first and alone, because it succeeds even if the storage is full.
-      await transact((store) => {
-        const reading = store.get([this.#key, "text"]);
-        reading.onsuccess = () => {
-          if (!this.isUnsaved && !this.#isWriting) this.text = reading.result;
-        };
-      });
-      await transact((store) => store.put(this.#tab, [this.#key, "owner"]));
-      this.#isOwner = true;
-      this.#channel.postMessage("taken");
-    } catch (error) {
-      this.#listener.onFailed(error);
+/** Returns the texts whose union is the work. @param {StoredWork} work */
+export const copiesOf = (work) => [textOf(work), work.released ?? ""].filter(Boolean);
+
+/** @param {string} key @param {number} tab */
+export async function writeOwner(key, tab) {
+  await transactWithRoom((store) => store.put(tab, [key, "owner"]));
+}
+
+/**
+ * Stores changes in one transaction. Returns false if another tab owns the lab. Lines are then only added, so that a tab
+ * that wakes up late neither overwrites newer work nor loses its own commands.
+ * @param {string} key
+ * @param {number | undefined} tab Without one, the owner is not checked.
+ * @param {{ work: StoredWork, names: Set<string>, merged?: string }} changes `names` are the lines that have changed.
+ */
+export function writeChanges(key, tab, { work, names, merged }) {
+  return transactWithRoom(async (store) => {
+    const owner = await resultOf(store.get([key, "owner"]));
+    const isOwner = tab === undefined || (owner ?? tab) === tab;
+    if (!isOwner) {
+      for (const name of names) {
+        const line = work.lines.get(name);
+        const exists = (await resultOf(store.count(["line", key, name]))) > 0;
+        if (line && !exists) store.put(line, ["line", key, name]);
+      }
+      return false;
     }
-  }
-
-  /** Replaces the work. If a write is in progress, only the latest text follows it. @param {string | undefined} text */
-  async save(text) {
-    this.text = text;
-    if (this.#isWriting) return;
-    this.#isWriting = true;
-    try {
-      await transact((store) => this.#write(store, text));
-      this.isUnsaved = false;
-      this.#listener.onSaved();
-    } catch (error) {
-      this.isUnsaved = true;
-      this.#listener.onFailed(error);
+    // The reader may have cleared the site's data. Changes are useless without the lines that they continue.
+    const isEmpty = (await resultOf(store.count(["head", key]))) === 0;
+    for (const name of isEmpty ? work.lines.keys() : names) {
+      const line = work.lines.get(name);
+      if (line) store.put(line, ["line", key, name]);
+      else store.delete(["line", key, name]);
     }
-    this.#isWriting = false;
-    if (this.text !== text) await this.save(this.text);
-  }
+    store.put({ revision: work.revision, summary: work.summary }, ["head", key]);
+    if (merged) store.put(merged, ["merged", key]);
+    return true;
+  });
+}
 
-  /** @param {IDBObjectStore} store @param {string | undefined} text */
-  #write(store, text) {
-    const owner = store.get([this.#key, "owner"]);
-    owner.onsuccess = () => {
-      if (this.#isOwner && (owner.result ?? this.#tab) !== this.#tab) this.#listener.onTaken();
-      else store.put(text, [this.#key, "text"]);
-    };
-  }
+/** Deletes everything about a lab, including the receipt of class/outbox.js. @param {string} key */
+export async function deleteWork(key) {
+  await transact((store) => {
+    store.delete(below(key));
+    for (const kind of ["line", "head", "merged", "receipt"]) store.delete(below(kind, key));
+  });
+  await dropCheckpoints();
 }

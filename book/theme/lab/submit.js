@@ -1,36 +1,86 @@
-// The dialog that grades the reader's work and downloads the submission. Counterpart: `labkit submit`.
+// The button and the dialog that grade the reader's work and download the submission. Counterpart: `labkit submit`.
 
 import { localized, localizedValues, t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { button, download, messageOf, openDialog, prose } from "./controls.js";
+import { Interrupted } from "./session.js";
 
 /** @import { ExportedSubmission } from "./protocol" */
 
-/** @param {import("./session.js").Session} session */
-export async function submit(session) {
-  const grading = t("Replaying your actions on a new cluster…");
-  const content = element(
-    "div",
-    { role: "status" },
-    element("p", {}, grading),
-    element("progress", { "aria-label": grading }),
-  );
-  const dialog = openDialog(t("Submit your work"), content);
-  try {
-    const submission = await session.request({ verb: "submit" });
+export class Submit {
+  button = button(t("Submit"), () => this.open(), "small", "download");
+  #session;
+  #notices;
+  #bar = element("progress", { "aria-label": t("Progress") });
+  #content = element("div", { role: "status" });
+  /** @type {HTMLDialogElement | undefined} */
+  #dialog;
+  /** The notice about the last submission. @type {HTMLElement | undefined} */
+  #ready;
+  #isGrading = false;
+
+  /** @param {import("./session.js").Session} session @param {import("./notices.js").Notices} notices */
+  constructor(session, notices) {
+    this.#session = session;
+    this.#notices = notices;
+    this.button.hidden = session.isCopy || session.isInClass;
+    session.on("grading", (progress) => this.#showProgress(progress));
+  }
+
+  /** Grades the work, or shows the grading that is in progress. The reader can close the dialog and go on working. */
+  async open() {
+    this.#openDialog();
+    if (this.#isGrading) return;
+    this.#isGrading = true;
+    this.#ready?.remove();
+    this.#bar.removeAttribute("value");
+    this.button.lastElementChild?.replaceChildren(t("Grading…"));
+    this.#content.replaceChildren(
+      element("p", {}, t("Replaying your actions on a new cluster…")),
+      this.#bar,
+      element("p", { class: "muted" }, t("You can go on working. What you do now is not in this submission.")),
+      button(t("Back to the lab"), () => this.#dialog?.close()),
+    );
+    try {
+      this.#showResult(await this.#session.request({ verb: "submit" }, (progress) => this.#showProgress(progress)));
+    } catch (error) {
+      this.#showFailure(error);
+    }
+    this.#isGrading = false;
+    this.button.lastElementChild?.replaceChildren(t("Submit"));
+  }
+
+  #openDialog() {
+    this.#dialog = openDialog(t("Submit your work"), this.#content);
+  }
+
+  /** @param {import("./connection").Progress} progress */
+  #showProgress({ done, total }) {
+    if (total > 0) this.#bar.value = done / total;
+  }
+
+  /** @param {ExportedSubmission} submission */
+  #showResult(submission) {
     const [[name, text]] = submission.files;
     const save = button(t("Download {name}", { name }), () => download(name, text), "primary", "download");
-    const advice = t("Send this file to your instructor. You can continue the lab and submit again.");
-    content.replaceChildren(
+    const remarks = [submission.earlierWork, submission.pointsCaveat].filter(Boolean);
+    this.#content.replaceChildren(
       score(submission),
-      submission.pointsCaveat ? element("p", {}, localized(submission.pointsCaveat)) : "",
+      ...remarks.map((remark) => element("p", {}, ...prose(localized(remark)))),
       ...warnings(submission).map((warning) => element("p", { class: "notice warning" }, ...prose(warning))),
-      element("p", {}, advice),
+      element("p", {}, t("Send this file to your instructor. You can continue the lab and submit again.")),
       save,
     );
-    if (dialog.open) save.focus();
-  } catch (error) {
-    content.replaceChildren(element("p", { class: "notice failed" }, ...prose(messageOf(error))));
+    if (this.#dialog?.open) return save.focus();
+    // A dialog would take the focus from a reader who is typing.
+    this.#ready = this.#notices.show(t("Your submission is ready."), { action: [t("Open"), () => this.#openDialog()] });
+  }
+
+  /** @param {unknown} error */
+  #showFailure(error) {
+    const text = error instanceof Interrupted ? t("Grading was interrupted. Submit again.") : messageOf(error);
+    this.#content.replaceChildren(element("p", { class: "notice failed" }, ...prose(text)));
+    if (!this.#dialog?.open) this.#notices.show(text, { kind: "failed" });
   }
 }
 

@@ -121,11 +121,14 @@ export class Terminal {
     });
   }
 
-  /** Opens a shell. The output of the previous one stays on the screen. */
-  openShell() {
+  /** Opens a shell. The output of the previous one stays on the screen. @param {string | null} [moved] What was undone or reset. */
+  openShell(moved) {
     if (this.#shell++ > 0) {
       const leaveFullScreen = this.#xterm.buffer.active.type === "alternate" ? "\x1b[?1049l" : "";
       this.#xterm.write(`${leaveFullScreen}${SOFT_RESET}\r\n\x1b[90m── ${t("new shell")} ──\x1b[0m\r\n`);
+      // The text quotes a command, which may come from somebody's link.
+      for (const line of moved?.split("\n") ?? [])
+        this.#xterm.writeln(`\x1b[33m${line.replace(/\p{Cc}/gu, " ")}\x1b[0m`);
     } else if (this.#number === 1) {
       const welcome = t("Click a command, or type help.");
       this.#xterm.write(`\x1b[90m${welcome}\x1b[0m\r\n`);

@@ -46,8 +46,8 @@ export class Terminals {
     this.#session = session;
     this.#panes = panes;
     this.screenReaderButton.ariaPressed = stored(SCREEN_READER) ?? "false";
-    session.on("started", () => {
-      for (const terminal of this.#terminals.values()) terminal.openShell();
+    session.on("started", ({ moved }) => {
+      for (const terminal of this.#terminals.values()) terminal.openShell(moved);
       if (this.#terminals.size === 0) this.#add();
     });
     session.on("output", ({ terminal, text }) => this.#terminals.get(terminal)?.write(text));

@@ -18,6 +18,7 @@ import { picturePane } from "./picture.js";
 import { resetPreferences } from "./preferences.js";
 import { Session } from "./session.js";
 import { Terminals } from "./terminals.js";
+import { UndoControls } from "./undo.js";
 import { showVariants } from "./variants.js";
 import { watchStorage, workItems } from "./work.js";
 
@@ -73,7 +74,9 @@ class Workbench {
     };
     const clock = clockMenu(session, notices);
     const checks = lab ? new Checks(session, notices, (command) => this.insert(command)) : undefined;
+    const undo = new UndoControls(session, notices);
     const refresh = () => {
+      undo.refresh();
       clock.refresh();
       checks?.refresh();
     };
@@ -97,10 +100,10 @@ class Workbench {
     );
     const ofClass =
       ClassControls && checks && session.isInClass ? [new ClassControls(session, notices, checks.exam).element] : [];
-    panes.addControls(terminals.addButton, ...ofClass, terminals.wrapButton, clock.element, more);
+    panes.addControls(terminals.addButton, ...ofClass, ...undo.buttons, terminals.wrapButton, clock.element, more);
     this.#element.append(
       checks?.exam.banner ?? "",
-      element("div", { class: "lab-screen" }, panes.element, cover(session, close), notices.element),
+      element("div", { class: "lab-screen" }, panes.element, cover(session, close), notices.element, undo.status),
     );
     if (options.copy) this.#element.prepend(copyMark(options.copy));
     cycleFocus(this.#element);

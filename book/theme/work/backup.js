@@ -1,15 +1,16 @@
 // The files of the page "My work": the ZIP file for the instructor, and the backup with all that the browser stores.
 
 import { t } from "../book/messages.js";
-import { store, stored } from "../book/page.js";
-import { labsWithProgress, progressOf, storeProgress } from "../book/progress.js";
-import { exported, readJournal } from "../lab/journal.js";
+import { stored } from "../book/page.js";
+import { labsWithProgress, progressOf } from "../book/progress.js";
+import { askEngine } from "../lab/ask-engine.js";
 import { newerRelease } from "../lab/release.js";
-import { keyOf, readAllWork, SavedWork } from "../lab/storage.js";
+import { copiesOf, keyOf, listWork, readWork } from "../lab/storage.js";
 
 /**
  * @typedef {object} LabState What the browser stores for a lab, a drill or the playground.
- * @property {string} [work] The journal.
+ * @property {string} [work] Any text that the engine reads as work: the stored lines, a journal or an export.
+ * @property {string[]} [moreWork] Further such texts, which have not been merged into `work`.
  * @property {import("../book/progress.js").Progress} [progress]
  * @property {string} [drafts] See drafts.js.
  * @property {string} [forbidden] See forbidden.js.
@@ -18,29 +19,58 @@ import { keyOf, readAllWork, SavedWork } from "../lab/storage.js";
  */
 
 const FORMAT = { apiVersion: "labkit.dev/v1alpha1", kind: "BrowserBackup" };
+/** The name by which the engine knows the playground. */
+const PLAYGROUND = "playground";
 /** The limit for a file, and for the content of a ZIP file. */
 const BYTES_MAX = 256 * 1024 * 1024;
 
+/** @param {LabState} state */
+export const copiesIn = ({ work, moreWork = [] }) => (work === undefined ? [] : [work, ...moreWork]);
+
 export async function readLabs() {
-  const work = await readAllWork();
-  /** @param {string} lab @returns {[string, LabState]} */
-  const stateOf = (lab) => [
-    lab,
-    {
-      work: work.get(lab),
+  /** @type {Map<string, LabState>} */
+  const labs = new Map();
+  for (const lab of new Set([...(await listWork()).keys(), ...labsWithProgress()].sort())) {
+    const [work, ...moreWork] = copiesOf(await readWork(keyOf(lab)));
+    labs.set(lab, {
+      work,
+      moreWork: moreWork.length > 0 ? moreWork : undefined,
       progress: progressOf(lab) ?? undefined,
       drafts: stored(`${keyOf(lab)}:drafts`) ?? undefined,
       forbidden: stored(`${keyOf(lab)}:forbidden`) ?? undefined,
-    },
-  ];
-  return new Map([...work.keys(), ...labsWithProgress()].sort().map(stateOf));
+    });
+  }
+  return labs;
 }
 
-/** Packs one export for each lab. @param {[lab: string, work: string][]} labs @param {string} student */
+/**
+ * Packs one export for each lab, with its best work and its history. `problems` has a line for each lab that is not complete.
+ * @param {[lab: string, state: LabState][]} labs @param {string} student
+ */
 export async function zipExports(labs, student) {
   const { zipSync } = await import("../lab/vendor/fflate.js");
-  const files = labs.map(([lab, work]) => [`${lab}.labkit.json`, new TextEncoder().encode(exported(work, student))]);
-  return /** @type {Uint8Array<ArrayBuffer>} */ (zipSync(Object.fromEntries(files)));
+  const answers = await askEngine(
+    labs.map(([, state]) => ({ copies: copiesIn(state), action: { verb: "export", student } })),
+  );
+  /** @type {Record<string, Uint8Array>} */
+  const files = {};
+  const problems = [];
+  for (const [index, [lab]] of labs.entries()) {
+    const answer = answers[index];
+    if ("done" in answer) files[`${lab}.labkit.json`] = new TextEncoder().encode(answer.done.text);
+    else problems.push(t("{lab} is not in the file: {reason}", { lab, reason: answer.refused.message }));
+  }
+  return {
+    count: Object.keys(files).length,
+    problems: [...problems, ...describeDamage(answers)],
+    zip: /** @type {Uint8Array<ArrayBuffer>} */ (zipSync(files)),
+  };
+}
+
+/** @param {import("../lab/protocol").WorkAnswer[]} answers */
+function describeDamage(answers) {
+  const damaged = answers.flatMap((answer) => ("done" in answer && answer.done.lost > 0 ? answer.done.summary : []));
+  return damaged.map(({ lab }) => t("A part of the work on {lab} is damaged, and was left out.", { lab }));
 }
 
 /** @param {Backup} backup @param {string} release */
@@ -48,23 +78,33 @@ export const writeBackup = ({ student, labs }, release) =>
   JSON.stringify({ ...FORMAT, madeWith: { labkit: release }, student, labs: Object.fromEntries(labs) });
 
 /**
- * Reads a backup, a ZIP file with exports, or one export. Rejects with a message if any part of it is damaged, or
- * from a newer release.
+ * Reads a backup, a ZIP file with exports, or one export. Rejects with a message if a lab in it is unreadable, or
+ * from a newer release. `problems` has a line for each lab of which only a part is readable.
  * @param {File} file @param {string} release The book's release.
- * @returns {Promise<Backup>}
+ * @returns {Promise<Backup & { problems: string[] }>}
  */
 export async function readBackup(file, release) {
   const texts = await readTexts(file).catch(() => []);
-  const backup = parse(texts);
-  const journals = [...(backup?.labs.values() ?? [])].map((state) => state?.work ?? "");
-  refuseNewer(file, [...texts, ...journals], release);
-  if (backup && backup.labs.size > 0 && [...backup.labs].every(isValid)) return backup;
-  throw new Error(t("{file} is not a backup, or it is damaged. Nothing was changed.", { file: file.name }));
+  const damaged = new Error(t("{file} is not a backup, or it is damaged. Nothing was changed.", { file: file.name }));
+  refuseNewer(file, newerRelease(texts[0] ?? "", release), release);
+  const backup = texts.length === 1 ? parseBackup(texts[0]) : null;
+  if (backup && ![...backup.labs.values()].every(isValid)) throw damaged;
+  const withWork = [...(backup?.labs ?? [])].filter(([, { work }]) => work !== undefined);
+  const works = backup ? withWork.map(([, state]) => copiesIn(state)) : texts.map((text) => [text]);
+  const answers = await askEngine(works.map((copies) => ({ copies, action: { verb: "summarize" } })));
+  const summaries = answers.map((answer) => {
+    if ("done" in answer) return answer.done.summary;
+    refuseNewer(file, answer.refused.newerRelease, release);
+    throw damaged;
+  });
+  if (withWork.some(([lab], index) => (lab || PLAYGROUND) !== summaries[index].lab)) throw damaged;
+  const result = backup ?? backupOfExports(texts, summaries);
+  if (result.labs.size === 0) throw damaged;
+  return { ...result, problems: describeDamage(answers) };
 }
 
-/** @param {File} file @param {string[]} texts @param {string} current */
-function refuseNewer(file, texts, current) {
-  const release = texts.map((text) => newerRelease(text, current)).find(Boolean);
+/** @param {File} file @param {string | null | undefined} release The file's release, if it is newer. @param {string} current */
+function refuseNewer(file, release, current) {
   if (!release) return;
   const values = { file: file.name, release, current };
   throw new Error(
@@ -79,13 +119,11 @@ async function readTexts(file) {
   return isZip ? unzipExports(file) : [await file.text()];
 }
 
-/** @param {string[]} texts @returns {Backup | null} */
-function parse(texts) {
-  if (texts.length !== 1) return backupOfExports(texts);
+/** @param {string} text @returns {Backup | null} */
+function parseBackup(text) {
   try {
-    const { apiVersion, kind, student, labs } = JSON.parse(texts[0]);
-    if (kind !== FORMAT.kind) return backupOfExports(texts);
-    const isKnown = apiVersion === FORMAT.apiVersion && typeof student === "string";
+    const { apiVersion, kind, student, labs } = JSON.parse(text);
+    const isKnown = kind === FORMAT.kind && apiVersion === FORMAT.apiVersion && typeof student === "string";
     return isKnown ? { student, labs: new Map(Object.entries(labs)) } : null;
   } catch {
     return null;
@@ -107,19 +145,24 @@ async function unzipExports(file) {
   return Object.values(files).map((content) => new TextDecoder().decode(content));
 }
 
-/** @param {string[]} texts @returns {Backup} */
-const backupOfExports = (texts) => ({
-  student: texts.map((text) => readJournal(text)?.student).find(Boolean) ?? "",
-  labs: new Map(texts.map((work) => [readJournal(work)?.lab ?? "", { work }])),
-});
+/** @param {string[]} texts @param {import("../lab/protocol").WorkSummary[]} summaries @returns {Backup} */
+function backupOfExports(texts, summaries) {
+  /** @type {Backup["labs"]} */
+  const labs = new Map();
+  for (const [index, work] of texts.entries()) {
+    const lab = summaries[index].lab === PLAYGROUND ? "" : summaries[index].lab;
+    labs.set(lab, { work, moreWork: copiesIn(labs.get(lab) ?? {}) });
+  }
+  return { student: summaries.find(({ student }) => student)?.student ?? "", labs };
+}
 
-/** @param {[string, LabState]} entry */
-function isValid([lab, state]) {
+/** Checks everything but the content of the work. @param {LabState} state */
+function isValid(state) {
   try {
     const { work, progress, drafts = "[]", forbidden = "" } = state;
-    const journal = readJournal(work);
     return (
-      (work === undefined ? progress !== undefined : journal !== null && [journal.lab, ""].includes(lab)) &&
+      (work !== undefined || progress !== undefined) &&
+      copiesIn(state).every((copy) => typeof copy === "string") &&
       (progress === undefined || [progress.points, progress.pointsMax, progress.changed].every(Number.isSafeInteger)) &&
       typeof drafts === "string" &&
       [...new Map(JSON.parse(drafts))].every(
@@ -130,53 +173,4 @@ function isValid([lab, state]) {
   } catch {
     return false;
   }
-}
-
-/**
- * Decides about one lab of a backup. Work of the browser is never replaced without the reader's choice.
- * @param {LabState} offered @param {LabState} [own]
- * @returns {"restore" | "keep" | "ask"}
- */
-export function compare(offered, own) {
-  if (!own) return "restore";
-  if (!offered.work) return "keep";
-  if (!own.work) return own.drafts ? "ask" : "restore";
-  if (exported(own.work) !== exported(offered.work)) return "ask";
-  if (offered.drafts && offered.drafts !== own.drafts) return own.drafts ? "ask" : "restore";
-  return offered.progress && !own.progress ? "restore" : "keep";
-}
-
-/**
- * Stores one lab of a backup, and stops that lab in other tabs. Rejects if the browser has other work than `own` by now.
- * @param {string} lab @param {LabState} offered @param {LabState} [own]
- */
-export async function restoreLab(lab, offered, own) {
-  const refusal = new Error(t("The browser's storage is full or blocked."));
-  const onFailed = () => {
-    // The backup still has this work, so the page may close without a question.
-    saved.isUnsaved = false;
-    hasFailed = true;
-  };
-  let hasFailed = false;
-  const saved = new SavedWork(lab, { onTaken: onFailed, onSaved() {}, onFailed });
-  await saved.claim();
-  if (hasFailed) throw refusal;
-  if (saved.text !== own?.work) throw new Error(t("Another tab has changed this work in the meantime. Try again."));
-  await saved.save(offered.work);
-  const isStored =
-    !hasFailed &&
-    storeProgress(lab, restoredProgress(offered, own)) &&
-    store(`${keyOf(lab)}:drafts`, offered.drafts ?? null) &&
-    store(`${keyOf(lab)}:forbidden`, offered.forbidden ?? null);
-  if (!isStored) throw refusal;
-}
-
-/** @param {LabState} offered @param {LabState} [own] */
-function restoredProgress({ progress }, own) {
-  const old = own?.progress;
-  const isOfLostWork = !own?.work || old?.isOfLostWork;
-  if (old && isOfLostWork && old.points > (progress?.points ?? -1)) return { ...old, isOfLostWork: true };
-  // An export has no score. The lab records one when it is opened.
-  if (!progress) return old?.gaveUp ? old : null;
-  return { ...progress, gaveUp: Boolean(progress.gaveUp || old?.gaveUp) };
 }

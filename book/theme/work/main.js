@@ -3,20 +3,24 @@
 import { member } from "../book/membership.js";
 import { dateAndTime, plural, t } from "../book/messages.js";
 import { bookUrl, element, loadStyle } from "../book/page.js";
-import { labOfLink, renderProgress } from "../book/progress.js";
+import { labOfLink, labsWithProgress, progressOf, renderProgress } from "../book/progress.js";
 import { isDrill } from "../engine/edition.js";
 import { hasWholeBook, storeWholeBook } from "../engine/offline.js";
+import { askEngine } from "../lab/ask-engine.js";
 import { button, download, messageOf, prose } from "../lab/controls.js";
 import { findHost } from "../lab/host.js";
-import { readJournal } from "../lab/journal.js";
 import { askToKeep } from "../lab/keeping.js";
+import { listWork } from "../lab/storage.js";
 import { rememberStudent, studentId, studentInput } from "../lab/student.js";
 import { unavailableNotice } from "../lab/unavailable.js";
 import { readLabs, writeBackup, zipExports } from "./backup.js";
 import { restore } from "./restore.js";
 
 /** @import { Host, WorkerHost } from "../lab/connection" */
-/** @import { LabState } from "./backup.js" */
+/** @import { Head } from "../lab/storage.js" */
+
+/** What the engine has said about journals of release 0.1.0, by their text. @type {Map<string, Head["summary"]>} */
+const releasedSummaries = new Map();
 
 /** @param {HTMLElement} place */
 export async function mount(place) {
@@ -42,8 +46,10 @@ export async function mount(place) {
   const [drills, problems] = [drillsSection(), element("div", {})];
   const refresh = async () => {
     if (input.value.trim() !== studentId(host)) input.value = studentId(host);
-    const labs = await readLabs().catch(() => undefined);
+    const labs = await listWork().catch(() => undefined);
     problems.replaceChildren(showLabs(labs, drills, studentId(host)));
+    // This may have to download the engine, so the table does not wait for it.
+    if (labs) summarizeReleased(labs).then((hasNews) => hasNews && void refresh(), console.error);
   };
   document.querySelector(".course")?.append(drills);
   for (const session of document.querySelectorAll(".course .session")) {
@@ -63,6 +69,19 @@ export async function mount(place) {
   await refresh();
 }
 
+/** Returns whether there are new summaries. @param {Map<string, Head>} labs */
+async function summarizeReleased(labs) {
+  const journals = [...labs.values()]
+    .flatMap(({ released }) => released ?? [])
+    .filter((text) => !releasedSummaries.has(text));
+  for (const journal of journals) releasedSummaries.set(journal, undefined);
+  const answers = await askEngine(journals.map((journal) => ({ copies: [journal], action: { verb: "summarize" } })));
+  for (const [index, answer] of answers.entries()) {
+    if ("done" in answer) releasedSummaries.set(journals[index], answer.done.summary);
+  }
+  return answers.length > 0;
+}
+
 const statusLine = () => element("p", { class: "work-status", role: "status" });
 
 /** Creates a button whose action returns a report. @param {string} label @param {HTMLElement} status @param {() => Promise<string>} run */
@@ -79,6 +98,7 @@ function action(label, status, run) {
 /** @param {HTMLElement} status @param {() => Promise<string>} run */
 async function report(status, run) {
   status.classList.remove("failed");
+  status.textContent = t("One moment…");
   try {
     status.textContent = await run();
   } catch (error) {
@@ -99,15 +119,17 @@ const fileStem = (student) => student.replace(/[\p{Cc}\\/:*?"<>|]/gu, "_");
 /** `labkit grade` takes the student's ID from the name of the file. @param {Element[]} links @param {HTMLInputElement} input */
 async function downloadLabs(links, input) {
   const [labs, student] = [await readLabs(), input.value.trim()];
-  const saved = links.map(labOfLink).flatMap((lab) => {
-    const work = labs.get(lab)?.work;
-    return work ? [/** @type {[string, string]} */ ([lab, work])] : [];
-  });
+  const wanted = links.map(labOfLink);
+  const saved = [...labs].filter(([lab, { work }]) => work && wanted.includes(lab));
   if (saved.length === 0) throw new Error(t("This browser has no work for these labs."));
   if (!input.reportValidity()) throw new Error(t("Enter your student ID first. The file is named after it."));
   const name = `${fileStem(student)}.zip`;
-  download(name, await zipExports(saved, student));
-  return t("{name} contains your work on {count} of {total} labs.", { name, count: saved.length, total: links.length });
+  const { zip, count, problems } = await zipExports(saved, student);
+  if (count === 0) throw new Error(problems.join("\n"));
+  download(name, zip);
+  const content = t("{name} contains your work on {count} of {total} labs.", { name, count, total: links.length });
+  if (problems.length > 0) throw new Error([content, ...problems].join("\n"));
+  return content;
 }
 
 /** @param {HTMLInputElement} input */
@@ -210,22 +232,21 @@ function drillRow(drill) {
 
 /**
  * Shows the state of each lab in the table, and returns a notice if something is wrong.
- * @param {Map<string, LabState> | undefined} labs @param {HTMLElement} drills @param {string} student
+ * @param {Map<string, Head> | undefined} labs @param {HTMLElement} drills @param {string} student
  */
 function showLabs(labs, drills, student) {
   if (!labs) return element("p", { class: "notice failed" }, t("The browser does not let this page save data."));
-  const rows = [...labs.keys()].filter(isDrill).map(drillRow);
+  const rows = [...new Set([...labs.keys(), ...labsWithProgress()])].filter(isDrill).sort().map(drillRow);
   if (rows.length !== drills.querySelectorAll("li").length) drills.querySelector("ol")?.replaceChildren(...rows);
   drills.hidden = rows.length === 0;
   renderProgress();
   let gone = 0;
   for (const link of document.querySelectorAll(".course li a")) {
-    const state = labs.get(labOfLink(link));
-    if (state && !state.work) gone += 1;
+    const head = labs.get(labOfLink(link));
+    const progress = progressOf(labOfLink(link));
+    if (progress && !head) gone += 1;
     link.querySelector(".minutes, .work-state")?.remove();
-    link
-      .querySelector(".cost")
-      ?.before(element("span", { class: "work-state" }, ...(state ? describe(state, student) : [])));
+    link.querySelector(".cost")?.before(element("span", { class: "work-state" }, ...describe(head, progress, student)));
   }
   if (gone === 0) return "";
   const text = plural(
@@ -236,16 +257,16 @@ function showLabs(labs, drills, student) {
   return element("p", { class: "notice warning" }, text);
 }
 
-/** @param {LabState} state @param {string} student */
-function describe({ work, progress }, student) {
+/** @param {Head | undefined} head @param {ReturnType<typeof progressOf>} progress @param {string} student */
+function describe(head, progress, student) {
   /** @param {string} text */
   const warning = (text) => element("span", { class: "badge warning" }, text);
-  if (!work) return [warning(t("Work is gone"))];
-  const journal = readJournal(work);
-  const isOfOther = student && journal?.student && journal.student !== student;
+  if (!head) return progress ? [warning(t("Work is gone"))] : [];
+  const summary = head.released ? releasedSummaries.get(head.released) : head.summary;
+  const isOfOther = student && summary?.student && summary.student !== student;
   return [
     progress?.isOfLostWork ? warning(t("Score of lost work")) : "",
-    isOfOther ? warning(t("Student ID: {id}", { id: journal.student })) : "",
-    journal ? t("Saved {time}", { time: dateAndTime(journal.savedAt) }) : "",
+    isOfOther ? warning(t("Student ID: {id}", { id: summary.student })) : "",
+    summary ? t("Saved {time}", { time: dateAndTime(new Date(summary.savedAt)) }) : "",
   ];
 }

@@ -1,13 +1,15 @@
-// Restores a backup, and asks the reader about everything that differs from what the browser has.
+// Restores a backup by adding it to what the browser has. Nothing of the browser's own is replaced.
 
-import { dateAndTime, plural, t } from "../book/messages.js";
-import { element } from "../book/page.js";
-import { button, messageOf, openDialog } from "../lab/controls.js";
-import { readJournal } from "../lab/journal.js";
+import { plural, t } from "../book/messages.js";
+import { store } from "../book/page.js";
+import { storeProgress } from "../book/progress.js";
+import { askToChoose, messageOf } from "../lab/controls.js";
+import { mergeWork } from "../lab/saved-work.js";
+import { keyOf } from "../lab/storage.js";
 import { rememberStudent, studentId } from "../lab/student.js";
-import { compare, readBackup, readLabs, restoreLab } from "./backup.js";
+import { copiesIn, readBackup, readLabs } from "./backup.js";
 
-/** @typedef {{ title: string, own: string, offered: string, restore(): unknown }} Difference */
+/** @import { LabState } from "./backup.js" */
 
 /**
  * Returns the lines of a report.
@@ -15,82 +17,84 @@ import { compare, readBackup, readLabs, restoreLab } from "./backup.js";
  * @param {(lab: string) => string | undefined} titleOf Returns nothing for a lab that this book does not have.
  */
 export async function restore(file, host, titleOf) {
-  const [backup, labs, student] = [await readBackup(file, host.release), await readLabs(), studentId(host)];
-  /** @type {Record<"restore" | "keep" | "ask", Difference[]>} */
-  const plan = { restore: [], keep: [], ask: [] };
-  const [unknown, lines] = /** @type {string[][]} */ ([[], []]);
+  const backup = await readBackup(file, host.release);
+  const unknown = [...backup.labs.keys()].filter((lab) => titleOf(lab) === undefined);
+  const known = [...backup.labs].filter(([lab]) => !unknown.includes(lab));
+  if (known.length > 0 && backup.student) {
+    const student = studentId(host);
+    if (!student) rememberStudent(host, backup.student);
+    else if (!(await isOwnWork(backup.student, student))) return [t("Nothing was changed.")];
+  }
+  const labs = await readLabs();
+  const lines = [];
   let restored = 0;
-  for (const [lab, offered] of backup.labs) {
-    const [title, own] = [titleOf(lab), labs.get(lab)];
-    if (title === undefined) {
-      unknown.push(lab);
-      continue;
+  for (const [lab, offered] of known) {
+    try {
+      if (await restoreLab(lab, offered, labs.get(lab) ?? {})) restored += 1;
+    } catch (error) {
+      lines.push(`${t("{title} was not restored.", { title: titleOf(lab) })} ${messageOf(error)}`);
     }
-    const restore = () =>
-      restoreLab(lab, offered, own).then(
-        () => restored++,
-        (error) => lines.push(t("{title} was not restored.", { title }).concat(" ", messageOf(error))),
-      );
-    plan[compare(offered, own)].push({ title, own: describe(own), offered: describe(offered), restore });
   }
-  const known = backup.labs.size - unknown.length;
-  if (known > 0 && backup.student && backup.student !== student) {
-    const restore = () => rememberStudent(host, backup.student);
-    plan[student ? "ask" : "restore"].unshift({
-      title: t("Student ID"),
-      own: student,
-      offered: backup.student,
-      restore,
-    });
-  }
-  const chosen = plan.ask.length > 0 ? await ask(plan.ask) : [];
-  if (!chosen) return [t("Nothing was changed.")];
-  for (const { restore } of [...plan.restore, ...chosen]) await restore();
-  if (unknown.length > 0)
+  const unchanged = known.length - restored - lines.length;
+  if (unchanged > 0) lines.unshift(plural("{count} lab is unchanged.", "{count} labs are unchanged.", unchanged));
+  if (unknown.length > 0) {
     lines.push(t("Skipped, because this book does not have them: {labs}", { labs: unknown.join(", ") }));
-  if (known > restored)
-    lines.unshift(plural("{count} lab is unchanged.", "{count} labs are unchanged.", known - restored));
-  return [plural("{count} lab was restored.", "{count} labs were restored.", restored), ...lines];
+  }
+  return [plural("{count} lab was restored.", "{count} labs were restored.", restored), ...lines, ...backup.problems];
 }
 
-/** @param {import("./backup.js").LabState} [state] */
-function describe({ work, progress, drafts } = {}) {
-  const journal = readJournal(work);
-  const points = progress && !progress.isOfLostWork && `${progress.points} / ${progress.pointsMax}`;
-  return [journal && dateAndTime(journal.savedAt), points, drafts && t("unsaved text")].filter(Boolean).join(" · ");
+/** Merged work cannot be separated again, so the reader decides about another ID. @param {string} other @param {string} own */
+async function isOwnWork(other, own) {
+  if (other === own) return true;
+  const texts = [
+    t("Student ID in the file: {other}. In this browser: {own}.", { other, own }),
+    t("Restored work becomes a part of yours and can be submitted in your name. You cannot remove it again."),
+  ];
+  return askToChoose(t("Is this your work?"), texts, [{ value: true, label: t("This is my work") }], t("Cancel"));
+}
+
+/** Returns whether the lab has changed. @param {string} lab @param {LabState} offered @param {LabState} own */
+async function restoreLab(lab, offered, own) {
+  const copies = copiesIn(offered).filter((copy) => !copiesIn(own).includes(copy));
+  const hasNewWork = copies.length > 0 && (await mergeWork(lab, copies));
+  const progress = mergedProgress(offered, own);
+  const drafts = mergedDrafts(offered, own);
+  const forbidden = new Set([own, offered].flatMap((state) => state.forbidden?.split(" ") ?? []));
+  const isStored =
+    storeProgress(lab, progress ?? null) &&
+    store(`${keyOf(lab)}:drafts`, drafts ?? null) &&
+    store(`${keyOf(lab)}:forbidden`, [...forbidden].join(" ") || null);
+  if (!isStored) throw new Error(t("The browser's storage is full or blocked."));
+  return hasNewWork || progress?.points !== own.progress?.points || drafts !== own.drafts;
+}
+
+/** Returns the better score. An export has none, and its lab records one when it is opened. @param {LabState[]} states */
+function mergedProgress(...states) {
+  const hasWork = states.some(({ work }) => work);
+  const scores = states.flatMap(({ work, progress }) => {
+    if (!progress) return [];
+    return { ...progress, isOfLostWork: Boolean(progress.isOfLostWork) || (hasWork && !work) };
+  });
+  scores.sort((one, other) => other.points - one.points || Number(one.isOfLostWork) - Number(other.isOfLostWork));
+  if (scores.length === 0) return undefined;
+  const changed = Math.max(...scores.map((score) => score.changed));
+  return { ...scores[0], changed, gaveUp: scores.some((score) => score.gaveUp) };
 }
 
 /**
- * Resolves to the differences that the backup should win, or to `null` if the reader cancels.
- * @param {Difference[]} differences
- * @returns {Promise<Difference[] | null>}
+ * A draft replaces its file when the lab starts. The browser's file may be newer, so the draft then gets another name.
+ * @param {LabState} offered @param {LabState} own
  */
-function ask(differences) {
-  const groups = differences.map(({ title, own, offered }, index) => {
-    /** @param {string} source @param {string} detail @param {Record<string, string>} attributes */
-    const choice = (source, detail, attributes) => {
-      const input = element("input", { type: "radio", name: `difference-${index}`, ...attributes });
-      return element("label", {}, input, source, element("small", {}, detail));
-    };
-    const choices = [
-      choice(t("This browser"), own, { checked: "" }),
-      choice(t("The file"), offered, { value: "file" }),
-    ];
-    return element("fieldset", {}, element("legend", {}, title), ...choices);
-  });
-  const actions = element(
-    "div",
-    { class: "lab-actions" },
-    button(t("Cancel"), () => dialog.close()),
-    button(t("Restore"), () => dialog.close("restore"), "primary"),
-  );
-  const text = t("The file differs from this browser. The version that you do not choose will not be in this browser.");
-  const list = element("div", { class: "work-differences" }, ...groups);
-  const dialog = openDialog(t("Choose what to keep"), element("p", {}, text), list, actions);
-  return new Promise((resolve) => {
-    dialog.addEventListener("close", () => {
-      const chosen = differences.filter((_, index) => groups[index].querySelector("[value=file]:checked"));
-      resolve(dialog.returnValue === "restore" ? chosen : null);
-    });
-  });
+function mergedDrafts(offered, own) {
+  if (!offered.drafts) return own.drafts;
+  if (!own.work && !own.drafts) return offered.drafts;
+  /** @type {Map<string, import("../lab/drafts.js").Draft>} */
+  const drafts = new Map(JSON.parse(own.drafts ?? "[]"));
+  for (const [path, { text }] of JSON.parse(offered.drafts)) {
+    if (drafts.get(path)?.text === text) continue;
+    let name = `${path}.restored`;
+    while (drafts.has(name) && drafts.get(name)?.text !== text) name += ".restored";
+    drafts.set(name, { text, isRescued: true });
+  }
+  return JSON.stringify([...drafts]);
 }

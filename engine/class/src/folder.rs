@@ -1,11 +1,10 @@
-//! The class on disk. Files are written under another name, synced and renamed, so a copy of the folder is a backup.
+//! The class on disk. Files are appended to or replaced atomically, so a copy of the folder is a backup.
 //!
 //! ```text
 //! class.json                    the staff's and the workshop's tokens, the times of exams, the announcements
 //! links.csv                     each student's link
 //! work/KEY/student.json         a student, with the token and the extra time
-//! work/KEY/LAB.labkit.json      the work that counts
-//! work/KEY/other/               the versions that do not
+//! work/KEY/LAB.work.jsonl       the work in one lab, which `labkit_grader::class_work` reads
 //! ```
 //!
 //! `KEY` is a digest of the student's ID.
@@ -24,6 +23,8 @@ use labkit_lab::report::csv::{id_cell, line};
 use ring::rand::SystemRandom;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+
+use crate::protocol::Announcement;
 
 /// Length of a key and of a secret, in hexadecimal digits.
 pub(crate) const KEY_LENGTH: usize = 16;
@@ -50,13 +51,6 @@ pub(crate) struct Settings {
 pub(crate) struct ExamTimes {
     pub opens: Option<Timestamp>,
     pub closes: Option<Timestamp>,
-}
-
-#[derive(Debug, Clone, Serialize, Deserialize)]
-pub(crate) struct Announcement {
-    pub id: u64,
-    pub at: Timestamp,
-    pub text: String,
 }
 
 /// A student's place in the class.
@@ -249,7 +243,7 @@ pub(crate) fn is_same_token(own: &str, given: &str) -> bool {
     !own.is_empty() && digest(own.as_bytes(), 64) == digest(given.as_bytes(), 64)
 }
 
-pub(crate) fn read_if_there(path: &Path) -> io::Result<Option<Vec<u8>>> {
+fn read_if_there(path: &Path) -> io::Result<Option<Vec<u8>>> {
     match fs::read(path) {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
         read => read.map(Some),
@@ -262,7 +256,7 @@ fn read_json<T: DeserializeOwned>(path: &Path) -> io::Result<Option<T>> {
 }
 
 /// Replaces a file, and returns once that survives a power failure. A failure leaves the file as it was.
-pub(crate) fn write_synced(path: &Path, bytes: &[u8]) -> io::Result<()> {
+fn write_synced(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let folder = path.parent().unwrap_or(Path::new("."));
     // The error of a temporary file names its path, which students need not see.
     let mut file = tempfile::NamedTempFile::new_in(folder).map_err(|error| io::Error::from(error.kind()))?;

@@ -3,19 +3,18 @@
 use std::io;
 
 use labkit_lab::{Text, text};
+use labkit_work::{BYTES_MAX, RECORDS_MAX, WorkError};
 use warp::http::StatusCode;
 
 #[derive(Debug)]
 pub(crate) struct Refusal {
     pub status: StatusCode,
     pub message: Text,
-    /// The server's revision of the work, in a conflict.
-    pub revision: Option<String>,
 }
 
 impl Refusal {
     pub fn new(status: StatusCode, message: Text) -> Refusal {
-        Refusal { status, message, revision: None }
+        Refusal { status, message }
     }
 
     pub fn dead_link() -> Refusal {
@@ -27,6 +26,10 @@ impl Refusal {
 
     pub fn not_found() -> Refusal {
         Refusal::new(StatusCode::NOT_FOUND, text!("The class has no such lab, student or work."))
+    }
+
+    pub fn not_allowed() -> Refusal {
+        Refusal::new(StatusCode::FORBIDDEN, text!("This link does not allow that."))
     }
 
     pub fn not_open() -> Refusal {
@@ -46,6 +49,31 @@ impl From<io::Error> for Refusal {
     fn from(error: io::Error) -> Refusal {
         let error = Text::of_io_error(&error);
         Refusal::new(StatusCode::INSUFFICIENT_STORAGE, text!("The class server cannot store this: {error}"))
+    }
+}
+
+impl From<WorkError> for Refusal {
+    fn from(error: WorkError) -> Refusal {
+        match error {
+            WorkError::Malformed(error) => error.into(),
+            WorkError::Newer(newer) => {
+                let reason = newer.message(text!("the submission"));
+                let message = text!("Ask your instructor to upgrade the class server: {reason}");
+                // Clients do not resend work that got status 400.
+                Refusal::new(StatusCode::SERVICE_UNAVAILABLE, message)
+            }
+            WorkError::OtherLab { expected: lab, .. } => {
+                Refusal::invalid(text!("This is not saved work of the lab {lab}."))
+            }
+            WorkError::TooLarge => {
+                let message = text!(
+                    "The work exceeds the limit of {mib} MiB and {RECORDS_MAX} records for one lab. The class server keeps what it has received before. Tell your instructor.",
+                    mib = BYTES_MAX >> 20
+                );
+                Refusal::new(StatusCode::PAYLOAD_TOO_LARGE, message)
+            }
+            WorkError::UnknownEntry(_) => Refusal::not_found(),
+        }
     }
 }
 

@@ -6,13 +6,14 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use jiff::{SignedDuration, Timestamp};
-use labkit_grader::{Rules, Student};
+use labkit_grader::Student;
+use labkit_grader::class_work::EXAM_GRACE;
 use labkit_lab::{Lab, Language, Release, Text};
 use parking_lot::Mutex;
 
 use crate::folder::{ExamTimes, Folder, KEY_LENGTH, Seat, Settings, digest, is_same_token, secret};
 use crate::refusal::Refusal;
-use crate::work::{Place, Work};
+use crate::work::{Cache, Store, Summary};
 
 /// The requests that one link can send in a second, and at once.
 const RATE: f64 = 10.0;
@@ -21,7 +22,8 @@ const BURST: f64 = 100.0;
 pub struct Course {
     pub title: Text,
     pub labs: Vec<ClassLab>,
-    pub rules: Rules,
+    /// Shows a warning to the instructor.
+    pub warn: Box<dyn Fn(Text) + Send + Sync>,
     /// Grades the folder, and returns `gradebook.csv`.
     pub grade: Box<dyn Fn(Language) -> Result<Vec<u8>, Text> + Send + Sync>,
 }
@@ -48,7 +50,8 @@ pub struct Room {
 #[derive(Debug)]
 pub(crate) struct Desk {
     pub seat: Seat,
-    pub work: BTreeMap<String, Work>,
+    /// By lab. A lab is missing until its work is first needed.
+    work: BTreeMap<String, Cache>,
     pub seen: Option<Timestamp>,
     pub hand: Option<Timestamp>,
     pub open_lab: Option<String>,
@@ -165,8 +168,22 @@ impl Room {
         self.course.labs.iter().find(|lab| lab.name() == name).ok_or_else(Refusal::not_found)
     }
 
-    pub(crate) fn place<'a>(&self, seat: &Seat, lab: &'a ClassLab) -> Place<'a> {
-        Place { folder: self.folder.of_student(seat.key()), lab: lab.name() }
+    pub(crate) fn store<'a>(&'a self, desk: &'a mut Desk, lab: &'a ClassLab) -> Store<'a> {
+        Store {
+            folder: self.folder.of_student(desk.seat.key()),
+            lab: lab.name(),
+            tasks: &lab.lab.tasks,
+            cache: desk.work.entry(lab.name().to_owned()).or_default(),
+            warn: &*self.course.warn,
+        }
+    }
+
+    /// Returns `None` if the student has no work in the lab. Unreadable work is reported, and does not stop the wall.
+    pub(crate) fn summary<'a>(&self, desk: &'a mut Desk, lab: &ClassLab) -> Option<&'a Summary> {
+        if !desk.work.contains_key(lab.name()) {
+            self.store(desk, lab).refresh();
+        }
+        desk.work.get(lab.name())?.summary.as_deref()
     }
 
     /// Finds the owner of a token, and counts the request.
@@ -181,48 +198,41 @@ impl Room {
             }
         }
         let seat = self.folder.seat(token.get(..KEY_LENGTH).unwrap_or_default())?;
-        let desk = self
-            .desk_of(seat.filter(|seat| is_same_token(&seat.token, token)).ok_or_else(Refusal::dead_link)?)?;
+        let seat = seat.filter(|seat| is_same_token(&seat.token, token)).ok_or_else(Refusal::dead_link)?;
+        let desk = self.desk_of(seat);
         desk.lock().allowance.take()?;
         Ok(Caller::Student(desk))
     }
 
-    /// Returns a student's desk with the seat as it is on the disk. The work is read only once.
-    pub(crate) fn desk_of(&self, seat: Seat) -> io::Result<Arc<Mutex<Desk>>> {
+    /// Returns a student's desk with the seat as it is on the disk.
+    pub(crate) fn desk_of(&self, seat: Seat) -> Arc<Mutex<Desk>> {
         let new = || {
-            let (work, votes, allowance) = (BTreeMap::new(), BTreeMap::new(), Allowance::new(BURST));
-            let unread = Seat { token: String::new(), ..seat.clone() };
             Arc::new(Mutex::new(Desk {
-                seat: unread,
-                work,
+                seat: seat.clone(),
+                work: BTreeMap::new(),
                 seen: None,
                 hand: None,
                 open_lab: None,
-                votes,
-                allowance,
+                votes: BTreeMap::new(),
+                allowance: Allowance::new(BURST),
             }))
         };
         let shared = Arc::clone(self.desks.lock().entry(seat.key().to_owned()).or_insert_with(new));
         let mut desk = shared.lock();
         // Another token may mean that the student was forgotten and has joined again.
         if desk.seat.token != seat.token {
-            let mut work = BTreeMap::new();
-            for lab in &self.course.labs {
-                let own = Work::read(&self.place(&seat, lab))?;
-                work.extend(own.latest().is_some().then(|| (lab.name().to_owned(), own)));
-            }
-            desk.work = work;
+            desk.work.clear();
         }
         desk.seat = seat;
         drop(desk);
-        Ok(shared)
+        shared
     }
 
     /// Returns the desks of all students, and drops those of students who were forgotten.
     pub(crate) fn desks(&self) -> io::Result<Vec<Arc<Mutex<Desk>>>> {
         let keys = self.folder.keys()?;
         self.desks.lock().retain(|key, _| keys.binary_search(key).is_ok());
-        self.folder.seats()?.into_iter().map(|seat| self.desk_of(seat)).collect()
+        Ok(self.folder.seats()?.into_iter().map(|seat| self.desk_of(seat)).collect())
     }
 
     /// Returns the start and the end of an exam for a student with this extra time. `None` until it is scheduled.
@@ -231,6 +241,15 @@ impl Room {
         let after =
             |time: Timestamp, minutes: u32| time.checked_add(SignedDuration::from_mins(minutes.into())).ok();
         Some((opens?, after(closes.or_else(|| after(opens?, lab.lab.minutes))?, extra_minutes)?))
+    }
+
+    /// Returns the last moment at which a student's work in an exam is on time.
+    pub(crate) fn exam_due(&self, lab: &ClassLab, seat: &Seat) -> Option<Timestamp> {
+        if !lab.is_exam {
+            return None;
+        }
+        let (_, closes) = self.exam_times(lab, seat.extra_minutes)?;
+        closes.checked_add(EXAM_GRACE).ok()
     }
 
     pub(crate) fn has_opened(&self, lab: &ClassLab) -> bool {

@@ -1,16 +1,13 @@
-//! The routes below `class/`, their guards and their limits. A body is read only after its token is known to be valid.
+//! The routes below `class/` and their guards. A body is read only after its token is known to be valid.
 
-use std::pin::pin;
 use std::sync::Arc;
-use std::time::Duration;
 
-use bytes::{Buf, BufMut};
-use futures::{Stream, StreamExt};
+use bytes::{Buf, Bytes};
+use futures::Stream;
+use jiff::Timestamp;
 use labkit_lab::{Language, text};
-use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use serde_json::{Value, json};
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use serde::{Deserialize, Serialize};
 use warp::filters::BoxedFilter;
 use warp::http::header::{ACCEPT_LANGUAGE, AUTHORIZATION, CONTENT_LENGTH, COOKIE};
 use warp::http::{HeaderMap, HeaderName, Method, StatusCode};
@@ -18,17 +15,12 @@ use warp::path::{Peek, Tail};
 use warp::reply::{Response, with_header, with_status};
 use warp::{Filter, Rejection, Reply};
 
+use crate::body::{Body, REQUEST_BYTES_MAX};
+use crate::protocol::{Done, Refused};
 use crate::refusal::Refusal;
-use crate::room::{Caller, Room, pass};
+use crate::room::{Caller, Desk, Room, pass};
 use crate::site::site;
-use crate::students::WorkQuery;
 
-/// Maximum size of a body, in bytes.
-const BODY_MAX: u32 = 4 << 20;
-/// Bodies above this size share a budget, so that they can neither fill the memory nor delay usual ones.
-const BODY_USUAL: u32 = 64 << 10;
-const LARGE_BODIES_MAX: usize = 2 * BODY_MAX as usize;
-const BODY_TIMEOUT: Duration = Duration::from_secs(30);
 const COOKIE_NAME: &str = "labkit-exam";
 
 struct Request {
@@ -42,14 +34,12 @@ struct Request {
 struct Query {
     lab: Option<String>,
     base: Option<String>,
-    #[serde(default)]
-    replace: bool,
 }
 
 pub(crate) fn routes(room: Arc<Room>) -> BoxedFilter<(Response,)> {
-    let (book, exam_books) = (site(room.folder.book()), site(room.folder.exams()));
-    let (room, budget) =
-        (warp::any().map(move || Arc::clone(&room)), Arc::new(Semaphore::new(LARGE_BODIES_MAX)));
+    let book = site(room.folder.book());
+    let exam_books = site(room.folder.exams());
+    let room = warp::any().map(move || Arc::clone(&room));
     let guard = room.clone().and(warp::path::peek()).and(warp::header::headers_cloned()).and_then(guard_exam);
     // The guard answers unless the files may be served.
     let exams = warp::path!("class" / "exam" / ..).and(guard.or(exam_books.map(private)).unify());
@@ -57,15 +47,9 @@ pub(crate) fn routes(room: Arc<Room>) -> BoxedFilter<(Response,)> {
         warp::method().and(warp::path::tail()).and(warp::query()).and(warp::header::headers_cloned());
     let request = request.map(|method, path, query, headers| Request { method, path, query, headers });
     let api = warp::path("class").and(room).and(request).and(warp::body::stream()).then(
-        move |room, request: Request, body| {
-            let (budget, language) = (Arc::clone(&budget), language(&request.headers));
-            async move {
-                private(
-                    answer(room, request, body, budget)
-                        .await
-                        .unwrap_or_else(|refusal| refuse(refusal, language)),
-                )
-            }
+        |room, request: Request, chunks| async move {
+            let language = language(&request.headers);
+            private(answer(room, request, chunks).await.unwrap_or_else(|refusal| refuse(refusal, language)))
         },
     );
     // A browser must not mix the scripts of this book with those of an earlier one.
@@ -97,20 +81,20 @@ async fn guard_exam(room: Arc<Room>, path: Peek, headers: HeaderMap) -> Result<R
 async fn answer(
     room: Arc<Room>,
     request: Request,
-    body: impl Stream<Item = Result<impl Buf, warp::Error>>,
-    budget: Arc<Semaphore>,
+    chunks: impl Stream<Item = Result<impl Buf, warp::Error>>,
 ) -> Result<Response, Refusal> {
-    let (own, token) =
-        (Arc::clone(&room), token(&request.headers).ok_or_else(Refusal::dead_link)?.to_owned());
-    let caller = on_thread(move || own.caller(&token)).await?;
-    let size = header(&request.headers, CONTENT_LENGTH).and_then(|size| size.parse().ok());
-    let read = tokio::time::timeout(BODY_TIMEOUT, read(body, size, budget)).await;
-    let (body, permit) = read.map_err(|_| {
-        Refusal::new(StatusCode::REQUEST_TIMEOUT, text!("The request took too long to arrive."))
-    })??;
-    on_thread(move || {
-        let _until_done = permit;
-        dispatch(&room, &caller, request, &body)
+    let token = token(&request.headers).ok_or_else(Refusal::dead_link)?.to_owned();
+    let shared_room = Arc::clone(&room);
+    let caller = on_thread(move || shared_room.caller(&token)).await?;
+    let length = header(&request.headers, CONTENT_LENGTH).and_then(|length| length.parse().ok());
+    let has_records = request.path.as_str().starts_with("records/");
+    let bytes_max = if has_records { labkit_work::BYTES_MAX } else { REQUEST_BYTES_MAX };
+    let body = Body::read(chunks, length, bytes_max).await?;
+    let received = Timestamp::now();
+    on_thread(move || match caller {
+        Caller::Guest => answer_guest(&room, &request, body.as_ref()),
+        Caller::Student(desk) => answer_student(&room, &mut desk.lock(), &request, body.as_ref(), received),
+        Caller::Staff => answer_staff(&room, &request, body.as_ref()),
     })
     .await
 }
@@ -124,82 +108,83 @@ async fn on_thread<T: Send + 'static>(
     tokio::task::spawn_blocking(work).await.map_err(panicked)?
 }
 
-async fn read(
-    body: impl Stream<Item = Result<impl Buf, warp::Error>>,
-    size: Option<u64>,
-    budget: Arc<Semaphore>,
-) -> Result<(Vec<u8>, Option<OwnedSemaphorePermit>), Refusal> {
-    let too_large = || {
-        Refusal::new(
-            StatusCode::PAYLOAD_TOO_LARGE,
-            text!(
-                "The work exceeds the class server's limit of 4 MiB. Export it, and give the file to your instructor."
-            ),
-        )
-    };
-    let size = size
-        .map_or(Some(BODY_MAX), |size| u32::try_from(size).ok())
-        .filter(|size| *size <= BODY_MAX)
-        .ok_or_else(too_large)?;
-    let (mut body, mut bytes, mut permit) = (pin!(body), Vec::new(), None);
-    while let Some(chunk) = body.next().await {
-        bytes.put(chunk.map_err(|_| Refusal::invalid(text!("The request is incomplete.")))?);
-        if bytes.len() > size as usize {
-            return Err(too_large());
-        }
-        if bytes.len() > BODY_USUAL as usize && permit.is_none() {
-            permit = Some(Arc::clone(&budget).try_acquire_many_owned(size).map_err(|_| Refusal::busy())?);
-        }
+fn answer_guest(room: &Room, request: &Request, body: &[u8]) -> Result<Response, Refusal> {
+    match (request.method.as_str(), request.path.as_str()) {
+        ("POST", "join") => Ok(json(&room.join(parse(body)?)?)),
+        _ => Err(Refusal::not_allowed()),
     }
-    Ok((bytes, permit))
 }
 
-fn dispatch(room: &Room, caller: &Caller, request: Request, body: &[u8]) -> Result<Response, Refusal> {
-    let Request { method, path, query, headers } = request;
-    let (path, token): (Vec<&str>, _) =
-        (path.as_str().split('/').collect(), token(&headers).unwrap_or_default());
-    let plain = |value: Value| warp::reply::json(&value).into_response();
-    let journal = |(revision, journal): (String, Vec<u8>)| {
-        with_header(typed(journal, "application/json"), "x-revision", revision).into_response()
-    };
-    Ok(match (caller, method.as_str(), &path[..]) {
-        (Caller::Guest, "POST", ["join"]) => plain(room.join(parse(body)?)?),
-        (Caller::Student(desk), "POST", ["join"]) => {
-            with_pass(room, token, plain(room.welcome(&desk.lock().seat)))
+fn answer_student(
+    room: &Room,
+    desk: &mut Desk,
+    request: &Request,
+    body: &[u8],
+    received: Timestamp,
+) -> Result<Response, Refusal> {
+    let path: Vec<&str> = request.path.as_str().split('/').collect();
+    let token = token(&request.headers).ok_or_else(Refusal::dead_link)?;
+    let base = request.query.base.as_deref();
+    Ok(match (request.method.as_str(), &path[..]) {
+        ("POST", ["join"]) => with_pass(room, token, json(&room.welcome(&desk.seat))),
+        ("POST", ["pulse"]) => with_pass(room, token, json(&room.pulse(desk, parse(body)?))),
+        ("POST", ["records", lab]) => {
+            let lab = room.lab(lab)?;
+            let receipt = room.admit_work(desk, lab, received)?;
+            json(&room.store(desk, lab).receive_records(body, base, receipt)?)
         }
-        (Caller::Student(desk), "POST", ["pulse"]) => {
-            with_pass(room, token, plain(room.pulse(&mut desk.lock(), parse(body)?)))
+        ("GET", ["records", lab]) => {
+            typed(Body::reply(room.store(desk, room.lab(lab)?).records()?)?, "application/jsonl")
         }
-        (Caller::Student(desk), "PUT", ["work", lab]) => {
-            let query = WorkQuery { base: query.base, replace: query.replace };
-            plain(room.store_work(&mut desk.lock(), lab, &query, body)?)
+        ("PUT", ["work", lab]) => {
+            let lab = room.lab(lab)?;
+            let receipt = room.admit_work(desk, lab, received)?;
+            json(&room.store(desk, lab).receive_journal(body, base, receipt)?)
         }
-        (Caller::Student(desk), "GET", ["work", lab]) => journal(room.fetch_work(&desk.lock(), lab)?),
-        (Caller::Staff, "GET", ["staff", "wall"]) => {
-            with_pass(room, token, plain(room.wall(query.lab.as_deref())?))
-        }
-        (Caller::Staff, "GET", ["staff", "work", key, lab]) => {
-            journal(room.fetch_work(&room.desk_of(room.seat(key)?)?.lock(), lab)?)
-        }
-        (Caller::Staff, "GET", ["staff", "gradebook.csv"]) => {
-            typed(room.gradebook(language(&headers))?, "text/csv; charset=utf-8")
-        }
-        (Caller::Staff, "GET", ["staff", "qr.svg"]) => typed(room.qr_code()?.into_bytes(), "image/svg+xml"),
-        // The next user of a lecture hall's computer must not be able to read the exams.
-        (Caller::Staff, "POST", ["staff", "leave"]) => with_pass(room, "", plain(json!({}))),
-        (Caller::Staff, "POST", ["staff", order]) => {
-            plain(room.execute(serde_json::from_value(json!({*order: parse::<Value>(body)?}))?)?)
-        }
-        _ => return Err(Refusal::new(StatusCode::FORBIDDEN, text!("This link does not allow that."))),
+        ("GET", ["work", lab]) => latest_journal(room, desk, lab)?,
+        _ => return Err(Refusal::not_allowed()),
     })
 }
 
-fn parse<T: DeserializeOwned + Default>(body: &[u8]) -> Result<T, Refusal> {
-    Ok(if body.is_empty() { T::default() } else { serde_json::from_slice(body)? })
+fn answer_staff(room: &Room, request: &Request, body: &[u8]) -> Result<Response, Refusal> {
+    let path = request.path.as_str().strip_prefix("staff/").ok_or_else(Refusal::not_allowed)?;
+    let path: Vec<&str> = path.split('/').collect();
+    let token = token(&request.headers).ok_or_else(Refusal::dead_link)?;
+    Ok(match (request.method.as_str(), &path[..]) {
+        ("GET", ["wall"]) => with_pass(room, token, json(&room.wall(request.query.lab.as_deref())?)),
+        ("GET", ["work", key, lab]) => latest_journal(room, &mut room.desk_of(room.seat(key)?).lock(), lab)?,
+        ("GET", ["gradebook.csv"]) => {
+            typed(room.gradebook(language(&request.headers))?.into(), "text/csv; charset=utf-8")
+        }
+        ("GET", ["qr.svg"]) => typed(room.qr_code()?.into(), "image/svg+xml"),
+        ("POST", ["announce"]) => json(&room.announce(&parse(body)?)?),
+        ("POST", ["hand"]) => json(&room.lower_hand(&parse(body)?)?),
+        ("POST", ["exam"]) => json(&room.schedule_exam(&parse(body)?)?),
+        ("POST", ["extra"]) => json(&room.give_extra_time(&parse(body)?)?),
+        ("POST", ["link"]) => json(&room.link(&parse(body)?)?),
+        ("POST", ["revoke"]) => json(&room.revoke(&parse(body)?)?),
+        // The next user of a lecture hall's computer must not be able to read the exams.
+        ("POST", ["leave"]) => with_pass(room, "", json(&Done {})),
+        _ => return Err(Refusal::not_allowed()),
+    })
 }
 
-fn typed(body: Vec<u8>, kind: &'static str) -> Response {
-    with_header(body, "content-type", kind).into_response()
+fn latest_journal(room: &Room, desk: &mut Desk, lab: &str) -> Result<Response, Refusal> {
+    let (revision, journal) = room.store(desk, room.lab(lab)?).journal()?;
+    let response = typed(Body::reply(journal)?, "application/json");
+    Ok(with_header(response, "x-revision", revision).into_response())
+}
+
+fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, Refusal> {
+    Ok(serde_json::from_slice(if body.is_empty() { b"{}" } else { body })?)
+}
+
+fn json(reply: &impl Serialize) -> Response {
+    warp::reply::json(reply).into_response()
+}
+
+fn typed(body: Bytes, kind: &'static str) -> Response {
+    with_header(Response::new(body.into()), "content-type", kind).into_response()
 }
 
 /// Sets the cookie for the pages of exams, because a browser sends no token when it follows a link.
@@ -218,8 +203,8 @@ fn private(response: Response) -> Response {
     with_header(response, "x-content-type-options", "nosniff").into_response()
 }
 
-fn refuse(Refusal { status, message, revision }: Refusal, language: Language) -> Response {
-    let body = warp::reply::json(&json!({"error": message.for_language(language), "revision": revision}));
+fn refuse(Refusal { status, message }: Refusal, language: Language) -> Response {
+    let body = json(&Refused { error: message.for_language(language).to_owned() });
     let response = with_status(body, status).into_response();
     if status == StatusCode::TOO_MANY_REQUESTS {
         with_header(response, "retry-after", "2").into_response()

@@ -2,14 +2,15 @@
 
 use std::fmt::Write;
 
-use jiff::Timestamp;
+use jiff::{SignedDuration, Timestamp};
 use labkit_lab::{Language, text};
 use qrcodegen::{QrCode, QrCodeEcc};
-use serde::Deserialize;
-use serde_json::{Value, json};
 use warp::http::StatusCode;
 
-use crate::folder::{Announcement, ExamTimes, Seat};
+use crate::folder::{ExamTimes, Seat};
+use crate::protocol::{
+    AnnounceRequest, Announcement, Done, ExamRequest, ExtraTimeRequest, Link, StudentRequest,
+};
 use crate::refusal::Refusal;
 use crate::room::Room;
 
@@ -18,57 +19,55 @@ const ANNOUNCEMENTS_MAX: usize = 10;
 const ANNOUNCEMENT_LENGTH_MAX: usize = 500;
 const EXTRA_MINUTES_MAX: u32 = 7 * 24 * 60;
 
-/// A request of the wall. The last part of its path is the name of the variant.
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) enum Order {
-    Announce { text: String },
-    Hand { key: String },
-    Exam { lab: String, opens: Option<Timestamp>, closes: Option<Timestamp> },
-    Extra { key: String, minutes: u32 },
-    Revoke { key: String },
-    Link { key: String },
-}
-
 impl Room {
     pub(crate) fn seat(&self, key: &str) -> Result<Seat, Refusal> {
         self.folder.seat(key)?.ok_or_else(Refusal::not_found)
     }
 
-    pub(crate) fn execute(&self, order: Order) -> Result<Value, Refusal> {
-        match order {
-            Order::Announce { text } => self.announce(text.trim())?,
-            Order::Hand { key } => self.desk_of(self.seat(&key)?)?.lock().hand = None,
-            Order::Exam { opens: Some(opens), closes: Some(closes), .. } if closes <= opens => {
-                return Err(Refusal::invalid(text!("An exam must close after it opens.")));
-            }
-            Order::Exam { lab, opens, closes } => {
-                self.lab(&lab).ok().filter(|lab| lab.is_exam).ok_or_else(Refusal::not_found)?;
-                self.change_settings(|settings| {
-                    settings.exams.insert(lab, ExamTimes { opens, closes });
-                })?;
-            }
-            Order::Extra { minutes, .. } if minutes > EXTRA_MINUTES_MAX => {
-                return Err(Refusal::invalid(text!(
-                    "Extra time can be at most {EXTRA_MINUTES_MAX} minutes."
-                )));
-            }
-            Order::Extra { key, minutes } => {
-                self.folder.store_seat(&Seat { extra_minutes: minutes, ..self.seat(&key)? })?
-            }
-            Order::Revoke { key } => return Ok(json!({"link": self.folder.revoke(&self.seat(&key)?)?})),
-            Order::Link { key } => return Ok(json!({"link": self.folder.link(&self.seat(&key)?)?})),
-        }
-        Ok(json!({}))
+    pub(crate) fn lower_hand(&self, request: &StudentRequest) -> Result<Done, Refusal> {
+        self.desk_of(self.seat(&request.key)?).lock().hand = None;
+        Ok(Done {})
     }
 
-    fn announce(&self, text: &str) -> Result<(), Refusal> {
+    pub(crate) fn schedule_exam(&self, request: &ExamRequest) -> Result<Done, Refusal> {
+        let lab = self.lab(&request.lab).ok().filter(|lab| lab.is_exam).ok_or_else(Refusal::not_found)?;
+        let duration = SignedDuration::from_mins(lab.lab.minutes.into());
+        let opens = request.opens;
+        // Grading reads the end from the folder.
+        let closes = request.closes.or_else(|| opens?.checked_add(duration).ok());
+        if opens.zip(request.closes).is_some_and(|(opens, closes)| closes <= opens) {
+            return Err(Refusal::invalid(text!("An exam must close after it opens.")));
+        }
+        self.change_settings(|settings| {
+            settings.exams.insert(request.lab.clone(), ExamTimes { opens, closes });
+        })?;
+        Ok(Done {})
+    }
+
+    pub(crate) fn give_extra_time(&self, request: &ExtraTimeRequest) -> Result<Done, Refusal> {
+        if request.minutes > EXTRA_MINUTES_MAX {
+            return Err(Refusal::invalid(text!("Extra time can be at most {EXTRA_MINUTES_MAX} minutes.")));
+        }
+        self.folder.store_seat(&Seat { extra_minutes: request.minutes, ..self.seat(&request.key)? })?;
+        Ok(Done {})
+    }
+
+    pub(crate) fn link(&self, request: &StudentRequest) -> Result<Link, Refusal> {
+        Ok(Link { link: self.folder.link(&self.seat(&request.key)?)? })
+    }
+
+    pub(crate) fn revoke(&self, request: &StudentRequest) -> Result<Link, Refusal> {
+        Ok(Link { link: self.folder.revoke(&self.seat(&request.key)?)? })
+    }
+
+    pub(crate) fn announce(&self, request: &AnnounceRequest) -> Result<Done, Refusal> {
+        let text = request.text.trim();
         if !(1..=ANNOUNCEMENT_LENGTH_MAX).contains(&text.chars().count()) {
             return Err(Refusal::invalid(text!(
                 "An announcement must have between 1 and {ANNOUNCEMENT_LENGTH_MAX} characters."
             )));
         }
-        Ok(self.change_settings(|settings| {
+        self.change_settings(|settings| {
             let all = &mut settings.announcements;
             all.push(Announcement {
                 id: all.last().map_or(1, |last| last.id + 1),
@@ -76,7 +75,8 @@ impl Room {
                 text: text.to_owned(),
             });
             all.drain(..all.len().saturating_sub(ANNOUNCEMENTS_MAX));
-        })?)
+        })?;
+        Ok(Done {})
     }
 
     pub(crate) fn gradebook(&self, language: Language) -> Result<Vec<u8>, Refusal> {

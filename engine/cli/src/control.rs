@@ -22,7 +22,7 @@ use crate::progress_bar::Progress;
 use crate::state::{LAB_VARIABLE, LabState, State, with_socket_path};
 use crate::suspended;
 use crate::terminal::variable;
-use crate::unfinished::{describe_end, unfinished};
+use crate::unfinished::{describe_end, ended};
 
 /// Number of connection attempts to a lab that is starting, and the time between them.
 const CONNECT_ATTEMPTS: (u32, Duration) = (2000, Duration::from_millis(5));
@@ -88,9 +88,13 @@ fn activity(request: &Request) -> Option<Text> {
     match request {
         Request::Clock(_) | Request::Step(_) | Request::CheckOnChange(_) | Request::Logs(_) => None,
         Request::Submit(_) => Some(text!("Replaying your actions on a new cluster…")),
-        Request::Restore(_) | Request::Import(_) | Request::ResetTask(_) | Request::ReturnToTask(_) => {
-            Some(text!("Restoring your work"))
-        }
+        Request::Undo(_)
+        | Request::Redo(_)
+        | Request::Return(_)
+        | Request::Restore(_)
+        | Request::Import(_)
+        | Request::ResetTask(_)
+        | Request::ReturnToTask(_) => Some(text!("Restoring your work")),
         _ => Some(text!("waiting for the lab")),
     }
 }
@@ -228,9 +232,9 @@ fn not_running(wanted: &str, running: &[LabState]) -> Failure {
 
 fn no_lab_running(state: &State) -> Failure {
     let message = text!("no lab is running");
-    let next = match unfinished(state, |_, _, _| true).first() {
-        Some((name, found)) => {
-            let (end, word) = (describe_end(name, found), shell_quoted(&found.header.lab_argument));
+    let next = match ended(state).iter().find(|(_, latest)| latest.is_unfinished()) {
+        Some((saved, found)) => {
+            let (end, word) = (describe_end(&saved.lab, found), shell_quoted(&found.lab_argument));
             text!("{end}; to continue, run labkit shell {word}")
         }
         None => text!("labkit shell LAB (run labkit to list the labs)"),

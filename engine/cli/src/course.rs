@@ -16,7 +16,7 @@ use labkit_live::{Failure, Screen};
 use crate::arguments::Global;
 use crate::course_key::CourseKey;
 use crate::files::{EmbeddedFiles, FolderFiles, cannot_read};
-use crate::work_folder::Owner;
+use crate::saved::owner::Owner;
 
 /// Maximum number of labs that are suggested for an unknown name.
 const SUGGESTIONS_MAX: usize = 4;
@@ -444,7 +444,8 @@ pub fn submission(screen: &Screen, path: &Path, found: &SelectedLab) -> Result<S
     let folder = if whole.is_dir() || is_archive { path } else { path.parent().unwrap_or(Path::new("")) };
     let read = match lab_around(&whole) {
         Some(lab_folder) => load_submission_in_lab(&files, &FolderFiles::new(lab_folder), &found.folder.lab),
-        None => load_submission(&files, "", &found.folder.lab),
+        None => labkit_grader::counted_submission(&files, &found.folder)
+            .unwrap_or_else(|| load_submission(&files, "", &found.folder.lab)),
     };
     read.map_err(|problems| Failure::diagnostics(with_folder(folder, files.with_found_paths(problems))))
 }

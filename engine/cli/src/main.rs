@@ -6,9 +6,9 @@
 //! - [`course`]: finds the course and the lab; [`files`]: reads them from a folder or from the binary, and writes files.
 //! - [`daemon`]: runs a lab; [`control`]: connects a terminal to it, unless it is [`suspended`].
 //! - [`node_session`]: sessions on the nodes of a cluster.
-//! - [`state`]: the files of running labs; [`journal`]: the saved work in each lab; [`unfinished`]: labs that can
+//! - [`state`]: the files of running labs; [`saved`]: the saved work in each lab; [`unfinished`]: labs that can
 //!   continue; [`progress`]: the student's best scores; [`last_run`]: the report of the last run.
-//! - [`course_key`]: recognizes a course; [`work_folder`]: keeps the saved work of courses apart.
+//! - [`course_key`]: recognizes a course.
 //! - [`joined`]: exchanges work with a class server.
 //! - [`parallel`]: work on several labs at once. [`terminal`]: language, colours and width of the output.
 //!   [`real_time`]: the machine's clock.
@@ -26,7 +26,6 @@ mod daemon;
 mod files;
 mod help;
 mod joined;
-mod journal;
 mod last_run;
 mod node_session;
 mod open_files;
@@ -34,11 +33,11 @@ mod parallel;
 mod progress;
 mod progress_bar;
 mod real_time;
+mod saved;
 mod state;
 mod suspended;
 mod terminal;
 mod unfinished;
-mod work_folder;
 
 use std::ffi::OsString;
 use std::panic::{AssertUnwindSafe, catch_unwind};

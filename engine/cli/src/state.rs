@@ -18,8 +18,8 @@ use labkit_live::Failure;
 use serde::{Deserialize, Serialize};
 
 use crate::files::{cannot_create, cannot_write};
-use crate::journal::Journals;
-use crate::work_folder::Owner;
+use crate::saved::SavedWork;
+use crate::saved::owner::Owner;
 
 /// The variable that names the lab of a terminal.
 pub const LAB_VARIABLE: &str = "LABKIT_LAB";
@@ -226,9 +226,9 @@ impl LabState {
     }
 
     /// Returns the saved work of the running lab.
-    pub fn journals(&self) -> Result<Journals, Failure> {
+    pub fn saved_work(&self) -> Result<SavedWork, Failure> {
         let work = self.occupant().map(|occupant| occupant.work);
-        Ok(Journals::at(&State::open()?, work.as_ref().unwrap_or(&self.name)))
+        Ok(SavedWork::at(&State::open()?, work.as_ref().unwrap_or(&self.name)))
     }
 
     pub fn kubeconfig(&self) -> PathBuf {

@@ -1,39 +1,31 @@
-//! Finds and describes labs that can continue because they were not stopped by the student.
+//! Finds and describes labs that have ended and can continue.
 
 use jiff::Timestamp;
 use labkit_lab::{Text, text};
-use labkit_live::journal::EndReason;
+use labkit_work::EndReason;
 
-use crate::journal::{CurrentJournal, JournalSummary, Journals};
+use crate::real_time;
+use crate::saved::SavedWork;
+use crate::saved::summary::Summary;
 use crate::state::State;
-use crate::{real_time, work_folder};
 
-/// Returns the labs that ended without `labkit stop`, the latest first. `is_wanted` gets the name of each lab.
-pub fn unfinished(
-    state: &State,
-    is_wanted: impl Fn(&str, &Journals, &JournalSummary) -> bool,
-) -> Vec<(String, JournalSummary)> {
-    let left = |(name, journals): (String, Journals)| match journals.current() {
-        CurrentJournal::Readable(found) if is_unfinished(&found) && !state.lab(&name).is_running() => {
-            is_wanted(&name, &journals, &found).then_some((name, found))
+/// Returns the labs that have saved work and do not run, the latest first.
+pub fn ended(state: &State) -> Vec<(SavedWork, Summary)> {
+    let mut labs = Vec::new();
+    for saved in SavedWork::all(state).into_iter().filter(|saved| !state.lab(&saved.lab).is_running()) {
+        // Work that cannot be read is reported when its lab starts.
+        if let Some(latest) = saved.read().ok().and_then(|loaded| loaded.latest()) {
+            labs.push((saved, latest));
         }
-        _ => None,
-    };
-    let mut found: Vec<(String, JournalSummary)> =
-        work_folder::all(state).into_iter().filter_map(left).collect();
-    found.sort_by_key(|(_, found)| std::cmp::Reverse(found.header.at));
-    found
-}
-
-/// Whether a lab that does not run was ended by something other than `labkit stop`.
-pub fn is_unfinished(found: &JournalSummary) -> bool {
-    found.header.end != Some(EndReason::Stopped)
+    }
+    labs.sort_by_key(|(_, latest)| std::cmp::Reverse(latest.at));
+    labs
 }
 
 /// `kill-the-leader was interrupted 3 hours ago (task 2, 5 steps)`
-pub fn describe_end(name: &str, found: &JournalSummary) -> Text {
-    let (ago, place) = (ago(found.header.at), describe_progress(found));
-    match found.header.end {
+pub fn describe_end(name: &str, found: &Summary) -> Text {
+    let (ago, place) = (ago(found.at), describe_progress(found));
+    match found.end {
         None => text!("{name} was interrupted {ago} ({place})"),
         Some(EndReason::Signal) => text!("{name} was terminated by the system {ago} ({place})"),
         Some(EndReason::Idle) => {
@@ -44,7 +36,7 @@ pub fn describe_end(name: &str, found: &JournalSummary) -> Text {
 }
 
 /// `task 2, 5 steps, 1 answer`
-pub fn describe_progress(found: &JournalSummary) -> Text {
+pub fn describe_progress(found: &Summary) -> Text {
     let parts = [
         Some(text!("task {task}", task = found.task)),
         (found.steps > 0).then(|| {

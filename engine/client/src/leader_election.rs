@@ -15,6 +15,7 @@ use tokio::time::Instant;
 use crate::client::{Client, Error};
 use crate::events::{EventRecorder, EventType, reference};
 use crate::metrics::Metric;
+use crate::renewal::RenewalSchedule;
 use crate::typed::Api;
 
 /// A candidate waits between 1.0 and 2.2 retry periods, so that candidates do not retry at the same time.
@@ -63,6 +64,9 @@ pub struct Elector {
     recorder: EventRecorder,
     /// The last observed lease, and the time at which it was first observed in this state.
     observed: Option<(Lease, Instant)>,
+    /// The time of the last response with the lease, since the start of the world.
+    read_at: Duration,
+    schedule: RenewalSchedule,
 }
 
 impl Elector {
@@ -70,7 +74,15 @@ impl Elector {
     pub fn new(client: &Client, component: &str, election: LeaderElection) -> Elector {
         let client = client.with_user_agent("leader-election").with_timeout(election.renew_deadline / 2);
         let recorder = EventRecorder::new(&client, component, None);
-        Elector { election, leases: client.api(), recorder, observed: None }
+        let schedule = RenewalSchedule::new(client.world(), &election.namespace, &election.name);
+        Elector {
+            election,
+            leases: client.api(),
+            recorder,
+            observed: None,
+            read_at: Duration::ZERO,
+            schedule,
+        }
     }
 
     /// Waits until this replica is the leader.
@@ -78,7 +90,7 @@ impl Elector {
         let lease = format!("{}/{}", self.election.namespace, self.election.name);
         labkit_sim::log_info(0, || format!("attempting to acquire leader lease {lease}..."));
         self.report_status(false);
-        while !self.try_acquire_or_renew().await {
+        while self.is_held_in_sleep() || !self.try_acquire_or_renew().await {
             let jitter =
                 labkit_sim::current_component().map_or(0.0, |own| own.random(|rng| rng.r#gen::<f64>()));
             tokio::time::sleep(self.election.retry_period.mul_f64(1.0 + JITTER_FACTOR * jitter)).await;
@@ -108,7 +120,31 @@ impl Elector {
                 labkit_sim::spawn(self.event("stopped leading"));
                 return;
             }
-            tokio::time::sleep(period).await;
+            self.schedule.wait(period).await;
+            while let Some(date) = self.schedule.skip() {
+                self.observe_renewal(date);
+                self.schedule.wait(period).await;
+            }
+            if let Some((lease, _)) = &mut self.observed {
+                self.schedule.prepare(lease).await;
+            }
+        }
+    }
+
+    /// Whether another replica keeps the lease with renewals that it skips. A candidate then needs no request either.
+    fn is_held_in_sleep(&mut self) -> bool {
+        let Some(date) = self.schedule.skipped_by_holder(self.read_at) else { return false };
+        self.observe_renewal(date);
+        self.is_valid() && !self.is_leader()
+    }
+
+    /// Like [`Elector::observe`], for a skipped renewal.
+    fn observe_renewal(&mut self, date: Timestamp) {
+        if let Some((Lease { spec: Some(spec), .. }, since)) = &mut self.observed
+            && spec.renew_time != Some(MicroTime(date))
+        {
+            spec.renew_time = Some(MicroTime(date));
+            *since = Instant::now();
         }
     }
 
@@ -150,6 +186,7 @@ impl Elector {
         let Some((mut lease, _)) = self.observed.clone() else { return self.create().await };
         lease.spec = Some(next_record(&self.election, lease.spec.as_ref(), self.now()));
         let updated = self.leases.replace(&lease).await?;
+        self.schedule.confirm(&updated);
         self.observe(updated);
         Ok(())
     }
@@ -161,6 +198,7 @@ impl Elector {
             _ => Instant::now(),
         };
         self.observed = Some((lease, since));
+        self.read_at = self.leases.client().world().clock().elapsed();
     }
 
     fn spec(&self) -> LeaseSpec {

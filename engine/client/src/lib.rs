@@ -10,6 +10,7 @@
 //! - `lazy_token`: [`LazyToken`], a token that is signed when it is first read.
 //! - [`informer`]: [`Informer`], a local cache of a resource.
 //! - [`leader_election`]: [`Elector`], which uses a Lease as the lock.
+//! - `renewal`: [`RenewalSchedule`], on which a holder renews its Lease.
 //! - [`events`]: [`EventRecorder`], which records events about objects.
 //! - [`queue`]: [`WorkQueue`], a queue of unique keys with exponential back-off.
 //! - [`metrics`]: [`Metrics`], the counters of a process. `queue_metrics`: those of work queues.
@@ -34,6 +35,7 @@ pub mod node_affinity;
 pub mod pods;
 pub mod queue;
 mod queue_metrics;
+mod renewal;
 pub mod selectors;
 pub mod service;
 pub mod session;
@@ -49,11 +51,12 @@ pub use informer::{Change, Changes, IndexBy, Informer, Store};
 pub use lazy_token::{AcceptsLazyToken, LazyToken};
 pub use leader_election::{Elector, LeaderElection};
 pub use link::{
-    ApiServers, CONNECTION_REFUSED, Caller, Disturbance, FullRequest, HttpRequest, HttpResponse,
-    RequestFaults,
+    ApiServers, CONNECTION_REFUSED, Caller, CommandHeaders, Disturbance, FullRequest, HttpRequest,
+    HttpResponse, RequestFaults,
 };
 pub use metrics::{Metric, MetricKind, Metrics, Observations};
 pub use queue::WorkQueue;
+pub use renewal::RenewalSchedule;
 pub use service::{Body, Chunk, ReadInServer, RemoteAddress, Request, Response, Transport, WatchEventInfo};
 pub use session::{Input, Output, Pipe, PortRequest, ServerSession, Session};
 pub use typed::{Api, Decode, Encode, Kind};

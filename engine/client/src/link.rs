@@ -106,6 +106,24 @@ pub struct FullRequest {
     user: Option<UserInfo>,
     /// The impersonation headers, such as `Impersonate-User`.
     pub impersonation: Vec<(String, String)>,
+    pub command: CommandHeaders,
+}
+
+/// The headers with which kubectl names the command that has sent a request.
+#[derive(Debug, Clone)]
+pub struct CommandHeaders {
+    /// The same for all requests of one run.
+    pub session: Option<String>,
+    /// `kubectl create secret`
+    pub command: Option<String>,
+    /// The whole command line, percent-encoded. Only labkit's kubectl sends it.
+    pub line: Option<String>,
+}
+
+impl CommandHeaders {
+    pub const SESSION: &str = "kubectl-session";
+    pub const COMMAND: &str = "kubectl-command";
+    pub const LINE: &str = "labkit-command-line";
 }
 
 /// The trace record of a response to a write, or of an error response. Its kind is the HTTP status.
@@ -226,6 +244,11 @@ impl HttpRequest {
             body: request.body().clone(),
             user: request.extensions().get::<UserInfo>().cloned(),
             impersonation: impersonation.map(|(name, value)| (name.to_string(), text(value))).collect(),
+            command: CommandHeaders {
+                session: headers.get(CommandHeaders::SESSION).map(text),
+                command: headers.get(CommandHeaders::COMMAND).map(text),
+                line: headers.get(CommandHeaders::LINE).map(text),
+            },
         };
         HttpRequest { full_request: Some(Arc::new(full_request)), ..self }
     }

@@ -25,7 +25,7 @@ struct Budget {
 /// The budgets are for the `release` profile on x86-64. Lower a budget when a change makes its work cheaper.
 const BUDGETS: [Budget; 4] = [
     Budget { name: "boot", times: 1, thousand_instructions: 121_000, allocations: 96_900 },
-    Budget { name: "idle-minute", times: 2, thousand_instructions: 57_700, allocations: 31_800 },
+    Budget { name: "idle-minute", times: 30, thousand_instructions: 8_000, allocations: 31_800 },
     Budget { name: "pod", times: 30, thousand_instructions: 8_100, allocations: 7_600 },
     Budget { name: "request", times: 200, thousand_instructions: 455, allocations: 300 },
 ];
@@ -57,6 +57,7 @@ fn main() -> ExitCode {
 fn scenario(&Budget { name, times, .. }: &Budget) {
     run(Pace::Virtual, 1, async |world| {
         let cluster = Cluster::boot(&world, &ClusterSpec::whole(3, 3)).await.unwrap();
+        cluster.allow_sleep();
         let client = cluster.client("bench").unwrap();
         let send = async |method, path, body| {
             let (code, body) = client.raw(method, path, body).await.unwrap();

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use futures::future::join_all;
 use labkit_api::UserInfo;
 use labkit_client::{ApiServers, CONNECTION_REFUSED, RequestFaults, Transport};
-use labkit_sim::Component;
+use labkit_sim::{Component, World};
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 use tower::ServiceExt;
@@ -115,11 +115,17 @@ impl Balancer {
         self.pick().ok().map(|_| self.inner.lock().last)
     }
 
+    /// Whether no running server fails its health checks.
+    pub(crate) fn is_healthy(&self) -> bool {
+        self.inner.lock().unhealthy.is_empty()
+    }
+
     /// Checks the servers' health. Never returns. Unhealthy servers get no new connections, unless all are unhealthy.
-    pub async fn check_health(self) {
+    pub async fn check_health(self, world: World) {
         let mut known: BTreeMap<u8, Health> = BTreeMap::new();
         loop {
             tokio::time::sleep(CHECK_PERIOD).await;
+            world.sleep().skip_rounds(CHECK_PERIOD, None).await;
             let running = self.inner.lock().running.clone();
             known.retain(|index, _| running.contains_key(index));
             for index in running.keys() {

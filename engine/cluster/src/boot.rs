@@ -232,7 +232,7 @@ impl Cluster {
 
     fn start_health_checks(&self) {
         if self.spec().api_server.as_ref().is_some_and(|spec| spec.replicas > 1) {
-            let checks = self.inner.balancer.clone().check_health();
+            let checks = self.inner.balancer.clone().check_health(self.world().clone());
             self.world().component("loadBalancerHealth").spawn(checks);
         }
     }

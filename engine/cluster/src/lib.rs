@@ -22,6 +22,7 @@
 //! - [`faults`]: [`Fault`] and [`InjectedFault`], one file per fault. `link_faults`: selects the requests that faults hit.
 //! - `explain`: predicts the route of a packet.
 //! - `preview`: runs commands and sends messages for checks, without any effect on the cluster.
+//! - `sleep`: lets a settled cluster skip its heartbeats and Lease renewals.
 //! - [`slow_motion`]: delivers Raft messages one at a time.
 //! - [`serve`]: opens sockets for real clients, in wall pace (feature `edge`). `node_ports`: those of services.
 //! - `workstation`: connects the student's simulated computer. `kubeconfig`: keeps the student's changes to that file.
@@ -61,6 +62,7 @@ mod preview;
 pub mod process;
 #[cfg(feature = "edge")]
 pub mod serve;
+mod sleep;
 pub mod slow_motion;
 pub mod spec;
 mod states;

@@ -108,6 +108,10 @@ impl LinkFaults {
         state.rules.is_empty() && state.program_writes.is_none()
     }
 
+    pub fn has_rules(&self) -> bool {
+        !self.0.lock().rules.is_empty()
+    }
+
     pub fn sentences(&self) -> Vec<Text> {
         self.0.lock().sentences.clone()
     }

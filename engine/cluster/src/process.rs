@@ -25,6 +25,7 @@ use crate::target::Target;
 
 /// Starts a component's process. For a machine, restores the power and starts its kubelet.
 pub(crate) async fn start(cluster: &Cluster, target: &Target) -> Result<(), BootError> {
+    cluster.wake().await;
     let started = start_process(cluster, target).await;
     cluster.log_state(target);
     started
@@ -145,6 +146,7 @@ async fn start_process(cluster: &Cluster, target: &Target) -> Result<(), BootErr
 
 /// Kills a component's process. For a machine, cuts the power.
 pub(crate) async fn end(cluster: &Cluster, target: &Target) {
+    cluster.wake().await;
     match target {
         Target::Etcd(member) => {
             cluster.etcd().kill(member).await.expect("targets are members");

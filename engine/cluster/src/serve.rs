@@ -9,6 +9,7 @@ use futures::future::BoxFuture;
 use labkit_apiserver::edge::ServerTls;
 use labkit_client::ApiServers;
 use labkit_pki::{Authority, Certificate, ClientAuth, LeafSpec, kubeconfig, server_config};
+use labkit_sim::SignedDuration;
 use rustls::ServerConfig as TlsConfig;
 use tokio::net::{TcpListener, TcpSocket};
 
@@ -16,6 +17,10 @@ use crate::cluster::{BootError, Cluster, admin_certificate};
 use crate::control_plane::server_tls;
 use crate::layout::kubernetes_service_ip;
 use crate::target::Target;
+
+/// The validity of the certificates at these ports, as with kubeadm.
+const BACKDATED: SignedDuration = SignedDuration::from_mins(5);
+const VALIDITY: SignedDuration = SignedDuration::from_hours(365 * 24);
 
 /// The addresses and ports to listen on.
 #[derive(Debug, Clone)]
@@ -112,14 +117,18 @@ impl Cluster {
                 let others = host.chain(more.iter().copied()).map(str::to_owned);
                 [address.clone()].into_iter().chain(others).collect()
             };
+            // Real clients use this computer's date, which is later than that of a resumed lab.
+            let now = world.clock().now();
+            let validity = Some((now - BACKDATED, now + world.clock().behind_host() + VALIDITY));
             let etcd_ca = Authority::new(world, "etcd-ca");
             let etcd_leaf = etcd_ca.issue(&LeafSpec {
                 common_name: "etcd".to_owned(),
                 names: names(&[]),
+                validity,
                 ..LeafSpec::default()
             });
             let etcd_client =
-                etcd_ca.issue(&LeafSpec { common_name: "root".to_owned(), ..LeafSpec::default() });
+                etcd_ca.issue(&LeafSpec { common_name: "root".to_owned(), validity, ..LeafSpec::default() });
             let ca = &self.inner.authority;
             let kubernetes = [
                 "kubernetes",
@@ -132,6 +141,7 @@ impl Cluster {
             let leaf = ca.issue(&LeafSpec {
                 common_name: "kube-apiserver".to_owned(),
                 names: names(&kubernetes).into_iter().chain(more.cloned()).collect(),
+                validity,
                 ..LeafSpec::default()
             });
             let admin = admin_certificate(ca, world);

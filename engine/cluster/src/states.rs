@@ -29,6 +29,7 @@ impl Cluster {
     /// Logs the current state of a component.
     pub(crate) fn log_state(&self, target: &Target) {
         let (world, component) = (self.world(), target.component());
+        world.sleep().wake();
         let state = match world.find(&component) {
             Some(found) if self.is_up(target) => found.state(),
             _ => ComponentState::Killed,

@@ -23,6 +23,7 @@ pub mod config;
 mod context;
 mod cron_job;
 mod daemon_set;
+mod date_shifts;
 mod deployment;
 mod discovery;
 mod disruption;

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
+use labkit_sim::sleep::last_round;
 use labkit_sim::{caused_by, log_info};
 use rand::Rng as _;
 
@@ -28,11 +29,19 @@ pub(crate) async fn run(cluster: Arc<Cluster>, member: Arc<Member>) {
     tokio::time::sleep(heartbeat.mul_f64(phase)).await;
     let mut last = cluster.world.clock().elapsed();
     let mut ticked = last;
+    let mut known_sleep = *cluster.slept_at.lock();
     loop {
-        while let Some(spared) = sleep_through_spare_ticks(&member, last, heartbeat).await {
-            (last, ticked) = (spared, spared);
+        let slept_at = *cluster.slept_at.lock();
+        if slept_at != known_sleep {
+            known_sleep = slept_at;
+            last = sleep_with_world(&cluster, &member, slept_at, last).await;
+            ticked = last;
         }
-        let tick = if member.leads_alone() { cluster.config.election_timeout } else { heartbeat };
+        if let Some(spared) = sleep_through_spare_ticks(&member, last, heartbeat).await {
+            (last, ticked) = (spared, spared);
+            continue;
+        }
+        let tick = tick_of(&cluster, &member);
         last += tick;
         let now = cluster.world.clock().elapsed();
         if last < now {
@@ -52,7 +61,29 @@ pub(crate) async fn run(cluster: Arc<Cluster>, member: Arc<Member>) {
         if member.tick() {
             labkit_sim::spawn(campaign(cluster.clone(), member.clone()));
         }
+        if cluster.is_asleep() && heartbeat::is_quiet(&cluster, &member) {
+            *cluster.slept_at.lock() = last;
+        }
     }
+}
+
+fn tick_of(cluster: &Cluster, member: &Member) -> Duration {
+    if member.leads_alone() { cluster.config.election_timeout } else { cluster.config.heartbeat_interval }
+}
+
+/// Waits until the world wakes, and sets the member's timer as if the heartbeats had continued since `slept_at`. `last` is
+/// the time of the member's last tick. Returns the time of the last tick that it has skipped.
+async fn sleep_with_world(
+    cluster: &Cluster,
+    member: &Member,
+    slept_at: Duration,
+    last: Duration,
+) -> Duration {
+    let tick = tick_of(cluster, member);
+    let woke_at = cluster.world.sleep().awake().await;
+    let ticked_at = last_round(last, tick, woke_at);
+    member.timer().assume_heartbeat(last_round(slept_at, tick, woke_at), ticked_at, tick);
+    ticked_at
 }
 
 /// Lets a follower wake once instead of at each tick after `last` that changes nothing, or earlier if its leader changes.

@@ -14,6 +14,8 @@ pub(crate) const TTL_MAX: i64 = 9_000_000_000;
 
 /// How often the leader searches for expired leases (`runLoop`).
 pub(crate) const EXPIRY_SCAN: Duration = Duration::from_millis(500);
+/// The same in a sleeping world, where only API servers ask for leases. Their shortest TTL is 15 s.
+const EXPIRY_SCAN_ASLEEP: Duration = Duration::from_secs(10);
 /// Maximum number of leases revoked per search (`leaseRevokeRate / 2`).
 const REVOKED_PER_SCAN_MAX: usize = 500;
 /// Time after which the leader tries again to revoke a lease (`expiredLeaseRetryInterval`).
@@ -119,6 +121,12 @@ impl LeaseTimers {
     /// Returns the remaining time of a lease, or `None` if this member does not track it.
     pub fn remaining(&self, id: i64, now: Duration) -> Option<Duration> {
         Some(self.expiries.as_ref()?.get(&id)?.saturating_sub(now))
+    }
+
+    /// Returns a time in which no lease of a sleeping world expires, or `None` if this member does not lead.
+    pub fn time_without_expiry(&self, now: Duration) -> Option<Duration> {
+        let remaining = self.expiries.as_ref()?.values().map(|expiry| expiry.saturating_sub(now));
+        Some(remaining.fold(EXPIRY_SCAN_ASLEEP, Duration::min))
     }
 
     /// Returns the expired leases that must be revoked, the earliest expiry first.

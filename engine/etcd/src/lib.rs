@@ -64,6 +64,7 @@ pub use admin::*;
 pub use api::*;
 pub use client::{Client, Handshake};
 pub use cluster::inspect::{KeyWrite, StoreImage};
+pub use cluster::sleep::{DeferredPut, SleepPolicy};
 pub use cluster::{Etcd, MemberStatus};
 pub use command_line::{etcdctl_args, is_change, request_of};
 pub use config::{AutoCompaction, EtcdConfig};

@@ -31,7 +31,8 @@ use serde_json::{Value, json};
 
 use crate::admin::{AuthRequest, MemberChange};
 use crate::api::{
-    Answer, EventKind, Request, RequestOp, Response, ResponseHeader, TxnRequest, WatchRequest, WatchResponse,
+    Answer, EventKind, Request, RequestOp, Response, ResponseHeader, ResponseOp, TxnRequest, TxnResponse,
+    WatchRequest, WatchResponse,
 };
 use crate::entry::LogId;
 use crate::proposal::Command;
@@ -349,7 +350,14 @@ pub(crate) fn answer(request: &'static str, answer: &Answer) -> Message {
             Response::Range(r) => vec![revision(&r.header), ("count", count(r.count))],
             Response::Put(r) => vec![revision(&r.header)],
             Response::DeleteRange(r) => vec![revision(&r.header), ("deleted", count(r.deleted))],
-            Response::Txn(r) => vec![revision(&r.header), ("succeeded", Flag(r.succeeded))],
+            Response::Txn(r) => {
+                let mut fields = vec![revision(&r.header), ("succeeded", Flag(r.succeeded))];
+                let nested = nested_results(r);
+                if !nested.is_empty() {
+                    fields.push(("nested", Field::Text(nested.join(","))));
+                }
+                fields
+            }
             Response::Compact(r) => vec![revision(&r.header)],
             Response::LeaseGrant(r) => vec![("id", Lease(r.id)), ("ttl", Number(r.ttl))],
             Response::LeaseRevoke(r) => vec![revision(&r.header)],
@@ -367,6 +375,18 @@ pub(crate) fn answer(request: &'static str, answer: &Answer) -> Message {
         },
     };
     Message::Response { kind: request, fields: fields.into() }
+}
+
+/// Returns `true` or `false` for each nested transaction that has run, in order.
+fn nested_results(response: &TxnResponse) -> Vec<String> {
+    let mut results = Vec::new();
+    for operation in &response.responses {
+        if let ResponseOp::Txn(nested) = operation {
+            results.push(nested.succeeded.to_string());
+            results.extend(nested_results(nested));
+        }
+    }
+    results
 }
 
 /// Returns the names of a request and of its response.
@@ -439,7 +459,7 @@ fn auth_name(request: &AuthRequest) -> Option<String> {
 
 pub(crate) fn propose(command: &Command) -> Message {
     let (request, key) = match command {
-        Command::Put(put) => ("Put", text(&put.key)),
+        Command::Put(put) | Command::DeferredPut { put, .. } => ("Put", text(&put.key)),
         Command::DeleteRange(delete) => ("DeleteRange", text(&delete.key)),
         Command::Txn(txn) => ("Txn", text(&first_key(txn))),
         Command::Compact { revision } => ("Compact", revision.to_string()),

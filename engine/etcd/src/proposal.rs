@@ -42,6 +42,12 @@ pub(crate) enum Command {
         name: String,
         client_urls: Vec<String>,
     },
+    /// See [`crate::DeferredPut`].
+    DeferredPut {
+        gap: i64,
+        mod_revision: i64,
+        put: PutRequest,
+    },
 }
 
 impl Command {
@@ -60,7 +66,7 @@ impl Command {
             compares + txn.success.iter().chain(&txn.failure).map(of_operation).sum::<usize>()
         }
         match self {
-            Command::Put(put) => put.key.len() + put.value.len(),
+            Command::Put(put) | Command::DeferredPut { put, .. } => put.key.len() + put.value.len(),
             Command::DeleteRange(delete) => delete.key.len() + delete.range_end.len(),
             Command::Txn(txn) => of_txn(txn),
             Command::Compact { .. }

@@ -1,6 +1,7 @@
 //! The async runtime for openraft. A task belongs to the member that spawns it, and ends with that member.
 
 use std::future::Future;
+use std::pin::Pin;
 use std::time::Duration;
 
 use openraft::{AsyncRuntime, OptionalSend, TokioRuntime};
@@ -39,7 +40,7 @@ type Tokio = TokioRuntime;
 impl AsyncRuntime for SimRuntime {
     type JoinError = <Tokio as AsyncRuntime>::JoinError;
     type JoinHandle<T: OptionalSend + 'static> = <Tokio as AsyncRuntime>::JoinHandle<T>;
-    type Sleep = <Tokio as AsyncRuntime>::Sleep;
+    type Sleep = Pin<Box<dyn Future<Output = ()> + Send + Sync>>;
     type Instant = <Tokio as AsyncRuntime>::Instant;
     type TimeoutError = <Tokio as AsyncRuntime>::TimeoutError;
     type Timeout<R, T: Future<Output = R> + OptionalSend> = <Tokio as AsyncRuntime>::Timeout<R, T>;
@@ -57,11 +58,18 @@ impl AsyncRuntime for SimRuntime {
     }
 
     fn sleep(duration: Duration) -> Self::Sleep {
-        Tokio::sleep(duration)
+        Box::pin(Tokio::sleep(duration))
     }
 
+    /// openraft waits for its ticks with this. They have no effect in a settled cluster.
     fn sleep_until(deadline: Self::Instant) -> Self::Sleep {
-        Tokio::sleep_until(deadline)
+        let period = deadline.saturating_duration_since(tokio::time::Instant::now());
+        Box::pin(async move {
+            Tokio::sleep_until(deadline).await;
+            if let Some(component) = labkit_sim::current_component() {
+                component.world().sleep().skip_rounds(period, None).await;
+            }
+        })
     }
 
     fn timeout<R, F: Future<Output = R> + OptionalSend>(

@@ -81,6 +81,9 @@ impl Watcher {
 async fn member_lost(client: &Client, member: &Member, last_response_at: &mut Duration) {
     loop {
         tokio::time::sleep((*last_response_at + KEEPALIVE_TIME).saturating_sub(client.now())).await;
+        if client.cluster().is_asleep() {
+            Box::pin(client.cluster().world.sleep().skip_rounds(KEEPALIVE_TIME, None)).await;
+        }
         let Ok(true) = tokio::time::timeout(KEEPALIVE_TIMEOUT, ping(client, member)).await else { return };
         *last_response_at = client.now();
     }

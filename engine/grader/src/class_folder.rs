@@ -1,14 +1,13 @@
-//! Reads the folder of `labkit class serve`: its students, and their work with its times of receipt.
+//! Reads the folder of `labkit class serve`: its students, and the labs for which they have work.
 
-use std::fs::{self, File};
-use std::io::{self, Read};
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::{fs, io};
 
-use jiff::Timestamp;
 use labkit_lab::report::{Platform, Source};
 use labkit_lab::text;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 
+use crate::class_work;
 use crate::course_downloads::CourseDownloads;
 use crate::download::{Download, Upload};
 use crate::gradebook::KnownLab;
@@ -21,39 +20,9 @@ pub const POLICY: &str = "grading.yaml";
 pub const WORK: &str = "work";
 pub const STUDENT: &str = "student.json";
 
-const STAMP_START: &[u8] = br#"{"class":"#;
-/// More than the size of a stamp, in bytes.
-const STAMP_MAX: u64 = 512;
-
-/// What the server adds to a journal. It is the first field and the first line of the file, so that a copy of the folder
-/// keeps the time. A stamp counts only inside the folder of a class, where no student can write it.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct Stamp {
-    pub received: Timestamp,
-    pub revision: String,
-    /// The end of an exam, including the student's extra time.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub due: Option<Timestamp>,
-}
-
 #[derive(Deserialize)]
 struct Seat {
     student: Student,
-}
-
-impl Stamp {
-    /// `journal` must begin with `{`.
-    pub fn prepend_to(&self, journal: &[u8]) -> Vec<u8> {
-        [STAMP_START, &serde_json::to_vec(self).expect("a stamp is plain data"), b",\n", &journal[1..]]
-            .concat()
-    }
-
-    /// Separates a file into its stamp and the journal as it was sent.
-    pub fn split(file: &[u8]) -> Option<(Stamp, Vec<u8>)> {
-        let (line, rest) = file.split_at(file.iter().position(|byte| *byte == b'\n')?);
-        let stamp = serde_json::from_slice(line.strip_prefix(STAMP_START)?.strip_suffix(b",")?).ok()?;
-        Some((stamp, [b"{", &rest[1..]].concat()))
-    }
 }
 
 pub fn is_class_folder(path: &Path) -> bool {
@@ -70,30 +39,35 @@ impl CourseDownloads {
         for folder in folders.iter().filter(|folder| folder.join(STUDENT).is_file()) {
             let Seat { student } = serde_json::from_slice(&fs::read(folder.join(STUDENT))?)?;
             let id = roster.enroll(student);
-            for entry in fs::read_dir(folder)? {
-                let (path, mut start) = (std::path::absolute(entry?.path())?, Vec::new());
-                let Some(lab) = path.file_name().and_then(|name| name.to_str()?.strip_suffix(".labkit.json"))
-                else {
-                    continue;
-                };
+            for lab in class_work::labs(folder)? {
                 if labs.iter().all(|known| known.name != lab) {
                     course.warnings.push(text!("{id} has work for {lab}, which is not in this course"));
                     continue;
                 }
-                File::open(&path)?.take(STAMP_MAX).read_to_end(&mut start)?;
-                let stamp = Stamp::split(&start).map(|(stamp, _)| stamp);
-                let source = Source {
-                    name: id.clone(),
-                    platform: Some(Platform::Class),
-                    submitted: stamp.as_ref().map(|stamp| stamp.received.to_string()),
-                    due: stamp.and_then(|stamp| stamp.due).map(|due| due.to_string()),
-                    ..Source::default()
-                };
-                let downloads =
-                    course.by_lab.entry(lab.to_owned()).or_insert_with(|| vec![Download::default()]);
-                downloads[0].uploads.push(Upload::new(source, path));
+                let upload = upload(path, std::path::absolute(folder)?, &lab, &id)?;
+                let downloads = course.by_lab.entry(lab).or_insert_with(|| vec![Download::default()]);
+                downloads[0].uploads.extend(upload);
             }
         }
         Ok(course)
     }
+}
+
+/// Describes a student's work in one lab. Its time is known only when a version has been chosen.
+fn upload(class: &Path, folder: PathBuf, lab: &str, student: &str) -> io::Result<Option<Upload>> {
+    let source = Source {
+        name: student.to_owned(),
+        platform: Some(Platform::Class),
+        due: class_work::exam_end(class, &folder, lab)?.map(|end| end.to_string()),
+        ..Source::default()
+    };
+    let mut files = class_work::files(&folder, lab)?;
+    // The file with the work that counts comes first: the history, or else the journal of release 0.1.0.
+    files.sort_by_key(|file| {
+        (file.parent() != Some(&folder), file.extension().is_some_and(|ending| ending == "json"))
+    });
+    let mut files = files.into_iter();
+    let Some(first) = files.next() else { return Ok(None) };
+    let beside = files.map(PathBuf::into_os_string).collect();
+    Ok(Some(Upload { beside, class_folders: vec![folder], ..Upload::new(source, first) }))
 }

@@ -38,6 +38,8 @@ pub(crate) struct Upload {
     pub path: PathBuf,
     /// The student's other files, if the platform saves the files of all students in one folder.
     pub beside: Vec<OsString>,
+    /// The folder of the student in the folder of a class, or those of a team's members.
+    pub class_folders: Vec<PathBuf>,
     /// The student as Gradescope describes them, followed by the other members of the group.
     pub submitters: Vec<Student>,
     /// A number of the platform that grows with every upload, or 0.
@@ -113,7 +115,15 @@ impl Download {
 
 impl Upload {
     pub fn new(source: Source, path: PathBuf) -> Upload {
-        Upload { source, path, beside: Vec::new(), submitters: Vec::new(), sequence: 0, is_anonymous: false }
+        Upload {
+            source,
+            path,
+            beside: Vec::new(),
+            class_folders: Vec::new(),
+            submitters: Vec::new(),
+            sequence: 0,
+            is_anonymous: false,
+        }
     }
 
     pub fn file_name(&self) -> String {

@@ -11,6 +11,7 @@ use parking_lot::Mutex;
 
 use crate::class::StudentSubmission;
 use crate::commit_time::commit_time;
+use crate::history::Assessment;
 use crate::kept::Kept;
 use crate::pool::{GradeResult, Pool, StartError};
 use crate::results::{EarlierGrade, Reports, Results};
@@ -31,7 +32,9 @@ pub struct Outdated {
     pub other_release: usize,
     /// The lab or the options have changed.
     pub inputs_changed: usize,
-    /// The submission exceeded its limits or hit a bug.
+    /// A deadline, a penalty or a decision of the instructor has changed, so another version may count.
+    pub terms_changed: usize,
+    /// The grader has failed on the submission.
     pub not_graded: usize,
 }
 
@@ -61,6 +64,7 @@ impl<'a> Grading<'a> {
                 Some(EarlierGrade::SubmissionChanged) => outdated.submission_changed += 1,
                 Some(EarlierGrade::OtherRelease) => outdated.other_release += 1,
                 Some(EarlierGrade::InputsChanged) => outdated.inputs_changed += 1,
+                Some(EarlierGrade::TermsChanged) => outdated.terms_changed += 1,
                 Some(EarlierGrade::NotGraded) => outdated.not_graded += 1,
                 Some(EarlierGrade::Missing) | None => {}
             }
@@ -86,8 +90,8 @@ impl<'a> Grading<'a> {
         let mut write_error = None;
         let collected = Mutex::new((&mut self.grades, &mut write_error));
         let refused = |limits: &[String]| warning.call_once(|| notify(Event::LimitsRefused(limits)));
-        pool.grade(&pending, interrupted, &refused, &|index, result, kept| {
-            let (graded, error) = store(lab, results, pending[index], result, kept.as_ref());
+        pool.grade(&pending, interrupted, &refused, &|index, assessment, kept| {
+            let (graded, error) = store(lab, results, pending[index], assessment, kept.as_ref());
             let (grades, write_error) = &mut *collected.lock();
             notify(Event::Graded(&graded));
             grades[indexes[index]] = Some(graded);
@@ -129,9 +133,10 @@ fn store(
     lab: &LabFolder,
     results: Option<&Results>,
     submitted: &StudentSubmission,
-    result: GradeResult,
+    assessment: Assessment,
     kept: Option<&Kept>,
 ) -> (GradedSubmission, Option<io::Error>) {
+    let Assessment { result, source, choice, failed_replay, divergence, warnings, .. } = assessment;
     let (mut picture, mut claim) = (None, None);
     let (report, outcome, problems, points_as_played, work) = match result {
         GradeResult::Report(replay) => {
@@ -139,7 +144,7 @@ fn store(
             (replay.report, Outcome::Graded, replay.notes, replay.points_as_played, Some(replay.work))
         }
         // No report is written, so that a grade from an earlier run is kept.
-        GradeResult::Failed(Outcome::Absent, problems) => {
+        GradeResult::Failed(Outcome::Absent, problems) if choice.is_none() => {
             return (GradedSubmission::absent(&submitted.student, lab.lab.points_max(), problems), None);
         }
         GradeResult::Failed(outcome, problems) => {
@@ -147,16 +152,26 @@ fn store(
         }
     };
     let graded = GradedSubmission::of(&report, outcome, [submitted.notes.clone(), problems].concat());
-    let (source, lab_digest) = (with_commit_time(submitted, kept), Some(format!("{:016x}", lab.digest())));
-    let mut graded = GradedSubmission { source, lab_digest, points_as_played, work, ..graded };
+    let (source, lab_digest) =
+        (with_commit_time(submitted, source, kept), Some(format!("{:016x}", lab.digest())));
+    let mut graded =
+        GradedSubmission { source, lab_digest, points_as_played, work, choice, failed_replay, ..graded };
+    graded.divergence = divergence.or(graded.divergence);
+    graded.warnings.extend(warnings);
+    if outcome == Outcome::Absent {
+        graded.tasks.clear();
+    }
     let reports = Reports { report: &report, claim: claim.as_ref(), picture: picture.as_deref(), kept };
     let error = results.and_then(|results| results.write_reports(submitted, &mut graded, &reports).err());
     (graded, error)
 }
 
 /// Returns the source of a submission. If no platform reports its time, its repository may.
-fn with_commit_time(submitted: &StudentSubmission, kept: Option<&Kept>) -> Option<Source> {
-    let source = submitted.source.clone();
+fn with_commit_time(
+    submitted: &StudentSubmission,
+    source: Option<Source>,
+    kept: Option<&Kept>,
+) -> Option<Source> {
     let is_known = source.as_ref().is_some_and(|source| {
         source.platform.is_some() || (source.submitted.is_some() && !source.is_commit_time)
     });

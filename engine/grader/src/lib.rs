@@ -3,9 +3,10 @@
 //!
 //! - [`SubmissionFiles`]: finds a submission in a folder or an archive. [`Download`]: lists those of a class.
 //!   [`CourseDownloads`]: sorts many downloads by lab. [`find_sources`]: finds programs without a `submission.yaml`.
-//!   [`class_folder`]: the work that a class server has received.
+//!   [`class_folder`] and [`class_work`]: the work that a class server has received.
 //! - [`Roster`]: reads the list of students. [`Class`]: finds the student of each submission.
 //! - [`Assignment`]: chooses the variants that a submission is graded with.
+//! - `history`: chooses the version that counts, if work has several. [`Acceptance`]: the instructor's decision about one.
 //! - [`Grading`]: grades them and collects the results. [`Results`]: stores the reports, and finds those of an earlier run.
 //!   `kept`: the copy of a submission for later runs. `commit_time` and `time`: when it was submitted.
 //! - [`Gradebook`]: the grades of a course, after the [`Rules`] of its policy. `html`: the same as a report to read.
@@ -14,16 +15,20 @@
 //!
 //! Invariants: a submission that crashes its process affects no other submission. The grade is what a fresh process
 //! returns: if a process crashes that has graded other submissions before, the submission is graded again in a new
-//! process. A process that runs a student's program grades no other submission. This crate prints nothing for the user.
+//! process. A process that runs a student's program grades no other submission. A failure of the grader is never a zero, and
+//! never replaces a grade. This crate prints nothing for the user.
 
+mod acceptance;
 mod class;
 pub mod class_folder;
+pub mod class_work;
 mod commit_time;
 mod course_downloads;
 mod download;
 mod gradebook;
 mod gradescope_export;
 mod grading;
+mod history;
 mod html;
 mod kept;
 mod limits;
@@ -37,14 +42,16 @@ mod time;
 mod variants;
 pub mod worker;
 
+pub use acceptance::Acceptance;
 pub use class::{Class, StudentSubmission};
 pub use course_downloads::CourseDownloads;
 pub use download::{ClassError, Download};
 pub use gradebook::{
     AnswerSheet, Change, Context, Grade, Gradebook, GradedLab, KnownLab, LabVersion, LoweredGrade, Mark,
-    Marks, Review, Row, Rules, Status, StoredGradebook, WrittenFiles, WrittenMark,
+    Marks, RepeatCommand, Review, Row, Rules, Status, StoredGradebook, Ungraded, WrittenFiles, WrittenMark,
 };
 pub use grading::{Event, Grading, Outdated};
+pub use history::counted_submission;
 pub use limits::Limits;
 pub use pool::{Isolation, Pool, StartError};
 pub use results::{Merge, Results, ResultsOptions, stamped_files};

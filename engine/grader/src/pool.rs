@@ -13,13 +13,16 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
+use labkit_lab::report::FailedReplay;
 use labkit_lab::{Language, Outcome, Text, text};
+use labkit_work::Version;
 use nix::sys::signal::Signal;
 
 use crate::class::StudentSubmission;
+use crate::history::{Assessment, Response, assess};
 use crate::kept::Kept;
 use crate::limits::Limits;
-use crate::protocol::{ANSWER_MAX, Answer, GradeRequest, Replay, WithProgram};
+use crate::protocol::{ANSWER_MAX, Answer, GradeRequest, Origin, Replay, WithProgram};
 use crate::sandbox::{Sandbox, ScriptResult, has_extra_processes};
 
 /// How often to check for an interruption while waiting.
@@ -43,6 +46,40 @@ pub enum GradeResult {
     Failed(Outcome, Vec<String>),
 }
 
+impl GradeResult {
+    pub fn points(&self) -> u32 {
+        match self {
+            GradeResult::Report(replay) => replay.report.points,
+            GradeResult::Failed(..) => 0,
+        }
+    }
+
+    /// Returns the reason if the grader has failed. An invalid submission is not such a failure.
+    pub fn failure(&self) -> Option<FailedReplay> {
+        let (outcome, problems) = match self {
+            GradeResult::Report(replay) if !replay.report.bugs.is_empty() => {
+                (Outcome::EngineBug, &replay.report.bugs)
+            }
+            GradeResult::Failed(outcome, problems) if outcome.is_pending() => (*outcome, problems),
+            _ => return None,
+        };
+        let problem = problems.first().and_then(|problem| problem.lines().next());
+        Some(FailedReplay { outcome, problem: problem.unwrap_or_default().to_owned() })
+    }
+}
+
+/// Why a job takes no further submission.
+enum Stop {
+    Interrupted,
+    NoWorker(StartError),
+}
+
+impl From<StartError> for Stop {
+    fn from(error: StartError) -> Stop {
+        Stop::NoWorker(error)
+    }
+}
+
 /// Why a worker process did not start.
 #[derive(Debug)]
 pub struct StartError(pub Text);
@@ -53,8 +90,10 @@ pub enum Isolation {
     Sandbox(Sandbox),
     /// In a process of its own, which has the rights of the user.
     Process,
-    /// They are refused for this reason.
+    /// Their grades stay pending for this reason.
     Unavailable(Text),
+    /// The lab accepts no programs.
+    NotNeeded,
 }
 
 /// The options for worker processes.
@@ -91,7 +130,7 @@ impl Pool {
         class: &[&StudentSubmission],
         interrupted: &AtomicBool,
         refused: &(dyn Fn(&[String]) + Sync),
-        done: &(dyn Fn(usize, GradeResult, Option<Kept>) + Sync),
+        done: &(dyn Fn(usize, Assessment, Option<Kept>) + Sync),
     ) -> Result<(), StartError> {
         let next = AtomicUsize::new(0);
         let work = || {
@@ -103,12 +142,20 @@ impl Pool {
                     return Ok(());
                 };
                 let mut kept = None;
-                match self.grade_one(&mut worker, submitted, &mut kept, interrupted, refused) {
-                    Ok(Some(result)) => done(index, result, kept),
-                    ended => {
+                let assessed = assess(submitted, &mut |submission, version| {
+                    // A separately submitted file has a copy already.
+                    let kept = if submission.folder == submitted.folder { &mut kept } else { &mut None };
+                    self.grade_one(&mut worker, submission, version, kept, interrupted, refused)
+                });
+                match assessed {
+                    Ok(assessment) => done(index, assessment, kept),
+                    Err(stop) => {
                         // The other jobs take no further submission.
                         next.store(class.len(), Ordering::Relaxed);
-                        return ended.map(drop);
+                        return match stop {
+                            Stop::Interrupted => Ok(()),
+                            Stop::NoWorker(error) => Err(error),
+                        };
                     }
                 }
             }
@@ -120,34 +167,23 @@ impl Pool {
         })
     }
 
-    /// Grades one submission. Returns `None` when interrupted.
+    /// Grades one submission, or one version of it.
     fn grade_one(
         &self,
         worker: &mut Option<Worker>,
         submitted: &StudentSubmission,
+        version: Option<Version>,
         kept: &mut Option<Kept>,
         interrupted: &AtomicBool,
         refused: &dyn Fn(&[String]),
-    ) -> Result<Option<GradeResult>, StartError> {
+    ) -> Result<Response, Stop> {
         let (mut played, mut problems) = (None, Vec::new());
         loop {
             let mut own = match worker.take().filter(|worker| worker.graded < self.renewed_after) {
                 Some(own) => own,
-                None => match Worker::start(self, None, interrupted, refused)? {
-                    Some(own) => own,
-                    None => return Ok(None),
-                },
+                None => Worker::start(self, None, interrupted, refused)?.ok_or(Stop::Interrupted)?,
             };
-            let mut request = GradeRequest {
-                folder: submitted.folder.as_os_str().as_bytes().to_vec(),
-                beside: submitted.beside.clone(),
-                student: submitted.student.clone(),
-                assignment: submitted.assignment(),
-                full_report: self.full_reports,
-                replay_only: self.replay_only,
-                played: played.clone(),
-                loaded: None,
-            };
+            let mut request = GradeRequest { played: played.clone(), ..self.request(submitted, version) };
             if own.graded > 0 {
                 request.assignment.class_ids = Arc::default();
             }
@@ -162,32 +198,60 @@ impl Pool {
                             problems.extend(done.problem.map(|problem| problem.in_language(self.language)));
                         }
                         Some(Err((outcome, problem))) => {
-                            return Ok(Some(self.failed(outcome, &problem)));
+                            return Ok(Response::Result(self.failed(outcome, &problem)));
                         }
-                        None => return Ok(None),
+                        None => return Err(Stop::Interrupted),
                     }
                     continue;
                 }
                 WorkerReply::Answer(Answer::Program(found)) => {
                     own.graded += 1;
                     *worker = Some(own);
-                    return self.grade_alone(request, *found, problems, interrupted, refused);
+                    let result = self.grade_alone(request, *found, problems, interrupted, refused)?;
+                    return result.map(Response::Result).ok_or(Stop::Interrupted);
+                }
+                WorkerReply::Answer(Answer::History(history)) if version.is_none() => {
+                    own.graded += 1;
+                    *worker = Some(own);
+                    return Ok(Response::History(history));
                 }
                 WorkerReply::Answer(answer) => {
                     own.graded += 1;
                     *worker = Some(own);
-                    return Ok(Some(self.to_result(answer, problems)));
+                    return Ok(Response::Result(self.to_result(answer, problems)));
                 }
-                WorkerReply::Interrupted => return Ok(None),
-                WorkerReply::TimedOut => return Ok(Some(self.timed_out(factor))),
+                WorkerReply::Interrupted => return Err(Stop::Interrupted),
+                WorkerReply::TimedOut => return Ok(Response::Result(self.timed_out(factor))),
                 WorkerReply::Exited => own.end(),
             };
             let (outcome, message) = Self::explain(&exit, self.limits.with_time_multiplied(factor));
             let used_up_its_time = exit.signal() == Some(Signal::SIGXCPU as i32);
             if own.graded == 0 || used_up_its_time {
-                return Ok(Some(self.failed(outcome, &message)));
+                return Ok(Response::Result(self.failed(outcome, &message)));
             }
             // Grade it again in a new process: an earlier submission may have caused the crash.
+        }
+    }
+
+    fn request(&self, submitted: &StudentSubmission, version: Option<Version>) -> GradeRequest {
+        let origin = if !submitted.is_of_class() {
+            Origin::Upload
+        } else if submitted.is_kept {
+            Origin::CopyOfClass
+        } else {
+            Origin::Class(submitted.class_folders.iter().map(OsString::from).collect())
+        };
+        GradeRequest {
+            folder: submitted.folder.as_os_str().as_bytes().to_vec(),
+            beside: submitted.beside.clone(),
+            origin,
+            version,
+            student: submitted.student.clone(),
+            assignment: submitted.assignment(),
+            full_report: self.full_reports,
+            replay_only: self.replay_only,
+            played: None,
+            loaded: None,
         }
     }
 
@@ -203,9 +267,22 @@ impl Pool {
         let sandbox = match &self.isolation {
             Isolation::Sandbox(sandbox) => Some(sandbox),
             Isolation::Process => None,
-            Isolation::Unavailable(why) => return Ok(Some(self.failed(Outcome::Refused, why))),
+            Isolation::Unavailable(why) => return Ok(Some(self.failed(Outcome::NoSandbox, why))),
+            Isolation::NotNeeded => {
+                return Ok(Some(self.failed(Outcome::Refused, &text!("this lab accepts no programs"))));
+            }
         };
-        let Some(mut worker) = Worker::start(self, sandbox, interrupted, refused)? else { return Ok(None) };
+        let mut worker = match Worker::start(self, sandbox, interrupted, refused) {
+            Ok(Some(worker)) => worker,
+            Ok(None) => return Ok(None),
+            // A worker without a sandbox has just read the submission, so the sandbox is the cause.
+            Err(StartError(error)) if sandbox.is_some() => {
+                return Ok(Some(
+                    self.failed(Outcome::NoSandbox, &text!("the sandbox did not start: {error}")),
+                ));
+            }
+            Err(error) => return Err(error),
+        };
         let request = GradeRequest { played: None, loaded: Some(found.submission), ..request };
         let (reply, factor) = self.ask(&mut worker, &request, &mut None, interrupted);
         notes.extend(found.notes);
@@ -309,9 +386,13 @@ impl Pool {
             Answer::Refused(of_it) => {
                 GradeResult::Failed(Outcome::Refused, problems.into_iter().chain(of_it).collect())
             }
-            Answer::NewerRelease(why) => GradeResult::Failed(Outcome::NewerRelease, why),
-            Answer::Panicked(message) => GradeResult::Failed(Outcome::EngineBug, vec![message]),
-            Answer::Ready(_) | Answer::Kept(_) | Answer::Long(_) | Answer::Script(_) | Answer::Program(_) => {
+            Answer::Failed(outcome, reasons) => GradeResult::Failed(outcome, reasons),
+            Answer::Ready(_)
+            | Answer::History(_)
+            | Answer::Kept(_)
+            | Answer::Long(_)
+            | Answer::Script(_)
+            | Answer::Program(_) => {
                 let message = text!("the grading process sent an unexpected response");
                 self.failed(Outcome::EngineBug, &message)
             }

@@ -3,11 +3,13 @@
 
 use std::ffi::OsString;
 
-use labkit_lab::Report;
 use labkit_lab::copies::Fingerprint;
 use labkit_lab::report::Work;
+use labkit_lab::{Outcome, Report};
+use labkit_work::Version;
 use serde::{Deserialize, Serialize};
 
+use crate::history::History;
 use crate::kept::Kept;
 use crate::variants::{Assignment, Claim};
 
@@ -21,6 +23,9 @@ pub struct GradeRequest {
     pub folder: Vec<u8>,
     /// Names of the student's other files beside `folder`.
     pub beside: Vec<OsString>,
+    pub origin: Origin,
+    /// The version to replay, if the submission has a history.
+    pub version: Option<Version>,
     pub student: String,
     /// Without the ids of the class if the worker has received them before.
     pub assignment: Assignment,
@@ -34,6 +39,16 @@ pub struct GradeRequest {
     /// The submission of [`WithProgram`]. The worker reads no file, and runs the submission's programs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub loaded: Option<String>,
+}
+
+/// Where a submission comes from, which decides whether its receipts count.
+#[derive(Debug, Serialize, Deserialize)]
+pub enum Origin {
+    Upload,
+    /// These folders of students in the folder of a class.
+    Class(Vec<OsString>),
+    /// The grader's own copy of such work.
+    CopyOfClass,
 }
 
 /// A valid submission that has a program. It needs a process of its own.
@@ -69,6 +84,8 @@ pub enum Answer {
     Kept(Kept),
     /// The submission is a long run, so its time limit is multiplied by this number. Another answer follows.
     Long(u32),
+    /// The submission has a history, and the request names no version.
+    History(Box<History>),
     Report(Box<Replay>),
     /// The student has submitted only other labs, with an explanation.
     Absent(String),
@@ -77,8 +94,6 @@ pub enum Answer {
     Program(Box<WithProgram>),
     /// The submission is invalid, with the problems and their positions.
     Refused(Vec<String>),
-    /// The submission is from a newer release, with the explanation.
-    NewerRelease(Vec<String>),
-    /// The worker panicked.
-    Panicked(String),
+    /// There is no report, with the outcome and its reasons.
+    Failed(Outcome, Vec<String>),
 }

@@ -3,23 +3,25 @@
 //! A worker is reused because loading the course usually takes longer than grading a submission.
 
 use std::collections::BTreeSet;
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
 use std::io::{self, BufRead, Write};
-use std::os::unix::ffi::OsStringExt;
+use std::os::unix::ffi::{OsStrExt, OsStringExt};
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use labkit_lab::copies::Fingerprint;
 use labkit_lab::{
-    Diagnostic, Files, GradeOptions, LabFolder, Language, MemoryFiles, Release, Report, Submission, Text,
-    decode, grade, grade_with_excerpt, load_submission, summarize_work, text,
+    Diagnostic, Files, GradeOptions, LabFolder, Language, MemoryFiles, Outcome, Release, Report, Submission,
+    Text, decode, grade, grade_with_excerpt, load_submission, summarize_work, text,
 };
 
+use crate::history::{SavedWork, Unreadable};
 use crate::html::player;
 use crate::kept::Kept;
 use crate::limits::{self, Limits};
-use crate::protocol::{Answer, GradeRequest, Replay, WithProgram};
+use crate::protocol::{Answer, GradeRequest, Origin, Replay, WithProgram};
+use crate::results::content::is_forbidden;
 use crate::submission_files::SubmissionFiles;
 use crate::submission_files::names::readable;
 use crate::submission_files::sources::{find_sources, student_programs};
@@ -64,7 +66,8 @@ impl Worker {
             let _ = limits::allow_cpu_seconds(self.limits.cpu_seconds);
             let answer = catch_unwind(AssertUnwindSafe(|| answer(lab, request, self.limits, language)));
             send(&answer.unwrap_or_else(|_| {
-                Answer::Panicked(text!("labkit panicked while reading the submission").in_language(language))
+                let problem = text!("labkit panicked while reading the submission");
+                Answer::Failed(Outcome::EngineBug, vec![problem.in_language(language)])
             }))?;
         }
         Ok(())
@@ -75,11 +78,16 @@ fn answer(lab: &LabFolder, mut request: GradeRequest, limits: Limits, language: 
     if let Some(loaded) = request.loaded.take() {
         return match serde_json::from_str::<Submission>(&loaded) {
             Ok(submission) => Answer::Report(Box::new(replay(lab, &submission, request, limits))),
-            Err(error) => Answer::Refused(vec![error.to_string()]),
+            Err(error) => Answer::Failed(Outcome::EngineBug, vec![error.to_string()]),
         };
     }
     let (mut submission, notes) = match read(lab, &request, language) {
         Ok(found) => found,
+        Err(Answer::Refused(problems))
+            if is_forbidden(Path::new(OsStr::from_bytes(&request.folder)), &request.beside) =>
+        {
+            return Answer::Failed(Outcome::Unreadable, problems);
+        }
         Err(answer) => return answer,
     };
     let notes: Vec<String> = notes.iter().map(|note| note.in_language(language)).collect();
@@ -123,6 +131,22 @@ fn read(
     let (folder, beside) = (PathBuf::from(OsString::from_vec(request.folder.clone())), &request.beside);
     // A closed pipe is reported when the next answer is sent.
     let keep = |kept: Kept| drop(send(&Answer::Kept(kept)));
+    let of_class = match &request.origin {
+        Origin::Upload => Ok(None),
+        Origin::Class(folders) => {
+            let folders: Vec<PathBuf> = folders.iter().map(PathBuf::from).collect();
+            SavedWork::of_class(&folders, lab.name()).map(Some)
+        }
+        Origin::CopyOfClass => SavedWork::of_kept(&folder, lab.name()),
+    };
+    if let Some(saved) = of_class.map_err(|error| failed(&error, language))? {
+        if request.version.is_none()
+            && let Some(kept) = saved.to_kept()
+        {
+            keep(kept);
+        }
+        return Ok((read_version(lab, &saved, request, language)?, Vec::new()));
+    }
     if let Some(found) = find_sources(&folder, beside, lab) {
         let (submission, notes) =
             found.map_err(|problem| Answer::Refused(vec![problem.in_language(language)]))?;
@@ -138,6 +162,15 @@ fn read(
     };
     let files = SubmissionFiles::find_with(&folder, beside, lab.name())
         .map_err(|problem| refused(vec![problem.in_language(language)]))?;
+    if let Some((path, file)) = files.read_export()
+        && let Some(saved) = SavedWork::of_export(&file, lab.name()).transpose()
+    {
+        if request.version.is_none() {
+            keep(Kept::of(&[("submission.yaml".to_owned(), (path, file))].into()));
+        }
+        let saved = saved.map_err(|error| failed(&error, language))?;
+        return Ok((read_version(lab, &saved, request, language)?, files.notes));
+    }
     let loaded = load_submission(&files, "", &lab.lab);
     keep(Kept::of(&files.read_files()));
     match loaded {
@@ -145,14 +178,37 @@ fn read(
             Err(Answer::Absent(untouched().in_language(language)))
         }
         Ok(submission) => Ok((submission, files.notes)),
-        Err(problems) if is_from_newer_release(&files) => {
-            Err(Answer::NewerRelease(list_problems(&files.with_found_paths(problems), language)))
-        }
+        Err(problems) if is_from_newer_release(&files) => Err(Answer::Failed(
+            Outcome::NewerRelease,
+            list_problems(&files.with_found_paths(problems), language),
+        )),
         Err(problems) if files.is_starting_point_of(lab.name()) => {
             Err(Answer::Refused(list_problems(&files.with_found_paths(problems), language)))
         }
         Err(problems) => Err(refused(list_problems(&files.with_found_paths(problems), language))),
     }
+}
+
+/// Returns the requested version. If the request names none, the answer lists them.
+fn read_version(
+    lab: &LabFolder,
+    saved: &SavedWork,
+    request: &GradeRequest,
+    language: Language,
+) -> Result<Submission, Answer> {
+    let Some(version) = request.version else {
+        let history = saved.history(&lab.lab).map_err(|error| failed(&error, language))?;
+        return Err(Answer::History(Box::new(history)));
+    };
+    let files = saved.files_of(version).map_err(|error| failed(&error, language))?;
+    load_submission(&files, "", &lab.lab).map_err(|problems| {
+        let outcome = if is_from_newer_release(&files) { Outcome::NewerRelease } else { Outcome::Refused };
+        Answer::Failed(outcome, list_problems(&problems, language))
+    })
+}
+
+fn failed(error: &Unreadable, language: Language) -> Answer {
+    Answer::Failed(error.outcome, vec![error.problem.in_language(language)])
 }
 
 fn is_from_newer_release(files: &dyn Files) -> bool {

@@ -17,7 +17,7 @@ use crate::command::{Command, Flags, help, respond_to_shell};
 use crate::error::{Error, Result, error};
 use crate::host::{Connection, Host};
 use crate::kubeconfig::Settings;
-use crate::server::Discovery;
+use crate::server::{Discovery, command_headers};
 
 /// The exit code of a process that SIGPIPE has ended.
 const BROKEN_PIPE: i32 = 141;
@@ -34,6 +34,8 @@ pub(crate) struct Kubectl {
     pub operands: Vec<String>,
     /// The number of operands before `--`, if the command line has it.
     pub dash: Option<usize>,
+    /// Sent with every request.
+    pub command_headers: http::HeaderMap,
     settings: OnceLock<Result<Settings>>,
     connection: OnceLock<Result<Arc<dyn Connection>>>,
     pub(crate) discovered: OnceCell<Discovery>,
@@ -55,7 +57,11 @@ pub(crate) async fn run(root: &'static Command, host: Arc<dyn Host>, arguments: 
     let result = match arguments.first().map(String::as_str) {
         Some("__complete" | "__completeNoDesc") => respond_to_shell(root, &host, arguments).await,
         _ => match parse(root, arguments) {
-            Ok(invocation) => Kubectl::new(host.clone(), invocation).run().await,
+            Ok(invocation) => {
+                let mut kubectl = Kubectl::new(host.clone(), invocation);
+                kubectl.command_headers = command_headers(&kubectl.path, arguments, host.now());
+                kubectl.run().await
+            }
             Err(error) => Err(error),
         },
     };
@@ -74,6 +80,7 @@ impl Kubectl {
             flags,
             operands,
             dash,
+            command_headers: http::HeaderMap::new(),
             settings: OnceLock::new(),
             connection: OnceLock::new(),
             discovered: OnceCell::new(),

@@ -6,14 +6,12 @@
 //! - `run`: steps, faults and checks, in a graded replay and in a live session.
 //! - `results`: reports, pictures and copies.
 //! - `proof`: `lint`, which tests a lab.
-//! - `release`: the version and the build that reports and saved work name.
 //!
 //! Invariants: this crate opens no files but reads them through [`Files`]. The same lab, submission and seed give the
 //! same bytes. A student's mistake fails a check; an engine bug is listed separately in the report.
 
 mod files;
 mod proof;
-mod release;
 mod results;
 mod run;
 mod syntax;
@@ -40,27 +38,30 @@ pub use files::{drills, kubeadm, page, policy, schema};
 pub use labkit_cluster::programs;
 pub use labkit_text::{self as text, Language, Text, text};
 pub use labkit_why as why;
+pub use labkit_work::{NewerRelease, Release};
 pub use proof::executor;
 pub use proof::lint::{LintOptions, LintResult, Pasted, Survivor, lint_with};
 pub use proof::lint_drills::{lint_drill, lint_drills};
 pub use proof::lint_languages::{lint_languages, misnamed_pages};
 pub use proof::probes::Finding;
 pub use proof::record::{Recorded, record};
-pub use release::{NewerRelease, Release};
 pub use results::query::{ObjectOrKey, Query};
 pub use results::report::{
-    CheckReport, CheckStatistics, ClassReport, FaultReport, GradedSubmission, Outcome, Report, StepReport,
-    TaskReport, TimelineGap, Verdict,
+    CheckReport, CheckStatistics, ClassReport, Divergence, FaultReport, GradedSubmission, Outcome, Report,
+    StepOutcome, StepReport, TaskReport, TimelineGap, Verdict,
 };
 pub use results::request_stages::{RequestStages, request_stages};
 pub use results::store_history::{KeyAtRevision, StoreAtRevision, StoreHistory};
-pub use results::work::summarize_work;
+pub use results::work::{summarize_work, written_answers};
 pub use results::{copies, picture, report};
 pub use run::export::Omission;
-pub use run::grade::{self, GradeOptions, grade, grade_with_excerpt, grade_with_history};
+pub use run::grade::{
+    self, GradeOptions, grade, grade_with_excerpt, grade_with_history, grade_with_progress,
+};
 pub use run::hidden_setup::notice as hidden_setup_notice;
-pub use run::session::Session;
 pub use run::session::snapshot::Snapshot;
+pub use run::session::{Session, boot_cluster};
+pub use run::webhooks::WebhookAnswer;
 pub use run::{checks, faults, session, steps};
 pub use syntax::diagnostic::{Diagnostic, render_plain};
 pub use syntax::document::{decode, did_you_mean, to_yaml};

@@ -2,6 +2,7 @@
 
 use labkit_cluster::BootError;
 use labkit_lab::{Diagnostic, NewerRelease, Text, text};
+use labkit_work::WorkError;
 use serde_json::json;
 
 use crate::screen::{Screen, Style};
@@ -59,6 +60,15 @@ impl Failure {
     /// A file is from a newer release.
     pub fn newer_release(file: &str, newer: &NewerRelease) -> Failure {
         Failure::usage(newer.message(Text::plain(file))).next(newer.advice())
+    }
+
+    /// Saved work cannot be read. `file` is its name in the message.
+    pub fn of_work(file: Text, error: WorkError) -> Failure {
+        let failure = Failure::usage(error.message(file));
+        match error {
+            WorkError::Newer(newer) => failure.next(newer.advice()),
+            _ => failure,
+        }
     }
 
     pub fn bug(message: impl Into<Text>) -> Failure {

@@ -8,91 +8,56 @@ use jiff::Timestamp;
 use labkit_cluster::node::HOME;
 use labkit_cluster::shell::{FileError, Files, Owner, absolute, parent};
 use labkit_lab::{Text, text};
-use serde::{Deserialize, Serialize};
+use labkit_work::{HISTORY, HomeFile, HomeFiles};
 
 use crate::failure::Failure;
 
 /// Maximum size of the files in a journal, in MiB.
 const SAVED_MIB_MAX: usize = 2;
 
-/// The cluster writes this file, with the administrator's key. The student may add users to it.
-const KUBECONFIG: &str = ".kube/config";
-
-/// The shell writes this file, so that its history is saved with the work.
-const HISTORY: &str = ".bash_history";
-
 pub(crate) fn history_path() -> String {
     absolute(HOME, HISTORY)
 }
 
-/// Saved files, by their path in the home folder.
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
-pub struct HomeFiles(BTreeMap<String, HomeFile>);
-
-#[derive(Debug, Clone, Serialize, Deserialize)]
-struct HomeFile {
-    mode: u32,
-    /// User and group, unless they are root.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    owner: Option<(i64, i64)>,
-    base64: String,
-}
-
-impl HomeFiles {
-    /// Copies the files up to the limit, smallest first. The warning names a file that is left out. The `starters` are
-    /// not copied while they are unchanged.
-    pub(crate) fn of(files: &Files, starters: &BTreeMap<String, String>) -> (HomeFiles, Option<Text>) {
-        let mut found = list(files);
-        found.retain(|(name, _)| !is_unchanged(files, starters, name));
-        found.sort_by_key(|(_, size)| *size);
-        let (mut saved, mut total, mut left_out) = (BTreeMap::new(), 0, None);
-        for (name, size) in found {
-            total += name.len() + size;
-            let (root, path) = (files.root(), absolute(HOME, &name));
-            let read = || Some((root.read(&path).ok()?, root.node(&path)?));
-            match (total <= SAVED_MIB_MAX << 20).then(read).flatten() {
-                Some((bytes, node)) => {
-                    let owner = Some((node.owner.user, node.owner.group)).filter(|ids| *ids != (0, 0));
-                    saved.insert(name, HomeFile { mode: node.mode, owner, base64: STANDARD.encode(bytes) });
-                }
-                None => left_out = Some(name),
+/// Copies the files up to the limit, smallest first. The warning names a file that is left out. The `starters` are
+/// not copied while they are unchanged.
+pub(crate) fn copy(files: &Files, starters: &BTreeMap<String, String>) -> (HomeFiles, Option<Text>) {
+    let mut found = list(files);
+    found.retain(|(name, _)| !is_unchanged(files, starters, name));
+    found.sort_by_key(|(_, size)| *size);
+    let (mut saved, mut total, mut left_out) = (BTreeMap::new(), 0, None);
+    for (name, size) in found {
+        total += name.len() + size;
+        let (root, path) = (files.root(), absolute(HOME, &name));
+        let read = || Some((root.read(&path).ok()?, root.node(&path)?));
+        match (total <= SAVED_MIB_MAX << 20).then(read).flatten() {
+            Some((bytes, node)) => {
+                let owner = Some((node.owner.user, node.owner.group)).filter(|ids| *ids != (0, 0));
+                saved.insert(name, HomeFile { mode: node.mode, owner, base64: STANDARD.encode(bytes) });
             }
+            None => left_out = Some(name),
         }
-        let warning = left_out.map(|name| {
+    }
+    let warning = left_out.map(|name| {
             text!("~/{name} is not saved with your work: labkit saves only regular files, up to {SAVED_MIB_MAX} MiB in total")
         });
-        (HomeFiles(saved), warning)
-    }
+    (HomeFiles(saved), warning)
+}
 
-    pub(crate) fn is_empty(&self) -> bool {
-        self.0.is_empty()
-    }
-
-    /// Whether the student has created any of the files.
-    pub fn has_own_files(&self) -> bool {
-        self.0.keys().any(|name| name != KUBECONFIG && name != HISTORY)
-    }
-
-    pub(crate) fn without_kubeconfig(mut self) -> HomeFiles {
-        self.0.remove(KUBECONFIG);
-        self
-    }
-
-    /// Writes the files, and overwrites only unchanged `starters`. If `NAME` exists with another content, writes
-    /// `NAME.restored`.
-    pub(crate) fn restore(&self, files: &Files, starters: &BTreeMap<String, String>, now: Timestamp) {
-        for (name, HomeFile { mode, owner, base64 }) in &self.0 {
-            let (path, Ok(bytes)) = (absolute(HOME, name), STANDARD.decode(base64)) else { continue };
-            let path = match files.read(&path) {
-                Ok(present) if present == bytes || is_hidden(name) => continue,
-                Ok(_) if !is_unchanged(files, starters, name) => format!("{path}.restored"),
-                _ => path,
-            };
-            // The journal still has the file if the workstation's disk is full.
-            if write(files, &path, &bytes, now).is_ok() {
-                let (user, group) = owner.unwrap_or_default();
-                let _ = (files.set_mode(&path, *mode), files.set_owner(&path, Owner { user, group }));
-            }
+/// Writes the files, and overwrites only unchanged `starters`. If `NAME` exists with another content, writes
+/// `NAME.restored`.
+pub(crate) fn restore(saved: &HomeFiles, files: &Files, starters: &BTreeMap<String, String>, now: Timestamp) {
+    for (name, HomeFile { mode, owner, base64 }) in &saved.0 {
+        let (path, Ok(bytes)) = (absolute(HOME, name), STANDARD.decode(base64)) else { continue };
+        let path = match files.read(&path) {
+            Ok(present) if present == bytes || HomeFiles::is_hidden(name) => continue,
+            Ok(_) if !is_unchanged(files, starters, name) => format!("{path}.restored"),
+            _ => path,
+        };
+        // The journal still has the file if the workstation's disk is full.
+        if write(files, &path, &bytes, now).is_ok() {
+            let (user, group) = owner.unwrap_or_default();
+            let _ = (files.set_mode(&path, *mode), files.set_owner(&path, Owner { user, group }));
         }
     }
 }
@@ -128,10 +93,6 @@ pub(crate) fn list(files: &Files) -> Vec<(String, usize)> {
     }
     found.sort();
     found
-}
-
-pub(crate) fn is_hidden(path: &str) -> bool {
-    path.split('/').any(|name| name.starts_with('.'))
 }
 
 /// Writes a file, and creates its folder if necessary.

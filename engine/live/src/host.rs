@@ -6,10 +6,10 @@ use std::time::Duration;
 use async_trait::async_trait;
 use jiff::Timestamp;
 use labkit_lab::{GradeOptions, LabFolder, Report, Submission, Text};
+use labkit_work::Changes;
 use serde::{Deserialize, Serialize};
 
 use crate::failure::Failure;
-use crate::journal::Journal;
 use crate::protocol::replies::HostStatus;
 
 /// The storage of a lab.
@@ -17,13 +17,9 @@ use crate::protocol::replies::HostStatus;
 pub trait Host: Send + Sync {
     fn machine(&self) -> &dyn Machine;
 
-    /// Stores the student's work, and returns once it is durable.
-    async fn write_journal(&self, journal: Journal) -> Result<(), Text>;
-
-    /// Whether the host can replace the lab's cluster by a new one. Only `labkit up` cannot.
-    fn can_restart(&self) -> bool {
-        true
-    }
+    /// Stores changed records of the student's work, and returns once they are durable. Calls do not overlap. After an
+    /// error, the next call includes the same records.
+    async fn store(&self, changes: Changes) -> Result<(), Text>;
 
     /// Decides whether the lab may end although the last write has failed.
     fn permit_loss(&self) -> Result<(), Failure> {

@@ -5,9 +5,10 @@
 //! - [`arguments`]: the options that they share; [`help`]: parses a command line and prints its help. `workstation`: the
 //!   `labkit` program of the workstation, which runs them.
 //! - [`protocol`]: the requests and replies. [`page`]: the messages of a lab's page, with its terminals and its editor.
-//! - [`LiveLab`]: executes the requests. Its [`Host`] stores the journal and the points, and its [`Machine`] measures
-//!   real time.
-//! - [`journal`]: the format of saved work, with the files of `home`. [`readme`]: a lab's page as plain text.
+//! - [`LiveLab`]: executes the requests, and owns the student's work. Its [`Host`] stores the changed records and the
+//!   points, and its [`Machine`] measures real time.
+//! - [`Restart`]: the saved work that a new world begins with. `home`: the student's files.
+//! - [`readme`]: a lab's page as plain text.
 //! - `programs`: the names and the files of the student's programs.
 //! - [`paste()`]: the points that a page gives away, for `labkit lint`.
 //! - [`layout`]: wrapping, columns and durations. [`Failure`]: errors and exit codes.
@@ -21,7 +22,6 @@ mod failure;
 pub mod help;
 mod home;
 mod host;
-pub mod journal;
 mod lab;
 pub mod layout;
 pub mod page;
@@ -29,13 +29,14 @@ mod paste;
 mod programs;
 pub mod protocol;
 pub mod readme;
+mod restart;
 mod screen;
 mod workstation;
 
 pub use failure::{Exit, Failure, Outcome};
-pub use home::HomeFiles;
 pub use host::{BestScore, BestScores, Host, Machine};
-pub use lab::{Ending, LiveLab, LiveOptions};
+pub use lab::{Computer, Ending, LiveLab, LiveOptions, StartPoint};
 pub use paste::paste;
 pub use protocol::Client;
+pub use restart::{Restart, grading_digest};
 pub use screen::{Localize, Screen, Style, Terminal};

@@ -13,10 +13,10 @@ use labkit_cluster::node::SessionOptions;
 use labkit_lab::page::{Block, Kind, Page, Reader, by_task};
 use labkit_lab::{GradeOptions, LabFolder, Language, Pasted, Report, Submission, Text};
 use labkit_sim::World;
+use labkit_work::Changes;
 
 use crate::failure::Failure;
 use crate::host::{BestScore, Host, Machine};
-use crate::journal::Journal;
 use crate::lab::{LiveLab, LiveOptions};
 use crate::workstation;
 
@@ -83,7 +83,7 @@ impl Host for Forgetful {
         self
     }
 
-    async fn write_journal(&self, _: Journal) -> Result<(), Text> {
+    async fn store(&self, _: Changes) -> Result<(), Text> {
         Ok(())
     }
 

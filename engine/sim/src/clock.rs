@@ -40,7 +40,8 @@ pub struct Clock {
 struct Inner {
     pace: Pace,
     started: Instant,
-    epoch: Timestamp,
+    /// The date at which the world started.
+    epoch: parking_lot::Mutex<Timestamp>,
     shifts: DateShifts,
     /// Offset of each skewed component's date from the world's date.
     skews: parking_lot::Mutex<BTreeMap<String, SignedDuration>>,
@@ -86,7 +87,7 @@ impl Clock {
             inner: Arc::new(Inner {
                 pace,
                 started: Instant::now(),
-                epoch,
+                epoch: epoch.into(),
                 shifts: DateShifts::default(),
                 skews: parking_lot::Mutex::default(),
                 skewed: AtomicBool::new(false),
@@ -104,6 +105,24 @@ impl Clock {
 
     pub fn pace(&self) -> Pace {
         self.inner.pace
+    }
+
+    /// Returns the date at which the world started.
+    pub fn start_date(&self) -> Timestamp {
+        *self.inner.epoch.lock()
+    }
+
+    /// Lets a replay start at the date of the run that it repeats. Call this before any component starts.
+    pub fn set_start_date(&self, date: Timestamp) {
+        *self.inner.epoch.lock() = date;
+    }
+
+    /// Returns how far the date is behind that of real clients, as it is when a lab resumes on a later day.
+    pub fn behind_host(&self) -> SignedDuration {
+        if self.inner.pace != Pace::Wall {
+            return SignedDuration::ZERO;
+        }
+        host_date().duration_since(self.now()).max(SignedDuration::ZERO)
     }
 
     /// Returns the time since the start of the world. [`Clock::shift_date`] does not affect it.
@@ -151,7 +170,7 @@ impl Clock {
 
     fn shifted_date(&self, elapsed: Duration, shift: SignedDuration) -> Timestamp {
         let elapsed = SignedDuration::try_from(elapsed).unwrap_or(SignedDuration::MAX);
-        let date = self.inner.epoch.saturating_add(elapsed).and_then(|date| date.saturating_add(shift));
+        let date = self.start_date().saturating_add(elapsed).and_then(|date| date.saturating_add(shift));
         date.expect("spans are absolute")
     }
 
@@ -163,13 +182,23 @@ impl Clock {
         }
         let Skips { finished, current_start } = *self.skips();
         let skipped = finished + current_start.map_or(Duration::ZERO, |start| start.elapsed());
-        self.shifted_date(skipped, self.inner.shifts.total()).duration_since(self.inner.epoch)
+        self.shifted_date(skipped, self.inner.shifts.total()).duration_since(self.start_date())
     }
 
     /// Advances the time by `by` at once and fires all timers in order. If `by` is more than a day, all machines are
     /// suspended for most of it: see [`date_shift`].
     pub async fn fast_forward(&self, by: Duration) {
-        for part in date_shift::parts(by) {
+        self.fast_forward_in_parts(&date_shift::parts(by)).await;
+    }
+
+    /// Whether a fast-forward or accelerated work is in progress.
+    pub fn is_forwarding(&self) -> bool {
+        self.inner.forwarding.try_lock().is_err()
+    }
+
+    /// Like [`Clock::fast_forward`], for a caller that decides when the machines are suspended.
+    pub async fn fast_forward_in_parts(&self, parts: &[date_shift::Part]) {
+        for part in parts {
             self.shift_date(SignedDuration::try_from(part.suspended).unwrap_or(SignedDuration::MAX));
             self.run_timers(part.awake).await;
         }

@@ -8,8 +8,8 @@ use jiff::SignedDuration;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-/// Longest time that is simulated completely.
-const SIMULATED_MAX: Duration = Duration::from_secs(24 * 3600);
+/// Machines are suspended only in a longer time than this.
+const DAY: Duration = Duration::from_secs(24 * 3600);
 /// Longest suspension, and how long the machines run after it.
 const SUSPENDED_MAX: Duration = Duration::from_secs(30 * 24 * 3600);
 const AWAKE: Duration = Duration::from_secs(20);
@@ -27,7 +27,7 @@ pub(crate) struct DateShifts {
 
 /// One part of a fast-forward: the machines are suspended, then they run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Part {
+pub struct Part {
     pub suspended: Duration,
     pub awake: Duration,
 }
@@ -57,10 +57,10 @@ impl DateShifts {
 }
 
 /// Divides a time into parts that can be simulated quickly. Up to a day there is no suspension.
-pub(crate) fn parts(by: Duration) -> Vec<Part> {
+pub fn parts(by: Duration) -> Vec<Part> {
     let mut parts = Vec::new();
     let mut left = by;
-    while by > SIMULATED_MAX && left > AWAKE_AT_END + AWAKE {
+    while by > DAY && left > AWAKE_AT_END + AWAKE {
         let suspended = (left - AWAKE_AT_END - AWAKE).min(SUSPENDED_MAX);
         // A date is shifted by whole seconds.
         let suspended = Duration::from_secs(suspended.as_secs().max(1));

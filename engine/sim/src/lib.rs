@@ -5,10 +5,12 @@
 //! - `stepped`: [`Stepped`], a live world for hosts without threads. `aside`: work in a second world.
 //! - [`clock`]: [`Clock`], the only source of time, with fast-forward and date shifts. [`Pace`] selects virtual or real
 //!   time. `date_shift`: long times, in which all machines are suspended.
+//! - [`sleep`]: [`Sleep`], in which a settled world skips its heartbeats and lease renewals.
 //! - [`seed`]: [`Seed`], the only source of randomness, with named streams.
 //! - [`tasks`]: [`Component`], a simulated process with its tasks, which can be killed, paused and resumed.
 //! - [`log`]: [`log_info`], the log lines of components that have a [`LogSink`].
 //! - [`network`]: [`Network`], links between components, and rules that block or delay messages.
+//! - [`outside`]: the answers of programs on the host, which a replay takes from a recording.
 //! - [`disk`]: [`Disk`], files that survive a kill. A power loss discards data that was not synced.
 //! - [`trace`]: [`Trace`], the ordered record of all messages. Diagrams and checks are based on it.
 //! - [`watch`]: a channel for the newest value that wakes its receivers in a fixed order.
@@ -19,13 +21,15 @@
 
 mod aside;
 pub mod clock;
-mod date_shift;
+pub mod date_shift;
 pub mod disk;
 pub mod duration;
 pub mod log;
 pub mod network;
+pub mod outside;
 pub mod prometheus;
 pub mod seed;
+pub mod sleep;
 mod stepped;
 pub mod tasks;
 pub mod trace;
@@ -38,6 +42,7 @@ pub use jiff::SignedDuration;
 pub use log::{LogFormat, LogSink, log_error, log_info, log_info_at, log_warning};
 pub use network::{HeldMessage, LinkError, Network, Rule, RuleId};
 pub use seed::{Rng, Seed};
+pub use sleep::{KeepAwake, Sleep};
 pub use stepped::Stepped;
 pub use tasks::{Component, ComponentState, caused_by, current_cause, current_component, spawn};
 pub use trace::{Payload, Record, RecordId, Trace};

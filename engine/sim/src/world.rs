@@ -16,7 +16,9 @@ use crate::clock::{Clock, Pace};
 use crate::disk::Disk;
 use crate::log::LogSink;
 use crate::network::Network;
+use crate::outside::Outside;
 use crate::seed::{Rng, Seed, fnv1a};
+use crate::sleep::Sleep;
 use crate::tasks::Component;
 use crate::trace::Trace;
 
@@ -40,6 +42,8 @@ struct Inner {
     /// Number of polls of component tasks.
     polls: AtomicU64,
     jobs: Jobs,
+    sleep: Sleep,
+    outside: OnceLock<Arc<dyn Outside>>,
 }
 
 /// A random generator for one draw from a series. See [`World::draw`].
@@ -58,11 +62,16 @@ struct Races {
     won: BTreeMap<String, String>,
     /// Whether the world continues a run whose winners lack [`LATENCIES`].
     skips_latencies: bool,
+    /// Whether the world continues a run whose winners lack [`SLEEP`].
+    predates_sleep: bool,
 }
 
 /// The entry among the winners of a run in which [`World::latency`] took time. It is no field of its own, so that earlier
 /// releases can read the recording.
 const LATENCIES: &str = "latencies";
+
+/// The entry among the winners of a run by a release in which worlds can sleep.
+const SLEEP: &str = "sleep";
 
 /// Number of consecutive rounds without a poll after which the world is considered settled.
 const IDLE_ROUNDS: u32 = 3;
@@ -156,12 +165,40 @@ impl World {
         let (network, registry, series) = (OnceLock::from(network), Mutex::default(), Mutex::default());
         let polls = AtomicU64::new(0);
         let (races, jobs) = Default::default();
-        let inner = Inner { clock, seed, secret, trace, network, registry, series, races, polls, jobs };
+        let sleep = Sleep::new(clock.clone());
+        let inner = Inner {
+            outside: OnceLock::new(),
+            clock,
+            seed,
+            secret,
+            trace,
+            network,
+            registry,
+            series,
+            races,
+            polls,
+            jobs,
+            sleep,
+        };
         World { inner: Arc::new(inner) }
     }
 
     pub fn clock(&self) -> &Clock {
         &self.inner.clock
+    }
+
+    pub fn sleep(&self) -> &Sleep {
+        &self.inner.sleep
+    }
+
+    /// Whether the run with these [winners](World::winners) was made by a release in which worlds did not sleep.
+    pub fn winners_predate_sleep(winners: &BTreeMap<String, String>) -> bool {
+        !winners.contains_key(SLEEP)
+    }
+
+    /// Whether this world continues a run of a release in which worlds did not sleep.
+    pub fn predates_sleep(&self) -> bool {
+        self.inner.races.lock().predates_sleep
     }
 
     pub fn seed(&self) -> Seed {
@@ -201,6 +238,7 @@ impl World {
     pub fn reproduce_winners(&self, winners: BTreeMap<String, String>) {
         let mut races = self.inner.races.lock();
         races.skips_latencies = !winners.contains_key(LATENCIES);
+        races.predates_sleep = World::winners_predate_sleep(&winners);
         races.expected_winners = winners;
     }
 
@@ -208,6 +246,21 @@ impl World {
     /// their runs, whose steps rely on that.
     pub fn latency(&self, usual: Duration) -> Duration {
         if self.inner.races.lock().skips_latencies { Duration::ZERO } else { usual }
+    }
+
+    /// Whether the world repeats a run from before [`World::latency`] took time. The edits of such a run have only line
+    /// numbers, so nodes need the files of that release.
+    pub fn replays_early_release(&self) -> bool {
+        self.inner.races.lock().skips_latencies
+    }
+
+    /// Sets what keeps the answers of programs on the host. Only the first call has an effect.
+    pub fn set_outside(&self, outside: Arc<dyn Outside>) {
+        self.inner.outside.get_or_init(|| outside);
+    }
+
+    pub fn outside(&self) -> Option<&Arc<dyn Outside>> {
+        self.inner.outside.get()
     }
 
     /// Whether `who` may win this race. If another winner is expected, `who` should wait a while to let that one win.
@@ -231,6 +284,9 @@ impl World {
         let races = self.inner.races.lock();
         let mut winners = races.won.clone();
         winners.extend((!races.skips_latencies).then(|| (LATENCIES.to_owned(), "simulated".to_owned())));
+        if !races.predates_sleep {
+            winners.insert(SLEEP.to_owned(), "simulated".to_owned());
+        }
         winners
     }
 

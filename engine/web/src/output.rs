@@ -4,16 +4,22 @@
 use std::cell::RefCell;
 
 use labkit_lab::programs::watchdog;
-use tokio::sync::mpsc::UnboundedReceiver;
+use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 
 thread_local!(static FROM_LAB: RefCell<Option<UnboundedReceiver<String>>> = const { RefCell::new(None) });
 
-/// Connects a lab to the page. `forbidden` has the ids of the sources that have hung an earlier worker.
-pub(crate) fn connect(from_lab: UnboundedReceiver<String>, forbidden: &[String]) {
+/// Returns the output for a lab. The messages of an earlier one are discarded from now on.
+pub(crate) fn connect() -> UnboundedSender<String> {
+    let (output, from_lab) = unbounded_channel();
     FROM_LAB.set(Some(from_lab));
+    output
+}
+
+/// `forbidden` has the ids of the sources that have hung an earlier worker.
+pub(crate) fn watch_programs(forbidden: &[String]) {
     forbidden.iter().filter_map(|id| id.parse::<u64>().ok()).for_each(watchdog::forbid);
     watchdog::on_enter(|source| {
-        // If the program hangs, the page must have the latest journal.
+        // If the program hangs, the page must have the latest work.
         flush();
         println!(r#"{{"type":"running","source":"{source}"}}"#);
     });

@@ -132,8 +132,9 @@ impl ServerCertVerifier for BundleVerifier {
         _: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
         let presented: Vec<CertificateDer<'_>> = [own].into_iter().chain(intermediates).cloned().collect();
-        certificates::verify(&presented, &self.ca_bundle, &self.host, self.clock.now())
-            .map_err(Error::General)?;
+        // The certificate was made by this computer's clock, perhaps after the date of a resumed lab.
+        let now = self.clock.now() + self.clock.behind_host();
+        certificates::verify(&presented, &self.ca_bundle, &self.host, now).map_err(Error::General)?;
         Ok(ServerCertVerified::assertion())
     }
 

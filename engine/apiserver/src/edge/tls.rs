@@ -95,7 +95,8 @@ async fn connection(world: World, tls: ServerTls, stream: TcpStream, service: Se
         return;
     };
     let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
-    let certificate = ClientCertificate::new(chain, &tls.clients, world.clock().now());
+    let certificate = ClientCertificate::new(chain, &tls.clients, world.clock().now())
+        .map(|certificate| certificate.backdated(world.clock().behind_host()));
     let service = hyper::service::service_fn(move |mut request: ::http::Request<Incoming>| {
         request.extensions_mut().insert(address);
         if let Some(certificate) = &certificate {

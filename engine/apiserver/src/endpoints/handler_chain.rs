@@ -133,6 +133,7 @@ impl HandlerChain {
                     warnings: Warnings::default(),
                     webhook_time: WebhookTime::default(),
                 };
+                request.catch_up().await;
                 self.serve_resource(request, labels, began, queued).await
             }
         }

@@ -2,7 +2,7 @@
 //!
 //! - `handler_chain`: the steps of every request. `shared`: the parts of the server that handlers use.
 //! - `query`: parses the query string. `request_info`: finds the kind and the verb.
-//! - `request_log`: a log line for each request.
+//! - `request_log`: a log line for each request. `sleep`: requests that would notice skipped renewals of Leases.
 //! - `resource_request`, `verbs`: a request for a resource, and the handlers of the API verbs.
 //! - `reviews`: kinds that are answered and not stored. `streams`: exec, attach and port-forward.
 //! - `non_resource_paths`, `health`: all other paths.
@@ -16,5 +16,6 @@ mod request_log;
 pub(crate) mod resource_request;
 mod reviews;
 pub(crate) mod shared;
+mod sleep;
 mod streams;
 pub(crate) mod verbs;

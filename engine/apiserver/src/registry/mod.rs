@@ -2,7 +2,7 @@
 //! Counterpart: `k8s.io/apiserver/pkg/registry/generic/registry/store.go`.
 
 pub(crate) mod address_range;
-mod before_delete;
+pub(crate) mod before_delete;
 pub(crate) mod bind;
 mod continue_token;
 mod conversion;

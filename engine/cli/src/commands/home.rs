@@ -2,17 +2,19 @@
 
 use labkit_lab::{LabOutline, Mode, shell_quoted, text};
 use labkit_live::layout::{pad, truncate};
-use labkit_live::{BestScores, Exit, Failure, Outcome, Screen, Style};
+use labkit_live::{BestScore, BestScores, Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
 
 use crate::arguments::Global;
 use crate::course;
-use crate::journal::{JournalSummary, Journals};
 use crate::progress;
+use crate::saved::SavedWork;
+use crate::saved::owner::Owner;
+use crate::saved::student::Student;
+use crate::saved::summary::Summary;
 use crate::state::{LAB_VARIABLE, State};
 use crate::terminal::variable;
-use crate::unfinished::{describe_end, unfinished};
-use crate::work_folder::Owner;
+use crate::unfinished::{describe_end, ended};
 
 /// Minimum width at which a lab takes one line.
 const WIDE_MIN: usize = 60;
@@ -26,7 +28,7 @@ struct StudentProgress {
     /// Whether each running lab belongs to this course, and its name.
     running: Vec<(bool, String)>,
     /// Labs that ended without `labkit stop`.
-    unfinished: Vec<(String, JournalSummary)>,
+    unfinished: Vec<(String, Summary)>,
 }
 
 impl StudentProgress {
@@ -39,14 +41,33 @@ impl StudentProgress {
         let running = state.running().into_iter().filter(|lab| lab.mode().has_tasks());
         let running =
             running.map(|lab| (lab.occupant().is_none_or(|own| own.owner.is(&owner(&lab.name))), lab.name));
+        let all = SavedWork::all(&state);
+        let student = Student::of(&course.key(), None);
+        let own_work = |name: &str| owner(name).saved_work(&all, name, &student);
         // A lab of another course can be continued from here only by its path.
-        let can_continue = |name: &str, journals: &Journals, found: &JournalSummary| {
-            found.header.lab_argument != name || owner(name).may_own(journals)
+        let can_continue = |saved: &SavedWork, latest: &Summary| {
+            latest.lab_argument != saved.lab || own_work(&saved.lab).is_some_and(|own| own.name == saved.name)
         };
+        let mut unfinished = ended(&state);
+        unfinished.retain(|(saved, latest)| latest.is_unfinished() && can_continue(saved, latest));
+
+        let mut best = progress::best_scores(&state, &course.key())?;
+        for (_, lab) in course.labs().filter(|(_, lab)| lab.lab.mode().shows_results()) {
+            let saved = own_work(lab.name());
+            // The record of best scores does not tell students apart.
+            if owner(lab.name()).folders(&all, lab.name()).len() > usize::from(saved.is_some()) {
+                best.remove(lab.name());
+            }
+            let reached =
+                saved.and_then(|saved| saved.read().ok()).map_or(0, |loaded| loaded.work.points_reached());
+            if reached > best.get(lab.name()).map_or(0, |score| score.points) {
+                best.insert(lab.name().to_owned(), BestScore::new(reached, lab.lab.points_max()));
+            }
+        }
         Ok(StudentProgress {
-            best: progress::best_scores(&state, &course.key())?,
+            best,
             running: running.collect(),
-            unfinished: unfinished(&state, can_continue),
+            unfinished: unfinished.into_iter().map(|(saved, latest)| (saved.lab, latest)).collect(),
         })
     }
 
@@ -89,7 +110,7 @@ pub fn run(screen: &Screen, global: &Global) -> Outcome {
         screen.print_prose(text!("New here? Run labkit tour for a 60-second introduction."));
     }
     for (name, found) in &student.unfinished {
-        let (end, word) = (describe_end(name, found), shell_quoted(&found.header.lab_argument));
+        let (end, word) = (describe_end(name, found), shell_quoted(&found.lab_argument));
         let text = text!("{end}. To continue, run labkit shell {word}.");
         screen.print_prose(screen.paint(Style::Yellow, &text));
     }
@@ -169,7 +190,7 @@ fn next(course: &course::Outline, student: &StudentProgress, start: &str) -> Str
 /// terminal, or else at the first one with a score: a student who began with session 1 does not need session 0.
 fn open_lab(course: &course::Outline, student: &StudentProgress) -> Option<String> {
     if let Some((_, found)) = student.unfinished.first() {
-        return Some(found.header.lab_argument.clone());
+        return Some(found.lab_argument.clone());
     }
     let (own, labs) = (variable(LAB_VARIABLE), || course.labs().map(|(_, lab)| lab));
     let is_start = |lab: &LabOutline| {

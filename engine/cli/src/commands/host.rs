@@ -1,38 +1,46 @@
 //! This computer as the host of the commands in [`labkit_live::commands`].
 
 use std::fs::{self, File};
-use std::io::{ErrorKind, Read};
+use std::io::{ErrorKind, IsTerminal, Read, stdin};
 use std::path::{Path, PathBuf};
 
+use async_trait::async_trait;
+use labkit_lab::Text;
 use labkit_live::arguments::LabSelector;
 use labkit_live::commands::status::Scores;
-use labkit_live::commands::{CommandHost, SavedState, Store, submit};
-use labkit_live::protocol::replies::Status;
+use labkit_live::commands::{CommandHost, Store, submit};
+use labkit_live::protocol::replies::{HistoryView, Status};
 use labkit_live::{Client, Failure, Screen};
 
+use super::history;
 use super::new::schema;
+use crate::arguments::Global;
 use crate::control::{Connection, select_lab};
 use crate::files::{cannot_read, cannot_write, create_parent, write_atomically};
 use crate::joined::Membership;
-use crate::journal::Journals;
 use crate::progress;
+use crate::saved::SavedWork;
 use crate::state::State;
-use crate::unfinished::describe_end;
+use crate::terminal::print_raw;
 
-pub struct ThisComputer<'a>(pub &'a Screen);
+pub struct ThisComputer<'a> {
+    pub screen: &'a Screen,
+    pub global: &'a Global,
+}
 
+#[async_trait]
 impl CommandHost for ThisComputer<'_> {
     fn lab(&self, selector: &LabSelector) -> Box<dyn Client + '_> {
-        Box::new(Connection::to_lab(self.0, selector))
+        Box::new(Connection::to_lab(self.screen, selector))
     }
 
     fn cluster(&self, selector: &LabSelector) -> Box<dyn Client + '_> {
-        Box::new(Connection::to_cluster(self.0, selector))
+        Box::new(Connection::to_cluster(self.screen, selector))
     }
 
     fn store(&self, selector: &LabSelector) -> Result<Box<dyn Store + '_>, Failure> {
         let lab = select_lab(selector)?;
-        Ok(Box::new(Disk { journals: lab.journals()?, lab: lab.name }))
+        Ok(Box::new(Disk(lab.saved_work()?)))
     }
 
     fn read_file(&self, file: &Path, bytes_max: usize) -> Result<Option<Vec<u8>>, Failure> {
@@ -48,28 +56,38 @@ impl CommandHost for ThisComputer<'_> {
         write(file, text, 0o666)
     }
 
+    async fn confirm(&self, question: &Text) -> bool {
+        if self.screen.json || !self.screen.is_terminal || !stdin().is_terminal() {
+            return true;
+        }
+        print_raw(&format!("{} [y/N] ", self.screen.localize(question)));
+        let answer = stdin().lines().next().and_then(Result::ok);
+        answer.is_some_and(|answer| matches!(answer.trim().to_lowercase().as_str(), "y" | "yes"))
+    }
+
+    fn stopped_history(&self, selector: &LabSelector) -> Result<Option<HistoryView>, Failure> {
+        history::of_ended_lab(self.screen, self.global, selector)
+    }
+
     fn best_scores(&self, status: &Status) -> Option<Scores> {
         progress::scores_of_running(status)
     }
 }
 
-pub struct Disk {
-    pub lab: String,
-    pub journals: Journals,
-}
+pub struct Disk(pub SavedWork);
 
 impl Store for Disk {
     fn lab_name(&self) -> &str {
-        &self.lab
+        &self.0.lab
     }
 
     fn has_class(&self) -> bool {
-        let occupant = State::open().ok().and_then(|state| state.lab(&self.lab).occupant());
+        let occupant = State::open().ok().and_then(|state| state.lab(&self.0.lab).occupant());
         occupant.is_some_and(|occupant| Membership::of(&occupant.owner.course).is_some())
     }
 
     fn snapshot_folder(&self) -> PathBuf {
-        self.journals.snapshots.clone()
+        self.0.snapshots.clone()
     }
 
     fn locate(&self, file: &Path) -> Option<PathBuf> {
@@ -89,14 +107,6 @@ impl Store for Disk {
 
     fn write_submission(&self, file: &Path, text: &str) -> Result<(), Failure> {
         write_submission(file, text)
-    }
-
-    fn archived_journals(&self) -> Vec<SavedState> {
-        let saved = self.journals.all_previous().into_iter().map(|(name, found)| {
-            let description = describe_end(&self.lab, &found);
-            SavedState { name, file: found.file, at_ms: found.at_ms, description }
-        });
-        saved.collect()
     }
 }
 

@@ -11,6 +11,7 @@ mod drill;
 pub mod etcd;
 pub mod etcdctl;
 mod grade;
+mod history;
 mod home;
 mod host;
 mod join;
@@ -332,6 +333,9 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
             drill::exam::next(screen, global)
         }
         Command::Lab(LabCommand::Submit(arguments)) => submit::run(screen, global, &arguments),
-        Command::Lab(command) => block_on(labkit_live::commands::run(screen, command, &ThisComputer(screen))),
+        Command::Lab(command) => {
+            history::require_running(&command)?;
+            block_on(labkit_live::commands::run(screen, command, &ThisComputer { screen, global }))
+        }
     }
 }

@@ -53,7 +53,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
         return Err(Failure::usage(message).next(text!("replace it with --force")));
     }
     let submitted = ask(screen, &running, requests::Submit {})?;
-    let snapshot = ask(screen, &running, requests::Snapshot {})?;
+    let snapshot = ask(screen, &running, requests::Snapshot { name: None })?;
     let progress = Progress::spinning(screen);
     let files = MemoryFiles(
         submitted.files.iter().map(|(name, text)| (name.clone(), text.clone().into_bytes())).collect(),

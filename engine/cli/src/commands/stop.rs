@@ -7,12 +7,13 @@ use labkit_lab::{shell_quoted, text};
 use labkit_live::arguments::LabSelector;
 use labkit_live::protocol::requests;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
+use labkit_work::EndReason;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use serde_json::json;
 
 use crate::control::{ask, find_cluster};
-use crate::journal::Journals;
+use crate::saved::SavedWork;
 use crate::state::{LabState, State};
 use crate::unfinished::describe_progress;
 
@@ -34,11 +35,11 @@ pub struct StopArguments {
 pub fn run(screen: &Screen, arguments: StopArguments) -> Outcome {
     let labs =
         if arguments.all { State::open()?.running() } else { vec![find_cluster(&arguments.selector)?] };
-    let journals = labs.iter().map(LabState::journals).collect::<Result<Vec<_>, _>>()?;
+    let saved = labs.iter().map(LabState::saved_work).collect::<Result<Vec<_>, _>>()?;
     let mut courses = Vec::from_iter(labs.iter().filter_map(LabState::occupant).map(|own| own.owner.course));
     courses.dedup();
-    for (lab, journals) in labs.iter().zip(&journals) {
-        end(screen, lab, journals, arguments.force)?;
+    for lab in &labs {
+        end(screen, lab, arguments.force)?;
     }
     let names: Vec<&str> = labs.iter().map(|lab| lab.name.as_str()).collect();
     if screen.json {
@@ -48,7 +49,7 @@ pub fn run(screen: &Screen, arguments: StopArguments) -> Outcome {
     } else {
         let names = names.join(", ");
         screen.print(text!("Stopped: {names}"));
-        print_saved_work(screen, &journals);
+        print_saved_work(screen, &saved);
     }
     for course in &courses {
         crate::joined::send_rest(screen, course);
@@ -57,9 +58,9 @@ pub fn run(screen: &Screen, arguments: StopArguments) -> Outcome {
 }
 
 /// Prints how to continue each lab that has saved work.
-fn print_saved_work(screen: &Screen, journals: &[Journals]) {
-    for found in journals.iter().filter_map(Journals::previous) {
-        let (progress, word) = (describe_progress(&found), shell_quoted(&found.header.lab_argument));
+fn print_saved_work(screen: &Screen, saved: &[SavedWork]) {
+    for found in saved.iter().filter_map(|saved| saved.read().ok()?.attempts().next()) {
+        let (progress, word) = (describe_progress(&found), shell_quoted(&found.lab_argument));
         let text = text!("Your work is saved ({progress}). To continue:");
         screen.print_prose(screen.paint(Style::Dim, &text));
         screen.print(screen.paint(Style::Cyan, format!("  labkit shell {word}")));
@@ -67,7 +68,8 @@ fn print_saved_work(screen: &Screen, journals: &[Journals]) {
 }
 
 /// Asks a lab to end. If it does not, sends SIGTERM, then SIGKILL. A lab refuses to end if that would lose work.
-pub(super) fn end(screen: &Screen, lab: &LabState, journals: &Journals, force: bool) -> Result<(), Failure> {
+pub(super) fn end(screen: &Screen, lab: &LabState, force: bool) -> Result<(), Failure> {
+    let saved = lab.saved_work()?;
     // A suspended lab must continue in order to save its work.
     send(lab, Signal::SIGCONT);
     match ask(screen, lab, requests::Stop {}) {
@@ -86,11 +88,14 @@ pub(super) fn end(screen: &Screen, lab: &LabState, journals: &Journals, force: b
         let name = &lab.name;
         return Err(Failure::failed(text!("cannot stop {name}")));
     }
-    // A killed process has neither deleted its files nor archived its journal.
+    // A killed process has neither deleted its files nor recorded that it was stopped.
     State::open()?.running();
     if let Ok(Some(_running)) = lab.claim() {
-        journals.check_release()?;
-        journals.archive_or_log(screen.language);
+        let mut loaded = saved.read()?;
+        if loaded.latest().is_some() {
+            loaded.set_end(Some(EndReason::Stopped));
+            saved.store(&loaded.work).unwrap_or_else(|failure| screen.warn(failure.message));
+        }
     }
     Ok(())
 }

@@ -1,37 +1,50 @@
 //! What `labkit submit` does only in a terminal: it packs the work in all labs, and reports on the class server.
 
+use std::collections::BTreeMap;
 use std::io::{self, Cursor, Write};
 use std::path::Path;
 
-use labkit_lab::text;
+use labkit_lab::{LabOutline, Text, text};
 use labkit_live::commands::CommandHost;
 use labkit_live::commands::submit::{self, SubmitArguments};
+use labkit_live::protocol::requests;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
+use labkit_work::Candidate;
 use serde_json::json;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
 use super::host::ThisComputer;
 use crate::arguments::Global;
-use crate::control::{block_on, select_lab};
+use crate::control::{ask, block_on, select_lab};
 use crate::course_key::CourseKey;
 use crate::files::{cannot_write, create_parent, write_atomically};
-use crate::joined::work::Standing;
-use crate::journal::JournalSummary;
+use crate::joined::standing::Standing;
+use crate::saved::owner::Owner;
+use crate::saved::student::{Student, is_same_id};
+use crate::saved::{Loaded, SavedWork};
 use crate::state::State;
 use crate::unfinished::describe_progress;
-use crate::work_folder::{self, Owner};
 use crate::{course, joined, progress};
+
+/// The work in one lab, and its version that counts.
+struct BestWork<'a> {
+    lab: &'a LabOutline,
+    saved: SavedWork,
+    loaded: Loaded,
+    best: Candidate,
+}
 
 pub fn run(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Outcome {
     if arguments.all {
         return pack_all(screen, global, arguments);
     }
-    let (host, selector) = (ThisComputer(screen), &arguments.selector);
+    let host = ThisComputer { screen, global };
+    let selector = &arguments.selector;
     let place = select_lab(selector)?;
     let exit = block_on(submit::run(screen, &*host.lab(selector), &*host.store(selector)?, arguments))?;
     if let Some(occupant) = place.occupant() {
-        report_class(screen, &occupant.owner.course, &[place.journals()?.name]);
+        report_class(screen, &occupant.owner.course, &[place.saved_work()?.name]);
     }
     Ok(exit)
 }
@@ -39,29 +52,19 @@ pub fn run(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Out
 /// Says whether the class server has the work in these folders, if the course has a class.
 fn report_class(screen: &Screen, course: &CourseKey, folders: &[String]) {
     let Some(class) = joined::send_rest(screen, course) else { return };
-    let labs = class.labs().into_iter().filter(|work| folders.contains(&work.journals.name));
-    let labs: Vec<_> = labs.map(|work| (work.standing(None), work.lab)).collect();
+    let labs = class.labs().into_iter().filter(|work| folders.contains(&work.saved.name));
+    let labs: Vec<_> = labs.map(|work| (work.standing(), work.saved.lab)).collect();
     let unsaved: Vec<_> = labs.iter().filter(|(standing, _)| *standing != Standing::Saved).collect();
     unsaved.iter().for_each(|(standing, lab)| screen.warn(standing.line(lab)));
-    if unsaved.is_empty() && !screen.json {
+    if unsaved.is_empty() && labs.len() == folders.len() && !screen.json {
         let saved = text!("The class server has your work, so you do not need to upload anything.");
         screen.print_prose(screen.paint(Style::Green, saved));
     }
 }
 
 fn pack_all(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Outcome {
-    let (course, folders) = (course::outline(global)?, work_folder::all(&State::open()?));
-    let mut chosen: Vec<(&str, String, JournalSummary)> = Vec::new();
-    for (_, lab) in course.labs() {
-        let owner = Owner { course: course.key(), mode: lab.lab.mode() };
-        let own = folders.iter().filter(|(name, journals)| name == lab.name() && owner.may_own(journals));
-        own.clone().try_for_each(|(_, journals)| journals.check_release())?;
-        let versions =
-            own.flat_map(|(_, journals)| journals.versions().into_iter().map(move |found| (journals, found)));
-        // Among equals, this is the latest. The journals of an exam have no points.
-        let best = versions.max_by_key(|(_, found)| found.points);
-        chosen.extend(best.map(|(journals, found)| (lab.name(), journals.name.clone(), found)));
-    }
+    let course = course::outline(global)?;
+    let chosen = find_best_work(screen, &course)?;
     if chosen.is_empty() {
         return Err(Failure::usage(text!(
             "no lab of {title} has saved work on this computer",
@@ -69,7 +72,7 @@ fn pack_all(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Ou
         ))
         .next(text!("run this command in the folder of your course")));
     }
-    let in_work = || chosen.iter().find_map(|(.., found)| found.header.student.clone());
+    let in_work = || chosen.iter().find_map(|work| work.loaded.work.student().map(str::to_owned));
     let student = progress::remembered_student(&course.key()).or_else(in_work);
     let name = student.as_deref().unwrap_or("work").trim_start_matches('.').replace('/', "-");
     let path = arguments.out.as_deref().unwrap_or(Path::new("")).join(format!("{name}.zip"));
@@ -77,35 +80,103 @@ fn pack_all(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Ou
     if path.exists() && !arguments.force {
         return Err(submit::already_exists(&file));
     }
-    let written = pack(&chosen)
+    let exports = chosen.iter().map(|work| work.export(student.as_deref())).collect::<Result<Vec<_>, _>>()?;
+    let written = pack(&exports)
         .and_then(|zip| create_parent(&path).and_then(|()| write_atomically(&path, &zip, 0o666)));
     written.map_err(|error| cannot_write(&path, &error))?;
     if screen.json {
-        let labs = Vec::from_iter(chosen.iter().map(|(lab, ..)| lab));
-        screen.print_json(&json!({"file": file, "student": student, "labs": labs}));
+        let labs = Vec::from_iter(chosen.iter().map(|work| work.lab.name()));
+        let points = BTreeMap::from_iter(chosen.iter().map(|work| (work.lab.name(), work.points())));
+        screen.print_json(&json!({"file": file, "student": student, "labs": labs, "points": points}));
     } else {
         let counts = text!("{count} lab" | "{count} labs", count = chosen.len());
         screen.print_prose(text!("Wrote {file}: {counts}."));
-        for (lab, _, found) in &chosen {
-            screen.print_indented("  ", format!("{lab}: {}", screen.localize(describe_progress(found))));
+        for work in &chosen {
+            screen.print_indented("  ", format!("{}: {}", work.lab.name(), screen.localize(work.describe())));
+        }
+    }
+    for work in &chosen {
+        if let Some((author, student)) = work.loaded.work.student().zip(student.as_deref())
+            && !is_same_id(author, student)
+        {
+            screen.warn(text!(
+                "the work in {lab} has the student ID {author}, not {student}",
+                lab = work.lab.name()
+            ));
         }
     }
     if student.is_none() {
         screen
             .warn(text!("you have entered no student ID, so name the file after your ID before you send it"));
     }
-    report_class(screen, &course.key(), &Vec::from_iter(chosen.into_iter().map(|(_, folder, _)| folder)));
+    report_class(screen, &course.key(), &Vec::from_iter(chosen.into_iter().map(|work| work.saved.name)));
     Ok(Exit::Passed)
 }
 
-fn pack(chosen: &[(&str, String, JournalSummary)]) -> io::Result<Vec<u8>> {
+fn find_best_work<'a>(screen: &Screen, course: &'a course::Outline) -> Result<Vec<BestWork<'a>>, Failure> {
+    let state = State::open()?;
+    let all = SavedWork::all(&state);
+    let student = Student::of(&course.key(), None);
+    let mut chosen = Vec::new();
+    for (_, lab) in course.labs() {
+        let owner = Owner { course: course.key(), mode: lab.lab.mode() };
+        let saved = owner.saved_work(&all, lab.name(), &student);
+        for advice in student.advice(&owner.folders(&all, lab.name()), saved.as_ref()) {
+            screen.warn(advice);
+        }
+        let Some(saved) = saved else { continue };
+        let place = state.lab(lab.name());
+        let is_running = place.is_running() && place.saved_work()?.name == saved.name;
+        // A lab saves the latest requests of kubectl before it replies.
+        if is_running && let Err(failure) = ask(screen, &place, requests::Status {}) {
+            screen.warn(failure.message);
+        }
+        let loaded = saved.read()?;
+        if !is_running {
+            loaded.warnings.iter().for_each(|warning| screen.warn(warning));
+        }
+        if !loaded.is_empty()
+            && let Some(best) = loaded.work.best()
+        {
+            chosen.push(BestWork { lab, saved, loaded, best });
+        }
+    }
+    Ok(chosen)
+}
+
+impl BestWork<'_> {
+    /// The points that the running lab has shown. An exam shows none.
+    fn points(&self) -> Option<u32> {
+        self.lab.lab.mode().shows_results().then(|| self.best.claimed.min(self.lab.lab.points_max()))
+    }
+
+    /// `6/10 points, task 2, 5 steps`
+    fn describe(&self) -> Text {
+        let max = self.lab.lab.points_max();
+        let points = self.points().map(|points| {
+            if self.best.is_estimate && points < max {
+                text!("at least {points}/{max} points")
+            } else {
+                text!("{points}/{max} points")
+            }
+        });
+        let progress = self.loaded.summary(self.best.version).map(|summary| describe_progress(&summary));
+        Text::joined(points.iter().chain(&progress), ", ")
+    }
+
+    /// Returns the name and the content of its file.
+    fn export(&self, student: Option<&str>) -> Result<(String, String), Failure> {
+        let export = self.loaded.work.export(self.best.version, student);
+        let export = export.map_err(|error| self.saved.failure(&error))?;
+        Ok((format!("{}.labkit.json", self.lab.name()), export))
+    }
+}
+
+fn pack(files: &[(String, String)]) -> io::Result<Vec<u8>> {
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
-    for (lab, _, found) in chosen {
-        let journal = found.read().ok_or_else(|| {
-            text!("{file} is damaged", file = found.file.display()).into_io_error(io::ErrorKind::InvalidData)
-        })?;
-        zip.start_file(format!("{lab}.labkit.json"), SimpleFileOptions::default())?;
-        zip.write_all(journal.into_export().as_bytes())?;
+    for (name, content) in files {
+        zip.start_file(name, SimpleFileOptions::default())?;
+        zip.write_all(content.as_bytes())?;
     }
     Ok(zip.finish()?.into_inner())
 }

@@ -7,30 +7,29 @@ use async_trait::async_trait;
 use jiff::Timestamp;
 use labkit_cluster::{LocalNodePort, ServedEndpoints};
 use labkit_lab::{GradeOptions, LabFolder, Report, Submission, Text, grade};
-use labkit_live::journal::Journal;
 use labkit_live::protocol::replies::HostStatus;
 use labkit_live::{BestScore, Failure, Host, Machine};
 use labkit_sim::watch;
+use labkit_work::Changes;
 
 use super::DaemonOptions;
 use super::idle::Activity;
-use super::journal_writer::JournalWriter;
-use crate::files::cannot_write;
+use super::writer::WorkWriter;
 use crate::{progress, real_time};
 
 pub(super) struct MachineHost {
     /// `None` for a lab without tasks.
-    work: Option<SavedWork>,
+    work: Option<Storage>,
     status: HostStatus,
     node_ports: watch::Receiver<Vec<LocalNodePort>>,
     activity: Activity,
     machine: ThisMachine,
 }
 
-/// Where the student's journal and points are stored.
-pub(super) struct SavedWork {
+/// Where the student's work and points are stored.
+pub(super) struct Storage {
     pub options: DaemonOptions,
-    pub writer: JournalWriter,
+    pub writer: WorkWriter,
 }
 
 impl MachineHost {
@@ -39,7 +38,7 @@ impl MachineHost {
         env: Vec<(String, String)>,
         node_ports: watch::Receiver<Vec<LocalNodePort>>,
         activity: Activity,
-        work: Option<SavedWork>,
+        work: Option<Storage>,
     ) -> MachineHost {
         let course = work.as_ref().map(|work| &work.options.course);
         let status = HostStatus {
@@ -61,15 +60,9 @@ impl Host for MachineHost {
         &self.machine
     }
 
-    async fn write_journal(&self, mut journal: Journal) -> Result<(), Text> {
-        let Some(SavedWork { options, writer }) = &self.work else { return Ok(()) };
-        journal.header.lab_argument.clone_from(&options.lab_argument);
-        let written = writer.write(journal).await;
-        written.map_err(|error| cannot_write(&options.journals.file("now"), &error).message)
-    }
-
-    fn can_restart(&self) -> bool {
-        self.work.is_some()
+    async fn store(&self, changes: Changes) -> Result<(), Text> {
+        let Some(Storage { writer, .. }) = &self.work else { return Ok(()) };
+        writer.store(changes).await
     }
 
     fn permit_loss(&self) -> Result<(), Failure> {
@@ -77,7 +70,7 @@ impl Host for MachineHost {
     }
 
     fn record_score(&self, score: BestScore) -> Result<(), Text> {
-        let Some(SavedWork { options, .. }) = &self.work else { return Ok(()) };
+        let Some(Storage { options, .. }) = &self.work else { return Ok(()) };
         progress::try_record(&options.course, options.live.lab.name(), score)
             .map_err(|failure| failure.message)
     }
@@ -94,7 +87,7 @@ impl Host for MachineHost {
     }
 
     fn note_request(&self) -> Option<Text> {
-        self.activity.note_request()
+        self.activity.note_request().or_else(|| self.work.as_ref()?.writer.take_warning())
     }
 }
 

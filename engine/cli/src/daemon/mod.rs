@@ -5,11 +5,12 @@ mod control;
 mod host;
 mod idle;
 mod interruptions;
-mod journal_writer;
 mod page;
 mod ports;
 mod reporter;
+mod reserve;
 mod without_tasks;
+mod writer;
 
 use std::hash::{BuildHasher, RandomState};
 use std::io::Write;
@@ -17,27 +18,28 @@ use std::os::unix::net::{UnixListener, UnixStream};
 use std::sync::Arc;
 
 use labkit_cluster::{Cluster, ComponentInfo, ServedEndpoints};
-use labkit_lab::{Query, Snapshot, Text, text};
-use labkit_live::journal::{EndReason, Work};
+use labkit_lab::{Query, Snapshot, Text, boot_cluster, text};
 use labkit_live::layout::millis;
-use labkit_live::protocol::replies::{ExamView, Ready};
+use labkit_live::protocol::replies::{ExamView, Moved, Ready};
 use labkit_live::protocol::{ErrorReply, Reply};
-use labkit_live::{Ending, Exit, Failure, LiveLab, LiveOptions, Outcome};
+use labkit_live::{Ending, Exit, Failure, LiveLab, LiveOptions, Outcome, Restart};
 use labkit_sim::{ComponentState, Pace, World};
+use labkit_work::{EndReason, Work};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::signal::unix::{SignalKind, signal};
 
 use crate::control::json_line;
 use crate::course_key::CourseKey;
-use crate::journal::{Journals, attempts_name};
+use crate::saved::{SavedWork, attempts_name};
 use crate::state::{LabState, RunLock};
 use crate::{last_run, open_files, real_time};
-use host::{MachineHost, SavedWork};
+use host::{MachineHost, Storage};
 use idle::Activity;
-use journal_writer::JournalWriter;
 use ports::{Ports, serve};
 use reporter::Reporter;
+use reserve::Reserve;
+use writer::WorkWriter;
 
 #[cfg(feature = "book")]
 pub use page::run_playground;
@@ -57,10 +59,8 @@ pub struct DaemonOptions {
     pub live: LiveOptions,
     /// Identifies the course in the record of best scores.
     pub course: CourseKey,
-    /// Argument for `labkit start` that finds this lab from any folder.
-    pub lab_argument: String,
     pub place: LabState,
-    pub journals: Journals,
+    pub saved: SavedWork,
     /// Whether the lab runs in the terminal's foreground. It then ends with the terminal.
     pub foreground: bool,
     /// The state to restore at the start.
@@ -72,6 +72,8 @@ struct Daemon {
     lab: Arc<LiveLab>,
     /// Steps of a restored snapshot that had another result this time.
     trouble: Vec<String>,
+    /// The move in the history that has led to this world, until a page has reported it.
+    moved: Mutex<Option<Moved>>,
     /// The connection that asked for a reset or a restore, and waits for its reply.
     reset_for: Mutex<Option<UnixStream>>,
 }
@@ -88,8 +90,7 @@ struct ResetState {
     served: ServedEndpoints,
     /// The connection that waits for the restarted lab.
     caller: Option<UnixStream>,
-    /// The work that the restarted lab begins with.
-    work: Option<Work>,
+    restart: Restart,
     /// Tells the student why the lab has restarted, if no request asked for it.
     warning: Option<Text>,
 }
@@ -104,10 +105,11 @@ pub fn run(
     open_files::raise_limit();
     let (seed, secret) = random_seeds();
     // The secret is kept, so that the student's certificates are still valid when the lab continues.
-    let secret = options.journals.load_value("secret").unwrap_or(secret);
-    options.journals.store_value("secret", &secret);
+    let secret = options.saved.load_value("secret").unwrap_or(secret);
+    options.saved.store_value("secret", &secret);
     let (mut announce, mut before, language) = (Some(announce), None, options.live.language);
     let reporter = Reporter::start(&options);
+    let writer = WorkWriter::start(options.saved.clone(), options.live.with_work(Work::clone));
     let outcome = loop {
         let caller = before.as_ref().and_then(|before: &ResetState| before.caller.as_ref()?.try_clone().ok());
         let on_ready = |ready: &Ready| match (announce.take(), &caller) {
@@ -121,11 +123,11 @@ pub fn run(
         };
         let mut carried: Option<ResetState> = before.take();
         if let Some(carried) = &mut carried {
-            options.snapshot = carried.work.take().map(|work| options.live.adopt(work, real_time::date()));
+            options.snapshot = carried.restart.snapshot.take();
         }
         let seed = options.snapshot.as_ref().and_then(|snapshot| snapshot.chance).unwrap_or(seed);
         let played = labkit_sim::run_with_secret(Pace::Wall, seed, secret, |world| {
-            live(world, options.clone(), &reporter, carried, on_ready)
+            live(world, options.clone(), &reporter, &writer, carried, on_ready)
         });
         match played {
             Ok(WorldEnd::Exited(exit)) => break Ok(exit),
@@ -138,6 +140,7 @@ pub fn run(
             }
         }
     };
+    Reserve::of(&options.saved).release();
     ports::save_kubeconfig(&options);
     drop(running);
     outcome
@@ -160,18 +163,20 @@ async fn live(
     world: World,
     options: DaemonOptions,
     reporter: &Reporter,
+    writer: &WorkWriter,
     before: Option<ResetState>,
     announce: impl FnOnce(&Ready) -> std::io::Result<()>,
 ) -> Result<WorldEnd, Failure> {
     let mut shutdown = ShutdownSignals::listen(options.foreground)?;
     let lab = &options.live.lab;
     let warning = before.as_ref().and_then(|before| before.warning.clone());
+    let moved = before.as_ref().and_then(|before| before.restart.moved.clone());
     let variants = options.live.variant_seed(options.snapshot.as_ref());
     let booted = async {
-        let cluster = Cluster::boot(&world, &lab.lab.cluster).await?;
+        let cluster = boot_cluster(&world, &lab.lab.cluster, options.snapshot.as_ref()).await?;
         let ports = match &before {
             Some(before) => Ports::of(&before.served),
-            None => Ports::last_used(&options.journals),
+            None => Ports::last_used(&options.saved),
         };
         let (served, env) = serve(&cluster, &options, ports).await?;
         let listener = control::listen(&options.place, before.map(|before| before.listener))?;
@@ -186,11 +191,11 @@ async fn live(
     };
     // The attempt is stored, so that its time keeps running while the lab is reset or stopped.
     let attempts = attempts_name(lab);
-    let latest = options.journals.load_value(&attempts);
+    let latest = options.saved.load_value(&attempts);
     if let Some(latest) =
         LiveOptions::limit_time(&session, options.snapshot.as_ref(), latest, real_time::date)
     {
-        options.journals.store_value(&attempts, &latest);
+        options.saved.store_value(&attempts, &latest);
     }
     if let Some(warning) = warning {
         session.warn(warning);
@@ -198,11 +203,15 @@ async fn live(
             session.warn(LiveLab::different_result(step));
         }
     }
-    let (writer, activity) = (JournalWriter::start(options.journals.clone()), Activity::new());
-    let work = SavedWork { options: options.clone(), writer: writer.clone() };
+    let activity = Activity::new();
+    let work = Storage { options: options.clone(), writer: writer.clone() };
     let host =
         MachineHost::new(&served, env.clone(), cluster.serve_node_ports(), activity.clone(), Some(work));
-    let daemon = Daemon::new(LiveLab::new(session.clone(), options.live.clone(), host), trouble.clone());
+    let daemon = Daemon::new(
+        LiveLab::new(session.clone(), options.live.clone(), host),
+        trouble.clone(),
+        moved.clone(),
+    );
     reporter.set_deadline(&daemon.lab).await;
     let ready = Ready {
         lab: options.place.name.clone(),
@@ -215,18 +224,18 @@ async fn live(
         env_file: options.place.env().display().to_string(),
         trouble,
         resumed: None,
+        moved,
         exam: ExamView::of(&session),
         task: daemon.lab.task_number(),
         later_tasks: session.later_tasks(),
         seed_text: variants.to_string(),
         student: options.live.student(),
     };
-    // Write a first journal, so that an interrupted lab is always found. The first request reports an error.
+    // Save at once, so that an interrupted lab is always found. The first request reports an error.
     let _ = daemon.lab.save(None).await;
     if announce(&ready).is_err() {
         return Ok(WorldEnd::Exited(Exit::Failed));
     }
-    // A reset or a restore also ends the current lab. Its journal is archived like that of a stopped lab.
     let (reason, ending) = tokio::select! {
         biased;
         signal = shutdown.first() => {
@@ -237,7 +246,8 @@ async fn live(
             let mut snapshot = daemon.lab.session().snapshot(options.live.lab.digest());
             snapshot.at_ms = snapshot.at_ms.saturating_sub(millis(suspended));
             let warning = interruptions::suspension_warning(suspended);
-            return daemon.restart((listener, served), Some(snapshot.into()), Some(warning));
+            let restart = Restart { snapshot: Some(snapshot), is_from_other_version: false, moved: None };
+            return daemon.restart((listener, served), restart, Some(warning));
         }
         ending = daemon.lab.ending() => (EndReason::Stopped, ending),
         () = idle::wait_until_idle(&world, &activity) => (EndReason::Idle, Ending::Stop),
@@ -245,14 +255,15 @@ async fn live(
         never = writer.save_changes(&daemon.lab) => match never {},
         never = reporter.inform(&daemon.lab) => match never {},
     };
-    let _ = daemon.lab.save(Some(reason)).await;
-    if reason == EndReason::Stopped {
-        options.journals.archive_or_log(options.live.language);
+    if matches!(ending, Ending::Stop)
+        && let Err(error) = daemon.lab.save(Some(reason)).await
+    {
+        crate::terminal::print_error(error.for_language(options.live.language));
     }
     let history = daemon.lab.session().history().await;
     last_run::store(&daemon.lab.session().timeline_report(&Query::default()), history.as_ref());
-    if let Ending::Restart(work) = ending {
-        return daemon.restart((listener, served), work.map(|work| *work), None);
+    if let Ending::Restart(restart) = ending {
+        return daemon.restart((listener, served), *restart, None);
     }
     Ok(WorldEnd::Exited(if world.bugs().is_empty() { Exit::Passed } else { Exit::Bug }))
 }
@@ -311,22 +322,27 @@ impl ShutdownSignals {
 }
 
 impl Daemon {
-    fn new(lab: LiveLab, trouble: Vec<String>) -> Arc<Daemon> {
-        Arc::new(Daemon { lab: Arc::new(lab), trouble, reset_for: Mutex::default() })
+    fn new(lab: LiveLab, trouble: Vec<String>, moved: Option<Moved>) -> Arc<Daemon> {
+        Arc::new(Daemon {
+            lab: Arc::new(lab),
+            trouble,
+            moved: Mutex::new(moved),
+            reset_for: Mutex::default(),
+        })
     }
 
     /// Returns the state for the next world.
     fn restart(
         &self,
         (listener, served): (tokio::net::UnixListener, ServedEndpoints),
-        work: Option<Work>,
+        restart: Restart,
         warning: Option<Text>,
     ) -> Result<WorldEnd, Failure> {
         let listener = listener.into_std();
         let listener =
             listener.map_err(|error| Failure::failed(text!("cannot reuse the lab's socket: {error}")))?;
         let caller = self.reset_for().take();
-        Ok(WorldEnd::Reset(Box::new(ResetState { listener, served, caller, work, warning })))
+        Ok(WorldEnd::Reset(Box::new(ResetState { listener, served, caller, restart, warning })))
     }
 
     fn reset_for(&self) -> parking_lot::MutexGuard<'_, Option<UnixStream>> {

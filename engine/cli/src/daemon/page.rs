@@ -16,6 +16,7 @@ pub(super) async fn serve(
     input: impl AsyncBufRead + Unpin,
     mut output: OwnedWriteHalf,
 ) {
+    let moved = daemon.moved.lock().take();
     notes.extend(daemon.trouble.iter().map(|step| LiveLab::different_result(step)));
     let (mut channel, to_lab, mut from_lab) = Channel::open();
     let receiving = async {
@@ -33,20 +34,21 @@ pub(super) async fn serve(
     };
     tokio::select! {
         biased;
-        () = page::serve(daemon.lab.clone(), language, &notes, &mut channel) => {}
+        () = page::serve(daemon.lab.clone(), language, &notes, moved, &mut channel) => {}
         () = sending => {}
         () = receiving => {}
     }
 }
 
-/// Runs a playground on this thread until its page disconnects. It opens no ports, and the page stores its files.
+/// Runs a playground on this thread until its page disconnects. It opens no ports, and the page stores its work.
 #[cfg(feature = "book")]
 pub fn run_playground(start: page::Start, channel: Channel) {
     let machine = std::sync::Arc::new(super::host::ThisMachine::new());
-    let mut next = page::Standalone::new(start, page::playground(), machine, channel);
-    while let Some(mut playground) = next {
-        let (seed, secret) = super::random_seeds();
-        let secret = playground.secret(secret);
+    let (_, secret) = super::random_seeds();
+    let mut next = page::Standalone::new(&start, page::playground(), machine, channel, secret);
+    while let Some(playground) = next {
+        let seed = playground.seed().unwrap_or_else(|| super::random_seeds().0);
+        let secret = playground.secret();
         next =
             labkit_sim::run_with_secret(labkit_sim::Pace::Wall, seed, secret, |world| playground.run(world));
     }

@@ -11,11 +11,11 @@ use labkit_live::{Failure, LiveOptions};
 use serde::{Deserialize, Serialize};
 
 use super::DaemonOptions;
-use crate::journal::Journals;
+use crate::saved::SavedWork;
 use crate::state::{LAB_VARIABLE, LabState};
 use crate::terminal::{LAB_LANGUAGE_VARIABLE, language_of_system};
 
-/// The name of the saved kubeconfig among the lab's journals.
+/// The name of the value with the saved kubeconfig.
 const KUBECONFIG: &str = "kubeconfig";
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -34,8 +34,8 @@ impl Ports {
         Ports { api_server: served.api_server_url.as_deref().and_then(port), etcd: etcd.collect() }
     }
 
-    pub fn last_used(journals: &Journals) -> Ports {
-        journals.load_value("ports").unwrap_or_default()
+    pub fn last_used(saved: &SavedWork) -> Ports {
+        saved.load_value("ports").unwrap_or_default()
     }
 }
 
@@ -56,9 +56,9 @@ pub(super) async fn serve(
     let served = cluster.serve(&serve_options).await;
     let mut served =
         served.map_err(|error| Failure::failed(text!("cannot open the lab's ports: {error}")))?;
-    options.journals.store_value("ports", &Ports::of(&served));
+    options.saved.store_value("ports", &Ports::of(&served));
     if options.snapshot.is_some()
-        && let Some(earlier) = read_kubeconfig(place).or_else(|| options.journals.load_value(KUBECONFIG))
+        && let Some(earlier) = read_kubeconfig(place).or_else(|| options.saved.load_value(KUBECONFIG))
     {
         served.kubeconfig = served.kubeconfig.map(|issued| renew_kubeconfig(&earlier, &issued));
     }
@@ -69,7 +69,7 @@ pub(super) async fn serve(
 /// Saves the kubeconfig of a lab that ends, because the student may have added users and contexts.
 pub(super) fn save_kubeconfig(options: &DaemonOptions) {
     if let Some(text) = read_kubeconfig(&options.place) {
-        options.journals.store_value(KUBECONFIG, &text);
+        options.saved.store_value(KUBECONFIG, &text);
     }
 }
 

@@ -1,5 +1,5 @@
 //! Keeps the class server informed about a running lab, and passes its announcements and its exam clock to the lab. A
-//! separate thread sends the requests, and reads the journal from the disk, so the lab never waits for the network.
+//! separate thread sends the requests, and reads the work from the disk, so the lab never waits for the network.
 
 use std::collections::BTreeSet;
 use std::convert::Infallible;
@@ -16,11 +16,12 @@ use tokio::sync::Notify;
 use super::DaemonOptions;
 use crate::joined::Membership;
 use crate::joined::server::{ExamState, printable};
-use crate::joined::work::{LabWork, Standing};
-use crate::journal::Journals;
+use crate::joined::standing::Standing;
+use crate::joined::work::LabWork;
 use crate::real_time;
+use crate::saved::SavedWork;
+use crate::saved::owner::Owner;
 use crate::state::{LabState, State};
-use crate::work_folder::Owner;
 
 const INTERVAL: Duration = Duration::from_secs(5);
 /// In the last seconds of an exam, work is sent more often.
@@ -53,7 +54,7 @@ struct Reports {
     news: Arc<News>,
     lab: String,
     owner: Owner,
-    journals: Journals,
+    saved: SavedWork,
     /// `None` until the lab has found its class.
     announced: Option<BTreeSet<u64>>,
     /// `None` before the first report.
@@ -64,10 +65,10 @@ impl Reporter {
     /// An exam waits for the first pulse, so that it begins with the server's clock.
     pub fn start(options: &DaemonOptions) -> Reporter {
         let (news, (is_running, ended)) = (Arc::new(News::default()), channel());
-        let (lab, journals) = (options.place.name.clone(), options.journals.clone());
+        let (lab, saved) = (options.place.name.clone(), options.saved.clone());
         if let Some(owner) = options.place.occupant().map(|occupant| occupant.owner) {
             let mut reports =
-                Reports { news: news.clone(), lab, owner, journals, announced: None, is_online: None };
+                Reports { news: news.clone(), lab, owner, saved, announced: None, is_online: None };
             let mut pause = if reports.owner.mode == Mode::Exam { reports.report() } else { Duration::ZERO };
             #[expect(
                 clippy::disallowed_methods,
@@ -120,7 +121,7 @@ impl News {
 impl Reports {
     /// Returns the time until the next report. The student may join or leave a class while the lab runs.
     fn report(&mut self) -> Duration {
-        let class = Membership::of(&self.owner.course);
+        let class = Membership::of(&self.owner.course).filter(|class| class.owns(&self.saved));
         let outcome = class.as_ref().map(|class| self.exchange(class));
         self.is_online = outcome.as_ref().map(Result::is_ok);
         let mut pending = self.news.pending();
@@ -159,13 +160,10 @@ impl Reports {
             pending.deadline = deadline.map(|deadline| (deadline, real_time::now()));
         }
         class.note_announcements(&pulse);
-        let work = LabWork { class, lab: self.lab.clone(), is_exam, journals: self.journals.clone() };
-        let was_waiting = work.standing(Some(&pulse)) == Standing::Waiting;
-        work.send(&pulse)?;
+        let standing = LabWork { class, is_exam, saved: self.saved.clone() }.send(&pulse)?;
         if self.is_online == Some(false) {
             class.send_all(&pulse)?;
         }
-        // The pulse is older than the revision that has just been sent.
-        Ok(work.standing(Some(&pulse).filter(|_| !was_waiting)))
+        Ok(standing)
     }
 }

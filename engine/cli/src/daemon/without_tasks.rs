@@ -1,4 +1,4 @@
-//! Serves the cluster of `labkit up` as a lab without tasks. It has no journal, so it is never reset or restored, and it
+//! Serves the cluster of `labkit up` as a lab without tasks. It saves no work, so it is never reset or restored, and it
 //! does not end when it is idle.
 
 use labkit_cluster::{Cluster, LocalNodePort, ServedEndpoints};
@@ -28,7 +28,7 @@ pub async fn serve_without_tasks(
     announce(&env);
     let node_ports = cluster.serve_node_ports();
     let host = MachineHost::new(served, env, node_ports.clone(), Activity::new(), None);
-    let daemon = Daemon::new(LiveLab::new(session, options, host), Vec::new());
+    let daemon = Daemon::new(LiveLab::new(session, options, host), Vec::new(), None);
     tokio::select! {
         biased;
         _ = daemon.lab.ending() => {}

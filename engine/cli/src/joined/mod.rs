@@ -1,12 +1,14 @@
 //! A terminal's side of a class server: which classes this computer has joined, and the exchange of work with them.
 //!
 //! - [`server`]: the requests. [`handout`]: unpacks a course. [`work`]: sends and fetches the work in one lab.
+//!   [`standing`]: whether the server has it.
 //!
 //! Invariants: the token is stored only in `classes.json`, which only its owner can read, and is part of no message.
-//! Work from the server replaces no work that the server does not have, unless the student chooses so.
+//! Only a folder that the member has claimed is sent, or receives the server's work.
 
 pub mod handout;
 pub mod server;
+pub mod standing;
 pub mod work;
 
 use std::collections::BTreeSet;
@@ -19,11 +21,13 @@ use serde::{Deserialize, Serialize};
 use crate::course::SelectedLab;
 use crate::course_key::CourseKey;
 use crate::files::{cannot_read, cannot_write, write_atomically};
-use crate::journal::Journals;
+use crate::saved::SavedWork;
+use crate::saved::owner::Owner;
+use crate::saved::student::{Continues, Student};
 use crate::state::{State, lock};
-use crate::work_folder::{self, Owner};
 use server::{Pulse, Server};
-use work::{LabWork, Standing};
+use standing::Standing;
+use work::LabWork;
 
 /// A student's place in a class. A course has at most one.
 #[derive(Clone, Serialize, Deserialize)]
@@ -83,47 +87,72 @@ impl Membership {
         }
     }
 
-    /// Returns the labs and exams of the course that were started on this computer.
+    pub fn student(&self) -> Student {
+        Student::Member(self.id.clone())
+    }
+
+    /// Returns the member's work in the labs and exams of the course. This claims the work from before joining.
     pub fn labs(&self) -> Vec<LabWork<'_>> {
-        let all = State::open().map(|state| work_folder::all(&state)).unwrap_or_default();
-        let own = |(lab, journals): (String, Journals)| {
-            let owns = |mode: &Mode| Owner { course: self.course.clone(), mode: *mode }.owns(&journals);
-            let mode = [Mode::Practice, Mode::Exam].into_iter().find(owns)?;
-            Some(LabWork { class: self, lab, is_exam: mode == Mode::Exam, journals })
-        };
-        all.into_iter().filter_map(own).collect()
+        let mut labs = Vec::new();
+        for (mode, folders) in self.folders() {
+            if let Some(saved) = self.student().select(&folders, Continues::Any) {
+                saved.claim(&self.id);
+                labs.push(LabWork { class: self, is_exam: mode == Mode::Exam, saved: saved.clone() });
+            }
+        }
+        labs
+    }
+
+    /// Whether a folder of the course is the member's.
+    pub fn owns(&self, saved: &SavedWork) -> bool {
+        match saved.claimant() {
+            Some(claimant) => claimant == self.id,
+            None => self.labs().iter().any(|work| work.saved.name == saved.name),
+        }
+    }
+
+    /// Returns a warning for the work that is not sent, although it may be the member's.
+    pub fn work_kept_apart(&self) -> Vec<Text> {
+        let student = self.student();
+        let groups = self.folders().into_iter();
+        groups
+            .flat_map(|(_, folders)| student.advice(&folders, student.select(&folders, Continues::Any)))
+            .collect()
+    }
+
+    /// Returns the folders of all students in the course, grouped by lab and mode.
+    fn folders(&self) -> Vec<(Mode, Vec<SavedWork>)> {
+        let all = State::open().map(|state| SavedWork::all(&state)).unwrap_or_default();
+        let labs: BTreeSet<&str> = all.iter().map(|saved| saved.lab.as_str()).collect();
+        let mut groups = Vec::new();
+        for mode in [Mode::Exam, Mode::Practice] {
+            let owner = Owner { course: self.course.clone(), mode };
+            groups.extend(labs.iter().map(|lab| (mode, owner.folders(&all, lab))));
+        }
+        groups
     }
 
     /// Sends all work that is waiting. Stops at the first error, so labs with work of a newer release come last.
     pub fn send_all(&self, pulse: &Pulse) -> Result<(), Failure> {
         let mut labs = self.labs();
-        labs.sort_by_cached_key(|work| work.journals.check_release().is_err());
-        labs.iter().try_for_each(|work| work.send(pulse))
-    }
-
-    /// Sends a pulse and all work that is waiting.
-    pub fn exchange(&self) -> Result<Pulse, Failure> {
-        let pulse = self.server.pulse(None, None)?;
-        self.send_all(&pulse).map(|()| pulse)
+        labs.sort_by_cached_key(|work| work.saved.read().is_err());
+        labs.iter().try_for_each(|work| work.send(pulse).map(drop))
     }
 }
 
-/// Before a lab starts: sends the work that is left, and fetches newer work in this lab. Without the server, the lab
-/// starts with the work on this computer.
-pub fn catch_up(screen: &Screen, found: &SelectedLab, journals: &Journals) {
-    let (owner, lab) = (found.owner(), found.folder.name().to_owned());
+/// Before a lab starts: merges the server's work in this lab, and sends the work that is left in any. Without the server,
+/// the lab starts with the work on this computer.
+pub fn catch_up(screen: &Screen, found: &SelectedLab, saved: &SavedWork) {
+    let owner = found.owner();
     let Some(class) = Membership::of(&owner.course) else { return };
-    let work = LabWork { class: &class, lab, is_exam: owner.mode == Mode::Exam, journals: journals.clone() };
-    let caught_up = class.exchange().and_then(|pulse| match work.standing(Some(&pulse)) {
-        Standing::Behind => {
-            work.fetch(screen, &found.folder)?;
+    let work = LabWork { class: &class, is_exam: owner.mode == Mode::Exam, saved: saved.clone() };
+    let caught_up = class.server.pulse(None, None).and_then(|pulse| {
+        let has_work = pulse.revisions()?.contains_key(&saved.lab) && work.belongs(&pulse);
+        if has_work && work.merge_fetched(&work.fetch()?)? {
             screen.print_error(text!("Fetched your work from the class server."));
-            Ok(())
         }
-        standing => {
-            standing.warning(&work.lab).into_iter().for_each(|warning| screen.warn(warning));
-            Ok(())
-        }
+        work.send(&pulse)?.warning(&saved.lab).into_iter().for_each(|warning| screen.warn(warning));
+        class.send_all(&pulse)
     });
     if let Err(Failure { message, .. }) = caught_up {
         screen.warn(text!("starting with the work on this computer: {message}"));
@@ -133,9 +162,10 @@ pub fn catch_up(screen: &Screen, found: &SelectedLab, journals: &Journals) {
 /// Sends what is left in a course, and warns if that fails. Returns the class, if the course has one.
 pub fn send_rest(screen: &Screen, course: &CourseKey) -> Option<Membership> {
     let class = Membership::of(course)?;
-    let is_waiting = || class.labs().iter().any(|work| work.standing(None) == Standing::Waiting);
+    let is_waiting = || class.labs().iter().any(|work| work.standing() == Standing::Waiting);
     if is_waiting()
-        && let Err(Failure { message, .. }) = class.exchange()
+        && let Err(Failure { message, .. }) =
+            class.server.pulse(None, None).and_then(|pulse| class.send_all(&pulse))
     {
         screen.warn(text!(
             "some work has not reached the class server; to send it later, run labkit join: {message}"

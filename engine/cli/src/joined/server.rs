@@ -8,6 +8,7 @@ use http::{Method, Request, Response, StatusCode, Uri};
 use jiff::Timestamp;
 use labkit_lab::{Language, Text, text};
 use labkit_live::Failure;
+use labkit_work::Changes;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -51,8 +52,8 @@ pub struct Seat {
 pub struct Pulse {
     pub hand: bool,
     pub announcements: Vec<Announcement>,
-    /// The latest revision of each lab.
-    pub work: BTreeMap<String, String>,
+    /// The revision of each lab that has work. A server of release 0.1.0 does not send this.
+    pub records: Option<BTreeMap<String, String>>,
     pub exams: Vec<Exam>,
 }
 
@@ -84,19 +85,32 @@ pub enum ExamState {
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Stored {
-    pub revision: String,
+    /// `None` if the server has no work in the lab.
+    pub revision: Option<String>,
+    /// Whether the server may have lost lines that it had acknowledged.
+    pub needs_all: bool,
+    /// The key of its latest entry.
+    pub latest: Option<String>,
     pub is_late: bool,
 }
 
-/// The server's answer to a journal.
+/// The server's answer to lines of work.
 pub enum Receipt {
     Stored(Stored),
-    Conflict,
-    /// Sending the same journal again would not help.
+    /// Sending the same lines again would not help.
     Refused(String),
 }
 
 impl Pulse {
+    /// Fails if the server cannot merge work.
+    pub fn revisions(&self) -> Result<&BTreeMap<String, String>, Failure> {
+        self.records.as_ref().ok_or_else(|| {
+            Failure::failed(text!(
+                "the class server runs an earlier version of labkit, which cannot receive your work. Ask your instructor to upgrade it. If a deadline comes first, run labkit submit --all and send the file to your instructor"
+            ))
+        })
+    }
+
     pub fn exam(&self, lab: &str) -> Option<&Exam> {
         self.exams.iter().find(|exam| exam.lab == lab)
     }
@@ -138,30 +152,21 @@ impl Server {
         self.parse(self.send(Method::POST, "pulse", body, PULSE_TIMEOUT)?)
     }
 
-    /// `base` is the revision that the journal continues, or that it `replaces` after a conflict.
-    pub fn store(
-        &self,
-        lab: &str,
-        journal: String,
-        base: Option<&str>,
-        replaces: bool,
-    ) -> Result<Receipt, Failure> {
-        let query = base.map(|base| format!("?base={base}&replace={replaces}")).unwrap_or_default();
-        let reply =
-            self.send(Method::PUT, &format!("work/{lab}{query}"), journal.into_bytes(), WORK_TIMEOUT)?;
+    /// `base` is the revision of the last receipt. Without it, `lines` must be the whole work.
+    pub fn store(&self, lab: &str, lines: &Changes, base: Option<&str>) -> Result<Receipt, Failure> {
+        let query = base.map(|base| format!("?base={base}")).unwrap_or_default();
+        let body = lines.to_text().into_bytes();
+        let reply = self.send(Method::POST, &format!("records/{lab}{query}"), body, WORK_TIMEOUT)?;
         match (reply.status().as_u16(), reason(&reply)) {
-            (409, _) => Ok(Receipt::Conflict),
             (400 | 404 | 413, Some(reason)) => Ok(Receipt::Refused(reason)),
             _ => self.parse(reply).map(Receipt::Stored),
         }
     }
 
-    /// Returns the revision and the journal of the latest work.
-    pub fn fetch(&self, lab: &str) -> Result<(String, Vec<u8>), Failure> {
-        let reply =
-            self.accept(self.send(Method::GET, &format!("work/{lab}"), Vec::new(), WORK_TIMEOUT)?)?;
-        let revision = reply.headers().get("x-revision").and_then(|revision| revision.to_str().ok());
-        Ok((revision.ok_or_else(|| self.is_no_class(reply.status()))?.to_owned(), reply.into_body()))
+    /// Returns all lines of the work in a lab.
+    pub fn fetch(&self, lab: &str) -> Result<Vec<u8>, Failure> {
+        let reply = self.send(Method::GET, &format!("records/{lab}"), Vec::new(), WORK_TIMEOUT)?;
+        self.accept(reply).map(Response::into_body)
     }
 
     /// Returns the ZIP file of the course, or of an exam.

@@ -13,6 +13,8 @@ const SAMPLE: &[&str] = &[
     "labs::kill-the-leader::submissions",
     "labs::lost-update::submissions",
     "labs::write-a-webhook::submissions",
+    "labs::leader-election::sleep",
+    "labs::leases-and-locks::sleep",
     "readmes::the-first-pod::real_clients",
     "readmes::kill-the-leader::real_clients",
     "readmes::apply-twice::real_clients",
@@ -25,6 +27,7 @@ const SAMPLE: &[&str] = &[
     "drills::main::etcd-manifest::why",
     "drills::main::role-verb::why",
     "drills::reports::suspended::lint",
+    "drills::reports::suspended::sleep",
     #[cfg(target_os = "linux")]
     "own_kubectl::pages::session-3/apply-twice",
     #[cfg(target_os = "linux")]

@@ -37,6 +37,7 @@ fn add_application(cases: &mut Cases, application: &'static str, folder: &str) {
     for cause in files.leak().iter().filter_map(|file| file.strip_suffix(".yaml")) {
         cases.thorough(format!("{prefix}::{cause}::lint"), || check_lint(&broken(application, cause)));
         cases.thorough(format!("{prefix}::{cause}::why"), || why::check_broken(&broken(application, cause)));
+        cases.thorough(format!("{prefix}::{cause}::sleep"), || check_sleep(&broken(application, cause)));
     }
 
     for number in 1..=u32::try_from(seeds(DRAWN, DRAWN)).unwrap() {
@@ -62,6 +63,10 @@ fn broken(application: &str, cause: &str) -> Drill<'static> {
 /// The causes break the application, right repairs earn all points, and wrong ones do not.
 fn check_lint(drill: &Drill<'_>) {
     assert_eq!(lint_drill(drill).problems, []);
+}
+
+fn check_sleep(drill: &Drill<'_>) {
+    crate::sleep::check(&labkit_lab::load_lab(&drill.files(), &drill.name()).unwrap());
 }
 
 fn the_practice_exam_covers_every_topic() {

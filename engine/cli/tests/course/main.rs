@@ -4,6 +4,7 @@
 //! - `labs`, with `digests`: the submissions that a lab contains.
 //! - `readmes`: the commands on a lab's page, in a shell.
 //! - `drills`, with `why`: each cause alone, and drawn drills.
+//! - `sleep`: each solution with and without a sleeping cluster.
 //! - `own_kubectl`: labkit's kubectl beside the real one.
 
 mod cases;
@@ -18,6 +19,7 @@ mod labs;
 #[cfg(target_os = "linux")]
 mod own_kubectl;
 mod readmes;
+mod sleep;
 mod why;
 
 use std::process::ExitCode;

@@ -50,7 +50,7 @@ impl Server {
         let (head, stream) = self.handshake(&query, &self.address, &origin);
         assert!(head.starts_with("HTTP/1.1 101") && head.contains("s3pPLMBiTxaQ9kYGzzhZRbK+xOo="), "{head}");
         let mut page = Page(WebSocket::from_raw_socket(stream, Role::Client, None));
-        page.send(json!({"type": "start", "lab": lab, "language": "en"}));
+        page.send(json!({"type": "start", "lab": lab, "language": "en", "computer": "browser"}));
         page
     }
 }

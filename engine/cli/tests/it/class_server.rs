@@ -131,7 +131,7 @@ fn token_of(home: &Home, student: &str) -> String {
 }
 
 #[test]
-fn work_survives_conflicts_a_reset_a_crash_and_a_full_disk() {
+fn released_work_survives_a_second_computer_a_reset_a_crash_and_a_full_disk() {
     let home = course(false);
     home.write("late.yaml", "{apiVersion: labkit.dev/v1alpha1, kind: GradingPolicy, late: {percentPerDay: 10, percentMax: 10}, labs: {secret: {due: 2020-01-01T00:00Z}}}");
     let mut server = Server::start(&home, "--roster roster.csv --policy late.yaml");
@@ -143,32 +143,17 @@ fn work_survives_conflicts_a_reset_a_crash_and_a_full_disk() {
         "only the times differ"
     );
     assert_eq!(server.ask(&staff, "GET staff/wall?lab=secret", "")["wrongAnswers"][0]["answer"], "<i>7");
-    let conflict = server.send(&ara, "PUT work/secret", &work(None));
-    assert!(
-        conflict.status == 409 && conflict.body.contains(first["revision"].as_str().unwrap()),
-        "{}",
-        conflict.body
-    );
-    server.ask(
-        &ara,
-        &format!("PUT work/secret?replace=true&base={}", first["revision"].as_str().unwrap()),
-        &work(None),
-    );
+    server.ask(&ara, "PUT work/secret", &work(None));
     server.save(&ara, &work(Some("again")));
     server.ask(
         &ara,
         &format!("PUT work/secret?base={}", first["revision"].as_str().unwrap()),
         &work(Some("<i>7")),
     );
-    for damaged in [
-        "",
-        "[1]",
-        &work(None)[..200],
-        &work(None).replacen('{', r#"{"class":{},"#, 1),
-        &work(None).replace("\"secret\"", "\"note\""),
-    ] {
+    for damaged in ["", "[1]", &work(None)[..200], &work(None).replace("\"secret\"", "\"note\"")] {
         assert_eq!(server.send(&ara, "PUT work/secret", damaged).status, 400, "{damaged}");
     }
+    let records = server.send(&ara, "GET records/secret", "").body;
     assert!(!server.kill().contains(&ara));
 
     let mut limited = isolated("sh");
@@ -182,12 +167,16 @@ fn work_survives_conflicts_a_reset_a_crash_and_a_full_disk() {
     ]);
     limited.current_dir(home.path()).env("HOME", home.path());
     let server = Server::of(limited);
-    assert_eq!(server.send(&token_of(&home, "1002"), "PUT work/secret", &work(None)).status, 507);
-    assert_eq!(server.send(&ara, "GET work/secret", "").body, work(Some("again")));
+    let bomi = token_of(&home, "1002");
+    assert_eq!(server.send(&bomi, "PUT work/secret", &work(None)).status, 507);
+    assert_eq!(server.send(&bomi, "POST records/secret", &records).status, 507);
+    assert_eq!(server.send(&ara, "GET records/secret", "").body, records);
+    let latest: Value = serde_json::from_str(&work(Some("again"))).unwrap();
+    assert_eq!(server.ask(&ara, "GET work/secret", "")["snapshot"], latest["snapshot"]);
     let wall = server.ask(&staff, "GET staff/wall?lab=secret", "");
     assert_eq!(
-        (&wall["students"][0]["work"]["otherVersions"], &wall["students"][1]["work"]),
-        (&json!(2), &Value::Null)
+        (&wall["students"][0]["work"]["points"], &wall["students"][1]["work"]),
+        (&json!(10), &Value::Null)
     );
 
     home.run(&["grade", "--all", "class", "--out", "mine"]).exits_with(0);
@@ -239,6 +228,7 @@ fn a_link_opens_only_its_own_routes_and_an_exam_only_in_its_time() {
         assert!(page(path).status >= 400, "{path}");
     }
     assert_eq!(server.send(&ara, "PUT work/secret", &work(None)).status, 403);
+    assert_eq!(server.send(&ara, "POST records/secret", "").status, 403);
 
     server.ask(&staff, "POST staff/exam", &schedule("2020-01-01T00:00:00Z", "2999-01-01T00:00:00Z"));
     assert_eq!(
@@ -310,6 +300,10 @@ fn a_workshop_takes_any_name_and_refuses_floods() {
             && server.send(&staff, "GET staff/qr.svg", "").body.starts_with("<svg")
     );
     assert_eq!(server.send(first, "PUT work/secret", &" ".repeat((4 << 20) + 1)).status, 413);
+    assert_eq!(
+        server.send(first, "POST records/secret", &" ".repeat(labkit_work::BYTES_MAX + 1)).status,
+        413
+    );
     assert!((0..5000).any(|_| server.send(first, "GET work/none", "").status == 429));
     server.save(second, &work(None));
     home.run(&SERVE.split(' ').collect::<Vec<_>>()).exits_with(2).err_has(&["another server"]);
@@ -323,6 +317,7 @@ fn a_folder_of_release_0_1_0_is_served_and_a_stamp_is_no_change_of_the_work() {
     let server = Server::start(&home, "");
     assert!(home.read("class/class.json").contains(labkit_stamp::BUILD));
     let pulse = server.ask(&student, "POST pulse", "");
+    assert_eq!(pulse["work"]["secret"], "6322d719863a39bd", "the revision that a released client has stored");
     let mut journal = server.ask(&student, "GET work/secret", "");
     journal["snapshot"]["madeWith"] = json!({"labkit": "99.0.0"});
     assert_eq!(server.save(&student, &journal.to_string())["revision"], pulse["work"]["secret"]);
@@ -335,4 +330,30 @@ fn a_folder_of_release_0_1_0_is_served_and_a_stamp_is_no_change_of_the_work() {
         "{}",
         refusal.body
     );
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn thorough_many_journals_of_tiny_objects_at_once_stay_within_512_mib() {
+    let home = course(false);
+    let server = Server::start(&home, "");
+    let mut journal: Value = serde_json::from_str(&work(None)).unwrap();
+    journal["snapshot"]["steps"] = json!([{"step": "OBJECTS"}]);
+    let journal =
+        journal.to_string().replace(r#""OBJECTS""#, &format!("[{}0]", r#"{"a":0},"#.repeat(490_000)));
+    let join_and_save = || {
+        let welcome = server.ask(&server.token("join"), "POST join", r#"{"name": "Participant"}"#);
+        server.send(welcome["token"].as_str().unwrap(), "PUT work/secret", &journal).status
+    };
+    let statuses: Vec<u16> = std::thread::scope(|scope| {
+        let requests: Vec<_> = (0..24).map(|_| scope.spawn(join_and_save)).collect();
+        requests.into_iter().map(|request| request.join().unwrap()).collect()
+    });
+    assert!(
+        statuses.contains(&200) && statuses.iter().all(|status| [200, 429].contains(status)),
+        "{statuses:?}"
+    );
+    let process = std::fs::read_to_string(format!("/proc/{}/status", server.child.id())).unwrap();
+    let peak_kib = process.split_whitespace().skip_while(|word| *word != "VmHWM:").nth(1).unwrap();
+    assert!(peak_kib.parse::<u64>().unwrap() < 512 << 10, "{peak_kib} KiB");
 }

@@ -20,6 +20,8 @@ mod etcd;
 mod explain;
 mod folded;
 mod grade;
+mod grade_history;
+mod grade_pending;
 mod grade_shards;
 mod home;
 // Other systems do not limit memory, and their file systems refuse some of the names.
@@ -51,5 +53,6 @@ mod semester;
 mod shell;
 mod student_id;
 mod submission_forms;
+mod undo;
 mod up;
 mod usage;

@@ -104,7 +104,8 @@ fn gradescope_gets_results_after_an_error() {
         let results: Value =
             serde_json::from_str(&ran.out).unwrap_or_else(|error| panic!("{words:?}: {error}: {ran:?}"));
         let output = results["output"].as_str().unwrap();
-        assert_eq!(results["score"], 0, "{results:#}");
+        let is_students_fault = ["empty", "broken/kim"].contains(&words[1]);
+        assert_eq!(results["score"].as_u64(), is_students_fault.then_some(0), "{results:#}");
         assert!(
             output.contains(why) && !output.replace("secrets-at-rest", "").contains("secret"),
             "{words:?}: {output}"

@@ -10,7 +10,9 @@ use crate::home::{CommandOutput, Home, is_alive, send_signal, wait_for};
 use crate::live::{built_in, start};
 use crate::running_lab::tiny;
 
-fn end_process(pid: &Value, signal: Signal) {
+const COPIES: [&str; 2] = ["work.jsonl", "work-copy.jsonl"];
+
+pub fn end_process(pid: &Value, signal: Signal) {
     let pid = pid.as_u64().unwrap();
     send_signal(pid, signal);
     wait_for("the process is gone", || !is_alive(pid));
@@ -21,7 +23,7 @@ fn join_lines(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-fn journal(home: &Home, name: &str) -> std::path::PathBuf {
+fn saved_file(home: &Home, name: &str) -> std::path::PathBuf {
     home.path().join(".local/share/labkit/journals/tiny").join(name)
 }
 
@@ -84,7 +86,7 @@ fn a_stopped_lab_restarts_and_can_be_continued() {
     home.run(&["stop"]).exits_with(0);
     home.run(&["start", "./tiny", "--continue"]).exits_with(0);
     check_state_is_kept(&home, &ready);
-    // `--fresh` begins from the start, but keeps the old journal.
+    // `--fresh` begins from the start, but keeps the earlier work.
     end_process(&home.json(&["status"])["pid"], Signal::SIGKILL);
     assert_eq!(home.json(&["start", "./tiny", "--fresh"]).get("resumed"), None);
     home.run(&["restore", "--list"]).exits_with(0).out_has(&["previous-2"]);
@@ -113,7 +115,7 @@ fn a_changed_lab_continues_unless_a_task_is_gone() {
     home.write("tiny/lab.yaml", lab.replace("id: put", "id: other"));
     let pages = ["tiny/README.md", "tiny/README.ko.md"].map(|page| (page, home.read(page)));
     pages.iter().for_each(|(page, text)| drop(home.write(page, text.replace("task put", "task other"))));
-    home.run(&["start", "./tiny"]).exits_with(0).out_has(&["removed or reordered", "previous.json"]);
+    home.run(&["start", "./tiny"]).exits_with(0).out_has(&["removed or reordered", "labkit history"]);
     home.run(&["restore", "previous"]).exits_with(2).err_has(&["removed or reordered"]);
     // Later work on the other version does not hide the earlier work.
     home.json(&["fault", "kill", "etcd1"]);
@@ -125,29 +127,31 @@ fn a_changed_lab_continues_unless_a_task_is_gone() {
 }
 
 #[test]
-fn a_damaged_journal_is_kept_and_reported() {
+fn work_that_is_damaged_in_both_copies_is_kept_and_reported() {
     let home = Home::new();
     let ready = play_first_task(&home);
     end_process(&ready["pid"], Signal::SIGKILL);
-    for name in ["now.json", "before.json"] {
-        fs::write(journal(&home, name), "{\"kept\":").unwrap();
+    for name in COPIES {
+        fs::write(saved_file(&home, name), "{\"about\":").unwrap();
     }
-    home.run(&["start", "./tiny"]).exits_with(0).out_has(&["cannot be read", "damaged.json"]);
-    assert_eq!(fs::read_to_string(journal(&home, "damaged.json")).unwrap(), "{\"kept\":");
+    home.run(&["start", "./tiny"]).exits_with(0).err_has(&["both copies", "damaged"]);
+    assert_eq!(fs::read_to_string(saved_file(&home, "work.jsonl.damaged")).unwrap(), "{\"about\":");
 }
 
 #[test]
-fn a_truncated_journal_falls_back_to_the_previous_version() {
+fn a_cut_file_loses_nothing() {
     let home = Home::new();
     let ready = play_first_task(&home);
-    end_process(&ready["pid"], Signal::SIGKILL);
-    fs::copy(journal(&home, "now.json"), journal(&home, "before.json")).unwrap();
-    fs::write(journal(&home, "now.json"), "").unwrap();
-    home.run(&["start", "./tiny"])
-        .exits_with(0)
-        .out_has(&["where you left off", "the previous one was used"]);
-    assert!(journal(&home, "damaged.json").exists());
-    check_state_is_kept(&home, &ready);
+    for name in COPIES {
+        end_process(&home.json(&["status"])["pid"], Signal::SIGKILL);
+        let content = fs::read(saved_file(&home, name)).unwrap();
+        fs::write(saved_file(&home, name), &content[..content.len() / 3]).unwrap();
+        home.run(&["start", "./tiny"])
+            .exits_with(0)
+            .out_has(&["where you left off"])
+            .err_has(&[name, "no saved work is lost"]);
+        check_state_is_kept(&home, &ready);
+    }
 }
 
 #[test]
@@ -164,9 +168,11 @@ fn an_idle_lab_is_reported() {
     let home = Home::new();
     let ready = play_first_task(&home);
     end_process(&ready["pid"], Signal::SIGTERM);
-    let kept = fs::read_to_string(journal(&home, "now.json")).unwrap();
-    assert!(kept.contains("\"end\":\"signal\""));
-    fs::write(journal(&home, "now.json"), kept.replace("\"end\":\"signal\"", "\"end\":\"idle\"")).unwrap();
+    for name in COPIES {
+        let kept = fs::read_to_string(saved_file(&home, name)).unwrap();
+        assert!(kept.contains("\"end\":\"signal\""));
+        fs::write(saved_file(&home, name), kept.replace("\"end\":\"signal\"", "\"end\":\"idle\"")).unwrap();
+    }
     for words in [&["status"] as &[&str], &[], &["start", "./tiny"]] {
         let CommandOutput { out, err, .. } = home.run(words);
         assert!((out.clone() + &err).contains("after 12 hours of inactivity"), "{words:?}: {out}{err}");
@@ -179,9 +185,9 @@ fn a_write_error_is_reported_and_the_lab_continues() {
     tiny(&home);
     home.json(&["start", "./tiny"]);
     home.json(&["next"]);
-    let folder = journal(&home, "");
+    let folder = saved_file(&home, "");
     let in_the_way = folder.parent().unwrap().join("tiny");
-    // Retried because the lab may be writing a journal at the same time.
+    // Retried because the lab may be saving at the same time.
     wait_for("a file is in the way", || {
         drop(fs::remove_dir_all(&folder));
         fs::write(&in_the_way, "").is_ok()
@@ -313,13 +319,18 @@ fn a_lab_does_not_end_if_a_full_disk_would_lose_work() {
     tiny(&home);
     home.json(&["start", "./tiny"]);
     home.json(&["next"]);
-    let new = journal(&home, "new.json");
-    wait_for("no write is in progress", || std::os::unix::fs::symlink("/dev/full", &new).is_ok());
+    let copy = saved_file(&home, "work-copy.jsonl");
+    let link = saved_file(&home, "link");
+    std::os::unix::fs::symlink("/dev/full", &link).unwrap();
+    let lock = fs::File::create(saved_file(&home, "work.lock")).unwrap();
+    lock.lock().unwrap();
+    fs::rename(link, &copy).unwrap();
+    lock.unlock().unwrap();
     home.run(&["answer", "leader", "nobody"]).exits_with(0).err_has(&["No space left"]);
-    for command in ["stop", "reset"] {
+    for command in ["stop", "reset", "undo"] {
         home.run(&[command]).exits_with(2).err_has(&["the disk is full"]);
     }
-    fs::remove_file(new).unwrap();
+    fs::remove_file(copy).unwrap();
     home.run(&["stop"]).exits_with(0);
     assert_eq!(home.json(&["start", "./tiny", "--continue"])["resumed"]["answers"], 1);
 }

@@ -27,7 +27,7 @@ fn a_failure_of_bubblewrap_has_its_remedy_and_is_not_blamed_on_students() {
         ("bwrap: something else", "To test bubblewrap without labkit"),
         ("", "exit status: 1"),
     ] {
-        let output = grade(message, &[]).exits_with(0).out_has(&["the submission is not at fault"]);
+        let output = grade(message, &[]).exits_with(1).out_has(&["the submission is not at fault"]);
         let output = output.err_has(&[message, remedy, "The students are not at fault"]);
         assert!(!output.err.contains("apt-get install"), "{output:?}");
     }

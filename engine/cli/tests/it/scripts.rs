@@ -112,9 +112,13 @@ fn a_script_over_its_limits_affects_no_other() {
         assert_eq!(row(&grades, student)["points"], 2, "{}", row(&grades, student));
     }
     // A script may take four times the limit in real time.
-    home.write("sleeps/submission.yaml", script(&["sleep 1000"]));
-    let grades = home.json(&["grade", "vault", "sleeps", "--allow-scripts", "--time-limit", "2"]);
-    assert_eq!(row(&grades, "sleeps")["outcome"], "overLimit", "{grades}");
+    home.write("slow/sleeps/submission.yaml", script(&["sleep 1000"]));
+    home.write("slow/spins/submission.yaml", script(&["while :; do :; done"]));
+    let grades =
+        home.json(&["grade", "vault", "slow", "--allow-scripts", "--time-limit", "2", "--jobs", "2"]);
+    for student in ["sleeps", "spins"] {
+        assert_eq!(row(&grades, student)["outcome"], "overLimit", "{grades}");
+    }
 }
 
 #[test]

@@ -88,7 +88,7 @@ fn an_id_is_entered_and_corrected_without_losing_work() {
 
     home.run(&["shell", "./secret", "--student", "kim", "--", "true"])
         .exits_with(0)
-        .err_has(&["keeps its values"]);
+        .err_has(&["keeps its values", "from kin to kim"]);
     assert_eq!(home.json(&["submit", "--out", "mine"])["points"], 10);
     assert_eq!(home.json(&["run", "./secret", "--submission", "mine", "--student", "kim"])["points"], 10);
 
@@ -101,6 +101,20 @@ fn an_id_is_entered_and_corrected_without_losing_work() {
     // A lab outside any course is a course of its own.
     home.write_lab("other", LAB);
     assert_eq!(home.json(&["start", "./other"]).get("student"), None);
+}
+
+#[test]
+fn a_student_who_starts_after_another_one_has_a_history_of_their_own() {
+    let home = home();
+    home.run(&["start", "./secret", "--student", "kim"]).exits_with(0);
+    home.run(&["answer", "number", &number(&home, Some("kim"))]).exits_with(0);
+    home.run(&["stop"]).exits_with(0);
+    home.run(&["start", "./secret", "--student", "lee"]).exits_with(0).err_has(&["work of kim"]);
+    home.run(&["undo"]).exits_with(1);
+    assert_eq!(home.json(&["submit", "--out", "lee"])["points"], 0);
+    home.run(&["stop"]).exits_with(0);
+    home.run(&["start", "./secret", "--student", "kim", "--continue"]).exits_with(0);
+    assert_eq!(home.json(&["check"])["points"], 10);
 }
 
 #[test]

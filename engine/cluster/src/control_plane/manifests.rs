@@ -1,4 +1,6 @@
 //! The manifests of the control plane's static pods. Counterpart: kubeadm's `phases/controlplane`, `phases/etcd`.
+//!
+//! Released work edits these files by line number, so its replay gets the lines that its release had.
 
 use std::net::Ipv4Addr;
 
@@ -8,6 +10,7 @@ use serde_json::{Value, json};
 use super::certificates::list::{KUBERNETES, PKI};
 use super::flag_files::FLAG_FILES;
 use super::{data_directories, kube_proxy};
+use crate::cluster::Inner;
 use crate::layout::{
     self, SystemComponent, control_plane_nodes, has_authorization_mode, pod_range, target_of,
 };
@@ -32,7 +35,9 @@ pub(super) struct ComponentFlags {
 }
 
 /// Returns the flags that a component has at the start.
-pub(super) fn flags(spec: &ClusterSpec, node: &str, program: SystemComponent) -> ComponentFlags {
+pub(super) fn flags(inner: &Inner, node: &str, program: SystemComponent) -> ComponentFlags {
+    let spec = &inner.spec;
+    let is_early_release = inner.world.replays_early_release();
     let index = control_plane_nodes(spec)
         .iter()
         .position(|name| name == node)
@@ -40,8 +45,11 @@ pub(super) fn flags(spec: &ClusterSpec, node: &str, program: SystemComponent) ->
     let address = layout::address(index.unwrap_or_default());
     let file = |name: &str| format!("{PKI}/{name}");
     let kubeconfigs = |name: &str| {
-        ["kubeconfig", "authentication-kubeconfig", "authorization-kubeconfig"]
-            .map(|flag| (flag, format!("{KUBERNETES}/{name}.conf")))
+        let mut flags = vec!["kubeconfig"];
+        if !is_early_release {
+            flags.extend(["authentication-kubeconfig", "authorization-kubeconfig"]);
+        }
+        flags.into_iter().map(|flag| (flag, format!("{KUBERNETES}/{name}.conf"))).collect::<Vec<_>>()
     };
     let set = |pairs: Vec<(&str, String)>| -> Flags {
         pairs.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
@@ -84,8 +92,9 @@ pub(super) fn flags(spec: &ClusterSpec, node: &str, program: SystemComponent) ->
                 ("tls-cert-file", file("apiserver.crt")),
                 ("tls-private-key-file", file("apiserver.key")),
             ];
-            if spec.etcd.as_ref().is_some_and(|etcd| etcd.external.is_none()) {
-                let is_local = target_of(spec, node, SystemComponent::Etcd).is_some();
+            let is_simulated = spec.etcd.as_ref().is_some_and(|etcd| etcd.external.is_none());
+            let is_local = target_of(spec, node, SystemComponent::Etcd).is_some();
+            if is_simulated && (is_local || !is_early_release) {
                 let host = if is_local { Ipv4Addr::LOCALHOST } else { layout::address(0) };
                 connecting.push(("etcd-servers", format!("https://{host}:2379")));
                 connecting.push(("etcd-cafile", file("etcd/ca.crt")));
@@ -120,7 +129,7 @@ pub(super) fn flags(spec: &ClusterSpec, node: &str, program: SystemComponent) ->
         SystemComponent::Scheduler => {
             let own = spec.scheduler.as_ref().map(|spec| &spec.flags);
             let defaults = vec![("leader-elect", "true".to_owned())];
-            let connecting = Vec::from(kubeconfigs("scheduler"));
+            let connecting = kubeconfigs("scheduler");
             ComponentFlags { connecting: set(connecting), own: with_defaults(defaults, own) }
         }
         SystemComponent::KubeProxy => {
@@ -132,8 +141,8 @@ pub(super) fn flags(spec: &ClusterSpec, node: &str, program: SystemComponent) ->
 }
 
 /// Returns the command of a component, sorted by flag as in kubeadm's manifests.
-pub(super) fn command(spec: &ClusterSpec, node: &str, program: SystemComponent) -> Vec<String> {
-    let ComponentFlags { connecting: mut all, own } = flags(spec, node, program);
+pub(super) fn command(inner: &Inner, node: &str, program: SystemComponent) -> Vec<String> {
+    let ComponentFlags { connecting: mut all, own } = flags(inner, node, program);
     all.extend(own);
     for file in &FLAG_FILES {
         if let Some(value) = all.get_mut(file.flag) {
@@ -148,7 +157,7 @@ pub(super) fn command(spec: &ClusterSpec, node: &str, program: SystemComponent) 
 }
 
 /// Returns the manifest of a static pod.
-pub(super) fn manifest(spec: &ClusterSpec, node: &str, program: SystemComponent) -> Value {
+pub(super) fn manifest(inner: &Inner, node: &str, program: SystemComponent) -> Value {
     let name = program.name();
     let directory = |name: &'static str, path: &'static str| (name, path, "DirectoryOrCreate");
     let certificates = directory("k8s-certs", PKI);
@@ -165,7 +174,7 @@ pub(super) fn manifest(spec: &ClusterSpec, node: &str, program: SystemComponent)
         SystemComponent::Scheduler => vec![("kubeconfig", "/etc/kubernetes/scheduler.conf", "FileOrCreate")],
         SystemComponent::ApiServer | SystemComponent::KubeProxy => vec![certificates],
     };
-    let own = flags(spec, node, program).own;
+    let own = flags(inner, node, program).own;
     host_paths.extend(audit_log_directory(&own).map(|path| ("audit-logs", path, "DirectoryOrCreate")));
     let files = FLAG_FILES.iter().filter(|file| own.contains_key(file.flag));
     host_paths.extend(files.map(|file| (file.volume, file.path, "File")));
@@ -181,13 +190,13 @@ pub(super) fn manifest(spec: &ClusterSpec, node: &str, program: SystemComponent)
         SystemComponent::ControllerManager => "200m",
         _ => "100m",
     };
-    json!({
+    let mut manifest = json!({
         "apiVersion": "v1",
         "kind": "Pod",
         "metadata": {"labels": {"component": name, "tier": "control-plane"}, "name": name, "namespace": NAMESPACE},
         "spec": {
             "containers": [{
-                "command": command(spec, node, program),
+                "command": command(inner, node, program),
                 "image": image(program),
                 "imagePullPolicy": "IfNotPresent",
                 "name": name,
@@ -200,7 +209,11 @@ pub(super) fn manifest(spec: &ClusterSpec, node: &str, program: SystemComponent)
             "securityContext": {"seccompProfile": {"type": "RuntimeDefault"}},
             "volumes": volumes,
         },
-    })
+    });
+    if inner.world.replays_early_release() {
+        manifest["spec"].as_object_mut().expect("it was just made").shift_remove("securityContext");
+    }
+    manifest
 }
 
 /// Returns the image of a component.

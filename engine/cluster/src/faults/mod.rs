@@ -17,7 +17,7 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use jiff::SignedDuration;
 use labkit_node::Machine;
-use labkit_sim::{Disk, RuleId};
+use labkit_sim::{Disk, KeepAwake, RuleId};
 use labkit_text::{Text, text};
 use tokio::task::JoinHandle;
 
@@ -130,6 +130,8 @@ pub struct InjectedFault {
     pub at: Duration,
     cluster: Cluster,
     remedy: Remedy,
+    /// Set for faults that hinder heartbeats or renewals without a rule of the network.
+    _keep_awake: Option<KeepAwake>,
 }
 
 /// The action that reverts a fault.
@@ -162,6 +164,7 @@ impl Cluster {
     /// Injects a fault. A role is resolved at this moment.
     pub fn inject<'a>(&'a self, fault: &'a Fault) -> BoxFuture<'a, Result<InjectedFault, FaultError>> {
         Box::pin(async move {
+            self.wake().await;
             let at = self.world().clock().elapsed();
             let (target, remedy) = match fault {
                 Fault::Kill(target) => kill::inject(self, target).await?,
@@ -186,7 +189,9 @@ impl Cluster {
                 Fault::SwapAuthority(name) => certificate::inject_swap(self, name).await?,
                 Fault::WrongNames(name) => certificate::inject_wrong_names(self, name).await?,
             };
-            Ok(InjectedFault { target, at, cluster: self.clone(), remedy })
+            let hinders = matches!(remedy, Remedy::Resume(_) | Remedy::FastDisk(_) | Remedy::FreeDisk(_));
+            let keep_awake = hinders.then(|| self.world().sleep().keep_awake());
+            Ok(InjectedFault { target, at, cluster: self.clone(), remedy, _keep_awake: keep_awake })
         })
     }
 
@@ -290,6 +295,7 @@ impl InjectedFault {
     pub fn heal(self) -> BoxFuture<'static, Result<(), FaultError>> {
         Box::pin(async move {
             let InjectedFault { cluster, mut remedy, .. } = self;
+            cluster.wake().await;
             // A machine that is still shutting down is reset. Waiting for it would never end while the clock is paused.
             if let Remedy::StartAfter(target, shutdown) = &mut remedy
                 && !shutdown.is_finished()

@@ -62,6 +62,10 @@ pub struct ClusterSpec {
     /// The programs that students write in JavaScript, by name. A program runs once it is loaded.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub programs: BTreeMap<String, labkit_programs::ProgramSpec>,
+    /// Whether the cluster sleeps once it has settled; true by default. Set it to false if the lab counts heartbeats or
+    /// Lease renewals in metrics or in the history of etcd.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sleep: Option<bool>,
 }
 
 /// `etcd: {members: 3}`

@@ -8,6 +8,7 @@ mod network;
 mod node_plugins;
 #[cfg(target_os = "linux")]
 mod ports;
+mod sleep;
 
 use std::time::Duration;
 

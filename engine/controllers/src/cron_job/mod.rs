@@ -10,6 +10,7 @@ use labkit_api::ObjectKey;
 use labkit_client::{Change, Store, WorkQueue};
 
 use crate::context::Context;
+use crate::date_shifts::requeue_after_date_shifts;
 use crate::owners::affected_controllers;
 use crate::worker::{for_each_change, run_workers};
 
@@ -29,7 +30,8 @@ pub(crate) async fn run(context: Context) {
         jobs.synced().await;
         run_workers(&controller.queue, workers, |key| controller.reconcile(key)).await
     };
-    futures::join!(own_changes, job_changes, reconciles);
+    let shifts = requeue_after_date_shifts(&controller.context, &controller.cron_jobs, &controller.queue);
+    futures::join!(own_changes, job_changes, reconciles, shifts);
 }
 
 struct CronJobs {

@@ -3,9 +3,8 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use k8s_openapi::api::coordination::v1::Lease;
 use k8s_openapi::api::core::v1::{Node, NodeCondition};
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::{MicroTime, Time};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
 /// The state of a node at the last check.
 #[derive(Debug, Clone, PartialEq)]
@@ -13,7 +12,7 @@ pub(super) struct NodeHealth {
     /// The Ready condition at the last check.
     ready: Option<NodeCondition>,
     /// The last renewal of the node's lease.
-    renewed: Option<MicroTime>,
+    renewed: Option<Timestamp>,
     /// Time at which the controller noticed the last heartbeat. It uses the monotonic clock, because a lab can change
     /// the date.
     probed: Duration,
@@ -61,9 +60,10 @@ pub(super) fn is_ready(node: &Node) -> bool {
     ready(node).is_some_and(|ready| ready.status == "True")
 }
 
+/// `renewed` is the date of the last renewal of the node's lease.
 pub(super) fn check(
     node: &Node,
-    lease: Option<&Lease>,
+    renewed: Option<Timestamp>,
     known: Option<&NodeHealth>,
     at: Moment,
     grace: GracePeriods,
@@ -71,7 +71,6 @@ pub(super) fn check(
     let ready = ready(node);
     let grace = if ready.is_some() { grace.monitor } else { grace.startup };
     let mut health = probe(node, ready, known, at);
-    let renewed = lease.and_then(|lease| lease.spec.as_ref()?.renew_time.clone());
     if renewed.is_some() && renewed > health.renewed {
         health.renewed = renewed;
         health.probed = at.elapsed;
@@ -107,7 +106,7 @@ fn probe(node: &Node, ready: Option<&NodeCondition>, known: Option<&NodeHealth>,
     if heartbeat(known.ready.as_ref()) == heartbeat(ready) {
         return NodeHealth { ready: ready.cloned(), ..known.clone() };
     }
-    NodeHealth { renewed: known.renewed.clone(), ..with_heartbeat(at.elapsed) }
+    NodeHealth { renewed: known.renewed, ..with_heartbeat(at.elapsed) }
 }
 
 fn unknown(node: &Node, now: Timestamp) -> Vec<NodeCondition> {
@@ -162,11 +161,6 @@ mod tests {
         node(json!([{"type": "Ready", "status": "True", "lastHeartbeatTime": heartbeat}]))
     }
 
-    fn lease(renewed: &str) -> Lease {
-        serde_json::from_value(json!({"metadata": {"name": "worker1"}, "spec": {"renewTime": renewed}}))
-            .unwrap()
-    }
-
     #[test]
     fn a_silent_node_becomes_unknown_after_the_grace_period() {
         let node = ready_node("2026-01-01T00:00:00Z");
@@ -185,16 +179,16 @@ mod tests {
     #[test]
     fn a_lease_renewal_or_a_new_status_is_a_heartbeat() {
         let first = check(&ready_node("2026-01-01T00:00:00Z"), None, None, at(0), GRACE);
-        let renewed = lease("2026-01-01T00:00:30.000000Z");
+        let renewed = at(30).date;
         let second =
-            check(&ready_node("2026-01-01T00:00:00Z"), Some(&renewed), Some(&first.health), at(30), GRACE);
+            check(&ready_node("2026-01-01T00:00:00Z"), Some(renewed), Some(&first.health), at(30), GRACE);
         let third =
-            check(&ready_node("2026-01-01T00:00:00Z"), Some(&renewed), Some(&second.health), at(69), GRACE);
+            check(&ready_node("2026-01-01T00:00:00Z"), Some(renewed), Some(&second.health), at(69), GRACE);
         assert_eq!(third.conditions, None);
         let fourth =
-            check(&ready_node("2026-01-01T00:01:10Z"), Some(&renewed), Some(&third.health), at(75), GRACE);
+            check(&ready_node("2026-01-01T00:01:10Z"), Some(renewed), Some(&third.health), at(75), GRACE);
         let fifth =
-            check(&ready_node("2026-01-01T00:01:10Z"), Some(&renewed), Some(&fourth.health), at(110), GRACE);
+            check(&ready_node("2026-01-01T00:01:10Z"), Some(renewed), Some(&fourth.health), at(110), GRACE);
         assert_eq!(fifth.conditions, None);
     }
 

@@ -211,8 +211,11 @@ impl NodeLifecycle {
             startup: config.node_startup_grace_period,
         };
         let lease = self.leases.get(&ObjectKey::new("kube-node-lease", name(node)));
+        let stored = lease.and_then(|lease| Some(lease.spec.as_ref()?.renew_time.as_ref()?.0));
+        let renewals = self.context.client.world().sleep().renewals();
+        let skipped = renewals.last_skipped(&["kube-node-lease/", name(node)].concat());
         let known = self.state().health.get(name(node)).cloned();
-        health::check(node, lease.as_deref(), known.as_ref(), self.moment(), grace)
+        health::check(node, stored.max(skipped), known.as_ref(), self.moment(), grace)
     }
 
     /// Queues the NoExecute taint that matches the node's state, or removes the taints of a ready node.

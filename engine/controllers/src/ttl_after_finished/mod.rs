@@ -9,6 +9,7 @@ use labkit_api::ObjectKey;
 use labkit_client::{DeleteOptions, Store, WorkQueue};
 
 use crate::context::Context;
+use crate::date_shifts::requeue_after_date_shifts;
 use crate::job::conditions::finished;
 use crate::objects::is_being_deleted;
 use crate::worker::{ReconcileError, for_each_change, run_workers};
@@ -26,7 +27,7 @@ pub(crate) async fn run(context: Context) {
         let workers = context.config.concurrent_ttl_after_finished_syncs;
         run_workers(&queue, workers, |key| reconcile(&context, &queue, &store, key)).await
     };
-    futures::join!(changes, reconciles);
+    futures::join!(changes, reconciles, requeue_after_date_shifts(&context, &store, &queue));
 }
 
 /// Returns when a finished job expires. `None` if it is not finished, has no TTL or is being deleted.

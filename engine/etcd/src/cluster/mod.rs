@@ -2,10 +2,12 @@
 //!
 //! - [`inspect`]: the keys and writes of the store, for checks.
 //! - [`shared`]: state that all members share.
+//! - [`sleep`]: writes that are deferred while the world sleeps.
 //! - [`start`]: start and end of a member.
 
 pub(crate) mod inspect;
 pub(crate) mod shared;
+pub(crate) mod sleep;
 pub(crate) mod start;
 
 use std::sync::{Arc, Weak};

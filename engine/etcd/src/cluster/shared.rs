@@ -10,6 +10,7 @@ use rand::RngCore;
 use tokio::sync::mpsc;
 
 use super::inspect::Writes;
+use super::sleep::SleepPolicy;
 use crate::config::EtcdConfig;
 use crate::entry::Node;
 use crate::error::UnknownMember;
@@ -33,6 +34,10 @@ pub(crate) struct Cluster {
     /// Transport to the other members. Set when each member runs in its own process.
     pub peer_transport: Option<Box<dyn PeerTransport>>,
     pub(super) peer_handshake: OnceLock<Box<dyn PeerHandshake>>,
+    /// Without it, this store does not sleep.
+    pub sleep_policy: OnceLock<Arc<dyn SleepPolicy>>,
+    /// The time of the leader's last heartbeat before the latest sleep.
+    pub slept_at: Mutex<Duration>,
 }
 
 /// A member's id and host name. Its links and its disk have the same name.
@@ -68,6 +73,8 @@ impl Cluster {
             writes: Arc::default(),
             peer_transport: None,
             peer_handshake: OnceLock::new(),
+            sleep_policy: OnceLock::new(),
+            slept_at: Mutex::default(),
         }
     }
 

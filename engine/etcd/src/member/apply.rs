@@ -31,6 +31,7 @@ impl State {
             | Command::LeaseGrant { .. }
             | Command::Compact { .. }
             | Command::Alarm(_)
+            | Command::DeferredPut { .. }
             | Command::Publish { .. } => {}
         }
         let grows = match &proposal.command {
@@ -67,6 +68,14 @@ impl State {
                 let response = write.txn_request(txn)?;
                 write.end();
                 Ok(Response::Txn(response))
+            }
+            Command::DeferredPut { gap, mod_revision, put } => {
+                let current = self.store.key_at(&put.key, self.store.revision());
+                if current.is_none_or(|kv| kv.mod_revision != mod_revision) {
+                    return Ok(Response::Done(header));
+                }
+                self.store.skip_revisions(gap);
+                self.execute(Command::Put(put), cause, now)
             }
             Command::Compact { revision } => {
                 self.finish_copy();

@@ -86,6 +86,17 @@ impl Timer {
         self.elapsed += u32::from(due > self.reset_at);
     }
 
+    /// Accounts for skipped heartbeats, the last of which was due at `at`. The member's own last tick was at `ticked_at`.
+    pub fn assume_heartbeat(&mut self, at: Duration, ticked_at: Duration, tick: Duration) {
+        self.reset_at = self.reset_at.max(at);
+        let ticks = ticked_at.saturating_sub(self.reset_at).as_nanos().div_ceil(tick.as_nanos());
+        self.elapsed = u32::try_from(ticks).unwrap_or(self.timeout);
+        for follower in self.followers.values_mut() {
+            follower.answered_at = follower.answered_at.max(at);
+            follower.back_since = Duration::ZERO;
+        }
+    }
+
     pub fn leader(&self) -> Option<u64> {
         self.leader
     }

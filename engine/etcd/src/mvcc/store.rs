@@ -237,6 +237,11 @@ impl Store {
         self.changes.range(start..)
     }
 
+    /// Advances the revision without a change.
+    pub fn skip_revisions(&mut self, count: i64) {
+        self.revision = self.revision.saturating_add(count.max(0));
+    }
+
     /// Starts a write. All its puts and deletions get the same new revision.
     pub fn write(&mut self, cause: Option<RecordId>) -> Write<'_> {
         Write { main: self.revision + 1, sub: 0, cause, store: self }

@@ -45,7 +45,7 @@ pub(super) async fn answer(
             Reply::Accepted
         }
         Call::Append(proposal) => {
-            server::append(member, proposal).await;
+            server::append(cluster, member, proposal).await;
             Reply::Accepted
         }
         Call::ReadIndex => Reply::ReadIndex(server::confirmed_commit_index(member).await),

@@ -21,6 +21,11 @@ pub(crate) async fn send(cluster: &Cluster, leader: &Member) {
     }
 }
 
+/// Whether a member leads, and its heartbeats change nothing.
+pub(crate) fn is_quiet(cluster: &Cluster, member: &Member) -> bool {
+    member.is_elected() && quiet_followers(cluster, member).is_some()
+}
+
 /// Returns the followers of a leader, if each has the whole log, knows that it is committed, and would answer at once.
 fn quiet_followers(cluster: &Cluster, leader: &Member) -> Option<Vec<Arc<Member>>> {
     let network = cluster.world.network();

@@ -200,7 +200,7 @@ pub(crate) async fn submit(cluster: &Arc<Cluster>, member: &Member, mut proposal
     member.wait_transfer_end().await;
     let leader = match member.leader().id {
         Some(leader) if leader != member.id && !member.is_elected() => leader,
-        _ => return append(member, proposal).await,
+        _ => return append(cluster, member, proposal).await,
     };
     if cluster.is_distributed() {
         cluster.ask(member, leader, Call::Append(proposal)).await;
@@ -212,10 +212,16 @@ pub(crate) async fn submit(cluster: &Arc<Cluster>, member: &Member, mut proposal
     let Some(leader) = cluster.running(leader) else { return };
     proposal.cause = Some(sent);
     let at_leader = leader.clone();
-    drop(leader.component.spawn(async move { append(&at_leader, proposal).await }));
+    let cluster = cluster.clone();
+    drop(leader.component.spawn(async move { append(&cluster, &at_leader, proposal).await }));
 }
 
-pub(crate) async fn append(member: &Member, proposal: Proposal) {
+pub(crate) async fn append(cluster: &Cluster, member: &Member, proposal: Proposal) {
+    let deferred = cluster.deferred_proposals();
+    if !deferred.is_empty() {
+        // The trace must show the proposal's entry with its own cause, so the two do not share one.
+        drop(member.raft().client_write_ff(Arc::new(deferred)).await);
+    }
     // The result arrives through the log, at the request that waits for the proposal's id.
     match member.queues.get() {
         None => drop(member.raft().client_write_ff(Arc::new(vec![proposal])).await),

@@ -130,6 +130,10 @@ pub(crate) async fn expire_leases(cluster: Arc<Cluster>, member: Arc<Member>) {
         Server { cluster, member, no_leader_policy: NoLeaderPolicy::WaitForDeadline, auth_info: None };
     loop {
         tokio::time::sleep(EXPIRY_SCAN).await;
+        if server.cluster.is_asleep() {
+            let spare = server.member.locked().lease_timers.time_without_expiry(server.member.now());
+            server.cluster.world.sleep().skip_rounds(EXPIRY_SCAN, spare).await;
+        }
         let now = server.member.now();
         let expired = server.member.locked().lease_timers.take_expired(now);
         for id in expired {

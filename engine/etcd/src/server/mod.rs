@@ -80,6 +80,9 @@ async fn call_over_link(
     no_leader_policy: NoLeaderPolicy,
     credentials: Credentials,
 ) -> Answer {
+    if cluster.sleep_policy.get().is_some_and(|policy| policy.before_request(from, &request)) {
+        cluster.world.sleep().catch_up().await;
+    }
     let network = cluster.world.network();
     let name = cluster.name_of(endpoint);
     let refused = || EtcdError::Refused { member: name.to_string() };

@@ -89,6 +89,7 @@ struct PausableWatch {
     id: Option<u64>,
     /// The request for the events after the last forwarded one.
     request: WatchRequest,
+    _keep_awake: Option<labkit_sim::KeepAwake>,
 }
 
 impl ServerWatchStream {
@@ -134,7 +135,10 @@ impl ServerWatchStream {
                     if request.start_revision == 0 {
                         request.start_revision = header.revision + 1;
                     }
-                    self.watches.insert(watch_id, PausableWatch { id: Some(id), request });
+                    let policy = self.cluster.sleep_policy.get();
+                    let keep_awake = policy.and_then(|policy| policy.before_watch(&self.to, &request));
+                    let watch = PausableWatch { id: Some(id), request, _keep_awake: keep_awake };
+                    self.watches.insert(watch_id, watch);
                 }
             }
             Command::Cancel { watch_id } => {

@@ -15,16 +15,17 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use labkit_lab::report::{Platform, Source};
-use labkit_lab::{Language, Text, student_seed, text};
+use labkit_lab::{GradedSubmission, Language, Text, student_seed, text};
 
 use crate::download::{Download, Upload};
 use crate::gradebook::Rules;
+use crate::history::Terms;
 use crate::roster::{Roster, Student};
 use crate::submission_files::names::readable;
 use crate::variants::Assignment;
 use owner::{Evidence, Owner};
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq)]
 pub struct StudentSubmission {
     /// The student's id on the roster, else the name in the download. It is printable, and unique in the class.
     pub student: String,
@@ -44,11 +45,42 @@ pub struct StudentSubmission {
     pub needs_assigned_variants: bool,
     /// Notes for the report.
     pub(crate) notes: Vec<String>,
-    /// Whether `folder` is the copy that an earlier run has kept, and the lab has changed since.
+    /// Whether `folder` is the copy that an earlier run has kept.
     pub(crate) is_kept: bool,
+    /// The folders of the student or the team, if the work is in the folder of a class.
+    pub(crate) class_folders: Vec<PathBuf>,
+    pub(crate) terms: Terms,
+    pub(crate) separate_upload: Option<Box<SeparateUpload>>,
+}
+
+/// A file that competes with the student's work in the folder of a class.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct SeparateUpload {
+    pub submission: StudentSubmission,
+    /// The share of its points that it keeps after the late penalty.
+    pub share: f64,
 }
 
 impl StudentSubmission {
+    pub(crate) fn is_of_class(&self) -> bool {
+        self.source.as_ref().is_some_and(Source::is_of_class)
+    }
+
+    pub(crate) fn team(&self) -> Option<&str> {
+        self.source.as_ref()?.group.as_deref()
+    }
+
+    /// Returns the source for a stored grade of this submission. In a class, the time is that of the version that counts.
+    pub(crate) fn source_for(&self, stored: &GradedSubmission) -> Option<Source> {
+        let mut source = self.source.clone()?;
+        if source.is_of_class()
+            && let Some(stored) = &stored.source
+        {
+            source.copy_time_from(stored);
+        }
+        Some(source)
+    }
+
     pub(crate) fn assignment(&self) -> Assignment {
         Assignment {
             aliases: self.aliases.clone(),
@@ -161,6 +193,10 @@ impl Class {
             own.into_iter().chain(&upload.submitters).chain(partners.filter(|_| upload.submitters.len() > 1));
         let mut aliases: Vec<String> = members.flat_map(Student::aliases).collect();
         aliases.extend(aliases.is_empty().then(|| name.clone()));
+        let mut terms = Terms::default();
+        if upload.source.is_of_class() {
+            terms.exam_end = upload.source.due.as_ref().and_then(|end| end.parse().ok());
+        }
         let is_plain = upload.source == Source { name: student.clone(), ..Source::default() };
         self.submissions.push(StudentSubmission {
             student,
@@ -173,6 +209,9 @@ impl Class {
             class_ids: Arc::default(),
             needs_assigned_variants: false,
             is_kept: false,
+            class_folders: upload.class_folders,
+            terms,
+            separate_upload: None,
             notes: notes.iter().map(|note| note.for_language(language).to_owned()).collect(),
         });
     }

@@ -87,7 +87,7 @@ fn for_member(upload: &Upload, (_, number): &Member, members: &[Member], roster:
     own
 }
 
-/// Replaces the uploads of each team's members with the latest of them.
+/// Replaces the uploads of each team's members with the latest of them. Their work in the folder of a class is merged.
 pub(super) fn share(candidates: Vec<Candidate>, roster: &Roster) -> Vec<Candidate> {
     let mut teams: BTreeMap<Vec<usize>, Vec<Candidate>> = BTreeMap::new();
     let mut shared = Vec::new();
@@ -105,6 +105,11 @@ pub(super) fn share(candidates: Vec<Candidate>, roster: &Roster) -> Vec<Candidat
             (own.upload.source.platform.is_none(), time, own.upload.sequence, own.download)
         });
         let Some(mut latest) = uploads.pop() else { continue };
+        for Candidate { upload, .. } in uploads.extract_if(.., |other| other.upload.source.is_of_class()) {
+            latest.upload.class_folders.extend(upload.class_folders);
+            latest.upload.beside.push(upload.path.into_os_string());
+            latest.upload.beside.extend(upload.beside);
+        }
         let (new, digests) = (latest.upload.file_name(), |own: &Candidate| {
             Vec::from_iter(own.upload.survey().iter().map(|outline| outline.digest))
         });

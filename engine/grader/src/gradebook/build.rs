@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Zoned;
+use jiff::tz::TimeZone;
 use labkit_lab::report::{Platform, Source};
 use labkit_lab::{GradedSubmission, Outcome, Text, text};
 
@@ -35,7 +36,9 @@ impl Gradebook {
         for row in &mut rows {
             row.total_percent = total_percent(&labs, &row.grades);
         }
-        let mut gradebook = Gradebook { labs, rows, warnings };
+        let time_zone = rules.time_zone.clone().unwrap_or(TimeZone::UTC);
+        let repeat_command = context.repeat_command.clone();
+        let mut gradebook = Gradebook { labs, rows, warnings, time_zone, repeat_command };
         let unused = gradebook.unused_rules(rules).chain(context.sheet.unused_rows(&gradebook.rows));
         let unused: Vec<Text> = unused.collect();
         gradebook.warnings.extend(unused);
@@ -86,6 +89,9 @@ fn rows(labs: &[GradedLab], roster: &Roster) -> Vec<Row> {
             let own = rows.entry(id.clone()).or_insert_with(|| row(unlisted(id, source)));
             own.grades[column].submission =
                 own.grades[column].submission.or(Some(index).filter(|_| !is_absent));
+            if is_absent && graded.has_work() {
+                own.grades[column].uncounted = Some(index);
+            }
             let canvas_id = source.filter(|source| source.platform == Some(Platform::Canvas));
             if own.student.canvas_id.is_empty() {
                 own.student.canvas_id =
@@ -119,7 +125,8 @@ fn mark(
     context: &Context,
 ) -> Marked {
     let (name, none) = (&lab.class.lab, Exception::default());
-    let (column, mut deadlines) = (PlatformColumn::of(lab, roster, rules), Deadlines::new(lab, rules));
+    let (column, mut deadlines) =
+        (PlatformColumn::of(lab, roster, rules), Deadlines::new(name, &lab.class.submissions, rules));
     let earlier = context.previous.iter().flat_map(|previous| previous.grades_of(name));
     let earlier: BTreeMap<&str, (&Grade, u32)> = earlier.collect();
     let submitted = rows.iter().filter(|row| row.grades[index].submission.is_some()).count();
@@ -145,6 +152,7 @@ fn mark(
         let last = earlier
             .and_then(|(earlier, most)| Some(rounded(100.0 * earlier.score? / f64::from(most.max(1)))));
         if let Some((earlier, _)) = earlier {
+            grade.earlier_written = context.sheet.replaced_marks(earlier, &grade.written);
             grade.earlier_percents = earlier.earlier_percents.iter().copied().chain(last).collect();
             let now = grade.score.map(|score| lab.percent(score));
             grade.earlier_percents.retain(|percent| Some(*percent) != now);
@@ -192,7 +200,11 @@ impl Status {
         match outcome {
             Outcome::Graded => Status::Graded,
             Outcome::Refused => Status::Refused,
-            Outcome::OverLimit | Outcome::EngineBug | Outcome::NewerRelease => Status::Pending,
+            Outcome::OverLimit
+            | Outcome::NoSandbox
+            | Outcome::Unreadable
+            | Outcome::EngineBug
+            | Outcome::NewerRelease => Status::Pending,
             Outcome::Absent => Status::Absent,
         }
     }

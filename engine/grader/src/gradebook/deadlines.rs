@@ -5,15 +5,67 @@ use std::collections::BTreeMap;
 
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
-use labkit_lab::report::Platform;
+use labkit_lab::policy::LatePenalty;
+use labkit_lab::report::{Platform, Source, WorkChoice};
 use labkit_lab::{GradedSubmission, Text, text};
 
 use super::rules::{Exception, LabRules, Rules};
-use super::{Grade, GradedLab, rounded};
-use crate::roster::{Receipt, id_key};
+use super::{Grade, rounded};
+use crate::class::StudentSubmission;
+use crate::roster::Receipt;
 use crate::time::WrittenTime;
 
 const MINUTES_PER_DAY: u64 = 24 * 60;
+
+/// Returns the days after a deadline, rounded up. A deadline of 23:59 includes that minute.
+pub fn days_late(due: Timestamp, submitted: Timestamp, late: LatePenalty) -> u32 {
+    let minute = |time: Timestamp| time.as_second().div_euclid(60);
+    let minutes = u64::try_from(minute(submitted) - minute(due)).unwrap_or(0);
+    if minutes <= u64::from(late.grace_minutes) {
+        return 0;
+    }
+    u32::try_from(minutes.div_ceil(MINUTES_PER_DAY)).unwrap_or(u32::MAX)
+}
+
+pub fn penalty_percent(days_late: u32, late: LatePenalty) -> f64 {
+    rounded((f64::from(days_late) * late.percent_per_day).min(late.percent_max.unwrap_or(100.0)))
+}
+
+impl Rules {
+    /// Copies the policy's times and penalty into the terms of the work from the folder of a class.
+    pub(crate) fn set_times(&self, lab: &str, submissions: &mut [StudentSubmission]) {
+        let of_student = |submitted: &StudentSubmission| {
+            self.exception(lab, &submitted.student).filter(|exception| exception.has_times())
+        };
+        let of_teams: BTreeMap<String, &Exception> = submissions
+            .iter()
+            .filter_map(|submitted| Some((submitted.team()?.to_owned(), of_student(submitted)?)))
+            .collect();
+        for submitted in submissions.iter_mut().filter(|submitted| submitted.is_of_class()) {
+            if let Some(exception) =
+                of_student(submitted).or_else(|| of_teams.get(submitted.team()?).copied())
+            {
+                submitted.terms.extension = exception.due.as_ref().map(Zoned::timestamp);
+                submitted.terms.submitted = exception.submitted.as_ref().map(Zoned::timestamp);
+            }
+            submitted.terms.due = self.of(lab).due.as_ref().map(Zoned::timestamp);
+            submitted.terms.late = self.of(lab).late.unwrap_or(self.late);
+        }
+    }
+
+    /// Returns the share of its points that a student's file keeps after the late penalty.
+    pub(crate) fn share_of_upload(&self, lab: &str, student: &str, source: &Source) -> f64 {
+        let graded = GradedSubmission {
+            source: Some(source.clone()),
+            ..GradedSubmission::absent(student, 0, Vec::new())
+        };
+        let no_exception = Exception::default();
+        let exception = self.exception(lab, student).unwrap_or(&no_exception);
+        let mut grade = Grade::default();
+        Deadlines::new(lab, &[], self).set_penalty(&graded, exception, &mut grade);
+        1.0 - grade.penalty_percent / 100.0
+    }
+}
 
 /// The deadlines of one lab.
 pub(super) struct Deadlines<'a> {
@@ -36,13 +88,12 @@ pub(super) struct Deadlines<'a> {
 }
 
 impl<'a> Deadlines<'a> {
-    pub fn new(lab: &'a GradedLab, rules: &'a Rules) -> Deadlines<'a> {
-        let (name, submissions) = (&lab.class.lab, &lab.class.submissions);
+    pub fn new(name: &'a str, submissions: &'a [GradedSubmission], rules: &'a Rules) -> Deadlines<'a> {
         let own = rules.of(name);
         let of_teams = submissions.iter().filter_map(|graded| {
-            let exception = rules.exceptions.get(&(name.clone(), id_key(&graded.student)))?;
+            let exception = rules.exception(name, &graded.student)?;
             let team = graded.source.as_ref()?.group.as_deref()?;
-            (exception.due.is_some() || exception.submitted.is_some()).then_some((team, exception))
+            exception.has_times().then_some((team, exception))
         });
         let mut of_moodle = submissions
             .iter()
@@ -86,6 +137,11 @@ impl<'a> Deadlines<'a> {
     pub fn set_penalty(&mut self, graded: &GradedSubmission, exception: &Exception, grade: &mut Grade) {
         let late = self.own.late.unwrap_or(self.rules.late);
         let source = graded.source.clone().unwrap_or_default();
+        // Work in a class has no time until a version is chosen, and an accepted version is on time.
+        let is_accepted = graded.choice.as_ref().is_some_and(WorkChoice::counts_accepted);
+        if source.is_of_class() && (is_accepted || graded.outcome.is_pending()) {
+            return;
+        }
         let of_team = source.group.as_deref().and_then(|team| self.of_teams.get(team).copied());
         let times =
             of_team.filter(|_| exception.due.is_none() && exception.submitted.is_none()).unwrap_or(exception);
@@ -104,11 +160,7 @@ impl<'a> Deadlines<'a> {
             .and_then(|_| times.submitted.clone().or_else(|| self.read(source.submitted.as_ref()?, graded)));
         let days = if let (Some(due), Some(submitted)) = (&due, submitted) {
             self.with_commit_time += usize::from(source.is_commit_time && times.submitted.is_none());
-            // A deadline of 23:59 includes that minute.
-            let minute = |time: &Zoned| time.timestamp().as_second().div_euclid(60);
-            let minutes = u64::try_from(minute(&submitted) - minute(due)).unwrap_or(0);
-            let days = u32::try_from(minutes.div_ceil(MINUTES_PER_DAY)).unwrap_or(u32::MAX);
-            if minutes > u64::from(late.grace_minutes) { days } else { 0 }
+            days_late(due.timestamp(), submitted.timestamp(), late)
         } else {
             self.without_time += usize::from(due.is_some() && source.platform != Some(Platform::Canvas));
             if source.late
@@ -123,8 +175,7 @@ impl<'a> Deadlines<'a> {
             u32::from(source.late && times.due.is_none())
         };
         grade.days_late = days;
-        grade.penalty_percent =
-            rounded((f64::from(days) * late.percent_per_day).min(late.percent_max.unwrap_or(100.0)));
+        grade.penalty_percent = penalty_percent(days, late);
     }
 
     fn parse(&self, written: &str) -> Option<Zoned> {

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use super::exports::{Export, PLATFORMS};
 use super::{
     AnswerSheet, Change, Grade, Gradebook, KnownLab, LabVersion, LoweredGrade, Marks, Review, Row, Rules,
-    Status,
+    Status, versions,
 };
 use crate::results::write_together;
 use crate::roster::{Enrollment, Roster, Student};
@@ -58,6 +58,9 @@ struct StoredLab {
     version: LabVersion,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     has_grades_of_other_release: bool,
+    /// Whether a grade can change without a new submission: the grader has failed, or the policy chooses among versions.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_provisional_grades: bool,
     #[serde(skip_deserializing)]
     copies: Vec<Finding>,
 }
@@ -82,10 +85,12 @@ impl StoredGradebook {
         })
     }
 
-    /// Whether a lab may have grades that this release has not replayed.
+    /// Whether a lab may have grades that this release has not replayed, or that another replay can change.
     pub fn needs_replay(&self, name: &str) -> bool {
         !self.made_with.is_current()
-            || self.labs.iter().any(|lab| lab.name == name && lab.has_grades_of_other_release)
+            || self.labs.iter().any(|lab| {
+                lab.name == name && (lab.has_grades_of_other_release || lab.has_provisional_grades)
+            })
     }
 
     pub fn version_of(&self, lab: &str) -> Option<&LabVersion> {
@@ -186,6 +191,11 @@ impl Gradebook {
                 .submissions
                 .iter()
                 .any(GradedSubmission::is_from_other_release),
+            has_provisional_grades: lab
+                .class
+                .submissions
+                .iter()
+                .any(|graded| graded.needs_retry() || graded.choice.is_some()),
             copies: lab.class.copies(),
         });
         let (has_policy, students) = (rules.is_from_file, self.rows.clone());
@@ -250,6 +260,8 @@ impl Gradebook {
             {
                 remarks.push(text!("see the warning in the report").in_language(language));
             }
+            let of_versions = lab.unsettled(grade).into_iter().flat_map(versions::notes);
+            remarks.extend(of_versions.map(|note| note.in_language(language)));
             (!remarks.is_empty()).then(|| format!("{}: {}", lab.class.lab, remarks.join(", ")))
         });
         enrollment.into_iter().chain(grades).collect()

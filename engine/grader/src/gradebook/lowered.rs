@@ -39,7 +39,7 @@ impl<'a> LoweredGrade<'a> {
             return None;
         }
         let new = lab.submission(grade)?;
-        if new.outcome == Outcome::NewerRelease {
+        if new.outcome.is_pending() {
             return None;
         }
         Some(LoweredGrade { lab: &lab.class.lab, old: new.lowered_from.as_ref()?, new })

@@ -4,6 +4,7 @@
 //! - [`build`]: computes the grades from the results of the labs. [`deadlines`]: decides what is late, and what is due.
 //! - [`written`]: the sheet in which the instructor grades written answers.
 //! - [`changes`]: compares the grades with those of the previous run. [`review`]: lists what needs a person.
+//! - [`versions`]: lists better work that does not count. [`pending`]: lists the failures of the grader.
 //! - [`lowered`]: lists the grades that an upgrade has lowered.
 //! - [`files`]: the gradebook as CSV and JSON. [`exports`]: the files that platforms import. [`feedback`]: what students
 //!   read. [`platform`]: the grades that a platform already has.
@@ -13,21 +14,24 @@
 
 mod build;
 mod changes;
-mod deadlines;
+pub(crate) mod deadlines;
 mod exports;
 mod feedback;
 mod files;
 mod lowered;
+mod pending;
 mod platform;
 mod review;
 mod rules;
 #[cfg(test)]
 mod tests;
+mod versions;
 mod written;
 
 use std::path::PathBuf;
 
 use jiff::Timestamp;
+use jiff::tz::TimeZone;
 use labkit_lab::{ClassReport, GradedSubmission, Language, Text, text};
 use serde::{Deserialize, Serialize};
 
@@ -36,8 +40,10 @@ use crate::roster::Student;
 pub use changes::{Change, Mark, Marks};
 pub use files::{StoredGradebook, WrittenFiles};
 pub use lowered::LoweredGrade;
+pub use pending::Ungraded;
 pub use review::Review;
 pub use rules::{KnownLab, Rules};
+pub use versions::RepeatCommand;
 pub use written::{AnswerSheet, WrittenMark};
 
 /// The grades of all students for all labs. `labkit grade` builds one in every run, even for a single lab.
@@ -49,6 +55,9 @@ pub struct Gradebook {
     pub rows: Vec<Row>,
     /// Problems that the instructor should look into.
     pub warnings: Vec<Text>,
+    /// For the times in messages.
+    time_zone: TimeZone,
+    repeat_command: Option<RepeatCommand>,
 }
 
 /// What a gradebook depends on besides the results, the roster and the policy.
@@ -60,6 +69,8 @@ pub struct Context {
     pub sheet: AnswerSheet,
     /// Whether the files to import replace the zeros in a platform that labkit has not given.
     pub may_replace_zeros: bool,
+    /// `None` if the run stores no results.
+    pub repeat_command: Option<RepeatCommand>,
 }
 
 /// The results of a lab, from this run and from earlier runs into the same folder.
@@ -108,6 +119,9 @@ pub struct Grade {
     /// Index in the `submissions` of [`GradedLab::class`]. `None` if nothing was submitted.
     #[serde(skip)]
     pub submission: Option<usize>,
+    /// The same index, if the student has sent work of which none counts.
+    #[serde(skip)]
+    pub uncounted: Option<usize>,
     /// The points of the replay.
     pub points: Option<f64>,
     /// Days after the deadline, rounded up.
@@ -126,6 +140,9 @@ pub struct Grade {
     pub lab_digest: Option<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub written: Vec<WrittenMark>,
+    /// The marks for answers that have been replaced. They apply if such an answer counts again.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub earlier_written: Vec<WrittenMark>,
     /// The other scores that earlier runs have given, in percent. They tell labkit's grades in a platform from others.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub earlier_percents: Vec<f64>,
@@ -152,7 +169,7 @@ pub enum Status {
     Absent,
     /// Nothing was submitted, and the deadline has not passed.
     NotDue,
-    /// The submission exceeded a limit or hit a bug, grading was interrupted, a written answer has no points yet, or the
+    /// The grader has failed on the submission, grading was interrupted, a written answer has no points yet, or the
     /// points are out of another maximum.
     Pending,
     /// The instructor has set the points.
@@ -177,6 +194,15 @@ impl Status {
     }
 }
 
+impl Gradebook {
+    /// Returns all work whose grade no override has set, by lab and student.
+    fn unsettled(&self) -> impl Iterator<Item = (&GradedLab, &Row, &GradedSubmission)> {
+        self.labs.iter().enumerate().flat_map(|(index, lab)| {
+            self.rows.iter().filter_map(move |row| Some((lab, row, lab.unsettled(&row.grades[index])?)))
+        })
+    }
+}
+
 impl GradedLab {
     /// Creates a lab with the default weight and no deadline. [`Gradebook::build`] applies the policy.
     pub fn new(class: ClassReport, folder: Option<PathBuf>) -> GradedLab {
@@ -190,6 +216,14 @@ impl GradedLab {
 
     pub fn submission(&self, grade: &Grade) -> Option<&GradedSubmission> {
         grade.submission.map(|index| &self.class.submissions[index])
+    }
+
+    /// Returns a student's work, whether it counts or not, unless an override has set the grade.
+    fn unsettled(&self, grade: &Grade) -> Option<&GradedSubmission> {
+        if matches!(grade.status, Status::Overridden | Status::Excused) {
+            return None;
+        }
+        grade.submission.or(grade.uncounted).map(|index| &self.class.submissions[index])
     }
 
     fn percent(&self, points: f64) -> f64 {

@@ -6,6 +6,7 @@ use labkit_lab::grade::other_version_warning;
 use labkit_lab::{GradedSubmission, Language, Outcome, Text, text};
 use serde::Serialize;
 
+use super::pending::remedy;
 use super::{AnswerSheet, Grade, Gradebook, GradedLab, LoweredGrade, Row, Status};
 use crate::roster::Enrollment;
 use crate::roster::table::parse_number;
@@ -19,6 +20,14 @@ pub struct Review {
     pub students: Vec<String>,
     /// Whether the reason costs points, or keeps a grade from the platform. These come first.
     pub affects_grade: bool,
+    /// The command that the reason refers to.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub command: Option<String>,
+}
+
+impl Review {
+    /// Maximum number of characters that are shown of a reason.
+    pub const REASON_LENGTH_MAX: usize = 500;
 }
 
 impl Gradebook {
@@ -63,8 +72,12 @@ impl Gradebook {
             reason,
             students,
             affects_grade: !is_remark,
+            command: None,
         };
-        found.into_iter().map(review).collect()
+        let mut reviews: Vec<Review> = found.into_iter().map(review).collect();
+        reviews.extend(self.version_reviews(language));
+        reviews.sort_by_key(|review| !review.affects_grade);
+        reviews
     }
 }
 
@@ -83,20 +96,13 @@ fn urgent(
             (None, _) => text!("a written answer needs points in {file}"),
         }
     });
-    let failure = (graded.outcome != Outcome::Graded).then(|| {
-        let (outcome, why) = (
-            graded.outcome.word(language),
-            graded.problems.first().and_then(|problem| problem.lines().next()).unwrap_or_default(),
-        );
-        text!("{outcome}: {why}")
-    });
     let now = grade.score.map(|score| lab.percent(score));
     let best =
         grade.earlier_percents.iter().copied().reduce(f64::max).zip(now).filter(|(best, now)| best > now);
     let fallen = best.map(|(best, now)| text!("the score has fallen from {best}% to {now}%"));
     let lowered = LoweredGrade::of(lab, grade).map(|lowered| lowered.describe(language));
     let reasons = [
-        failure,
+        failure(graded, language),
         unmarked,
         grade.is_penalty_estimated.then(|| text!("Canvas marks the submission as late but reports no time, so the penalty is an estimate; look up the time in SpeedGrader, and add an override with `submitted`")),
         (has_roster && row.student.enrollment == Enrollment::Unlisted).then(|| text!("not on the roster")),
@@ -105,6 +111,21 @@ fn urgent(
         lowered.or(fallen),
     ];
     reasons.into_iter().flatten().map(|reason| reason.in_language(language)).collect()
+}
+
+fn failure(graded: &GradedSubmission, language: Language) -> Option<Text> {
+    let failure = graded.failure()?;
+    let outcome = failure.outcome.word(language);
+    let why = failure.problem;
+    let reason = if graded.outcome == Outcome::Graded {
+        let points = graded.points;
+        let most = graded.points_max;
+        text!("{points}/{most} stays, because another replay has failed ({outcome}): {why}")
+    } else {
+        text!("{outcome}: {why}")
+    };
+    let parts: Vec<Text> = [reason].into_iter().chain(remedy(failure.outcome)).collect();
+    Some(Text::joined(&parts, ". "))
 }
 
 fn in_platform(grade: &Grade) -> Option<Text> {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use jiff::tz::TimeZone;
-use jiff::{SignedDuration, Timestamp, Zoned};
+use jiff::{Timestamp, Zoned};
 use labkit_lab::policy::{LatePenalty, Override};
 use labkit_lab::{Diagnostic, LabFolder, PolicyFile, Text, did_you_mean, text};
 
@@ -76,6 +76,12 @@ pub(super) struct Exception {
     pub reason: Option<String>,
 }
 
+impl Exception {
+    pub fn has_times(&self) -> bool {
+        self.due.is_some() || self.submitted.is_some()
+    }
+}
+
 /// Collects the problems of a policy.
 struct Validator<'a> {
     file: &'a PolicyFile,
@@ -95,21 +101,18 @@ impl Rules {
         self.labs.get(lab).unwrap_or(&self.of_other_labs)
     }
 
-    pub(crate) fn has_teams(&self, lab: &str) -> bool {
-        self.of(lab).has_teams
+    pub(super) fn exception(&self, lab: &str, student: &str) -> Option<&Exception> {
+        self.exceptions.get(&(lab.to_owned(), id_key(student)))
     }
 
-    /// Returns the last moment at which a student's work is on time.
-    pub fn deadline(&self, lab: &str, student: &str) -> Option<Timestamp> {
-        let own = self
-            .exceptions
-            .get(&(lab.to_owned(), id_key(student)))
-            .and_then(|exception| exception.due.as_ref());
-        let grace = self.of(lab).late.unwrap_or(self.late).grace_minutes;
-        own.or(self.of(lab).due.as_ref())?
-            .timestamp()
-            .checked_add(SignedDuration::from_mins(i64::from(grace) + 1))
-            .ok()
+    /// Whether an override decides a grade, whatever the replay earns.
+    pub(crate) fn settles(&self, lab: &str, student: &str) -> bool {
+        self.exception(lab, student)
+            .is_some_and(|exception| exception.is_excused || exception.points.is_some())
+    }
+
+    pub(crate) fn has_teams(&self, lab: &str) -> bool {
+        self.of(lab).has_teams
     }
 
     /// Whether an override gives a student points for a lab.

@@ -37,6 +37,12 @@ impl WrittenMark {
     }
 }
 
+impl Grade {
+    fn all_marks(&self) -> impl Iterator<Item = &WrittenMark> {
+        self.written.iter().chain(&self.earlier_written)
+    }
+}
+
 impl AnswerSheet {
     pub const FILE: &str = "written-answers.csv";
 
@@ -94,12 +100,26 @@ impl AnswerSheet {
         let marks = answers.map(|(question, answer)| {
             // The letter keeps a spreadsheet from reading the key as a number.
             let key = format!("k{:016x}", fnv1a(format!("{lab}\0{question}\0{}", answer.text).as_bytes()));
-            let stored = earlier.into_iter().flat_map(|grade| &grade.written).find(|mark| mark.key == key);
+            let stored = earlier.into_iter().flat_map(Grade::all_marks).find(|mark| mark.key == key);
             let stored = stored.map(|mark| (mark.points, mark.comment.clone()));
             let (points, comment) = self.0.get(&key).cloned().or(stored).unwrap_or_default();
             WrittenMark { question: question.clone(), key, points, points_max: answer.points_max, comment }
         });
         marks.collect()
+    }
+
+    /// Returns the marks for a student's answers that no longer count.
+    pub(super) fn replaced_marks(&self, earlier: &Grade, current: &[WrittenMark]) -> Vec<WrittenMark> {
+        let mut marks: Vec<WrittenMark> = earlier.all_marks().cloned().collect();
+        marks.retain(|mark| current.iter().all(|other| other.key != mark.key));
+        for mark in &mut marks {
+            if let Some((points, comment)) = self.0.get(&mark.key) {
+                mark.points = *points;
+                mark.comment.clone_from(comment);
+            }
+        }
+        marks.retain(|mark| mark.points.is_some() || !mark.comment.is_empty());
+        marks
     }
 
     /// Warns if rows with points belong to no answer.

@@ -105,7 +105,8 @@ impl Page<'_> {
             json!({
                 "lab": lab.map(|lab| self.localize(&lab.class.title)),
                 "students": review.students.iter().map(|id| &rows[id]).collect::<Vec<_>>(),
-                "reason": students::shortened(&review.reason.replace('`', "")),
+                "reason": students::shortened_to(&review.reason.replace('`', ""), Review::REASON_LENGTH_MAX),
+                "command": review.command,
                 "affectsGrade": review.affects_grade,
             })
         };

@@ -45,6 +45,7 @@ impl Page<'_> {
             "title": self.localize(&class.title),
             "pointsMax": points_max,
             "submitted": self.gradebook.rows.iter().filter(|row| row.grades[index].submission.is_some()).count(),
+            "hasScores": !scores.is_empty(),
             "meanPercent": percent(scores.iter().sum(), scores.len() as f64 * f64::from(points_max)),
             "flagged": self.flagged(index).len(),
             "distribution": distribution(scores, points_max),

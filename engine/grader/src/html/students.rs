@@ -155,8 +155,12 @@ fn effort(work: &Work) -> (u64, u64) {
     (hints, work.tries.values().map(|tries| u64::from(tries.count)).sum())
 }
 
-pub(super) fn shortened(text: &str) -> String {
-    match text.char_indices().nth(EXPLANATION_MAX) {
+fn shortened(text: &str) -> String {
+    shortened_to(text, EXPLANATION_MAX)
+}
+
+pub(super) fn shortened_to(text: &str, length_max: usize) -> String {
+    match text.char_indices().nth(length_max) {
         Some((end, _)) => format!("{}…", &text[..end]),
         None => text.to_owned(),
     }

@@ -17,7 +17,7 @@ use crate::submission_files::file_tree::FileTree;
 const ENTRIES_MAX: usize = 10_000;
 /// Maximum size of all files of a folder that are read for its digest, in bytes.
 const READ_MAX: u64 = 64 << 20;
-/// Maximum size of a file that a submission can use, in bytes. For larger files the digest contains only the size.
+/// For a larger file in a folder, the digest contains only its size. In bytes.
 const FILE_MAX: u64 = 1 << 20;
 /// Files that operating systems create when a folder is opened.
 const SYSTEM_FILES: [&str; 3] = [".DS_Store", "Thumbs.db", "desktop.ini"];
@@ -45,6 +45,17 @@ pub fn digests<'a>(
         Some((path.to_owned(), all))
     });
     digests.collect()
+}
+
+/// Whether this user lacks the permission to read a part of a submission.
+pub fn is_forbidden(submission: &Path, beside: &[OsString]) -> bool {
+    let open = |path: &Path, metadata: &fs::Metadata| {
+        if metadata.is_file() { File::open(path).map(drop) } else { Ok(()) }
+    };
+    let mut paths = beside.iter().map(|name| submission.with_file_name(name)).chain([submission.to_owned()]);
+    paths.any(|path| {
+        visit_all(&path, open).is_err_and(|error| error.kind() == io::ErrorKind::PermissionDenied)
+    })
 }
 
 /// Returns the path of the submission itself, or of the archive that contains it: `class.zip` for `class.zip/kim`.

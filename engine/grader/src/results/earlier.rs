@@ -11,7 +11,8 @@ use labkit_lab::{ClassReport, GradedSubmission, Outcome, student_seed, text};
 
 use super::{MadeWith, Results, StoredReport, read_json, upgrade};
 use crate::class::StudentSubmission;
-use crate::gradebook::GradedLab;
+use crate::gradebook::{GradedLab, Rules};
+use crate::history::Terms;
 use crate::roster::{Roster, Student};
 
 /// What [`Results::merge`] has done.
@@ -43,53 +44,46 @@ impl Results {
         read_json(&self.folder().join("summary.json"))
     }
 
-    /// Returns the kept submissions that were graded with another version of the lab or of labkit, apart from the students
-    /// in `class`. One that was graded with other options is left as it is.
+    /// Returns the kept submissions that must be graded again, apart from those of the students in `class`: the lab, labkit
+    /// or the terms have changed, or the grader has failed on them. One that was graded with other options is left as it is.
     pub fn outdated(
         &mut self,
         class: &ClassReport,
         roster: &Roster,
-        needs_assigned_variants: bool,
+        rules: &Rules,
     ) -> io::Result<Vec<StudentSubmission>> {
-        let graded = class.submissions.iter().filter(|graded| graded.outcome != Outcome::Absent);
+        let graded = class.submissions.iter().filter(|graded| graded.has_work());
         let fresh = graded.map(|graded| &graded.student).chain(&class.not_reached);
-        let mut stored: Vec<StoredReport> = self
-            .stored_reports(fresh.map(String::as_str))?
-            .filter(|stored| {
-                stored.made_with.lab_digest != self.made_with.lab_digest
-                    || !stored.made_with.release.is_current()
-            })
-            .collect();
-        let options = |made_with: &MadeWith| (made_with.scripts, made_with.replay_only);
-        stored.retain(|stored| {
-            options(&stored.made_with) == options(&self.made_with)
-                && self.kept_path(&stored.graded.student).is_file()
-        });
-        let others = self
-            .earlier_summary()
-            .into_iter()
-            .flat_map(|summary| summary.submissions)
-            .map(|graded| graded.student);
+        let earlier = self.earlier_summary().into_iter().flat_map(|summary| summary.submissions);
+        let listed = roster.students().iter().flat_map(Student::aliases);
         let class_ids: Arc<BTreeSet<String>> =
-            Arc::new(roster.students().iter().flat_map(Student::aliases).chain(others).collect());
-        let submission = |StoredReport { submission_digest, aliases, graded, .. }| {
-            let folder = std::path::absolute(self.kept_path(&graded.student)).ok()?;
-            self.digests.extend(submission_digest.map(|digest| (folder.clone(), digest)));
-            Some(StudentSubmission {
-                is_on_roster: roster.by_id(&graded.student).is_some(),
-                seed: student_seed(&self.made_with.lab, aliases.as_ref()?.first()?),
-                notes: if graded.outcome == Outcome::Graded { graded.problems } else { Vec::new() },
-                student: graded.student,
-                source: graded.source,
-                folder,
-                beside: Vec::new(),
-                aliases: aliases?,
-                class_ids: Arc::clone(&class_ids),
-                needs_assigned_variants,
-                is_kept: true,
-            })
-        };
-        Ok(stored.into_iter().filter_map(submission).collect())
+            Arc::new(listed.chain(earlier.map(|graded| graded.student)).collect());
+        let options = |made_with: &MadeWith| (made_with.scripts, made_with.replay_only);
+        let mut submissions = Vec::new();
+        let mut reports = Vec::new();
+        for stored in self.stored_reports(fresh.map(String::as_str))? {
+            let Some((stored, copy)) = self.latest_copy(stored) else { continue };
+            if options(&stored.made_with) == options(&self.made_with)
+                && let Some(submitted) = kept_submission(&stored, &copy, roster, rules)
+            {
+                submissions.push(StudentSubmission { class_ids: Arc::clone(&class_ids), ..submitted });
+                reports.push(stored);
+            }
+        }
+        self.set_terms(&mut submissions, rules)?;
+        let mut outdated = Vec::new();
+        for (submitted, stored) in submissions.into_iter().zip(reports) {
+            let has_changed = stored.made_with.lab_digest != self.made_with.lab_digest
+                || !stored.made_with.release.is_current()
+                || stored.terms != submitted.terms;
+            let needs_retry = stored.graded.needs_retry() && !rules.settles(&class.lab, &submitted.student);
+            if has_changed || needs_retry {
+                self.digests
+                    .extend(stored.submission_digest.map(|digest| (submitted.folder.clone(), digest)));
+                outdated.push(submitted);
+            }
+        }
+        Ok(outdated)
     }
 
     /// Reads the lab's reports one by one, except for those of some students.
@@ -114,7 +108,7 @@ impl Results {
         submissions: &[StudentSubmission],
         roster: &Roster,
     ) -> io::Result<Merge> {
-        let graded = class.submissions.iter().filter(|graded| graded.outcome != Outcome::Absent);
+        let graded = class.submissions.iter().filter(|graded| graded.has_work());
         let graded: BTreeSet<String> = graded.map(|graded| graded.student.clone()).collect();
 
         let current = submissions.iter().filter(|submitted| graded.contains(submitted.student.as_str()));
@@ -130,6 +124,15 @@ impl Results {
             // Reports of older versions have no source.
             let successor =
                 successor.or_else(|| unnumbered().filter(|_| stored.aliases.is_none()).map(|(_, own)| own));
+            // A grade stays under the former id until the grader succeeds under the new one.
+            let is_pending = |successor: &StudentSubmission| {
+                class
+                    .submissions
+                    .iter()
+                    .any(|new| new.student == successor.student && new.outcome.is_pending())
+            };
+            let successor = successor
+                .filter(|successor| stored.graded.outcome != Outcome::Graded || !is_pending(successor));
             match successor.filter(|own| self.is_same_submission(&stored, own)) {
                 _ if graded.contains(student.as_str()) => {}
                 Some(own) => {
@@ -166,6 +169,9 @@ impl Results {
             roster.receipt_of(source).inspect(|receipt| receipt.complete(source));
         }
         self.update_source(&mut graded, source)?;
+        if let Some(waiting) = self.waiting_report(&graded.student) {
+            graded.failed_replay = waiting.graded.failure();
+        }
         Ok(self.marked(graded, &made_with))
     }
 
@@ -183,6 +189,7 @@ impl Results {
     }
 
     fn remove_reports(&self, student: &str) -> io::Result<()> {
+        self.remove_waiting(student)?;
         let paths = ["json", "md", "results.json"].map(|ending| self.report(student, ending));
         paths
             .into_iter()
@@ -192,13 +199,43 @@ impl Results {
     }
 }
 
+/// Describes the copy of a submission. Returns `None` for a report of the first releases, which lacks the student's ids.
+fn kept_submission(
+    stored: &StoredReport,
+    copy: &Path,
+    roster: &Roster,
+    rules: &Rules,
+) -> Option<StudentSubmission> {
+    let graded = &stored.graded;
+    let lab = &stored.made_with.lab;
+    let aliases = stored.aliases.clone()?;
+    Some(StudentSubmission {
+        student: graded.student.clone(),
+        is_on_roster: roster.by_id(&graded.student).is_some(),
+        source: graded.source.clone(),
+        folder: std::path::absolute(copy).ok()?,
+        beside: Vec::new(),
+        seed: student_seed(lab, aliases.first()?),
+        aliases,
+        class_ids: Arc::default(),
+        needs_assigned_variants: rules.requires_assigned_variants(lab),
+        notes: if graded.outcome == Outcome::Graded { graded.problems.clone() } else { Vec::new() },
+        is_kept: true,
+        class_folders: Vec::new(),
+        terms: Terms { exam_end: stored.terms.exam_end, accepted: stored.terms.accepted, ..Terms::default() },
+        separate_upload: None,
+    })
+}
+
 /// Gives submissions without a time or a deadline those that an earlier run has found. New work cannot be older.
+/// This does not hold between a class server and a file, which may have been submitted while the server was down.
 pub(super) fn keep_times(submissions: &mut [StudentSubmission], earlier: &[GradedSubmission]) {
     let known: BTreeMap<&str, &Source> = earlier
         .iter()
         .filter_map(|graded| Some((graded.student.as_str(), graded.source.as_ref()?)))
+        .filter(|(_, source)| !source.is_of_class())
         .collect();
-    for own in submissions {
+    for own in submissions.iter_mut().filter(|submitted| !submitted.is_of_class()) {
         let Some(known) = known.get(own.student.as_str()).filter(|known| known.submitted.is_some()) else {
             continue;
         };

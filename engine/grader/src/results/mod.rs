@@ -5,11 +5,14 @@
 //! - [`content`]: detects whether a submission has changed since it was graded.
 //! - [`earlier`]: keeps the grades of students who are not part of this run, and finds those of an earlier lab.
 //! - [`upgrade`]: marks the grades of another release, and remembers those that this one has lowered.
+//! - [`waiting`]: keeps a grade if the grader fails. [`uploads`]: keeps the separate files of a class's students.
 
-mod content;
+pub(crate) mod content;
 mod earlier;
 mod lab_folder;
 mod upgrade;
+mod uploads;
+mod waiting;
 
 use std::collections::BTreeMap;
 use std::fs::{self, Permissions};
@@ -17,9 +20,9 @@ use std::io::{self, Write};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
-use labkit_lab::report::{Platform, Source, Visibility};
+use labkit_lab::report::{Source, Visibility};
 use labkit_lab::{
-    ClassReport, GradedSubmission, LabFolder, Language, Outcome, Release, Report, Text, starting_seed, text,
+    ClassReport, GradedSubmission, LabFolder, Language, Release, Report, Text, starting_seed, text,
 };
 use labkit_sim::seed::fnv1a;
 use serde::de::DeserializeOwned;
@@ -27,9 +30,11 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tempfile::TempPath;
 
+use crate::acceptance;
 use crate::class::{StudentSubmission, add_class_ids};
+use crate::gradebook::Rules;
+use crate::history::Terms;
 use crate::kept::Kept;
-use crate::submission_files::sources::student_programs;
 use crate::variants::Claim;
 pub use earlier::Merge;
 use earlier::origin;
@@ -66,8 +71,6 @@ pub struct Results {
     lab_folder: ResultsFolder,
     options: ResultsOptions,
     made_with: MadeWith,
-    /// Whether a submission may have been refused only because there was no sandbox for its program.
-    has_programs: bool,
     /// Digests of the submissions before grading, by path.
     digests: BTreeMap<PathBuf, String>,
 }
@@ -109,6 +112,8 @@ struct ReportToWrite<'a> {
     aliases: &'a [String],
     #[serde(skip_serializing_if = "Option::is_none")]
     claim: Option<&'a Claim>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    terms: Option<&'a Terms>,
     /// JavaScript and jq round integers above 2^53.
     seed_text: String,
     graded: &'a GradedSubmission,
@@ -130,6 +135,8 @@ struct StoredReport {
     aliases: Option<Vec<String>>,
     #[serde(default)]
     claim: Option<Claim>,
+    #[serde(default)]
+    terms: Terms,
     graded: GradedSubmission,
 }
 
@@ -146,7 +153,9 @@ pub enum EarlierGrade {
     OtherRelease,
     /// The lab or the options have changed.
     InputsChanged,
-    /// The submission exceeded its limits or hit a bug. It may succeed this time.
+    /// Another version of the work may count now.
+    TermsChanged,
+    /// The grader has failed on the submission. It may succeed this time.
     NotGraded,
 }
 
@@ -156,6 +165,7 @@ impl Results {
         out: &Path,
         lab: &LabFolder,
         submissions: &mut [StudentSubmission],
+        rules: &Rules,
         options: ResultsOptions,
     ) -> io::Result<Results> {
         let lab_folder = ResultsFolder::find(out, lab.name(), options.is_of_course)?;
@@ -170,14 +180,33 @@ impl Results {
         };
         let digests =
             content::digests(submissions.iter().map(|own| (own.folder.as_path(), own.beside.as_slice())));
-        let has_programs = !student_programs(lab).is_empty();
-        let results = Results { lab_folder, options, made_with, has_programs, digests };
+        let results = Results { lab_folder, options, made_with, digests };
         results.separate_namesakes(submissions);
         // A straggler's classmates are in the summary of the earlier runs.
         let earlier = results.earlier_summary().map(|summary| summary.submissions).unwrap_or_default();
         earlier::keep_times(submissions, &earlier);
         add_class_ids(submissions, earlier.into_iter().map(|graded| graded.student));
+        results.set_terms(submissions, rules)?;
         Ok(results)
+    }
+
+    /// Gives each submission the times of the policy, the accepted version and the separate file that apply to it.
+    fn set_terms(&self, submissions: &mut [StudentSubmission], rules: &Rules) -> io::Result<()> {
+        let lab = &self.made_with.lab;
+        rules.set_times(lab, submissions);
+        for submitted in submissions {
+            if !submitted.is_of_class() {
+                let file = acceptance::path_in_results(self.folder(), &submitted.student);
+                submitted.terms.accepted = acceptance::read(&file)?;
+                continue;
+            }
+            for folder in &submitted.class_folders {
+                let accepted = acceptance::read(&acceptance::path_in_class(folder, lab))?;
+                submitted.terms.accepted = submitted.terms.accepted.or(accepted);
+            }
+            self.attach_upload(submitted, rules)?;
+        }
+        Ok(())
     }
 
     /// The folder with the lab's summary and its `reports/`.
@@ -203,17 +232,18 @@ impl Results {
         graded: &mut GradedSubmission,
         reports: &Reports<'_>,
     ) -> io::Result<()> {
-        let Reports { report, claim, picture, kept } = *reports;
+        let zip = reports.kept.map(Kept::zip);
         let stored: Option<StoredReport> = read_json(&self.report(&graded.student, "json"));
         if let Some(stored) = &stored {
-            if self.keeps_grade(stored, submitted, graded.outcome) {
+            if self.keeps_grade(stored, submitted, graded) {
+                let json = self.report_json(submitted, graded, reports, None);
                 *graded = self.keep_grade(stored, submitted, graded)?;
+                self.store_waiting(submitted, &json, zip.as_deref())?;
                 return self.write_gradescope(graded);
             }
             self.back_up(&stored.graded, graded.outcome)?;
             graded.lowered_from = self.compare(stored, submitted, graded);
         }
-        let zip = kept.map(Kept::zip);
         let digest = zip.as_ref().map(|zip| format!("{:016x}", fnv1a(zip)));
         let time =
             |graded: &GradedSubmission| graded.source.as_ref().and_then(|source| source.submitted.clone());
@@ -221,39 +251,51 @@ impl Results {
             let same_time = stored.filter(|stored| time(&stored.graded) == Some(now));
             same_time.and_then(|stored| stored.timed_digest).or(digest.clone())
         });
-        // The class server keeps the time while only the lab's clock advances.
-        let is_of_class =
-            graded.source.as_ref().is_some_and(|source| source.platform == Some(Platform::Class));
-        if timed_digest.is_some() && timed_digest != digest && !is_of_class {
+        // In a class, the time is that of one version, and the history can grow after it.
+        if timed_digest.is_some() && timed_digest != digest && !submitted.is_of_class() {
             graded.warnings.push(no_newer_time());
         }
-        let graded = &*graded;
+        let student = &graded.student;
+        self.write_gradescope(graded)?;
+        self.replace(&picture_path(self.folder(), student), reports.picture.map(str::as_bytes))?;
+        let kept_path = std::path::absolute(self.kept_path(student))?;
+        if submitted.folder != kept_path {
+            self.replace(&kept_path, zip.as_deref())?;
+        }
+        self.write(&self.report(student, "md"), graded.to_markdown(reports.report, self.options.language))?;
+        // Written last, because `--resume` takes this file as proof that all reports exist.
+        self.write(
+            &self.report(student, "json"),
+            self.report_json(submitted, graded, reports, timed_digest),
+        )?;
+        self.remove_waiting(student)
+    }
+
+    fn report_json(
+        &self,
+        submitted: &StudentSubmission,
+        graded: &GradedSubmission,
+        reports: &Reports<'_>,
+        timed_digest: Option<String>,
+    ) -> String {
         let written = ReportToWrite {
             made_with: &self.made_with,
             submission_digest: self.digests.get(&submitted.folder),
             timed_digest,
             aliases: &submitted.aliases,
-            claim,
+            claim: reports.claim,
+            terms: (submitted.terms != Terms::default()).then_some(&submitted.terms),
             seed_text: graded.seed.to_string(),
             graded,
-            report,
+            report: reports.report,
         };
-        let json = serde_json::to_string(&written).expect("a report is plain data") + "\n";
-        self.write_gradescope(graded)?;
-        self.replace(&picture_path(self.folder(), &graded.student), picture.map(str::as_bytes))?;
-        if !submitted.is_kept {
-            self.replace(&self.kept_path(&graded.student), zip.as_deref())?;
-        }
-        let language = self.options.language;
-        self.write(&self.report(&graded.student, "md"), graded.to_markdown(report, language))?;
-        // Written last, because `--resume` takes this file as proof that all reports exist.
-        self.write(&self.report(&graded.student, "json"), &json)
+        serde_json::to_string(&written).expect("a report is plain data") + "\n"
     }
 
     /// Looks up the grade of an earlier run.
     pub(crate) fn earlier_grade(&self, submitted: &StudentSubmission) -> EarlierGrade {
         let path = self.report(&submitted.student, "json");
-        let Some(StoredReport { made_with, submission_digest, aliases, claim, mut graded, .. }) =
+        let Some(StoredReport { made_with, submission_digest, aliases, claim, terms, mut graded, .. }) =
             read_json(&path)
         else {
             return EarlierGrade::Missing;
@@ -279,14 +321,15 @@ impl Results {
         if made_with != self.made_with || !is_same_student || !has_same_variants {
             return EarlierGrade::InputsChanged;
         }
-        if graded.outcome != Outcome::Graded && (graded.outcome != Outcome::Refused || self.has_programs) {
+        if terms != submitted.terms {
+            return EarlierGrade::TermsChanged;
+        }
+        if graded.needs_retry() || self.waiting_report(&graded.student).is_some() {
             return EarlierGrade::NotGraded;
         }
+        let source = submitted.source_for(&graded);
         // The earlier run may have been without the Gradescope format.
-        match self
-            .write_gradescope(&graded)
-            .and_then(|()| self.update_source(&mut graded, submitted.source.clone()))
-        {
+        match self.write_gradescope(&graded).and_then(|()| self.update_source(&mut graded, source)) {
             Ok(()) => EarlierGrade::Valid(Box::new(graded)),
             Err(_) => EarlierGrade::Missing,
         }

@@ -51,33 +51,6 @@ pub(super) fn mark(graded: &mut GradedSubmission) {
 }
 
 impl Results {
-    /// Whether a stored grade stays because the same work, which was valid then, cannot be replayed now.
-    pub(super) fn keeps_grade(
-        &self,
-        stored: &StoredReport,
-        submitted: &StudentSubmission,
-        outcome: Outcome,
-    ) -> bool {
-        if stored.graded.outcome != Outcome::Graded || outcome == Outcome::Graded {
-            return false;
-        }
-        submitted.is_kept || (stored.graded.is_from_other_release() && !self.has_changed(stored, submitted))
-    }
-
-    /// Returns the stored grade with its marks, and with the reason why the new replay has failed.
-    pub(super) fn keep_grade(
-        &self,
-        stored: &StoredReport,
-        submitted: &StudentSubmission,
-        failed: &GradedSubmission,
-    ) -> io::Result<GradedSubmission> {
-        let mut graded = stored.graded.clone();
-        self.update_source(&mut graded, submitted.source.clone())?;
-        graded.problems.extend(failed.problems.last().cloned());
-        graded.failed_replay = Some(failed.outcome);
-        Ok(self.marked(graded, &stored.made_with))
-    }
-
     /// Copies a student's reports and submission to [`REPLACED`], if they have a grade and their successor has none.
     pub(super) fn back_up(&self, stored: &GradedSubmission, successor: Outcome) -> io::Result<()> {
         if stored.outcome != Outcome::Graded || successor == Outcome::Graded {
@@ -106,11 +79,11 @@ impl Results {
     }
 
     /// Whether the submission is known to differ from the one in the report.
-    fn has_changed(&self, stored: &StoredReport, submitted: &StudentSubmission) -> bool {
-        stored
-            .submission_digest
-            .as_ref()
-            .is_some_and(|digest| self.digests.get(&submitted.folder) != Some(digest))
+    pub(super) fn has_changed(&self, stored: &StoredReport, submitted: &StudentSubmission) -> bool {
+        let Some(before) = &stored.submission_digest else { return false };
+        let Some(now) = self.digests.get(&submitted.folder) else { return true };
+        // The digest of release 0.1.0 covers only the first of a student's files in the folder of a class.
+        if submitted.is_of_class() { !now.starts_with(before) } else { now != before }
     }
 
     /// Compares a grade with the one that is stored under the student's former id, and updates its report.

@@ -59,16 +59,21 @@ const LABKIT: &str = "/opt/labkit/labkit";
 /// Exit codes of [`RUN_SCRIPT`] if the script could not be started.
 const NO_FOLDER: i32 = 90;
 const NO_LAB: i32 = 91;
+/// Exit code of [`RUN_SCRIPT`] if the script has received SIGXCPU.
+const NO_CPU_TIME: i32 = 93;
+/// Exit code of bubblewrap if it cannot set up the sandbox.
+const NO_SANDBOX: i32 = 1;
 
 /// The shell script that runs in the sandbox. It starts the lab, runs the submission's script, and prints the resulting
 /// submission on stdout. If the script fails, its steps until then still count, and its exit code and last output go to
-/// stderr.
+/// stderr. Only the script has a CPU limit, because a lab that a limit has killed looks like one that the script has stopped.
 const RUN_SCRIPT: &str = r#"
 mkdir -p /tmp/home && cd /tmp/work || exit 90
 labkit start "$LAB" --student "$STUDENT" >/tmp/start.log 2>&1 || { tail -n 3 /tmp/start.log >&2; exit 91; }
 . /tmp/home/.local/state/labkit/*/env
-sh /opt/labkit/script </dev/null >/tmp/script.log 2>&1
+(ulimit -t $((CPU_SECONDS + 1)); ulimit -S -t "$CPU_SECONDS"; exec sh /opt/labkit/script) </dev/null >/tmp/script.log 2>&1
 code=$?
+[ "$code" -ne 152 ] || exit 93
 last=$(tail -c 2000 /tmp/script.log | tail -n 3)
 : >/tmp/script.log
 labkit submit --out /tmp/out >/tmp/submit.log 2>&1 || { tail -n 3 /tmp/submit.log >&2; exit 92; }
@@ -191,7 +196,7 @@ impl Sandbox {
         let (mut child, _script) = match self.start(script, student) {
             Ok(started) => started,
             Err(error) => {
-                return Some(Err((Outcome::EngineBug, text!("the sandbox did not start: {error}"))));
+                return Some(Err((Outcome::NoSandbox, text!("the sandbox did not start: {error}"))));
             }
         };
         let stdout = child.stdout.take().expect("it is piped").take(SUBMISSION_MAX + 1);
@@ -217,6 +222,18 @@ impl Sandbox {
             (Some(NO_FOLDER | NO_LAB), _) => {
                 Err((Outcome::EngineBug, text!("the lab did not start in the sandbox: {err}")))
             }
+            (Some(NO_SANDBOX), _) => {
+                Err((Outcome::NoSandbox, text!("the sandbox did not start: {error}", error = err)))
+            }
+            (Some(NO_CPU_TIME), _) => {
+                let seconds = self.limits.cpu_seconds;
+                Err((Outcome::OverLimit, text!("the submission used more than {seconds} s of CPU time")))
+            }
+            // A script cannot send a signal to bubblewrap.
+            (None, _) => Err((
+                Outcome::OverLimit,
+                text!("the system killed the grading process; the machine may be out of memory"),
+            )),
             _ => Err((
                 Outcome::Refused,
                 text!("the script stopped the lab or damaged its files ({status}): {err}"),
@@ -313,7 +330,7 @@ impl Sandbox {
             command.args(["--setenv", name, value]);
         }
         let (seconds, kib) = (self.limits.cpu_seconds, self.limits.memory_mib << 10);
-        let limits = format!("ulimit -c 0; ulimit -t {seconds}; ulimit -d {kib}; {RUN_SCRIPT}");
+        let limits = format!("ulimit -c 0; ulimit -d {kib}; CPU_SECONDS={seconds}; {RUN_SCRIPT}");
         command.args(["--", "sh", "-c", &limits]);
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).process_group(0);
         Ok((command.spawn()?, file))

@@ -26,6 +26,8 @@ use file_tree::{Entry, EntryKind, FileTree};
 use names::{PlatformName, is_export, match_name, readable, to_nfc};
 
 const SUBMISSION: &str = "submission.yaml";
+/// The start of a file with the records of a history, as a class server or a terminal stores them.
+pub const RECORDS_START: &[u8] = br#"{"about":"#;
 /// Maximum size of a file, in bytes.
 const FILE_MAX: u64 = labkit_lab::FILE_BYTES_MAX as u64;
 /// Maximum size of all files of a submission together, in bytes.
@@ -129,6 +131,12 @@ impl SubmissionFiles {
     pub(crate) fn is_starting_point_of(&self, lab: &str) -> bool {
         let outline = survey::outline(&self.tree, &self.submission);
         outline.is_handed_out && outline.lab.is_none_or(|own| own == lab)
+    }
+
+    /// Returns the path and the content of the submission. If it is an export, it can exceed the limit of other files.
+    pub(crate) fn read_export(&self) -> Option<(PathBuf, Vec<u8>)> {
+        let path = &self.submission.at;
+        Some((path.clone(), read_submission(&self.tree, path).ok()?))
     }
 
     /// Returns the files that were read, by their path in the submission, with their path in the student's folder.
@@ -258,8 +266,19 @@ pub fn is_in_several_folders(
 
 /// Whether a file's content is a submission, whatever its name.
 pub fn is_submission_file(tree: &FileTree, file: &Path) -> bool {
-    let start = tree.read(file, 16).unwrap_or_default();
-    start.starts_with(br#"{"kept":"#) || has_line(tree, file, "kind:Submission")
+    starts_like_export(tree, file) || has_line(tree, file, "kind:Submission")
+}
+
+fn starts_like_export(tree: &FileTree, file: &Path) -> bool {
+    tree.read(file, 16)
+        .is_ok_and(|start| start.starts_with(br#"{"kept":"#) || start.starts_with(RECORDS_START))
+}
+
+/// Reads a file up to its limit, which is higher for an export because of its history.
+fn read_submission(tree: &FileTree, file: &Path) -> io::Result<Vec<u8>> {
+    let bytes_max =
+        if starts_like_export(tree, file) { labkit_work::FILE_BYTES_MAX as u64 } else { FILE_MAX };
+    tree.read(file, bytes_max)
 }
 
 /// Lists all files below a folder, outer folders first.
@@ -398,7 +417,8 @@ fn candidates<'a>(tree: &FileTree, files: &'a [FoundFile]) -> Vec<&'a FoundFile>
     }
     let is_text = |file: &&FoundFile| {
         let name = file.name().to_lowercase();
-        [".yaml", ".yml", ".txt", ".json"].iter().any(|ending| name.ends_with(ending)) || !name.contains('.')
+        [".yaml", ".yml", ".txt", ".json", ".jsonl"].iter().any(|ending| name.ends_with(ending))
+            || !name.contains('.')
     };
     let texts = others.into_iter().filter(is_text).take(FILES_READ_MAX);
     texts.filter(|file| is_submission_file(tree, &file.at)).chain(starts).collect()

@@ -9,7 +9,9 @@ use labkit_sim::seed::fnv1a;
 use serde::Deserialize;
 
 use super::file_tree::FileTree;
-use super::{ARCHIVE_DEPTH_MAX, FILE_MAX, FoundFile, candidates, is_archive, list_files, walk};
+use super::{
+    ARCHIVE_DEPTH_MAX, FoundFile, RECORDS_START, candidates, is_archive, list_files, read_submission, walk,
+};
 
 /// Maximum number of submissions, and of archives, that are read for one student.
 const READ_MAX: usize = 256;
@@ -28,11 +30,12 @@ pub struct Outline {
     pub is_handed_out: bool,
 }
 
-/// The main facts of a page's export or a snapshot.
+/// The main facts of a page's export, a snapshot, or the first record of a history.
 #[derive(Deserialize)]
 struct Export {
     lab: Option<String>,
     student: Option<String>,
+    about: Option<Box<Export>>,
     kept: Option<Box<Export>>,
     snapshot: Option<Box<Export>>,
 }
@@ -77,11 +80,15 @@ fn collect(
 }
 
 pub(super) fn outline(tree: &FileTree, file: &FoundFile) -> Outline {
-    let bytes = tree.read(&file.at, FILE_MAX).unwrap_or_default();
+    let bytes = read_submission(tree, &file.at).unwrap_or_default();
     let text = decode("", &bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes).into_owned());
-    let (lab, student, is_played) = match serde_json::from_str(&text) {
-        Ok(Export { lab, kept, snapshot, .. }) => {
-            (snapshot.and_then(|snapshot| snapshot.lab).or(lab), kept.and_then(|kept| kept.student), true)
+    let json = match text.split_once('\n') {
+        Some((first, _)) if bytes.starts_with(RECORDS_START) => first,
+        _ => &text,
+    };
+    let (lab, student, is_played) = match serde_json::from_str(json) {
+        Ok(Export { lab, about, kept, snapshot, .. }) => {
+            (snapshot.or(about).and_then(|part| part.lab).or(lab), kept.and_then(|kept| kept.student), true)
         }
         Err(_) => {
             let played = text.split_once("\nplayed:").map(|(_, played)| played);

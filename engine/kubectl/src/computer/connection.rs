@@ -37,8 +37,8 @@ pub(super) struct Pool {
     clock: ServerClock,
 }
 
-/// The date of the server, according to the `Date` header of its last response. It is used only if it is ahead of this
-/// computer's, as it is after `labkit clock`.
+/// The date of the server, according to the `Date` header of its last response. It is ahead of this computer's
+/// after `labkit clock`, and behind it in a resumed lab.
 #[derive(Clone)]
 pub(super) struct ServerClock {
     pub local: Clock,
@@ -59,7 +59,9 @@ impl ServerClock {
         let date = headers.get(http::header::DATE);
         if let Some(Ok(date)) = date.map(|date| DateTimeParser::new().parse_timestamp(date)) {
             let lead = date.duration_since(self.local.now());
-            self.lead_seconds.store(lead.as_secs().max(0), Ordering::Relaxed);
+            // The header is rounded down, and takes a moment to arrive.
+            let seconds = if lead.as_secs() == -1 { 0 } else { lead.as_secs() };
+            self.lead_seconds.store(seconds, Ordering::Relaxed);
         }
     }
 }

@@ -280,10 +280,11 @@ impl<'a> Request<'a> {
         for (name, value) in self.headers.iter().chain(&settings.headers) {
             request = request.header(*name, value.as_bytes());
         }
-        let request =
+        let mut request =
             request.body(self.body.clone()).map_err(|cause| failed(format!("net/http: {cause}")))?;
         let started = kubectl.host.now();
         log::request(kubectl, &request, &url).await;
+        request.headers_mut().extend(kubectl.command_headers.clone());
         let response = kubectl.within(settings.timeout, connection.send(request)).await;
         let response = response.unwrap_or_else(|| Err("context deadline exceeded".to_owned()));
         let head = response.as_ref().ok().map(|response| (response.status(), response.headers().clone()));

@@ -49,6 +49,10 @@ pub struct Lab {
     /// an earlier one.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub any_order: bool,
+    /// Whether students may use `labkit undo` and `labkit redo` in an exam, and return to any command of `labkit history`.
+    /// Outside of exams, they always may.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_undo: bool,
     /// Steps that run before the first task begins.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub setup: Vec<Step>,
@@ -58,6 +62,9 @@ pub struct Lab {
     /// Marks the lab as an exam handout, which has no checks. `labkit pack --exam` writes this field.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<Exam>,
+    /// No file can set this.
+    #[serde(skip)]
+    pub is_playground: bool,
 }
 
 /// Makes the schema require checks with points in every task, except in an exam handout. The checks of a trial need no
@@ -177,6 +184,7 @@ impl Lab {
     pub fn mode(&self) -> Mode {
         match self.exam {
             Some(_) => Mode::Exam,
+            None if self.is_playground => Mode::Playground,
             None if self.tasks.is_empty() => Mode::Free,
             None => Mode::Practice,
         }
@@ -185,6 +193,10 @@ impl Lab {
     /// Whether the lab is an exam whose tasks stay open.
     pub fn has_free_order(&self) -> bool {
         self.any_order && self.mode() == Mode::Exam
+    }
+
+    pub fn allows_undo(&self) -> bool {
+        self.allow_undo || self.mode() != Mode::Exam
     }
 
     /// Returns the attempt if the lab is a part of a practice exam.

@@ -10,16 +10,18 @@ pub enum Mode {
     Practice,
     /// The handout of `labkit pack --exam`: tasks and a time limit. Its checks stay with the instructor.
     Exam,
-    /// Only a cluster, as in the playground and `labkit up`.
+    /// A cluster without tasks, whose work is kept.
+    Playground,
+    /// Only a cluster, as with `labkit up`.
     Free,
 }
 
 impl Mode {
     pub fn has_tasks(self) -> bool {
-        self != Mode::Free
+        matches!(self, Mode::Practice | Mode::Exam)
     }
 
-    /// Whether the student's actions are recorded, so that they can be resumed and submitted.
+    /// Whether the student's actions are recorded, so that they can be resumed and undone.
     pub fn records_work(self) -> bool {
         self != Mode::Free
     }

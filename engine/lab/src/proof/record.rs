@@ -72,14 +72,18 @@ fn points(report: &Report) -> Vec<u32> {
 
 /// The live run with all that an exact replay needs, and without the details of the person who played it.
 fn exact(live: &Submission) -> Submission {
-    let played = live.played.clone().map(|Played { chance, winners, tasks, .. }| Played {
+    let played = live.played.clone().map(|Played { chance, date, boot, winners, tasks, .. }| Played {
         chance,
+        date,
+        boot,
         winners,
         tasks,
         ..Played::default()
     });
     let own = Submission { played, observed: live.observed.clone(), ..Submission::new(&live.lab) };
-    let mut work = json!({"steps": with_last_programs(&live.steps), "answers": live.answers});
+    // The course's own submissions also run with other variants, where a step may have another outcome.
+    let steps: Vec<Step> = live.steps.iter().map(|step| Step { outcome: None, ..step.clone() }).collect();
+    let mut work = json!({"steps": with_last_programs(&steps), "answers": live.answers});
     for (pointer, _) in scalars(&work, "") {
         // In the course's own submissions, `${` would start a template.
         if let Some(Value::String(text)) = work.pointer_mut(&pointer) {

@@ -6,9 +6,10 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::time::Duration;
 
-use labkit_cluster::{Cluster, RequestReport, StateChange};
+use labkit_cluster::{RequestReport, StateChange};
 use labkit_sim::{Pace, Record, RecordId, Seed, World};
 use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
@@ -20,28 +21,30 @@ use crate::results::picture::{Excerpt, Extractor, Sources, Writes, is_pictured_k
 use crate::results::report::{CheckReport, ComponentRow, Report, Tables, TaskReport, timeline_excerpt};
 use crate::results::store_history::{self, READ_TIMEOUT, StoreHistory};
 use crate::run::checks::Check;
+use crate::run::dates::{Dating, boot_at, other_datings, set_back_to};
 use crate::run::faults::schedule::schedule_faults;
 use crate::run::hidden_setup::{SetupFilter, SetupPolicy, hide_in_report};
 use crate::run::play::{await_deletion, begin_checks, run_setup, run_step, run_task_setup};
+use crate::run::sources::{need_only_sources, source_steps};
 use crate::run::state::Run;
 use crate::run::steps::Step;
 use crate::run::verdicts::{failed_check, judge_at_end, judge_now, verdicts};
+use crate::run::webhooks::SubmittedWebhooks;
 use crate::syntax::duration::{LabDuration, millis};
 use crate::text::{Text, text};
 
-/// Deadline for the steps of a submission, in virtual time. Steps that start or finish later fail.
-pub(crate) const STEPS_MAX: Duration = Duration::from_secs(8 * 3600);
-/// Maximum duration of a graded run, in virtual time.
-const RUN_MAX: Duration = Duration::from_secs(12 * 3600);
+/// The virtual time that the steps of a submission get in addition to its recorded run.
+const STEPS_TIME: Duration = Duration::from_secs(8 * 3600);
+/// The virtual time that the checks get after the deadline for steps.
+const CHECKS_TIME: Duration = Duration::from_secs(4 * 3600);
+/// The longest recorded run, so that a file with invented times cannot keep a replay busy for hours.
+const PLAYED_MAX: Duration = Duration::from_secs(30 * 24 * 3600);
 
 /// Extra time for a task that was completed live: background work takes slightly longer or shorter in each run.
 const REPLAY_GRACE: Duration = Duration::from_secs(5);
 
-/// The longest pause before the setup of a task that is replayed.
-const SETUP_PAUSE_MAX: Duration = Duration::from_secs(600);
-
 /// Options for grading.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GradeOptions {
     pub seed: u64,
     /// The submission belongs to the course itself, so its `${...}` templates are evaluated.
@@ -70,7 +73,13 @@ pub(crate) fn trusted(name: &str, seed: u64) -> GradeOptions {
 /// Grades a submission on a new cluster. The same lab, submission and seed give the same bytes of [`Report::to_json`].
 /// Starts its own async runtime, so it must not be called from within one.
 pub fn grade(lab: &LabFolder, submission: &Submission, options: &GradeOptions) -> Report {
-    grade_until(lab, submission, options, STEPS_MAX)
+    grade_until(lab, submission, options, deadline(submission))
+}
+
+/// Returns the deadline for the steps of a submission, in virtual time. Steps that start or finish later fail.
+fn deadline(submission: &Submission) -> Duration {
+    let skipped = submission.steps.iter().filter_map(|step| step.fast_forward).map(|time| time.simulated());
+    STEPS_TIME + skipped.fold(submission.played_time().min(PLAYED_MAX), Duration::max)
 }
 
 /// A graded run as `labkit timeline` shows it.
@@ -126,7 +135,7 @@ pub fn grade_with_excerpt(
     options: &GradeOptions,
 ) -> (Report, Excerpt) {
     let kept = Mutex::new(Recording { is_for_picture: true, ..Recording::default() });
-    let report = grade_with(lab, submission, options, STEPS_MAX, Some(&kept));
+    let report = grade_with(lab, submission, options, deadline(submission), Some(&kept), &|_, _| {});
     let Recording { trace, store, states, requests, loads, task_setups, end, .. } = kept.into_inner();
     let sources = Sources {
         trace: &trace[..trace.partition_point(|record| record.id <= end)],
@@ -152,7 +161,7 @@ pub fn grade_and_record(
     options: &GradeOptions,
 ) -> (Report, Recording) {
     let kept = Mutex::default();
-    let report = grade_with(lab, submission, options, STEPS_MAX, Some(&kept));
+    let report = grade_with(lab, submission, options, deadline(submission), Some(&kept), &|_, _| {});
     (report, kept.into_inner())
 }
 
@@ -163,7 +172,31 @@ pub fn grade_until(
     options: &GradeOptions,
     until: Duration,
 ) -> Report {
-    grade_with(lab, submission, options, until, None)
+    grade_with(lab, submission, options, until, None, &|_, _| {})
+}
+
+/// Like [`grade`]. Calls `progress` with the number of steps and tasks that are done, and their total.
+pub fn grade_with_progress(
+    lab: &LabFolder,
+    submission: &Submission,
+    options: &GradeOptions,
+    progress: &(dyn Fn(usize, usize) + Sync),
+) -> Report {
+    grade_with(lab, submission, options, deadline(submission), None, progress)
+}
+
+/// The inputs of one graded run.
+#[derive(Clone, Copy)]
+struct Replay<'a> {
+    /// The lab with its variants filled in.
+    lab: &'a Lab,
+    variants: &'a BTreeMap<String, Value>,
+    submission: &'a Submission,
+    options: &'a GradeOptions,
+    until: Duration,
+    dating: Dating,
+    recording: Option<&'a Mutex<Recording>>,
+    progress: &'a (dyn Fn(usize, usize) + Sync),
 }
 
 fn grade_with(
@@ -172,6 +205,7 @@ fn grade_with(
     options: &GradeOptions,
     until: Duration,
     recording: Option<&Mutex<Recording>>,
+    progress: &(dyn Fn(usize, usize) + Sync),
 ) -> Report {
     let (mut drawn, variants) = lab.draw_variants(Seed(options.seed));
     if options.reveal_answers {
@@ -183,14 +217,10 @@ fn grade_with(
     }
     let own = options.trusted.then(|| submission.with_variants(&variants));
     let submission = own.as_ref().unwrap_or(submission);
-    // The live run's random seed is used again, so that generated names refer to the same objects.
-    let chance = submission.played.as_ref().map_or(options.seed, |played| played.chance);
-    let graded = catch_unwind(AssertUnwindSafe(|| {
-        labkit_sim::run(Pace::Virtual, chance, |world| {
-            let (drawn, variants) = (drawn.clone(), variants.clone());
-            async move { play(world, drawn, variants, submission, options, until, recording).await }
-        })
-    }));
+    let dating = Dating::Recorded;
+    let inputs =
+        Replay { lab: &drawn, variants: &variants, submission, options, until, dating, recording, progress };
+    let graded = catch_unwind(AssertUnwindSafe(|| play_at_best_date(inputs)));
     let graded = if options.trusted { graded } else { graded.map(Report::shortened) };
     let mut report = graded.unwrap_or_else(|panic| {
         let message = panic.downcast_ref::<&str>().map(|text| (*text).to_owned());
@@ -250,38 +280,58 @@ pub fn empty(lab: &Lab, seed: u64, submission: &str) -> Report {
     }
 }
 
-async fn play(
-    world: World,
-    lab: Lab,
-    variants: BTreeMap<String, Value>,
-    submission: &Submission,
-    options: &GradeOptions,
-    until: Duration,
-    recording: Option<&Mutex<Recording>>,
-) -> Report {
-    let mut report = empty(&lab, options.seed, &options.submission);
+/// Plays the submission. If it names a Job of a CronJob and lacks points, other dates are tried, and the best run counts.
+fn play_at_best_date(inputs: Replay<'_>) -> Report {
+    // The live run's random seed is used again, so that generated names refer to the same objects.
+    let chance = inputs.submission.played.as_ref().map_or(inputs.options.seed, |played| played.chance);
+    let play_once = |inputs: Replay<'_>| labkit_sim::run(Pace::Virtual, chance, |world| play(world, inputs));
+    let (mut best, datings) = play_once(inputs);
+    for dating in datings {
+        if best.points == best.points_max {
+            break;
+        }
+        let (other, _) = play_once(Replay { dating, recording: None, ..inputs });
+        if other.points > best.points {
+            best = if inputs.recording.is_some() { play_once(Replay { dating, ..inputs }).0 } else { other };
+        }
+    }
+    best
+}
+
+/// Returns the report, and the other datings that are worth trying.
+async fn play(world: World, inputs: Replay<'_>) -> (Report, Vec<Dating>) {
+    let Replay { lab, variants, submission, options, until, dating, recording, .. } = inputs;
+    let mut report = empty(lab, options.seed, &options.submission);
     if let Some(played) = &submission.played {
         world.reproduce_winners(played.winners.clone());
     } else if submission.steps.iter().any(|step| step.at.is_some()) {
         // The first releases recorded the times of steps, but no `played`.
         world.reproduce_winners(BTreeMap::new());
     }
-    let cluster = match Cluster::boot(&world, &lab.cluster).await {
+    let date = match dating {
+        Dating::Inferred(date) => Some(date),
+        Dating::Recorded | Dating::SetBack => submission.played.as_ref().and_then(|played| played.date),
+    };
+    let boot = submission.played.as_ref().and_then(|played| Some(played.boot?.0));
+    let cluster = match boot_at(&world, &lab.cluster, date, boot).await {
         Ok(cluster) => cluster,
         Err(error) => {
             report.bugs.push(format!("boot: {error}"));
-            return report;
+            return (report, Vec::new());
         }
     };
+    cluster.allow_sleep();
     let run = Run::new(cluster, options.trusted, options.reveal_answers, until);
     if !options.live_seeds_only {
         run.trials.add_grading_seeds();
     }
-    let played = tokio::time::timeout(RUN_MAX, replay(&run, &lab, submission, &mut report)).await;
+    let run_max = until.max(STEPS_TIME).saturating_add(CHECKS_TIME);
+    let played = tokio::time::timeout(run_max, replay(&run, inputs, &mut report)).await;
     if played.is_err() {
-        report.bugs.push(format!("the run exceeded {RUN_MAX:?} of virtual time"));
+        report.bugs.push(format!("the run exceeded {run_max:?} of virtual time"));
     }
     complete_report(&run, &mut report, json!(variants));
+    report.divergence = run.divergence();
     add_timeline(&run, &mut report);
     let (end, states) = (run.last_message(), run.cluster.state_changes(0));
     report.bugs.extend(run.heal_all().await);
@@ -298,10 +348,18 @@ async fn play(
         *kept.lock() =
             Recording { trace, store, is_for_picture, states, requests, loads, task_setups, booted, end };
     }
-    report
+    (report, other_datings(&run, submission).await)
 }
 
-async fn replay(run: &Arc<Run>, lab: &Lab, submission: &Submission, report: &mut Report) {
+async fn replay(run: &Arc<Run>, inputs: Replay<'_>, report: &mut Report) {
+    let Replay { lab, submission, dating, progress, .. } = inputs;
+    let played_tasks = submission.played.as_ref().map_or(&[][..], |played| &played.tasks);
+    let total = submission.steps.len() + lab.tasks.len();
+    let mut done = 0;
+    let mut advance = || {
+        done = total.min(done + 1);
+        progress(done, total);
+    };
     let live = |id: &String| {
         let mut checks = lab.checks().filter(|check| check.live);
         checks.any(|check| check.answer.as_ref().is_some_and(|answer| answer.id == *id))
@@ -316,6 +374,8 @@ async fn replay(run: &Arc<Run>, lab: &Lab, submission: &Submission, report: &mut
         step.offer_as_last_version(run);
     }
     run_setup(run, lab, &mut report.bugs).await;
+    let webhooks = Arc::new(SubmittedWebhooks::of(played_tasks));
+    run.cluster.world().set_outside(webhooks.clone());
     let mut steps = steps_by_task(lab, &submission.steps);
     if is_for_earlier_version(lab, submission) {
         steps.entry(0).or_default().splice(0..0, lab.submission.earlier.clone());
@@ -341,13 +401,26 @@ async fn replay(run: &Arc<Run>, lab: &Lab, submission: &Submission, report: &mut
         {
             if run.trusted { report.bugs.push(failure.en) } else { report.warnings.push(failure) }
         }
-        report.tasks[index] = play_task(run, task, own, &submission.answers, end).await;
+        webhooks.begin_task(index);
+        if !run.trusted && need_only_sources(&lab.tasks[index..]) {
+            run.trials.stop_starting_programs();
+        }
+        if !run.trials.starts_programs() {
+            let steps = source_steps(own);
+            report.tasks[index] =
+                play_task(run, task, &steps, &submission.answers, LiveEnd::Unknown, &mut advance).await;
+            run.note_verdicts(index, &task.id, &report.tasks[index].checks);
+            continue;
+        }
+        report.tasks[index] = play_task(run, task, own, &submission.answers, end, &mut advance).await;
         run.note_verdicts(index, &task.id, &report.tasks[index].checks);
-        if let Some(PlayedTask { lasted, pause: Some(pause), .. }) =
-            submission.played.as_ref().and_then(|played| played.tasks.get(index))
-        {
-            sleep_until(run, (run.task_start().at + lasted.0 + pause.0.min(SETUP_PAUSE_MAX)).min(run.until))
-                .await;
+        let Some(PlayedTask { lasted, pause, .. }) = played_tasks.get(index) else { continue };
+        let next_due = run.task_start().at + lasted.0 + pause.map_or(Duration::ZERO, |pause| pause.0);
+        if pause.is_some() {
+            sleep_until(run, next_due.min(run.until)).await;
+        }
+        if dating == Dating::SetBack {
+            set_back_to(run, next_due).await;
         }
     }
 }
@@ -420,6 +493,7 @@ async fn play_task(
     steps: &[Step],
     answers: &BTreeMap<String, Value>,
     ended: LiveEnd,
+    advance: &mut dyn FnMut(),
 ) -> TaskReport {
     run.begin_task();
     let began = run.now();
@@ -440,6 +514,7 @@ async fn play_task(
         let timeout = next.filter(|_| step.at.is_some()).map(|next| next.saturating_sub(run.now()));
         // A failed step is not an error of the grader. The report lists it, and the checks show its effect.
         let _ = run_step(run, step, run.trusted, timeout).await;
+        advance();
     }
     if let Some(end) = end {
         sleep_until(run, end).await;
@@ -468,6 +543,7 @@ async fn play_task(
             judged = judge_at_end(run, task, &watches).await;
         }
     }
+    advance();
     task_report(task, verdicts(task, judged))
 }
 

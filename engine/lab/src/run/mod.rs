@@ -2,10 +2,12 @@
 //! they act on. `play` drives them over time, and `verdicts` turns the results into points. `grade` replays a
 //! submission in virtual time. `session` is a live lab, which `export` records as a submission. `hidden_setup`
 //! keeps the puzzles of open tasks out of what a student sees of either. `trial` runs steps and checks in a second
-//! cluster, and `program_cases` generates the faults for the trial of a program.
+//! cluster, and `program_cases` generates the faults for the trial of a program. `sources` spares grading the drafts.
+//! `dates` and `webhooks` give a replay what the live lab took from outside.
 
 pub mod checks;
 pub(crate) mod clients;
+pub(crate) mod dates;
 pub(crate) mod export;
 pub mod faults;
 pub mod grade;
@@ -13,8 +15,10 @@ pub(crate) mod hidden_setup;
 pub(crate) mod play;
 pub(crate) mod program_cases;
 pub mod session;
+pub(crate) mod sources;
 pub(crate) mod state;
 pub mod steps;
 pub(crate) mod trial;
 pub(crate) mod verbs;
 pub(crate) mod verdicts;
+pub(crate) mod webhooks;

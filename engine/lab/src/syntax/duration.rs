@@ -54,8 +54,11 @@ pub struct SkippedTime(pub Duration);
 impl SkippedTime {
     pub fn parse(text: &str) -> Result<SkippedTime, Text> {
         let days = text.split_once('d').and_then(|(days, rest)| Some((days.parse::<u32>().ok()?, rest)));
-        let Some((days, rest)) = days else { return LabDuration::parse(text).map(SkippedTime::from) };
-        let rest = if rest.is_empty() { Ok(Duration::ZERO) } else { parse_duration(rest) };
+        let (days, rest) = match days {
+            Some((days, "")) => (days, Ok(Duration::ZERO)),
+            Some((days, rest)) => (days, parse_duration(rest)),
+            None => (0, parse_duration(text)),
+        };
         let rest = rest.map_err(|_| not_a_duration(text))?;
         let skipped = Duration::from_secs(u64::from(days) * DAY).saturating_add(rest);
         if skipped > SKIPPED_TIME_MAX {
@@ -76,12 +79,24 @@ impl fmt::Display for SkippedTime {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let days = self.0.as_secs() / DAY;
         let rest = self.0 - Duration::from_secs(days * DAY);
-        // Without days, the same limit would apply as to other durations.
+        // Earlier releases read a longer time only if it has days.
         if self.0 > LAB_DURATION_MAX {
             write!(f, "{days}d")?;
         }
         if days == 0 || !rest.is_zero() { f.write_str(&format_duration(rest)) } else { Ok(()) }
     }
+}
+
+/// Reads a time that a live lab has recorded, which can be longer than [`LAB_DURATION_MAX`].
+pub(crate) fn recorded<'de, D: Deserializer<'de>>(deserializer: D) -> Result<LabDuration, D::Error> {
+    Ok(LabDuration(SkippedTime::deserialize(deserializer)?.0))
+}
+
+/// Like [`recorded`], for an optional field.
+pub(crate) fn optional_recorded<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<Option<LabDuration>, D::Error> {
+    Ok(Option::<SkippedTime>::deserialize(deserializer)?.map(|time| LabDuration(time.0)))
 }
 
 /// Converts a duration to milliseconds.
@@ -196,6 +211,8 @@ mod tests {
             ["366d", "1d12h", "40s", "10m"].map(skipped),
             ["366d", "1d12h0m0s", "40s", "10m0s"].map(|text| Ok(text.to_owned()))
         );
+        assert_eq!(skipped("24h"), skipped("1d"));
+        assert!(skipped("87601h").unwrap_err().contains("too long") && skipped("").is_err());
         assert!(skipped("3651d").unwrap_err().contains("too long") && skipped("1day").is_err());
         let offset = Offset::parse("-1m30s").unwrap();
         assert!(offset.is_back && offset.by == LabDuration::seconds(90));

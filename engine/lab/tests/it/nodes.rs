@@ -139,7 +139,7 @@ fn edited_lines_and_files_are_exported_and_repeated() {
         (session.check().await, session.export().await)
     });
     let steps: Vec<_> = submission.steps.iter().filter_map(|step| step.node.as_ref()).collect();
-    let new_pod = |file: &str| json!([{"file": file, "changes": [{"line": 1, "remove": 0, "insert": POD}]}]);
+    let new_pod = |file: &str| json!([{"file": file, "changes": [{"line": 1, "remove": 0, "insert": POD, "context": {}}]}]);
     let typed = |line: &str| json!({"name": "worker1", "terminal": 1, "stdin": line.replace('M', "/etc/kubernetes/manifests")});
     let expected = json!([
         {"name": "worker1", "command": ["sudo", "vi", "web.yaml"], "edits": new_pod("/root/web.yaml")},

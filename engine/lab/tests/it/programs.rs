@@ -224,6 +224,20 @@ fn a_trial_passes_with_the_version_of_its_task_or_with_the_last_one() {
 }
 
 #[test]
+fn drafts_are_not_run_if_only_the_source_earns_points() {
+    let steps = json!([
+        {"program": {"source": controller("await create({ generateName: 'a-' }); return { requeueAfter: 1 };")}},
+        {"fastForward": "25m"},
+        {"at": "30m", "program": {"source": controller("if (!exists) await create({ name: 'a' });")}},
+    ]);
+    let submission = Submission { steps: serde_json::from_value(steps).unwrap(), ..Submission::new("made") };
+    let report = graded(&lab_with("quiet: false"), &submission, 1);
+    assert_eq!((report.points, report.steps.len()), (1, 2));
+    assert!(report.virtual_ms < 60_000, "{}", report.virtual_ms);
+    assert!(report.tables.components.iter().all(|component| !component.target.starts_with("program/")));
+}
+
+#[test]
 fn an_error_that_lasts_comes_first_and_replaces_the_hint() {
     let mut lab = lab_with("quiet: false");
     lab.lab.tasks[0].checks[0].hint = Some("Look first.".into());

@@ -41,7 +41,7 @@ fn a_submission_gets_the_same_points_as_the_live_lab() {
     for &play in &plays {
         let lab = &labs[usize::try_from(play).unwrap() % labs.len()];
         let (live, submission) = played(lab, play);
-        let graded = grade_file(lab, &submission.with_shorter_pauses().unwrap_or(submission.clone()), play);
+        let graded = grade_file(lab, &submission, play);
         eprintln!("play {play} of {}: {:?}", lab.lab.metadata.name, verdicts(&live));
         earned += u32::from(live.points > 0);
         if verdicts(&live) != verdicts(&graded) {

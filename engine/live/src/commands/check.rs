@@ -166,10 +166,15 @@ pub(super) fn lost_points(screen: &Screen, lost: &[LostPoints]) -> Vec<String> {
         );
         lines.extend(wrapped(screen, Style::Yellow, &text));
     }
-    lines
-        .extend(first.failed_steps.iter().flat_map(|step| screen.wrap("  ", screen.paint(Style::Dim, step))));
+    if let Some(divergence) = &first.divergence {
+        lines.extend(screen.wrap("  ", divergence.message()));
+    }
     let (task, left_out) = (first.check.split('/').next().unwrap_or_default(), first.left_out.join(", "));
-    let advice = if left_out.is_empty() {
+    let advice = if let Some(divergence) = &first.divergence
+        && left_out.is_empty()
+    {
+        divergence.advice()
+    } else if left_out.is_empty() {
         text!(
             "Run labkit reset --task {task} and redo the task. If the problem persists, send your instructor the output of labkit timeline."
         )

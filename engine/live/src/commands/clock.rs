@@ -1,5 +1,7 @@
 //! `labkit clock`, `pause`, `step` and `resume`: control the lab's time.
 
+use std::time::Duration;
+
 use clap::Args;
 use labkit_lab::duration::{LabDuration, SkippedTime};
 use labkit_lab::text;
@@ -41,6 +43,11 @@ pub async fn run(screen: &Screen, lab: &dyn Client, by: Option<&str>) -> Outcome
     let (now, elapsed) = (clock.now, format_duration(clock.elapsed_ms));
     let text = text!("It is {now} in the lab, {elapsed} after it started.");
     screen.print_prose(&text);
+    if by.is_some_and(|by| SkippedTime(Duration::from_millis(by)).suspends_machines()) {
+        screen.print_prose(text!(
+            "The machines were suspended for most of that time. labkit simulates a jump in full only up to 24 hours."
+        ));
+    }
     Ok(Exit::Passed)
 }
 
@@ -48,8 +55,9 @@ pub async fn run(screen: &Screen, lab: &dyn Client, by: Option<&str>) -> Outcome
 fn forward(text: &str) -> Result<u64, Failure> {
     let span = SkippedTime::parse(text.strip_prefix('+').unwrap_or(text));
     let span = span.map_err(|message| {
-        Failure::usage(message)
-            .next(text!("specify a positive duration, as in labkit clock +5m; the clock only moves forward"))
+        Failure::usage(message).next(text!(
+            "specify a duration of up to 3650d, as in labkit clock +5m; the clock only moves forward"
+        ))
     })?;
     Ok(millis(span.0))
 }

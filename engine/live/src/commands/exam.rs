@@ -38,6 +38,11 @@ pub fn print_rules(screen: &Screen, exam: &ExamView) {
         screen.print_prose(text!("The time of your previous attempt is up, and your instructor will see that this is a new one. To submit the previous attempt instead, run labkit restore previous, and then labkit submit."));
     }
     screen.print_prose(text!("There are no checks or hints, and the time keeps running if you pause, reset or stop the lab. `labkit check` shows the current task, `labkit next` begins the next one, and `labkit submit` writes your submission."));
+    screen.print_prose(if exam.allows_undo {
+        text!("`labkit undo` takes back a command. Only your last work is graded.")
+    } else {
+        text!("This exam has no undo. Only your last work is graded.")
+    });
     if exam.any_order {
         screen.print_prose(text!(
             "You can do the tasks in any order: `labkit goto NUMBER` keeps your work in all of them."

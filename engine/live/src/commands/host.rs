@@ -2,16 +2,18 @@
 
 use std::path::{Path, PathBuf};
 
+use async_trait::async_trait;
 use labkit_lab::Text;
 
 use super::status::Scores;
 use crate::arguments::LabSelector;
 use crate::failure::Failure;
 use crate::protocol::Client;
-use crate::protocol::replies::Status;
+use crate::protocol::replies::{HistoryView, Status};
 
 /// Finds the lab that a command is for. A client reports a missing lab at its first request, so that mistakes in the
 /// command line are reported first.
+#[async_trait]
 pub trait CommandHost: Sync {
     /// Connects to a lab with tasks.
     fn lab(&self, selector: &LabSelector) -> Box<dyn Client + '_>;
@@ -30,6 +32,14 @@ pub trait CommandHost: Sync {
 
     /// Writes a file that the student will edit or read.
     fn write_file(&self, file: &Path, text: &str) -> Result<(), Failure>;
+
+    /// Asks a question that takes yes or no. Without a terminal it returns `true`, so that scripts keep running.
+    async fn confirm(&self, question: &Text) -> bool;
+
+    /// Returns the history of the selected lab, if that lab does not run.
+    fn stopped_history(&self, _: &LabSelector) -> Result<Option<HistoryView>, Failure> {
+        Ok(None)
+    }
 
     /// Returns the student's scores in a lab and its course.
     fn best_scores(&self, _: &Status) -> Option<Scores> {
@@ -59,19 +69,4 @@ pub trait Store: Send + Sync {
 
     /// Writes a file that the student will submit, and creates its folder.
     fn write_submission(&self, file: &Path, text: &str) -> Result<(), Failure>;
-
-    /// Returns the journals of earlier attempts, latest first.
-    fn archived_journals(&self) -> Vec<SavedState> {
-        Vec::new()
-    }
-}
-
-/// A snapshot or a journal that `labkit restore` finds by its name.
-#[derive(Debug)]
-pub struct SavedState {
-    pub name: String,
-    pub file: PathBuf,
-    /// Lab time at which it was saved.
-    pub at_ms: u64,
-    pub description: Text,
 }

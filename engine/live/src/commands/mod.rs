@@ -10,6 +10,7 @@ pub mod fault;
 pub mod give_up;
 pub mod goto;
 pub mod hint;
+pub mod history;
 mod host;
 pub mod lesson;
 pub mod load;
@@ -28,6 +29,7 @@ pub mod submit;
 pub mod task;
 pub mod timeline;
 pub mod trial;
+pub mod undo;
 pub mod why;
 
 use clap::Subcommand;
@@ -41,7 +43,7 @@ use raft::RaftVerb;
 use restore::RestoreArguments;
 use snapshot::SnapshotArguments;
 
-pub use host::{CommandHost, SavedState, Store};
+pub use host::{CommandHost, Store};
 
 // The commands that are the same on every host. A doc comment would replace the help of `labkit`.
 #[derive(Debug, Subcommand)]
@@ -208,10 +210,25 @@ pub enum LabCommand {
     /// Show the components, their addresses and your points.
     #[command(after_help = examples(&["labkit status", "labkit status --json"]))]
     Status(LabSelector),
+    /// Take back the last command that changed something.
+    ///
+    /// The cluster, your answers and the current task return to the moment before that command. Run it again to go
+    /// further back. Your files and your best work are kept, and tries and hints stay used. An exam has no undo unless
+    /// it says so.
+    #[command(after_help = examples(&["labkit undo"]))]
+    Undo(LabSelector),
+    /// Take back the last undo.
+    #[command(after_help = examples(&["labkit redo"]))]
+    Redo(LabSelector),
+    /// List your attempts and commands with their points, or return to one.
+    ///
+    /// Marks where you are, and the work that counts. Commands that change nothing are not listed.
+    #[command(after_help = examples(&["labkit history", "labkit history --all", "labkit history 3f9a1c"]))]
+    History(history::HistoryArguments),
     /// Restart the running lab from the beginning, or restart one task.
     ///
-    /// Ports and files stay the same, so your terminals keep working. Your best score is also kept, and `labkit restore
-    /// previous` brings back your work.
+    /// Ports and files stay the same, so your terminals keep working. Your best work still counts, and `labkit undo`
+    /// takes the reset back. In an exam, only your last work is graded, so labkit asks first.
     #[command(after_help = examples(&["labkit reset", "labkit reset --task", "labkit reset --task 2"]))]
     Reset(reset::ResetArguments),
     /// Save the running lab's state so that you can return to it later.
@@ -220,7 +237,7 @@ pub enum LabCommand {
     /// like, even after `labkit stop`, so you can experiment and then undo your changes.
     #[command(after_help = examples(&["labkit snapshot", "labkit snapshot before-the-crash"]))]
     Snapshot(SnapshotArguments),
-    /// Restore the running lab from a snapshot.
+    /// Return the running lab to a snapshot or to an entry of its history.
     ///
     /// Restarts the lab and replays the steps of the snapshot at their original times, as fast as possible. Ports,
     /// files and generated names stay the same, so your terminals keep working.
@@ -231,7 +248,7 @@ pub enum LabCommand {
     /// Your work in the running lab is kept. labkit remembers the ID for the other labs of the course.
     #[command(after_help = examples(&["labkit student", "labkit student 20260001"]))]
     Student(student::StudentArguments),
-    /// Save your work as a submission.
+    /// Save your best work as a submission.
     ///
     /// Your writes, faults and answers are saved to DIR/submission.yaml with their timestamps. `labkit run LAB
     /// --submission DIR` grades it the same way your instructor will.
@@ -335,14 +352,15 @@ pub async fn run(screen: &Screen, command: LabCommand, host: &dyn CommandHost) -
         LabCommand::Status(selector) => {
             status::run(screen, &*host.cluster(&selector), |status| host.best_scores(status)).await
         }
-        LabCommand::Reset(arguments) => {
-            reset::run(screen, &*host.lab(&arguments.selector), arguments.task).await
-        }
+        LabCommand::Reset(arguments) => reset::run(screen, host, arguments).await,
+        LabCommand::Undo(selector) => undo::undo(screen, &*host.lab(&selector)).await,
+        LabCommand::Redo(selector) => undo::redo(screen, &*host.lab(&selector)).await,
+        LabCommand::History(arguments) => history::run(screen, host, arguments).await,
         LabCommand::Snapshot(SnapshotArguments { snapshot, selector }) => {
             snapshot::run(screen, &*host.lab(&selector), &*host.store(&selector)?, &snapshot).await
         }
         LabCommand::Restore(RestoreArguments { list: true, selector, .. }) => {
-            restore::list(screen, &*host.store(&selector)?)
+            restore::list(screen, &*host.lab(&selector), &*host.store(&selector)?).await
         }
         LabCommand::Restore(RestoreArguments { snapshot, selector, .. }) => {
             restore::run(screen, &*host.lab(&selector), &*host.store(&selector)?, &snapshot).await

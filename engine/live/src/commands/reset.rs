@@ -1,14 +1,14 @@
 //! `labkit reset`: restarts the lab or one of its tasks, with the same ports and files.
 
 use clap::Args;
-use labkit_lab::text;
+use labkit_lab::{Text, text};
 
-use super::exam;
-use super::restore::print_differences;
+use super::restore::{print_consequences, print_differences};
+use super::{CommandHost, exam};
 use crate::arguments::LabSelector;
 use crate::failure::{Exit, Outcome};
-use crate::protocol::replies::Ready;
-use crate::protocol::{Client, requests};
+use crate::protocol::replies::{ExamView, Ready};
+use crate::protocol::requests;
 use crate::screen::Screen;
 
 #[derive(Debug, Args)]
@@ -17,12 +17,24 @@ pub struct ResetArguments {
     /// and your work in later tasks is repeated afterwards.
     #[arg(long, value_name = "TASK")]
     pub task: Option<Option<String>>,
+    /// In an exam, do not ask for confirmation.
+    #[arg(long, short)]
+    pub yes: bool,
     #[command(flatten)]
     pub selector: LabSelector,
 }
 
-/// `task` is set for `--task`, and holds the number or id that follows it.
-pub async fn run(screen: &Screen, lab: &dyn Client, task: Option<Option<String>>) -> Outcome {
+pub async fn run(screen: &Screen, host: &dyn CommandHost, arguments: ResetArguments) -> Outcome {
+    let ResetArguments { task, yes, selector } = arguments;
+    let lab = host.lab(&selector);
+    let may_ask = !yes && screen.is_terminal && !screen.json;
+    if may_ask
+        && let Some(exam) = lab.ask(requests::Status {}).await?.exam
+        && !host.confirm(&exam_warning(&exam, task.is_some())).await
+    {
+        screen.print(text!("Nothing was reset."));
+        return Ok(Exit::Failed);
+    }
     let ready = match task.clone() {
         Some(task) => lab.ask(requests::ResetTask { task }).await?,
         None => lab.ask(requests::Reset {}).await?,
@@ -39,12 +51,29 @@ pub async fn run(screen: &Screen, lab: &dyn Client, task: Option<Option<String>>
     Ok(Exit::Passed)
 }
 
+fn exam_warning(exam: &ExamView, is_one_task: bool) -> Text {
+    if is_one_task {
+        text!(
+            "In an exam, only your last work is graded. Your work in this task will no longer count, and the time keeps running. Reset the task?"
+        )
+    } else if exam.seconds_left == 0 && !exam.is_practice {
+        text!(
+            "The time for this exam is up. If you reset it, labkit submit will no longer contain the work that you did in time. Reset the whole exam?"
+        )
+    } else {
+        text!(
+            "In an exam, only your last work is graded. Your work in all tasks will no longer count, and the time keeps running. Reset the whole exam?"
+        )
+    }
+}
+
 fn print_lab(screen: &Screen, ready: &Ready) {
     let Ready { lab: name, boot_ms, .. } = ready;
     screen.print_prose(text!("Restarted {name} in {boot_ms} ms. You are back at the first task with a fresh cluster. Ports and files are unchanged, so your terminals keep working."));
     screen.print_prose(text!(
         "labkit check shows your progress; labkit timeline --last shows the previous run."
     ));
+    print_consequences(screen, ready);
     // After the time is up, a reset begins a new attempt.
     if let Some(limit) = &ready.exam {
         exam::print_rules(screen, limit);
@@ -63,5 +92,5 @@ fn print_task(screen: &Screen, ready: &Ready) {
         screen.print_prose(text!("When task {task} ends, labkit repeats your work in the later tasks and checks it again. Until then, they earn no points."));
     }
     print_differences(screen, ready);
-    screen.print_prose(text!("labkit task shows the task; labkit restore previous undoes the reset."));
+    print_consequences(screen, ready);
 }

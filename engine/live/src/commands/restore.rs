@@ -1,23 +1,23 @@
-//! `labkit restore`: returns the running lab to a snapshot, or lists its snapshots.
+//! `labkit restore`: returns the running lab to a snapshot or to an entry of its history, or lists its snapshots.
 
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use labkit_lab::{Snapshot, text};
+use labkit_lab::{Snapshot, Text, text};
 use serde_json::json;
 
-use super::{SavedState, Store, snapshot};
+use super::{Store, snapshot};
 use crate::arguments::LabSelector;
-use crate::failure::{Exit, Failure, Outcome};
+use crate::failure::{Exit, Outcome};
 use crate::lab::LiveLab;
 use crate::layout::format_duration;
-use crate::protocol::replies::Ready;
+use crate::protocol::replies::{HistoryView, NamedState, Ready};
 use crate::protocol::{Client, requests};
 use crate::screen::{Screen, Style};
 
 #[derive(Debug, Args)]
 pub struct RestoreArguments {
-    /// Name of the snapshot to restore, or the path to a file that you exported from a lab's page.
+    /// Name of a snapshot, an ID from `labkit history`, or the path to a file that you exported from a lab's page.
     #[arg(value_name = "NAME", default_value = "last")]
     pub snapshot: String,
     /// List the running lab's snapshots instead of restoring one.
@@ -28,17 +28,44 @@ pub struct RestoreArguments {
 }
 
 pub async fn run(screen: &Screen, lab: &dyn Client, store: &dyn Store, name: &str) -> Outcome {
-    let file = find(store, name)?.display().to_string();
-    let ready = lab.ask(requests::Restore { file }).await?;
+    let mut file = find(store, name);
+    if is_earlier_reset(screen, name) && !lab.ask(requests::History {}).await?.previous.is_empty() {
+        file = None;
+    }
+    let Some(file) = file else {
+        // A path that does not exist, or a name that no snapshot can have.
+        snapshot::file(store, name)?;
+        return Ok(print_move(screen, lab.ask(requests::Return { to: name.to_owned() }).await?, None));
+    };
+    let ready = lab.ask(requests::Restore { file: file.display().to_string() }).await?;
+    Ok(print_move(screen, ready, Some(text!("Restored the snapshot {name}. Your terminals keep working."))))
+}
+
+/// On the workstation, release 0.1.0 wrote a snapshot of this name at each reset. It must not hide later attempts.
+fn is_earlier_reset(screen: &Screen, name: &str) -> bool {
+    screen.is_workstation && name == "previous"
+}
+
+/// Prints the reply to a move in the history. `headline` replaces the lab's own description of it.
+pub(super) fn print_move(screen: &Screen, ready: Option<Ready>, headline: Option<Text>) -> Exit {
     // The workstation restarts with the lab.
-    let Some(ready) = ready else { return Ok(Exit::Passed) };
+    let Some(ready) = ready else { return Exit::Passed };
     if screen.json {
         screen.print_json(&ready);
-        return Ok(Exit::Passed);
+        return Exit::Passed;
     }
-    screen.print_prose(text!("Restored the snapshot {name}. Your terminals keep working."));
+    if let Some(headline) = headline.or_else(|| ready.moved.as_ref()?.notes().into_iter().next()) {
+        screen.print_prose(headline);
+    }
     print_differences(screen, &ready);
-    Ok(Exit::Passed)
+    print_consequences(screen, &ready);
+    Exit::Passed
+}
+
+pub(super) fn print_consequences(screen: &Screen, ready: &Ready) {
+    for note in ready.moved.iter().flat_map(|moved| moved.consequences()) {
+        screen.print_prose(note);
+    }
 }
 
 /// Prints the steps that had another result than in the snapshot.
@@ -49,58 +76,53 @@ pub fn print_differences(screen: &Screen, ready: &Ready) {
     }
 }
 
-/// Finds the file of a snapshot or of an archived journal. Any other name is the path of an exported file.
-pub fn find(store: &dyn Store, name: &str) -> Result<PathBuf, Failure> {
-    let exported = store.locate(Path::new(name));
-    let file = match snapshot::file(store, name) {
-        Ok(file) => file,
-        Err(failure) => return exported.ok_or(failure),
-    };
-    let archived = || Some(store.archived_journals().into_iter().find(|saved| saved.name == name)?.file);
-    store.locate(&file).or_else(archived).or(exported).ok_or_else(|| not_found(store, name))
+/// Finds the file of a snapshot, or an exported file. Any other name can only be in the history.
+pub fn find(store: &dyn Store, name: &str) -> Option<PathBuf> {
+    let snapshot = snapshot::file(store, name).ok().and_then(|file| store.locate(&file));
+    snapshot.or_else(|| store.locate(Path::new(name)))
 }
 
-fn not_found(store: &dyn Store, name: &str) -> Failure {
+/// Lists the snapshots, and then the earlier attempts.
+pub async fn list(screen: &Screen, lab: &dyn Client, store: &dyn Store) -> Outcome {
+    let history = lab.ask(requests::History {}).await?;
     let lab = store.lab_name();
-    let all = snapshots(store).into_iter().chain(store.archived_journals());
-    let message = text!("{lab} has no snapshot {name}");
-    Failure::usage(message).next(match Vec::from_iter(all.map(|saved| saved.name)).join(", ").as_str() {
-        "" => text!("run labkit snapshot to create one"),
-        names => text!("available snapshots: {names}"),
-    })
-}
-
-/// Lists the snapshots, and then the archived journals.
-pub fn list(screen: &Screen, store: &dyn Store) -> Outcome {
-    let (lab, snapshots) = (store.lab_name(), snapshots(store));
+    let mut snapshots = snapshots(store, &history);
+    snapshots.retain(|snapshot| history.previous.is_empty() || !is_earlier_reset(screen, &snapshot.name));
     if snapshots.is_empty() && !screen.json {
         screen.print_prose(text!("{lab} has no snapshots yet. Run labkit snapshot to create one."));
     }
-    let all = snapshots.into_iter().chain(store.archived_journals());
+    let all = [snapshots, history.previous].concat();
     if screen.json {
-        let all: Vec<_> = all.map(|saved| json!({"snapshot": saved.name, "atMs": saved.at_ms})).collect();
         screen.print_json(&json!({"lab": lab, "snapshots": all}));
         return Ok(Exit::Passed);
     }
-    for SavedState { name, description, .. } in all {
-        let (name, description) = (screen.paint(Style::Bold, name), screen.localize(description));
-        screen.print_indented("  ", format!("{name}: {description}"));
+    for NamedState { name, at_ms, steps: count, points } in all {
+        let at = format_duration(at_ms);
+        let mut parts =
+            vec![text!("{at} into the lab, {count} step done" | "{at} into the lab, {count} steps done")];
+        parts.extend(points.zip(history.points_max).map(|(points, max)| text!("{points}/{max} points")));
+        let description = screen.localize(Text::joined(&parts, ", "));
+        screen.print_indented("  ", format!("{}: {description}", screen.paint(Style::Bold, name)));
     }
     Ok(Exit::Passed)
 }
 
-/// Returns the readable snapshots, sorted by name.
-fn snapshots(store: &dyn Store) -> Vec<SavedState> {
-    let folder = store.snapshot_folder();
+/// Returns the readable snapshot files and the snapshots in the history, sorted by name.
+fn snapshots(store: &dyn Store, history: &HistoryView) -> Vec<NamedState> {
     let parse = |(file, bytes): (String, Vec<u8>)| {
         let name = file.strip_suffix(".json")?.to_owned();
         let snapshot: Snapshot = serde_json::from_slice(&bytes).ok()?;
-        let (at, count) = (format_duration(snapshot.at_ms), snapshot.steps().len());
-        let description =
-            text!("{at} into the lab, {count} step done" | "{at} into the lab, {count} steps done");
-        Some(SavedState { name, file: folder.join(file), at_ms: snapshot.at_ms, description })
+        let recorded =
+            history.snapshots.iter().find(|state| state.name == name && state.at_ms == snapshot.at_ms);
+        let points = match recorded {
+            Some(state) => state.points,
+            None => history.points_max.and(Some(snapshot.points_of_ended_tasks())),
+        };
+        Some(NamedState { name, at_ms: snapshot.at_ms, steps: snapshot.steps().len(), points })
     };
-    let mut found: Vec<SavedState> = store.read_folder(&folder).into_iter().filter_map(parse).collect();
+    let files = store.read_folder(&store.snapshot_folder()).into_iter().filter_map(parse);
+    let mut found: Vec<NamedState> = files.chain(history.snapshots.iter().cloned()).collect();
     found.sort_by(|one, other| one.name.cmp(&other.name));
+    found.dedup_by(|later, first| later.name == first.name);
     found
 }

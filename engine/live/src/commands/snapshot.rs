@@ -27,7 +27,7 @@ pub struct SnapshotArguments {
 
 pub async fn run(screen: &Screen, lab: &dyn Client, store: &dyn Store, name: &str) -> Outcome {
     let file = file(store, name)?;
-    let snapshot = lab.ask(requests::Snapshot {}).await?;
+    let snapshot = lab.ask(requests::Snapshot { name: Some(name.to_owned()) }).await?;
     store.write_private(&file, &json!(snapshot).to_string())?;
     print(screen, name, &file.to_string_lossy(), &snapshot);
     Ok(Exit::Passed)

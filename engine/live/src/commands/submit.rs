@@ -71,6 +71,9 @@ fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>, fil
     let (name, steps, answers) = (&submitted.lab, submitted.steps, submitted.answers);
     let counts = steps_and_answers(steps, answers);
     screen.print_prose(text!("Wrote {file}: {counts}."));
+    if let Some(note) = &submitted.earlier_work {
+        screen.print_prose(screen.paint(Style::Cyan, note));
+    }
     // Fast-forwards need no mention: the submission contains waits instead.
     let left_out = submitted.left_out.iter().filter(|(verb, _)| *verb != "fastForward");
     let left_out: Vec<String> = left_out.map(|(verb, count)| format!("{verb} ×{count}")).collect();
@@ -80,6 +83,13 @@ fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>, fil
     }
     if let Some(advice) = &submitted.student_advice {
         screen.print_prose(screen.paint(Style::Yellow, advice));
+    }
+    if let Some(divergence) = submitted.divergence.as_ref().filter(|_| submitted.lost.is_empty()) {
+        screen.warn(divergence.message());
+        screen.print_prose(match submitted.points {
+            Some(_) => text!("This costs no points."),
+            None => text!("Your instructor's report also names the step."),
+        });
     }
     if let Some(exam) = &submitted.exam {
         return super::exam::print_submitted(screen, exam, submitted);

@@ -24,12 +24,7 @@ const POINTS_TIMEOUT: Duration = Duration::from_millis(500);
 /// Checks the lab. `marks_task_shown` is set for requests that show the text of a new task to the student.
 pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResults {
     let report = live.session.check().await;
-    if live.session.mode().shows_results() && live.state().recorded_points != Some(report.points) {
-        match live.host.record_score(BestScore::new(report.points, report.points_max)) {
-            Ok(()) => live.state().recorded_points = Some(report.points),
-            Err(error) => live.session.warn(error),
-        }
-    }
+    record_score(live, report.points);
     let lab = live.session.lab();
     // Wrong answers may have cost points, although all checks pass.
     let passes = report.bugs.is_empty() && report.checks().all(|(_, check)| check.verdict.is_good());
@@ -51,7 +46,7 @@ pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResult
         .enumerate()
         .map(|(index, (task, report))| task_view(live, task, &report.checks, index <= current))
         .collect();
-    let gave_up = live.state().gave_up;
+    let gave_up = live.session.has_given_up();
     CheckResults {
         questions: [questions(live, current, &report), exam::questions(lab, current, &report)].concat(),
         lab: report.lab,
@@ -66,6 +61,15 @@ pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResult
         bugs: report.bugs,
         exam: live.exam(),
         lost: Vec::new(),
+    }
+}
+
+pub(super) fn record_score(live: &LiveLab, points: u32) {
+    if live.session.mode().shows_results() && live.state().recorded_points != Some(points) {
+        match live.host.record_score(BestScore::new(points, live.session.lab().points_max())) {
+            Ok(()) => live.state().recorded_points = Some(points),
+            Err(error) => live.session.warn(error),
+        }
     }
 }
 
@@ -258,7 +262,7 @@ pub(super) async fn give_up(live: &LiveLab) -> Result<Text, Failure> {
     // The student's last command may have repaired it.
     let score = BestScore::new(points(live).await.unwrap_or(0), live.session.lab().points_max());
     if !score.is_full() {
-        live.state().gave_up = true;
+        live.session.give_up();
         if let Err(error) = live.host.record_score(BestScore { gave_up: true, ..score }) {
             live.session.warn(error);
         }

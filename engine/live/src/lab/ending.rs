@@ -1,59 +1,138 @@
-//! The requests that end a lab's world: stop, reset and restore. The lab decides how it continues, and its host acts on
-//! that.
+//! The requests that end a lab's world: stop, and the moves in the history. The lab decides how it continues, and its host
+//! acts on that.
+
+use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_lab::{Text, text};
+use labkit_work::{Cause, EndReason};
 
-use super::LiveLab;
+use super::{LiveLab, StartPoint, checks, exam, tasks};
 use crate::failure::Failure;
-use crate::journal::{EndReason, Work};
-use crate::protocol::Request;
-use crate::protocol::requests::{Import, Restore};
+use crate::protocol::requests::{Import, ResetTask, Restore, Return, ReturnToTask};
+use crate::protocol::{Property, Request};
+use crate::restart::Restart;
+
+/// Lab time that a move waits for the points of the state that it leaves. A check that takes longer is usually about to
+/// time out in a broken cluster, but a trial that passes can be slow.
+const CHECK_TIMEOUT: Duration = Duration::from_secs(1);
+const TRIAL_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// Reads a file of the client's computer.
+type ReadFile<'a> = &'a (dyn Fn(&str) -> Result<Vec<u8>, Failure> + Sync);
 
 /// How a lab continues after its world has ended.
 #[derive(Debug, Clone)]
 pub enum Ending {
     Stop,
-    /// The lab restarts in a new world, from saved work or from the beginning.
-    Restart(Option<Box<Work>>),
+    /// The lab restarts in a new world.
+    Restart(Box<Restart>),
+}
+
+/// Ends the world if a request is cancelled after its move was recorded.
+struct EndOnDrop<'a> {
+    lab: &'a LiveLab,
+    ending: Option<Ending>,
+}
+
+impl Drop for EndOnDrop<'_> {
+    fn drop(&mut self) {
+        if let Some(ending) = self.ending.take() {
+            self.lab.end(ending);
+        }
+    }
 }
 
 impl LiveLab {
-    /// Saves the work and returns the ending that a request asks for. Returns `None` for all other requests. `read` reads
-    /// a file of the client's computer.
+    /// Saves the work and returns the ending that a request asks for, which the caller must pass to [`LiveLab::end`].
+    /// Returns `None` for all other requests.
     pub fn plan_ending<'a>(
         &'a self,
         request: &'a Request,
-        read: &'a (dyn Fn(&str) -> Result<Vec<u8>, Failure> + Sync),
+        read: ReadFile<'a>,
     ) -> BoxFuture<'a, Result<Option<Ending>, Failure>> {
         Box::pin(async move {
             self.permit(request)?;
-            let lab = &self.options.lab;
-            let from = |mut work: Work| {
-                self.session.keep_tries_in(&mut work.snapshot);
-                Ending::Restart(Some(Box::new(work)))
-            };
-            let ending = match request {
-                Request::Stop(_) => Ending::Stop,
-                Request::Reset(_) => Ending::Restart(None),
-                Request::ResetTask(reset) => from(self.snapshot_before_task(reset.task.as_deref())?.into()),
-                Request::ReturnToTask(back) => from(self.snapshot_within_task(&back.task)?.into()),
-                Request::Restore(Restore { file }) => from(Work::parse(file, &read(file)?, lab)?),
-                Request::Import(Import { work }) => {
-                    let name = text!("the file");
-                    from(Work::parse(name.for_language(self.options.language), work.as_bytes(), lab)?)
-                }
-                _ => return Ok(None),
-            };
-            self.save_before_end().await.map(|()| Some(ending))
+            if matches!(request, Request::Stop(_)) {
+                self.save_before_end(Some(EndReason::Stopped)).await?;
+                return Ok(Some(Ending::Stop));
+            }
+            if !request.has(Property::Moves) {
+                return Ok(None);
+            }
+            exam::permit(self, request)?;
+            self.check_before_move().await;
+            self.save_before_end(None).await?;
+            self.require_own_world()?;
+            let restart = self.record_move(request, read)?;
+            self.state().has_moved = true;
+            let mut guard = EndOnDrop { lab: self, ending: Some(Ending::Restart(Box::new(restart))) };
+            // After an error, the next world tries again and reports it.
+            let _ = self.store().await;
+            Ok(guard.ending.take())
         })
     }
 
-    async fn save_before_end(&self) -> Result<(), Failure> {
-        if self.has_unsaved_work() && self.save(Some(EndReason::Stopped)).await.is_err() {
+    fn record_move(&self, request: &Request, read: ReadFile<'_>) -> Result<Restart, Failure> {
+        let options = &self.options;
+        let now = self.date();
+        let current = self.record_version()?.entry;
+        match request {
+            Request::Undo(_) => options.undo(current, now),
+            Request::Redo(_) => options.redo(current, now),
+            Request::Reset(_) => options.begin(StartPoint::Fresh, now),
+            Request::Return(Return { to }) => options.begin(StartPoint::Named(to.clone()), now),
+            Request::Restore(Restore { file }) => {
+                options.begin(StartPoint::File { name: file.clone(), bytes: read(file)? }, now)
+            }
+            Request::Import(Import { work }) => {
+                let name = text!("the file").in_language(options.language);
+                options.begin(StartPoint::File { name, bytes: work.clone().into_bytes() }, now)
+            }
+            Request::ResetTask(ResetTask { task }) => {
+                let number = tasks::find(self, task.as_deref())? + 1;
+                options.go_back(self.snapshot_before_task(task.as_deref())?, Cause::ResetTask(number), now)
+            }
+            Request::ReturnToTask(ReturnToTask { task }) => {
+                let number = tasks::find(self, Some(task))? + 1;
+                options.go_back(self.snapshot_within_task(task)?, Cause::Goto(number), now)
+            }
+            _ => unreachable!("only these requests move"),
+        }
+    }
+
+    async fn check_before_move(&self) {
+        if !self.session.mode().shows_results() || self.session.cluster().holds_messages() {
+            return;
+        }
+        let has_trial = self.session.task().checks.iter().any(|check| check.trial.is_some());
+        let timeout = if has_trial { TRIAL_TIMEOUT } else { CHECK_TIMEOUT };
+        // Without a result, the work keeps the points of the last evaluation.
+        let _ = self.with_host_timeout(tokio::time::timeout(timeout, checks::check(self, false))).await;
+    }
+
+    async fn save_before_end(&self, end: Option<EndReason>) -> Result<(), Failure> {
+        if self.has_unsaved_work() && self.save(end).await.is_err() {
             return self.host.permit_loss();
         }
         Ok(())
+    }
+
+    /// Fails if another request has moved the work on to the next world.
+    pub(super) fn require_own_world(&self) -> Result<(), Failure> {
+        if self.state().has_moved {
+            return Err(Failure::failed(text!("another command is restarting the lab"))
+                .next(text!("run your command again")));
+        }
+        Ok(())
+    }
+
+    /// Leaves the session to another lab. The background jobs end, and requests that are still open record nothing.
+    pub(crate) fn retire(&self) {
+        self.state().has_moved = true;
+        if let Some(workstation) = self.workstation.get() {
+            workstation.processes.end();
+        }
     }
 
     /// Asks the host to end the world.
@@ -70,6 +149,8 @@ impl LiveLab {
 
     /// Describes a step that had another result when it was replayed.
     pub fn different_result(step: &str) -> Text {
-        text!("different result: {step}")
+        text!(
+            "different result: {step}. This is the first step that differs from your earlier session. All your steps and finished tasks are kept. Run labkit check, and repeat the step if the current task needs it"
+        )
     }
 }

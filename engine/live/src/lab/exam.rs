@@ -20,6 +20,7 @@ impl ExamView {
             seconds_left,
             is_practice,
             any_order: session.lab().any_order,
+            allows_undo: session.lab().allows_undo(),
         })
     }
 }
@@ -59,9 +60,16 @@ pub(super) fn permit(live: &LiveLab, request: &Request) -> Result<(), Failure> {
             Err(Failure::usage(text!("an exam shows no outcomes or explanations"))
                 .next(text!("labkit task shows the current task")))
         }
+        Request::Undo(_) | Request::Redo(_) if !live.session.lab().allows_undo() => Err(no_undo()),
         _ if request.has(Property::NeedsExamTime) => require_time(live),
         _ => Ok(()),
     }
+}
+
+pub(super) fn no_undo() -> Failure {
+    Failure::usage(text!("this exam has no undo")).next(text!(
+        "correct the mistake with further commands, or start the task over with labkit reset --task"
+    ))
 }
 
 /// Fails if the lab is an exam whose time is up.

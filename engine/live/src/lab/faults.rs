@@ -78,9 +78,8 @@ async fn heal_each(
     faults: Vec<FaultView>,
     id: Option<String>,
 ) -> Result<AffectedTargets, Failure> {
-    for fault in &faults {
-        live.session.heal(&fault.id).await.map_err(|error| fault_failure(live, error))?;
-    }
+    let ids: Vec<&str> = faults.iter().map(|fault| fault.id.as_str()).collect();
+    live.session.heal_all(&ids).await.map_err(|error| fault_failure(live, error))?;
     Ok(AffectedTargets { targets: faults.into_iter().map(|fault| fault.target).collect(), id })
 }
 

@@ -5,6 +5,7 @@ use base64::engine::general_purpose::STANDARD;
 use labkit_cluster::node::HOME;
 use labkit_cluster::shell::{FileError, absolute, parent};
 use labkit_lab::text;
+use labkit_work::HomeFiles;
 
 use crate::failure::Failure;
 use crate::home;
@@ -18,7 +19,7 @@ const FILE_MIB_MAX: usize = 1;
 const DOWNLOAD_MIB_MAX: usize = 16;
 
 pub(super) fn list(lab: &LiveLab) -> Vec<FileView> {
-    let visible = home::list(lab.files()).into_iter().filter(|(path, _)| !home::is_hidden(path));
+    let visible = home::list(lab.files()).into_iter().filter(|(path, _)| !HomeFiles::is_hidden(path));
     visible.map(|(path, size)| FileView { path, size }).collect()
 }
 

@@ -15,12 +15,12 @@ pub(super) async fn why(live: &LiveLab, request: &Why) -> Result<Explanation, Fa
         namespace: request.namespace.as_deref(),
         history: request.history,
     };
-    let has_given_up = live.state().gave_up;
+    let has_given_up = live.session.has_given_up();
     live.session.why(question, has_given_up).await.map_err(Failure::usage)
 }
 
 pub(super) async fn stuck(live: &LiveLab, request: &Stuck) -> Result<Vec<Link>, Failure> {
-    let has_given_up = live.state().gave_up;
+    let has_given_up = live.session.has_given_up();
     live.session.stuck_objects(request.namespace.as_deref(), has_given_up).await.map_err(Failure::usage)
 }
 

@@ -1,4 +1,4 @@
-//! A running lab. It executes requests on a session, and keeps the journal up to date.
+//! A running lab. It executes requests on a session, and keeps the student's work up to date.
 
 mod checks;
 mod dashboard;
@@ -6,7 +6,10 @@ mod ending;
 mod exam;
 mod faults;
 mod files;
+mod history;
 mod inspection;
+mod moves;
+mod open_work;
 mod options;
 mod programs;
 mod replay;
@@ -36,11 +39,12 @@ use serde_json::Value;
 use crate::failure::Failure;
 use crate::home;
 use crate::host::Host;
-use crate::journal::grading_digest;
 use crate::programs::starter_files;
 use crate::protocol::{Client, Property, Reply, Request};
 
 pub use ending::Ending;
+pub use moves::StartPoint;
+pub use open_work::Computer;
 pub use options::LiveOptions;
 
 /// Real time after which a request fails while the lab's time is paused.
@@ -52,10 +56,11 @@ pub struct LiveLab {
     options: LiveOptions,
     host: Arc<dyn Host>,
     state: Mutex<State>,
-    grading_digest: u64,
+    /// Held while the host stores records.
+    storing: tokio::sync::Mutex<()>,
     /// It starts when somebody opens it.
     workstation: OnceLock<Workstation>,
-    /// The workstation's files, and their changes since the last successful write of the journal.
+    /// The workstation's files, and their changes since the work was last recorded.
     files: Files,
     unsaved_files: Mutex<watch::Receiver<()>>,
     ending: watch::Sender<Option<Ending>>,
@@ -69,16 +74,17 @@ struct State {
     points: Option<u32>,
     /// The points that the host has recorded last.
     recorded_points: Option<u32>,
-    /// Whether the student has given up the drill. The host keeps this with the best score.
-    gave_up: bool,
     /// The task whose text was shown last.
     shown_task: usize,
     /// The numbers of the quizzes that the student has answered.
     answered_quizzes: std::collections::BTreeSet<usize>,
     /// Whether the closing section was shown after the student had earned it.
     has_shown_lesson: bool,
-    /// The session's count of changes at the last successful write of the journal.
-    saved: Option<u64>,
+    /// The session's count of changes and its points when the work was last recorded.
+    recorded_changes: Option<u64>,
+    claimed_points: Option<u32>,
+    /// Whether a move has been recorded, after which this world only waits for its end.
+    has_moved: bool,
     /// The last warning about a file that the journal leaves out.
     files_warning: Option<Text>,
     /// Points that a replay has confirmed.
@@ -100,10 +106,13 @@ impl LiveLab {
         let now = session.cluster().world().clock().now();
         let files = options.disk.files(now);
         home::write_missing(&files, &starter_files(&options.lab), now);
+        if session.mode().records_work() {
+            session.follow_work();
+        }
         LiveLab {
             host: Arc::new(host),
             state: Mutex::default(),
-            grading_digest: grading_digest(&options.lab.lab),
+            storing: tokio::sync::Mutex::default(),
             workstation: OnceLock::new(),
             unsaved_files: Mutex::new(files.root().changes()),
             files,
@@ -152,7 +161,7 @@ impl LiveLab {
         self.host.note_request().into_iter().for_each(|warning| self.session.warn(warning));
     }
 
-    /// Executes a request, and returns its result once the journal is stored. `events` receives progress and warnings.
+    /// Executes a request, and returns its result once the work is stored. `events` receives progress and warnings.
     ///
     /// The host itself must act on the requests that need a stream (`Node`, `Page`) or a new world (see [`Ending`]).
     pub fn execute<'a>(
@@ -195,6 +204,11 @@ impl LiveLab {
 
     pub(crate) fn clock(&self) -> &Clock {
         self.session.cluster().world().clock()
+    }
+
+    /// Returns the date on the student's computer.
+    fn date(&self) -> jiff::Timestamp {
+        self.host.machine().calendar()()
     }
 
     fn state(&self) -> MutexGuard<'_, State> {

@@ -1,17 +1,20 @@
 //! The settings of a running lab, and the start of its session. They are the same on every host.
 
+use std::sync::Arc;
+
 use futures::future::BoxFuture;
 use jiff::Timestamp;
 use labkit_cluster::Cluster;
 use labkit_cluster::node::WorkstationDisk;
 use labkit_lab::{ExamAttempt, LabFolder, Language, Session, Snapshot, Text, starting_seed, text};
 use labkit_sim::watch;
+use labkit_work::Work;
+use parking_lot::Mutex;
 
+use super::open_work::{Computer, OpenWork};
 use crate::failure::Failure;
-use crate::journal::Work;
-use crate::programs::starter_files;
 
-/// The running lab and its student. A host keeps them when the lab restarts.
+/// The running lab, its student and the work. A host keeps them when the lab restarts.
 #[derive(Debug, Clone)]
 pub struct LiveOptions {
     pub lab: LabFolder,
@@ -20,11 +23,19 @@ pub struct LiveOptions {
     /// Language of the person who started the lab.
     pub language: Language,
     pub(crate) disk: WorkstationDisk,
+    pub(super) work: Arc<Mutex<OpenWork>>,
 }
 
 impl LiveOptions {
     pub fn new(lab: LabFolder, student: Option<String>, language: Language) -> LiveOptions {
-        LiveOptions { lab, student: watch::Sender::new(student), language, disk: WorkstationDisk::default() }
+        let work = OpenWork::new(Work::new(lab.name()), Computer::default(), &lab.lab);
+        LiveOptions {
+            lab,
+            student: watch::Sender::new(student),
+            language,
+            disk: WorkstationDisk::default(),
+            work: Arc::new(Mutex::new(work)),
+        }
     }
 
     pub fn student(&self) -> Option<String> {
@@ -71,13 +82,6 @@ impl LiveOptions {
             )));
         }
         Ok(())
-    }
-
-    /// Takes over the files of saved work, and its student if none is named yet. Returns its snapshot.
-    pub fn adopt(&self, work: Work, now: Timestamp) -> Snapshot {
-        self.default_student(work.student);
-        work.files.restore(&self.disk.files(now), &starter_files(&self.lab), now);
-        work.snapshot
     }
 
     /// Sets the time limit of a session that has just started, if its mode has one. `latest` is the latest attempt that

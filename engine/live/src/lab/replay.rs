@@ -1,15 +1,15 @@
 //! Grades the work in a running lab as the instructor will, and reports work that a submission cannot contain.
 
 use labkit_lab::{
-    CheckReport, FILE_BYTES_MAX, GradeOptions, Language, MemoryFiles, Omission, Release, Report, Submission,
-    Text, load_submission, render_plain, text,
+    CheckReport, Divergence, FILE_BYTES_MAX, GradeOptions, Language, MemoryFiles, Omission, Release, Report,
+    Submission, Text, load_submission, render_plain, text,
 };
 
 use super::LiveLab;
 use crate::failure::Failure;
 use crate::protocol::replies::{CheckResults, LostPoints};
 
-/// Maximum number of failed steps, and of actions that were left out, in a reply.
+/// Maximum number of actions that were left out in a reply.
 const EXAMPLES_MAX: usize = 3;
 
 /// A submission with its result.
@@ -21,7 +21,7 @@ pub(super) struct Replay {
     pub lost: Vec<LostPoints>,
 }
 
-/// Exports the work so far and grades it. Long pauses are shortened, unless that loses points.
+/// Exports the work so far and grades it.
 pub(super) async fn replay(live: &LiveLab) -> Result<Replay, Failure> {
     let shown = live.session.check().await;
     let mut submission = live.session.export().await;
@@ -33,25 +33,14 @@ pub(super) async fn replay(live: &LiveLab) -> Result<Replay, Failure> {
             played.variant_seed = Some(seed.to_string());
         }
     }
-    // An exam has no checks that could show a loss.
-    if let Some(brief) = submission.with_shorter_pauses().filter(|_| live.session.mode().shows_results()) {
-        let replay = compare(live, &shown, brief).await?;
-        if replay.lost.is_empty() {
-            return Ok(replay);
-        }
-    }
-    compare(live, &shown, submission).await
-}
-
-async fn compare(live: &LiveLab, shown: &Report, submission: Submission) -> Result<Replay, Failure> {
     let text = Release::current().to_yaml_comment() + &submission.to_yaml();
     let graded = grade_text(live, &text, live.session.variant_seed()).await?;
-    let lost = lost_points(shown, &graded, left_out(live));
+    let lost = lost_points(&shown, &graded, left_out(live));
     Ok(Replay { submission, text, graded, lost })
 }
 
 /// Grades the submission as `labkit run` does.
-async fn grade_text(live: &LiveLab, text: &str, seed: u64) -> Result<Report, Failure> {
+pub(super) async fn grade_text(live: &LiveLab, text: &str, seed: u64) -> Result<Report, Failure> {
     let files = MemoryFiles([("submission.yaml".to_owned(), text.as_bytes().to_vec())].into());
     let submission = load_submission(&files, "", &live.options.lab.lab).map_err(|problems| {
         Failure::bug(format!("the submission: {}", render_plain(&problems, Language::En)))
@@ -108,11 +97,10 @@ fn warning(Omission { action, is_too_large, .. }: &Omission) -> Text {
 
 /// Returns the checks that got more points in the running lab.
 fn lost_points(live: &Report, graded: &Report, left_out: Vec<String>) -> Vec<LostPoints> {
-    let failed = graded.steps.iter().filter_map(|step| {
-        let error = step.error.as_ref()?;
-        Some(format!("{}: {error}", step.command))
-    });
-    let failed_steps: Vec<String> = failed.take(EXAMPLES_MAX).collect();
+    let divergence = graded.divergence.as_ref();
+    let failed =
+        |Divergence { command, error, .. }: &Divergence| Some(format!("{command}: {}", error.as_ref()?.en));
+    let failed_steps = Vec::from_iter(divergence.and_then(failed));
     let pairs = live.checks().zip(graded.checks());
     let less = pairs.filter(|((_, live), (_, graded))| graded.points < live.points);
     less.map(|((task, live), (_, graded)): ((&str, &CheckReport), (&str, &CheckReport))| LostPoints {
@@ -121,6 +109,7 @@ fn lost_points(live: &Report, graded: &Report, left_out: Vec<String>) -> Vec<Los
         live: live.points,
         graded: graded.points,
         actual: graded.actual.clone(),
+        divergence: divergence.cloned(),
         translations: graded.translations.clone(),
         failed_steps: failed_steps.clone(),
         left_out: left_out.clone(),

@@ -1,35 +1,138 @@
-//! Creates a submission from a running lab, and grades it before returning it.
+//! Creates a submission from the work that counts, and grades it before returning it.
 
-use labkit_lab::text;
+use std::collections::BTreeMap;
 
-use super::replay::{Replay, replay};
-use super::{LiveLab, student};
+use labkit_lab::{Lab, Release, Text, text};
+use labkit_work::{Choice, Decision, Policy, Version, Work, choose};
+
+use super::replay::{Replay, grade_text, replay};
+use super::{LiveLab, LiveOptions, checks};
+use crate::commands::submit::FILE;
 use crate::failure::Failure;
 use crate::protocol::replies::ExportedSubmission;
 
+/// A version of the work as a submission.
+struct Graded {
+    replay: Replay,
+    variant_seed: u64,
+    left_out: BTreeMap<String, usize>,
+}
+
 pub(super) async fn submit(live: &LiveLab) -> Result<ExportedSubmission, Failure> {
-    let Replay { submission, text, graded: own, lost } = replay(live).await?;
+    let (chosen, earlier_work) = work_that_counts(live).await?;
+    let Replay { submission, text, graded, lost } = chosen.replay;
     let lab = &live.options.lab;
+    let student = live.options.student();
+    let shows_results = live.session.mode().shows_results();
     let questions = lab.lab.exam_questions().iter().map(|question| question.id.clone());
     let mut trials =
         lab.lab.tasks.iter().flat_map(|task| &task.checks).filter_map(|check| check.trial.as_ref());
-    let adds_seeds = live.session.mode().shows_results() && trials.any(|trial| !trial.faults.is_empty());
+    let adds_seeds = shows_results && trials.any(|trial| !trial.faults.is_empty());
     Ok(ExportedSubmission {
         lab: lab.name().to_owned(),
-        student: live.options.student(),
-        files: vec![("submission.yaml".to_owned(), text)],
+        divergence: graded.divergence,
+        student_advice: LiveOptions::student_advice(lab, student.as_deref(), chosen.variant_seed),
+        student,
+        files: vec![(FILE.to_owned(), text)],
         steps: submission.steps.len(),
         answers: submission.answers.len(),
-        points: Some(own.points).filter(|_| live.session.mode().shows_results()),
-        points_max: own.points_max,
+        points: shows_results.then_some(graded.points),
+        points_max: graded.points_max,
+        earlier_work,
         points_caveat: adds_seeds.then(|| {
             text!("This score is not final: grading tries your program with three more seeds, which can cost points.")
         }),
         lost,
-        student_advice: student::advice(live),
-        left_out: live.session.left_out(),
+        left_out: chosen.left_out,
         exam: live.exam(),
         tasks_left: lab.lab.tasks.len() - submission.played.as_ref().map_or(0, |played| played.tasks.len()),
         unanswered: questions.filter(|id| !submission.answers.contains_key(id)).collect(),
     })
+}
+
+/// Also returns a note if that is not the current state, or if the history promises more points.
+async fn work_that_counts(live: &LiveLab) -> Result<(Graded, Option<Text>), Failure> {
+    let lab = live.session.lab();
+    checks::points(live).await;
+    let version = live.record_version()?;
+    let candidates = live.options.with_work(Work::candidates);
+    let current = Graded {
+        replay: replay(live).await?,
+        variant_seed: live.session.variant_seed(),
+        left_out: live.session.left_out(),
+    };
+    let now = current.replay.graded.points;
+    let mut points = BTreeMap::from([(version, labkit_work::Replay::Points(now))]);
+    let mut others = BTreeMap::new();
+    let Decision { counted, unconfirmed, .. } = loop {
+        let choice = choose(&candidates, &policy(lab), &points);
+        match choice {
+            Choice::Decided(decision) => break decision,
+            Choice::Replay(candidate) | Choice::Open(candidate) => {
+                let other = grade_version(live, candidate.version).await;
+                let earned = other.as_ref().map_or(0, |other| other.replay.graded.points);
+                points.insert(candidate.version, labkit_work::Replay::Points(earned));
+                others.insert(candidate.version, other);
+            }
+        }
+    };
+    if let Some(Ok(other)) = counted.and_then(|counted| others.remove(&counted.candidate.version))
+        && let Some(note) = reason_to_prefer(lab, &other.replay, &current.replay)
+    {
+        return Ok((other, Some(note)));
+    }
+    let note = match unconfirmed {
+        Some(earlier) if let Some(Err(failure)) = others.remove(&earlier.candidate.version) => Some(text!(
+            "The submission contains your current work, because your earlier work with {claimed} points could not be graded: {error}",
+            claimed = earlier.candidate.claimed,
+            error = failure.message
+        )),
+        Some(earlier) if current.replay.lost.is_empty() => Some(text!(
+            "Your earlier work showed {claimed} points, but earns {points} when it is graded. The submission contains your current work.",
+            claimed = earlier.candidate.claimed,
+            points = earlier.points
+        )),
+        _ => None,
+    };
+    Ok((current, note))
+}
+
+fn policy(lab: &Lab) -> Policy<'static> {
+    let is_exam = lab.mode().has_time_limit();
+    // The handout of an exam has no checks, so no version can earn points here.
+    Policy::without_deadline(is_exam, if is_exam { 0 } else { lab.points_max() })
+}
+
+/// Returns `None` if the current work is just as good, because students expect to submit what they see.
+fn reason_to_prefer(lab: &Lab, chosen: &Replay, current: &Replay) -> Option<Text> {
+    let written = |replay: &Replay| {
+        replay.submission.answers.keys().filter(|id| lab.written_question(id).is_some()).count()
+    };
+    let best = chosen.graded.points;
+    let now = current.graded.points;
+    if lab.mode().has_time_limit() {
+        Some(text!("The submission contains your last work, which you did on another computer."))
+    } else if best > now {
+        Some(text!(
+            "The submission contains your best work, not the current state of the lab: {best} points instead of {now}. labkit history shows both."
+        ))
+    } else if best == now && written(chosen) > written(current) {
+        Some(text!(
+            "The submission contains earlier work, which has the same points and more written answers than the current state of the lab."
+        ))
+    } else {
+        None
+    }
+}
+
+async fn grade_version(live: &LiveLab, version: Version) -> Result<Graded, Failure> {
+    let lab = &live.options.lab;
+    let journal = live.options.journal_of(version)?;
+    let variant_seed = journal.snapshot.seed;
+    let mut submission = journal.snapshot.into_submission(&lab.lab, live.options.student());
+    submission.answers.retain(|id, _| lab.lab.tasks.iter().any(|task| lab.lab.asks(task, id)));
+    let text = Release::current().to_yaml_comment() + &submission.to_yaml();
+    let graded = grade_text(live, &text, variant_seed).await?;
+    let replay = Replay { submission, text, graded, lost: Vec::new() };
+    Ok(Graded { replay, variant_seed, left_out: BTreeMap::new() })
 }

@@ -9,8 +9,8 @@ use labkit_lab::{hidden_setup_notice, text};
 use serde_json::Value;
 
 use super::{
-    Events, LiveLab, checks, dashboard, exam, faults, files, inspection, programs, replay, student, submit,
-    tasks, trials,
+    Events, LiveLab, checks, dashboard, exam, faults, files, history, inspection, programs, replay, student,
+    submit, tasks, trials,
 };
 use crate::commands::clock::not_paused;
 use crate::failure::Failure;
@@ -24,6 +24,10 @@ const PROGRESS_MESSAGES: u32 = 50;
 pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_>) -> Result<Value, Failure> {
     let (session, cluster) = (&live.session, live.session.cluster());
     live.permit(request)?;
+    if needs_the_clock(request) {
+        session.attend().await;
+    }
+    cluster.world().sleep().catch_up().await;
     if request.has(Property::ReportsOmissions) {
         for warning in replay::new_omissions(live).into_iter().chain(exam::new_disallowed_verbs(live)) {
             events(Reply::Warning(warning.for_language(live.options.language).to_owned()));
@@ -105,12 +109,17 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
         Request::DownloadFile(it) => it.reply(files::download(live, &it.path)?),
         Request::RenameFile(it) => files::rename(live, &it.path, &it.to).map(|()| Value::Null)?,
         Request::DeleteFile(it) => files::delete(live, &it.path).map(|()| Value::Null)?,
-        Request::Snapshot(it) => it.reply(session.snapshot(live.options.lab.digest())),
-        Request::Export(it) => it.reply(live.export()),
+        Request::Snapshot(it) => it.reply(live.snapshot(it.name.as_deref()).await?),
+        Request::Export(it) => it.reply(live.export(it)?),
+        Request::History(it) => it.reply(history::view(live).await),
+        Request::Merge(it) => live.merge_lines(&it.records).map(|()| Value::Null)?,
         Request::Node(_)
         | Request::Page(_)
         | Request::Restore(_)
         | Request::Import(_)
+        | Request::Undo(_)
+        | Request::Redo(_)
+        | Request::Return(_)
         | Request::Reset(_)
         | Request::ResetTask(_)
         | Request::ReturnToTask(_)
@@ -154,6 +163,27 @@ fn raft_failure(live: &LiveLab, raft: Raft, error: labkit_lab::Text) -> Failure 
     }
 }
 
+/// Whether a request ends the student's absence. Those that a page repeats by itself do not, and those that change the
+/// work do so when they are recorded.
+fn needs_the_clock(request: &Request) -> bool {
+    if let Request::Clock(clock) = request {
+        return clock.forward_ms > 0;
+    }
+    matches!(
+        request,
+        Request::Answer(_)
+            | Request::Check(_)
+            | Request::Fault(_)
+            | Request::Heal(_)
+            | Request::Next(_)
+            | Request::Pause(_)
+            | Request::Raft(_)
+            | Request::Resume(_)
+            | Request::StartComponent(_)
+            | Request::Submit(_)
+    )
+}
+
 /// Fast-forwards the lab, and reports the progress.
 async fn fast_forward(live: &LiveLab, total: u64, events: Events<'_>) -> Result<Clock, Failure> {
     if total == 0 {
@@ -161,14 +191,16 @@ async fn fast_forward(live: &LiveLab, total: u64, events: Events<'_>) -> Result<
     }
     let by = Duration::from_millis(total);
     let mut forward = std::pin::pin!(live.session.fast_forward(SkippedTime(by)));
-    let part = (by / PROGRESS_MESSAGES).max(Duration::from_secs(1));
+    let simulated = SkippedTime(by).simulated();
+    let part = (simulated / PROGRESS_MESSAGES).max(Duration::from_secs(1));
+    let part_ms = millis(by.mul_f64(part.div_duration_f64(simulated)));
     let mut done = 0;
     loop {
         tokio::select! {
             biased;
             outcome = &mut forward => return outcome.map(|_| clock(live)).map_err(Failure::failed),
             // This timer runs in lab time, like the fast-forward itself.
-            () = tokio::time::sleep(part) => done = total.min(done + millis(part)),
+            () = tokio::time::sleep(part) => done = total.min(done + part_ms),
         }
         events(Reply::Progress { done, total });
     }

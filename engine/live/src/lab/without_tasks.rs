@@ -1,7 +1,7 @@
-//! The limits of a lab without tasks, such as the playground and the cluster of `labkit up`. It has no checks and
-//! records no work.
+//! The limits of a lab without tasks, such as the playground and the cluster of `labkit up`. It has no checks, and
+//! only the playground records work.
 
-use labkit_lab::text;
+use labkit_lab::{Mode, text};
 
 use super::LiveLab;
 use crate::failure::Failure;
@@ -15,19 +15,16 @@ impl LiveLab {
         if lab.mode().has_tasks() {
             return Ok(());
         }
-        let can_restart = self.host.can_restart();
+        let is_playground = lab.mode() == Mode::Playground;
         let has_external_etcd = lab.cluster.etcd.as_ref().is_some_and(|etcd| etcd.external.is_some());
-        let (needs_tasks, needs_journal) =
-            (request.has(Property::NeedsTasks), request.has(Property::NeedsJournal));
+        let needs_tasks = request.has(Property::NeedsTasks);
+        let needs_journal = request.has(Property::NeedsJournal);
+        let names_task = matches!(request, Request::ResetTask(_) | Request::ReturnToTask(_));
         let failure = match request {
-            _ if needs_tasks && can_restart => {
+            _ if is_playground && (needs_tasks || names_task) => {
                 Failure::usage(text!("the playground has no tasks")).next(text!("open the page of a lab"))
             }
-            Request::Reset(_) if can_restart => return Ok(()),
-            _ if needs_journal && can_restart => {
-                Failure::usage(text!("the playground does not record your work"))
-                    .next(text!("to start over, run labkit reset"))
-            }
+            _ if is_playground => return Ok(()),
             _ if needs_tasks => {
                 Failure::usage(text!("the cluster {name} has no tasks, because labkit up started it"))
                     .next(text!("to start a lab, run labkit shell LAB"))

@@ -14,6 +14,7 @@ use super::messages::{FromPage, Outbox, ToPage, malformed};
 use super::terminal::{self, Event};
 use crate::failure::Failure;
 use crate::lab::{Ending, LiveLab};
+use crate::protocol::replies::Moved;
 use crate::protocol::{Property, Reply, Request};
 use crate::workstation;
 
@@ -25,17 +26,21 @@ pub fn serve<'a>(
     lab: Arc<LiveLab>,
     language: Language,
     notes: &'a [Text],
+    moved: Option<Moved>,
     channel: &'a mut Channel,
 ) -> BoxFuture<'a, ()> {
     Box::pin(async move {
         let (sender, mut outgoing) = unbounded_channel();
         let outbox = Outbox { sender, language };
+        let localize =
+            |notes: &[Text]| Vec::from_iter(notes.iter().map(|note| note.for_language(language).to_owned()));
         outbox.send(&ToPage::Started {
             lab: lab.options().lab.name().to_owned(),
             title: lab.session().lab().title.clone(),
             has_tasks: lab.session().mode().has_tasks(),
             task: lab.task_number(),
-            notes: notes.iter().map(|note| note.for_language(language).to_owned()).collect(),
+            notes: localize(notes),
+            moved: moved.map(|moved| localize(&moved.notes()).join("\n")),
             programs: lab.session().lab().cluster.programs.keys().cloned().collect(),
         });
         let mut student = lab.options().student.subscribe();
@@ -73,7 +78,10 @@ impl Connection {
                 labkit_sim::spawn(answer(self.lab.clone(), self.outbox.clone(), id, request));
             }
             FromPage::Open { terminal, columns, rows } => self.open(terminal, (columns, rows)),
-            FromPage::Input { terminal, text } => self.pass_on(terminal, Event::Input(text)),
+            FromPage::Input { terminal, text } => {
+                self.lab.session().note_activity();
+                self.pass_on(terminal, Event::Input(text));
+            }
             FromPage::Resize { terminal, columns, rows } => {
                 self.pass_on(terminal, Event::Resize((columns, rows)));
             }
@@ -115,13 +123,15 @@ async fn answer(lab: Arc<LiveLab>, outbox: Outbox, id: u64, request: Value) {
     lab.note_request();
     let reply = |reply| outbox.send(&ToPage::Reply { id, reply });
     let answer = execute(&lab, request, &reply).await;
-    // A page may never send the requests that return these warnings.
-    lab.session().take_warnings().iter().for_each(|warning| outbox.warn(warning));
+    // A page may never send the requests that return these warnings. If it has gone, they wait for the next one.
+    if !outbox.sender.is_closed() {
+        lab.session().take_warnings().iter().for_each(|warning| outbox.warn(warning));
+    }
     match answer {
         Ok(Answer::Done(value)) => reply(Reply::Done(value)),
         Ok(Answer::Ends(ending)) => {
             reply(Reply::Done(Value::Null));
-            workstation::end(&lab, ending);
+            lab.end(ending);
         }
         Err(failure) => reply(Reply::of(Err(failure), outbox.language)),
     }

@@ -1,24 +1,36 @@
 //! The messages between a page and a lab. A page sends `start` and waits for `started`. After `restarting`, its terminals,
 //! edits and open requests are gone, and it waits for `started` again.
 
+use std::collections::BTreeMap;
+
 use labkit_lab::{Language, Text, text};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tokio::sync::mpsc::UnboundedSender;
 
+use super::stateless::WorkSummary;
 use crate::failure::Failure;
 use crate::protocol::{ErrorReply, Reply};
 
 /// The first message of a page.
 #[derive(Debug, Clone, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
 pub struct Start {
     /// `None` for the playground.
     pub lab: Option<String>,
     pub language: Language,
     pub student: Option<String>,
-    /// The work that the page has stored. A host with its own storage ignores it.
+    /// The lines that the page has stored, or the journal in a link. A host with its own storage ignores it.
     pub work: Option<String>,
+    /// A random ID that the browser keeps.
+    #[serde(default)]
+    pub computer: String,
+    /// The key under which the page stores the work. Without one, no checkpoint is stored either.
+    pub storage_key: Option<String>,
+    /// Begins a new attempt without replaying the latest one, which stays in the work.
+    #[serde(default)]
+    pub starts_over: bool,
     /// The ids of the sources that have hung a worker. They are texts, because JavaScript would round the numbers.
     #[serde(default)]
     pub forbidden: Vec<String>,
@@ -96,6 +108,9 @@ pub(super) enum ToPage {
         /// Number of the current task, from 1.
         task: usize,
         notes: Vec<String>,
+        /// The description of the undo or other move that has led to this start.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        moved: Option<String>,
         /// The names of the programs that the lab declares.
         programs: Vec<String>,
     },
@@ -105,7 +120,6 @@ pub(super) enum ToPage {
         done: u64,
         total: u64,
     },
-
     Stopped {
         #[serde(skip_serializing_if = "Option::is_none")]
         error: Option<ErrorReply>,
@@ -137,12 +151,12 @@ pub(super) enum ToPage {
     EditCancelled {
         id: u64,
     },
-    /// The journal, for the page to store. It is a text, because JavaScript would round its numbers.
+    /// The changed records of the work, for the page to store.
     Saved {
-        work: String,
+        /// Lines by key. A record without a line is removed.
+        changes: BTreeMap<String, Option<String>>,
         #[serde(skip_serializing_if = "Option::is_none")]
-        points: Option<u32>,
-        points_max: u32,
+        summary: Option<WorkSummary>,
     },
     /// The student has entered or corrected the ID, which the page remembers.
     Student {

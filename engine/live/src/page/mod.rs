@@ -2,8 +2,10 @@
 //!
 //! - `messages`: the JSON messages. `connection`: answers them in a running lab.
 //! - `terminal`: a shell on the workstation. `editor`: the page's editor, for `vi` and `kubectl edit`.
+//! - `stateless`: merges and exports work for a page without a running lab.
 //! - `typescript`: a test that generates the types of the page's scripts.
-//! - `standalone`: runs a lab on a host without storage, so that the page stores the work.
+//! - `standalone`: runs a lab on a host without storage, so that the page stores the work (`storage`).
+//! - `worker`: runs such a lab in a web worker, with checkpoints.
 //!
 //! Invariants: a page reaches only the simulated workstation, never the host's files or shell. A terminal sends output
 //! only as fast as the page acknowledges it.
@@ -12,9 +14,12 @@ mod connection;
 mod editor;
 mod messages;
 mod standalone;
+mod stateless;
+mod storage;
 mod terminal;
 #[cfg(test)]
 pub(crate) mod typescript;
+mod worker;
 
 use labkit_lab::{LabFolder, text};
 use serde_json::json;
@@ -23,6 +28,8 @@ use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 pub use connection::serve;
 pub use messages::{Start, ended, restarting, stopped};
 pub use standalone::Standalone;
+pub use stateless::{answer, is_question};
+pub use worker::{GradingJob, Platform, WorkerLab};
 
 /// The flag of the controller manager with which a playground gets a default storage class.
 const PROVISIONER_FLAG: &str = "enable-hostpath-provisioner";
@@ -59,5 +66,6 @@ pub fn playground() -> LabFolder {
     let cluster = serde_json::from_value(cluster).expect("the playground's cluster is valid");
     let mut folder = LabFolder::without_tasks("playground", cluster);
     folder.lab.title = text!("Playground");
+    folder.lab.is_playground = true;
     folder
 }

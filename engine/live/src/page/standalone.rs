@@ -1,221 +1,266 @@
-//! Runs a lab for one page on a host without storage, such as a web worker. The page stores the journal.
+//! Runs a lab for one page on a host without storage, such as a web worker. The page stores the work.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use async_trait::async_trait;
 use futures::future::BoxFuture;
-use labkit_cluster::Cluster;
-use labkit_lab::{ExamAttempt, LabFolder, Snapshot, Text, text};
-use labkit_sim::World;
-use parking_lot::Mutex;
+use labkit_lab::{ExamAttempt, FILE_BYTES_MAX, LabFolder, Mode, Session, Snapshot, Text, boot_cluster, text};
+use labkit_sim::{World, watch};
+use labkit_work::Work;
 
 use super::connection::serve;
-use super::messages::{Outbox, Start, ToPage};
+use super::messages::{Outbox, Start, ToPage, malformed};
+use super::storage::{PageStorage, PageWork};
 use super::{Channel, PROVISIONER_FLAG};
 use crate::failure::Failure;
-use crate::host::{BestScore, Host, Machine};
-use crate::journal::{Journal, Work};
-use crate::lab::{Ending, LiveLab, LiveOptions};
+use crate::host::Machine;
+use crate::lab::{Computer, Ending, LiveLab, LiveOptions, StartPoint};
 use crate::layout::millis;
 use crate::protocol::ErrorReply;
+use crate::protocol::replies::damaged_records;
+use crate::restart::Restart;
 
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Real time between two saves in the background.
 const SAVE_PAUSE: Duration = Duration::from_millis(300);
 
-/// Lab time after which the journal is saved without a change, to record the lab's age.
+/// Lab time after which the work is saved without a change, to record the lab's age.
 const SAVE_INTERVAL_MAX: Duration = Duration::from_secs(30);
 
-/// The part of a lab that outlives its worlds. Each reset needs a new world.
+/// The part of a lab that outlives its worlds. Each move in the history needs a new world.
 pub struct Standalone {
-    options: LiveOptions,
-    machine: Arc<dyn Machine>,
+    pub(super) host: PageStorage,
     channel: Channel,
-    outbox: Outbox,
     /// The state that the next world begins with.
-    snapshot: Option<Snapshot>,
-    secret: Option<u64>,
+    pub(super) restart: Restart,
+    secret: u64,
     /// The latest attempt, so that a reset gains no time in an exam.
-    exam: Option<ExamAttempt>,
+    pub(super) exam: Option<ExamAttempt>,
     /// Messages for the next `started`.
-    notes: Vec<Text>,
+    pub(super) notes: Vec<Text>,
 }
 
 impl Standalone {
-    /// Returns `None` if the lab cannot start. The page has got the reason then.
+    /// Returns `None` if the lab cannot start. The page has got the reason then. `secret` is a random number, which is used
+    /// unless the work has one.
     pub fn new(
-        start: Start,
+        start: &Start,
         lab: LabFolder,
         machine: Arc<dyn Machine>,
         channel: Channel,
+        secret: u64,
     ) -> Option<Standalone> {
         let outbox = Outbox { sender: channel.to_page.clone(), language: start.language };
-        let options = LiveOptions::new(lab, start.student, start.language);
-        let mut lab = Standalone {
-            options,
-            machine,
-            channel,
-            outbox,
-            snapshot: None,
-            secret: None,
-            exam: None,
-            notes: Vec::new(),
-        };
-        if let Some(work) = start.work
-            && let Err(failure) = lab.resume(&work)
-        {
-            return lab.stop(Some(&Failure { next: None, ..failure }), true);
+        let options = LiveOptions::new(lab, start.student.clone(), start.language);
+        let host = PageStorage { options, machine, outbox, saves: watch::Sender::new(0) };
+        let mut lab =
+            Standalone { host, channel, restart: Restart::default(), secret, exam: None, notes: Vec::new() };
+        // A page that was opened before an upgrade would misread `saved`, and overwrite its work.
+        if start.computer.is_empty() {
+            return lab.stop(Some(&malformed("the page is from an earlier release")));
         }
-        match LiveOptions::require_student(&lab.options.lab, lab.options.student().as_deref()) {
+        if let Err(failure) = lab.open_work(start) {
+            let error = ErrorReply::of(&Failure { next: None, ..failure }, start.language);
+            lab.host.outbox.send(&ToPage::Stopped { error: Some(error), work_rejected: true });
+            return None;
+        }
+        let options = &lab.host.options;
+        match LiveOptions::require_student(&options.lab, options.student().as_deref()) {
             Ok(()) => Some(lab),
-            Err(failure) => lab.stop(Some(&failure), false),
+            Err(failure) => lab.stop(Some(&failure)),
         }
     }
 
-    fn resume(&mut self, work: &str) -> Result<(), Failure> {
-        let LiveOptions { lab, language, .. } = &self.options;
-        let name = text!("the saved work");
-        let work = Work::parse(name.for_language(*language), work.as_bytes(), lab)?;
-        if !lab.lab.mode().records_work() {
-            self.notes.push(text!(
-                "This is a new cluster. The playground keeps only the files in your home folder."
-            ));
-        } else if !work.snapshot.steps().is_empty() {
-            self.notes.push(text!("Resuming where you left off."));
+    fn open_work(&mut self, start: &Start) -> Result<(), Failure> {
+        let options = &self.host.options;
+        let now = self.host.machine.calendar()();
+        let saved = PageWork::of(start, options.lab.name())?;
+        self.secret = saved.secret(&start.computer).unwrap_or(self.secret);
+        let PageWork { work, lost, converted } = saved;
+        let is_other_student = start.student.is_some() && start.student.as_deref() != work.student();
+        let starts_over = start.starts_over || is_released_playground(&work);
+        let lab_argument = options.lab.name().to_owned();
+        options.open_work(
+            work,
+            Computer { id: start.computer.clone(), secret: Some(self.secret), lab_argument },
+            now,
+        );
+        if starts_over {
+            self.exam =
+                options.with_work(|work| work.journal::<Snapshot>(work.latest()?).ok()?.snapshot.exam);
+            self.restart = Restart { moved: None, ..options.begin(StartPoint::Fresh, now)? };
+        } else {
+            self.restart = options.begin(StartPoint::Latest, now)?;
         }
-        if let Some(student) = self.options.student().filter(|id| Some(id) != work.student.as_ref()) {
-            self.notes.extend(LiveOptions::student_advice(lab, Some(&student), work.snapshot.seed));
+        if lost > 0 {
+            self.notes.push(damaged_records(lost));
         }
-        self.secret = work.secret;
-        self.begin_with(Some(work));
+        if let Some(snapshot) = &self.restart.snapshot {
+            if start.storage_key.is_some() && !snapshot.steps().is_empty() {
+                self.notes.push(text!("Resuming where you left off."));
+            }
+            if is_other_student {
+                self.notes.extend(LiveOptions::student_advice(
+                    &options.lab,
+                    start.student.as_deref(),
+                    snapshot.seed,
+                ));
+            }
+        }
+        if !converted.is_empty() {
+            self.host.send(converted);
+        }
         Ok(())
-    }
-
-    fn begin_with(&mut self, work: Option<Work>) {
-        let records_work = self.options.lab.lab.mode().records_work();
-        self.snapshot =
-            work.map(|work| self.options.adopt(work, self.machine.calendar()())).filter(|_| records_work);
     }
 
     /// Returns the seed that the next world must have in order to repeat saved work.
     pub fn seed(&self) -> Option<u64> {
-        self.snapshot.as_ref()?.chance
+        self.restart.snapshot.as_ref()?.chance
     }
 
-    /// Returns the secret that the next world must have, so that the student's certificates stay valid. A new lab takes
-    /// the random one.
-    pub fn secret(&mut self, random: u64) -> u64 {
-        *self.secret.get_or_insert(random)
+    /// Returns the secret that the next world must have, so that the student's certificates stay valid.
+    pub fn secret(&self) -> u64 {
+        self.secret
     }
 
     /// Boots the lab and serves the page. Returns the lab if it has to restart in a new world.
     pub fn run(mut self, world: World) -> BoxFuture<'static, Option<Standalone>> {
         Box::pin(async move {
-            let lab = match self.boot(&world).await {
-                Ok(lab) => Arc::new(lab),
-                Err(failure) => return self.stop(Some(&failure), false),
-            };
-            // These messages were meant for the previous world.
-            while self.channel.from_page.try_recv().is_ok() {}
-            let notes = std::mem::take(&mut self.notes);
-            let ending = tokio::select! {
-                biased;
-                () = serve(lab.clone(), self.outbox.language, &notes, &mut self.channel) => Ending::Stop,
-                ending = lab.ending() => ending,
-                never = save_changes(&lab, &*self.machine) => never,
-            };
-            let Ending::Restart(work) = ending else { return self.stop(None, false) };
-            self.outbox.send(&ToPage::Restarting);
-            self.begin_with(work.map(|work| *work));
-            Some(self)
+            let lab = self.boot(&world).await?;
+            let ending = self.serve(&lab).await;
+            self.end(ending)
         })
     }
 
-    async fn boot(&mut self, world: &World) -> Result<LiveLab, Failure> {
-        let lab = &self.options.lab.lab;
+    /// Starts the lab in a new world, and replays the work. Returns `None` if the lab has stopped instead.
+    pub(super) async fn boot(&mut self, world: &World) -> Option<Arc<LiveLab>> {
+        if let Some(total @ 1..) = self.restart.snapshot.as_ref().map(|snapshot| snapshot.at_ms) {
+            self.host.outbox.send(&ToPage::Replaying { done: 0, total });
+        }
+        match self.start_session(world).await {
+            Ok((session, trouble)) => {
+                self.notes.extend(trouble.iter().map(|step| LiveLab::different_result(step)));
+                Some(self.open(session))
+            }
+            Err(failure) => self.stop(Some(&failure)),
+        }
+    }
+
+    async fn start_session(&self, world: &World) -> Result<(Session, Vec<String>), Failure> {
+        let lab = &self.host.options.lab.lab;
+        let snapshot = self.restart.snapshot.as_ref();
         if !lab.mode().has_tasks() {
             world.trace().keep(LiveLab::RECORDS_WITHOUT_TASKS);
         }
-        let cluster = world.clock().run_accelerated(Cluster::boot(world, &lab.cluster)).await?;
+        let cluster = boot_cluster(world, &lab.cluster, snapshot).await?;
         let flags = lab.cluster.controller_manager.as_ref().map(|spec| &spec.flags);
         if !lab.mode().has_tasks() && flags.is_some_and(|flags| flags.contains_key(PROVISIONER_FLAG)) {
             world.clock().run_accelerated(cluster.install_storage_class()).await?;
         }
-        let (session, trouble) = tokio::select! {
-        biased;
-        started = self.options.start_session(cluster, self.snapshot.as_ref()) => started,
-        never = report_replay(world, self.snapshot.as_ref(), &*self.machine, &self.outbox) => never,
-        };
-        self.notes.extend(trouble.iter().map(|step| LiveLab::different_result(step)));
-        self.exam =
-            LiveOptions::limit_time(&session, self.snapshot.as_ref(), self.exam, self.machine.calendar());
-        let (machine, outbox, points_max) = (self.machine.clone(), self.outbox.clone(), lab.points_max());
-        let host = PageStorage { machine, outbox, points: Mutex::default(), points_max, secret: self.secret };
-        Ok(LiveLab::new(session, self.options.clone(), host))
+        tokio::select! {
+            biased;
+            started = self.host.options.start_session(cluster, snapshot) => Ok(started),
+            never = self.report_replay(world, 0) => never,
+        }
     }
 
-    fn stop(self, failure: Option<&Failure>, work_rejected: bool) -> Option<Standalone> {
-        let error = failure.map(|failure| ErrorReply::of(failure, self.outbox.language));
-        self.outbox.send(&ToPage::Stopped { error, work_rejected });
+    /// Starts the lab from a session that is at an earlier position of the work. Returns `None` if that fails.
+    pub(super) async fn catch_up(&mut self, session: &Session) -> Option<Arc<LiveLab>> {
+        let snapshot = self.restart.snapshot.as_ref()?;
+        let from_ms = session.snapshot(0).at_ms;
+        let has_arrived = tokio::select! {
+            biased;
+            has_arrived = session.catch_up(snapshot) => has_arrived,
+            never = self.report_replay(session.cluster().world(), from_ms) => never,
+        };
+        has_arrived.then(|| self.open(session.clone()))
+    }
+
+    /// Tells the page how much of the saved work has been replayed. Never returns.
+    async fn report_replay<T>(&self, world: &World, from_ms: u64) -> T {
+        let Some(snapshot) = &self.restart.snapshot else { return std::future::pending().await };
+        let total = snapshot.at_ms;
+        let began = world.clock().elapsed();
+        loop {
+            self.host.machine.sleep(PROGRESS_INTERVAL).await;
+            let done = total.min(from_ms + millis(world.clock().elapsed() - began));
+            self.host.outbox.send(&ToPage::Replaying { done, total });
+        }
+    }
+
+    fn open(&mut self, session: Session) -> Arc<LiveLab> {
+        let snapshot = self.restart.snapshot.take();
+        self.exam =
+            LiveOptions::limit_time(&session, snapshot.as_ref(), self.exam, self.host.machine.calendar());
+        Arc::new(LiveLab::new(session, self.host.options.clone(), self.host.clone()))
+    }
+
+    /// Serves the page, and saves the work, until the lab's world has to end.
+    pub(super) async fn serve(&mut self, lab: &Arc<LiveLab>) -> Ending {
+        // These messages were meant for the previous world.
+        while self.channel.from_page.try_recv().is_ok() {}
+        let notes = std::mem::take(&mut self.notes);
+        let moved = self.restart.moved.take();
+        let ending = tokio::select! {
+            biased;
+            () = serve(lab.clone(), self.host.outbox.language, &notes, moved, &mut self.channel) => Ending::Stop,
+            ending = lab.ending() => ending,
+            never = save_changes(lab, &self.host) => never,
+        };
+        // The class server may have moved the deadline.
+        if let Some((current, _)) = lab.session().exam()
+            && self.exam.is_some_and(|latest| latest.attempt == current.attempt)
+        {
+            self.exam = Some(current);
+        }
+        ending
+    }
+
+    /// Tells the page about the ending. Returns the lab if it has to restart.
+    pub(super) fn end(self, ending: Ending) -> Option<Standalone> {
+        let Ending::Restart(restart) = ending else { return self.stop(None) };
+        self.host.outbox.send(&ToPage::Restarting);
+        Some(Standalone { restart: *restart, ..self })
+    }
+
+    fn stop<T>(&self, failure: Option<&Failure>) -> Option<T> {
+        let error = failure.map(|failure| ErrorReply::of(failure, self.host.outbox.language));
+        self.host.outbox.send(&ToPage::Stopped { error, work_rejected: false });
         None
     }
 }
 
-/// Tells the page how much of the saved work has been replayed. Never returns.
-async fn report_replay<T>(
-    world: &World,
-    work: Option<&Snapshot>,
-    machine: &dyn Machine,
-    outbox: &Outbox,
-) -> T {
-    let Some(total) = work.map(|work| work.at_ms) else { return std::future::pending().await };
-    let began = world.clock().elapsed();
-    loop {
-        machine.sleep(PROGRESS_INTERVAL).await;
-        let done = total.min(millis(world.clock().elapsed() - began));
-        outbox.send(&ToPage::Replaying { done, total });
-    }
+/// Earlier releases recorded no requests in the playground, so only the files of such work can be used.
+fn is_released_playground(work: &Work) -> bool {
+    work.latest().and_then(|latest| work.entry(latest.entry)).is_some_and(|entry| entry.tasks == 0)
 }
 
 /// Saves the lab now, and after every change. Never returns.
-async fn save_changes(lab: &LiveLab, machine: &dyn Machine) -> Ending {
+async fn save_changes(lab: &LiveLab, host: &PageStorage) -> Ending {
+    let mut reported = None;
     loop {
-        // Sending a journal to the page cannot fail.
-        let _ = lab.save(None).await;
-        machine.sleep(SAVE_PAUSE).await;
+        let warning = lab.save(None).await.err().or_else(|| playground_limit(lab.session()));
+        if warning != reported {
+            warning.iter().for_each(|warning| host.outbox.warn(warning));
+            reported = warning;
+        }
+        host.machine.sleep(SAVE_PAUSE).await;
         tokio::select! {
             biased;
             () = lab.wait_for_unsaved_work() => {}
-            () = tokio::time::sleep(SAVE_INTERVAL_MAX), if lab.session().mode().records_work() => {}
+            () = tokio::time::sleep(SAVE_INTERVAL_MAX) => {}
         }
     }
 }
 
-struct PageStorage {
-    machine: Arc<dyn Machine>,
-    outbox: Outbox,
-    points: Mutex<Option<u32>>,
-    points_max: u32,
-    secret: Option<u64>,
-}
-
-#[async_trait]
-impl Host for PageStorage {
-    fn machine(&self) -> &dyn Machine {
-        &*self.machine
-    }
-
-    async fn write_journal(&self, mut journal: Journal) -> Result<(), Text> {
-        journal.header.secret = self.secret;
-        let points = *self.points.lock();
-        self.outbox.send(&ToPage::Saved { work: journal.to_json(), points, points_max: self.points_max });
-        Ok(())
-    }
-
-    fn record_score(&self, score: BestScore) -> Result<(), Text> {
-        *self.points.lock() = Some(score.points);
-        Ok(())
-    }
+/// A lab reports this limit with its checks, but the playground has none.
+fn playground_limit(session: &Session) -> Option<Text> {
+    let is_full = session.omissions().iter().any(|omission| omission.is_too_large);
+    (is_full && session.mode() == Mode::Playground).then(|| {
+        text!(
+            "The playground records at most {mib} MiB and 10,000 steps. A reload or an undo can lose the changes beyond that. To start over, run `labkit reset`.",
+            mib = FILE_BYTES_MAX >> 20
+        )
+    })
 }

@@ -36,13 +36,15 @@ pub enum Property {
     NeedsExamTime,
     /// A cluster with an external etcd rejects it.
     NeedsOwnEtcd,
+    /// It is a move in the student's history, so the lab restarts in a new world.
+    Moves,
     /// It uses a file or a stream of the host, which a page must not reach.
     NotForPages,
     /// The lab's pending warnings precede the result. Other requests may come from `labkit watch`, which shows none.
     ShowsWarnings,
     /// The lab first warns about actions that a submission cannot contain.
     ReportsOmissions,
-    /// The result does not wait until the journal is stored, because clients send the request often.
+    /// The result does not wait until the work is stored, because clients send the request often.
     DefersSaving,
 }
 

@@ -228,19 +228,30 @@ requests! {
     // Saved work. After a restart, a client on the daemon's socket gets `Ready`. A page and the workstation restart with
     // the lab, so they get an empty reply before that.
 
-    /// Returns everything that was done in the lab.
-    "snapshot": Snapshot {} -> labkit_lab::Snapshot, NeedsJournal;
-    /// Returns the journal as a text.
-    "export": Export {} -> String, DefersSaving;
+    /// Returns everything that was done in this attempt. With a name, the history lists the snapshot.
+    "snapshot": Snapshot { #[serde(default, skip_serializing_if = "Option::is_none")] name: Option<String> }
+        -> labkit_lab::Snapshot, NeedsJournal;
+    /// Returns the work as a text.
+    "export": Export { #[serde(default, skip_serializing_if = "std::ops::Not::not")] without_history: bool }
+        -> String, DefersSaving;
+    "history": History {} -> replies::HistoryView, NeedsJournal, DefersSaving, ShowsWarnings;
+    /// Adds lines from another copy of the work. The running lab stays where it is.
+    "merge": Merge { records: String } -> (), NeedsJournal;
+    /// Restarts the lab before the last command that changed something.
+    "undo": Undo {} -> Option<Ready>, Moves, NeedsJournal, NeedsExamTime;
+    /// Takes back the last undo.
+    "redo": Redo {} -> Option<Ready>, Moves, NeedsJournal, NeedsExamTime;
+    /// Restarts the lab at an entry of the history, given by its ID or by a name such as `previous`.
+    "return": Return { to: String } -> Option<Ready>, Moves, NeedsJournal;
     /// Restarts the lab from a journal or a snapshot in a file of the client's computer.
-    "restore": Restore { file: String } -> Option<Ready>, NeedsJournal, NotForPages;
+    "restore": Restore { file: String } -> Option<Ready>, Moves, NeedsJournal, NotForPages;
     /// Restarts the lab from the text of a journal or a snapshot.
-    "import": Import { work: String } -> Option<Ready>, NeedsJournal;
+    "import": Import { work: String } -> Option<Ready>, Moves, NeedsJournal;
     /// Restarts the lab from the beginning.
-    "reset": Reset {} -> Option<Ready>, NeedsJournal;
+    "reset": Reset {} -> Option<Ready>, Moves, NeedsJournal;
     /// Restarts the task with this number or id, or the current one.
-    "resetTask": ResetTask { task: Option<String> } -> Option<Ready>, NeedsJournal, NeedsExamTime;
+    "resetTask": ResetTask { task: Option<String> } -> Option<Ready>, Moves, NeedsJournal, NeedsExamTime;
     /// Restarts an exam in an earlier task, as the student has left it.
-    "returnToTask": ReturnToTask { task: String } -> Option<Ready>, NeedsJournal, NeedsExamTime;
+    "returnToTask": ReturnToTask { task: String } -> Option<Ready>, Moves, NeedsJournal, NeedsExamTime;
     "stop": Stop {} -> ();
 }

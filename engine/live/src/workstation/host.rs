@@ -5,15 +5,15 @@ use std::path::{Path, PathBuf};
 use async_trait::async_trait;
 use labkit_cluster::node::HOME;
 use labkit_cluster::shell::{Call, FileError};
-use labkit_lab::text;
-use serde_json::{Value, json};
+use labkit_lab::{Text, text};
+use serde_json::Value;
 
 use super::Labkit;
 use crate::arguments::LabSelector;
 use crate::commands::{CommandHost, Store};
 use crate::failure::Failure;
 use crate::home;
-use crate::lab::{Ending, LiveLab};
+use crate::lab::Ending;
 use crate::protocol::{Client, Reply, Request};
 use crate::screen::Screen;
 
@@ -41,6 +41,7 @@ impl Invocation<'_> {
     }
 }
 
+#[async_trait]
 impl CommandHost for Invocation<'_> {
     fn lab(&self, selector: &LabSelector) -> Box<dyn Client + '_> {
         Box::new(OwnLab(self.select(selector)))
@@ -60,6 +61,21 @@ impl CommandHost for Invocation<'_> {
     fn write_file(&self, file: &Path, text: &str) -> Result<(), Failure> {
         self.write_private(file, text)
     }
+
+    async fn confirm(&self, question: &Text) -> bool {
+        let io = &self.call.io;
+        if !io.stdin.is_terminal() || !self.screen.is_terminal {
+            return true;
+        }
+        let prompt = format!("{} [y/N] ", self.screen.wrap("", question).join("\n"));
+        if io.stdout.write(prompt).await.is_err() {
+            return false;
+        }
+        io.stdin
+            .read_line()
+            .await
+            .is_some_and(|line| matches!(line.trim().to_lowercase().as_str(), "y" | "yes"))
+    }
 }
 
 impl Store for Invocation<'_> {
@@ -68,7 +84,7 @@ impl Store for Invocation<'_> {
     }
 
     fn snapshot_folder(&self) -> PathBuf {
-        snapshot_folder().into()
+        format!("{HOME}/.labkit/snapshots").into()
     }
 
     fn locate(&self, file: &Path) -> Option<PathBuf> {
@@ -106,10 +122,14 @@ impl Client for OwnLab<'_> {
         lab.note_request();
         let read = |file: &str| call.files().read(file).map_err(|error| home::cannot_read(file, error));
         if let Some(ending) = lab.plan_ending(&request, &read).await? {
-            if matches!(ending, Ending::Restart(_)) {
+            if let Ending::Restart(restart) = &ending {
+                // A page shows the notes itself, after the restart.
+                if let (Some(moved), None) = (&restart.moved, &program.download) {
+                    moved.notes().iter().for_each(|note| screen.print_error(note));
+                }
                 screen.print_error(text!("Restarting the lab and the workstation. Your files are kept."));
             }
-            end(&lab, ending);
+            lab.end(ending);
             return Ok(Value::Null);
         }
         // The request continues after Ctrl-C, because the lab records it only at its end.
@@ -123,20 +143,4 @@ impl Client for OwnLab<'_> {
         });
         executing.await.map_err(|error| Failure::bug(error.to_string()))?
     }
-}
-
-fn snapshot_folder() -> String {
-    format!("{HOME}/.labkit/snapshots")
-}
-
-/// Ends the lab's world. `labkit restore previous` undoes a restart.
-pub(crate) fn end(lab: &LiveLab, ending: Ending) {
-    let snapshot = lab.session().snapshot(lab.options().lab.digest());
-    if matches!(ending, Ending::Restart(_)) && !snapshot.steps().is_empty() {
-        let (file, text) = (format!("{}/previous.json", snapshot_folder()), json!(snapshot).to_string());
-        if let Err(failure) = home::write(lab.files(), &file, text.as_bytes(), lab.clock().now()) {
-            lab.session().warn(failure.message);
-        }
-    }
-    lab.end(ending);
 }

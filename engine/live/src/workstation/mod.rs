@@ -24,8 +24,6 @@ use crate::protocol::requests;
 use crate::screen::{Screen, Terminal};
 use host::Invocation;
 
-pub(crate) use host::end;
-
 /// Check your work, inject faults, and control the clock of the running lab.
 #[derive(Debug, Parser)]
 #[command(name = "labkit", version = labkit_lab::Release::version_line())]

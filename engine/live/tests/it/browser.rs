@@ -7,13 +7,14 @@ use std::time::Duration;
 use labkit_lab::LabFolder;
 use labkit_live::page::{Channel, Standalone, Start};
 use labkit_sim::Pace;
+use labkit_work::{Changes, Work};
 use serde_json::{Value, json};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
 
 use crate::student::VirtualMachine;
 
 /// The shell switches bracketed paste mode on when it waits at its prompt.
-const PROMPT: &str = "\u{1b}[?2004h";
+pub const PROMPT: &str = "\u{1b}[?2004h";
 
 pub struct Page {
     lab: Option<Standalone>,
@@ -21,30 +22,36 @@ pub struct Page {
     from_lab: UnboundedReceiver<String>,
     /// Messages that no test has asked for yet.
     pub unread: Vec<Value>,
-    /// The work of the last `saved`.
+    /// The work that the page has stored.
     pub work: Option<String>,
+    records: Changes,
+}
+
+/// Returns `start` with further fields.
+pub fn start_message(lab: &LabFolder, fields: Value) -> String {
+    let mut start = json!({"type": "start", "lab": lab.name(), "language": "en", "computer": "browser", "storageKey": "key"});
+    let Value::Object(fields) = fields else { panic!("{fields} is not an object") };
+    start.as_object_mut().unwrap().extend(fields);
+    start.to_string()
 }
 
 impl Page {
     /// Sends `start` with further fields.
     pub fn open(lab: LabFolder, fields: Value) -> Page {
-        let mut start = json!({"type": "start", "lab": lab.name(), "language": "en"});
-        start.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
+        static SECRETS: AtomicU64 = AtomicU64::new(1);
+        let start = Start::parse(&start_message(&lab, fields)).unwrap();
+        let stored = Work::new(lab.name()).merge_lines(start.work.as_deref().unwrap_or_default().as_bytes());
+        let records = stored.map(|merged| merged.changes).unwrap_or_default();
         let (channel, to_lab, from_lab) = Channel::open();
-        let lab = Standalone::new(
-            Start::parse(&start.to_string()).unwrap(),
-            lab,
-            Arc::new(VirtualMachine),
-            channel,
-        );
-        Page { lab, to_lab, from_lab, unread: Vec::new(), work: None }
+        let secret = SECRETS.fetch_add(1, Ordering::Relaxed);
+        let lab = Standalone::new(&start, lab, Arc::new(VirtualMachine), channel, secret);
+        Page { lab, to_lab, from_lab, unread: Vec::new(), work: start.work, records }
     }
 
     /// Runs the lab's next world until `work` ends. `work` gets the message `started`.
     pub fn in_world<T>(&mut self, work: impl AsyncFnOnce(&mut Page, Value) -> T) -> T {
-        static SECRETS: AtomicU64 = AtomicU64::new(1);
-        let mut lab = self.lab.take().expect("the lab continues");
-        let secret = lab.secret(SECRETS.fetch_add(1, Ordering::Relaxed));
+        let lab = self.lab.take().expect("the lab continues");
+        let secret = lab.secret();
         labkit_sim::run_with_secret(Pace::Virtual, lab.seed().unwrap_or(1), secret, |world| async move {
             let running = labkit_sim::spawn(lab.run(world.clone()));
             let started = self.receive("started").await;
@@ -87,10 +94,12 @@ impl Page {
     }
 
     fn keep(&mut self, message: &str) {
-        let message: Value = message.parse().unwrap();
-        match message["work"].as_str() {
-            Some(work) => self.work = Some(work.to_owned()),
-            None => self.unread.push(message),
+        let mut message: Value = message.parse().unwrap();
+        if message["type"] == "saved" {
+            self.records.extend(serde_json::from_value(message["changes"].take()).unwrap());
+            self.work = Some(self.records.to_text());
+        } else {
+            self.unread.push(message);
         }
     }
 

@@ -69,7 +69,7 @@ fn an_exam_shows_no_verdicts_and_records_nothing_after_its_time() {
         let played = submission.played.unwrap();
         assert_eq!((played.exam, played.lab_version.as_str()), (Some(attempt), "original"));
         let memory = student.memory.lock();
-        assert_eq!((memory.score, memory.journal.as_ref().unwrap().exam), (None, Some(attempt)));
+        assert_eq!((memory.score, memory.snapshot().unwrap().exam), (None, Some(attempt)));
     });
 }
 
@@ -177,7 +177,7 @@ fn hints_and_tries_are_recorded_and_survive_a_restart() {
         for _ in 0..6 {
             student.send(requests::Hint {}).await;
         }
-        student.memory.lock().journal.take()
+        student.memory.lock().snapshot()
     });
     let played = play(crate::tasks::LAB, journal.as_ref(), async |student| {
         student.lab.session().export().await.played

@@ -63,7 +63,7 @@ fn a_fault_is_undone_by_the_name_of_its_target() {
         student.check(run(FaultVerb::Stop { target: "Etcd3".into() }), Passed, &[]).await;
         student.check(run(FaultVerb::Heal { id: None }), Passed, &["labkit fault start etcd/etcd3"]).await;
         student.check(heal("etcd3"), Passed, &["Healed: etcd/etcd3"]).await;
-        let work = student.send(requests::Snapshot {}).await.to_string();
+        let work = student.send(requests::Snapshot { name: None }).await.to_string();
         assert!(work.contains("etcd/etcd2") && !work.contains("ETCD"), "{work}");
     });
 }

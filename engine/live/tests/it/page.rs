@@ -167,13 +167,44 @@ fn work_that_does_not_fit_the_lab_is_rejected() {
     let work = with_terminal(solve_first_task);
     for (lab, work, reason) in [
         (tiny_lab(&LAB.replace("id: first", "id: other")), &*work, "another version of tiny"),
-        (tiny_lab(LAB), &work[..work.len() / 2], "is not a snapshot"),
+        (tiny_lab(LAB), r#"{"kept": {"at": "2026-"#, "is not a snapshot"),
         (playground(), &work, "belongs to the lab tiny"),
     ] {
         let stopped = Page::open(lab, json!({"work": work})).refusal();
         assert_eq!(stopped["workRejected"], true);
         assert!(stopped["error"]["message"].as_str().unwrap().contains(reason), "{stopped}");
     }
+}
+
+#[test]
+fn a_page_of_an_earlier_release_is_asked_to_reload_before_anything_is_saved() {
+    let stopped = open(json!({"computer": ""})).refusal();
+    assert_eq!(stopped["error"]["next"], "reload the page");
+    assert_eq!(stopped["workRejected"], false);
+}
+
+#[test]
+fn starting_over_keeps_work_that_does_not_fit() {
+    let work = with_terminal(solve_first_task);
+    let mut page = Page::open(
+        tiny_lab(&LAB.replace("id: first", "id: other")),
+        json!({"work": work, "startsOver": true}),
+    );
+    page.in_world(async |page, _| {
+        assert_eq!(points(page).await, 0);
+        page.wait().await;
+    });
+    let kept = labkit_work::Work::parse(page.work.unwrap().as_bytes()).unwrap().work;
+    assert_eq!((kept.history().len(), kept.points_reached()), (2, 1));
+}
+
+#[test]
+fn a_damaged_record_is_reported_and_the_rest_is_resumed() {
+    let work = with_terminal(solve_first_task) + "{\"entry\":";
+    open(json!({"work": work})).in_world(async |page, started| {
+        assert_eq!(started["notes"][0], "1 damaged record of the history was left out.");
+        assert_eq!(points(page).await, 1);
+    });
 }
 
 #[test]

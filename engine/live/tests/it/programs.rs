@@ -66,7 +66,9 @@ fn a_saved_program_runs_and_its_file_survives_an_import() {
 #[test]
 fn the_example_works_in_a_lab_without_tasks() {
     let cluster = serde_json::from_value(json!({"etcd": {"members": 1}, "apiServer": {}})).unwrap();
-    Page::open(LabFolder::without_tasks("up", cluster), json!({})).in_world(async |page, _| {
+    let mut lab = LabFolder::without_tasks("playground", cluster);
+    lab.lab.is_playground = true;
+    Page::open(lab, json!({})).in_world(async |page, _| {
         page.open_terminal(1).await;
         page.check("labkit load mine.js", "labkit skeleton mine").await;
         page.check("labkit skeleton mine && labkit load mine.js", "program/mine now runs mine.js").await;

@@ -12,12 +12,12 @@ use labkit_lab::{
     load_lab,
 };
 use labkit_live::commands::answer;
-use labkit_live::journal::Journal;
 use labkit_live::protocol::{Reply, Request, requests};
 use labkit_live::{
     BestScore, Client, Exit, Failure, Host, LiveLab, LiveOptions, Machine, Outcome, Screen, Terminal,
 };
 use labkit_sim::Pace;
+use labkit_work::{Changes, Work};
 use parking_lot::Mutex;
 use serde_json::Value;
 
@@ -25,13 +25,28 @@ use serde_json::Value;
 #[derive(Debug, Default)]
 pub struct Memory {
     printed: String,
-    pub journal: Option<Snapshot>,
+    records: Changes,
     pub score: Option<BestScore>,
     pub is_full: bool,
 }
 
+impl Memory {
+    pub fn work(&self) -> Work {
+        let mut work = Work::new("tiny");
+        let merged = work.merge_lines(self.records.to_text().as_bytes()).unwrap();
+        assert_eq!((merged.damaged, merged.orphans), (0, 0));
+        work
+    }
+
+    /// The state from which the lab would continue.
+    pub fn snapshot(&self) -> Option<Snapshot> {
+        let work = self.work();
+        Some(work.journal(work.latest()?).unwrap().snapshot)
+    }
+}
+
 #[derive(Debug, Clone, Default)]
-struct MemoryHost(Arc<Mutex<Memory>>);
+pub struct MemoryHost(pub Arc<Mutex<Memory>>);
 
 impl Terminal for MemoryHost {
     fn write_output(&self, text: &str) {
@@ -49,12 +64,12 @@ impl Host for MemoryHost {
         &VirtualMachine
     }
 
-    async fn write_journal(&self, journal: Journal) -> Result<(), Text> {
+    async fn store(&self, changes: Changes) -> Result<(), Text> {
         let mut memory = self.0.lock();
         if memory.is_full {
             return Err("storage is full".into());
         }
-        memory.journal = Some(journal.snapshot);
+        memory.records.extend(changes);
         Ok(())
     }
 

@@ -51,9 +51,9 @@ fn a_lab_is_completed_submitted_and_continued_from_its_journal() {
         let submitted = student.send(requests::Submit {}).await;
         assert_eq!((&submitted["points"], submitted.get("lost")), (&6.into(), None), "{submitted}");
 
-        let mut memory = student.memory.lock();
+        let memory = student.memory.lock();
         assert_eq!(memory.score, Some(BestScore::new(6, 6)));
-        memory.journal.take()
+        memory.snapshot()
     });
     play(LAB, journal.as_ref(), async |student| {
         student.check(check::run(&student.screen, &student.lab), Passed, &["6/6 points", "All done"]).await;

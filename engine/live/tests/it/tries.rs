@@ -30,7 +30,7 @@ async fn live_and_graded_points(student: &Student) -> [u64; 2] {
 /// Returns the snapshot from which the lab would continue after a request.
 pub async fn continued(student: &Student, request: Request) -> Snapshot {
     match student.lab.plan_ending(&request, &|_| Ok(Vec::new())).await.unwrap() {
-        Some(Ending::Restart(Some(work))) => work.snapshot,
+        Some(Ending::Restart(restart)) => restart.snapshot.unwrap(),
         other => panic!("{other:?}"),
     }
 }
@@ -58,17 +58,21 @@ fn only_a_new_answer_that_is_rejected_costs_a_try() {
 
 #[test]
 fn going_back_returns_no_try() {
-    let snapshots = play(LAB, None, async |student| {
-        student.put("a", b"x").await;
-        let work = student.send(requests::Snapshot {}).await.to_string();
-        // No check is requested: the task does not end, which is a verdict, too.
-        for wrong in ["green", "blue"] {
-            student.send(requests::Answer { id: "color".to_owned(), value: json!(wrong) }).await;
-        }
-        [
-            continued(student, requests::ResetTask { task: None }.into()).await,
-            continued(student, requests::Import { work }.into()).await,
-        ]
+    let snapshots = [false, true].map(|imports| {
+        play(LAB, None, async |student| {
+            student.put("a", b"x").await;
+            let work = student.send(requests::Snapshot { name: None }).await.to_string();
+            // No check is requested: the task does not end, which is a verdict, too.
+            for wrong in ["green", "blue"] {
+                student.send(requests::Answer { id: "color".to_owned(), value: json!(wrong) }).await;
+            }
+            let request = if imports {
+                requests::Import { work }.into()
+            } else {
+                requests::ResetTask { task: None }.into()
+            };
+            continued(student, request).await
+        })
     });
     for snapshot in snapshots {
         play(LAB, Some(&snapshot), async |student| {

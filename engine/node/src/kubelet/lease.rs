@@ -6,7 +6,7 @@ use std::time::Duration;
 use k8s_openapi::api::coordination::v1::{Lease, LeaseSpec};
 use k8s_openapi::api::core::v1::Node;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{MicroTime, ObjectMeta, OwnerReference};
-use labkit_client::Error;
+use labkit_client::{Error, RenewalSchedule};
 use labkit_sim::{current_component, log_error, watch};
 use rand::Rng as _;
 use tokio::time::Instant;
@@ -25,13 +25,20 @@ pub(super) async fn run(kubelet: Kubelet, late: watch::Sender<()>) {
     let period = kubelet.machine.config().node_lease_duration / 4;
     let mut lease = kubelet.backoff_ensure_lease().await;
     let mut renewed = Instant::now();
+    let mut schedule = RenewalSchedule::new(kubelet.machine.world(), NAMESPACE, kubelet.node_name());
     loop {
         let jitter = current_component().map_or(0.0, |own| own.random(|rng| rng.r#gen::<f64>()));
-        tokio::time::sleep(period.mul_f64(1.0 + JITTER * jitter)).await;
+        schedule.wait(period.mul_f64(1.0 + JITTER * jitter)).await;
+        if schedule.skip().is_some() {
+            renewed = Instant::now();
+            continue;
+        }
+        schedule.prepare(&mut lease).await;
         for _ in 0..TRIES {
             match kubelet.renew(&lease, period).await {
                 Ok(newest) => {
                     lease = newest;
+                    schedule.confirm(&lease);
                     if renewed.elapsed() > period.mul_f64(1.5) {
                         late.send_replace(());
                     }

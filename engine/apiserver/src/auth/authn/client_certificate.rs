@@ -89,6 +89,14 @@ impl ClientCertificate {
         Some(certificate)
     }
 
+    /// Starts the validity earlier. A certificate that was just made on this computer is then valid in a resumed lab,
+    /// whose date is behind.
+    #[cfg(feature = "edge")]
+    pub(crate) fn backdated(mut self, by: labkit_sim::SignedDuration) -> ClientCertificate {
+        self.not_before = self.not_before.saturating_sub(by).expect("spans are absolute");
+        self
+    }
+
     /// Adds the certificate to a request, and its user if it is valid. Returns the name of that user.
     pub fn attach(self, request: &mut Request, now: Timestamp) -> Option<String> {
         let user = self.user(now).ok().flatten().cloned();

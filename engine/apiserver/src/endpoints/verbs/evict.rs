@@ -17,6 +17,7 @@ use crate::admission::plugin::Operation;
 use crate::admission::validation::{RecordedChange, RecordedDeletion};
 use crate::endpoints::query::DeleteOptions;
 use crate::endpoints::resource_request::ResourceRequest;
+use crate::registry::before_delete::check_preconditions;
 use crate::registry::bind;
 use crate::registry::update::UpdateOptions;
 use crate::storage::relative_key;
@@ -40,6 +41,7 @@ pub(super) fn evict(request: ResourceRequest) -> BoxFuture<'static, Result<Respo
         use_budget(&request, options.dry_run, now).await?;
         let update = UpdateOptions { subresource: Some(Subresource::Eviction), dry_run: options.dry_run };
         let change = |pod: &Object| {
+            check_preconditions(&pods::KIND, pod, &options)?;
             let mut pod = pod.clone();
             let condition = json!({
                 "type": "DisruptionTarget", "status": "True", "reason": "EvictionByEvictionAPI",
@@ -51,6 +53,8 @@ pub(super) fn evict(request: ResourceRequest) -> BoxFuture<'static, Result<Respo
         let (namespace, name) = (&request.info.namespace, &request.info.name);
         let change = RecordedChange::new(&request, change);
         request.registry().update(&pods::KIND, namespace, name, update, change).await?;
+        // The condition has changed the version that the client knew.
+        options.resource_version = None;
         let mut recorded = RecordedDeletion(&request);
         request.registry().delete(&pods::KIND, namespace, name, &options, &mut recorded).await?;
         Ok(created_status(&request))

@@ -71,6 +71,7 @@ struct WatchStream {
     /// Timer for the next bookmark or the end of the watch.
     timer: Option<Pin<Box<Sleep>>>,
     is_first: bool,
+    _keep_awake: Option<labkit_sim::KeepAwake>,
 }
 
 pub(super) fn watch(request: ResourceRequest) -> BoxFuture<'static, Result<Response, Status>> {
@@ -106,6 +107,7 @@ pub(super) fn watch(request: ResourceRequest) -> BoxFuture<'static, Result<Respo
             initial_events_end: start.initial_events_end,
             timer: None,
             is_first: true,
+            _keep_awake: request.keep_awake(),
         };
         if request.http.extensions().get::<ReadInServer>().is_some() {
             let chunks = futures::stream::unfold(pump, |mut pump| async move {

@@ -1,5 +1,6 @@
 //! A request from the API server to another program: over HTTPS to this computer, or to a service of the cluster.
 
+use std::net::IpAddr;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -7,10 +8,13 @@ use futures::future::BoxFuture;
 use http::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
 use labkit_client::Request;
 use labkit_kinds::validation::client_config::ServiceReference;
+use labkit_sim::outside::Answer;
 use serde_json::Value;
 
 use super::{RESPONSE_BYTES_MAX, WebhookResponse, response_too_large, service};
 use crate::registry::Registry;
+
+const TIMED_OUT: &str = "context deadline exceeded";
 
 /// How the server identifies itself to the other program.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -40,9 +44,13 @@ impl OutgoingRequest<'_> {
             let verb = if self.body.is_some() { "Post" } else { "Get" };
             let failed = |why: String| format!("{verb} {:?}: {why}", self.url);
             let request = self.request().map_err(failed)?;
-            let sent = tokio::time::timeout(self.timeout, self.route(registry, request)).await;
-            let response =
-                sent.unwrap_or_else(|_| Err("context deadline exceeded".to_owned())).map_err(failed)?;
+            let sent = if is_this_computer(request.uri().host().unwrap_or_default()) {
+                self.replay_or_send(registry, request).await
+            } else {
+                let sent = tokio::time::timeout(self.timeout, self.route(registry, request)).await;
+                sent.unwrap_or_else(|_| Err(TIMED_OUT.to_owned()))
+            };
+            let response = sent.map_err(failed)?;
             if response.body.len() > RESPONSE_BYTES_MAX {
                 Err(failed(response_too_large()))
             } else {
@@ -80,6 +88,36 @@ impl OutgoingRequest<'_> {
         }
     }
 
+    /// Asks a program on this computer. A replay takes the program's answer from the recording.
+    async fn replay_or_send(&self, registry: &Registry, request: Request) -> Result<WebhookResponse, String> {
+        let outside = registry.world.outside();
+        let body = self.body.unwrap_or(&Value::Null);
+        let answer = match outside.and_then(|outside| outside.replay(self.url, body)) {
+            Some(Answer::TimedOut) => {
+                tokio::time::sleep(self.timeout).await;
+                Answer::TimedOut
+            }
+            Some(answer) => answer,
+            None => {
+                let sent = tokio::time::timeout(self.timeout, self.send_to_this_computer(registry, request));
+                let answer = match sent.await {
+                    Ok(Ok(WebhookResponse { code, body })) => Answer::Response { code, body },
+                    Ok(Err(why)) => Answer::Failed(why),
+                    Err(_) => Answer::TimedOut,
+                };
+                if let Some(outside) = outside {
+                    outside.record(self.url, body, &answer);
+                }
+                answer
+            }
+        };
+        match answer {
+            Answer::Response { code, body } => Ok(WebhookResponse { code, body }),
+            Answer::Failed(why) => Err(why),
+            Answer::TimedOut => Err(TIMED_OUT.to_owned()),
+        }
+    }
+
     #[cfg(feature = "edge")]
     async fn send_to_this_computer(
         &self,
@@ -93,4 +131,9 @@ impl OutgoingRequest<'_> {
     async fn send_to_this_computer(&self, _: &Registry, request: Request) -> Result<WebhookResponse, String> {
         Err(format!("dial tcp: no route to {}", request.uri()))
     }
+}
+
+fn is_this_computer(host: &str) -> bool {
+    let address = host.trim_matches(['[', ']']).parse::<IpAddr>();
+    host.eq_ignore_ascii_case("localhost") || address.is_ok_and(|address| address.is_loopback())
 }

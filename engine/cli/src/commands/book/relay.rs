@@ -44,6 +44,9 @@ impl Labs {
     /// Waits for the page's `start`, and serves it.
     pub async fn serve(self: Arc<Self>, mut channel: Channel) {
         let Some(first) = channel.from_page.recv().await else { return };
+        if page::is_question(&first) {
+            return drop(channel.to_page.send(page::answer(&first)));
+        }
         let start = match Start::parse(&first) {
             Ok(start) => start,
             Err(failure) => return drop(channel.to_page.send(page::stopped(&failure, Language::En))),

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use labkit_class::{ClassLab, Course, Folder, Listener, Room};
 use labkit_grader::class_folder::{POLICY, SETTINGS, is_class_folder};
-use labkit_grader::{CourseDownloads, KnownLab, Roster, Rules};
-use labkit_lab::{Language, text};
+use labkit_grader::{CourseDownloads, KnownLab, Roster};
+use labkit_lab::{Language, Text, text};
 use labkit_live::{Failure, Outcome, Screen, Style};
 use serde_json::json;
 
@@ -58,7 +58,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ServeArguments) -> Outc
     let lock = folder.lock().map_err(|error| cannot_write(dir, &error))?;
     let _lock =
         lock.ok_or_else(|| Failure::usage(text!("another server is using {dir}", dir = dir.display())))?;
-    let rules = rules(arguments, &course)?;
+    keep_policy(arguments, &course)?;
     let labkit = Labkit::new(global)?;
     if !has_engine {
         screen.warn(text!("this build of labkit has no engine for browsers, so students can work only in a terminal, with labkit join LINK and labkit shell LAB; to add the engine, run ./scripts/install in labkit's repository, and serve the class with the installed labkit"));
@@ -66,7 +66,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ServeArguments) -> Outc
     books::build(screen, &labkit, &course, &folder, arguments.engine.as_deref())?;
     let links = folder.links();
     let room =
-        Room::open(folder.clone(), class_course(&course, rules, labkit, folder), listed.students(), &url);
+        Room::open(folder.clone(), class_course(screen, &course, labkit, folder), listed.students(), &url);
     let room = room.map_err(|error| cannot_write(dir, &error))?;
     if screen.json {
         screen.print(json!({"address": address, "wall": room.wall_link(), "join": room.workshop_link(), "links": links}).to_string());
@@ -119,26 +119,26 @@ fn own_address() -> IpAddr {
     routed.map_or(Ipv4Addr::LOCALHOST.into(), |address| address.ip())
 }
 
-/// Reads the policy, and copies it into the folder, where later starts and `labkit grade` find it.
-fn rules(arguments: &ServeArguments, course: &OpenCourse) -> Result<Rules, Failure> {
+/// Checks the policy, and copies it into the folder, where later starts and `labkit grade` find it.
+fn keep_policy(arguments: &ServeArguments, course: &OpenCourse) -> Result<(), Failure> {
     let (dir, kept) = (&arguments.dir, arguments.dir.join(POLICY));
     let Some(path) = arguments.policy.as_ref().or(Some(&kept).filter(|kept| kept.is_file())) else {
-        return Ok(Rules::default());
+        return Ok(());
     };
     let labs: Vec<KnownLab> = course.labs().map(|(number, lab)| KnownLab::new(number, lab)).collect();
     let mut roster: Roster = read_rosters(&arguments.roster)?;
     if is_class_folder(dir) {
         CourseDownloads::of_class(dir, &labs, &mut roster).map_err(|error| cannot_read(dir, &error))?;
     }
-    let (rules, text) =
-        (read_policy(path, &labs, &roster)?, std::fs::read(path).map_err(|error| cannot_read(path, &error))?);
+    read_policy(path, &labs, &roster)?;
+    let text = std::fs::read(path).map_err(|error| cannot_read(path, &error))?;
     if std::fs::read(&kept).ok().as_ref() != Some(&text) {
         write_atomically(&kept, &text, 0o600).map_err(|error| cannot_write(&kept, &error))?;
     }
-    Ok(rules)
+    Ok(())
 }
 
-fn class_course(course: &OpenCourse, rules: Rules, labkit: Labkit, folder: Folder) -> Course {
+fn class_course(screen: &Screen, course: &OpenCourse, labkit: Labkit, folder: Folder) -> Course {
     let exams = books::exams(course);
     let labs = course.labs().map(|(number, lab)| ClassLab {
         number: number.to_owned(),
@@ -155,7 +155,9 @@ fn class_course(course: &OpenCourse, rules: Rules, labkit: Labkit, folder: Folde
         books::output(command)?;
         std::fs::read(out.join("gradebook.csv")).map_err(|error| cannot_read(&out, &error).message)
     };
-    Course { title: course.loaded.course.title.clone(), labs: labs.collect(), rules, grade: Box::new(grade) }
+    let screen = screen.clone();
+    let warn = Box::new(move |warning: Text| screen.warn(warning));
+    Course { title: course.loaded.course.title.clone(), labs: labs.collect(), warn, grade: Box::new(grade) }
 }
 
 fn print_links(screen: &Screen, room: &Room, links: &Path) {

@@ -65,7 +65,7 @@ pub(super) fn run(screen: &Screen, global: &Global, arguments: &DrillArguments) 
         earlier => {
             let exam = Exam::draw(global, arguments.level.into())?;
             if let Some(place) = earlier.ok().flatten().and_then(|earlier| earlier.running()) {
-                stop::end(screen, &place, &place.journals()?, true)?;
+                stop::end(screen, &place, true)?;
             }
             discard()?;
             exam.save()?;
@@ -247,7 +247,7 @@ impl Exam {
         let seed = submission.played.as_ref().map_or(1, |played| played.seed(lab.name()));
         let graded = grade(&lab, &submission, &GradeOptions { seed, ..GradeOptions::default() });
         drop(spinner);
-        stop::end(screen, &place, &place.journals()?, true)?;
+        stop::end(screen, &place, true)?;
         let score = BestScore::new(graded.points, graded.points_max);
         progress::record(screen, &self.course, lab.name(), score);
         self.drills[index].score = Some(score);

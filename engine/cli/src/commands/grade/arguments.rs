@@ -5,6 +5,10 @@ use std::path::{Path, PathBuf};
 use clap::{Args, ValueEnum};
 use labkit_lab::report::Visibility;
 
+/// The defaults of `--time-limit` and `--memory`.
+pub const TIME_LIMIT_SECONDS: u64 = 20;
+pub const MEMORY_MIB: u64 = 512;
+
 #[derive(Debug, Args)]
 pub struct GradeArguments {
     /// The lab's name, its number (such as 2.4), or the path to its folder.
@@ -47,6 +51,12 @@ pub struct GradeArguments {
     /// Replace the zeros in your platform with the students' scores, for example those that it gave for missing work.
     #[arg(long, requires = "out", conflicts_with = "on")]
     pub replace_zeros: bool,
+    /// Accept a version of a student's work that is listed for review. Later runs remember it. Can be repeated.
+    #[arg(long, value_name = "LAB/STUDENT@VERSION", requires = "out", conflicts_with_all = ["on", "shards"])]
+    pub accept: Vec<String>,
+    /// Withdraw an earlier --accept. Can be repeated.
+    #[arg(long, value_name = "LAB/STUDENT", requires = "out", conflicts_with_all = ["on", "shards"])]
+    pub withdraw: Vec<String>,
     /// The student's name, if DIR is a single submission.
     #[arg(long, value_name = "ID")]
     pub student: Option<String>,
@@ -80,10 +90,10 @@ pub struct GradeArguments {
     #[arg(long)]
     pub replay_only: bool,
     /// CPU time limit per submission, in seconds for each half hour of its run.
-    #[arg(long, value_name = "SECONDS", default_value_t = 20, value_parser = clap::value_parser!(u64).range(1..=3600))]
+    #[arg(long, value_name = "SECONDS", default_value_t = TIME_LIMIT_SECONDS, value_parser = clap::value_parser!(u64).range(1..=3600))]
     pub time_limit: u64,
     /// Memory limit per submission, in MiB.
-    #[arg(long, value_name = "MIB", default_value_t = 512, value_parser = clap::value_parser!(u64).range(16..=65_536))]
+    #[arg(long, value_name = "MIB", default_value_t = MEMORY_MIB, value_parser = clap::value_parser!(u64).range(16..=65_536))]
     pub memory: u64,
     /// Number of seconds to wait for a worker to respond [default: four times the time limit, plus 30].
     #[arg(long = "patience", value_name = "SECONDS", hide = true)]

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use labkit_grader::class_folder::is_class_folder;
 use labkit_grader::{ClassError, StoredGradebook};
-use labkit_lab::{Text, text};
+use labkit_lab::{Text, shell_quoted, text};
 use labkit_live::Failure;
 
 use super::arguments::{GradeArguments, GradeFormat};
@@ -16,6 +16,11 @@ pub fn check_arguments(arguments: &GradeArguments) -> Result<(), Failure> {
     let is_for_lab = |format| !matches!(format, GradeFormat::Text | GradeFormat::Json | GradeFormat::Csv);
     if arguments.all.is_some() && arguments.format.is_some_and(is_for_lab) {
         return Err(Failure::usage(text!("--all supports only the formats text, json and csv")));
+    }
+    if arguments.all.is_none() && is_class_folder(arguments.submissions()) {
+        let folder = shell_quoted(&arguments.submissions().display().to_string());
+        let message = text!("{folder} is the folder of a class, which is graded with --all");
+        return Err(Failure::usage(message).next(format!("labkit grade --all {folder} --out grades/")));
     }
     let Some(out) = &arguments.out else {
         if arguments.on.is_some() || (arguments.all.is_none() && arguments.policy.is_none()) {

@@ -2,10 +2,10 @@
 
 use std::path::PathBuf;
 
-use labkit_grader::{Change, Grade, Gradebook, GradedLab, Marks, Review, Status, WrittenFiles};
-use labkit_lab::{ClassReport, Text, text};
+use labkit_grader::{Change, Grade, Gradebook, GradedLab, Marks, Review, Status, Ungraded, WrittenFiles};
+use labkit_lab::{ClassReport, Outcome, Text, text};
 use labkit_live::layout::truncate;
-use labkit_live::{Failure, Screen, Style};
+use labkit_live::{Exit, Failure, Screen, Style};
 
 use super::arguments::GradeFormat;
 use super::failures::{no_downloads, not_written};
@@ -84,6 +84,15 @@ impl CourseRun {
         })
     }
 
+    /// Returns `Passed` unless the grader has failed on a submission.
+    pub fn exit(&self) -> Exit {
+        let ungraded = self.gradebook.ungraded();
+        if ungraded.iter().any(|group| group.outcome == Outcome::EngineBug) {
+            return Exit::Bug;
+        }
+        if ungraded.is_empty() { Exit::Passed } else { Exit::Failed }
+    }
+
     /// Prints the results on stdout, followed by the changes and the warnings on stderr.
     pub fn print(&self, run: &Run<'_>) {
         let Run { screen, arguments, inputs, .. } = *run;
@@ -101,6 +110,8 @@ impl CourseRun {
         if let (GradeFormat::Text, Ok(Some(files))) = (format, &self.written) {
             print_reviews(screen, &self.gradebook.reviews(screen.language));
             print_files(screen, files);
+        } else if format == GradeFormat::Text {
+            print_reviews(screen, &self.gradebook.version_reviews(screen.language));
         }
         if let (GradeFormat::Text, Ok(Some(report))) = (format, &self.report) {
             let report = report.display();
@@ -124,6 +135,7 @@ impl CourseRun {
             .chain(&variants)
             .chain(self.written.iter().flatten().filter_map(|files| files.warning.as_ref()))
             .for_each(|warning| screen.warn(warning));
+        print_ungraded(screen, &self.gradebook.ungraded());
     }
 
     /// Explains how to restore the points that students lose because they worked under another id.
@@ -173,18 +185,40 @@ fn print_reviews(screen: &Screen, reviews: &[Review]) {
         return;
     }
     screen.print(screen.paint(Style::Yellow, text!("To review:")));
-    for Review { lab, reason, students, .. } in reviews.iter().take(REVIEWS_MAX) {
-        let mut names: Vec<String> =
-            students.iter().take(REVIEWS_MAX).map(|id| truncate(id, NAME_WIDTH_MAX)).collect();
-        let more = students.len() - names.len();
-        names.extend((more > 0).then(|| screen.localize(text!("and {more} more", context = "students"))));
-        screen.print_lines(screen.wrap("  ", format!("{lab}: {}", names.join(", "))));
-        screen.print_lines(screen.wrap("    ", truncate(reason, 200)));
+    for Review { lab, reason, students, command, .. } in reviews.iter().take(REVIEWS_MAX) {
+        screen.print_lines(screen.wrap("  ", format!("{lab}: {}", list_students(screen, students))));
+        screen.print_lines(screen.wrap("    ", truncate(reason, Review::REASON_LENGTH_MAX)));
+        // Not wrapped, so that it can be copied.
+        if let Some(command) = command {
+            screen.print(format!("      {command}"));
+        }
     }
     if let more @ 1.. = reviews.len().saturating_sub(REVIEWS_MAX) {
         screen.print_indented("  ", text!("The HTML report lists {more} more."));
     }
     screen.print("");
+}
+
+fn print_ungraded(screen: &Screen, ungraded: &[Ungraded<'_>]) {
+    if ungraded.is_empty() {
+        return;
+    }
+    screen.print_error(text!(
+        "Some work was not graded. It does not count as zero, and replaces no earlier grade:"
+    ));
+    for Ungraded { lab, outcome, students, remedy } in ungraded {
+        let outcome = outcome.word(screen.language);
+        screen.print_error(format!("  {lab}: {} ({outcome})", list_students(screen, students)));
+        screen.print_error(format!("    {}", remedy.for_language(screen.language)));
+    }
+}
+
+fn list_students(screen: &Screen, students: &[impl AsRef<str>]) -> String {
+    let mut names: Vec<String> =
+        students.iter().take(REVIEWS_MAX).map(|id| truncate(id.as_ref(), NAME_WIDTH_MAX)).collect();
+    let more = students.len() - names.len();
+    names.extend((more > 0).then(|| screen.localize(text!("and {more} more", context = "students"))));
+    names.join(", ")
 }
 
 /// Prints a line per student and a line per lab.
@@ -221,13 +255,14 @@ fn print_tables(screen: &Screen, gradebook: &Gradebook) {
             |wanted: fn(&Grade) -> bool| grades.clone().filter(|grade| wanted(grade)).count().to_string();
         let scores: Vec<f64> = grades.clone().filter_map(|grade| grade.score).collect();
         let mean = scores.iter().fold(0.0, |sum, score| sum + score) / scores.len().max(1) as f64;
+        let mean = if scores.is_empty() { "-".to_owned() } else { format!("{mean:.1}") };
         vec![
             lab.class.lab.clone(),
             if lab.is_due { lab.weight.to_string() } else { Status::NotDue.word(screen.language) },
             count(|grade| grade.submission.is_some()),
             count(|grade| grade.days_late > 0),
             count(|grade| grade.status == Status::Absent),
-            format!("{mean:.1}/{}", lab.points_max()),
+            format!("{mean}/{}", lab.points_max()),
         ]
     });
     screen.print_table("", &header, labs.collect(), 1);

@@ -13,6 +13,7 @@ use labkit_grader::{
 use labkit_lab::{LabFolder, MemoryFiles, PolicyFile, Text, text};
 use labkit_live::{Failure, Screen};
 
+use super::accept::repeat_command;
 use super::arguments::GradeArguments;
 use super::failures::{missing_input, no_class, no_downloads};
 use crate::arguments::Global;
@@ -21,7 +22,8 @@ use crate::files::cannot_read;
 
 pub struct Inputs {
     pub classes: Vec<(LabFolder, Class)>,
-    /// Labs without new submissions whose grades may change: the lab was edited, or it has new times or an override.
+    /// Labs without new submissions whose grades may change: the lab was edited, the grader has failed, or there are new
+    /// times, terms or overrides.
     pub other_labs: Vec<LabFolder>,
     /// The labs in the order of the course. Empty if there is no gradebook.
     pub known_labs: Vec<KnownLab>,
@@ -74,6 +76,7 @@ impl Inputs {
         if let Some(path) = &policy {
             inputs.rules = read_policy(path, &inputs.known_labs, &inputs.roster)?;
         }
+        inputs.context.repeat_command = repeat_command(global, arguments);
         inputs.context.now = Some(match &arguments.as_of {
             Some(text) => inputs.rules.time(text).ok_or_else(|| {
                 Failure::usage(text!("`{text}` is not a valid time; write it as `2026-10-05 23:59`"))
@@ -137,7 +140,12 @@ impl Inputs {
             roster,
             rules: Rules::default(),
             gradebook_folder: arguments.out.clone().filter(|_| is_wanted || previous.is_some()),
-            context: Context { now: None, previous, sheet, may_replace_zeros: arguments.replace_zeros },
+            context: Context {
+                previous,
+                sheet,
+                may_replace_zeros: arguments.replace_zeros,
+                ..Context::default()
+            },
             warnings: Vec::new(),
         })
     }

@@ -105,14 +105,13 @@ impl Run<'_> {
     }
 
     fn is_untouched(&self, class: &ClassReport, results: &Results) -> bool {
-        let has_work = class.submissions.iter().any(|graded| graded.outcome != GradeOutcome::Absent)
-            || !class.not_reached.is_empty();
+        let has_work =
+            class.submissions.iter().any(GradedSubmission::has_work) || !class.not_reached.is_empty();
         let is_wanted = self.arguments.lab.is_some() || self.inputs.rules.sets_points_in(&class.lab);
         !has_work && !is_wanted && results.earlier_summary().is_none()
     }
 
-    /// Grades the kept submissions of earlier runs again if the lab or labkit has changed. Returns the first error of
-    /// writing.
+    /// Grades the kept submissions of earlier runs again if their grades may change. Returns the first error of writing.
     fn grade_outdated(
         &self,
         lab: &LabFolder,
@@ -121,13 +120,13 @@ impl Run<'_> {
         results: &mut Results,
     ) -> Result<Option<io::Error>, Failure> {
         let Inputs { roster, rules, .. } = self.inputs;
-        let outdated = match results.outdated(class, roster, rules.requires_assigned_variants(lab.name())) {
+        let outdated = match results.outdated(class, roster, rules) {
             Ok(outdated) => outdated,
             Err(error) => return Ok(Some(error)),
         };
         if let (name, count @ 1..) = (lab.name(), outdated.len()) {
             self.screen.print_error(text!(
-                "{name} or labkit has changed, so earlier submissions are graded again: {count}"
+                "{name}: some grades are pending or outdated, so earlier submissions are graded again: {count}"
             ));
         }
         self.grade_pending(lab, is_update, &mut Grading::new(lab, &outdated, Some(results)))
@@ -205,8 +204,8 @@ impl Run<'_> {
                 || !inputs.other_labs.is_empty(),
             is_shared: arguments.shards.is_some(),
         };
-        let results =
-            Results::open(out, lab, submissions, options).map_err(|error| cannot_write(out, &error))?;
+        let results = Results::open(out, lab, submissions, &inputs.rules, options)
+            .map_err(|error| cannot_write(out, &error))?;
         if let Some(other) = results.other_lab() {
             let (out, own, lab) = (out.display(), results.folder().display(), lab.name());
             screen.print_error(text!(
@@ -219,12 +218,18 @@ impl Run<'_> {
 
 /// Prints how many earlier grades are not reused, and why.
 fn print_outdated(screen: &Screen, outdated: &Outdated) {
-    let Outdated { submission_changed: again, inputs_changed: otherwise, not_graded: without, other_release } =
-        *outdated;
+    let Outdated {
+        submission_changed: again,
+        inputs_changed: otherwise,
+        not_graded: without,
+        other_release,
+        terms_changed,
+    } = *outdated;
     let reasons = [
         (again, text!("{again} resubmitted")),
         (other_release, text!("{other_release} graded with another release or build of labkit")),
         (otherwise, text!("{otherwise} graded with other options or another version of the lab")),
+        (terms_changed, text!("{terms_changed} in which another version of the work may count")),
         (without, text!("{without} not graded yet")),
     ];
     let all: usize = reasons.iter().map(|(count, _)| count).sum();
@@ -297,8 +302,8 @@ fn show_progress(
     let graded = grading.run(pool, interrupted, &|event| match event {
         Event::Graded(graded) => {
             let (count, student) = (done.fetch_add(1, Ordering::Relaxed) + 1, truncate(&graded.student, 40));
-            progress
-                .set_message(format!("{prefix}[{count}/{total}] {student} {}/{}", graded.points, graded.points_max));
+            let points = graded.points_or_dash();
+            progress.set_message(format!("{prefix}[{count}/{total}] {student} {points}/{}", graded.points_max));
             progress.step();
         }
         Event::LimitsRefused(limits) => {

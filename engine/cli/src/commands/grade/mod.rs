@@ -1,5 +1,6 @@
 //! `labkit grade`: grades a class or a whole course in worker processes.
 
+mod accept;
 mod arguments;
 mod copies;
 mod failures;
@@ -16,9 +17,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use labkit_grader::worker::Worker;
-use labkit_grader::{Limits, StoredGradebook};
-use labkit_lab::report::gradescope_without_points;
-use labkit_lab::{Outcome as GradeOutcome, Text, text};
+use labkit_grader::{ClassError, Download, Limits, StoredGradebook};
+use labkit_lab::report::gradescope_without_replay;
+use labkit_lab::{GradedSubmission, Outcome as GradeOutcome, Text, text};
 use labkit_live::{Exit, Failure, Outcome, Screen};
 
 use crate::arguments::Global;
@@ -36,7 +37,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Outc
     // Gradescope shows students only the results file, not stderr.
     let report_to_student = |why: Text| {
         if arguments.format == Some(GradeFormat::Gradescope) {
-            let results = gradescope_without_points(arguments.student.as_deref(), &screen.localize(why));
+            let points = has_no_submission(arguments).then_some(0);
+            let results =
+                gradescope_without_replay(arguments.student.as_deref(), points, &screen.localize(why));
             screen.print_json(&results);
         }
     };
@@ -53,6 +56,13 @@ pub fn run(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Outc
             resume_unwind(panic)
         }
     }
+}
+
+/// Whether the upload has no work. Of the errors that end a run, only this one is the student's.
+fn has_no_submission(arguments: &GradeArguments) -> bool {
+    let Some(lab) = &arguments.lab else { return false };
+    let download = Download::open(arguments.submissions(), lab, arguments.student.as_deref());
+    matches!(download, Err(ClassError::NoSubmissions))
 }
 
 /// Grades the labs and prints the results. The outer error means that there was nothing to print.
@@ -73,6 +83,7 @@ fn grade(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Result
             "the solution of {name} is invalid, so copies of it are not detected; run labkit lint {name}"
         ));
     }
+    accept::store(arguments, &inputs)?;
     let run = Run { screen, global, arguments, inputs: &inputs, interrupted: &interrupted };
     let mut marks = inputs.context.previous.as_ref().map(StoredGradebook::marks).unwrap_or_default();
     let labs = inputs.classes.iter().map(|(lab, class)| run.grade(lab, &class.submissions, &mut marks));
@@ -80,10 +91,10 @@ fn grade(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Result
     for lab in &inputs.other_labs {
         labs.push(run.grade(lab, &[], &mut marks)?);
     }
-    let outcome = outcome(arguments, &labs);
+    let finished = check_finished(arguments, &labs);
     if inputs.context.previous.is_some() && interrupted.load(Ordering::Relaxed) {
         screen.print_error(text!("The gradebook was not changed."));
-        return Ok(outcome
+        return Ok(finished
             .and(Err(Failure::failed(text!("interrupted"))
                 .next(text!("rerun the command with --resume to continue")))));
     }
@@ -91,15 +102,20 @@ fn grade(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Result
         labs.iter().for_each(|lab| {
             summary::print(screen, arguments, &lab.class, lab.merged.folder.as_deref(), false)
         });
-        return Ok(outcome);
+        // A pod has succeeded if each submission has a report. The final run retries the pending ones.
+        let mut failures =
+            labs.iter().flat_map(|lab| &lab.class.submissions).filter_map(GradedSubmission::failure);
+        let has_bug = failures.any(|failure| failure.outcome == GradeOutcome::EngineBug);
+        return Ok(finished.and(Ok(if has_bug { Exit::Bug } else { Exit::Passed })));
     }
     let course = CourseRun::finish(&run, labs, &marks)?;
     course.print(&run);
-    Ok(course.written.and(course.report).and(course.lowered).and(outcome))
+    let exit = course.exit();
+    Ok(course.written.and(course.report).and(course.lowered).and(finished).and(Ok(exit)))
 }
 
-/// Returns `Passed` if every submission was graded and every report was written.
-fn outcome(arguments: &GradeArguments, labs: &[LabRun]) -> Outcome {
+/// Fails if a submission was not reached, or a report was not written.
+fn check_finished(arguments: &GradeArguments, labs: &[LabRun]) -> Result<(), Failure> {
     if let Some((folder, error)) =
         labs.iter().find_map(|lab| lab.merged.folder.as_ref().zip(lab.unwritten.as_ref()))
     {
@@ -113,13 +129,7 @@ fn outcome(arguments: &GradeArguments, labs: &[LabRun]) -> Outcome {
     if left > 0 {
         return Err(not_finished(arguments, left, left + graded.count()));
     }
-    let worst = graded.map(|graded| match graded.failed_replay.unwrap_or(graded.outcome) {
-        // These submissions have a report, so a pod has succeeded.
-        GradeOutcome::OverLimit | GradeOutcome::NewerRelease if arguments.shards.is_none() => Exit::Failed,
-        GradeOutcome::EngineBug => Exit::Bug,
-        _ => Exit::Passed,
-    });
-    Ok(worst.max().unwrap_or(Exit::Passed))
+    Ok(())
 }
 
 /// `labkit grade-worker`: grades the submissions that the pool sends.

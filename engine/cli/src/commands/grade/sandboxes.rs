@@ -26,7 +26,7 @@ pub fn for_scripts(
     sandbox(global, arguments, (word, lab), Handout::Practice, limits)?.map_err(|error| {
         Failure::usage(text!("cannot run scripts without a sandbox: {why}", why = error.message())).next(
             text!(
-                "{remedy}\nTo grade only the other submissions, omit --allow-scripts.",
+                "{remedy}\nWithout --allow-scripts, scripts are refused and get 0 points.",
                 remedy = error.remedy()
             ),
         )
@@ -42,7 +42,7 @@ pub fn for_programs(
     limits: Limits,
 ) -> Result<Isolation, Failure> {
     if student_programs(lab).is_empty() {
-        return Ok(Isolation::Unavailable(text!("this lab accepts no programs")));
+        return Ok(Isolation::NotNeeded);
     }
     if arguments.unsandboxed_programs {
         return Ok(Isolation::Process);
@@ -55,7 +55,7 @@ pub fn for_programs(
             let remedy = error.remedy();
             screen.warn(text!("the programs for {name} cannot be graded without a sandbox: {why}"));
             screen.print_error(text!(
-                "Newly submitted programs get 0 points until you grade them again. The students are not at fault.\n{remedy}\nIn a container or on a machine that holds nothing of value, you can pass --unsandboxed-programs instead."
+                "Newly submitted programs have no grade until you grade them again. The students are not at fault.\n{remedy}\nIn a container or on a machine that holds nothing of value, you can pass --unsandboxed-programs instead."
             ));
             Isolation::Unavailable(text!(
                 "the submission is not at fault. It was not graded because the grader has no sandbox: {why}. The instructor must grade it again, with a sandbox or with --unsandboxed-programs"

@@ -38,7 +38,7 @@ fn print_text(screen: &Screen, class: &ClassReport) {
     let names = class.submissions.iter().map(|graded| truncate(&label(graded), most));
     let column = names.clone().map(|name| columns(&name)).max();
     for (graded, name) in class.submissions.iter().zip(names) {
-        let points = format!("{:>3}/{}", graded.points, graded.points_max);
+        let points = format!("{:>3}/{}", graded.points_or_dash(), graded.points_max);
         let (style, note) = note(screen, graded);
         let late =
             if graded.is_marked_late() { screen.localize(text!("late")) + "  " } else { String::new() };
@@ -99,6 +99,8 @@ fn summary(screen: &Screen, class: &ClassReport) -> Text {
         GradeOutcome::Graded,
         GradeOutcome::Refused,
         GradeOutcome::OverLimit,
+        GradeOutcome::NoSandbox,
+        GradeOutcome::Unreadable,
         GradeOutcome::EngineBug,
         GradeOutcome::NewerRelease,
         GradeOutcome::Absent,
@@ -109,8 +111,11 @@ fn summary(screen: &Screen, class: &ClassReport) -> Text {
         (count > 0).then(|| screen.localize(text!("{count} {word}")))
     });
     let counts = counts.into_iter().flatten().collect::<Vec<_>>().join(", ");
-    let (mean, most) = (class.mean().unwrap_or_default(), class.points_max);
-    let mut text = text!("Mean {mean:.1} of {most} points; {counts}");
+    let most = class.points_max;
+    let mut text = match class.mean() {
+        Some(mean) => text!("Mean {mean:.1} of {most} points; {counts}"),
+        None => text!("No grades yet; {counts}"),
+    };
     let self_reported = class.submissions.iter().filter(|graded| graded.self_reported > 0).count();
     if self_reported > 0 {
         text = text!(

@@ -8,11 +8,11 @@ use labkit_live::{Failure, Outcome, Screen, Style};
 
 use super::{JoinArguments, folder, in_folder, overview};
 use crate::arguments::Global;
-use crate::commands::start;
+use crate::commands::{start, stop};
 use crate::course_key::CourseKey;
 use crate::files::cannot_read;
 use crate::joined::server::{Seat, Server, printable};
-use crate::joined::{Membership, handout};
+use crate::joined::{self, Membership, handout};
 use crate::state::State;
 use crate::terminal::print_raw;
 use crate::{course, progress};
@@ -49,12 +49,7 @@ pub fn run(screen: &Screen, global: &Global, link: &str, arguments: &JoinArgumen
     };
     let (id, name, server) = (seat.id, seat.name, Server { token: seat.token, ..server });
     let class = Membership { server, id, name, title, course, announced: Default::default() };
-    remember(&class)?;
-    for place in State::open()?.running() {
-        if place.occupant().is_some_and(|occupant| class.is_for(&occupant.owner.course)) {
-            start::join_as(screen, &place, &class.id).unwrap_or_else(|failure| screen.warn(failure.message));
-        }
-    }
+    replace_member(screen, &class)?;
     if screen.json {
         return overview::run(screen, &class);
     }
@@ -65,6 +60,29 @@ pub fn run(screen: &Screen, global: &Global, link: &str, arguments: &JoinArgumen
     screen
         .print(screen.paint(Style::Cyan, format!("  cd {} && labkit", shell_quoted(&out.to_string_lossy()))));
     Ok(exit)
+}
+
+/// Makes a student the one who works in the course on this computer. Labs with another student's work are stopped.
+fn replace_member(screen: &Screen, class: &Membership) -> Result<(), Failure> {
+    if Membership::of(&class.course).is_some_and(|earlier| earlier.id != class.id) {
+        joined::send_rest(screen, &class.course);
+    }
+    remember(class)?;
+    for place in State::open()?.running() {
+        if !place.occupant().is_some_and(|occupant| class.is_for(&occupant.owner.course)) {
+            continue;
+        }
+        if class.owns(&place.saved_work()?) {
+            start::join_as(screen, &place, &class.id).unwrap_or_else(|failure| screen.warn(failure.message));
+        } else {
+            stop::end(screen, &place, false)?;
+            screen.warn(text!(
+                "stopped {name}, because its work is not saved under your student ID",
+                name = place.name
+            ));
+        }
+    }
+    Ok(())
 }
 
 /// Stores a class in place of an earlier one of the same course, and makes its ID the student's.

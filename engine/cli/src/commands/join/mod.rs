@@ -1,6 +1,7 @@
 //! `labkit join`: connects this computer to a class server, and acts on a class that it has joined.
 
 mod enter;
+mod keep;
 mod overview;
 
 use std::path::{Path, PathBuf};
@@ -14,10 +15,8 @@ use super::shell::{self, ShellArguments};
 use crate::arguments::Global;
 use crate::course;
 use crate::joined::server::{ExamState, printable};
-use crate::joined::work::{LabWork, Standing};
 use crate::joined::{self, Membership, handout};
-use crate::state::State;
-use crate::work_folder;
+use keep::Side;
 
 #[derive(Args)]
 #[command(group(ArgGroup::new("action")))]
@@ -46,7 +45,7 @@ pub struct JoinArguments {
     /// Continue with this computer's work in a lab that was also changed on another one.
     #[arg(long, value_name = "LAB", group = "action")]
     keep_local: Option<String>,
-    /// Continue with the server's work in a lab. This computer's work is kept as `previous`.
+    /// Continue with the server's work in a lab. This computer's work stays in the history.
     #[arg(long, value_name = "LAB", group = "action")]
     keep_server: Option<String>,
     /// Print your personal link, for another computer or a browser.
@@ -83,14 +82,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &JoinArguments) -> Outco
     } else if arguments.hand {
         class.server.pulse(None, Some(!class.server.pulse(None, None)?.hand))?;
     } else if let Some(lab) = &arguments.keep_local {
-        let (pulse, labs) = (class.server.pulse(None, None)?, class.labs());
-        let is_meant =
-            |work: &&LabWork<'_>| work.lab == *lab && work.standing(Some(&pulse)) != Standing::Nothing;
-        let work = labs.iter().find(is_meant);
-        work.ok_or_else(|| Failure::usage(text!("there is no saved work to resume for {name}", name = lab)))?
-            .keep_local(&pulse)?;
+        keep::run(screen, global, &class, lab, Side::Local)?;
     } else if let Some(lab) = &arguments.keep_server {
-        keep_server(screen, global, &class, lab)?;
+        keep::run(screen, global, &class, lab, Side::Server)?;
     }
     overview::run(screen, &class)
 }
@@ -146,14 +140,6 @@ fn take_exam(screen: &Screen, global: &Global, class: &Membership, lab: &str) ->
     let path = folder.join("labs").join(&course::outline(&global)?.lab(lab)?.path);
     let (lab, student) = (Some(path.display().to_string()), Some(class.id.clone()));
     shell::run(screen, &global, &ShellArguments { lab, student, ..ShellArguments::default() })
-}
-
-fn keep_server(screen: &Screen, global: &Global, class: &Membership, lab: &str) -> Result<(), Failure> {
-    let is_exam = class.server.pulse(None, None)?.exam(lab).is_some();
-    let folder = if is_exam { exam_folder(class, lab) } else { folder(class).to_owned() };
-    let found = course::find(&in_folder(global, &folder), lab)?;
-    let journals = work_folder::open(screen, &State::open()?, &found.owner(), &found.folder)?;
-    LabWork { class, lab: found.folder.name().to_owned(), is_exam, journals }.fetch(screen, &found.folder)
 }
 
 fn leave(screen: &Screen, class: &Membership) -> Outcome {

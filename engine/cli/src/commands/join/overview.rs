@@ -10,21 +10,14 @@ use serde_json::json;
 use super::folder;
 use crate::joined::Membership;
 use crate::joined::server::{Exam, ExamState, Pulse, printable};
-use crate::joined::work::Standing;
+use crate::joined::standing::Standing;
 
-/// Fails after the overview if the server cannot be reached.
+/// Fails after the overview if the work cannot be sent.
 pub fn run(screen: &Screen, class: &Membership) -> Outcome {
-    // The second pulse has the revisions of the work that was sent.
-    let reached = class.exchange().and_then(|_| class.server.pulse(None, None));
-    let (pulse, mut labs) = (reached.as_ref().ok(), BTreeMap::new());
-    // Work from another computer is fetched when its lab starts.
-    labs.extend(
-        pulse.iter().flat_map(|pulse| pulse.work.keys()).map(|lab| (printable(lab), Standing::Saved)),
-    );
-    let local = class.labs().into_iter().map(|work| (work.standing(pulse), work.lab));
-    labs.extend(
-        local.filter(|(standing, _)| *standing != Standing::Nothing).map(|(standing, lab)| (lab, standing)),
-    );
+    let reached = class.server.pulse(None, None);
+    let pulse = reached.as_ref().ok();
+    let sent = pulse.map_or(Ok(()), |pulse| class.send_all(pulse));
+    let labs = standings(class, pulse);
     if screen.json {
         let work: BTreeMap<_, _> =
             labs.iter().map(|(lab, standing)| (lab, standing.describe(lab).0)).collect();
@@ -36,8 +29,29 @@ pub fn run(screen: &Screen, class: &Membership) -> Outcome {
     } else {
         print(screen, class, &labs, pulse);
     }
-    class.note_announcements(&reached?);
+    class.work_kept_apart().into_iter().for_each(|warning| screen.warn(warning));
+    let pulse = reached?;
+    class.note_announcements(&pulse);
+    sent?;
+    if let Err(outdated) = pulse.revisions() {
+        screen.warn(outdated.message);
+    }
     Ok(Exit::Passed)
+}
+
+fn standings(class: &Membership, pulse: Option<&Pulse>) -> BTreeMap<String, Standing> {
+    let mut labs = BTreeMap::new();
+    // Work from another computer is fetched when its lab starts.
+    if let Some(revisions) = pulse.and_then(|pulse| pulse.records.as_ref()) {
+        labs.extend(revisions.keys().map(|lab| (printable(lab), Standing::Saved)));
+    }
+    for work in class.labs() {
+        let standing = work.standing();
+        if standing != Standing::Nothing && pulse.is_none_or(|pulse| work.belongs(pulse)) {
+            labs.insert(work.saved.lab, standing);
+        }
+    }
+    labs
 }
 
 fn print(screen: &Screen, class: &Membership, labs: &BTreeMap<String, Standing>, pulse: Option<&Pulse>) {

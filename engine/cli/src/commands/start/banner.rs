@@ -6,7 +6,7 @@ use labkit_live::protocol::replies::{ExamView, Ready};
 use labkit_live::readme::{Part, Readme};
 use labkit_live::{Failure, LiveLab, LiveOptions, Screen, Style};
 
-use super::start_point::StartPoint;
+use super::plan::StartPlan;
 use crate::state::{LabState, State};
 
 /// A lab that has just started.
@@ -14,12 +14,12 @@ pub struct Started {
     /// With the student's variants.
     lab: LabFolder,
     ready: Ready,
-    start: StartPoint,
+    start: StartPlan,
     student_advice: Option<Text>,
 }
 
 impl Started {
-    pub(super) fn new(lab: &LabFolder, ready: Ready, start: StartPoint) -> Started {
+    pub(super) fn new(lab: &LabFolder, ready: Ready, start: StartPlan) -> Started {
         let seed = ready.seed_text.parse().unwrap_or_default();
         Started {
             student_advice: LiveOptions::student_advice(lab, ready.student.as_deref(), seed),
@@ -128,9 +128,9 @@ fn print_commands(screen: &Screen, place: &LabState, exam: Option<&ExamView>) {
     let commands = match place.mode().has_tasks() {
         false => "labkit status, labkit fault, labkit clock, labkit timeline, labkit stop",
         true if drills::number_of(&place.name).is_some() => {
-            "labkit task, labkit check, labkit hint, labkit give-up, labkit stop"
+            "labkit task, labkit check, labkit hint, labkit undo, labkit give-up, labkit stop"
         }
-        true => "labkit task, labkit check, labkit watch, labkit hint, labkit stop",
+        true => "labkit task, labkit check, labkit watch, labkit hint, labkit undo, labkit stop",
     };
     screen.print_prose(text!("Commands: {commands}"));
 }

@@ -1,7 +1,7 @@
 //! `labkit start`: runs a lab in a background process, or in this terminal.
 
 mod banner;
-mod start_point;
+mod plan;
 mod student;
 
 use std::fs::{self, File, OpenOptions};
@@ -20,10 +20,12 @@ use crate::commands::shell::link;
 use crate::course::{self, SelectedLab};
 use crate::daemon::{self, Announcement};
 use crate::files::{cannot_write, executable};
+use crate::joined::{self, Membership};
 use crate::progress_bar::Progress;
+use crate::saved::SavedWork;
+use crate::saved::student::{Continues, Student, is_same_id};
 use crate::state::{LabState, RunLock, State};
-use crate::{joined, work_folder};
-use start_point::StartPoint;
+use plan::StartPlan;
 
 pub(super) use banner::{Started, print_connected};
 pub(super) use student::join_as;
@@ -50,6 +52,18 @@ pub struct StartArguments {
     pub fresh: bool,
 }
 
+impl StartArguments {
+    fn continues(&self) -> Continues {
+        if self.fresh {
+            Continues::Nothing
+        } else if self.continue_last || self.snapshot.is_some() {
+            Continues::Any
+        } else {
+            Continues::Unfinished
+        }
+    }
+}
+
 pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outcome {
     let found = course::find(global, &arguments.lab)?;
     let state = State::open()?;
@@ -58,15 +72,15 @@ pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outc
         require_same_lab(&place, &found)?;
         return Err(running_already(&place));
     }
-    let journals = work_folder::open(screen, &state, &found.owner(), &found.folder)?;
-    joined::catch_up(screen, &found, &journals);
+    let start = plan(screen, arguments, &found, arguments.continues())?;
     if arguments.foreground {
         let course = found.owner().course;
-        let outcome = foreground(screen, arguments, found);
+        // An exam may have asked for the ID, which selects the saved work.
+        let arguments = StartArguments { student: start.student, ..arguments.clone() };
+        let outcome = foreground(screen, &arguments, found);
         joined::send_rest(screen, &course);
         return outcome;
     }
-    let start = StartPoint::of(screen, arguments, &found, journals)?;
     let ready = background(screen, global, arguments, &found.folder, &place, &start)?;
     let (exam, has_switched) = (ready.exam, link::switch_to(&place)?);
     Started::new(&found.folder, ready, start).print(screen);
@@ -86,12 +100,42 @@ pub(super) fn continue_or_start(
     found: SelectedLab,
     place: &LabState,
 ) -> Result<Started, Failure> {
-    let journals = work_folder::open(screen, &State::open()?, &found.owner(), &found.folder)?;
-    joined::catch_up(screen, &found, &journals);
-    let start = StartPoint::continuing(screen, arguments, &found, journals)?;
+    let continues = if arguments.fresh { Continues::Nothing } else { Continues::Any };
+    let start = plan(screen, arguments, &found, continues)?;
     let lab = found.folder;
     let ready = background(screen, global, arguments, &lab, place, &start)?;
     Ok(Started::new(&lab, ready, start))
+}
+
+/// Merges the class server's work, and decides where the lab begins.
+fn plan(
+    screen: &Screen,
+    arguments: &StartArguments,
+    found: &SelectedLab,
+    continues: Continues,
+) -> Result<StartPlan, Failure> {
+    if let Some(class) = Membership::of(&found.owner().course)
+        && student::given(arguments).is_some_and(|given| !is_same_id(&given, &class.id))
+    {
+        screen.warn(text!(
+            "this computer has joined the class as {id}, so your work is sent under that ID. If it is not yours, run labkit join with your own link",
+            id = class.id
+        ));
+    }
+    let saved = open_saved_work(screen, arguments, found, continues)?;
+    joined::catch_up(screen, found, &saved);
+    StartPlan::of(screen, arguments, found, saved, continues)
+}
+
+fn open_saved_work(
+    screen: &Screen,
+    arguments: &StartArguments,
+    found: &SelectedLab,
+    continues: Continues,
+) -> Result<SavedWork, Failure> {
+    let owner = found.owner();
+    let student = Student::of(&owner.course, student::given(arguments));
+    owner.open(screen, &State::open()?, &found.folder, &student, continues)
 }
 
 pub(super) fn running_already(place: &LabState) -> Failure {
@@ -114,7 +158,7 @@ pub(super) fn require_same_lab(place: &LabState, found: &SelectedLab) -> Result<
                 Mode::Exam => text!(
                     "{name} is already running as an exam from another folder ({course}); to continue the exam, go to that folder"
                 ),
-                Mode::Free => return Err(running_already(place)),
+                Mode::Playground | Mode::Free => return Err(running_already(place)),
             };
             Err(Failure::failed(message)
                 .next(text!("run labkit stop --lab {name}, and then this command again")))
@@ -128,14 +172,14 @@ fn prepare(
     screen: &Screen,
     arguments: &StartArguments,
     found: &SelectedLab,
-) -> Result<(RunLock, StartPoint), Failure> {
+) -> Result<(RunLock, StartPlan), Failure> {
     let state = State::open()?;
     let place = state.lab(found.folder.name());
     let claimed = place.claim().map_err(|error| cannot_write(&place.dir, &error))?;
-    let (running, owner) = (claimed.ok_or_else(|| running_already(&place))?, found.owner());
-    let journals = work_folder::open(screen, &state, &owner, &found.folder)?;
-    running.occupy(owner, &journals.name)?;
-    Ok((running, StartPoint::of(screen, arguments, found, journals)?))
+    let running = claimed.ok_or_else(|| running_already(&place))?;
+    let saved = open_saved_work(screen, arguments, found, arguments.continues())?;
+    running.occupy(found.owner(), &saved.name)?;
+    Ok((running, StartPlan::of(screen, arguments, found, saved, arguments.continues())?))
 }
 
 fn foreground(screen: &Screen, arguments: &StartArguments, found: SelectedLab) -> Outcome {
@@ -155,7 +199,7 @@ fn foreground(screen: &Screen, arguments: &StartArguments, found: SelectedLab) -
     })
 }
 
-fn booting(lab: &LabFolder, start: &StartPoint) -> Text {
+fn booting(lab: &LabFolder, start: &StartPlan) -> Text {
     let title = &lab.lab.title;
     match start.resumed() {
         None => text!("booting {title}"),
@@ -170,7 +214,7 @@ fn background(
     arguments: &StartArguments,
     lab: &LabFolder,
     place: &LabState,
-    start: &StartPoint,
+    start: &StartPlan,
 ) -> Result<Ready, Failure> {
     let log = open_log(place).map_err(|error| cannot_write(&place.log(), &error))?;
     let mut command = Command::new(executable()?);

@@ -3,15 +3,15 @@
 
 use std::io::{IsTerminal, stdin};
 
-use labkit_lab::{LabFolder, shell_quoted, text};
+use labkit_lab::{LabFolder, Text, shell_quoted, text};
 use labkit_live::protocol::requests;
 use labkit_live::{Failure, LiveOptions, Screen};
 
 use super::StartArguments;
 use crate::control::ask;
 use crate::course::SelectedLab;
-use crate::journal::CurrentJournal;
 use crate::progress::remembered_student;
+use crate::saved::student::is_same_id;
 use crate::state::LabState;
 use crate::terminal::{print_raw, variable};
 
@@ -43,11 +43,26 @@ pub(super) fn require(lab: &LabFolder, student: Option<&str>) -> Result<(), Fail
         .map_err(|failure| failure.next(format!("labkit shell {} --student ID", lab.name())))
 }
 
+/// Says that saved work continues under another ID, because the computer may be shared.
+pub(super) fn describe_correction(saved: Option<&str>, given: Option<&str>) -> Option<Text> {
+    let (old, new) = saved.zip(given)?;
+    if new.is_empty() || is_same_id(old, new) {
+        return None;
+    }
+    Some(text!(
+        "The student ID of this work has changed from {old} to {new}. If the work is not yours, run labkit student {word} and labkit stop, then start the lab with your ID and --fresh.",
+        word = shell_quoted(old)
+    ))
+}
+
 /// Gives a running lab this ID if it has none. Fails if it has another one.
 pub fn join_as(screen: &Screen, place: &LabState, student: &str) -> Result<(), Failure> {
     let (name, student) = (&place.name, student.trim());
-    let CurrentJournal::Readable(found) = place.journals()?.current() else { return Ok(()) };
-    match found.header.student {
+    let loaded = place.saved_work()?.read()?;
+    if loaded.latest().is_none() {
+        return Ok(());
+    }
+    match loaded.work.student() {
         _ if student.is_empty() => Ok(()),
         None => {
             let entered = ask(screen, place, requests::Student { id: Some(student.to_owned()) })?;

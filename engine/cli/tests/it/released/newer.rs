@@ -15,7 +15,8 @@ fn course() -> Home {
 #[track_caller]
 fn make_newer(home: &Home, file: &str) {
     let content = home.read(file);
-    assert!(content.contains(BUILD), "{file} does not name the build");
+    // The lines of work are the same for all builds.
+    assert!(content.contains(BUILD) || file.ends_with("work.jsonl"), "{file} does not name the build");
     home.write(file, content.replace(&format!("\"{VERSION}\""), "\"99.0.0\""));
 }
 
@@ -53,7 +54,7 @@ fn saved_work_is_refused_and_left_unchanged() {
     home.run(&["shell", "keys", "-c", work]).exits_with(0);
     home.run(&["stop"]).exits_with(0);
     let commands = ["start keys", "start keys --fresh", "shell keys -c true", "submit --all"];
-    check_refused(&home, &format!("{DATA}/journals/keys/previous.json"), &commands);
+    check_refused(&home, &format!("{DATA}/journals/keys/work.jsonl"), &commands);
     check_refused(&home, "kim/submission.yaml", &["run keys --submission kim"]);
     home.run(&["start", "keys"]).exits_with(0);
     check_refused(&home, &format!("{DATA}/snapshots/keys/half.json"), &["restore half"]);

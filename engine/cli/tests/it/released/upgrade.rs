@@ -124,18 +124,18 @@ fn a_grade_stays_until_its_replay_can_run() {
     let without_bubblewrap = |arguments: &str| {
         let command = format!("grade {arguments} --roster roster.csv --out grades --resume");
         let words: Vec<&str> = command.split(' ').collect();
-        home.run_with("PATH", home.path().join("nothing"), &words).exits_with(0)
+        home.run_with("PATH", home.path().join("nothing"), &words)
     };
-    without_bubblewrap("keys class --unsandboxed-programs");
+    without_bubblewrap("keys class --unsandboxed-programs").exits_with(0);
     let file = "grades/reports/kim.json";
     let report = home.read(file).replace(BUILD, "00000000");
     home.write(file, &report);
 
-    without_bubblewrap("keys class").err_has(&["keys: some grades (1) are still from"]);
+    without_bubblewrap("keys class").exits_with(1).err_has(&["keys: some grades (1) are still from"]);
     assert_eq!(home.read(file), report);
-    assert!(home.read("grades/gradebook.csv").contains(",100,keys: graded with labkit"));
+    assert!(home.read("grades/gradebook.csv").contains(",100,\"keys: graded with labkit"));
 
-    without_bubblewrap("--all nothing --unsandboxed-programs");
+    without_bubblewrap("--all nothing --unsandboxed-programs").exits_with(0);
     assert!(home.read(file).contains(BUILD));
 }
 
@@ -146,21 +146,22 @@ fn a_resubmission_from_a_newer_release_is_no_lower_grade_and_loses_no_report() {
     home.write("late/1002/keys/submission.yaml", "# madeWith: {\"labkit\": \"99.0.0\"}\nlab: keys\n");
     for _ in 0..2 {
         home.run(&words("late")).exits_with(1);
-        assert_eq!(home.read("grades/keys/.replaced/1002.json"), report);
+        assert_eq!(home.read(REPORT), report);
     }
-    assert!(home.path().join("grades/keys/.replaced/1002.zip").exists());
+    assert!(home.path().join("grades/keys/.waiting/1002.zip").exists());
     assert!(!home.path().join("grades/lowered-grades.csv").exists());
 }
 
 #[test]
-fn a_grade_is_backed_up_if_work_under_a_new_id_cannot_be_graded() {
-    for submission in ["# madeWith: {\"labkit\": \"99.0.0\"}\nlab: two-replicas\n", "steps: ["] {
+fn a_grade_stays_or_is_backed_up_if_work_under_a_new_id_cannot_be_graded() {
+    let newer = "# madeWith: {\"labkit\": \"99.0.0\"}\nlab: two-replicas\n";
+    for (submission, folder) in [(newer, "reports"), ("steps: [", ".replaced")] {
         let home = Home::with_samples("0.1.0-b510a86a");
         let report = home.read("grades/reports/kim.json");
         home.write("late/kim/submission.yaml", submission);
         home.write("roster.csv", "id,name\n1001,kim\n");
         home.run(&["grade", "two-replicas", "late", "--roster", "roster.csv", "--out", "grades"]);
-        assert_eq!(home.read("grades/.replaced/kim.json"), report);
+        assert_eq!(home.read(&format!("grades/{folder}/kim.json")), report);
     }
 }
 

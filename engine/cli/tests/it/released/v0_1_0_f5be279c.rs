@@ -8,7 +8,7 @@
 
 use serde_json::json;
 
-use crate::home::{Home, SAMPLES};
+use crate::home::{DATA, Home, SAMPLES};
 
 #[track_caller]
 fn check_play(lab: &str, student: &str, points: u32) {
@@ -37,6 +37,20 @@ fn a_journal_a_snapshot_and_an_export_are_restored() {
         home.run(&["restore", work]).exits_with(0);
         assert_eq!(home.json(&["check"])["points"], 3, "{work}");
     }
+}
+
+#[test]
+fn journals_become_a_history_and_stay_unchanged() {
+    let home = Home::with_samples("0.1.0-f5be279c/student");
+    let journal = format!("{DATA}/journals/run-a-pod/previous.json");
+    let released = home.read(&journal);
+    let attempts = || home.json(&["history", "--lab", "run-a-pod"])["attempts"].as_array().unwrap().clone();
+    let imported = attempts();
+    assert_eq!(home.json(&["submit", "--all"])["points"]["run-a-pod"], 3);
+    home.run(&["start", "run-a-pod", "--fresh"]).exits_with(0);
+    assert_eq!(attempts().len(), imported.len() + 1);
+    assert_eq!(home.json(&["undo"])["task"], 3);
+    assert_eq!(home.read(&journal), released);
 }
 
 #[test]

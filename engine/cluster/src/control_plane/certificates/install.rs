@@ -71,7 +71,11 @@ pub(in crate::control_plane) fn install(inner: &Inner) {
         let leaf = authority.issue(&spec);
         put(machine, &format!("{PKI}/ca.crt"), authority.cert_pem());
         let config = kubeconfig(CLUSTER, &server, authority.cert_pem(), &spec.common_name, &leaf);
-        put(machine, KUBELET_CONF, &format!("{KUBELET_NOTE}\n{config}"));
+        if inner.world.replays_early_release() {
+            put(machine, KUBELET_CONF, &config);
+        } else {
+            put(machine, KUBELET_CONF, &format!("{KUBELET_NOTE}\n{config}"));
+        }
     }
 }
 

@@ -161,9 +161,11 @@ impl LabFolder {
             submission: Default::default(),
             hides_faults: false,
             any_order: false,
+            allow_undo: false,
             setup: Vec::new(),
             tasks: Vec::new(),
             exam: None,
+            is_playground: false,
         };
         LabFolder {
             dir: PathBuf::new(),
@@ -469,7 +471,7 @@ fn read_lab(files: &dyn Files, path: &str) -> Result<LoadedFile<Lab>, Vec<Diagno
 
 /// Computes [`LabFolder::version`] from the content of `lab.yaml`.
 fn version_of(mut played: Value) -> String {
-    remove(Some(&mut played), &["metadata", "title", "minutes", "objectives", "anyOrder"]);
+    remove(Some(&mut played), &["metadata", "title", "minutes", "objectives", "anyOrder", "allowUndo"]);
     for task in items(&mut played, "tasks") {
         for check in items(task, "checks") {
             remove(check.get_mut("answer"), &["equals", "oneOf"]);

@@ -8,11 +8,11 @@ use super::names::known_names;
 use super::program_edits::Originals;
 use super::reader::{self, FileKind, LoadedFile};
 use super::{inline, references};
+use crate::Release;
 use crate::files::lab::Lab;
 use crate::files::source::{Files, MemoryFiles, is_absent, join};
 use crate::files::submission::Submission;
 use crate::files::variants::template_names;
-use crate::release::Release;
 use crate::syntax::cel::Condition;
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::document::{Part, decode};
@@ -57,7 +57,8 @@ fn load_as_student(
         return Err(vec![problem.with_help(newer.advice())]);
     }
     let loaded = match text.and_then(|text| Submission::of_saved_work(&text, lab)) {
-        Some(saved) => {
+        Some(Err(error)) => Err(vec![Diagnostic::of_file(&path, error.message(text!("the submission")))]),
+        Some(Ok(saved)) => {
             let files = MemoryFiles([(path, saved.to_yaml().into_bytes())].into());
             load(&files, folder, lab, Author::Student, originals)
         }

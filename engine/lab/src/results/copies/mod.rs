@@ -31,6 +31,9 @@ const POD_NAME_BITS: f64 = 23.0;
 pub struct Fingerprint {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) seed: Option<u64>,
+    /// The seeds of all attempts in the student's history. A classmate may have copied one that does not count.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub attempt_seeds: BTreeSet<u64>,
     pub(crate) times: Times,
     /// Generated IDs. The value is true if the submission's own run may have generated the ID.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
@@ -118,7 +121,14 @@ fn same_seed(prints: &[&Fingerprint]) -> Vec<Link> {
         let first = *first_with.entry(seed).or_insert(index);
         (first != index).then_some((first, index, Evidence::SameSeed { seed }))
     });
-    links.collect()
+    let mut links: Vec<Link> = links.collect();
+    for (index, print) in prints.iter().enumerate() {
+        for &seed in &print.attempt_seeds {
+            let other = first_with.get(&seed).filter(|other| **other != index);
+            links.extend(other.map(|&other| (other, index, Evidence::SameSeed { seed })));
+        }
+    }
+    links
 }
 
 fn same_ids(prints: &[&Fingerprint], bits_min: f64) -> Vec<Link> {

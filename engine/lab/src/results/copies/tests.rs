@@ -30,6 +30,18 @@ fn findings(class: &[Fingerprint]) -> Vec<Finding> {
 }
 
 #[test]
+fn a_copy_of_an_attempt_that_does_not_count_is_found() {
+    let student = |seed, earlier| Fingerprint {
+        seed: Some(seed),
+        attempt_seeds: [earlier, seed].into(),
+        ..Fingerprint::default()
+    };
+    let found = findings(&[student(2, 1), student(4, 3), student(1, 1)]);
+    let students = vec!["0".to_owned(), "2".to_owned()];
+    assert_eq!(found, [Finding { students, evidence: vec![Evidence::SameSeed { seed: 1 }] }]);
+}
+
+#[test]
 fn independent_times_never_match() {
     for round in 0..labkit_test_host::seeds(1, 2) {
         for (size, typed) in [(1000, 1.0), (1000, 0.3), (1000, 0.0), (30, 0.1), (3, 0.0), (2, 0.0)] {

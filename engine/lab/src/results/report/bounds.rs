@@ -38,6 +38,10 @@ impl Report {
             fault.error.iter_mut().for_each(cut);
             fault.localized_error.iter_mut().for_each(cut_languages);
         }
+        if let Some(divergence) = &mut self.divergence {
+            cut(&mut divergence.command);
+            divergence.error.iter_mut().for_each(cut_languages);
+        }
         self.bugs.iter_mut().for_each(cut);
         self.warnings.iter_mut().for_each(cut_languages);
         cut_all(&mut self.tables.answers);

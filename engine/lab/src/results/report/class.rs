@@ -6,11 +6,13 @@ use std::fmt::Write as _;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::choice::WorkChoice;
 use super::markdown::{code, escaped};
 use super::source::Source;
 use super::types::{CheckReport, Report, TaskReport, Verdict};
 use super::work::Work;
-use crate::release::Release;
+use crate::Divergence;
+use crate::Release;
 use crate::results::copies::{self, Evidence, Finding};
 use crate::text::{Language, Text, text};
 
@@ -45,15 +47,16 @@ pub struct GradedSubmission {
     /// The student's points with another release, if they were higher.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lowered_from: Option<EarlierPoints>,
-    /// The outcome of this run's replay, if it has failed and a stored grade stays.
-    #[serde(skip)]
-    pub failed_replay: Option<Outcome>,
+    /// A later replay, or that of another version, which has failed. This grade stays.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failed_replay: Option<FailedReplay>,
     /// The digest of the lab that the submission was graded with. Missing in reports of older versions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lab_digest: Option<String>,
     /// Whether the lab has changed since, and the submission could not be graded again.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_outdated: bool,
+    /// Not a grade while the outcome [is pending](Outcome::is_pending).
     pub points: u32,
     pub points_max: u32,
     /// The points with the variants that the student worked on, if the grade is for others and they earn more.
@@ -68,6 +71,12 @@ pub struct GradedSubmission {
     /// Warnings from the report. They do not affect the points.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<Text>,
+    /// The first step whose result in the replay differs from that in the live run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub divergence: Option<Divergence>,
+    /// `None` if the submission has no history.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub choice: Option<WorkChoice>,
     pub tasks: Vec<TaskReport>,
     /// `None` if the submission was not replayed, or was graded by an older version.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -86,6 +95,14 @@ pub struct EarlierPoints {
     pub has_lab_changed: bool,
 }
 
+/// A replay that has not produced a grade.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct FailedReplay {
+    pub outcome: Outcome,
+    /// The first line of the reason.
+    pub problem: String,
+}
+
 /// How the grading of a submission ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -94,8 +111,12 @@ pub enum Outcome {
     Graded,
     /// The submission is not valid and gets no points.
     Refused,
-    /// The submission exceeded its time or memory limit and gets no points.
+    /// The submission exceeded the grader's time or memory limit.
     OverLimit,
+    /// The submission has a program or a script, and the sandbox is missing or broken.
+    NoSandbox,
+    /// The file is damaged or inaccessible on the instructor's computer.
+    Unreadable,
     /// The grader itself failed. The instructor must review the error.
     EngineBug,
     /// The submission is from a newer release, so the instructor must upgrade to grade it.
@@ -120,13 +141,17 @@ impl CheckStatistics {
     /// Counts the verdicts of each check. Grades from another version of the lab may add checks.
     pub fn of<'a>(submissions: impl Iterator<Item = &'a GradedSubmission>) -> Vec<CheckStatistics> {
         let mut rows: Vec<CheckStatistics> = Vec::new();
-        for (task, check) in submissions.flat_map(GradedSubmission::checks) {
+        let checks = submissions.flat_map(|graded| graded.checks().map(|check| (graded.outcome, check)));
+        for (outcome, (task, check)) in checks {
             let id = format!("{task}/{}", check.id);
             let index = rows.iter().position(|row| row.check == id).unwrap_or_else(|| {
                 let title = check.title.clone();
                 rows.push(CheckStatistics { check: id, title, passed: 0, failed: 0, skipped: 0 });
                 rows.len() - 1
             });
+            if outcome.is_pending() {
+                continue;
+            }
             // A title with one student's variant would be wrong for the others.
             if rows[index].title != check.title {
                 rows[index].title = Text::plain(&rows[index].check);
@@ -169,6 +194,8 @@ impl GradedSubmission {
             self_reported: self_reported.map(|(_, check)| check.points).sum(),
             problems: problems.into_iter().chain(report.bugs.iter().cloned()).collect(),
             warnings: report.warnings.clone(),
+            divergence: report.divergence.clone(),
+            choice: None,
             tasks: report.tasks.iter().map(task).collect(),
             work: None,
         }
@@ -194,6 +221,35 @@ impl GradedSubmission {
         self.outcome != Outcome::Absent && !self.made_with.is_current()
     }
 
+    /// Whether the student has sent any work, even if all of it arrived after an exam.
+    pub fn has_work(&self) -> bool {
+        self.outcome != Outcome::Absent || self.choice.is_some()
+    }
+
+    /// The points, or `None` while the grade is pending.
+    pub fn earned_points(&self) -> Option<u32> {
+        (!self.outcome.is_pending()).then_some(self.points)
+    }
+
+    /// Formats the points for a table, with a dash while the grade is pending.
+    pub fn points_or_dash(&self) -> String {
+        self.earned_points().map_or_else(|| "-".to_owned(), |points| points.to_string())
+    }
+
+    /// Why the latest replay has not produced a grade. `None` if it has.
+    pub fn failure(&self) -> Option<FailedReplay> {
+        if self.outcome == Outcome::Graded || self.outcome == Outcome::Absent {
+            return self.failed_replay.clone();
+        }
+        let problem = first_problem(self).unwrap_or_default().to_owned();
+        Some(FailedReplay { outcome: self.outcome, problem })
+    }
+
+    /// Whether the next run must replay the submission, even if an earlier grade stays.
+    pub fn needs_retry(&self) -> bool {
+        self.failure().is_some_and(|failure| failure.outcome.is_pending())
+    }
+
     /// Whether the platform has marked the submission as late.
     pub fn is_marked_late(&self) -> bool {
         self.source.as_ref().is_some_and(|source| source.late)
@@ -213,7 +269,12 @@ impl GradedSubmission {
 
     /// The report for the student, followed by errors during grading or the reasons why there is no grade.
     pub fn to_markdown(&self, report: &Report, language: Language) -> String {
-        let mut out = report.to_markdown(language);
+        let mut out = if self.outcome.is_pending() {
+            let title = escaped(report.title.for_language(language));
+            format!("# {title}\n\n{}\n", pending_notice().for_language(language))
+        } else {
+            report.to_markdown(language)
+        };
         for problem in self.problems.iter().filter(|_| self.outcome == Outcome::Graded) {
             let _ = writeln!(out, "\n> {}: {}", text!("warning").for_language(language), escaped(problem));
         }
@@ -227,13 +288,32 @@ impl GradedSubmission {
     }
 }
 
+/// Tells a student that a grade is pending.
+pub(super) fn pending_notice() -> Text {
+    text!("This submission has no score yet. Your instructor must grade it again.")
+}
+
 impl Outcome {
+    /// Whether the grader could not finish. Such a submission has no points, not zero.
+    pub fn is_pending(self) -> bool {
+        match self {
+            Outcome::OverLimit
+            | Outcome::NoSandbox
+            | Outcome::Unreadable
+            | Outcome::EngineBug
+            | Outcome::NewerRelease => true,
+            Outcome::Graded | Outcome::Refused | Outcome::Absent => false,
+        }
+    }
+
     /// Label for users.
     pub fn word(self, language: Language) -> String {
         let word = match self {
             Outcome::Graded => text!("graded"),
             Outcome::Refused => text!("refused"),
             Outcome::OverLimit => text!("over its limits"),
+            Outcome::NoSandbox => text!("waiting for a sandbox"),
+            Outcome::Unreadable => text!("unreadable file"),
             Outcome::EngineBug => text!("engine bug"),
             Outcome::NewerRelease => text!("waiting for a newer labkit"),
             Outcome::Absent => text!("not submitted"),
@@ -249,6 +329,9 @@ impl ClassReport {
         // JavaScript and jq round integers above 2^53.
         for (index, graded) in self.submissions.iter().enumerate() {
             value["submissions"][index]["seedText"] = graded.seed.to_string().into();
+            if graded.outcome.is_pending() {
+                value["submissions"][index]["isPending"] = true.into();
+            }
         }
         value["madeWith"] = serde_json::to_value(Release::current()).expect("a release is plain data");
         value["statistics"] = serde_json::to_value(self.statistics()).expect("counts are plain data");
@@ -283,10 +366,10 @@ impl ClassReport {
         findings
     }
 
-    /// Mean of the points of those who have submitted. `None` if nobody has.
+    /// Mean of the points of the submissions that have a grade. `None` if there are none.
     pub fn mean(&self) -> Option<f64> {
         let submitted = self.submissions.iter().filter(|graded| graded.outcome != Outcome::Absent);
-        let points: Vec<f64> = submitted.map(|graded| f64::from(graded.points)).collect();
+        let points: Vec<f64> = submitted.filter_map(GradedSubmission::earned_points).map(f64::from).collect();
         (!points.is_empty()).then(|| points.iter().sum::<f64>() / points.len() as f64)
     }
 
@@ -315,7 +398,7 @@ impl ClassReport {
                 out,
                 "| {} | {}/{} | {} | {} |",
                 escaped(&graded.student),
-                graded.points,
+                graded.points_or_dash(),
                 graded.points_max,
                 graded.outcome.word(language),
                 why
@@ -422,6 +505,25 @@ pub(super) mod tests {
         let json: Value = serde_json::from_str(&class.to_json()).unwrap();
         assert_eq!(json["submissions"][0]["warnings"][0]["ko"], "<a|b>로 실습함");
         assert!(json["submissions"][1].get("warnings").is_none(), "no warning, no field");
+    }
+
+    #[test]
+    fn a_pending_grade_is_a_zero_in_no_format() {
+        for outcome in [Outcome::OverLimit, Outcome::NoSandbox, Outcome::EngineBug, Outcome::NewerRelease] {
+            let mut class = class();
+            class.submissions[2].outcome = outcome;
+            let word = outcome.word(Language::En);
+            assert!(class.to_csv().contains(&format!("\nx,,4,,{word},,7,,,")), "{}", class.to_csv());
+            assert!(class.to_markdown(Language::En).contains("| x | -/4 |"));
+            assert!(class.to_junit().contains(r#""tiny/x" tests="1" failures="0" errors="1""#));
+            assert!(class.to_json().contains(r#""isPending": true"#));
+            assert_eq!(class.mean(), Some(2.0));
+            assert_eq!(class.statistics()[0].failed, 1);
+            let pending = &class.submissions[2];
+            assert!(!pending.to_markdown(&Report::default(), Language::En).contains("points"));
+            let results = pending.to_gradescope(Language::En, Visibility::Hidden);
+            assert!(results.get("score").is_none() && results.get("tests").is_none(), "{results}");
+        }
     }
 
     #[test]

@@ -7,7 +7,8 @@ use super::types::Verdict;
 use crate::text::Language;
 
 impl ClassReport {
-    /// Formats the results as CSV with one row per student and one column per check. Skipped checks have an empty cell.
+    /// Formats the results as CSV with one row per student and one column per check. Skipped checks and pending grades have
+    /// empty cells.
     pub fn to_csv(&self) -> String {
         self.table(str::to_owned, str::to_owned)
     }
@@ -46,17 +47,19 @@ impl ClassReport {
 }
 
 fn row(graded: &GradedSubmission, [student, seed]: [String; 2], checks: &[String]) -> Vec<String> {
-    let percent = 100.0 * f64::from(graded.points) / f64::from(graded.points_max.max(1));
+    let earned = graded.earned_points();
+    let percent = earned.map(|points| 100.0 * f64::from(points) / f64::from(graded.points_max.max(1)));
     let mut row = vec![
         student,
-        graded.points.to_string(),
+        earned.map(|points| points.to_string()).unwrap_or_default(),
         graded.points_max.to_string(),
-        format!("{percent:.1}"),
+        percent.map(|percent| format!("{percent:.1}")).unwrap_or_default(),
         graded.outcome.word(Language::En),
-        graded.self_reported.to_string(),
+        if earned.is_some() { graded.self_reported.to_string() } else { String::new() },
         seed,
     ];
-    let evaluated = graded.checks().filter(|(_, check)| check.verdict != Verdict::Skipped);
+    let evaluated =
+        graded.checks().filter(|(_, check)| earned.is_some() && check.verdict != Verdict::Skipped);
     let points: BTreeMap<String, u32> =
         evaluated.map(|(task, check)| (format!("{task}/{}", check.id), check.points)).collect();
     row.extend(checks.iter().map(|check| points.get(check).map(u32::to_string).unwrap_or_default()));

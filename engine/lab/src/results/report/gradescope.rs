@@ -3,7 +3,7 @@
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
-use super::class::{ClassReport, GradedSubmission, Outcome};
+use super::class::{ClassReport, GradedSubmission, Outcome, pending_notice};
 use super::types::{CheckReport, Verdict};
 use crate::text::{Language, text};
 
@@ -30,9 +30,20 @@ impl GradedSubmission {
         if self.outcome != Outcome::Graded {
             output.insert(0, self.outcome.word(language));
         }
+        if self.outcome.is_pending() {
+            output.insert(0, pending_notice().in_language(language));
+        }
         let word = text!("warning").in_language(language);
         let warnings = self.warnings.iter().map(|warning| warning.for_language(language));
         output.extend(warnings.map(|warning| format!("{word}: {warning}")));
+        output.extend(self.divergence.iter().map(|divergence| divergence.message().in_language(language)));
+        if let Some(failure) = &self.failed_replay {
+            output.push(format!(
+                "{}: {}",
+                text!("a replay has failed").for_language(language),
+                failure.problem
+            ));
+        }
         let about = json!({
             "student": self.student,
             "seed": self.seed,
@@ -41,26 +52,36 @@ impl GradedSubmission {
             "madeWith": self.made_with,
         });
         let visibility = if self.outcome == Outcome::Graded { visibility } else { Visibility::Visible };
-        results(self.points, &output.join("\n"), &tests, &about, visibility)
+        results(self.earned_points(), &output.join("\n"), &tests, &about, visibility)
     }
 }
 
-/// Results for a submission without a grade: no points, and the reason.
-pub fn gradescope_without_points(student: Option<&str>, why: &str) -> Value {
+/// Results that only explain why nothing was replayed. `points` is `None` unless the student is at fault.
+pub fn gradescope_without_replay(student: Option<&str>, points: Option<u32>, why: &str) -> Value {
     let about = student.map_or_else(|| json!({}), |student| json!({"student": student}));
-    results(0, why, &[], &about, Visibility::Visible)
+    results(points, why, &[], &about, Visibility::Visible)
 }
 
-fn results(points: u32, output: &str, tests: &[Value], about: &Value, visibility: Visibility) -> Value {
-    json!({
-        "score": points,
+/// Without points, the tests are left out too, because Gradescope would take their sum as the score.
+fn results(
+    points: Option<u32>,
+    output: &str,
+    tests: &[Value],
+    about: &Value,
+    visibility: Visibility,
+) -> Value {
+    let mut results = json!({
         "output": output,
         "output_format": "text",
         "visibility": visibility,
         "stdout_visibility": "hidden",
-        "tests": tests,
         "extra_data": about,
-    })
+    });
+    if let Some(points) = points {
+        results["score"] = points.into();
+        results["tests"] = tests.into();
+    }
+    results
 }
 
 impl ClassReport {
@@ -85,8 +106,10 @@ impl ClassReport {
         let why =
             text!("This submission has no score because grading was interrupted.").in_language(language);
         let others = self.not_reached.iter();
-        let others = others.map(|student| (student.clone(), gradescope_without_points(Some(student), &why)));
-        graded.chain(others).collect()
+        let others =
+            others.map(|student| (student.clone(), gradescope_without_replay(Some(student), None, &why)));
+        // A grade from an earlier run takes precedence.
+        others.chain(graded).collect()
     }
 }
 
@@ -144,7 +167,7 @@ mod tests {
         class.not_reached = vec!["lee".to_owned()];
         let all: Value =
             serde_json::from_str(&class.to_gradescope(Language::En, Visibility::Visible)).unwrap();
-        assert_eq!((all.as_object().unwrap().len(), &all["lee"]["score"]), (4, &json!(0)));
+        assert_eq!((all.as_object().unwrap().len(), &all["lee"]["score"]), (4, &Value::Null));
         class.submissions.clear();
         let one: Value =
             serde_json::from_str(&class.to_gradescope(Language::Ko, Visibility::Visible)).unwrap();

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 
 use super::class::{ClassReport, Outcome};
 use super::types::{CheckReport, Report, Verdict};
-use crate::release::Release;
+use crate::Release;
 use crate::text::Language;
 
 impl Report {
@@ -30,7 +30,7 @@ impl Report {
             out.push_str(&case(&self.lab, task, check));
         }
         self.bugs.iter().for_each(|bug| out.push_str(&error_case(&self.lab, "engine", bug)));
-        out.push_str(&printed(self.warnings.iter().map(|warning| warning.en.as_str())));
+        out.push_str(&printed(self.all_warnings().iter().map(|warning| warning.en.as_str())));
         out.push_str("</testsuite>\n");
         out
     }
@@ -42,20 +42,21 @@ impl ClassReport {
     pub fn to_junit(&self) -> String {
         let mut out = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n");
         for graded in &self.submissions {
-            let count = |wanted| graded.checks().filter(|(_, check)| check.verdict == wanted).count();
+            let checks = if graded.outcome.is_pending() { Vec::new() } else { graded.checks().collect() };
+            let count = |wanted| checks.iter().filter(|(_, check)| check.verdict == wanted).count();
             let errors = if graded.outcome == Outcome::Graded { &[] } else { graded.problems.as_slice() };
             let _ = writeln!(
                 out,
                 "<testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"{}\">",
                 escaped(&format!("{}/{}", self.lab, graded.student)),
-                graded.checks().count() + errors.len(),
+                checks.len() + errors.len(),
                 count(Verdict::Failed),
                 errors.len(),
                 count(Verdict::Skipped),
             );
             out.push_str(&properties(&graded.made_with));
             let whose = format!("{}.{}", self.lab, graded.student);
-            graded.checks().for_each(|(task, check)| out.push_str(&case(&whose, task, check)));
+            checks.iter().for_each(|(task, check)| out.push_str(&case(&whose, task, check)));
             for error in errors {
                 out.push_str(&error_case(&whose, &graded.outcome.word(Language::En), error));
             }

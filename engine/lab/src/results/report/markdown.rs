@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use super::text::{bugs_heading, duration, target_and_healing};
 use super::types::Report;
-use crate::release::Release;
+use crate::Release;
 use crate::text::{Language, Text, text};
 
 impl Report {
@@ -21,7 +21,7 @@ impl Report {
             self.seed,
             Release::current()
         );
-        for warning in &self.warnings {
+        for warning in self.all_warnings() {
             let _ =
                 writeln!(out, "> {}: {}\n", word(text!("warning")), escaped(warning.for_language(language)));
         }

@@ -1,8 +1,10 @@
 //! Report of a run: points, the expected and actual value of every check, and a timeline.
 
 mod bounds;
+mod choice;
 mod class;
 pub mod csv;
+mod divergence;
 mod gradescope;
 mod junit;
 mod markdown;
@@ -15,8 +17,10 @@ mod words;
 mod work;
 
 pub(crate) use bounds::shortened;
-pub use class::{CheckStatistics, ClassReport, EarlierPoints, GradedSubmission, Outcome};
-pub use gradescope::{Visibility, gradescope_without_points};
+pub use choice::{UnconfirmedClaim, UncountedReason, UncountedWork, WorkChoice};
+pub use class::{CheckStatistics, ClassReport, EarlierPoints, FailedReplay, GradedSubmission, Outcome};
+pub use divergence::{Divergence, StepOutcome};
+pub use gradescope::{Visibility, gradescope_without_replay};
 pub use source::{Platform, Source};
 pub(crate) use timeline::{relevant_messages, timeline_excerpt};
 pub(crate) use translations::is_translated;

@@ -33,6 +33,21 @@ pub struct Source {
     pub group: Option<String>,
 }
 
+impl Source {
+    /// Whether the work is from the folder of a class.
+    pub fn is_of_class(&self) -> bool {
+        self.platform == Some(Platform::Class)
+    }
+
+    /// Copies the fields that decide whether a submission is late.
+    pub fn copy_time_from(&mut self, other: &Source) {
+        self.late = other.late;
+        self.submitted.clone_from(&other.submitted);
+        self.is_commit_time = other.is_commit_time;
+        self.due.clone_from(&other.due);
+    }
+}
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Platform {

@@ -19,7 +19,7 @@ impl Report {
         let [seed, time, points] =
             [text!("seed"), text!("virtual time"), text!("points")].map(|word| word.in_language(language));
         page.line(0, &format!("{} · {seed} {} · {time} {took}", self.submission, self.seed));
-        for warning in &self.warnings {
+        for warning in self.all_warnings() {
             page.labelled_at("", &text!("warning"), warning.for_language(language));
         }
         let column =

@@ -5,8 +5,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::divergence::Divergence;
 use super::translations::{Translations, error_text};
-use crate::release::Release;
+use crate::Release;
 use crate::text::{Language, Text, text};
 
 /// The result of grading a submission, or the current state of a live lab.
@@ -30,6 +31,9 @@ pub struct Report {
     /// Information about the points, for the instructor and the student. Warnings do not affect the points.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<Text>,
+    /// The first step whose result differs from that in the live lab.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub divergence: Option<Divergence>,
     /// Variants, answers, loads and components.
     pub tables: Tables,
     /// The relevant messages of the run.

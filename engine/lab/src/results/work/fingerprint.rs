@@ -44,6 +44,7 @@ pub(super) fn of(lab: &LabFolder, submission: &Submission, report: &Report) -> F
     let is_own_run = seed.is_some() && has_recorded_steps;
     Fingerprint {
         seed,
+        attempt_seeds: BTreeSet::new(),
         ids: ids(lab, submission, report, seed.is_some()),
         is_solution: (seed.is_some() && seed == seed_of(&lab.solution))
             || (!is_own_run && contains_solution(lab, submission)),

@@ -2,8 +2,11 @@
 
 mod fingerprint;
 
+use std::collections::BTreeMap;
+
 use serde_json::Value;
 
+use crate::files::lab::Lab;
 use crate::files::load::LabFolder;
 use crate::files::submission::Submission;
 use crate::results::report::{Report, StepReport, Tries, Verdict, Work, WorkStep, WrittenAnswer};
@@ -35,7 +38,7 @@ pub fn summarize_work(lab: &LabFolder, submission: &Submission, report: &Report)
         steps_total: steps.len(),
         hints: hints.map(|(task, count)| (task.clone(), *count)).collect(),
         tries: lab.lab.answer_ids().into_iter().filter_map(|id| tries(lab, submission, report, id)).collect(),
-        written: submission.answers.iter().filter_map(|(id, answer)| written(lab, id, answer)).collect(),
+        written: written_answers(&lab.lab, &submission.answers),
         exam: played.and_then(|played| played.exam),
         is_only_source: played.is_none()
             && !submission.steps.is_empty()
@@ -44,8 +47,13 @@ pub fn summarize_work(lab: &LabFolder, submission: &Submission, report: &Report)
     }
 }
 
-fn written(lab: &LabFolder, id: &str, answer: &Value) -> Option<(String, WrittenAnswer)> {
-    let check = lab.lab.written_question(id)?;
+/// Returns the answers that a person grades, by question.
+pub fn written_answers(lab: &Lab, answers: &BTreeMap<String, Value>) -> BTreeMap<String, WrittenAnswer> {
+    answers.iter().filter_map(|(id, answer)| written(lab, id, answer)).collect()
+}
+
+fn written(lab: &Lab, id: &str, answer: &Value) -> Option<(String, WrittenAnswer)> {
+    let check = lab.written_question(id)?;
     let whole = plain_text(answer);
     let plain = whole.trim().chars().filter(|c| !c.is_control() || matches!(c, '\n' | '\t'));
     let mut text: String = plain.take(WRITTEN_MAX).collect();

@@ -4,6 +4,7 @@ use labkit_cluster::etcd::{Request, etcdctl_args, is_change, request_of};
 use labkit_sim::Record;
 use serde_json::Value;
 
+use crate::results::report::StepOutcome;
 use crate::run::state::Run;
 use crate::run::steps::{EtcdRequest, Etcdctl, Step};
 
@@ -22,6 +23,11 @@ pub(super) fn step_of(run: &Run, record: &Record, response: &Value, is_needed: b
     if !may_have_changed && !is_needed {
         return None;
     }
+    let outcome = match error {
+        Some(_) if may_have_changed => None,
+        _ if has_expired => None,
+        _ => Some(StepOutcome::of_success(error.is_none())),
+    };
     let is_for_member = matches!(request, Request::MoveLeader { .. } | Request::Defragment);
     let members = if is_for_member {
         Vec::new()
@@ -31,8 +37,11 @@ pub(super) fn step_of(run: &Run, record: &Record, response: &Value, is_needed: b
         members_for_change(run, member, is_needed)
     };
     let Some(mut words) = etcdctl_args(request, member) else {
-        let request = EtcdRequest::of(request, members, response["succeeded"].as_bool());
-        return Some(Step { etcd_request: Some(request), ..Step::default() });
+        let mut request = EtcdRequest::of(request, members, response["succeeded"].as_bool());
+        if let Some(results) = response["nested"].as_str() {
+            request.nested = results.split(',').map(|result| result == "true").collect();
+        }
+        return Some(Step { etcd_request: Some(request), outcome, ..Step::default() });
     };
     let mut flags =
         Vec::from_iter((!members.is_empty()).then(|| format!("--endpoints={}", members.join(","))));
@@ -43,7 +52,7 @@ pub(super) fn step_of(run: &Run, record: &Record, response: &Value, is_needed: b
     let end_of_flags = words.iter().position(|word| word == "--").unwrap_or(words.len());
     words.splice(end_of_flags..end_of_flags, flags);
     let line = words.iter().map(|word| quoted(word)).collect::<Vec<_>>().join(" ");
-    Some(Step { etcdctl: Some(Etcdctl(line)), ..Step::default() })
+    Some(Step { etcdctl: Some(Etcdctl(line)), outcome, ..Step::default() })
 }
 
 /// Returns the members to try for a change that `member` accepted, beginning with that one. The list is empty if the

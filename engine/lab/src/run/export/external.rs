@@ -11,7 +11,7 @@ use labkit_cluster::client::{HttpRequest, HttpResponse};
 use labkit_cluster::etcd::request_of;
 use labkit_sim::{Record, RecordId};
 
-use super::{Recorder, etcd, requests};
+use super::{Command, Recorder, etcd, requests};
 use crate::files::lab::Lab;
 use crate::run::checks::request_info::{RequestInfo, is_dry_run};
 use crate::run::checks::{Check, MessagePattern};
@@ -99,9 +99,14 @@ impl Follower {
     }
 
     fn add(&mut self, record: &Record) {
-        let origin = if is_external(record) && !self.run.is_of_setup(record.id) {
+        let is_new = |id| !self.run.is_of_setup(id) && !self.recorder.is_repeated(id);
+        let origin = if is_external(record) && is_new(record.id) {
             let is_needed =
                 self.records_all || self.is_watched(record) || self.is_first_read_of_defaults(record);
+            // An open watch reconnects by itself.
+            if record.payload_as::<HttpRequest>().is_none_or(|sent| !sent.target.contains("watch=")) {
+                self.run.student_activity.notify_one();
+            }
             self.pending.insert(record.id, Pending { request: record.clone(), is_needed });
             Some(record.id)
         } else {
@@ -133,7 +138,9 @@ impl Follower {
                 _ if requests::has_no_response(sent) && sent.acting_user().is_some() && is_needed(200) => 200,
                 _ => return false,
             };
-            requests::step_of(sent, code, is_needed(code))
+            // In a replay, a refused request must take its webhook's answer, or the next request would get it.
+            let has_used_answer = code >= 300 && self.recorder.has_called_webhook_since(request.id);
+            requests::step_of(sent, code, is_needed(code) || has_used_answer)
         } else if is_reply || (*is_needed && is_etcd_watch(request)) {
             let mut step = etcd::step_of(&self.run, request, &latest.payload.fields(), *is_needed);
             if let Some(request) = step.as_mut().and_then(|step| step.etcd_request.as_mut()) {
@@ -143,6 +150,11 @@ impl Follower {
         } else {
             return false;
         };
+        if let Ok(Some(step)) = &step
+            && let Some(command) = Command::of_request(request, latest, step)
+        {
+            self.recorder.note_command(request.at, command);
+        }
         match step {
             // The request directly follows this record in the trace.
             Ok(Some(step)) => self.recorder.record_step(request.at, request.id - 1, step),

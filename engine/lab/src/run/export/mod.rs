@@ -1,17 +1,23 @@
 //! Records the actions in a live lab as steps that can be replayed. They include `labkit` commands, requests of
 //! external clients and input to containers, each with its time within the task.
 
+mod commands;
 mod etcd;
 mod external;
 mod node;
 mod pauses;
 mod pods;
+mod read_only;
+mod recorded_step;
+mod repetition;
 mod requests;
 mod size;
 mod streams;
+mod webhooks;
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::ops::Range;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -25,9 +31,12 @@ use crate::files::lab::Lab;
 use crate::files::submission::PlayedTask;
 use crate::run::state::Run;
 use crate::run::steps::Step;
+use crate::run::webhooks::{RecordedAnswer, WebhookLog};
 use crate::syntax::duration::{LabDuration, millis};
 
+pub(crate) use commands::{Command, CommandObserver, Source};
 pub(crate) use node::record_session;
+pub(crate) use recorded_step::RecordedStep;
 
 /// Records steps and the start and end of tasks, with their times.
 #[derive(Debug, Clone, Default)]
@@ -35,16 +44,26 @@ pub(crate) struct Recorder {
     recording: Arc<Mutex<Recording>>,
     /// Counts the changes that a snapshot has to include.
     changes: watch::Sender<u64>,
+    command_observer: Arc<OnceLock<CommandObserver>>,
 }
 
 /// Everything recorded so far.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Recording {
+    /// The time at which the lab's setup began.
+    pub boot: Option<Duration>,
     pub tasks: Vec<TaskRecord>,
     /// Steps by start time.
-    pub steps: Vec<(Duration, Step)>,
+    pub steps: Vec<RecordedStep>,
     /// For each step, its time and the trace record that preceded it.
-    pub order: Vec<(Duration, RecordId)>,
+    order: Vec<(Duration, RecordId)>,
+    pub webhooks: WebhookLog,
+    /// The trace record that preceded the last answer of a webhook.
+    last_webhook_call: RecordId,
+    /// The trace records during which recorded work was repeated.
+    repetitions: Vec<Range<RecordId>>,
+    /// The number of the last session with a container.
+    last_session: u32,
     size: size::Size,
     /// Actions that could not be recorded, in the order of their first occurrence.
     pub omissions: Vec<Omission>,
@@ -94,6 +113,13 @@ impl Recorder {
         let follower = external::Follower::new(run.clone(), self.clone(), lab);
         run.component().spawn(follower.follow(run.cluster.world().trace().last_id()));
         run.cluster.observe_sessions(Box::new(pods::PodSessions::new(run, self.clone())));
+        let world = run.cluster.world();
+        world.set_outside(Arc::new(webhooks::LiveWebhooks {
+            recorder: self.clone(),
+            clock: world.clock().clone(),
+            trace: world.trace().clone(),
+        }));
+        self.recording.lock().boot = Some(whole_millis(run.boot_time()));
     }
 
     /// Stops the recording when the time of an exam is up.
@@ -106,14 +132,22 @@ impl Recorder {
         self.recording.lock().exam.map(|(attempt, now)| (attempt, attempt.time_left(now())))
     }
 
+    fn is_time_up(&self) -> bool {
+        self.exam().is_some_and(|(_, left)| left.is_zero())
+    }
+
+    /// The time at which the first task began.
+    pub fn start(&self) -> Duration {
+        self.recording.lock().start()
+    }
+
     pub fn begin_task(&self, id: &str, setup_began: Option<Duration>, (began, after): (Duration, RecordId)) {
-        self.recording.lock().tasks.push(TaskRecord {
-            id: id.to_owned(),
-            began,
-            setup_began,
-            after,
-            end: None,
-        });
+        {
+            let mut recording = self.recording.lock();
+            let index = recording.tasks.len();
+            recording.webhooks.begin_task(index);
+            recording.tasks.push(TaskRecord { id: id.to_owned(), began, setup_began, after, end: None });
+        }
         self.changed();
     }
 
@@ -128,7 +162,7 @@ impl Recorder {
     /// Records a step. `after` is the id of the trace record that preceded the step. It decides the order while the
     /// clock is stopped, because requests are recorded only when their response arrives.
     pub fn record_step(&self, at: Duration, after: RecordId, step: Step) {
-        if self.exam().is_some_and(|(_, left)| left.is_zero()) {
+        if self.is_time_up() {
             return;
         }
         if !self.recording.lock().size.add(&step) {
@@ -142,7 +176,9 @@ impl Recorder {
             let mut recording = self.recording.lock();
             let place = recording.order.partition_point(|before| *before <= (at, after));
             recording.order.insert(place, (at, after));
-            recording.steps.insert(place, (at, step));
+            let task = recording.tasks.iter().rposition(|task| (task.began, task.after) <= (at, after));
+            let recorded = RecordedStep::new(recording.since_start(at), task.unwrap_or(0), step);
+            recording.steps.insert(place, recorded);
         }
         self.changed();
     }
@@ -150,8 +186,10 @@ impl Recorder {
     /// Whether a step was recorded in the current task.
     pub fn has_step_in_task(&self) -> bool {
         let recording = self.recording.lock();
-        let last = recording.tasks.last().zip(recording.order.last());
-        last.is_some_and(|(task, step)| *step >= (task.began, task.after))
+        recording
+            .steps
+            .last()
+            .is_some_and(|recorded| recording.task_of(recorded) + 1 == recording.tasks.len())
     }
 
     /// Counts an action that cannot be expressed as a step.
@@ -202,7 +240,9 @@ impl Recorder {
         let recording = self.recording.lock();
         let mut left_out: BTreeMap<String, usize> =
             recording.omissions.iter().map(|omission| (omission.action.clone(), omission.count)).collect();
-        for (_, step) in recording.steps.iter().filter(|(_, step)| !step.is_allowed(allowed)) {
+        for step in
+            recording.steps.iter().map(|recorded| &recorded.step).filter(|step| !step.is_allowed(allowed))
+        {
             *left_out.entry(step.verb().0.to_owned()).or_default() += 1;
         }
         left_out
@@ -210,42 +250,62 @@ impl Recorder {
 }
 
 impl Recording {
-    /// Rebuilds a recording from saved work. Each step comes with its time and the `after` of its task.
-    pub fn of(tasks: Vec<TaskRecord>, steps: impl Iterator<Item = (Duration, RecordId, Step)>) -> Recording {
-        let (order, steps) = steps.map(|(at, after, step)| ((at, after), (at, step))).unzip();
-        Recording { tasks, steps, order, ..Recording::default() }
+    /// Rebuilds a recording from saved work.
+    pub fn of(
+        boot: Option<Duration>,
+        tasks: Vec<TaskRecord>,
+        steps: Vec<RecordedStep>,
+        answers: Vec<RecordedAnswer>,
+    ) -> Recording {
+        let mut recording = Recording { boot, tasks, steps, ..Recording::default() };
+        recording.webhooks.answers = answers;
+        recording
+    }
+
+    fn start(&self) -> Duration {
+        self.tasks.first().map_or(Duration::ZERO, |task| task.began)
+    }
+
+    /// Converts a time to milliseconds since the start of the first task.
+    fn since_start(&self, at: Duration) -> u64 {
+        millis(at.saturating_sub(self.start()))
+    }
+
+    fn task_of(&self, recorded: &RecordedStep) -> usize {
+        let by_time = || self.tasks.iter().rposition(|task| self.since_start(task.began) <= recorded.at_ms);
+        recorded.task.or_else(by_time).unwrap_or(0)
     }
 
     /// Returns the steps that the lab allows in a submission, and the duration of each task. Steps after the end of the
     /// last task are left out.
     pub fn steps_and_tasks(&self, allowed: &[String], now: Duration) -> (Vec<Step>, Vec<PlayedTask>) {
-        let mut recorded = self.order.iter().zip(&self.steps).peekable();
-        let (mut steps, mut tasks) = (Vec::new(), Vec::new());
+        let between =
+            |from_ms: u64, to_ms: u64| LabDuration(Duration::from_millis(to_ms.saturating_sub(from_ms)));
+        let mut steps = Vec::new();
+        let mut tasks = Vec::new();
         for (index, task) in self.tasks.iter().enumerate() {
             let end = task.end.unwrap_or(TaskEnd { at: now, done: false });
-            let next = self.tasks.get(index + 1).map(|next| (next.began, next.after));
-            let since_start = |at: Duration| LabDuration(whole_millis(at.saturating_sub(task.began)));
-            while let Some((_, (at, step))) =
-                recorded.next_if(|(order, _)| next.is_none_or(|next| **order < next))
-            {
-                if *at <= end.at && step.is_allowed(allowed) {
-                    steps.push(Step {
-                        task: Some(task.id.clone()),
-                        at: Some(since_start(*at)),
-                        ..step.clone()
-                    });
+            let began_ms = self.since_start(task.began);
+            let end_ms = self.since_start(end.at);
+            for recorded in self.steps.iter().filter(|recorded| self.task_of(recorded) == index) {
+                if recorded.at_ms <= end_ms && recorded.step.is_allowed(allowed) {
+                    let at = Some(between(began_ms, recorded.at_ms));
+                    steps.push(Step { task: Some(task.id.clone()), at, ..recorded.to_step() });
                 }
             }
-            let next_setup = self.tasks.get(index + 1).and_then(|next| next.setup_began);
-            let pause = next_setup.map(|setup| LabDuration(whole_millis(setup.saturating_sub(end.at))));
+            // After a task that the student has left, the time windows of its checks pass before the next one begins.
+            let next = self.tasks.get(index + 1).filter(|next| next.setup_began.is_some() || !end.done);
+            let next_ms = next.map(|next| self.since_start(next.setup_began.unwrap_or(next.began)));
+            let answers = self.webhooks.answers.iter().filter(|recorded| recorded.task == index);
             tasks.push(PlayedTask {
                 id: task.id.clone(),
-                lasted: since_start(end.at),
+                lasted: between(began_ms, end_ms),
                 done: end.done,
-                pause,
+                pause: next_ms.map(|next_ms| between(end_ms, next_ms)),
+                webhooks: answers.map(|recorded| recorded.answer.clone()).collect(),
             });
         }
-        pauses::shorten(&mut steps, &mut tasks, pauses::REPLAY_MAX);
+        pauses::clip_fast_forwards(&mut steps, &tasks);
         (steps, tasks)
     }
 }
@@ -317,19 +377,19 @@ mod tests {
     }
 
     #[test]
-    fn the_longest_pauses_and_fast_forwards_are_shortened() {
+    fn long_pauses_and_fast_forwards_keep_their_length() {
         let steps = [(3600, "fastForward: 366d"), (50_000, "fastForward: 8h"), (78_800, "etcdctl: put a b")];
         let expected = [
             "one 1h0m0s: labkit clock +366d",
-            "one 4h0m0s: labkit clock +3h0m0s",
-            "one 7h0m0s: etcdctl put a b",
+            "one 13h53m20s: labkit clock +8h0m0s",
+            "one 21h53m20s: etcdctl put a b",
         ];
         check(
             &recorder(&[("one", 0, None)], &steps),
             &["etcdctl", "fastForward"],
             78_800,
             &expected,
-            &["one 7h0m0s"],
+            &["one 21h53m20s"],
         );
     }
 }

@@ -13,12 +13,17 @@ use labkit_cluster::shell::Editor;
 use labkit_sim::RecordId;
 use parking_lot::Mutex;
 
+use super::read_only::{TypedLines, is_read_only_script};
 use super::streams::{InputRecorder, has_final_key, record_input, with_line_feeds};
-use super::{Recorder, whole_millis};
+use super::{Command, Recorder, whole_millis};
 use crate::files::source::FILE_BYTES_MAX;
+use crate::results::report::StepOutcome;
 use crate::run::state::Run;
 use crate::run::steps::{Content, FileEdit, NodeCommand, Step};
 use crate::syntax::duration::{LAB_DURATION_MAX, LabDuration};
+
+/// The outcome of input to a terminal. The shell has taken it, but does not report exit codes.
+const TYPED: Option<StepOutcome> = Some(StepOutcome::Accepted);
 
 /// A session on a node that is being recorded.
 struct NodeSession {
@@ -30,6 +35,9 @@ struct NodeSession {
     moment: (Duration, RecordId),
     /// Input that has not been recorded in a step yet.
     input: Vec<u8>,
+    lines: TypedLines,
+    /// The editor and the file, if an edit since the last step has changed it.
+    saved_edit: Option<String>,
 }
 
 /// The editor of a client, whose results are recorded.
@@ -50,8 +58,15 @@ pub(crate) fn record_session(
     let terminal = options.tty.then(|| run.next_terminal());
     let command = NodeCommand { name, command, terminal, ..NodeCommand::default() };
     let (recorder, moment) = (recorder.clone(), run.moment());
-    let session =
-        Arc::new(Mutex::new(NodeSession { run: run.clone(), recorder, command, moment, input: Vec::new() }));
+    let session = Arc::new(Mutex::new(NodeSession {
+        run: run.clone(),
+        recorder,
+        command,
+        moment,
+        input: Vec::new(),
+        lines: TypedLines::default(),
+        saved_edit: None,
+    }));
     let recorded =
         |editor| -> Arc<dyn Editor> { Arc::new(RecordedEditor { editor, session: session.clone() }) };
     let process = machine.open_host_session(SessionOptions {
@@ -68,12 +83,16 @@ impl Editor for RecordedEditor {
         file: &'a str,
         content: &'a [u8],
     ) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+        let line = format!("{program} {file}");
         let editing = self.editor.edit(program, file, content);
         Box::pin(async move {
             let edited = editing.await;
             let mut session = self.session.lock();
             // The node does not save a file that has changed in the meantime. In a replay, the edit takes no time.
             let saved = edited.as_deref().ok().filter(|_| !session.has_changed(file, content));
+            if saved.is_some_and(|saved| saved != content) {
+                session.saved_edit = Some(line);
+            }
             session.add_edit(FileEdit::between(file, content, saved));
             edited
         })
@@ -103,23 +122,24 @@ impl InputRecorder for NodeSession {
         }
         self.moment = self.run.moment();
         if self.command.terminal.is_some() && has_final_key(bytes) {
-            self.record(self.command.clone());
+            self.record(self.command.clone(), TYPED);
         }
     }
 
-    fn end(&mut self, is_interrupted: bool) {
+    fn end(&mut self, outcome: Option<StepOutcome>) {
+        let is_interrupted = outcome.is_none();
         if self.command.terminal.is_none() {
             let lasted = whole_millis(self.run.now().saturating_sub(self.moment.0)).min(LAB_DURATION_MAX);
             let interrupt_after = is_interrupted.then_some(LabDuration(lasted));
-            self.record(NodeCommand { interrupt_after, ..self.command.clone() });
+            self.record(NodeCommand { interrupt_after, ..self.command.clone() }, outcome);
             return;
         }
         if !self.input.is_empty() {
-            self.record(self.command.clone());
+            self.record(self.command.clone(), TYPED);
         }
         if is_interrupted {
             self.moment = self.run.moment();
-            self.record(self.command.clone());
+            self.record(self.command.clone(), TYPED);
         }
     }
 }
@@ -133,17 +153,33 @@ impl NodeSession {
     fn add_edit(&mut self, edit: FileEdit) {
         self.moment = self.run.moment();
         match self.command.terminal {
-            Some(_) => self.record(NodeCommand { edits: vec![edit], ..self.command.clone() }),
+            Some(_) => self.record(NodeCommand { edits: vec![edit], ..self.command.clone() }, TYPED),
             None => self.command.edits.push(edit),
         }
     }
 
+    /// Returns the command line of a step, unless the step changes nothing.
+    fn change_in(&mut self, step: &NodeCommand) -> Option<String> {
+        let NodeCommand { name, command, stdin, terminal, .. } = step;
+        let edit = self.saved_edit.take();
+        let typed = stdin.as_ref().and_then(|Content(input)| self.lines.change_in(input));
+        if terminal.is_some() || command.is_empty() {
+            return edit.or(typed).map(|line| format!("{name}# {line}"));
+        }
+        let script = command.join(" ");
+        let is_change = edit.is_some() || typed.is_some() || !is_read_only_script(&script);
+        is_change.then(|| format!("labkit node {name} -- {script}"))
+    }
+
     /// Records a step with the input so far.
-    fn record(&mut self, command: NodeCommand) {
+    fn record(&mut self, command: NodeCommand, outcome: Option<StepOutcome>) {
         let input = std::mem::take(&mut self.input);
         let input = if command.terminal.is_some() { with_line_feeds(input) } else { input };
         let command = NodeCommand { stdin: (!input.is_empty()).then_some(Content(input)), ..command };
         let (at, after) = self.moment;
-        self.recorder.record_step(at, after, Step { node: Some(command), ..Step::default() });
+        if let Some(line) = self.change_in(&command) {
+            self.recorder.note_command(at, Command::single(&line));
+        }
+        self.recorder.record_step(at, after, Step { node: Some(command), outcome, ..Step::default() });
     }
 }

@@ -1,7 +1,6 @@
 //! Records sessions with containers, which `kubectl exec`, `attach`, `cp` and `debug` open. A session becomes an `exec`
 //! step, and its input becomes `input` steps at the times when the process received it.
 
-use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -11,8 +10,10 @@ use labkit_cluster::{SessionObserver, SessionRequest};
 use labkit_sim::RecordId;
 use parking_lot::Mutex;
 
+use super::read_only::{TypedLines, is_read_only};
 use super::streams::{InputRecorder, has_final_key, record_input, with_line_feeds};
-use super::{Recorder, requests};
+use super::{Command, Recorder, requests};
+use crate::results::report::StepOutcome;
 use crate::run::state::Run;
 use crate::run::steps::{Content, ExecStep, InputStep, SessionPart, Step};
 
@@ -25,22 +26,23 @@ pub(super) struct PodSessions {
     /// A weak reference, because the run owns the cluster that owns this value.
     run: Weak<Run>,
     recorder: Recorder,
-    last_number: AtomicU32,
 }
 
 impl PodSessions {
     pub fn new(run: &Arc<Run>, recorder: Recorder) -> PodSessions {
-        PodSessions { run: Arc::downgrade(run), recorder, last_number: AtomicU32::new(0) }
+        PodSessions { run: Arc::downgrade(run), recorder }
     }
 
     /// Records the step that opens a session, if the current request is that of an external client.
     fn begin(&self, request: &SessionRequest) -> Option<RecordedSession> {
         let (run, id) = (self.run.upgrade()?, labkit_sim::current_cause()?);
-        let record =
-            run.cluster.world().trace().since(id - 1).into_iter().next().filter(|_| !run.is_of_setup(id))?;
+        if run.is_of_setup(id) || self.recorder.is_repeated(id) {
+            return None;
+        }
+        let record = run.cluster.world().trace().since(id - 1).into_iter().next()?;
         let sent = record.payload_as::<HttpRequest>().filter(|sent| sent.full_request.is_some())?;
         let identity = requests::identity(sent);
-        let number = self.last_number.fetch_add(1, Ordering::Relaxed) + 1;
+        let number = self.recorder.next_session();
         let exec = ExecStep {
             pod: request.pod.clone(),
             namespace: Some(request.namespace.clone()).filter(|namespace| namespace != "default"),
@@ -50,9 +52,28 @@ impl PodSessions {
             tty: request.tty,
             session: Some(number),
         };
-        self.recorder.record_step(record.at, id - 1, Step { exec: Some(exec), identity, ..Step::default() });
+        let only_reads = is_read_only(&exec.command);
+        if !only_reads {
+            let description = format!("kubectl exec {} -- {}", exec.pod, exec.command.join(" "));
+            self.recorder.note_command(record.at, Command::of_client(sent, &description));
+        }
+        let lines = (only_reads || request.tty).then(TypedLines::default);
+        self.recorder.record_step(
+            record.at,
+            id - 1,
+            Step { exec: Some(exec), identity, outcome: Some(StepOutcome::Accepted), ..Step::default() },
+        );
         let (recorder, moment) = (self.recorder.clone(), run.moment());
-        Some(RecordedSession { run, recorder, number, tty: request.tty, moment, input: Vec::new() })
+        Some(RecordedSession {
+            run,
+            recorder,
+            number,
+            tty: request.tty,
+            moment,
+            input: Vec::new(),
+            pod: request.pod.clone(),
+            lines,
+        })
     }
 }
 
@@ -73,6 +94,9 @@ struct RecordedSession {
     moment: (Duration, RecordId),
     /// Input that has not been recorded in a step yet.
     input: Vec<u8>,
+    pod: String,
+    /// `None` if the input is a part of the command that has opened the session.
+    lines: Option<TypedLines>,
 }
 
 impl InputRecorder for RecordedSession {
@@ -93,9 +117,9 @@ impl InputRecorder for RecordedSession {
         }
     }
 
-    fn end(&mut self, is_interrupted: bool) {
+    fn end(&mut self, outcome: Option<StepOutcome>) {
         self.record(None);
-        if is_interrupted {
+        if outcome.is_none() {
             self.moment = self.run.moment();
             self.record(Some(SessionPart::Connection));
         }
@@ -106,6 +130,9 @@ impl RecordedSession {
     /// Records a step with the input so far, unless it would do nothing.
     fn record(&mut self, close: Option<SessionPart>) {
         let input = std::mem::take(&mut self.input);
+        if let Some(line) = self.lines.as_mut().and_then(|lines| lines.change_in(&input)) {
+            self.recorder.note_command(self.moment.0, Command::single(&format!("{}# {line}", self.pod)));
+        }
         let stdin =
             (!input.is_empty()).then(|| Content(if self.tty { with_line_feeds(input) } else { input }));
         if stdin.is_some() || close.is_some() {

@@ -4,9 +4,10 @@ use http::Method;
 use labkit_cluster::client::HttpRequest;
 use serde_json::Value;
 
+use crate::results::report::StepOutcome;
 use crate::run::checks::request_info::{RequestInfo, parse_body};
 use crate::run::clients::KUBECTL;
-use crate::run::steps::{CURRENT, Identity, Request, RequestMethod, RequestPatch, STALE, Step};
+use crate::run::steps::{Identity, Request, RequestMethod, RequestPatch, Step};
 
 /// The student's default user, and the group that permits everything to it.
 const ADMIN: &str = "kubernetes-admin";
@@ -30,6 +31,12 @@ pub(super) fn has_no_response(sent: &HttpRequest) -> bool {
     sent.method == Method::GET && !matches!(subresource, Some("attach" | "exec" | "portforward"))
 }
 
+/// Whether the request changes an object if it is accepted.
+pub(super) fn is_change(sent: &HttpRequest) -> bool {
+    let info = RequestInfo::of(sent.method.as_str(), &sent.target);
+    !sent.method.is_safe() && info.subresource != Some("token") && !REVIEWS.contains(&info.plural)
+}
+
 /// Converts a request to a step if it changed an object, or if it `is_needed` for a check. `Err` describes an action
 /// that cannot be expressed as a step.
 pub(super) fn step_of(sent: &HttpRequest, code: u16, is_needed: bool) -> Result<Option<Step>, String> {
@@ -43,9 +50,7 @@ pub(super) fn step_of(sent: &HttpRequest, code: u16, is_needed: bool) -> Result<
         }
         _ => {}
     }
-    let is_change =
-        !sent.method.is_safe() && info.subresource != Some("token") && !REVIEWS.contains(&info.plural);
-    if !(is_needed || (is_change && (200..300).contains(&code))) {
+    if !(is_needed || (is_change(sent) && (200..300).contains(&code))) {
         return Ok(None);
     }
     let action = || format!("{} {}", sent.method, info.path);
@@ -56,15 +61,18 @@ pub(super) fn step_of(sent: &HttpRequest, code: u16, is_needed: bool) -> Result<
     };
     let mut body =
         if whole.body.is_empty() { None } else { Some(parse_body(&whole.body).ok_or_else(action)?) };
-    if let Some(body) = &mut body {
-        prepare_for_replay(body, if code == 409 { STALE } else { CURRENT });
+    // The API server maintains this field itself.
+    if let Some(Value::Object(metadata)) = body.as_mut().and_then(|body| body.get_mut("metadata")) {
+        metadata.shift_remove("managedFields");
     }
     let is_printable = |agent: &String| agent.bytes().all(|byte| matches!(byte, b' '..=b'~'));
     let user_agent =
         Some(sent.user_agent.to_string()).filter(|agent| agent != KUBECTL && is_printable(agent));
-    let may_fail = code >= 300 || has_no_response(sent);
-    let request = Request { method, path: sent.target.to_string(), patch_type, body, user_agent, may_fail };
-    Ok(Some(Step { request: Some(request), identity: identity(sent), ..Step::default() }))
+    let mut request = Request { method, path: sent.target.to_string(), patch_type, body, user_agent };
+    request.replace_versions(code);
+    let is_known = code >= 300 || (code != SWITCHING_PROTOCOLS && !has_no_response(sent));
+    let outcome = is_known.then(|| StepOutcome::of_success(code < 300));
+    Ok(Some(Step { request: Some(request), identity: identity(sent), outcome, ..Step::default() }))
 }
 
 /// The user that the server saw, however the client authenticated, unless it is the lab's administrator. If the server
@@ -79,21 +87,6 @@ pub(super) fn identity(sent: &HttpRequest) -> Option<Identity> {
             Some(identity)
         }
         None => Some(Identity::anonymous()),
-    }
-}
-
-/// Replaces resource versions, which are different in the replay, and removes managedFields, which the API server
-/// maintains itself.
-fn prepare_for_replay(body: &mut Value, version: &str) {
-    for place in ["/metadata/resourceVersion", "/preconditions/resourceVersion"] {
-        if let Some(found) =
-            body.pointer_mut(place).filter(|found| found.as_str().is_some_and(|v| !v.is_empty()))
-        {
-            *found = Value::from(version);
-        }
-    }
-    if let Some(metadata) = body.get_mut("metadata").and_then(Value::as_object_mut) {
-        metadata.shift_remove("managedFields");
     }
 }
 

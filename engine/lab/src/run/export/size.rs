@@ -5,6 +5,7 @@ use serde_json::Value;
 use crate::files::source::FILE_BYTES_MAX;
 use crate::files::submission::STEP_COUNT_MAX;
 use crate::run::steps::Step;
+use crate::run::webhooks::WebhookAnswer;
 use crate::syntax::document::{DEPTH_MAX, VALUES_MAX};
 
 /// The number of bytes that a value counts as at least. A recording that fits into a file then also has few enough
@@ -42,6 +43,18 @@ impl Size {
             && depth <= DEPTH_MAX;
         if fits {
             *self = Size { bytes: self.bytes + bytes, steps: self.steps + 1 };
+        }
+        fits
+    }
+
+    /// Adds the answer of a webhook. Returns `false` if it would not leave space for steps.
+    pub fn add_answer(&mut self, answer: &WebhookAnswer) -> bool {
+        let answer = serde_json::json!({"played": {"tasks": [{"webhooks": [answer]}]}});
+        let text = serde_yaml::to_string(&answer).expect("an answer is plain data");
+        let bytes = text.len().max(values_and_depth(&answer).0 * VALUE_BYTES);
+        let fits = self.bytes + bytes + RESERVED_BYTES + RESERVED_FOR_SMALL_STEPS_BYTES <= FILE_BYTES_MAX;
+        if fits {
+            self.bytes += bytes;
         }
         fits
     }

@@ -8,6 +8,8 @@ use labkit_cluster::shell::TypedInput;
 use labkit_sim::Component;
 use parking_lot::Mutex;
 
+use crate::results::report::StepOutcome;
+
 /// Keys that make a terminal pass on its input: Ctrl-C, Ctrl-D, and Enter.
 const FINAL_KEYS: [u8; 4] = [0x03, 0x04, b'\n', b'\r'];
 
@@ -16,8 +18,8 @@ pub(super) trait InputRecorder: Send + 'static {
     /// `has_more` is set if further input has already arrived.
     fn receive(&mut self, input: &Input, has_more: bool);
 
-    /// `is_interrupted` is set if the client left before the process ended.
-    fn end(&mut self, is_interrupted: bool);
+    /// `outcome` is `None` if the client left before the process ended.
+    fn end(&mut self, outcome: Option<StepOutcome>);
 }
 
 /// Whether the process in a terminal receives any of these keys now.
@@ -72,8 +74,8 @@ async fn forward(
     let sending = async {
         while let Some(output) = printed.recv().await {
             let is_end = matches!(output, Output::End(_));
-            if is_end {
-                recorder.lock().end(false);
+            if let Output::End(end) = &output {
+                recorder.lock().end(Some(StepOutcome::of_success(matches!(end, Ok(0)))));
             }
             if client.output.send(output).await.is_err() || is_end {
                 return is_end;
@@ -87,6 +89,6 @@ async fn forward(
         () = receiving => false,
     };
     if !has_ended {
-        recorder.lock().end(true);
+        recorder.lock().end(None);
     }
 }

@@ -1,10 +1,14 @@
 //! Drives a lab: runs its steps, and evaluates its checks over time. `grade` and `session` use it.
 
+mod outcome;
 mod setup;
 mod steps;
 mod timing;
 
+pub(crate) use outcome::outcome_of;
 pub(crate) use setup::{run_setup, run_task_setup, run_unlisted};
+#[cfg(test)]
+pub(crate) use steps::with_templates_evaluated;
 pub(crate) use steps::{StepProgress, await_deletion, perform, run_step};
 pub(crate) use timing::{
     Judgement, LIVE_READ_INTERVAL, Watch, begin_checks, evaluate_once, judge, judgement, watch,

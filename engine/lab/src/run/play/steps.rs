@@ -8,6 +8,7 @@ use labkit_api::duration::format_duration;
 use serde_json::Value;
 use tokio::task::{JoinError, JoinHandle};
 
+use super::outcome::run_and_compare;
 use crate::results::report::{StepReport, is_translated, shortened};
 use crate::run::state::Run;
 use crate::run::steps::{RequestMethod, Step};
@@ -98,11 +99,11 @@ pub(crate) async fn perform(run: &Arc<Run>, step: &Step, timeout: Option<Duratio
     let (_, verb) = step.verb();
     let is_held = run.cluster.holds_messages();
     if verb.request_target() == RequestTarget::None || (!is_held && timeout.is_none()) {
-        return StepProgress::Done(step.run(run).await);
+        return StepProgress::Done(run_and_compare(run, step).await);
     }
     let mut answer = {
         let (run, step) = (run.clone(), step.clone());
-        run.component().clone().spawn(async move { step.run(&run).await })
+        run.component().clone().spawn(async move { run_and_compare(&run, &step).await })
     };
     match timeout.filter(|_| !is_held) {
         None => run.cluster.world().settle().await,
@@ -147,7 +148,7 @@ fn panicked(_: JoinError) -> StepResult {
 }
 
 /// Evaluates the templates of a step. `${n}` is left for the load generator.
-pub(super) async fn with_templates_evaluated(run: &Run, step: &Step) -> Result<Step, Text> {
+pub(crate) async fn with_templates_evaluated(run: &Run, step: &Step) -> Result<Step, Text> {
     let mut value = serde_json::to_value(step).expect("a step is plain data");
     if step.program.is_some() || (!template::contains_template(&value) && step.answer.is_none()) {
         // Skip deserialization, which would compile all expressions again.

@@ -123,7 +123,10 @@ fn follow_trace(run: &Arc<Run>, task: &Task, unread_time_max: Duration) {
     }
     let (run, folds, trace) = (run.clone(), run.trace_folds(), run.cluster.world().trace().clone());
     let (mut read, mut read_at) = (trace.last_id(), run.now());
+    let sleep = run.cluster.world().sleep();
+    let keep_awake = checks.iter().any(looks_for_routine_messages).then(|| sleep.keep_awake());
     run.component().clone().spawn(async move {
+        let _keep_awake = keep_awake;
         // The next task has its own folds.
         while Arc::ptr_eq(&folds, &run.trace_folds()) {
             if trace.last_id() - read > UNREAD_RECORDS_MAX
@@ -138,6 +141,14 @@ fn follow_trace(run: &Arc<Run>, task: &Task, unread_time_max: Duration) {
             tokio::time::sleep(FOLLOW_INTERVAL).await;
         }
     });
+}
+
+/// Whether a check names the messages that a sleeping cluster skips.
+fn looks_for_routine_messages(check: &Check) -> bool {
+    const NAMES: [&str; 5] =
+        ["appendentries", "coordination.k8s.io", "heartbeat", "leader-election", "lease"];
+    let patterns = serde_json::json!([check.trace, check.requests]).to_string().to_lowercase();
+    NAMES.iter().any(|name| patterns.contains(name))
 }
 
 /// Evaluates a check until its result equals `holds` or the time is over. Returns the last result.

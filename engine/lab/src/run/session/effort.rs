@@ -1,10 +1,13 @@
-//! Counts the hints that a student has asked for and the tries for each question, for the submission.
+//! Counts the hints that a student has asked for and the tries for each question, for the submission. No move in the
+//! history gives them back, except a full reset.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::Session;
+use super::snapshot::Snapshot;
 use crate::files::lab::Task;
 use crate::results::report::{CheckReport, Tries, Verdict};
 use crate::results::work::answer_text;
@@ -15,9 +18,74 @@ pub(super) struct Effort {
     pub hints: BTreeMap<String, u32>,
     /// By question.
     pub tries: BTreeMap<String, Tries>,
+    /// Whether the student has read the explanation of a drill before repairing it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not", rename = "gaveUp")]
+    pub gave_up: bool,
+}
+
+impl Session {
+    pub fn give_up(&self) {
+        self.inner.state.lock().effort.gave_up = true;
+        self.inner.recorder.changed();
+    }
+
+    pub fn has_given_up(&self) -> bool {
+        self.inner.state.lock().effort.gave_up
+    }
+}
+
+impl Snapshot {
+    /// Takes over the tries, the hints and the time limit of the state that the student leaves for this one.
+    pub fn keep_effort_of(&mut self, left: &Snapshot) {
+        for (question, log) in &left.tries {
+            self.tries.entry(question.clone()).or_default().merge(log.clone());
+        }
+        self.effort.merge(&left.effort);
+        // These are indexes into the hints of the current task.
+        if self.tasks.len() == left.tasks.len() && self.digest == left.digest {
+            append_missing(&mut self.hints, &left.hints);
+        }
+        // The class server may have moved the deadline. An import must keep the limit under which it was made.
+        let attempt = |snapshot: &Snapshot| snapshot.exam.map(|exam| exam.attempt);
+        if self.is_same_run(left) && attempt(self) == attempt(left) {
+            self.exam = left.exam;
+        }
+    }
+
+    /// Whether both states go back to the same start or full reset.
+    pub fn is_same_run(&self, other: &Snapshot) -> bool {
+        self.chance == other.chance && self.date == other.date
+    }
+
+    /// The number of answers that have cost a try, for all questions.
+    pub fn tries_used(&self) -> u32 {
+        self.tries.values().map(|log| log.count(None)).sum()
+    }
+}
+
+fn append_missing<T: Clone + PartialEq>(items: &mut Vec<T>, others: &[T]) {
+    for other in others {
+        if !items.contains(other) {
+            items.push(other.clone());
+        }
+    }
 }
 
 impl Effort {
+    fn merge(&mut self, other: &Effort) {
+        for (task, count) in &other.hints {
+            let own_count = self.hints.entry(task.clone()).or_default();
+            *own_count = (*own_count).max(*count);
+        }
+        for (question, tries) in &other.tries {
+            let own_tries = self.tries.entry(question.clone()).or_default();
+            own_tries.count = own_tries.count.max(tries.count);
+            append_missing(&mut own_tries.wrong, &tries.wrong);
+            own_tries.wrong.truncate(Tries::WRONG_MAX);
+        }
+        self.gave_up |= other.gave_up;
+    }
+
     pub fn count_hint(&mut self, task: &str) {
         *self.hints.entry(task.to_owned()).or_default() += 1;
     }

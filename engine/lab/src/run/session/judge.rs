@@ -13,7 +13,9 @@ use serde_json::{Value, json};
 use super::{AcceptedAnswer, Session, Window};
 use crate::files::lab::Task;
 use crate::results::report::{CheckReport, Report, Verdict};
+use crate::results::work::answer_text;
 use crate::run::checks::{AnswerCheck, Check, Timing, earlier_wrong_answers};
+use crate::run::export::Command;
 use crate::run::faults::schedule::schedule_faults;
 use crate::run::grade::{complete_report, empty};
 use crate::run::play::{LIVE_READ_INTERVAL, begin_checks, watch};
@@ -181,6 +183,7 @@ impl Session {
             state.effort.note_wrong_answers(&self.lab().tasks[index], &checks, &self.inner.run.answers());
             state.done.insert(index, checks);
         }
+        self.note_points(index, &[]);
         self.inner.recorder.end_task(at, done);
         if index + 1 < self.lab().tasks.len() {
             self.move_on_to(index + 1).await;
@@ -214,6 +217,7 @@ impl Session {
                         return Err(text!("this is the last task"));
                     }
                     let left_at = run.now();
+                    self.inner.recorder.note_command(left_at, Command::single("labkit next"));
                     self.finish_task(index, self.judge_as_graded(index).await, left_at, false).await;
                 }
             }
@@ -240,6 +244,7 @@ impl Session {
             let judged = judge_now(run, task, &watches).await;
             let mut checks = verdicts(task, judged);
             self.count_tries(task, &checks);
+            self.note_points(index, &checks);
             for (check, report) in task.checks.iter().zip(&mut checks) {
                 report.verdict = self.live_verdict(task, check, report);
             }
@@ -282,6 +287,8 @@ impl Session {
             }
             self.admit_answer(&tasks[asking], id, &value)?;
             if !self.has_answer(id, &value) {
+                let line = format!("labkit answer {id} {}", answer_text(&value));
+                self.inner.recorder.note_command(self.inner.run.now(), Command::single(&line));
                 self.inner.state.lock().effort.count_try(id);
             }
             self.inner.run.answer(id, value);
@@ -368,7 +375,7 @@ impl Session {
     }
 
     /// Whether some faults of the task are still to be injected, or its minimum time has not passed.
-    fn is_in_progress(&self, task: &Task) -> bool {
+    pub(super) fn is_in_progress(&self, task: &Task) -> bool {
         let run = &self.inner.run;
         let running = task.lasts.is_some_and(|lasts| run.now() < run.task_start().at + lasts.0);
         running || task.faults.iter().any(|fault| !run.was_attempted(&fault.id))

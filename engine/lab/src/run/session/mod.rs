@@ -1,13 +1,20 @@
 //! A live lab, on a cluster that runs in real time. The session evaluates the tasks in the background: see
 //! [`judge`](self::judge).
 
+mod absence;
+mod catch_up;
+mod commands;
 mod effort;
 mod judge;
 mod next_task;
 mod picture;
+mod points;
 mod reset;
+mod restore;
 pub(crate) mod snapshot;
 mod snapshot_submission;
+#[cfg(test)]
+mod solution_tests;
 mod thinning;
 mod trial;
 mod tries;
@@ -38,17 +45,20 @@ use crate::files::submission::{Played, Submission};
 use crate::results::query::ObjectOrKey;
 use crate::results::report::CheckReport;
 use crate::results::store_history::{self, StoreAtRevision, StoreHistory};
-use crate::run::export::{self, Omission, Recorder};
+use crate::run::export::{self, Command, Omission, Recorder, Source};
 use crate::run::faults::FaultSpec;
 use crate::run::hidden_setup::SetupPolicy;
 use crate::run::play::{Watch, run_setup};
 use crate::run::state::Run;
 use crate::run::steps::{Heal, ProgramStep, Raft, Start, Step, Stop};
-use crate::syntax::duration::SkippedTime;
+use crate::syntax::duration::{LabDuration, SkippedTime};
 use crate::text::{Text, text};
+pub use catch_up::WorkPosition;
+pub use commands::CommandStart;
 use effort::Effort;
 use picture::LivePicture;
 pub use picture::NewFrames;
+pub use restore::boot_cluster;
 pub use trial::OpenedTrial;
 
 /// A live lab. Clones share the same session.
@@ -76,6 +86,7 @@ struct Inner {
     picture: tokio::sync::Mutex<LivePicture>,
     /// `None` without an API server, or if etcd is external.
     changes: Option<ChangeLog>,
+    points: labkit_sim::watch::Sender<points::PointsLog>,
 }
 
 #[derive(Debug, Default)]
@@ -95,6 +106,7 @@ struct State {
     /// Indexes of the hints given for the current task, in order.
     hints: Vec<usize>,
     effort: Effort,
+    commands: commands::Commands,
     /// Indexes of the hints of the current task that the student has seen below a failed check.
     hints_in_checks: BTreeSet<usize>,
     /// The links of `labkit why` that have counted as hints, with the indexes of their tasks.
@@ -107,6 +119,8 @@ struct State {
     is_restoring: bool,
     /// The clock was stopped because Raft messages are held.
     frozen_for_messages: bool,
+    /// The clock was stopped because nobody has used the lab.
+    frozen_for_absence: bool,
     /// The work in tasks that follow a task that was reset, by task.
     later: BTreeMap<usize, reset::LaterWork>,
     /// Warnings that the student has not seen yet.
@@ -149,13 +163,13 @@ pub struct Hints {
 }
 
 impl Session {
-    /// Runs the setup in virtual time and begins the first task. A lab without tasks evaluates nothing, and does not
-    /// record its clients.
+    /// Runs the setup in virtual time and begins the first task. A lab without tasks evaluates nothing.
     pub fn start(lab: LabFolder, cluster: Cluster, seed: u64) -> BoxFuture<'static, Session> {
         Box::pin(async move {
             let version = lab.version();
             let (drawn, variants) = lab.draw_variants(Seed(seed));
             let changes = why::has_stored_objects(&cluster).then(|| ChangeLog::follow(&cluster));
+            cluster.allow_sleep();
             let run = Run::new(cluster, false, false, Duration::MAX);
             run.component().spawn(thinning::thin_out(run.clone()));
             let (recorder, mut trouble) = (Recorder::default(), Vec::new());
@@ -176,13 +190,20 @@ impl Session {
                     recorder,
                     setup_policy: SetupPolicy::of(&lab),
                     state,
+                    points: Default::default(),
                     judging: Default::default(),
                     setting_up: Default::default(),
                 }),
             };
+            if session.mode().records_work() {
+                session.inner.run.component().spawn(session.clone().pause_when_unused());
+            }
             if session.mode().has_tasks() {
                 session.begin(0, None);
                 session.inner.run.component().spawn(session.clone().judge());
+            } else if session.mode().records_work() {
+                // The times of steps count from the start of a task.
+                session.inner.recorder.begin_task(lab.name(), None, session.moment());
             }
             session
         })
@@ -302,7 +323,7 @@ impl Session {
             let (at, after) = self.moment();
             let program = ProgramStep::of_source(name, source);
             let warnings = program.load(&self.inner.run).await?;
-            self.inner.recorder.record_step(at, after, Step { program: Some(program), ..Step::default() });
+            self.record_command(at, after, Step { program: Some(program), ..Step::default() });
             Ok(warnings)
         })
     }
@@ -310,6 +331,23 @@ impl Session {
     /// Heals a fault.
     pub async fn heal(&self, id: &str) -> Result<String, Text> {
         self.run_step(Step { heal: Some(Heal(id.to_owned())), ..Step::default() }).await
+    }
+
+    /// Heals any number of faults as one command.
+    pub async fn heal_all(&self, ids: &[&str]) -> Result<(), Text> {
+        if let [id] = ids {
+            return self.heal(id).await.map(drop);
+        }
+        self.wait_for_setup().await;
+        let command = Command::new("labkit fault heal", Source::Invocation(ids.join(" ")));
+        for id in ids {
+            let (at, after) = self.moment();
+            let step = Step { heal: Some(Heal((*id).to_owned())), ..Step::default() };
+            step.run(&self.inner.run).await.map_err(|failure| failure.error)?;
+            self.inner.recorder.note_command(at, command.clone());
+            self.inner.recorder.record_step(at, after, step);
+        }
+        Ok(())
     }
 
     pub async fn stop(&self, target: &str) -> Result<String, Text> {
@@ -334,6 +372,7 @@ impl Session {
         tty: bool,
         editor: Option<Arc<dyn Editor>>,
     ) -> Option<ProcessSession> {
+        self.note_activity();
         let options = SessionOptions { editor, ..SessionOptions::on_machine(command.clone(), tty) };
         if !self.mode().records_work() {
             return self.cluster().machine(&name)?.open_host_session(options);
@@ -347,9 +386,15 @@ impl Session {
             self.wait_for_setup().await;
             let (at, after) = self.moment();
             let printed = step.run(&self.inner.run).await.map_err(|failure| failure.error)?;
-            self.inner.recorder.record_step(at, after, step);
+            self.record_command(at, after, step);
             Ok(printed)
         })
+    }
+
+    /// Records a step that is a whole command.
+    fn record_command(&self, at: Duration, after: RecordId, step: Step) {
+        self.inner.recorder.note_command(at, Command::single(&step.command()));
+        self.inner.recorder.record_step(at, after, step);
     }
 
     /// The current time and the latest trace record.
@@ -367,7 +412,7 @@ impl Session {
         let (at, after) = self.moment();
         let view = raft.perform(&self.inner.run).await;
         if view.is_ok() {
-            self.inner.recorder.record_step(at, after, Step { raft: Some(raft), ..Step::default() });
+            self.record_command(at, after, Step { raft: Some(raft), ..Step::default() });
         }
         let stopped_for_them = !self.cluster().holds_messages() && {
             let mut state = self.inner.state.lock();
@@ -403,10 +448,10 @@ impl Session {
                 let state = self.inner.state.lock();
                 (state.task, state.answered.clone())
             };
-            let (steps, tasks) =
-                self.inner.recorder.recording().steps_and_tasks(&lab.submission.allow, run.now());
+            let recording = self.inner.recorder.recording();
+            let (steps, tasks) = recording.steps_and_tasks(&lab.submission.allow, run.now());
             submission.steps = steps;
-            let Effort { hints, mut tries } = self.inner.state.lock().effort.clone();
+            let Effort { hints, mut tries, .. } = self.inner.state.lock().effort.clone();
             for (question, tries) in &mut tries {
                 tries.counted = self.counted_tries(question);
             }
@@ -415,6 +460,8 @@ impl Session {
                 variant_seed: None,
                 lab_version: self.inner.version.clone(),
                 chance: self.cluster().world().seed().0,
+                date: Some(self.cluster().world().clock().start_date()),
+                boot: recording.boot.map(LabDuration),
                 winners: self.cluster().world().winners(),
                 tasks,
                 hints,

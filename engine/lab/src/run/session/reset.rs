@@ -13,11 +13,11 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::Session;
-use super::snapshot::{BREAK_MAX, RecordedEnd, RecordedStep, Snapshot};
+use super::snapshot::{RecordedEnd, RecordedStep, Snapshot};
 use crate::files::lab::Lab;
 use crate::results::report::CheckReport;
 use crate::run::steps::Step;
-use crate::syntax::duration::millis;
+use crate::run::webhooks::RecordedAnswer;
 use crate::text::text;
 
 /// The work in a task that follows a task that was reset.
@@ -26,6 +26,8 @@ use crate::text::text;
 pub(super) struct LaterWork {
     /// Their times are measured from the start of the task.
     steps: Vec<RecordedStep>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    webhooks: Vec<RecordedAnswer>,
     answers: BTreeMap<String, Value>,
     /// `None` if the student was still working on the task.
     end: Option<LaterEnd>,
@@ -44,15 +46,6 @@ struct LaterEnd {
 impl LaterWork {
     fn is_empty(&self) -> bool {
         self.end.is_none() && self.steps.is_empty() && self.answers.is_empty()
-    }
-
-    fn shorten_breaks(&mut self) {
-        let steps = self.steps.iter_mut().map(|step| &mut step.at_ms);
-        let (mut before, mut now) = (0, 0);
-        for at_ms in steps.chain(self.end.as_mut().map(|end| &mut end.lasted_ms)) {
-            now += at_ms.saturating_sub(before).min(millis(BREAK_MAX));
-            before = std::mem::replace(at_ms, now);
-        }
     }
 }
 
@@ -77,8 +70,7 @@ impl Snapshot {
         }
         self.answers.retain(|id, _| lab.tasks.iter().any(|task| lab.asks(task, id)));
         for index in (0..self.tasks.len()).rev() {
-            let mut work = self.take_work(lab);
-            work.shorten_breaks();
+            let work = self.take_work(lab);
             if !work.is_empty() {
                 self.later.insert(index, work);
             }
@@ -95,6 +87,26 @@ impl Snapshot {
                 }),
             })
         })
+    }
+
+    /// The points of the tasks that have ended.
+    pub fn points_of_ended_tasks(&self) -> u32 {
+        self.done.values().flatten().fold(0, |sum, check| check.points.saturating_add(sum))
+    }
+
+    /// Goes back to a time after the student's last change. A task that has ended since then is open again.
+    pub(super) fn rewind_to(&mut self, at_ms: u64, lab: &Lab) {
+        if let Some(index) = self.ends.iter().position(|end| end.is_some_and(|end| end.at_ms > at_ms)) {
+            self.set_aside_after(index, lab);
+            self.ends[index] = None;
+            self.done.remove(&index);
+            self.answered.retain(|id, _| !lab.asks(&lab.tasks[index], id));
+            self.failed.clear();
+            self.passed.clear();
+        }
+        self.at_ms = self.tasks.last().map_or(at_ms, |began| at_ms.max(*began));
+        self.steps.retain(|step| step.at_ms <= self.at_ms);
+        self.webhooks.retain(|recorded| recorded.at_ms < self.at_ms);
     }
 
     /// Sets the work in all tasks after this one aside.
@@ -133,7 +145,7 @@ impl Snapshot {
     pub(super) fn with_later_work(mut self, lab: &Lab) -> Snapshot {
         let mut later = std::mem::take(&mut self.later);
         later.retain(|index, _| (self.tasks.len().saturating_sub(1)..lab.tasks.len()).contains(index));
-        for (index, LaterWork { steps, answers, end }) in later {
+        for (index, LaterWork { steps, webhooks, answers, end }) in later {
             while self.tasks.len() <= index {
                 self.end_current_task();
                 self.tasks.push(self.at_ms);
@@ -146,6 +158,10 @@ impl Snapshot {
                     .into_iter()
                     .map(|step| RecordedStep { at_ms: began.saturating_add(step.at_ms), ..step }),
             );
+            for recorded in webhooks {
+                self.webhooks
+                    .push(RecordedAnswer { at_ms: began.saturating_add(recorded.at_ms), ..recorded });
+            }
             self.answers.extend(answers);
         }
         self
@@ -161,6 +177,9 @@ impl Snapshot {
         self.omissions.retain(|omission| omission.task < index);
         steps.retain(|step| end.is_none_or(|end| step.at_ms <= end.at_ms));
         steps.iter_mut().for_each(|step| step.at_ms = step.at_ms.saturating_sub(began));
+        let mut webhooks =
+            self.webhooks.split_off(self.webhooks.partition_point(|recorded| recorded.task < index));
+        webhooks.iter_mut().for_each(|recorded| recorded.at_ms = recorded.at_ms.saturating_sub(began));
         let is_earlier = |id: &String| lab.tasks[..index].iter().any(|task| lab.asks(task, id));
         let (earlier, answers) =
             std::mem::take(&mut self.answers).into_iter().partition(|(id, _)| is_earlier(id));
@@ -169,6 +188,7 @@ impl Snapshot {
         let points = points(&self.done.remove(&index).unwrap_or_default());
         LaterWork {
             steps,
+            webhooks,
             answers,
             end: end.map(|end| LaterEnd {
                 lasted_ms: end.at_ms.saturating_sub(began),
@@ -203,6 +223,7 @@ impl Session {
         snapshot.ends.truncate(index);
         snapshot.done.remove(&index);
         snapshot.steps.retain(|step| step.at_ms <= left_ms);
+        snapshot.webhooks.retain(|recorded| recorded.at_ms <= left_ms);
         snapshot.at_ms = left_ms;
         Some(snapshot)
     }
@@ -278,17 +299,20 @@ impl Session {
     }
 
     async fn repeat_steps(&self, number: usize, work: &LaterWork) {
-        let began = self.inner.run.now();
+        let (began, after) = self.moment();
+        self.inner.recorder.begin_repetition(after, &work.webhooks);
         let at = |at_ms: u64| began + Duration::from_millis(at_ms);
         let end_ms = work.end.map(|end| end.lasted_ms);
         for (index, done @ RecordedStep { at_ms, step, .. }) in work.steps.iter().enumerate() {
             self.sleep_until(at(*at_ms)).await;
             let next_ms = work.steps.get(index + 1).map(|next| next.at_ms).or(end_ms).unwrap_or(*at_ms);
-            if let Err(error) = self.repeat(done, Duration::from_millis(next_ms - at_ms)).await {
+            if let Err(error) = self.repeat(done, Duration::from_millis(next_ms.saturating_sub(*at_ms))).await
+            {
                 let command = step.command();
                 self.warn(text!("a step of task {number} failed when it was repeated: {command}: {error}"));
             }
         }
         self.sleep_until(at(end_ms.unwrap_or(0))).await;
+        self.inner.recorder.end_repetition(self.moment().1);
     }
 }

@@ -2,41 +2,32 @@
 
 use std::time::Duration;
 
-use labkit_sim::RecordId;
-use serde::Deserialize;
+use labkit_work::{Parsed, Work, WorkError};
 
-use super::snapshot::{RecordedStep, Snapshot};
+use super::snapshot::Snapshot;
 use crate::files::lab::Lab;
 use crate::files::submission::{Played, Submission};
 use crate::run::checks::answer_key;
 use crate::run::export::{Recording, TaskEnd, TaskRecord};
-
-/// The parts of a journal that a submission needs.
-#[derive(Deserialize)]
-struct Journal {
-    kept: JournalHeader,
-    snapshot: Snapshot,
-}
-
-#[derive(Deserialize)]
-struct JournalHeader {
-    student: Option<String>,
-}
+use crate::syntax::duration::LabDuration;
 
 impl Submission {
-    /// Converts a journal or a snapshot. Returns `None` for any other text.
-    pub(crate) fn of_saved_work(text: &str, lab: &Lab) -> Option<Submission> {
-        match serde_json::from_str(text) {
-            Ok(Journal { kept, snapshot }) => Some(snapshot.into_submission(lab, kept.student)),
-            Err(_) => Some(serde_json::from_str::<Snapshot>(text).ok()?.into_submission(lab, None)),
-        }
+    /// Converts the best version in a file of saved work. Returns `None` for any other text.
+    pub(crate) fn of_saved_work(text: &str, lab: &Lab) -> Option<Result<Submission, WorkError>> {
+        let Parsed { work, version, .. } = match Work::parse(text.as_bytes()) {
+            Ok(parsed) => parsed,
+            Err(WorkError::Malformed(_)) => return None,
+            Err(error) => return Some(Err(error)),
+        };
+        let journal = work.journal::<Snapshot>(work.best().map_or(version, |best| best.version));
+        Some(journal.map(|journal| journal.snapshot.into_submission(lab, journal.header.student)))
     }
 }
 
 impl Snapshot {
-    pub(super) fn into_submission(self, lab: &Lab, student: Option<String>) -> Submission {
+    pub fn into_submission(self, lab: &Lab, student: Option<String>) -> Submission {
         let whole = if self.exam.is_some() { self.with_later_work(lab) } else { self };
-        whole.to_submission(lab, student)
+        whole.with_limited_absences().to_submission(lab, student)
     }
 
     fn to_submission(&self, lab: &Lab, student: Option<String>) -> Submission {
@@ -47,6 +38,8 @@ impl Snapshot {
             variant_seed: None,
             lab_version: self.lab_version.clone(),
             chance: self.chance.unwrap_or(self.seed),
+            date: self.date,
+            boot: self.boot_ms.map(|boot_ms| LabDuration(Duration::from_millis(boot_ms))),
             winners: self.winners.clone(),
             tasks,
             hints: self.effort.hints.clone(),
@@ -76,24 +69,19 @@ impl Snapshot {
         }
     }
 
-    /// The index of a task stands for its place in the trace, which orders the events of one moment.
-    fn recording(&self, lab: &Lab) -> Recording {
+    /// Returns the recording, whose first task begins at time zero.
+    pub(super) fn recording(&self, lab: &Lab) -> Recording {
         let at = Duration::from_millis;
         let tasks = lab.tasks.iter().zip(&self.tasks).enumerate().map(|(index, (task, began))| TaskRecord {
             id: task.id.clone(),
             began: at(*began),
             setup_began: self.setups.get(&index).copied().map(at),
-            after: index as RecordId,
+            after: 0,
             end: match self.ends.get(index) {
                 Some(end) => end.map(|end| TaskEnd { at: at(end.at_ms), done: end.done }),
                 None => self.tasks.get(index + 1).map(|next| TaskEnd { at: at(*next), done: true }),
             },
         });
-        let steps = self.steps.iter().map(|RecordedStep { at_ms, task, step, may_fail }| {
-            let mut step = step.clone();
-            step.request.iter_mut().for_each(|request| request.may_fail = *may_fail);
-            (at(*at_ms), task.map_or(RecordId::MAX, |task| task as RecordId), step)
-        });
-        Recording::of(tasks.collect(), steps)
+        Recording::of(self.boot_ms.map(at), tasks.collect(), self.steps.clone(), self.webhooks.clone())
     }
 }

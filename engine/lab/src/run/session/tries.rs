@@ -6,7 +6,6 @@ use std::collections::BTreeSet;
 use serde_json::Value;
 
 use super::Session;
-use super::snapshot::Snapshot;
 use crate::files::lab::Task;
 use crate::results::report::{CheckReport, Verdict};
 use crate::run::checks::{AnswerCheck, answer_key, earlier_wrong_answers};
@@ -17,13 +16,6 @@ impl Session {
     /// The number of answers to a question that have cost a try.
     pub fn wrong_answers(&self, question: &str) -> u32 {
         self.inner.run.try_log(question).count(None)
-    }
-
-    /// Adds the tries so far to a snapshot that is about to be restored, so that going back returns none of them.
-    pub fn keep_tries_in(&self, snapshot: &mut Snapshot) {
-        for (question, log) in self.inner.run.try_logs() {
-            snapshot.tries.entry(question).or_default().merge(log);
-        }
     }
 
     /// Fails if the question does not take this answer. A refused answer costs no try.

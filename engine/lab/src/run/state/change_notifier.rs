@@ -32,16 +32,26 @@ impl ChangeNotifier {
         let sender = changes.clone();
         let (trace, clock) = (grader.world().trace().clone(), grader.world().clock().clone());
         let mut seen = trace.last_id();
+        let world = grader.world().clone();
         grader.spawn(async move {
             let (mut own, mut active_at, mut counted_at) = (BTreeSet::new(), clock.elapsed(), Duration::ZERO);
             loop {
-                trace.after(seen).await;
+                // A skipped renewal counts like one that is sent, so that sleep does not delay a check.
+                let is_renewal = tokio::select! {
+                    biased;
+                    () = world.sleep().renewals().next_skipped() => true,
+                    _ = trace.after(seen) => false,
+                };
+                if is_renewal && !counts(clock.elapsed() + SETTLE_TIME, active_at, counted_at) {
+                    continue;
+                }
                 tokio::select! {
                     biased;
                     () = clock.frozen() => {}
                     () = tokio::time::sleep(SETTLE_TIME) => {}
                 }
-                let (mut is_changed, now) = (false, clock.elapsed());
+                let mut is_changed = is_renewal;
+                let now = clock.elapsed();
                 for record in trace.since(seen) {
                     seen = record.id;
                     if is_relevant(&record, &mut own) {
@@ -54,7 +64,7 @@ impl ChangeNotifier {
                 if own.len() > GRADER_RECORDS_MAX {
                     own = own.split_off(&seen.saturating_sub(GRADER_RECORDS_MAX as u64 / 2));
                 }
-                if is_changed && (now < active_at + IDLE_TIME || now >= counted_at + IDLE_TIME) {
+                if is_changed && counts(now, active_at, counted_at) {
                     counted_at = now;
                     sender.send_modify(|count| *count += 1);
                 }
@@ -77,6 +87,11 @@ impl ChangeNotifier {
         let mut changes = self.changes.subscribe();
         changes.wait_for(|changes| *changes > count).await.map(drop).expect("the notifier holds the sender");
     }
+}
+
+/// Whether a message counts as a change, given the times of the last activity and of the last change.
+fn counts(now: Duration, active_at: Duration, counted_at: Duration) -> bool {
+    now < active_at + IDLE_TIME || now >= counted_at + IDLE_TIME
 }
 
 fn is_relevant(record: &Record, own: &mut BTreeSet<RecordId>) -> bool {

@@ -29,7 +29,7 @@ use labkit_sim::{Component, RecordId};
 use parking_lot::Mutex;
 use serde_json::{Value, json};
 
-use crate::results::report::{CheckReport, FaultReport, StepReport};
+use crate::results::report::{CheckReport, Divergence, FaultReport, StepReport};
 use crate::run::clients::{ETCDCTL, GRADER, KUBECTL};
 use crate::run::verbs::StepResult;
 use crate::syntax::objects::ObjectRef;
@@ -44,6 +44,7 @@ use reads::Reads;
 pub(crate) use reads::objects_of;
 use removed_events::RemovedEvents;
 use store::Store;
+pub(crate) use terminals::ScriptedEditor;
 use terminals::Terminals;
 use trace_folds::TraceFolds;
 use trials::Trials;
@@ -63,6 +64,8 @@ pub(crate) struct Run {
     pub cel_results: CelResults,
     pub store: Store,
     pub trials: Trials,
+    /// Is notified when the student uses a live lab, even without a change.
+    pub student_activity: tokio::sync::Notify,
     grader: Component,
     changes: ChangeNotifier,
     reads: Reads,
@@ -75,6 +78,7 @@ struct State {
     began: TaskStart,
     /// The last record of the boot.
     booted: RecordId,
+    boot_time: Duration,
     /// The records of each task's setup.
     setups: Vec<Range<RecordId>>,
     /// The dates of each setup that has ended. The first one includes all that came before it.
@@ -94,6 +98,8 @@ struct State {
     /// The records during which Raft messages were held.
     holds: Vec<Range<RecordId>>,
     steps: Vec<StepReport>,
+    /// The first step whose outcome was not the recorded one, with the moment of its start.
+    divergence: Option<((Duration, RecordId), Divergence)>,
     terminals: Terminals,
     /// The sessions that `input` steps refer to, by number.
     pod_sessions: BTreeMap<u32, PodSession>,
@@ -114,7 +120,11 @@ impl Run {
     pub fn new(cluster: Cluster, trusted: bool, reveal_answers: bool, until: Duration) -> Arc<Run> {
         let grader = cluster.world().component(GRADER);
         let changes = ChangeNotifier::start(&grader);
-        let state = Mutex::new(State { booted: cluster.world().trace().last_id(), ..State::default() });
+        let state = Mutex::new(State {
+            booted: cluster.world().trace().last_id(),
+            boot_time: cluster.world().clock().elapsed(),
+            ..State::default()
+        });
         let (cel_results, store, trials, reads, removed_events) = Default::default();
         Arc::new(Run {
             cluster,
@@ -124,6 +134,7 @@ impl Run {
             cel_results,
             store,
             trials,
+            student_activity: tokio::sync::Notify::new(),
             grader,
             changes,
             reads,
@@ -171,6 +182,11 @@ impl Run {
     /// The last record of the boot.
     pub fn booted(&self) -> RecordId {
         self.state.lock().booted
+    }
+
+    /// The time at which the boot ended.
+    pub fn boot_time(&self) -> Duration {
+        self.state.lock().boot_time
     }
 
     /// For each task, the last record before its setup and the last one of its setup.
@@ -262,8 +278,11 @@ impl Run {
         self.state.lock().pod_sessions.get(&number).cloned()
     }
 
-    pub fn disconnect_pod_sessions(&self) {
-        std::mem::take(&mut self.state.lock().pod_sessions).values().for_each(PodSession::disconnect);
+    /// Returns the numbers of the sessions that were still open.
+    pub fn disconnect_pod_sessions(&self) -> Vec<u32> {
+        let sessions = &self.state.lock().pod_sessions;
+        sessions.values().for_each(PodSession::disconnect);
+        sessions.iter().filter(|(_, session)| !session.has_ended()).map(|(number, _)| *number).collect()
     }
 
     /// Adds a step to the report. Returns its index.
@@ -271,6 +290,18 @@ impl Run {
         let mut state = self.state.lock();
         state.steps.push(report);
         state.steps.len() - 1
+    }
+
+    /// Notes a step whose outcome is not the recorded one. A step that began earlier may end later.
+    pub fn note_divergence(&self, began: (Duration, RecordId), divergence: Divergence) {
+        let first = &mut self.state.lock().divergence;
+        if first.as_ref().is_none_or(|(earliest, _)| began < *earliest) {
+            *first = Some((began, divergence));
+        }
+    }
+
+    pub fn divergence(&self) -> Option<Divergence> {
+        self.state.lock().divergence.clone().map(|(_, divergence)| divergence)
     }
 
     /// Sets the result of a step that was recorded before it finished.

@@ -78,6 +78,14 @@ impl PodSession {
         let _ = self.messages.send(message);
     }
 
+    pub fn has_connected(&self) -> bool {
+        self.progress.borrow().is_connected
+    }
+
+    pub fn has_ended(&self) -> bool {
+        self.progress.borrow().end.is_some()
+    }
+
     /// Waits until the session is connected or has failed.
     pub async fn connected(&self) {
         self.wait_for(|progress| progress.is_connected || progress.end.is_some()).await;

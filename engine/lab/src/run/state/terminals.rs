@@ -12,7 +12,7 @@ use tokio::sync::mpsc;
 use tokio::task::AbortHandle;
 
 use super::Run;
-use crate::run::steps::file_edit::FileEdit;
+use crate::run::steps::file_edit::{EditError, FileEdit};
 use crate::text::{Text, text};
 
 /// Maximum size of the text that a terminal keeps, in bytes.
@@ -43,13 +43,28 @@ struct Screen {
     edits: VecDeque<FileEdit>,
     /// Whether an editor is open, and waits for the edit of a later step.
     is_editing: bool,
+    /// The error of an edit that did not fit its file, since the last input.
+    edit_error: Option<Text>,
 }
 
 /// An editor that applies the edits of steps. Without a terminal, no later step can add one.
-#[derive(Debug)]
-struct ScriptedEditor {
+#[derive(Debug, Clone)]
+pub(crate) struct ScriptedEditor {
     screen: watch::Sender<Screen>,
     has_terminal: bool,
+}
+
+impl ScriptedEditor {
+    /// Creates the editor of a command without a terminal.
+    pub fn of(edits: &[FileEdit]) -> ScriptedEditor {
+        let screen = watch::Sender::new(Screen { edits: edits.to_vec().into(), ..Screen::default() });
+        ScriptedEditor { screen, has_terminal: false }
+    }
+
+    /// Fails if an edit did not fit, which the exit code of a command need not show.
+    pub fn check(&self) -> Result<(), Text> {
+        self.screen.borrow().edit_error.clone().map_or(Ok(()), Err)
+    }
 }
 
 impl Editor for ScriptedEditor {
@@ -61,7 +76,14 @@ impl Editor for ScriptedEditor {
             let _ = self.screen.subscribe().wait_for(|screen| !screen.is_editing).await.map(drop);
             let mut edit = None;
             self.screen.send_modify(|screen| edit = screen.edits.pop_front());
-            edit.ok_or("the step has no edit for this file")?.apply(content)
+            match edit.ok_or("the step has no edit for this file")?.apply(content) {
+                Ok(edited) => Ok(edited),
+                Err(EditError::EditorFailed) => Err("the editor failed".to_owned()),
+                Err(EditError::DoesNotFit(error)) => {
+                    self.screen.send_modify(|screen| screen.edit_error = Some(error.clone()));
+                    Err(error.en)
+                }
+            }
         })
     }
 }
@@ -83,16 +105,6 @@ impl Screen {
 impl Run {
     /// Runs a command on a node. Without a command, it is a shell.
     pub(crate) fn open_on_node(
-        &self,
-        node: &str,
-        command: Vec<String>,
-        edits: &[FileEdit],
-    ) -> Result<Session, Text> {
-        let screen = watch::Sender::new(Screen { edits: edits.to_vec().into(), ..Screen::default() });
-        self.open_with_editor(node, command, ScriptedEditor { screen, has_terminal: false })
-    }
-
-    fn open_with_editor(
         &self,
         node: &str,
         command: Vec<String>,
@@ -131,6 +143,7 @@ impl Run {
         // An editor that is still open closes now. Without an edit, it fails.
         terminal.screen.send_modify(|screen| {
             screen.text.clear();
+            screen.edit_error = None;
             screen.edits.extend(edits.iter().cloned());
             screen.is_editing = false;
         });
@@ -148,7 +161,7 @@ impl Run {
                 (true, _) if has_several_lines => {
                     terminal.screen.send_modify(|screen| screen.is_editing = false)
                 }
-                (_, output) => return Ok(output),
+                (_, output) => return terminal.screen.borrow().edit_error.clone().map_or(Ok(output), Err),
             }
         }
     }
@@ -163,7 +176,7 @@ impl Run {
     async fn open_terminal(&self, node: &str, number: u32) -> Result<Terminal, Text> {
         let (screen, mut shown) = watch::channel(Screen::default());
         let editor = ScriptedEditor { screen: screen.clone(), has_terminal: true };
-        let Session { input: keys, mut output } = self.open_with_editor(node, Vec::new(), editor)?;
+        let Session { input: keys, mut output } = self.open_on_node(node, Vec::new(), editor)?;
         let printed = screen.clone();
         let reader = self.component().spawn(async move {
             while let Some(message) = output.recv().await {

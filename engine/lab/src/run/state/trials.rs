@@ -69,6 +69,8 @@ struct State {
     rejections: BTreeMap<String, Text>,
     /// In a replay: the last version of each program that the submission loads.
     last_versions: BTreeMap<String, Program>,
+    /// Set once a replay [needs only sources](crate::run::sources): the versions that it has loaded without starting them.
+    unstarted: Option<BTreeMap<String, Program>>,
 }
 
 impl Trials {
@@ -99,6 +101,22 @@ impl Trials {
 
     pub fn last_version(&self, name: &str) -> Option<Program> {
         self.0.lock().last_versions.get(name).cloned()
+    }
+
+    pub fn stop_starting_programs(&self) {
+        self.0.lock().unstarted.get_or_insert_default();
+    }
+
+    pub fn starts_programs(&self) -> bool {
+        self.0.lock().unstarted.is_none()
+    }
+
+    pub fn set_unstarted(&self, name: &str, program: Program) {
+        self.0.lock().unstarted.get_or_insert_default().insert(name.to_owned(), program);
+    }
+
+    pub fn unstarted(&self, name: &str) -> Option<Program> {
+        self.0.lock().unstarted.as_ref()?.get(name).cloned()
     }
 
     pub fn note_rejection(&self, program: &str, error: &Text) {

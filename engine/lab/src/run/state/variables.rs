@@ -43,6 +43,10 @@ impl PartialEq for SharedVariables {
     }
 }
 
+fn reads_progress(condition: &Condition) -> bool {
+    PROGRESS_FIELDS.iter().any(|field| condition.cel.source().contains(field))
+}
+
 impl Run {
     /// Computes the variables that an expression uses.
     pub(crate) async fn variables(&self, condition: &Condition) -> Result<SharedVariables, Text> {
@@ -59,7 +63,12 @@ impl Run {
             let value = match name.as_str() {
                 "answers" => json!(self.answers()),
                 "elapsed" => json!(self.since_task_began(self.now())),
-                "etcd" => self.etcd_value(condition.cel.expression()),
+                "etcd" => {
+                    if reads_progress(condition) {
+                        self.cluster.world().sleep().catch_up().await;
+                    }
+                    self.etcd_value(condition.cel.expression())
+                }
                 "faults" => self.faults_value(),
                 "load" => self.load_table(),
                 "requests" => json!(self.cluster.request_reports().all()),
@@ -79,7 +88,7 @@ impl Run {
             (own.name, own.id, own.state == ComponentState::Running, own.is_leader, own.role, own.term)
         };
         let state = |name: &String| match name.as_str() {
-            "etcd" if !PROGRESS_FIELDS.iter().any(|field| condition.cel.source().contains(field)) => {
+            "etcd" if !reads_progress(condition) => {
                 serde_json::to_vec(&Vec::from_iter(self.cluster.etcd().members().into_iter().map(role))).ok()
             }
             "faults" => serde_json::to_vec(&self.faults_value()).ok(),

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_cluster::etcd::{
-    CompareResult, CompareTarget, DeleteRangeRequest, PutRequest, RangeRequest, Request, TxnRequest,
-    WatchRequest,
+    CompareResult, CompareTarget, DeleteRangeRequest, PutRequest, RangeRequest, Request, RequestOp,
+    TxnRequest, WatchRequest,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -40,6 +40,9 @@ pub struct EtcdRequest {
     /// because revisions can differ in a replay.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub succeeded: Option<bool>,
+    /// The same for each nested transaction that ran, in order.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub nested: Vec<bool>,
     /// For Range and Watch: the number of revisions between the requested revision and the current one. If set, it
     /// replaces the revision in the body, because revisions can differ in a replay.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -50,7 +53,7 @@ impl EtcdRequest {
     /// Creates the step that repeats a request. `succeeded` is the result of a transaction.
     pub(crate) fn of(request: &Request, members: Vec<String>, succeeded: Option<bool>) -> EtcdRequest {
         let succeeded = succeeded.filter(|_| match request {
-            Request::Txn(txn) => txn.compare.iter().any(|compare| is_revision(&compare.target)),
+            Request::Txn(txn) => compares_revisions(txn),
             _ => false,
         });
         let mut value = json!(request);
@@ -62,7 +65,7 @@ impl EtcdRequest {
         .expect("a request is an enum");
         // A body is always an object, also for `Auth: Enable`.
         let body = body.map(|body| body.as_str().map_or_else(|| body.clone(), |name| json!({name: null})));
-        EtcdRequest { method, body, members, succeeded, revisions_ago: None }
+        EtcdRequest { method, body, members, succeeded, ..EtcdRequest::default() }
     }
 
     /// Creates the step that opens a watch on the keys in these fields of a trace record.
@@ -92,13 +95,32 @@ impl EtcdRequest {
         decode_base64(&mut value)?;
         let mut request: Request = serde_json::from_value(value).map_err(|error| error.to_string())?;
         if let (Request::Txn(txn), Some(succeeded)) = (&mut request, self.succeeded) {
-            for compare in txn.compare.iter_mut().filter(|compare| is_revision(&compare.target)) {
-                // Every key has a greater revision, even one that does not exist.
-                compare.target = CompareTarget::Mod(-1);
-                compare.result = if succeeded { CompareResult::Greater } else { CompareResult::Less };
-            }
+            fix_results(txn, &mut [succeeded].into_iter().chain(self.nested.iter().copied()));
         }
         Ok(request)
+    }
+}
+
+fn compares_revisions(txn: &TxnRequest) -> bool {
+    let mut operations = txn.success.iter().chain(&txn.failure);
+    txn.compare.iter().any(|compare| is_revision(&compare.target))
+        || operations
+            .any(|operation| matches!(operation, RequestOp::Txn(nested) if compares_revisions(nested)))
+}
+
+/// Gives the comparisons with revisions the results that a transaction and its nested ones had live.
+fn fix_results(txn: &mut TxnRequest, results: &mut impl Iterator<Item = bool>) {
+    let Some(succeeded) = results.next() else { return };
+    for compare in txn.compare.iter_mut().filter(|compare| is_revision(&compare.target)) {
+        // Every key has a greater revision, even one that does not exist.
+        compare.target = CompareTarget::Mod(-1);
+        compare.result = if succeeded { CompareResult::Greater } else { CompareResult::Less };
+    }
+    let operations = if succeeded { &mut txn.success } else { &mut txn.failure };
+    for operation in operations {
+        if let RequestOp::Txn(nested) = operation {
+            fix_results(nested, results);
+        }
     }
 }
 
@@ -189,7 +211,7 @@ impl StepVerb for EtcdRequest {
 
 #[cfg(test)]
 mod tests {
-    use labkit_cluster::etcd::{AuthRequest, Compare, RequestOp};
+    use labkit_cluster::etcd::{AuthRequest, Compare};
 
     use super::*;
 

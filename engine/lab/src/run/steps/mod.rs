@@ -25,6 +25,7 @@ mod request;
 mod scale;
 mod start;
 mod stop;
+mod versions;
 mod wait;
 
 use std::collections::BTreeMap;
@@ -33,6 +34,7 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use serde_json::Value;
 
+use crate::results::report::StepOutcome;
 use crate::run::faults::FaultSpec;
 use crate::run::state::Run;
 use crate::run::verbs::{StepContext, StepResult, StepVerb, verbs};
@@ -59,7 +61,6 @@ pub use patch::{Patch, PatchType};
 pub use program::{ProgramStep, SourceEdit};
 pub use raft::Raft;
 pub use replace::Replace;
-pub(crate) use request::{CURRENT, STALE};
 pub use request::{Request, RequestMethod, RequestPatch};
 pub use scale::Scale;
 pub use start::Start;
@@ -84,7 +85,13 @@ verbs! {
         /// The earliest time at which the step runs, measured from the start of its task. `labkit submit` writes it, so
         /// that a replay has the same timing.
         #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[serde(deserialize_with = "crate::syntax::duration::optional_recorded")]
+        #[schemars(with = "Option<SkippedTime>")]
         pub at: Option<LabDuration>,
+        /// Whether the step was accepted or refused in the live lab. `labkit submit` writes it, so that the report can
+        /// name the first step with another result. It earns no points.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub outcome: Option<StepOutcome>,
         /// Runs the step only if the variants have these values: {cause: taint} or {cause: [taint, quota]}. Students
         /// cannot use this field.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -176,7 +183,10 @@ impl Step {
     /// Runs the step's verb.
     pub(crate) fn run<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, StepResult> {
         let (_, verb) = self.verb();
-        verb.run(run, self.context())
+        Box::pin(async move {
+            run.cluster.world().sleep().catch_up().await;
+            verb.run(run, self.context()).await
+        })
     }
 
     /// Equivalent command line, including the identity.

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::content::Content;
 use super::file_edit::FileEdit;
-use crate::run::state::Run;
+use crate::run::state::{Run, ScriptedEditor};
 use crate::run::verbs::{
     RequestTarget, StepContext, StepFailure, StepResult, StepVerb, Validator, exclusive_fields,
 };
@@ -55,8 +55,9 @@ struct Printed {
 
 impl NodeCommand {
     async fn execute(&self, run: &Run) -> StepResult {
+        let editor = ScriptedEditor::of(&self.edits);
         let Session { input, mut output } =
-            run.open_on_node(&self.name, self.command.clone(), &self.edits)?;
+            run.open_on_node(&self.name, self.command.clone(), editor.clone())?;
         let stdin = self.stdin.clone().unwrap_or_default();
         for message in [Input::Stdin(stdin.0.into()), Input::StdinEnd] {
             // The command may have exited already.
@@ -78,7 +79,7 @@ impl NodeCommand {
             None => ending.await,
         };
         let [output, error] = [printed.stdout, printed.stderr].map(|text| as_text(&text));
-        match end {
+        match editor.check().and(end) {
             Ok(0) => Ok(output),
             Ok(code) if error.is_empty() => Err(StepFailure { output, error: text!("exit code {code}") }),
             Ok(_) => Err(StepFailure { output, error: error.into() }),

@@ -52,9 +52,20 @@ impl ProgramStep {
     /// Returns warnings about the source.
     pub(crate) async fn load(&self, run: &Run) -> Result<Vec<Text>, Text> {
         let name = self.name_in(run);
-        let loaded = run.cluster.load_program(name, self.source()).await;
+        let loaded = if run.trials.starts_programs() {
+            run.cluster.load_program(name, self.source()).await
+        } else {
+            self.load_unstarted(run, name)
+        };
         run.notify();
         loaded.inspect_err(|error| run.trials.note_rejection(name, error))
+    }
+
+    fn load_unstarted(&self, run: &Run, name: &str) -> Result<Vec<Text>, Text> {
+        let program = Program::new(name, run.cluster.spec().programs.get(name), self.source())?;
+        let warnings = program.warnings();
+        run.trials.set_unstarted(name, program);
+        Ok(warnings)
     }
 
     /// Notes the source as its program's last version, unless there is one already or it does not load.

@@ -36,6 +36,7 @@ struct Deliver {
 
 impl Raft {
     pub(crate) async fn perform(self, run: &Run) -> Result<RaftView, Text> {
+        run.cluster.wake().await;
         let done = match self {
             Raft::Hold => run.cluster.hold_messages().and_then(|()| run.cluster.raft_view()),
             Raft::Deliver(count) => run.cluster.deliver_messages(count.min(DELIVERED_MAX)).await,

@@ -14,10 +14,8 @@ use crate::run::clients::KUBECTL;
 use crate::run::state::Run;
 use crate::run::verbs::{RequestTarget, StepContext, StepFailure, StepResult, StepVerb};
 
-/// Placeholder for the resourceVersion that the object has when the request is sent.
-pub(crate) const CURRENT: &str = "current";
-/// Placeholder for an outdated resourceVersion.
-pub(crate) const STALE: &str = "stale";
+/// How often a request is sent again because a controller has just changed its object.
+const RETRIES_MAX: usize = 5;
 
 /// `request: {method: DELETE, path: /api/v1/namespaces/default/pods/web}`
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -40,9 +38,6 @@ pub struct Request {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(regex(pattern = "^[ -~]*$"))]
     pub user_agent: Option<String>,
-    /// For a request that was just recorded: it failed, or its response is not known.
-    #[serde(skip)]
-    pub(crate) may_fail: bool,
 }
 
 /// An HTTP method.
@@ -123,20 +118,25 @@ impl Request {
         self.path.split('?').next().unwrap_or_default()
     }
 
-    /// Returns the body with actual resource versions instead of placeholders.
-    async fn with_versions(&self, client: &Client) -> Result<Option<Value>, StepFailure> {
-        let Some(mut body) = self.body.clone() else { return Ok(None) };
-        for place in ["/metadata/resourceVersion", "/preconditions/resourceVersion"] {
-            let Some(version) = body.pointer_mut(place) else { continue };
-            if version == CURRENT {
-                let (_, found) = client.raw(Method::GET, self.path(), None).await?;
-                let found: Value = serde_json::from_slice(&found).unwrap_or_default();
-                *version = found["metadata"]["resourceVersion"].clone();
-            } else if version == STALE {
-                *version = Value::from("1");
+    /// Returns the status code and the body of the response.
+    async fn send(&self, run: &Run, client: &Client) -> Result<(u16, Value), StepFailure> {
+        let content_type = self.patch_type.map_or("application/json", RequestPatch::content_type);
+        let mut request = self.with_versions(run).await?;
+        let mut retries = 0;
+        loop {
+            let body = request.body.clone();
+            let (code, answer) =
+                client.raw_with_content_type(self.method.method(), &request.path, body, content_type).await?;
+            if self.may_be_outdated(code) && retries < RETRIES_MAX {
+                let newer = self.with_versions(run).await?;
+                if newer != request {
+                    request = newer;
+                    retries += 1;
+                    continue;
+                }
             }
+            return Ok((code, serde_json::from_slice(&answer).unwrap_or_default()));
         }
-        Ok(Some(body))
     }
 }
 
@@ -147,13 +147,8 @@ impl StepVerb for Request {
                 return Err(format!("{}: {error}", self.path).into());
             }
             let client = step.client(run)?.with_managed_fields();
-            let body = self.with_versions(&client).await?;
             let client = client.with_user_agent(self.user_agent.as_deref().unwrap_or(KUBECTL));
-            let content_type = self.patch_type.map_or("application/json", RequestPatch::content_type);
-            let sent =
-                client.raw_with_content_type(self.method.method(), &self.path, body, content_type).await;
-            let (code, answer) = sent?;
-            let answer: Value = serde_json::from_slice(&answer).unwrap_or_default();
+            let (code, answer) = self.send(run, &client).await?;
             match code {
                 200..300 => Ok(kubectl_output(self.method, &answer)),
                 _ => Err(answer["message"].as_str().map_or_else(|| code.to_string(), str::to_owned).into()),
@@ -216,14 +211,8 @@ mod tests {
 
     #[track_caller]
     fn check(method: RequestMethod, path: &str, allowed: &[&str], expected: bool) {
-        let request = Request {
-            method,
-            path: path.to_owned(),
-            patch_type: None,
-            body: None,
-            user_agent: None,
-            may_fail: false,
-        };
+        let request =
+            Request { method, path: path.to_owned(), patch_type: None, body: None, user_agent: None };
         let step = Step { request: Some(request), ..Step::default() };
         assert_eq!(step.is_allowed(allowed), expected, "{path} {allowed:?}");
     }

@@ -38,7 +38,8 @@ const VERDICTS_MAX: usize = 200;
 
 /// Returns the start of a run, or the reason why there is none.
 pub(super) fn start(run: &Run, name: &str) -> Result<Arc<TrialStart>, Text> {
-    let Some(program) = run.cluster.programs().all().remove(name) else {
+    let Some(program) = run.trials.unstarted(name).or_else(|| run.cluster.programs().all().remove(name))
+    else {
         return Err(match run.trials.rejection(name) {
             Some(error) => text!("{name}.js could not be loaded: {error}"),
             None => text!("no program is loaded yet; run labkit load {name}.js"),
@@ -53,7 +54,7 @@ fn start_of(run: &Run, name: &str, program: Program) -> Arc<TrialStart> {
     Arc::new(TrialStart { origin, answers: run.answers() })
 }
 
-/// Tries the loaded version. If that fails in a replay, the last version of the submission may pass in its place.
+/// Tries the loaded version. A replay first tries the submission's last version, so it runs a draft only if that fails.
 /// If both fail, returns a run that a live lab can open: it tries further seeds only with the last version.
 pub(super) async fn evaluate_versions(
     run: &Run,
@@ -61,17 +62,21 @@ pub(super) async fn evaluate_versions(
     trial: &TrialCheck,
     secrets: &Secrets,
 ) -> Result<(Arc<TrialStart>, CheckResult), Text> {
-    let own = match start(run, name) {
-        Ok(start) => Ok(evaluate(run, &start, trial, secrets).await),
-        Err(why) => Err(why),
+    let own = start(run, name);
+    let Some(last) = run.trials.last_version(name) else {
+        return Ok(evaluate(run, &own?, trial, secrets).await);
     };
-    let Some(last) = run.trials.last_version(name) else { return own };
-    if own.as_ref().is_ok_and(|(start, result)| result.holds() || start.program() == Some(&last)) {
-        return own;
+    let (last_start, last_result) = evaluate(run, &start_of(run, name, last), trial, secrets).await;
+    if !last_result.holds()
+        && let Ok(own) = own
+        && own.program() != last_start.program()
+    {
+        let (start, result) = evaluate(run, &own, trial, secrets).await;
+        if result.holds() || start.grading_seed().is_none() {
+            return Ok((start, result));
+        }
     }
-    let (start, result) = evaluate(run, &start_of(run, name, last), trial, secrets).await;
-    let own = own.ok().filter(|(own, _)| !result.holds() && own.grading_seed().is_none());
-    Ok(own.unwrap_or((start, result)))
+    Ok((last_start, last_result))
 }
 
 /// In a replay, says which version has failed the trial of a check, and how to open that run.

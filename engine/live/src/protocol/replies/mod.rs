@@ -1,5 +1,6 @@
 //! The replies of a running lab. With `--json` the commands print them unchanged.
 
+mod history;
 mod tasks;
 
 use std::collections::BTreeMap;
@@ -10,6 +11,8 @@ use labkit_lab::report::Translations;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+pub(crate) use history::damaged_records;
+pub use history::{AttemptView, EntryKind, EntryView, HistoryView, MoveKind, Moved, MovedPoints, NamedState};
 pub use tasks::{
     CheckResults, CheckUpdate, CheckView, HintView, Hints, Lesson, Question, QuizOptionView, QuizView,
     ShownValues, TaskText, TaskView, TrialView, Trials,
@@ -54,6 +57,8 @@ pub struct ExamView {
     /// The tasks can be done in any order.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub any_order: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allows_undo: bool,
 }
 
 /// The part of [`Status`] that only the lab's host knows.
@@ -157,12 +162,18 @@ pub struct ExportedSubmission {
     pub points: Option<u32>,
     #[serde(default)]
     pub points_max: u32,
+    /// Says that the submission has earlier work instead of the current state, or why it does not.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub earlier_work: Option<Text>,
     /// Why grading may give fewer points.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub points_caveat: Option<Text>,
     /// Checks that get fewer points in grading than in the running lab.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost: Vec<LostPoints>,
+    /// The first step that had another result in grading, whether or not that costs points.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub divergence: Option<labkit_lab::Divergence>,
     /// Advice, if the work does not have the variants of the student's ID.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub student_advice: Option<Text>,
@@ -205,6 +216,9 @@ pub struct LostPoints {
     /// Steps that succeeded in the running lab but failed in grading, with the error.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub failed_steps: Vec<String>,
+    /// The first step that had another result in grading.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub divergence: Option<labkit_lab::Divergence>,
     /// Verbs and actions that the submission leaves out.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub left_out: Vec<String>,
@@ -304,6 +318,9 @@ pub struct Ready {
     /// Set if the lab continues an earlier one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resumed: Option<Resumed>,
+    /// Set after a move in the history.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub moved: Option<Moved>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<ExamView>,
     /// Number of the current task, from 1.

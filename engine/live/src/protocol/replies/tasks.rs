@@ -24,7 +24,7 @@ pub struct CheckResults {
     pub current_task: Option<usize>,
     /// Whether the current task has changed since `check` or `task` last showed its text.
     pub is_new_task: bool,
-    /// Whether the student has given up the drill since the lab started.
+    /// Whether the student has given up the drill.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub gave_up: bool,
     /// Whether the student has done something in the current task.

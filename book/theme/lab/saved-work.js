@@ -1,0 +1,171 @@
+// The work of one lab in this tab, and its way into the storage. The tab that started the lab last owns the work.
+// Changes that the browser refuses stay in memory, and are written as soon as it accepts them.
+
+import { t } from "../book/messages.js";
+import { mergeCopies } from "./ask-engine.js";
+import { keyOf, readWork, textOf, writeChanges, writeOwner } from "./storage.js";
+
+/** @import { WorkSummary } from "./protocol" */
+
+/**
+ * @typedef {object} Listener
+ * @property {() => void} onTaken
+ * @property {() => void} onSaved
+ * @property {(error: unknown) => void} onFailed
+ * @property {import("./connection").Listener["onProgress"]} [onProgress] The engine is being downloaded for a merge.
+ */
+
+const RETRY_MS = 5000;
+
+export class SavedWork {
+  /** @type {import("./storage.js").StoredWork["lines"]} */
+  lines = new Map();
+  revision = 0;
+  /** @type {WorkSummary | undefined} */
+  summary;
+  /** A journal of release 0.1.0 that the lines do not contain yet. @type {string | undefined} */
+  released;
+  /** Whether a part of the work exists only in this tab. */
+  isUnsaved = false;
+  #key;
+  /** Set once the storage has recorded this tab as the owner. @type {number | undefined} */
+  #tab;
+  /** The names of the lines that differ from the storage. @type {Set<string>} */
+  #changed = new Set();
+  /** The revision that the storage is known to have. */
+  #storedRevision = 0;
+  /** The released journal that the next write marks as merged. @type {string | undefined} */
+  #merged;
+  #writing = Promise.resolve();
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #retry;
+  #channel;
+  #listener;
+
+  /** @param {string | null} lab @param {Listener} listener */
+  constructor(lab, listener) {
+    this.#key = keyOf(lab);
+    this.#listener = listener;
+    this.#channel = new BroadcastChannel(this.#key);
+    this.#channel.onmessage = () => listener.onTaken();
+  }
+
+  /** Takes the lab over from other tabs, and reads its work. Rejects if the engine cannot merge what it finds. */
+  async claim() {
+    await this.#writing;
+    clearTimeout(this.#retry);
+    try {
+      this.#tab = Math.random();
+      await writeOwner(this.#key, this.#tab);
+    } catch (error) {
+      this.#tab = undefined;
+      this.#listener.onFailed(error);
+    }
+    this.#channel.postMessage("taken");
+    // Reading succeeds even if the storage is full.
+    const stored = await readWork(this.#key).catch((error) => this.#listener.onFailed(error));
+    if (!stored) return;
+    const unsaved = this.isUnsaved ? await mergeCopies(textOf(stored), [textOf(this)]) : undefined;
+    this.lines = stored.lines;
+    this.revision = this.#storedRevision = stored.revision;
+    this.summary = stored.summary;
+    this.released = stored.released;
+    this.#changed.clear();
+    if (unsaved) await this.save(unsaved);
+  }
+
+  /**
+   * Adds other copies of the work, and the released journal. The lab must not be running. Returns whether that has
+   * changed anything.
+   * @param {string[]} copies
+   */
+  async merge(copies) {
+    const all = [this.released ?? "", ...copies].filter(Boolean);
+    if (all.length === 0) return false;
+    const merged = await mergeCopies(textOf(this), all, this.#listener.onProgress);
+    this.dismissReleased();
+    await this.save(merged);
+    return Object.keys(merged.changes).length > 0;
+  }
+
+  /** Stops merging the released journal, until a tab of that release changes it. It stays in the storage. */
+  dismissReleased() {
+    this.#merged = this.released ?? this.#merged;
+    this.released = undefined;
+  }
+
+  /**
+   * Applies the engine's changes, and waits until they are stored or refused.
+   * @param {{ changes: Record<string, string | null>, summary?: WorkSummary | null }} saved
+   */
+  save({ changes, summary }) {
+    // A revision that was sent to a class server but never stored must not be used again after a reload.
+    this.revision = Math.max(this.revision + 1, Date.now());
+    this.summary = summary ?? this.summary;
+    for (const [name, line] of Object.entries(changes)) {
+      if (line === null) this.lines.delete(name);
+      else this.lines.set(name, { line, revision: this.revision });
+      this.#changed.add(name);
+    }
+    return this.#flush();
+  }
+
+  /** Stops listening to other tabs, and gives up the changes that are not stored. */
+  close() {
+    clearTimeout(this.#retry);
+    this.#channel.close();
+  }
+
+  #flush() {
+    this.#writing = this.#writing.then(() => this.#write());
+    return this.#writing;
+  }
+
+  async #write() {
+    if (this.revision === this.#storedRevision) return;
+    clearTimeout(this.#retry);
+    const work = { revision: this.revision, summary: this.summary, lines: new Map(this.lines) };
+    const names = this.#changed;
+    const merged = this.#merged;
+    this.#changed = new Set();
+    try {
+      const isOwner = await writeChanges(this.#key, this.#tab, { work, names, merged });
+      if (!isOwner) return this.#listener.onTaken();
+      if (this.#merged === merged) this.#merged = undefined;
+      this.#storedRevision = work.revision;
+      this.isUnsaved = false;
+      this.#listener.onSaved();
+    } catch (error) {
+      for (const name of names) this.#changed.add(name);
+      this.isUnsaved = true;
+      this.#retry = setTimeout(() => this.#flush(), RETRY_MS);
+      this.#listener.onFailed(error);
+    }
+  }
+}
+
+/**
+ * Adds copies to the stored work of a lab, and stops that lab in other tabs. Returns whether that has changed anything.
+ * @param {string} lab @param {string[]} copies
+ */
+export async function mergeWork(lab, copies) {
+  let problem = "";
+  const work = new SavedWork(lab, {
+    onSaved() {},
+    onTaken() {
+      problem = t("Another tab has changed this work in the meantime. Try again.");
+    },
+    onFailed() {
+      problem = t("The browser's storage is full or blocked.");
+    },
+  });
+  try {
+    await work.claim();
+    if (problem) throw new Error(problem);
+    const hasChanged = await work.merge(copies);
+    if (problem) throw new Error(problem);
+    return hasChanged;
+  } finally {
+    work.close();
+  }
+}

@@ -1,0 +1,124 @@
+//! The messages between a student's computer and the server. All times are those of the server.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use labkit_lab::Text;
+use serde::{Deserialize, Serialize};
+
+/// The reply to any request that fails.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct Refused {
+    pub error: String,
+}
+
+/// `POST join`
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct JoinRequest {
+    /// The name of a workshop's participant.
+    pub name: Option<String>,
+}
+
+/// The reply to `POST join`.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(untagged, rename_all_fields = "camelCase")]
+pub enum Welcome {
+    Joined { token: String, id: String, name: String, course: Text },
+    NeedsName { needs_name: bool, course: Text },
+}
+
+/// `POST pulse`
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct PulseRequest {
+    /// The lab that is open.
+    pub lab: Option<String>,
+    /// Raises or lowers the hand.
+    pub hand: Option<bool>,
+    pub vote: Option<Vote>,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct Vote {
+    pub quiz: String,
+    pub question: String,
+    pub choice: String,
+}
+
+/// The reply to `POST pulse`.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct Pulse {
+    #[cfg_attr(test, schemars(with = "String"))]
+    pub now: Timestamp,
+    pub hand: bool,
+    pub announcements: Vec<Announcement>,
+    /// The revision of each lab's records. A server of release 0.1.0 has no records.
+    pub records: Option<BTreeMap<String, String>>,
+    /// The revision of each lab's latest journal, for clients of release 0.1.0.
+    pub work: BTreeMap<String, String>,
+    pub exams: Vec<Exam>,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct Announcement {
+    pub id: u64,
+    #[cfg_attr(test, schemars(with = "String"))]
+    pub at: Timestamp,
+    pub text: String,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Exam {
+    pub lab: String,
+    pub title: Text,
+    pub state: ExamState,
+    #[cfg_attr(test, schemars(with = "String"))]
+    pub opens: Timestamp,
+    /// Includes the student's extra time.
+    #[cfg_attr(test, schemars(with = "String"))]
+    pub closes: Timestamp,
+    pub minutes: u32,
+    pub seconds_left: u32,
+    pub seconds_until_open: u32,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub enum ExamState {
+    Scheduled,
+    Open,
+    Closed,
+}
+
+/// The reply to `POST records/LAB?base=REVISION`, whose body has the records that are new since that revision. Without
+/// `base`, it has all the sender's records.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Acknowledgement {
+    /// The `base` of the next request, unless the server has no work.
+    pub revision: Option<String>,
+    /// Whether the server may lack records that were sent earlier. The sender must then send all its records.
+    pub needs_all: bool,
+    /// The key of the latest entry. If the sender lacks it, the student has continued on another computer.
+    pub latest: Option<String>,
+    /// Whether the lab is an exam, and its latest entry arrived after the end.
+    pub is_late: bool,
+}
+
+/// The reply to `PUT work/LAB`, whose body is a journal of release 0.1.0.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct JournalStored {
+    pub revision: String,
+    pub is_late: bool,
+}

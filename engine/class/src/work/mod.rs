@@ -1,0 +1,124 @@
+//! Stores a student's work in one lab. Each request reads the work from the disk, merges, and writes what is new. Only a
+//! [`Summary`] stays in memory.
+//!
+//! - `records`: the exchange with pages and terminals. `journals`: the same with those of release 0.1.0.
+//! - `summary`: what the pulse and the wall need. `outline`: the parts of a snapshot that it is made from.
+//! - `budget`: how much work can be in memory at once.
+
+mod budget;
+mod journals;
+mod outline;
+mod records;
+mod summary;
+#[cfg(test)]
+mod tests;
+
+use std::fs::{self, File};
+use std::io;
+use std::path::PathBuf;
+
+use labkit_grader::class_work::{self, ClassWork};
+use labkit_lab::{Task, Text, text};
+use labkit_work::{Changes, Work};
+
+use self::budget::Share;
+use self::summary::Revision;
+pub(crate) use self::summary::Summary;
+use crate::refusal::Refusal;
+
+/// The number of revisions that are remembered. A computer with an older one sends all its records.
+const REVISIONS_MAX: usize = 32;
+
+/// A student's work in one lab. The caller holds the student's lock, so there is one writer.
+pub(crate) struct Store<'a> {
+    pub folder: PathBuf,
+    pub lab: &'a str,
+    pub tasks: &'a [Task],
+    pub cache: &'a mut Cache,
+    /// Tells the instructor about a damaged file.
+    pub warn: &'a dyn Fn(Text),
+}
+
+/// What the server remembers about the work between requests.
+#[derive(Debug, Default)]
+pub(crate) struct Cache {
+    /// `None` if there is no work.
+    pub summary: Option<Box<Summary>>,
+    /// Revisions whose records are all on the disk, the current one last.
+    revisions: Vec<Revision>,
+    reported_damage: Vec<Text>,
+}
+
+/// Work in memory, for the time of one request.
+struct OpenWork {
+    work: Work,
+    needs_rewrite: bool,
+    _share: Option<Share>,
+}
+
+impl Store<'_> {
+    /// Fills the cache from the disk.
+    pub fn refresh(&mut self) {
+        if let Err(error) = self.open(0) {
+            let file = class_work::work_file(&self.folder, self.lab).path;
+            (self.warn)(text!(
+                "cannot read {name}: {error}",
+                name = file.display(),
+                error = Text::of_io_error(&error)
+            ));
+        }
+    }
+
+    fn open(&mut self, body_bytes: usize) -> io::Result<OpenWork> {
+        let mut bytes = body_bytes as u64;
+        for path in class_work::files(&self.folder, self.lab)? {
+            bytes += fs::metadata(path)?.len();
+        }
+        let share = Share::take(bytes);
+        let ClassWork { work, damage, needs_rewrite } = class_work::read(&self.folder, self.lab)?;
+        if damage != self.cache.reported_damage {
+            damage.iter().cloned().for_each(self.warn);
+            self.cache.reported_damage = damage;
+        }
+        if Revision::of(&work) != self.cache.revisions.last().copied() {
+            // The server has just started, or the files have been cut or replaced.
+            self.cache.revisions.clear();
+            self.cache.remember(Summary::of(&work, self.tasks).unwrap_or_else(|error| {
+                (self.warn)(error.message(Text::plain(self.folder.join(self.lab).display().to_string())));
+                None
+            }));
+        }
+        Ok(OpenWork { work, needs_rewrite, _share: share })
+    }
+
+    /// Returns once the changes survive a power failure. After an error, the cache is unchanged.
+    fn commit(&mut self, open: &OpenWork, changes: &Changes) -> Result<(), Refusal> {
+        let file = class_work::work_file(&self.folder, self.lab);
+        if changes.is_empty() {
+            // The last server may have been killed between writing these records and syncing them.
+            if file.path.exists() {
+                File::open(&file.path)?.sync_data()?;
+            }
+            return Ok(());
+        }
+        open.work.check_limits()?;
+        let summary = Summary::of(&open.work, self.tasks)?;
+        if open.needs_rewrite {
+            file.rewrite(&open.work)?;
+        } else {
+            file.store(&open.work, changes)?;
+        }
+        self.cache.remember(summary);
+        Ok(())
+    }
+}
+
+impl Cache {
+    fn remember(&mut self, summary: Option<Summary>) {
+        if self.revisions.len() == REVISIONS_MAX {
+            self.revisions.remove(0);
+        }
+        self.revisions.extend(summary.as_ref().map(|summary| summary.revision));
+        self.summary = summary.map(Box::new);
+    }
+}

@@ -1,0 +1,48 @@
+//! Exchanges records with a page or a terminal.
+
+use labkit_lab::text;
+use labkit_work::{RECORDS_MAX, Receipt, WorkError};
+
+use super::Store;
+use crate::protocol::Acknowledgement;
+use crate::refusal::Refusal;
+
+impl Store<'_> {
+    /// Merges the lines that are new since the revision `base`. Without `base`, they are all that the sender has.
+    pub fn receive_records(
+        &mut self,
+        lines: &[u8],
+        base: Option<&str>,
+        receipt: Receipt,
+    ) -> Result<Acknowledgement, Refusal> {
+        if lines.iter().filter(|byte| **byte == b'\n').count() > RECORDS_MAX {
+            return Err(WorkError::TooLarge.into());
+        }
+        let mut open = self.open(lines.len())?;
+        let is_known = |base: &str| self.cache.revisions.iter().rev().any(|known| known.to_string() == base);
+        let has_base = base.is_none_or(is_known);
+        let merged = open.work.receive(lines, receipt)?;
+        self.commit(&open, &merged.changes)?;
+
+        let needs_all = base.is_some() && (!has_base || merged.orphans > 0);
+        let lost = merged.damaged + merged.orphans;
+        if lost > 0 && !needs_all {
+            return Err(Refusal::invalid(text!(
+                "Part of the work is damaged (unreadable records: {lost}). The class server has stored the rest."
+            )));
+        }
+        let summary = self.cache.summary.as_ref();
+        Ok(Acknowledgement {
+            revision: summary.map(|summary| summary.revision.to_string()),
+            needs_all,
+            latest: open.work.latest().and_then(|latest| open.work.key_of(latest.entry)),
+            is_late: summary.is_some_and(|summary| summary.is_late(receipt.due)),
+        })
+    }
+
+    /// Returns all lines.
+    pub fn records(&mut self) -> Result<String, Refusal> {
+        let open = self.open(0)?;
+        Ok(open.work.lines_without_receipts().to_text())
+    }
+}

@@ -1,0 +1,138 @@
+//! What the pulse and the wall need to know about a student's work. Its size does not depend on that of the work.
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use jiff::Timestamp;
+use labkit_grader::class_work::JOURNAL_COMPUTER;
+use labkit_lab::Task;
+use labkit_work::{Cause, EntryId, Journal, Receipt, Work, WorkError};
+use ring::digest::{Context, SHA256};
+
+use super::outline::{Effort, Outline, points_of_checks};
+
+/// Maximum number of wrong answers that the wall gets from one student, and of their characters.
+const WRONG_ANSWERS_MAX: usize = 50;
+const ANSWER_LENGTH_MAX: usize = 120;
+
+#[derive(Debug)]
+pub(crate) struct Summary {
+    pub revision: Revision,
+    /// The revision for clients of release 0.1.0.
+    pub journal_revision: String,
+    /// The receipt of the latest entry.
+    pub receipt: Receipt,
+    /// The most points that the student's computers have claimed.
+    pub points: u32,
+    pub attempts: usize,
+    /// The index of the current task, and that of its first check that does not pass.
+    pub task: usize,
+    pub open_check: Option<usize>,
+    /// Whether each task that has ended was done.
+    pub done: Vec<bool>,
+    /// When the student last began an attempt or a task, or passed a check for the first time in the attempt.
+    pub progressed: Timestamp,
+    pub hints: u32,
+    /// Pairs of a question and an answer.
+    pub wrong_answers: Vec<(String, String)>,
+}
+
+/// A digest of all versions and files.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Revision(u64);
+
+impl Summary {
+    /// Returns `None` for work without entries.
+    pub fn of(work: &Work, tasks: &[Task]) -> Result<Option<Summary>, WorkError> {
+        let Some((latest, revision)) = work.latest().zip(Revision::of(work)) else { return Ok(None) };
+        let Journal::<Outline> { header, snapshot, .. } = work.journal(latest)?;
+        // A journal that the instructor has copied into the folder has no receipt.
+        let receipt = work.receipt(latest.entry).unwrap_or(Receipt { received: header.at, due: None });
+        let progress = work.receipt(last_progress(work, latest.entry, tasks)?).unwrap_or(receipt);
+        let done: Vec<bool> = snapshot.ends.iter().flatten().take(tasks.len()).map(|end| end.done).collect();
+        let task = snapshot.task().min(tasks.len().saturating_sub(1));
+        let open_task = if done.len() <= task { tasks.get(task) } else { None };
+        let open_check = open_task
+            .and_then(|task| task.checks.iter().position(|check| !snapshot.passed.contains(&check.id)));
+        Ok(Some(Summary {
+            revision,
+            journal_revision: snapshot.revision(&work.files_of(JOURNAL_COMPUTER)),
+            receipt,
+            points: points_reached(work, tasks)?,
+            attempts: work.history().len(),
+            task,
+            open_check,
+            done,
+            progressed: progress.received,
+            hints: snapshot.effort.hints.values().copied().fold(0, u32::saturating_add),
+            wrong_answers: wrong_answers(&snapshot.effort),
+        }))
+    }
+
+    /// Whether the latest entry arrived after an exam, even with today's end. Extra time may have been given since.
+    pub fn is_late(&self, due: Option<Timestamp>) -> bool {
+        self.receipt.is_after_exam() && due.is_none_or(|due| self.receipt.received > due)
+    }
+}
+
+impl Revision {
+    /// Returns `None` for work without entries.
+    pub fn of(work: &Work) -> Option<Revision> {
+        work.entries().next()?;
+        let mut digest = Context::new(&SHA256);
+        for version in work.entries().filter_map(|(id, _)| work.last_version(id)) {
+            digest.update(version.entry.to_string().as_bytes());
+            digest.update(&version.at_ms.to_be_bytes());
+        }
+        digest.update(&serde_json::to_vec(&work.files()).expect("files are plain data"));
+        let start = *digest.finish().as_ref().first_chunk().expect("SHA-256 has 32 bytes");
+        Some(Revision(u64::from_be_bytes(start)))
+    }
+}
+
+impl fmt::Display for Revision {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{:016x}", self.0)
+    }
+}
+
+/// A journal claims only the points of the tasks that have ended, so those of its current task are added here.
+fn points_reached(work: &Work, tasks: &[Task]) -> Result<u32, WorkError> {
+    let mut most = work.points_reached();
+    for (_, entry) in work.entries().filter(|(_, entry)| entry.cause == Cause::Import) {
+        let task = tasks.get(entry.tasks.saturating_sub(1));
+        let unfinished = points_of_checks(task, &entry.moment.passed_checks()?);
+        most = most.max(entry.moment.points.saturating_add(unfinished));
+    }
+    Ok(most)
+}
+
+/// Finds the last entry with progress on the way to `latest`. A check that fails and passes again is no progress.
+fn last_progress(work: &Work, latest: EntryId, tasks: &[Task]) -> Result<EntryId, WorkError> {
+    let path: Vec<_> = work.ancestry(latest).collect();
+    let mut last = latest;
+    let mut furthest = None;
+    let mut passed = BTreeSet::new();
+    for (id, entry) in path.into_iter().rev() {
+        let position = Some((entry.tasks, entry.moment.points));
+        if position > furthest || matches!(entry.cause, Cause::ResetTask(_) | Cause::Restore) {
+            furthest = position;
+            last = id;
+        }
+        let passing = entry.moment.passed_checks()?;
+        for check in tasks.iter().flat_map(|task| &task.checks) {
+            if passing.contains(&check.id) && passed.insert(&check.id) {
+                last = id;
+            }
+        }
+    }
+    Ok(last)
+}
+
+fn wrong_answers(effort: &Effort) -> Vec<(String, String)> {
+    let shorten = |text: &str| text.chars().take(ANSWER_LENGTH_MAX).collect::<String>();
+    let pairs = effort.tries.iter().flat_map(|(question, tries)| {
+        tries.wrong.iter().map(move |answer| (shorten(question), shorten(answer)))
+    });
+    pairs.take(WRONG_ANSWERS_MAX).collect()
+}

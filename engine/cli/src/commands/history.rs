@@ -1,0 +1,66 @@
+//! What `labkit history`, `undo` and `redo` do if their lab does not run.
+
+use labkit_lab::{shell_quoted, text};
+use labkit_live::arguments::LabSelector;
+use labkit_live::commands::LabCommand;
+use labkit_live::protocol::replies::HistoryView;
+use labkit_live::{Failure, Screen};
+
+use crate::arguments::Global;
+use crate::course;
+use crate::saved::SavedWork;
+use crate::saved::student::Student;
+use crate::saved::summary::Summary;
+use crate::state::{LAB_VARIABLE, State};
+use crate::terminal::variable;
+use crate::unfinished::{describe_end, ended};
+
+/// Returns `None` unless the selected lab has ended.
+pub fn of_ended_lab(
+    screen: &Screen,
+    global: &Global,
+    selector: &LabSelector,
+) -> Result<Option<HistoryView>, Failure> {
+    let state = State::open()?;
+    let Some((last, latest)) = select_ended(&state, selector) else { return Ok(None) };
+    let name = &last.lab;
+    let next = text!("run this command in the folder of your course");
+    let found = course::find(global, &latest.lab_argument).map_err(|failure| failure.next(next.clone()))?;
+    let owner = found.owner();
+    let Some(saved) = owner.saved_work(&SavedWork::all(&state), name, &Student::of(&owner.course, None))
+    else {
+        return Err(Failure::usage(text!("you have no saved work in {name}")).next(next));
+    };
+    let loaded = saved.read()?;
+    loaded.warnings.iter().for_each(|warning| screen.warn(warning));
+    if !screen.json
+        && let Some(latest) = loaded.latest()
+    {
+        screen.print_prose(describe_end(name, &latest));
+        screen.print("");
+    }
+    Ok(Some(HistoryView::of(&loaded.work, &found.folder.lab)))
+}
+
+/// Fails with the way to continue if a command would move in the history of a lab that has ended.
+pub fn require_running(command: &LabCommand) -> Result<(), Failure> {
+    let selector = match command {
+        LabCommand::Undo(selector) | LabCommand::Redo(selector) => selector,
+        LabCommand::History(arguments) if arguments.entry.is_some() => &arguments.selector,
+        _ => return Ok(()),
+    };
+    let Some((saved, latest)) = select_ended(&State::open()?, selector) else { return Ok(()) };
+    let word = shell_quoted(&latest.lab_argument);
+    Err(Failure::usage(text!("the lab {wanted} is not running", wanted = saved.lab))
+        .next(text!("run labkit shell {word} to continue it, and then this command again")))
+}
+
+/// Selects the named lab, else the lab of this terminal, else the one that has ended last if none is running.
+fn select_ended(state: &State, selector: &LabSelector) -> Option<(SavedWork, Summary)> {
+    let wanted = selector.name.clone().or_else(|| variable(LAB_VARIABLE));
+    let is_wanted = |name: &str| wanted.as_deref().is_none_or(|wanted| wanted == name);
+    if state.running().iter().any(|lab| is_wanted(&lab.name)) {
+        return None;
+    }
+    ended(state).into_iter().find(|(saved, _)| is_wanted(&saved.lab))
+}

@@ -1,0 +1,81 @@
+//! `labkit join --keep-local` and `--keep-server`: merge the server's work, and choose where the lab continues. The other
+//! version stays in the history.
+
+use labkit_lab::text;
+use labkit_live::protocol::requests;
+use labkit_live::{Failure, Screen};
+use labkit_work::{Cause, Journal, Version, Work, WorkError};
+
+use super::{exam_folder, folder, in_folder};
+use crate::arguments::Global;
+use crate::control::ask;
+use crate::files::{cannot_write, write_atomically};
+use crate::joined::Membership;
+use crate::joined::work::LabWork;
+use crate::saved::student::Continues;
+use crate::saved::{Loaded, SavedWork};
+use crate::state::{LabState, State};
+use crate::{course, real_time};
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum Side {
+    Local,
+    Server,
+}
+
+pub fn run(
+    screen: &Screen,
+    global: &Global,
+    class: &Membership,
+    lab: &str,
+    side: Side,
+) -> Result<(), Failure> {
+    let pulse = class.server.pulse(None, None)?;
+    pulse.revisions()?;
+    let is_exam = pulse.exam(lab).is_some();
+    let folder = if is_exam { exam_folder(class, lab) } else { folder(class).to_owned() };
+    let found = course::find(&in_folder(global, &folder), lab)?;
+    let state = State::open()?;
+    let saved = found.owner().open(screen, &state, &found.folder, &class.student(), Continues::Any)?;
+    let mut loaded = saved.migrate()?;
+    let fetched = LabWork { class, is_exam, saved: saved.clone() }.fetch()?;
+    let chosen = if side == Side::Local { loaded.work.latest() } else { fetched.latest() };
+    let chosen = chosen
+        .ok_or_else(|| Failure::usage(text!("there is no saved work to resume for {name}", name = lab)))?;
+    loaded.work.merge(&fetched).map_err(|error| saved.failure(&error))?;
+    let place = state.lab(&saved.lab);
+    if place.is_running() && place.saved_work()?.name == saved.name {
+        return restore(screen, &place, &saved, &loaded.work, chosen);
+    }
+    return_to(&mut loaded, chosen).map_err(|error| saved.failure(&error))?;
+    loaded.set_end(None);
+    saved.store(&loaded.work)
+}
+
+/// Moves a running lab. The work is passed in a file, because it can exceed the size of a request.
+fn restore(
+    screen: &Screen,
+    place: &LabState,
+    saved: &SavedWork,
+    work: &Work,
+    version: Version,
+) -> Result<(), Failure> {
+    let export = work.export(version, None).map_err(|error| saved.failure(&error))?;
+    let file = saved.file("merged");
+    write_atomically(&file, export.as_bytes(), 0o600).map_err(|error| cannot_write(&file, &error))?;
+    let restored = ask(screen, place, requests::Restore { file: file.display().to_string() });
+    let _ = std::fs::remove_file(file);
+    restored.map(drop)
+}
+
+/// Moves a lab that does not run.
+fn return_to(loaded: &mut Loaded, version: Version) -> Result<(), WorkError> {
+    let Some(latest) = loaded.latest().filter(|latest| latest.version.entry != version.entry) else {
+        return Ok(());
+    };
+    let mut journal: Journal = loaded.work.journal(version)?;
+    journal.header.at = real_time::date();
+    journal.header.lab_argument = latest.lab_argument;
+    let mut cursor = loaded.work.open(&loaded.computer)?;
+    loaded.work.record_return(&mut cursor, version.entry, &journal, Cause::Restore).map(drop)
+}

@@ -1,0 +1,311 @@
+//! Tests `labkit grade` with work that has a history. In each lab of the sample course, the key `a` earns 9 points and the
+//! key `b` earns 1.
+
+use std::fs;
+
+use labkit_work::{Cause, Cursor, HomeFiles, Journal, JournalHeader, Receipt, Work};
+use serde_json::{Value, json};
+
+use crate::home::{CommandOutput, Home};
+
+const ON_TIME: &str = "2020-03-01T10:00:00Z";
+const LATE: &str = "2020-03-01T12:10:00Z";
+const EXAM_END: &str = "2020-03-01T12:00:00Z";
+const GRADE_CLASS: &str = "grade --all fall --out out --resume";
+
+/// A student's work on their computer, and its copy on the class server.
+struct Student {
+    work: Work,
+    cursor: Cursor,
+    received: Work,
+    snapshot: Value,
+}
+
+impl Student {
+    fn new(lab: &str) -> Student {
+        let work = Work::new(lab);
+        let mut snapshot = json!({
+            "lab": lab, "digest": 0, "seed": 1, "chance": 7_000_000, "atMs": 900, "tasks": [0], "ends": [null],
+            "steps": [], "answers": {}, "done": {}, "failed": [], "hints": [], "faults": 0,
+        });
+        if lab == "quiz" {
+            snapshot["exam"] = json!({"attempt": 1, "started": ON_TIME, "minutes": 120});
+        }
+        Student { cursor: work.open("laptop").unwrap(), received: work.clone(), work, snapshot }
+    }
+
+    fn put(&mut self, key: &str, claimed: u32, time: &str) -> &mut Student {
+        let steps = self.snapshot["steps"].as_array_mut().unwrap();
+        steps
+            .push(json!({"atMs": 100 * steps.len(), "task": 0, "step": {"etcdctl": format!("put {key} 1")}}));
+        self.save(Cause::Command(key.to_owned()), claimed, time)
+    }
+
+    fn answer(&mut self, text: &str, claimed: u32, time: &str) -> &mut Student {
+        self.snapshot["answers"]["why"] = text.into();
+        self.save(Cause::Command(text.to_owned()), claimed, time)
+    }
+
+    fn reset(&mut self, time: &str) -> &mut Student {
+        let chance = self.snapshot["chance"].as_u64().unwrap() + 1;
+        self.snapshot = Student::new(self.work.lab()).snapshot;
+        self.snapshot["chance"] = chance.into();
+        self.save(Cause::Reset, 0, time)
+    }
+
+    fn save(&mut self, cause: Cause, claimed: u32, time: &str) -> &mut Student {
+        let journal = Journal {
+            header: JournalHeader::default(),
+            snapshot: &self.snapshot,
+            files: HomeFiles::default(),
+        };
+        let changes = self.work.record(&mut self.cursor, &journal, cause, claimed).unwrap();
+        let due = self.snapshot.get("exam").map(|_| EXAM_END.parse().unwrap());
+        let receipt = Receipt { received: time.parse().unwrap(), due };
+        self.received.receive(changes.to_text().as_bytes(), receipt).unwrap();
+        self
+    }
+
+    fn send(&self, home: &Home, id: &str) {
+        enroll(home, id, 0);
+        home.write(
+            &format!("fall/work/{id}/{}.work.jsonl", self.work.lab()),
+            self.received.lines().to_text(),
+        );
+    }
+
+    fn export(&self) -> String {
+        self.work.export(self.work.latest().unwrap(), None).unwrap()
+    }
+}
+
+fn class() -> Home {
+    let home = Home::with_samples("0.1.0-f5be279c/class");
+    home.write("fall/class.json", json!({"exams": {"quiz": {"closes": EXAM_END}}}).to_string());
+    fs::create_dir(home.path().join("nothing")).unwrap();
+    write_policy(&home, 50, "");
+    home
+}
+
+fn enroll(home: &Home, id: &str, extra_minutes: u32) {
+    let enrollment = json!({"student": {"id": id, "name": id, "number": id, "enrollment": "listed"}, "extraMinutes": extra_minutes});
+    home.write(&format!("fall/work/{id}/student.json"), enrollment.to_string());
+}
+
+fn write_policy(home: &Home, penalty_percent: u32, overrides: &str) {
+    let policy = format!(
+        "apiVersion: labkit.dev/v1alpha1\nkind: GradingPolicy\ntimeZone: UTC\nlate: {{percentPerDay: {penalty_percent}}}\n\
+         labs: {{keys: {{due: 2020-03-01 12:00}}, essay: {{due: 2020-03-01 12:00}}}}\noverrides: [{overrides}]\n"
+    );
+    home.write("fall/grading.yaml", policy);
+}
+
+fn run(home: &Home, command: &str) -> CommandOutput {
+    home.run_with("COLUMNS", "200", &command.split(' ').collect::<Vec<_>>())
+}
+
+fn grade_uploads(folder: &str) -> String {
+    format!("grade --all {folder} --roster roster.csv --policy fall/grading.yaml --out out --resume")
+}
+
+/// Returns the row of the student 1001, from the score on.
+fn grade_row(home: &Home) -> String {
+    let gradebook = home.read("out/gradebook.csv");
+    let row = gradebook.lines().find(|row| row.starts_with("1001,")).unwrap();
+    row.splitn(5, ',').last().unwrap().to_owned()
+}
+
+/// Runs a command, and checks the score of the student 1001.
+#[track_caller]
+fn check(home: &Home, command: &str, score: &str) -> CommandOutput {
+    let output = run(home, command).exits_with(0);
+    assert_eq!(grade_row(home).split(',').next(), Some(score), "{output:?}");
+    output
+}
+
+/// Returns the command with this flag from the list to review.
+#[track_caller]
+fn listed(output: &CommandOutput, flag: &str) -> String {
+    let mut commands = output.out.lines().filter_map(|line| line.trim().strip_prefix("labkit "));
+    commands.find(|command| command.contains(flag)).unwrap_or_else(|| panic!("{output:?}")).to_owned()
+}
+
+#[test]
+fn a_changed_policy_chooses_again() {
+    let home = class();
+    Student::new("keys").put("a", 9, ON_TIME).put("b", 10, LATE).reset(LATE).send(&home, "1001");
+    check(&home, GRADE_CLASS, "9").out_has(&["9/10 counts, but a version with 10/10 arrived late"]);
+    assert!(!check(&home, GRADE_CLASS, "9").err.contains("[1/1]"), "nothing has changed");
+    write_policy(&home, 5, "");
+    check(&home, GRADE_CLASS, "9.5");
+    check(&home, GRADE_CLASS, "9.5");
+    write_policy(&home, 50, "");
+    check(&home, &grade_uploads("nothing"), "9");
+    write_policy(&home, 50, "{student: 1001, lab: keys, due: 2020-03-02}");
+    check(&home, GRADE_CLASS, "10");
+}
+
+#[test]
+fn late_practice_does_not_make_finished_work_late() {
+    let home = class();
+    write_policy(&home, 0, "");
+    Student::new("keys").put("a", 9, ON_TIME).reset(LATE).put("a", 9, LATE).send(&home, "1001");
+    check(&home, GRADE_CLASS, "9");
+    assert_eq!(grade_row(&home), "9,90,");
+}
+
+#[test]
+fn accepted_work_counts_in_every_gradebook_until_it_is_withdrawn() {
+    let home = class();
+    Student::new("keys").put("a", 9, ON_TIME).put("b", 10, LATE).send(&home, "1001");
+    let accept = listed(&check(&home, GRADE_CLASS, "9"), "--accept");
+    assert!(home.read("out/report.html").contains(&accept));
+    for mistake in ["--accept keys/1001@1234", "--accept keys/1001", "--withdraw keys/1001"] {
+        run(&home, &format!("{accept} {mistake}")).exits_with(2);
+    }
+    check(&home, GRADE_CLASS, "9");
+    check(&home, &accept, "10");
+    check(&home, &accept, "10");
+    check(&home, &grade_uploads("nothing"), "10");
+    fs::remove_dir_all(home.path().join("out")).unwrap();
+    let withdraw = listed(&check(&home, GRADE_CLASS, "10"), "--withdraw");
+    check(&home, &withdraw, "9");
+}
+
+#[test]
+fn work_after_an_exam_counts_only_if_it_is_accepted_or_the_time_is_extended() {
+    let home = class();
+    Student::new("quiz").put("a", 0, LATE).send(&home, "1001");
+    let first =
+        check(&home, GRADE_CLASS, "").out_has(&["no work counts, but a version with 9/10 arrived after"]);
+    let accepted = check(&home, &listed(&first, "--accept"), "9");
+    check(&home, &listed(&accepted, "--withdraw"), "");
+    enroll(&home, "1001", 15);
+    check(&home, GRADE_CLASS, "9");
+    enroll(&home, "1001", 5);
+    check(&home, GRADE_CLASS, "");
+    write_policy(&home, 50, "{student: 1001, lab: quiz, due: 2020-03-01 12:10}");
+    check(&home, GRADE_CLASS, "9");
+}
+
+#[test]
+fn work_before_a_reset_in_an_exam_can_be_accepted_from_an_export() {
+    let home = class();
+    let export = Student::new("quiz").put("a", 0, ON_TIME).reset(ON_TIME).put("b", 0, ON_TIME).export();
+    home.write("uploads/1001/quiz.labkit.json", export);
+    check(&home, &grade_uploads("uploads"), "1").out_has(&["9/10 was replaced during the exam"]);
+    let accept = listed(&check(&home, &grade_uploads("nothing"), "1"), "--accept");
+    check(&home, &accept, "9");
+    check(&home, &grade_uploads("uploads"), "9");
+}
+
+#[test]
+fn an_export_earns_its_best_version_whatever_its_receipts_say() {
+    let home = class();
+    let mut student = Student::new("keys");
+    let mut export: Value =
+        serde_json::from_str(&student.put("a", 9, ON_TIME).reset(ON_TIME).export()).unwrap();
+    export["history"] = student.received.lines().to_text().into();
+    home.write("uploads/keys/1001_LATE_7_8_keys.labkit.json", export.to_string());
+    home.write("roster.csv", "id,name\n1001,1001\n");
+    check(&home, &grade_uploads("uploads"), "4.5");
+    let report = home.json(&["run", "keys", "--submission", "uploads/keys/1001_LATE_7_8_keys.labkit.json"]);
+    assert_eq!(report["points"], 9);
+}
+
+#[test]
+fn receipts_do_not_count_outside_the_folder_of_a_class() {
+    let home = class();
+    let records = Student::new("keys").put("a", 9, LATE).received.lines().to_text();
+    home.write("uploads/1001/keys.work.jsonl", records);
+    check(&home, &grade_uploads("uploads"), "9").err_has(&["without a time"]);
+}
+
+#[test]
+fn the_folder_of_a_class_is_not_mistaken_for_a_download() {
+    let home = class();
+    enroll(&home, "1001", 0);
+    run(&home, "grade keys fall").exits_with(2).err_has(&["labkit grade --all fall"]);
+}
+
+#[test]
+fn a_separate_file_counts_until_the_work_in_the_class_is_better() {
+    let home = class();
+    let mut student = Student::new("keys");
+    student.put("b", 1, LATE).send(&home, "1001");
+    check(&home, GRADE_CLASS, "0.5");
+    home.write("uploads/1001/keys.labkit.json", Student::new("keys").put("a", 9, ON_TIME).export());
+    check(&home, &grade_uploads("uploads"), "9");
+    check(&home, GRADE_CLASS, "9").out_has(&["a separately submitted file counts"]);
+    check(&home, GRADE_CLASS, "9");
+    student.put("a", 10, LATE).send(&home, "1001");
+    let accepted = check(&home, &listed(&check(&home, GRADE_CLASS, "9"), "--accept"), "10");
+    check(&home, &listed(&accepted, "--withdraw"), "9");
+    fs::remove_file(home.path().join("out/keys/.uploads/1001.zip")).unwrap();
+    check(&home, GRADE_CLASS, "5");
+}
+
+#[test]
+fn written_answers_and_their_marks_survive_the_choice() {
+    let home = class();
+    let mut student = Student::new("essay");
+    student.answer("quorum", 0, ON_TIME).reset(ON_TIME).put("a", 9, ON_TIME).send(&home, "1001");
+    check(&home, GRADE_CLASS, "");
+    let sheet = "out/written-answers.csv";
+    home.write(sheet, home.read(sheet).replace("quorum,,", "quorum,4,"));
+    student.answer("majority", 9, LATE).send(&home, "1001");
+    let marked = check(&home, GRADE_CLASS, "13").out_has(&["has a newer written"]);
+    let accepted = check(&home, &listed(&marked, "--accept"), "");
+    assert!(home.read(sheet).contains("majority") && !home.read(sheet).contains("quorum"));
+    check(&home, &listed(&accepted, "--withdraw"), "13");
+}
+
+#[test]
+fn a_replay_that_differs_from_the_live_run_is_listed() {
+    let home = class();
+    let mut student = Student::new("keys");
+    let step = json!({"etcdctl": "put a 1 --lease 1234"});
+    student.snapshot["steps"] = json!([{"atMs": 0, "task": 0, "step": step, "outcome": "accepted"}]);
+    student.put("b", 10, ON_TIME).send(&home, "1001");
+    check(&home, GRADE_CLASS, "1").out_has(&["showed 10/10, but the replay earns 1/10", "--lease"]);
+    assert!(grade_row(&home).ends_with("the replay differs from the live run"));
+}
+
+#[test]
+fn a_copy_of_an_earlier_attempt_is_found() {
+    let home = class();
+    let mut student = Student::new("keys");
+    student.put("b", 1, ON_TIME).send(&home, "1002");
+    student.reset(ON_TIME).put("a", 9, ON_TIME).send(&home, "1001");
+    check(&home, GRADE_CLASS, "9").out_has(&["the same random seed, 7000000"]);
+}
+
+#[test]
+fn a_team_earns_the_best_work_of_its_members() {
+    let home = class();
+    home.write("roster.csv", "id,name,team\n1001,1001,red\n1002,1002,red\n1003,1003,red\n");
+    home.write(
+        "fall/grading.yaml",
+        home.read("fall/grading.yaml").replace("keys: {", "keys: {teams: true, "),
+    );
+    Student::new("keys").put("b", 1, ON_TIME).send(&home, "1001");
+    Student::new("keys").put("a", 9, ON_TIME).send(&home, "1002");
+    Student::new("keys").put("c", 0, LATE).send(&home, "1003");
+    check(&home, &format!("{GRADE_CLASS} --roster roster.csv"), "9");
+}
+
+#[test]
+fn a_damaged_file_in_a_class_is_no_zero_and_lowers_no_grade() {
+    let home = class();
+    Student::new("keys").put("b", 1, ON_TIME).put("a", 10, ON_TIME).send(&home, "1001");
+    check(&home, GRADE_CLASS, "10");
+    let file = "fall/work/1001/keys.work.jsonl";
+    home.write(file, home.read(file).replace("put a", "put ?"));
+    run(&home, GRADE_CLASS).exits_with(1).err_has(&["keys: 1001 (unreadable file)"]);
+    run(&home, &grade_uploads("nothing")).exits_with(1);
+    assert!(grade_row(&home).starts_with("10,"));
+    home.write(file, "damaged\n");
+    fs::remove_dir_all(home.path().join("out")).unwrap();
+    run(&home, GRADE_CLASS).exits_with(1);
+    assert_eq!(grade_row(&home), ",,keys: not graded yet");
+}

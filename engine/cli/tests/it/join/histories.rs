@@ -1,0 +1,138 @@
+//! Tests that histories are merged between a student's computers and the server, and with nothing else.
+
+use std::fs;
+
+use serde_json::json;
+
+use super::{Server, course, grade, join, start};
+use crate::class::folder_contents;
+use crate::home::{CommandOutput, DATA, Home};
+
+/// Continues the lab, and runs a line in its shell.
+#[track_caller]
+fn shell(home: &Home, line: &str) -> CommandOutput {
+    home.run(&["shell", "note", "--course", "small", "-c", line]).exits_with(0)
+}
+
+#[track_caller]
+fn value(home: &Home) -> String {
+    shell(home, "labkit etcdctl get a --print-value-only").out.trim().to_owned()
+}
+
+/// Returns the path of the only student's work on the server.
+fn server_file(instructor: &Home) -> String {
+    let files = folder_contents(&instructor.path().join("class"));
+    files.into_keys().find(|path| path.ends_with("note.work.jsonl")).unwrap()
+}
+
+#[test]
+fn a_second_computer_continues_the_latest_work_and_can_undo_it() {
+    let instructor = course();
+    let server = Server::start(&instructor, "127.0.0.1:0");
+    let laptop = Home::new();
+    let desktop = Home::new();
+    desktop.run(&["join", &join(&laptop, &server, "Kim")]).exits_with(0);
+    shell(&laptop, "labkit etcdctl put a first; labkit etcdctl put a second; labkit stop");
+    assert_eq!(value(&desktop), "second");
+    shell(&desktop, "labkit undo && labkit join");
+    assert_eq!(value(&laptop), "first");
+
+    // A running lab stays where it is until the student asks.
+    shell(&laptop, "labkit etcdctl put a laptop; labkit stop");
+    desktop.run(&["join"]).out_has(&["--keep-server note"]);
+    assert_eq!(value(&desktop), "first");
+    assert_eq!(desktop.json(&["join", "--keep-server", "note"])["work"]["note"], "saved");
+    assert_eq!(value(&desktop), "laptop");
+
+    shell(&desktop, "labkit etcdctl put a b; labkit stop");
+    assert_eq!(laptop.json(&["join", "--keep-local", "note"])["work"]["note"], "saved");
+    assert_eq!(value(&desktop), "laptop");
+    assert!(grade(&instructor, "Kim", &[]) >= 2.0, "the version that was not chosen still counts");
+}
+
+#[test]
+fn the_server_and_the_computer_repair_each_other() {
+    let instructor = course();
+    let server = Server::start(&instructor, "127.0.0.1:0");
+    let address = server.get("address");
+    let laptop = Home::new();
+    join(&laptop, &server, "Kim");
+    laptop.run(&["shell", "./small/labs/note", "-c", "labkit etcdctl put a old; labkit stop"]).exits_with(0);
+    let file = server_file(&instructor);
+    let backup = instructor.read(&file);
+    assert!(!backup.contains("small/labs"), "a local path was sent");
+    assert!(!backup.contains(&laptop.read(&format!("{DATA}/journals/note/secret.json"))));
+    shell(&laptop, "labkit etcdctl put a new; labkit stop");
+
+    drop(server);
+    instructor.write(&file, backup);
+    let _server = Server::start(&instructor, &address);
+    assert_eq!(laptop.json(&["join"])["work"]["note"], "saved");
+    for name in ["work.jsonl", "work-copy.jsonl"] {
+        fs::remove_file(laptop.path().join(DATA).join("journals/note").join(name)).unwrap();
+    }
+    assert_eq!(value(&laptop), "new");
+}
+
+#[test]
+fn students_who_share_a_computer_have_their_own_histories() {
+    let instructor = course();
+    let server = Server::start(&instructor, "127.0.0.1:0");
+    let home = Home::new();
+    let first_link = join(&home, &server, "Kim");
+    shell(&home, "labkit etcdctl put a b; labkit check; true");
+
+    // The first student has neither stopped the lab nor left the class.
+    home.run(&["join", &server.get("join"), "--name", "Lee"]).exits_with(0).err_has(&["stopped note"]);
+    assert_eq!(home.json(&["--course", "small"])["labs"][0]["points"], json!(null));
+    assert_eq!(value(&home), "");
+    shell(&home, "labkit etcdctl put a lee; labkit stop; labkit join --leave");
+    assert_eq!(value(&home), "", "a visitor continues nobody's work");
+    shell(&home, "labkit etcdctl put a visitor; labkit stop");
+
+    home.run(&["join", &first_link]).exits_with(0).err_has(&["without a student ID"]);
+    assert_eq!(value(&home), "b");
+    assert!(grade(&instructor, "Kim", &[]) >= 2.0);
+    assert!(grade(&instructor, "Lee", &[]) < 1.0);
+}
+
+#[test]
+fn work_from_before_joining_under_another_id_is_sent_only_on_request() {
+    let instructor = course();
+    let server = Server::start(&instructor, "127.0.0.1:0");
+    let home = Home::new();
+    let course = instructor.path().to_str().unwrap();
+    let line = "labkit etcdctl put a b; labkit stop";
+    home.run(&["shell", "note", "--course", course, "--student", "1001", "-c", line]).exits_with(0);
+    join(&home, &server, "Kim");
+    assert_eq!(home.json(&["join"])["work"], json!({}));
+    home.run(&["join"]).err_has(&["work of 1001", "labkit restore", "journals/note/work.jsonl"]);
+    start(&home);
+    home.run(&["restore", &format!("{DATA}/journals/note/work.jsonl")]).exits_with(0);
+    assert_eq!(home.run(&["join"]).out_has(&["note: saved"]).err, "");
+    assert!(grade(&instructor, "Kim", &[]) >= 2.0);
+}
+
+#[test]
+fn an_exam_begins_without_the_practice_in_its_lab() {
+    let instructor = course();
+    let server = Server::start(&instructor, "127.0.0.1:0");
+    let address = server.get("address");
+    let home = Home::new();
+    join(&home, &server, "Kim");
+    shell(&home, "labkit etcdctl put a b; labkit stop");
+
+    drop(server);
+    let course = instructor.read("course.yaml").replace("note, {lab: secret", "secret, {lab: note");
+    let changed = instructor.write("course.yaml", course).metadata().unwrap().modified().unwrap();
+    let server = Server::start(&instructor, &address);
+    let opens = jiff::Timestamp::try_from(changed).unwrap();
+    let closes = opens + jiff::SignedDuration::from_hours(2);
+    server.order("exam", &json!({"lab": "note", "opens": opens, "closes": closes}));
+    assert_eq!(home.json(&["join", "--exam", "note"])["task"], 1);
+    home.run(&["etcdctl", "put", "a", "exam"]).exits_with(0);
+    assert_eq!(home.json(&["history"])["attempts"].as_array().unwrap().len(), 1);
+    home.run(&["stop"]).exits_with(0);
+    assert_eq!(home.json(&["join"])["work"]["note"], "saved");
+    assert_eq!(value(&home), "b");
+}

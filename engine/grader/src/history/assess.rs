@@ -1,0 +1,227 @@
+//! Replays the versions that [`choose`] asks for, and describes its decision. The caller runs the replays.
+
+use std::collections::BTreeMap;
+
+use labkit_lab::report::{
+    FailedReplay, Source, UnconfirmedClaim, UncountedReason, UncountedWork, WorkChoice,
+};
+use labkit_lab::{Divergence, Outcome, Text, text};
+use labkit_work::{Candidate, Choice, Confirmed, Decision, Policy, Replay, Version, choose};
+
+use super::{History, Terms, written};
+use crate::class::{SeparateUpload, StudentSubmission};
+use crate::pool::GradeResult;
+
+/// A worker's response to a submission.
+pub enum Response {
+    Result(GradeResult),
+    /// The submission has several versions, and none was requested.
+    History(Box<History>),
+}
+
+/// The result that counts for a student.
+#[derive(Debug)]
+pub struct Assessment {
+    pub result: GradeResult,
+    /// With the time of the work that counts.
+    pub source: Option<Source>,
+    /// `None` if the submission has no history, or if its grade is pending.
+    pub choice: Option<WorkChoice>,
+    /// The failure of other work, which might earn more.
+    pub failed_replay: Option<FailedReplay>,
+    /// That of the version whose claim was not confirmed.
+    pub divergence: Option<Divergence>,
+    pub warnings: Vec<Text>,
+    /// The share of its points that the result keeps.
+    share: f64,
+    /// The version that counts, if it has a penalty. It is listed if a separate file with fewer points displaces it.
+    penalized: Option<UncountedWork>,
+}
+
+/// Grades a submission, or one of its versions. An error stops grading.
+type Grade<'a, E> = dyn FnMut(&StudentSubmission, Option<Version>) -> Result<Response, E> + 'a;
+
+/// The versions that were replayed.
+type Replayed = BTreeMap<Version, (Candidate, GradeResult)>;
+
+/// Grades the work that counts for a student.
+pub fn assess<E>(submitted: &StudentSubmission, grade: &mut Grade<'_, E>) -> Result<Assessment, E> {
+    let mut assessment = match grade(submitted, None)? {
+        Response::Result(result) => Assessment::of(submitted, result),
+        Response::History(history) => assess_history(submitted, &history, grade)?,
+    };
+    if let Some(upload) = &submitted.separate_upload
+        && assessment.result.failure().is_none()
+    {
+        assessment.compare_with(upload, assess(&upload.submission, grade)?);
+    }
+    Ok(assessment)
+}
+
+fn assess_history<E>(
+    submitted: &StudentSubmission,
+    history: &History,
+    grade: &mut Grade<'_, E>,
+) -> Result<Assessment, E> {
+    let terms = &submitted.terms;
+    let is_exam = terms.is_exam(&history.candidates);
+    let share = |candidate: &Candidate| terms.share(candidate, is_exam);
+    let policy = Policy { is_exam, points_max: history.points_max, share: &share, accepted: terms.accepted };
+    let mut replayed = Replayed::new();
+    let mut replays = BTreeMap::new();
+    let open = loop {
+        match choose(&history.candidates, &policy, &replays) {
+            Choice::Replay(candidate) => {
+                let Response::Result(result) = grade(submitted, Some(candidate.version))? else {
+                    unreachable!("the pool accepts a history only if no version was requested");
+                };
+                let replay =
+                    if result.failure().is_some() { Replay::Failed } else { Replay::Points(result.points()) };
+                replays.insert(candidate.version, replay);
+                replayed.insert(candidate.version, (candidate, result));
+            }
+            Choice::Open(candidate) => break candidate.version,
+            Choice::Decided(decision) => match failed_estimate(&decision, &policy, &replayed) {
+                Some(version) => break version,
+                None => return Ok(describe(submitted, history, &decision, replayed)),
+            },
+        }
+    };
+    Ok(Assessment::of(submitted, take(&mut replayed, open)))
+}
+
+/// Finds a version whose replay has failed, and that could count because its claim says too little about its points.
+fn failed_estimate(decision: &Decision, policy: &Policy<'_>, replayed: &Replayed) -> Option<Version> {
+    if policy.is_exam {
+        return None;
+    }
+    let counted = decision.counted?;
+    let (candidate, _) = replayed.values().find(|(candidate, result)| {
+        let could_win = f64::from(policy.points_max) * (policy.share)(candidate) > counted.value();
+        result.failure().is_some() && could_win && (candidate.is_estimate || counted.points == 0)
+    })?;
+    Some(candidate.version)
+}
+
+fn take(replayed: &mut Replayed, version: Version) -> GradeResult {
+    let (_, result) = replayed.remove(&version).expect("a choice names only versions that were replayed");
+    result
+}
+
+fn describe(
+    submitted: &StudentSubmission,
+    history: &History,
+    decision: &Decision,
+    mut replayed: Replayed,
+) -> Assessment {
+    let terms = &submitted.terms;
+    let mut assessment = Assessment::of(submitted, GradeResult::Failed(Outcome::Absent, Vec::new()));
+    assessment.warnings.clone_from(&history.damage);
+    let mut choice = WorkChoice {
+        version: decision.counted.map(|counted| counted.candidate.version.entry),
+        accepted: terms.accepted,
+        uncounted: decision.better.map(|better| uncounted(&better, history, terms)),
+        unconfirmed: None,
+    };
+    if let Some(Confirmed { candidate, points, .. }) = decision.unconfirmed {
+        let claimed = candidate.claimed.min(history.points_max);
+        choice.unconfirmed = Some(UnconfirmedClaim { claimed, earned: points });
+        if let (_, GradeResult::Report(replay)) = &replayed[&candidate.version] {
+            assessment.divergence.clone_from(&replay.report.divergence);
+        }
+    }
+    if terms.accepted.is_some() && !history.candidates.iter().any(|candidate| terms.accepts(candidate)) {
+        assessment.warnings.push(text!("the version that the instructor has accepted is not in this work"));
+    }
+    if decision.counted.is_none_or(|counted| counted.points < history.points_max) {
+        assessment.failed_replay = replayed.values().find_map(|(_, result)| result.failure());
+        if submitted.is_of_class()
+            && let Some(damage) = history.damage.first()
+        {
+            assessment.failed_replay =
+                Some(FailedReplay { outcome: Outcome::Unreadable, problem: damage.en.clone() });
+        }
+    }
+    if let Some(counted @ Confirmed { candidate, share, .. }) = decision.counted {
+        assessment.result = take(&mut replayed, candidate.version);
+        assessment.share = share;
+        assessment.penalized = (share < 1.0).then(|| uncounted(&counted, history, terms));
+        if let (Some(source), Some(receipt)) = (&mut assessment.source, candidate.receipt) {
+            source.submitted = Some(receipt.received.to_string());
+            source.due = terms.end_of_exam(&candidate).map(|end| end.to_string());
+        }
+        if let GradeResult::Report(replay) = &mut assessment.result {
+            let (answers, newer) = written::choose(history, terms, &candidate);
+            replay.work.written.extend(answers);
+            replay.work.fingerprint.attempt_seeds.clone_from(&history.seeds);
+            let newer =
+                newer.map(|version| UncountedWork { version, reason: UncountedReason::WrittenAnswer });
+            choice.uncounted = choice.uncounted.or(newer);
+        }
+    }
+    Assessment { choice: Some(choice), ..assessment }
+}
+
+fn uncounted(better: &Confirmed, history: &History, terms: &Terms) -> UncountedWork {
+    let Confirmed { candidate, points, .. } = *better;
+    let reason = match candidate.receipt.map(|receipt| receipt.received) {
+        Some(received) if terms.is_after_exam(&candidate) => UncountedReason::AfterExam { points, received },
+        Some(received) if !terms.is_exam(&history.candidates) => UncountedReason::Late { points, received },
+        _ => UncountedReason::Replaced { points },
+    };
+    UncountedWork { version: candidate.version.entry, reason }
+}
+
+impl Assessment {
+    fn of(submitted: &StudentSubmission, result: GradeResult) -> Assessment {
+        Assessment {
+            result,
+            source: submitted.source.clone(),
+            choice: None,
+            failed_replay: None,
+            divergence: None,
+            warnings: Vec::new(),
+            share: 1.0,
+            penalized: None,
+        }
+    }
+
+    /// Counts a separately submitted file unless the work in the class earns more after penalties. A written answer that
+    /// only one of them has counts in either case.
+    fn compare_with(&mut self, upload: &SeparateUpload, mut other: Assessment) {
+        if other.result.failure().is_some() {
+            if self.result.points() == 0 {
+                self.result = other.result;
+                self.choice = None;
+            } else {
+                self.failed_replay = other.result.failure();
+            }
+            return;
+        }
+        if let GradeResult::Failed(..) = other.result {
+            self.warnings.push(text!("the separately submitted file is no longer valid for this lab"));
+            return;
+        }
+        let points = other.result.points();
+        if f64::from(points) * upload.share >= f64::from(self.result.points()) * self.share {
+            std::mem::swap(&mut self.result, &mut other.result);
+            self.warnings
+                .push(text!("a separately submitted file counts instead of the work on the class server"));
+            if let Some(source) = &mut self.source {
+                source.copy_time_from(&other.source.unwrap_or_default());
+            }
+            let choice = self.choice.get_or_insert_default();
+            choice.version = None;
+            let with_points = choice.uncounted.filter(|uncounted| uncounted.reason.points().is_some());
+            choice.uncounted = with_points.or(self.penalized);
+            choice.uncounted.take_if(|uncounted| uncounted.reason.points() <= Some(points));
+            choice.unconfirmed.take_if(|unconfirmed| unconfirmed.claimed <= points);
+        }
+        if let (GradeResult::Report(winner), GradeResult::Report(loser)) = (&mut self.result, other.result) {
+            for (question, answer) in loser.work.written {
+                winner.work.written.entry(question).or_insert(answer);
+            }
+            winner.work.fingerprint.attempt_seeds.extend(loser.work.fingerprint.attempt_seeds);
+        }
+    }
+}

@@ -1,0 +1,174 @@
+//! Reads work with a history, and turns one of its versions into a submission.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use labkit_lab::{
+    Diagnostic, GradeOptions, Lab, LabFolder, MemoryFiles, Outcome, Submission, Text, decode, grade,
+    load_submission, text, written_answers,
+};
+use labkit_work::{
+    Choice, FILE_BYTES_MAX, FieldValues, Policy, RawSnapshot, Replay, Version, Work, WorkError,
+};
+use serde::Deserialize;
+use serde::de::IgnoredAny;
+
+use super::{History, Terms};
+use crate::class_work;
+use crate::kept::Kept;
+use crate::submission_files::file_tree::FileTree;
+use crate::submission_files::{RECORDS_START, SubmissionFiles};
+
+const SUBMISSION: &str = "submission.yaml";
+/// The name of a class's work in the kept copy.
+const KEPT_WORK: &str = "work.jsonl";
+
+/// A student's work, with warnings about its damaged parts.
+pub struct SavedWork {
+    work: Work,
+    damage: Vec<Text>,
+}
+
+/// Why work cannot be graded.
+pub struct Unreadable {
+    pub outcome: Outcome,
+    pub problem: Text,
+}
+
+#[derive(Deserialize)]
+struct Export {
+    history: Option<IgnoredAny>,
+}
+
+impl From<WorkError> for Unreadable {
+    fn from(error: WorkError) -> Unreadable {
+        let outcome = match error {
+            WorkError::Newer(_) => Outcome::NewerRelease,
+            WorkError::TooLarge => Outcome::OverLimit,
+            // The class server has pruned the entry since the work was first read.
+            WorkError::UnknownEntry(_) => Outcome::Unreadable,
+            WorkError::Malformed(_) | WorkError::OtherLab { .. } => Outcome::Refused,
+        };
+        Unreadable { outcome, problem: error.message(text!("the submission")) }
+    }
+}
+
+impl Unreadable {
+    fn of_path(path: &Path, error: &io::Error) -> Unreadable {
+        let problem =
+            text!("cannot read {path}: {reason}", path = path.display(), reason = Text::of_io_error(error));
+        Unreadable { outcome: Outcome::Unreadable, problem }
+    }
+}
+
+impl SavedWork {
+    /// Reads the work in the folder of a student, or merges that in the folders of a team.
+    pub fn of_class(folders: &[PathBuf], lab: &str) -> Result<SavedWork, Unreadable> {
+        let mut saved = SavedWork { work: Work::new(lab), damage: Vec::new() };
+        for folder in folders {
+            let read = class_work::read(folder, lab).map_err(|error| Unreadable::of_path(folder, &error))?;
+            saved.work.merge(&read.work)?;
+            saved.damage.extend(read.damage);
+        }
+        if saved.work.latest().is_none() && !saved.damage.is_empty() {
+            return Err(Unreadable {
+                outcome: Outcome::Unreadable,
+                problem: Text::joined(&saved.damage, "; "),
+            });
+        }
+        Ok(saved)
+    }
+
+    /// Reads the result of [`SavedWork::to_kept`]. Returns `None` for a copy of release 0.1.0, which has one journal.
+    pub fn of_kept(zip: &Path, lab: &str) -> Result<Option<SavedWork>, Unreadable> {
+        let Ok((tree, file, _)) = FileTree::of(&zip.join(KEPT_WORK)) else { return Ok(None) };
+        let lines =
+            tree.read(&file, FILE_BYTES_MAX as u64).map_err(|error| Unreadable::of_path(zip, &error))?;
+        let mut work = Work::new(lab);
+        work.merge_lines(&lines)?;
+        Ok(Some(SavedWork { work, damage: Vec::new() }))
+    }
+
+    /// Returns a copy with the receipts. Damaged work has none, because its copy would look complete.
+    pub fn to_kept(&self) -> Option<Kept> {
+        if !self.damage.is_empty() {
+            return None;
+        }
+        let lines = self.work.lines().to_text().into_bytes();
+        Some(Kept::of(&[(KEPT_WORK.to_owned(), (PathBuf::new(), lines))].into()))
+    }
+
+    /// Returns `None` unless the file has a history of this lab. Its receipts are ignored.
+    pub fn of_export(file: &[u8], lab: &str) -> Result<Option<SavedWork>, Unreadable> {
+        let Ok(text) = decode(SUBMISSION, file) else { return Ok(None) };
+        let has_history = file.starts_with(RECORDS_START)
+            || serde_json::from_str(&text).is_ok_and(|export: Export| export.history.is_some());
+        if !has_history {
+            return Ok(None);
+        }
+        let parsed = Work::parse(text.as_bytes())?;
+        if parsed.work.lab() != lab {
+            return Ok(None);
+        }
+        let mut damage = Vec::new();
+        if let count @ 1.. = parsed.lost {
+            damage.push(text!("some records of the history ({count}) are damaged, and were not graded"));
+        }
+        Ok(Some(SavedWork { work: parsed.work, damage }))
+    }
+
+    pub fn history(&self, lab: &Lab) -> Result<History, Unreadable> {
+        let mut written = FieldValues::default();
+        if lab.instructor_points() > 0 {
+            written = self.work.field("answers")?.map(|answers| written_answers(lab, &answers));
+        }
+        Ok(History {
+            candidates: self.work.candidates(),
+            points_max: lab.points_max(),
+            written,
+            seeds: self.work.field::<u64>("chance")?.into_values().into_iter().collect(),
+            damage: self.damage.clone(),
+        })
+    }
+
+    /// Returns a folder with one version as its submission.
+    pub fn files_of(&self, version: Version) -> Result<MemoryFiles, Unreadable> {
+        let mut journal = self.work.journal::<RawSnapshot>(version)?;
+        journal.files.0.clear();
+        Ok(MemoryFiles([(SUBMISSION.to_owned(), journal.to_json().into_bytes())].into()))
+    }
+}
+
+/// Returns the version of an export that `labkit grade` would count, after replaying it in this process. Returns `None` if
+/// the files have no readable history.
+pub fn counted_submission(
+    files: &SubmissionFiles,
+    lab: &LabFolder,
+) -> Option<Result<Submission, Vec<Diagnostic>>> {
+    let (_, file) = files.read_export()?;
+    let saved = SavedWork::of_export(&file, lab.name()).ok()??;
+    let load = |version| Some(load_submission(&saved.files_of(version).ok()?, "", &lab.lab));
+    let candidates = saved.work.candidates();
+    let policy = Policy::without_deadline(Terms::default().is_exam(&candidates), lab.lab.points_max());
+    let mut replays = BTreeMap::new();
+    loop {
+        match labkit_work::choose(&candidates, &policy, &replays) {
+            Choice::Replay(candidate) => {
+                let points =
+                    load(candidate.version)?.map_or(0, |submission| points_as_played(lab, &submission));
+                replays.insert(candidate.version, Replay::Points(points));
+            }
+            Choice::Open(candidate) => return load(candidate.version),
+            Choice::Decided(decision) => return load(decision.counted?.candidate.version),
+        }
+    }
+}
+
+fn points_as_played(lab: &LabFolder, submission: &Submission) -> u32 {
+    let mut options = GradeOptions::default();
+    if let Some(played) = &submission.played {
+        options.seed = played.seed(lab.name());
+    }
+    grade(lab, submission, &options).points
+}

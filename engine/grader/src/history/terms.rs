@@ -1,0 +1,81 @@
+//! Everything besides the work that decides which version counts. A report stores its terms, so that other terms lead to a
+//! new choice.
+
+use jiff::Timestamp;
+use labkit_lab::policy::LatePenalty;
+use labkit_work::{Candidate, EntryId};
+use serde::{Deserialize, Serialize};
+
+use crate::gradebook::deadlines::{days_late, penalty_percent};
+
+/// Late work keeps at most this share, so that equal work that was on time is preferred even if there is no penalty.
+const LATE_SHARE_MAX: f64 = 1.0 - 1e-9;
+
+/// The terms of one student in one lab. The times are set only for the work in the folder of a class: all versions in an
+/// uploaded file have the same time.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub struct Terms {
+    /// The lab's deadline in the policy.
+    pub due: Option<Timestamp>,
+    /// The `due` of an override.
+    pub extension: Option<Timestamp>,
+    /// The `submitted` of an override. It replaces each time of receipt.
+    pub submitted: Option<Timestamp>,
+    pub late: LatePenalty,
+    /// The end of an exam, including the extra time that the student has now.
+    pub exam_end: Option<Timestamp>,
+    pub accepted: Option<EntryId>,
+    /// The digest of a separately submitted file, which competes with the work.
+    pub upload_digest: Option<String>,
+}
+
+impl Terms {
+    pub(super) fn is_exam(&self, candidates: &[Candidate]) -> bool {
+        if candidates.iter().all(|candidate| candidate.receipt.is_none()) {
+            return candidates.last().is_some_and(|latest| latest.is_exam);
+        }
+        candidates.iter().any(|candidate| self.end_of_exam(candidate).is_some())
+            || candidates.iter().all(|candidate| candidate.is_exam)
+    }
+
+    pub(super) fn accepts(&self, candidate: &Candidate) -> bool {
+        self.accepted == Some(candidate.version.entry)
+    }
+
+    /// Work that was in time when it arrived stays so, even if the exam is shortened afterwards.
+    pub(super) fn end_of_exam(&self, candidate: &Candidate) -> Option<Timestamp> {
+        candidate.receipt?.due.max(self.exam_end)
+    }
+
+    pub(super) fn is_after_exam(&self, candidate: &Candidate) -> bool {
+        let Some((time, end)) = self.time(candidate).zip(self.end_of_exam(candidate)) else { return false };
+        let is_extended = self.extension.is_some_and(|due| days_late(due, time, LatePenalty::default()) == 0);
+        time > end && !is_extended
+    }
+
+    /// The share of its points that a version keeps.
+    pub(super) fn share(&self, candidate: &Candidate, is_exam: bool) -> f64 {
+        let share = 1.0 - self.penalty_percent(candidate, is_exam) / 100.0;
+        if !is_exam && self.days_late(candidate) > 0 { share.min(LATE_SHARE_MAX) } else { share }
+    }
+
+    pub(super) fn penalty_percent(&self, candidate: &Candidate, is_exam: bool) -> f64 {
+        if self.accepts(candidate) {
+            return 0.0;
+        }
+        if is_exam {
+            return if self.is_after_exam(candidate) { 100.0 } else { 0.0 };
+        }
+        penalty_percent(self.days_late(candidate), self.late)
+    }
+
+    fn days_late(&self, candidate: &Candidate) -> u32 {
+        let due = self.extension.or(self.due);
+        due.zip(self.time(candidate)).map_or(0, |(due, time)| days_late(due, time, self.late))
+    }
+
+    fn time(&self, candidate: &Candidate) -> Option<Timestamp> {
+        self.submitted.or(candidate.receipt.map(|receipt| receipt.received))
+    }
+}

@@ -1,0 +1,62 @@
+//! Keeps a file that a student of a class has submitted separately, for example while the server was down. From then on, it
+//! competes with the work in the folder of the class.
+
+use std::path::PathBuf;
+use std::{fs, io};
+
+use labkit_lab::Outcome;
+use labkit_lab::report::Source;
+use labkit_sim::seed::fnv1a;
+
+use super::{Results, file_name, read_json};
+use crate::acceptance;
+use crate::class::{SeparateUpload, StudentSubmission};
+use crate::gradebook::Rules;
+use crate::history::Terms;
+
+/// The folder beside `reports/`.
+const UPLOADS: &str = ".uploads";
+
+impl Results {
+    /// Adds the student's separate file, if there is one, to work from the folder of a class.
+    pub(super) fn attach_upload(&self, submitted: &mut StudentSubmission, rules: &Rules) -> io::Result<()> {
+        let student = &submitted.student;
+        self.set_upload_aside(student)?;
+        let copy = self.upload_path(student, "zip");
+        if !copy.is_file() {
+            return Ok(());
+        }
+        let source: Source = read_json(&self.upload_path(student, "json")).unwrap_or_default();
+        let share = rules.share_of_upload(&self.made_with.lab, student, &source);
+        let accepted = acceptance::read(&acceptance::path_in_results(self.folder(), student))?;
+        let mut content = fs::read(&copy)?;
+        content.extend(serde_json::to_vec(&(&source, accepted))?);
+        let submission = StudentSubmission {
+            source: Some(source),
+            folder: std::path::absolute(copy)?,
+            beside: Vec::new(),
+            class_folders: Vec::new(),
+            terms: Terms { accepted, ..Terms::default() },
+            ..submitted.clone()
+        };
+        submitted.terms.upload_digest = Some(format!("{:016x}", fnv1a(&content)));
+        submitted.separate_upload = Some(Box::new(SeparateUpload { submission, share }));
+        Ok(())
+    }
+
+    /// Copies the student's latest submission if it is a file, before the work from the class replaces its report.
+    fn set_upload_aside(&self, student: &str) -> io::Result<()> {
+        let Some(stored) = read_json(&self.report(student, "json")) else { return Ok(()) };
+        let Some((report, copy)) = self.latest_copy(stored) else { return Ok(()) };
+        let source = report.graded.source.unwrap_or_default();
+        if source.is_of_class() || report.graded.outcome == Outcome::Refused {
+            return Ok(());
+        }
+        self.replace(&self.upload_path(student, "json"), Some(&serde_json::to_vec(&source)?))?;
+        self.replace(&self.upload_path(student, "zip"), Some(&fs::read(copy)?))
+    }
+
+    fn upload_path(&self, student: &str, extension: &str) -> PathBuf {
+        self.folder().join(UPLOADS).join(format!("{}.{extension}", file_name(student)))
+    }
+}

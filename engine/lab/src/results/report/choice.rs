@@ -1,0 +1,74 @@
+//! Which version counts, for work that has a history.
+
+use jiff::Timestamp;
+use labkit_work::EntryId;
+use serde::{Deserialize, Serialize};
+
+/// The result of choosing among the versions of a student's work.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub struct WorkChoice {
+    /// `None` if all work arrived after an exam, or if a separately submitted file counts.
+    pub version: Option<EntryId>,
+    /// The version that the instructor has accepted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub accepted: Option<EntryId>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub uncounted: Option<UncountedWork>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unconfirmed: Option<UnconfirmedClaim>,
+}
+
+/// A version that the instructor may want to accept.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct UncountedWork {
+    pub version: EntryId,
+    #[serde(flatten)]
+    pub reason: UncountedReason,
+}
+
+/// Why a version does not count. The points are those of its replay, before penalties.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "reason", rename_all = "camelCase")]
+pub enum UncountedReason {
+    Late {
+        points: u32,
+        received: Timestamp,
+    },
+    AfterExam {
+        points: u32,
+        received: Timestamp,
+    },
+    /// Later work in the same exam has replaced it.
+    Replaced {
+        points: u32,
+    },
+    /// It earns no more points, but has a newer written answer.
+    WrittenAnswer,
+}
+
+/// A version that would count if its replay had earned the points that the running lab has shown.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub struct UnconfirmedClaim {
+    pub claimed: u32,
+    pub earned: u32,
+}
+
+impl WorkChoice {
+    /// Whether the version that counts is the accepted one.
+    pub fn counts_accepted(&self) -> bool {
+        self.version.is_some() && self.version == self.accepted
+    }
+}
+
+impl UncountedReason {
+    pub fn points(self) -> Option<u32> {
+        match self {
+            UncountedReason::Late { points, .. }
+            | UncountedReason::AfterExam { points, .. }
+            | UncountedReason::Replaced { points } => Some(points),
+            UncountedReason::WrittenAnswer => None,
+        }
+    }
+}

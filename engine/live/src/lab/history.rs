@@ -1,0 +1,200 @@
+//! Describes the student's history, and finds a state in it by its name.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+use labkit_lab::{Lab, Text, text};
+use labkit_work::{Action, Attempt, Cause, EntryId, Reversal, Version, Work};
+
+use super::open_work::OpenWork;
+use super::{LiveLab, exam};
+use crate::failure::Failure;
+use crate::protocol::replies::{AttemptView, EntryKind, EntryView, HistoryView, NamedState};
+
+/// The least number of an ID's digits that `labkit restore` takes.
+const ID_DIGITS_MIN: usize = 4;
+
+/// Maximum number of names in an error.
+const NAMES_LISTED_MAX: usize = 10;
+
+/// The attempts, as seen from one entry.
+struct History<'a> {
+    work: &'a Work,
+    attempts: Vec<Attempt>,
+    /// The actions that have led to that entry, and to the version with the most points.
+    current: Option<EntryId>,
+    best: Option<EntryId>,
+}
+
+impl HistoryView {
+    /// Describes the work of a lab that does not run.
+    pub fn of(work: &Work, lab: &Lab) -> HistoryView {
+        describe(work, lab, work.latest().map(|latest| latest.entry), None)
+    }
+}
+
+pub(super) async fn view(live: &LiveLab) -> HistoryView {
+    if live.has_unsaved_work()
+        && let Err(warning) = live.save(None).await
+    {
+        live.session.warn(warning);
+    }
+    let open = live.options.work.lock();
+    describe(&open.work, live.session.lab(), open.cursor.entry(), open.stopped)
+}
+
+fn describe(work: &Work, lab: &Lab, at: Option<EntryId>, stopped: Option<Version>) -> HistoryView {
+    let history = History::of(work, at);
+    let shown = |points: u32| lab.mode().shows_results().then_some(points);
+    let previous = history.previous(stopped);
+    let entry = |action: &Action| EntryView {
+        id: action.id.to_string(),
+        at: action.date,
+        at_ms: action.result.at_ms,
+        kind: kind(&action.cause),
+        label: label(&action.cause),
+        points: shown(action.points),
+        is_current: history.current == Some(action.id),
+        counts: history.best == Some(action.id),
+        is_undone: action.is_undone,
+    };
+    let attempts = history.attempts.iter().zip(1..).map(|(attempt, number)| AttemptView {
+        number,
+        name: previous.iter().find(|(_, version)| *version == attempt.end).map(|(name, _)| name.clone()),
+        points: shown(attempt.points_best),
+        entries: attempt.actions.iter().map(entry).collect(),
+    });
+    let named = |name: &str, version: Version| {
+        let entry = work.entry(version.entry)?;
+        let last = work.last_moment(version.entry)?;
+        let moment = if version.at_ms < last.at_ms { &entry.moment } else { last };
+        Some(NamedState {
+            name: name.to_owned(),
+            at_ms: version.at_ms,
+            steps: entry.steps,
+            points: shown(moment.points),
+        })
+    };
+    let from = if lab.allows_undo() { at } else { None };
+    let reversed = |reversal: Reversal| label_of_entry(work, reversal.action);
+    HistoryView {
+        lab: work.lab().to_owned(),
+        points_max: shown(lab.points_max()),
+        can_return: lab.allows_undo(),
+        undo: from.and_then(|from| work.undo_target(from)).map(reversed),
+        redo: from.and_then(|from| work.redo_target(from)).map(reversed),
+        attempts: attempts.collect(),
+        snapshots: work.snapshots().into_iter().filter_map(|(name, version)| named(name, version)).collect(),
+        previous: previous.iter().filter_map(|(name, version)| named(name, *version)).collect(),
+    }
+}
+
+/// Returns the version that `labkit restore NAME` returns to, and its description.
+pub(super) fn find(open: &OpenWork, lab: &Lab, name: &str) -> Result<(Version, Text), Failure> {
+    let history = History::of(&open.work, open.cursor.entry());
+    let snapshots = open.work.snapshots().into_iter().map(|(name, version)| (name.to_owned(), version));
+    let named: Vec<_> = snapshots.chain(history.previous(open.stopped)).collect();
+    if let Some((_, version)) = named.iter().find(|(known, _)| known == name) {
+        return Ok((*version, text!("the snapshot {name}")));
+    }
+    let actions = history.attempts.iter().flat_map(|attempt| &attempt.actions);
+    let is_named = |action: &&Action| name.len() >= ID_DIGITS_MIN && action.id.to_string().starts_with(name);
+    match actions.filter(is_named).collect::<Vec<_>>().as_slice() {
+        [] => Err(not_found(open.work.lab(), name, &named)),
+        _ if !lab.allows_undo() => Err(exam::no_undo()),
+        [action] => Ok((action.result, text!("the state after `{command}`", command = label(&action.cause)))),
+        _ => Err(Failure::usage(text!("several IDs begin with {name}"))
+            .next(text!("labkit history --json shows the whole IDs"))),
+    }
+}
+
+fn not_found(lab: &str, name: &str, named: &[(String, Version)]) -> Failure {
+    let failure = Failure::usage(text!("{lab} has no snapshot {name}"));
+    if !(1..=NAMES_LISTED_MAX).contains(&named.len()) {
+        return failure
+            .next(text!("labkit restore --list and labkit history show the states that you can return to"));
+    }
+    let names: Vec<&str> = named.iter().map(|(name, _)| name.as_str()).collect();
+    failure.next(text!("available snapshots: {names}", names = names.join(", ")))
+}
+
+impl History<'_> {
+    fn of(work: &Work, at: Option<EntryId>) -> History<'_> {
+        let mut attempts = work.history();
+        let ids: BTreeSet<EntryId> =
+            attempts.iter().flat_map(|attempt| &attempt.actions).map(|action| action.id).collect();
+        let action_of = |entry: EntryId| work.ancestry(entry).map(|(id, _)| id).find(|id| ids.contains(id));
+        let current = at.and_then(action_of);
+        let points = at.and_then(|entry| work.last_moment(entry)).map_or(0, |moment| moment.points);
+        let candidate = work.best().filter(|candidate| candidate.claimed > points);
+        let best = match candidate {
+            Some(candidate) => action_of(candidate.version.entry),
+            None if points > 0 => current,
+            None => None,
+        };
+        // Points can fall without a command. The student must be able to return to the moment that counts.
+        let mut actions = attempts.iter_mut().flat_map(|attempt| &mut attempt.actions);
+        if let Some((action, candidate)) = actions.find(|action| Some(action.id) == best).zip(candidate)
+            && candidate.claimed > action.points
+        {
+            action.result = candidate.version;
+            action.points = candidate.claimed;
+        }
+        History { work, attempts, current, best }
+    }
+
+    /// Names the ends of the other attempts, and the last stop: `previous`, `previous-2` and so on.
+    fn previous(&self, stopped: Option<Version>) -> Vec<(String, Version)> {
+        let is_other =
+            |attempt: &&Attempt| attempt.actions.iter().all(|action| Some(action.id) != self.current);
+        let mut versions: Vec<Version> =
+            self.attempts.iter().rev().filter(is_other).map(|attempt| attempt.end).collect();
+        if let Some(stopped) = stopped.filter(|stopped| versions.iter().all(|end| end.entry != stopped.entry))
+        {
+            versions.push(stopped);
+        }
+        versions.retain(|version| {
+            self.work
+                .entry(version.entry)
+                .is_some_and(|entry| entry.tasks > 1 || entry.steps + entry.answers > 0)
+        });
+        versions
+            .sort_by_key(|version| Reverse(self.work.last_moment(version.entry).map(|moment| moment.date)));
+        let names = std::iter::once("previous".to_owned())
+            .chain((2..).map(|number: u32| format!("previous-{number}")));
+        names.zip(versions).collect()
+    }
+}
+
+pub(super) fn label_of_entry(work: &Work, id: EntryId) -> Text {
+    label(&work.entry(id).expect("the entry was just found in the work").cause)
+}
+
+fn label(cause: &Cause) -> Text {
+    match cause {
+        Cause::Start => text!("start of the lab"),
+        Cause::Progress => text!("continued on another computer"),
+        Cause::Import => text!("work saved without a history"),
+        Cause::Command(command) => Text::plain(command.clone()),
+        Cause::Snapshot(name) => Text::plain(format!("labkit snapshot {name}")),
+        Cause::Reset => Text::plain("labkit reset"),
+        Cause::ResetTask(number) => Text::plain(format!("labkit reset --task {number}")),
+        Cause::Goto(number) => Text::plain(format!("labkit goto {number}")),
+        Cause::Restore => Text::plain("labkit restore"),
+        Cause::Undo => Text::plain("labkit undo"),
+        Cause::Redo => Text::plain("labkit redo"),
+    }
+}
+
+fn kind(cause: &Cause) -> EntryKind {
+    match cause {
+        Cause::Start => EntryKind::Start,
+        Cause::Progress => EntryKind::Progress,
+        Cause::Import => EntryKind::Import,
+        Cause::Command(_) | Cause::Goto(_) | Cause::Undo | Cause::Redo => EntryKind::Command,
+        Cause::Snapshot(_) => EntryKind::Snapshot,
+        Cause::Reset => EntryKind::Reset,
+        Cause::ResetTask(_) => EntryKind::ResetTask,
+        Cause::Restore => EntryKind::Restore,
+    }
+}

@@ -1,0 +1,77 @@
+//! The state that a new world begins with, and whether saved work fits the lab's current files.
+
+use labkit_lab::{Lab, LabFolder, Snapshot, text};
+use labkit_work::Journal;
+use serde_json::Value;
+
+use crate::failure::Failure;
+use crate::protocol::replies::Moved;
+
+/// The state that a new world begins with.
+#[derive(Debug, Clone, Default)]
+pub struct Restart {
+    /// `None` starts the lab from the beginning.
+    pub snapshot: Option<Snapshot>,
+    /// Whether the lab has changed since, so that the work is checked again.
+    pub is_from_other_version: bool,
+    /// `None` if the lab continues where the student has left off.
+    pub moved: Option<Moved>,
+}
+
+impl Restart {
+    /// Adapts saved work to the lab's current files. `file` is its name in errors.
+    pub fn of(file: &str, journal: Journal<Snapshot>, lab: &LabFolder) -> Result<Restart, Failure> {
+        let Journal { header, mut snapshot, .. } = journal;
+        let own = snapshot.lab.clone();
+        let name = lab.name();
+        if own != name {
+            return Err(Failure::usage(text!("{file} belongs to the lab {own}, not to {name}")));
+        }
+        let is_from_other_version = lab.lab.mode().has_tasks()
+            && !lab.continues(snapshot.digest)
+            && header.grading_digest != grading_digest(&lab.lab);
+        if is_from_other_version && !snapshot.adapt_to(&lab.lab) {
+            let failure = Failure::usage(text!(
+                "the snapshot is from another version of {own}: tasks have been removed or reordered since then, or only one of the two is an exam"
+            ));
+            return Err(failure.next(text!("to use the snapshot, start the lab from its original files")));
+        }
+        snapshot.digest = lab.digest();
+        Ok(Restart { snapshot: Some(snapshot), is_from_other_version, moved: None })
+    }
+}
+
+/// Returns a digest of everything in a lab that affects grading. Titles and hints are left out, so that correcting them
+/// does not invalidate the students' journals.
+pub fn grading_digest(lab: &Lab) -> u64 {
+    let mut lab = serde_json::to_value(lab).expect("a lab is plain data");
+    remove_prose(&mut lab);
+    labkit_sim::seed::fnv1a(lab.to_string().as_bytes())
+}
+
+fn remove_languages(texts: &mut Value) {
+    match texts {
+        Value::Object(fields) => fields.retain(|name, _| name.parse::<labkit_lab::Language>().is_err()),
+        Value::Array(items) => items.iter_mut().for_each(remove_languages),
+        _ => {}
+    }
+}
+
+/// Removes texts that only people read. The number of hints stays, because hints are counted.
+fn remove_prose(value: &mut Value) {
+    match value {
+        Value::Object(fields) => {
+            fields.retain(|name, _| {
+                !["title", "hint", "minutes", "allowUndo", "en", "ko"].contains(&name.as_str())
+            });
+            for (name, value) in fields {
+                if ["hints", "objectives", "explanation"].contains(&name.as_str()) {
+                    remove_languages(value);
+                }
+                remove_prose(value);
+            }
+        }
+        Value::Array(items) => items.iter_mut().for_each(remove_prose),
+        _ => {}
+    }
+}
