@@ -30,7 +30,7 @@ pub struct Candidate {
     pub attempt: usize,
     /// For an estimate, the checks that pass in addition to the claimed points.
     checks_passed: usize,
-    answers: usize,
+    pub(crate) answers: usize,
     recency: (i64, u32, Timestamp),
 }
 
@@ -205,14 +205,21 @@ impl Search<'_> {
         if let Some(failed) = failed.filter(|failed| self.would_win(failed)) {
             return Err(Choice::Open(failed.candidate));
         }
+        let mut unknown = Vec::new();
         for claim in self.uncertain() {
             let at_best = Scored { points: self.policy.points_max, ..claim };
-            if self.would_win(&at_best) || self.winner().is_some_and(|winner| winner.points < at_best.points)
-            {
-                self.confirm(&claim)?;
+            let may_be_better = self.winner().is_some_and(|winner| winner.points < at_best.points);
+            if (may_be_better || self.would_win(&at_best)) && self.confirm(&claim)?.is_none() {
+                unknown.push(at_best);
             }
         }
         let counted = self.winner();
+        // An estimate says too little about its points, and a failure must never end in a zero.
+        let is_zero = counted.is_some_and(|counted| counted.points == 0);
+        let matters = |failed: &&Scored| self.would_win(failed) && (failed.candidate.is_estimate || is_zero);
+        if let Some(failed) = unknown.iter().find(matters) {
+            return Err(Choice::Open(failed.candidate));
+        }
         let unconfirmed = self
             .confirmed
             .iter()

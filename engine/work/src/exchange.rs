@@ -83,15 +83,16 @@ impl Work {
                     Journal { header: JournalHeader::default(), snapshot, files: HomeFiles::default() };
                 Work::parse_journal(&journal, "")?
             }
-            Err(error) => Work::parse_history(file)?.ok_or(error)?,
+            Err(error) => Work::parse_history(file, None)?.ok_or(error)?,
         };
         parsed.work.check_limits()?;
         Ok(parsed)
     }
 
-    fn parse_history(lines: &[u8]) -> Result<Option<Parsed>, WorkError> {
+    /// `lab` stands in for a damaged line with the name of the lab.
+    fn parse_history(lines: &[u8], lab: Option<&str>) -> Result<Option<Parsed>, WorkError> {
         let (mut records, damaged) = parse_lines(lines);
-        let mut work = None;
+        let mut work = lab.map(Work::new);
         for record in &mut records {
             match record {
                 Record::About(about) => work = Some(Work::new(&about.lab)),
@@ -106,9 +107,10 @@ impl Work {
 
     fn parse_journal(journal: &Journal, history: &str) -> Result<Parsed, WorkError> {
         let draft = Draft::of(journal, 0)?;
-        let (mut work, lost) = match Work::parse_history(history.as_bytes())? {
+        let lab: String = draft.state.require("lab")?;
+        let (mut work, lost) = match Work::parse_history(history.as_bytes(), Some(&lab))? {
             Some(Parsed { work, lost, .. }) => (work, lost),
-            None => (Work::new(&draft.state.require::<String>("lab")?), history.lines().count()),
+            None => (Work::new(&lab), history.lines().count()),
         };
         // Files from different exports must not replace each other.
         let computer = format!("{:016x}", digest(&(&journal.files, journal.header.secret)));

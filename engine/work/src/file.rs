@@ -28,9 +28,14 @@ pub enum FileError {
 }
 
 impl WorkFile {
-    /// Merges the file into `work`. A missing file is empty. While somebody appends, the last line may count as damaged.
+    /// Merges the file into `work`. A missing file is empty.
     pub fn read_into(&self, work: &mut Work) -> Result<Merged, FileError> {
-        work.merge_lines(&self.read().map_err(FileError::Read)?).map_err(FileError::Content)
+        let mut lines = self.read().map_err(FileError::Read)?;
+        if lines.last().is_some_and(|byte| *byte != b'\n') {
+            // Another process may have been in the middle of a write.
+            lines = self.read().map_err(FileError::Read)?;
+        }
+        work.merge_lines(&lines).map_err(FileError::Content)
     }
 
     fn read(&self) -> io::Result<Vec<u8>> {

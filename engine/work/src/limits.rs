@@ -71,6 +71,8 @@ impl Work {
         });
         let mut protected: Vec<_> = candidates.last().into_iter().chain(last_of_exam).copied().collect();
         protected.extend(self.best());
+        // A written answer claims no points.
+        protected.extend(candidates.iter().max_by_key(|candidate| candidate.answers));
         candidates.sort_by_key(|candidate| {
             (candidate.receipt.is_none(), candidate.receipt, Reverse(candidate.merit()))
         });

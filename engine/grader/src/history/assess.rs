@@ -81,26 +81,10 @@ fn assess_history<E>(
                 replayed.insert(candidate.version, (candidate, result));
             }
             Choice::Open(candidate) => break candidate.version,
-            Choice::Decided(decision) => match failed_estimate(&decision, &policy, &replayed) {
-                Some(version) => break version,
-                None => return Ok(describe(submitted, history, &decision, replayed)),
-            },
+            Choice::Decided(decision) => return Ok(describe(submitted, history, &decision, replayed)),
         }
     };
     Ok(Assessment::of(submitted, take(&mut replayed, open)))
-}
-
-/// Finds a version whose replay has failed, and that could count because its claim says too little about its points.
-fn failed_estimate(decision: &Decision, policy: &Policy<'_>, replayed: &Replayed) -> Option<Version> {
-    if policy.is_exam {
-        return None;
-    }
-    let counted = decision.counted?;
-    let (candidate, _) = replayed.values().find(|(candidate, result)| {
-        let could_win = f64::from(policy.points_max) * (policy.share)(candidate) > counted.value();
-        result.failure().is_some() && could_win && (candidate.is_estimate || counted.points == 0)
-    })?;
-    Some(candidate.version)
 }
 
 fn take(replayed: &mut Replayed, version: Version) -> GradeResult {

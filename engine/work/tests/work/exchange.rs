@@ -32,6 +32,15 @@ fn an_export_survives_an_editor() {
 }
 
 #[test]
+fn a_damaged_first_line_does_not_lose_the_history_of_an_export() {
+    let mut lab = Lab::new();
+    lab.play("5 reset 1");
+    let export = lab.work.export(lab.work.latest().unwrap(), None).unwrap();
+    let parsed = Work::parse(export.replace("about", "ab#ut").as_bytes()).unwrap();
+    assert_eq!((parsed.lost, parsed.work.points_reached()), (1, 5));
+}
+
+#[test]
 fn journals_become_attempts_and_a_second_import_changes_nothing() {
     let mut lab = Lab::new();
     let journals = ["3", "wait", "4", "reset 1", "wait"].map(|words| {
