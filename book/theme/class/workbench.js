@@ -11,7 +11,11 @@ import { follow, INTERVAL_MS, remaining, sendPulse, sendWork, setHand, status } 
 import { REVOKED, STATES } from "./student.js";
 
 /** A lab starts from this computer's work if the server has not answered after this time. */
-const PATIENCE_MS = 8000;
+const PATIENCE_MS = 6000;
+const SENDING_PATIENCE_MS = 2000;
+
+/** @template T @param {number} ms @param {Promise<T>} promise @returns {Promise<T | undefined>} */
+const within = (ms, promise) => Promise.race([promise, new Promise((resolve) => setTimeout(resolve, ms))]);
 
 export class ClassControls {
   #state = button("", () => openDialog(t("Your work"), this.#explanation), "small quiet class-state");
@@ -67,10 +71,11 @@ export class ClassControls {
   async #catchUp(current) {
     status.lab = this.#lab;
     this.#hideOtherComputer();
-    const fetching = Promise.all([fetchLines(this.#lab).catch(() => undefined), sendPulse()]);
-    /** @type {Promise<undefined>} */
-    const patience = new Promise((resolve) => setTimeout(resolve, PATIENCE_MS));
-    const remote = await Promise.race([fetching.then(([lines]) => lines), patience]);
+    const pulsed = within(PATIENCE_MS, sendPulse());
+    // Once this computer's lines are sent, the two copies are usually equal, and no merge is needed.
+    await within(SENDING_PATIENCE_MS, sendWork());
+    const remote = await within(PATIENCE_MS, fetchLines(this.#lab)).catch(() => undefined);
+    await pulsed;
     if (!remote) return;
     const local = new Set([...this.#work.lines.values()].map(({ line }) => line));
     if ([...local].some((line) => !remote.has(line))) await markAllUnsent(this.#lab);
@@ -132,9 +137,9 @@ export class ClassControls {
 
   /** @param {import("./outbox.js").State} state @param {string} problem */
   #describe(state, problem) {
-    const waits = t(
-      "Your work is saved in this browser, and is sent as soon as possible. Keep a page of this book open.",
-    );
+    const waits = this.#work.isUnsaved
+      ? t("Your latest work exists only in this tab. Keep it open until the work is sent.")
+      : t("Your work is saved in this browser, and is sent as soon as possible. Keep a page of this book open.");
     return {
       saved: t("The class server has your work. You do not need to submit a file."),
       waiting: `${problem} ${waits}`.trim(),

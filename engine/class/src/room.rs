@@ -172,6 +172,7 @@ impl Room {
         Store {
             folder: self.folder.of_student(desk.seat.key()),
             lab: lab.name(),
+            is_exam: lab.is_exam,
             tasks: &lab.lab.tasks,
             cache: desk.work.entry(lab.name().to_owned()).or_default(),
             warn: &*self.course.warn,

@@ -4,8 +4,8 @@
 use labkit_grader::class_work::{self, JOURNAL_COMPUTER};
 use labkit_work::{Changes, Journal, Placement, RECORDS_MAX, Receipt, Release, Work, WorkError};
 
-use super::Store;
 use super::outline::Outline;
+use super::{Store, latest_version};
 use crate::protocol::JournalStored;
 use crate::refusal::Refusal;
 
@@ -54,7 +54,8 @@ impl Store<'_> {
     pub fn journal(&mut self) -> Result<(String, String), Refusal> {
         let open = self.open(0)?;
         let summary = self.cache.summary.as_ref().ok_or_else(Refusal::not_found)?;
-        let journal: Journal = open.work.journal(open.work.latest().ok_or_else(Refusal::not_found)?)?;
+        let latest = latest_version(&open.work, self.is_exam).ok_or_else(Refusal::not_found)?;
+        let journal: Journal = open.work.journal(latest)?;
         Ok((summary.journal_revision.clone(), journal.to_json()))
     }
 }

@@ -13,13 +13,14 @@ mod summary;
 #[cfg(test)]
 mod tests;
 
+use std::borrow::Cow;
 use std::fs::{self, File};
 use std::io;
 use std::path::PathBuf;
 
 use labkit_grader::class_work::{self, ClassWork};
 use labkit_lab::{Task, Text, text};
-use labkit_work::{Changes, Work};
+use labkit_work::{Changes, Version, Work};
 
 use self::budget::Share;
 use self::summary::Revision;
@@ -33,6 +34,7 @@ const REVISIONS_MAX: usize = 32;
 pub(crate) struct Store<'a> {
     pub folder: PathBuf,
     pub lab: &'a str,
+    pub is_exam: bool,
     pub tasks: &'a [Task],
     pub cache: &'a mut Cache,
     /// Tells the instructor about a damaged file.
@@ -83,7 +85,7 @@ impl Store<'_> {
         if Revision::of(&work) != self.cache.revisions.last().copied() {
             // The server has just started, or the files have been cut or replaced.
             self.cache.revisions.clear();
-            self.cache.remember(Summary::of(&work, self.tasks).unwrap_or_else(|error| {
+            self.cache.remember(Summary::of(&work, self.is_exam, self.tasks).unwrap_or_else(|error| {
                 (self.warn)(error.message(Text::plain(self.folder.join(self.lab).display().to_string())));
                 None
             }));
@@ -94,7 +96,7 @@ impl Store<'_> {
     /// Returns once the changes survive a power failure. After an error, the cache is unchanged.
     fn commit(&mut self, open: &OpenWork, changes: &Changes) -> Result<(), Refusal> {
         let file = class_work::work_file(&self.folder, self.lab);
-        if changes.is_empty() {
+        if changes.is_empty() && !open.needs_rewrite {
             // The last server may have been killed between writing these records and syncing them.
             if file.path.exists() {
                 File::open(&file.path)?.sync_data()?;
@@ -102,7 +104,7 @@ impl Store<'_> {
             return Ok(());
         }
         open.work.check_limits()?;
-        let summary = Summary::of(&open.work, self.tasks)?;
+        let summary = Summary::of(&open.work, self.is_exam, self.tasks)?;
         if open.needs_rewrite {
             file.rewrite(&open.work)?;
         } else {
@@ -111,6 +113,20 @@ impl Store<'_> {
         self.cache.remember(summary);
         Ok(())
     }
+}
+
+/// A lab that was practice may now be an exam, or the reverse. Work in the other mode is stored, but is not continued.
+fn part_in_mode(work: &Work, is_exam: bool) -> Cow<'_, Work> {
+    if work.entries().all(|(_, entry)| entry.is_exam == is_exam) {
+        Cow::Borrowed(work)
+    } else {
+        Cow::Owned(work.part(is_exam))
+    }
+}
+
+/// The version at which the student has left off. Work in the lab's mode takes precedence, as it does in grading.
+fn latest_version(work: &Work, is_exam: bool) -> Option<Version> {
+    part_in_mode(work, is_exam).latest().or_else(|| work.latest())
 }
 
 impl Cache {

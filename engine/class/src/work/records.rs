@@ -1,9 +1,10 @@
 //! Exchanges records with a page or a terminal.
 
+use labkit_grader::class_work;
 use labkit_lab::text;
-use labkit_work::{RECORDS_MAX, Receipt, WorkError};
+use labkit_work::{Changes, FileError, RECORDS_MAX, Receipt, WorkError, WorkFile};
 
-use super::Store;
+use super::{OpenWork, Store, part_in_mode};
 use crate::protocol::Acknowledgement;
 use crate::refusal::Refusal;
 
@@ -21,7 +22,10 @@ impl Store<'_> {
         let mut open = self.open(lines.len())?;
         let is_known = |base: &str| self.cache.revisions.iter().rev().any(|known| known.to_string() == base);
         let has_base = base.is_none_or(is_known);
-        let merged = open.work.receive(lines, receipt)?;
+        let mut merged = open.work.receive(lines, receipt)?;
+        if base.is_none() {
+            merged.changes.extend(self.recover_orphans(&mut open)?);
+        }
         self.commit(&open, &merged.changes)?;
 
         let needs_all = base.is_some() && (!has_base || merged.orphans > 0);
@@ -35,14 +39,27 @@ impl Store<'_> {
         Ok(Acknowledgement {
             revision: summary.map(|summary| summary.revision.to_string()),
             needs_all,
-            latest: open.work.latest().and_then(|latest| open.work.key_of(latest.entry)),
+            latest: part_in_mode(&open.work, self.is_exam)
+                .latest()
+                .and_then(|latest| open.work.key_of(latest.entry)),
             is_late: summary.is_some_and(|summary| summary.is_late(receipt.due)),
         })
+    }
+
+    /// A damaged line hides the entries that continue it. Once it has been sent again, they get their first receipts back.
+    fn recover_orphans(&self, open: &mut OpenWork) -> Result<Changes, Refusal> {
+        let file = class_work::work_file(&self.folder, self.lab);
+        let damaged = if open.needs_rewrite { file } else { WorkFile { path: file.damaged_path() } };
+        match damaged.read_into(&mut open.work) {
+            Ok(merged) => Ok(merged.changes),
+            Err(FileError::Read(error)) => Err(error.into()),
+            Err(FileError::Content(error)) => Err(error.into()),
+        }
     }
 
     /// Returns all lines.
     pub fn records(&mut self) -> Result<String, Refusal> {
         let open = self.open(0)?;
-        Ok(open.work.lines_without_receipts().to_text())
+        Ok(part_in_mode(&open.work, self.is_exam).lines_without_receipts().to_text())
     }
 }

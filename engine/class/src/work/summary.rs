@@ -9,6 +9,7 @@ use labkit_lab::Task;
 use labkit_work::{Cause, EntryId, Journal, Receipt, Work, WorkError};
 use ring::digest::{Context, SHA256};
 
+use super::latest_version;
 use super::outline::{Effort, Outline, points_of_checks};
 
 /// Maximum number of wrong answers that the wall gets from one student, and of their characters.
@@ -43,11 +44,13 @@ pub(crate) struct Revision(u64);
 
 impl Summary {
     /// Returns `None` for work without entries.
-    pub fn of(work: &Work, tasks: &[Task]) -> Result<Option<Summary>, WorkError> {
-        let Some((latest, revision)) = work.latest().zip(Revision::of(work)) else { return Ok(None) };
+    pub fn of(work: &Work, is_exam: bool, tasks: &[Task]) -> Result<Option<Summary>, WorkError> {
+        let Some((latest, revision)) = latest_version(work, is_exam).zip(Revision::of(work)) else {
+            return Ok(None);
+        };
         let Journal::<Outline> { header, snapshot, .. } = work.journal(latest)?;
         // A journal that the instructor has copied into the folder has no receipt.
-        let receipt = work.receipt(latest.entry).unwrap_or(Receipt { received: header.at, due: None });
+        let receipt = first_receipt(work, latest.entry).unwrap_or(Receipt { received: header.at, due: None });
         let progress = work.receipt(last_progress(work, latest.entry, tasks)?).unwrap_or(receipt);
         let done: Vec<bool> = snapshot.ends.iter().flatten().take(tasks.len()).map(|end| end.done).collect();
         let task = snapshot.task().min(tasks.len().saturating_sub(1));
@@ -94,6 +97,16 @@ impl fmt::Display for Revision {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "{:016x}", self.0)
     }
+}
+
+/// After an upgrade, a computer sends a journal again, as an entry of its own. The time of the journal applies to it.
+fn first_receipt(work: &Work, id: EntryId) -> Option<Receipt> {
+    let entry = work.entry(id)?;
+    if entry.cause != Cause::Import {
+        return work.receipt(id);
+    }
+    let copies = work.entries().filter(|(_, copy)| copy.state_digest == entry.state_digest);
+    copies.filter_map(|(id, _)| work.receipt(id)).min()
 }
 
 /// A journal claims only the points of the tasks that have ended, so those of its current task are added here.

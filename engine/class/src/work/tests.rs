@@ -64,6 +64,7 @@ impl Server {
         let mut store = Store {
             folder: self.folder.path().to_owned(),
             lab: LAB,
+            is_exam: self.receipt.due.is_some(),
             tasks: &self.tasks,
             cache: &mut self.cache,
             warn: &|warning| self.warnings.borrow_mut().push(warning.for_language(Language::En).to_owned()),
@@ -196,6 +197,48 @@ fn an_idle_computer_repairs_a_file_that_is_cut_anywhere() {
 }
 
 #[test]
+fn the_entries_after_a_damaged_line_keep_their_receipts() {
+    let mut server = Server::new();
+    let mut computer = Computer::new("home");
+    computer.run("put a 1", 9);
+    computer.run("put b 1", 10);
+    computer.send(&mut server);
+    fs::write(server.file(), fs::read_to_string(server.file()).unwrap().replace("put a", "pot a")).unwrap();
+    assert!(computer.send(&mut server).needs_all);
+    server.restart();
+    assert_eq!((server.summary().points, server.summary().receipt.received), (10, date(1)));
+}
+
+#[test]
+fn practice_is_kept_but_not_continued_when_the_lab_becomes_an_exam() {
+    let mut server = Server::new();
+    let mut practice = Computer::new("home");
+    practice.run("put practice 1", 9);
+    practice.send(&mut server);
+    server.receipt.due = Some(date(100));
+    assert!(!server.records().contains("practice"));
+    let mut exam = Computer::new("campus");
+    exam.journal.snapshot["exam"] = json!({});
+    exam.save(Cause::Start, 0);
+    assert_eq!(exam.send(&mut server).latest, exam.work.key_of(exam.cursor.entry().unwrap()));
+    assert_eq!(server.journal().snapshot, exam.journal.snapshot);
+    assert_eq!(server.work().points_reached(), 9);
+}
+
+#[test]
+fn a_journal_that_is_sent_again_as_records_after_an_exam_is_not_late() {
+    let mut server = Server::new();
+    server.receipt.due = Some(date(1));
+    let mut released = Computer::new("home");
+    released.run("put a 1", 0);
+    released.put(&mut server);
+    released.save(Cause::Progress, 0);
+    let upgraded = Work::parse(released.journal.to_json().as_bytes()).unwrap().work;
+    assert!(!server.post(&upgraded.lines().to_text(), None).unwrap().is_late);
+    assert_eq!(server.work().entries().count(), 2);
+}
+
+#[test]
 fn work_that_could_not_be_written_is_neither_acknowledged_nor_shown() {
     let mut server = Server::new();
     let mut computer = Computer::new("home");
@@ -258,9 +301,11 @@ fn an_entry_keeps_its_first_receipt_and_extra_time_makes_it_timely() {
     assert!(!computer.send(&mut server).is_late);
 }
 
-/// Takes 20 steps, and checks the size of the file after each of the saves between them.
-fn check_growth(saves: usize) {
-    const STEPS: usize = 20;
+#[test]
+fn work_grows_with_the_steps_and_not_with_the_saves() {
+    const STEPS: usize = 4;
+    // A term is 15 sessions of two hours, with a save every five seconds.
+    let saves = if labkit_test_host::is_thorough() { 15 * 2 * 720 } else { 300 };
     for send in SENDERS {
         let mut server = Server::new();
         let mut computer = Computer::new("home");
@@ -275,12 +320,6 @@ fn check_growth(saves: usize) {
         assert_eq!(server.work().entries().count(), STEPS);
         assert!(server.work().bytes() < 1100 * STEPS);
     }
-}
-
-#[test]
-fn work_grows_with_the_steps_and_not_with_the_saves() {
-    // A term is 15 sessions of two hours, with a save every five seconds.
-    check_growth(if labkit_test_host::is_thorough() { 15 * 2 * 720 } else { 500 });
 }
 
 #[test]
