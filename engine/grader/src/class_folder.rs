@@ -37,7 +37,9 @@ impl CourseDownloads {
             fs::read_dir(path.join(WORK))?.map(|entry| Ok(entry?.path())).collect::<io::Result<Vec<_>>>()?;
         folders.sort();
         for folder in folders.iter().filter(|folder| folder.join(STUDENT).is_file()) {
-            let Seat { student } = serde_json::from_slice(&fs::read(folder.join(STUDENT))?)?;
+            let file = folder.join(STUDENT);
+            let Seat { student } = serde_json::from_slice(&fs::read(&file)?)
+                .map_err(|error| io::Error::other(format!("{}: {error}", file.display())))?;
             let id = roster.enroll(student);
             for lab in class_work::labs(folder)? {
                 if labs.iter().all(|known| known.name != lab) {

@@ -152,8 +152,8 @@ fn store(
         }
     };
     let graded = GradedSubmission::of(&report, outcome, [submitted.notes.clone(), problems].concat());
-    let (source, lab_digest) =
-        (with_commit_time(submitted, source, kept), Some(format!("{:016x}", lab.digest())));
+    let source = with_commit_time(submitted, source, kept);
+    let lab_digest = Some(format!("{:016x}", lab.digest()));
     let mut graded =
         GradedSubmission { source, lab_digest, points_as_played, work, choice, failed_replay, ..graded };
     graded.divergence = divergence.or(graded.divergence);

@@ -181,7 +181,7 @@ fn work_after_an_exam_counts_only_if_it_is_accepted_or_the_time_is_extended() {
     let accepted = check(&home, &listed(&first, "--accept"), "9");
     check(&home, &listed(&accepted, "--withdraw"), "");
     enroll(&home, "1001", 15);
-    check(&home, GRADE_CLASS, "9");
+    check(&home, GRADE_CLASS, "9").out_has(&["this work arrived after the exam"]);
     enroll(&home, "1001", 5);
     check(&home, GRADE_CLASS, "");
     write_policy(&home, 50, "{student: 1001, lab: quiz, due: 2020-03-01 12:10}");

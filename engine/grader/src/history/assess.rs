@@ -100,7 +100,7 @@ fn describe(
 ) -> Assessment {
     let terms = &submitted.terms;
     let mut assessment = Assessment::of(submitted, GradeResult::Failed(Outcome::Absent, Vec::new()));
-    assessment.warnings.clone_from(&history.damage);
+    assessment.warnings.extend(history.damage.iter().map(Text::plain));
     let mut choice = WorkChoice {
         version: decision.counted.map(|counted| counted.candidate.version.entry),
         accepted: terms.accepted,
@@ -123,7 +123,7 @@ fn describe(
             && let Some(damage) = history.damage.first()
         {
             assessment.failed_replay =
-                Some(FailedReplay { outcome: Outcome::Unreadable, problem: damage.en.clone() });
+                Some(FailedReplay { outcome: Outcome::Unreadable, problem: damage.clone() });
         }
     }
     if let Some(counted @ Confirmed { candidate, share, .. }) = decision.counted {
@@ -133,6 +133,11 @@ fn describe(
         if let (Some(source), Some(receipt)) = (&mut assessment.source, candidate.receipt) {
             source.submitted = Some(receipt.received.to_string());
             source.due = terms.end_of_exam(&candidate).map(|end| end.to_string());
+            if receipt.is_after_exam() && !terms.accepts(&candidate) {
+                assessment.warnings.push(text!(
+                    "this work arrived after the exam, and counts because the time was extended afterwards"
+                ));
+            }
         }
         if let GradeResult::Report(replay) = &mut assessment.result {
             let (answers, newer) = written::choose(history, terms, &candidate);

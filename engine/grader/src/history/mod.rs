@@ -17,7 +17,6 @@ mod written;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use labkit_lab::Text;
 use labkit_lab::report::WrittenAnswer;
 use labkit_work::{Candidate, FieldValues};
 use serde::{Deserialize, Serialize};
@@ -40,5 +39,5 @@ pub struct History {
     /// The random seeds of the attempts.
     seeds: BTreeSet<u64>,
     /// Describes the parts that could not be read.
-    damage: Vec<Text>,
+    damage: Vec<String>,
 }

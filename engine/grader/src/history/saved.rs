@@ -5,8 +5,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use labkit_lab::{
-    Diagnostic, GradeOptions, Lab, LabFolder, MemoryFiles, Outcome, Submission, Text, decode, grade,
-    load_submission, text, written_answers,
+    Diagnostic, GradeOptions, Lab, LabFolder, Language, MemoryFiles, Outcome, Submission, Text, decode,
+    grade, load_submission, text, written_answers,
 };
 use labkit_work::{
     Choice, FILE_BYTES_MAX, FieldValues, Policy, RawSnapshot, Replay, Version, Work, WorkError,
@@ -118,7 +118,7 @@ impl SavedWork {
         Ok(Some(SavedWork { work: parsed.work, damage }))
     }
 
-    pub fn history(&self, lab: &Lab) -> Result<History, Unreadable> {
+    pub fn history(&self, lab: &Lab, language: Language) -> Result<History, Unreadable> {
         let mut written = FieldValues::default();
         if lab.instructor_points() > 0 {
             written = self.work.field("answers")?.map(|answers| written_answers(lab, &answers));
@@ -128,7 +128,7 @@ impl SavedWork {
             points_max: lab.points_max(),
             written,
             seeds: self.work.field::<u64>("chance")?.into_values().into_iter().collect(),
-            damage: self.damage.clone(),
+            damage: self.damage.iter().map(|damage| damage.in_language(language)).collect(),
         })
     }
 

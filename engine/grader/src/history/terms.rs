@@ -45,7 +45,9 @@ impl Terms {
 
     /// Work that was in time when it arrived stays so, even if the exam is shortened afterwards.
     pub(super) fn end_of_exam(&self, candidate: &Candidate) -> Option<Timestamp> {
-        candidate.receipt?.due.max(self.exam_end)
+        let due = candidate.receipt?.due;
+        // The class keeps the times of an exam whose lab has become a practice lab.
+        if due.is_some() || candidate.is_exam { due.max(self.exam_end) } else { None }
     }
 
     pub(super) fn is_after_exam(&self, candidate: &Candidate) -> bool {
