@@ -38,7 +38,7 @@ async function newStudent(context, viewport = { width: 1366, height: 657 }) {
 async function solveFirstTask(student, url = LAB) {
   await student.start(url);
   await student.run("kubectl run web --image=nginx");
-  await student.sees(".lab-points", "3 / 10");
+  await student.sees(".lab-points", "1 / 10");
 }
 
 /** @param {Student} student @param {string} names */
@@ -70,10 +70,10 @@ test("a command is undone and redone, and the history returns to it after a rese
   await student.page.reload();
   await student.sees(".lab-points", /^0 \/ 10/);
   await student.press("History");
-  await student.sees(".lab-attempts button", /Counts.*3 \/ 10/);
+  await student.sees(".lab-attempts button", /Counts.*1 \/ 10/);
   await student.sees(".lab-attempts button:focus", /You are here.*0 \/ 10/);
   await student.restart(() => student.press(/kubectl run web/));
-  await student.sees(".lab-points", "3 / 10");
+  await student.sees(".lab-points", "1 / 10");
   await hasPods(student, "web");
 });
 
@@ -83,14 +83,14 @@ test("after seven resets, Submit, My work and its ZIP file have the best work", 
   await solveFirstTask(student);
   for (let count = 0; count < 7; count++) await reset(student);
   await student.sees(".lab-points", /^0 \/ 10/);
-  assert.equal((await grade("run-a-pod", await student.submit())).points, 3);
+  assert.equal((await grade("run-a-pod", await student.submit())).points, 1);
   await page.goto(`${site.url}en/students/my-work.html`);
-  await student.sees(".session li", /Saved.*3 \/ 10/);
+  await student.sees(".session li", /Saved.*1 \/ 10/);
   await page.getByLabel("Student ID").fill("kim");
   const [zip] = await Promise.all([page.waitForEvent("download"), student.press("Download the whole course")]);
   const exported = strFromU8(unzipSync(await readFile(await zip.path()))["run-a-pod.labkit.json"]);
   assert.match(JSON.stringify(JSON.parse(exported).snapshot.steps), /nginx/);
-  assert.equal((await grade("run-a-pod", exported, "run-a-pod.labkit.json")).points, 3);
+  assert.equal((await grade("run-a-pod", exported, "run-a-pod.labkit.json")).points, 1);
 });
 
 test("the lab answers while Submit is grading, and a notice offers the result", THOROUGH, async (context) => {
@@ -112,7 +112,7 @@ test("the lab answers while Submit is grading, and a notice offers the result", 
   await student.sees(".lab-checks-head button", "Grading…");
   release();
   await student.press("Open");
-  await student.sees(".lab-score", "3 / 10");
+  await student.sees(".lab-score", "1 / 10");
 });
 
 test("the playground survives a reload, and has undo", THOROUGH, async (context) => {

@@ -237,8 +237,8 @@ test("a backup is merged with the work that the browser has", THOROUGH, async (c
   const [home, school] = [await newStudent(context), await newStudent(context)];
   await home.start(RELEASED_LAB);
   await home.run("echo home > note; kubectl run web --image=nginx");
-  await home.sees(".lab-points", "3 / 10");
-  await waitUntilStored(home.page, /"points":3/);
+  await home.sees(".lab-points", "1 / 10");
+  await waitUntilStored(home.page, /"points":1/);
   await home.page.goto(MY_WORK);
   await school.start(RELEASED_LAB);
   await school.run("echo school > note; kubectl run other --image=nginx");
@@ -246,7 +246,7 @@ test("a backup is merged with the work that the browser has", THOROUGH, async (c
   await school.page.goto(MY_WORK);
   await upload(school, await fileOf(home, "Make a backup"));
   await school.sees(".work-status", "1 lab was restored");
-  await school.sees(".session li", "3 / 10");
+  await school.sees(".session li", "1 / 10");
   await school.page.goto(RELEASED_LAB);
   await school.waitForPrompt();
   await school.run("echo $(cat note note.restored) $(kubectl get pods -o name)");

@@ -181,12 +181,12 @@ test(
       const { put } = IDBObjectStore.prototype;
       const { deleteDatabase } = IDBFactory.prototype;
       /** @param {unknown} value @param {IDBValidKey} [key] */
-IDBObjectStore.prototype.put = function (value, key) {
+      IDBObjectStore.prototype.put = function (value, key) {
         if (state.full) throw new DOMException("", "QuotaExceededError");
         return put.call(this, value, key);
       };
       /** @param {string} name */
-IDBFactory.prototype.deleteDatabase = function (name) {
+      IDBFactory.prototype.deleteDatabase = function (name) {
         if (name === "labkit-checkpoint" && state.full !== "for good") state.full = "";
         return deleteDatabase.call(this, name);
       };

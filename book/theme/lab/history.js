@@ -41,7 +41,7 @@ function attemptSection({ number, points, entries }, history, move) {
     "summary",
     {},
     element("strong", {}, t("Attempt {number}", { number })),
-    element("span", { class: "what" }, entries[0] ? dateAndTime(new Date(entries[0].at)) : ""),
+    element("span", { class: "what" }, new Date(entries[0].at).toLocaleDateString(language, { dateStyle: "medium" })),
     entries.some(({ counts }) => counts) ? countsBadge() : "",
     score(points, history),
   );

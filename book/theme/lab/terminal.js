@@ -126,15 +126,21 @@ export class Terminal {
     if (this.#shell++ > 0) {
       const leaveFullScreen = this.#xterm.buffer.active.type === "alternate" ? "\x1b[?1049l" : "";
       this.#xterm.write(`${leaveFullScreen}${SOFT_RESET}\r\n\x1b[90m── ${t("new shell")} ──\x1b[0m\r\n`);
-      // The text quotes a command, which may come from somebody's link.
-      for (const line of moved?.split("\n") ?? [])
-        this.#xterm.writeln(`\x1b[33m${line.replace(/\p{Cc}/gu, " ")}\x1b[0m`);
+      if (moved) this.#writeMove(moved);
     } else if (this.#number === 1) {
       const welcome = t("Click a command, or type help.");
       this.#xterm.write(`\x1b[90m${welcome}\x1b[0m\r\n`);
     }
     this.#setState("starting");
     this.#session.send({ type: "open", terminal: this.#number, columns: this.#xterm.cols, rows: this.#xterm.rows });
+  }
+
+  /** @param {string} moved */
+  #writeMove(moved) {
+    // The text quotes a command, which may come from somebody's file.
+    const [headline, ...details] = moved.split("\n").map((line) => line.replace(/\p{Cc}/gu, " "));
+    this.#xterm.writeln(`\x1b[33m${headline}\x1b[0m`);
+    for (const line of details) this.#xterm.writeln(`\x1b[90m${line}\x1b[0m`);
   }
 
   /** Shows output. The lab waits for the acknowledgement, so endless output cannot flood the page. @param {string} text */
