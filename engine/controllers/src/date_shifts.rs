@@ -6,13 +6,13 @@ use labkit_client::{Kind, Store, WorkQueue};
 use crate::context::Context;
 use crate::objects::key;
 
-/// Queues all objects whenever the date jumps. Never returns.
+/// Queues all objects whenever the date jumps, except in the work of releases that did not.
 pub(crate) async fn requeue_after_date_shifts<K: Kind>(
     context: &Context,
     objects: &Store<K>,
     queue: &WorkQueue<ObjectKey>,
 ) {
-    loop {
+    while !context.client.world().predates_sleep() {
         context.client.world().clock().date_shifted().await;
         for object in objects.list() {
             queue.add(key(&*object), None);

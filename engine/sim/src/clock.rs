@@ -196,6 +196,11 @@ impl Clock {
         self.inner.forwarding.try_lock().is_err()
     }
 
+    /// Waits for the end of the fast-forward or accelerated work that is in progress, if any.
+    pub async fn forwarding_ended(&self) {
+        drop(self.inner.forwarding.lock().await);
+    }
+
     /// Like [`Clock::fast_forward`], for a caller that decides when the machines are suspended.
     pub async fn fast_forward_in_parts(&self, parts: &[date_shift::Part]) {
         for part in parts {

@@ -29,6 +29,11 @@ impl ResourceRequest {
         sees_renewals.then(|| self.registry().world.sleep().keep_awake())
     }
 
+    pub fn is_from_control_plane(&self) -> bool {
+        const USERS: [&str; 3] = ["system:kube-", "system:node:", "system:serviceaccount:kube-system:"];
+        USERS.iter().any(|prefix| self.user.name.starts_with(prefix))
+    }
+
     fn is_for_leases(&self) -> bool {
         self.http.uri().path().starts_with("/apis/coordination.k8s.io/")
     }

@@ -63,6 +63,9 @@ struct WatchStream {
     registry: Arc<Registry>,
     resource: String,
     bookmarks: bool,
+    /// The revision of the last periodic bookmark. A sleeping world does not repeat it to a component.
+    bookmarked: Option<i64>,
+    is_for_component: bool,
     deadline: Instant,
     /// Initial objects that are still to be sent as ADDED.
     initial: std::vec::IntoIter<Arc<Entry>>,
@@ -102,6 +105,8 @@ pub(super) fn watch(request: ResourceRequest) -> BoxFuture<'static, Result<Respo
             registry: request.registry().clone(),
             resource: request.info.kind.resource().qualified(),
             bookmarks: request.query.is_true("allowWatchBookmarks"),
+            bookmarked: None,
+            is_for_component: request.is_from_control_plane(),
             deadline: Instant::now() + lifetime,
             initial: request.registry().convert_entries(request.info.kind, start.initial).await?.into_iter(),
             initial_events_end: start.initial_events_end,
@@ -306,7 +311,10 @@ impl WatchStream {
                         return None;
                     }
                     alarm.as_mut().reset(self.next_bookmark());
-                    break self.bookmark(cache.revision(), false);
+                    let is_repeated = self.bookmarked.replace(cache.revision()) == Some(cache.revision());
+                    if !(is_repeated && self.is_for_component && self.registry.world.sleep().is_asleep()) {
+                        break self.bookmark(cache.revision(), false);
+                    }
                 }
             }
         };

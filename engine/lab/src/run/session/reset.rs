@@ -61,6 +61,7 @@ impl Snapshot {
         if self.exam.is_some() != lab.mode().has_time_limit() || self.tasks.len() > lab.tasks.len() + 1 {
             return false;
         }
+        *self = self.with_limited_absences().into_owned();
         let done = self.done.clone();
         for step in self.steps.iter_mut().filter(|step| step.task.is_none()) {
             step.task = self.tasks.iter().rposition(|began| *began <= step.at_ms);
