@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 use jiff::Timestamp;
 use labkit_lab::{Text, text};
 use labkit_live::layout::{format_duration, millis};
+use labkit_sim::Clock;
 
 use crate::real_time;
 
@@ -55,10 +56,11 @@ impl Clocks {
 }
 
 /// Waits until the process continues after a suspension, and returns how long that was.
-pub(super) async fn wait_for_suspension() -> Duration {
+pub(super) async fn wait_for_suspension(clock: &Clock) -> Duration {
     let has_continued = &**HAS_CONTINUED;
     loop {
         // The lab's own timer is not late while its time is paused or fast-forwarded.
+        clock.forwarding_ended().await;
         let due = tokio::time::Instant::now() + TICK;
         tokio::time::sleep_until(due).await;
         let (delay, has_continued) = (due.elapsed(), has_continued.swap(false, Ordering::Relaxed));

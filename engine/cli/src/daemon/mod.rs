@@ -173,6 +173,7 @@ async fn live(
     let moved = before.as_ref().and_then(|before| before.restart.moved.clone());
     let variants = options.live.variant_seed(options.snapshot.as_ref());
     let booted = async {
+        let began = real_time::now();
         let cluster = boot_cluster(&world, &lab.lab.cluster, options.snapshot.as_ref()).await?;
         let ports = match &before {
             Some(before) => Ports::of(&before.served),
@@ -180,7 +181,7 @@ async fn live(
         };
         let (served, env) = serve(&cluster, &options, ports).await?;
         let listener = control::listen(&options.place, before.map(|before| before.listener))?;
-        let boot_ms = millis(world.clock().elapsed());
+        let boot_ms = millis(real_time::now() - began);
         let (session, trouble) = options.live.start_session(cluster.clone(), options.snapshot.as_ref()).await;
         Ok::<_, Failure>((cluster, served, env, listener, boot_ms, session, trouble))
     };
@@ -242,7 +243,7 @@ async fn live(
             let is_ctrl_c = signal == SignalKind::interrupt();
             (if is_ctrl_c { EndReason::Stopped } else { EndReason::Signal }, Ending::Stop)
         }
-        suspended = interruptions::wait_for_suspension() => {
+        suspended = interruptions::wait_for_suspension(world.clock()) => {
             let mut snapshot = daemon.lab.session().snapshot(options.live.lab.digest());
             snapshot.at_ms = snapshot.at_ms.saturating_sub(millis(suspended));
             let warning = interruptions::suspension_warning(suspended);
