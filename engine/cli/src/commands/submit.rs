@@ -10,6 +10,8 @@ use labkit_live::commands::submit::{self, SubmitArguments};
 use labkit_live::protocol::requests;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use labkit_work::Candidate;
+use serde::Deserialize;
+use serde::de::IgnoredAny;
 use serde_json::json;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
@@ -33,6 +35,14 @@ struct BestWork<'a> {
     saved: SavedWork,
     loaded: Loaded,
     best: Candidate,
+}
+
+/// The parts of a snapshot that describe its current task.
+#[derive(Deserialize)]
+struct TaskProgress {
+    tasks: Vec<IgnoredAny>,
+    done: BTreeMap<usize, IgnoredAny>,
+    passed: Vec<String>,
 }
 
 pub fn run(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Outcome {
@@ -147,7 +157,20 @@ fn find_best_work<'a>(screen: &Screen, course: &'a course::Outline) -> Result<Ve
 impl BestWork<'_> {
     /// The points that the running lab has shown. An exam shows none.
     fn points(&self) -> Option<u32> {
-        self.lab.lab.mode().shows_results().then(|| self.best.claimed.min(self.lab.lab.points_max()))
+        let lab = &self.lab.lab;
+        let points = self.best.claimed.saturating_add(self.unclaimed_points().unwrap_or(0));
+        lab.mode().shows_results().then(|| points.min(lab.points_max()))
+    }
+
+    /// An imported journal claims no points for the checks that pass in its unfinished task.
+    fn unclaimed_points(&self) -> Option<u32> {
+        if !self.best.is_estimate {
+            return None;
+        }
+        let progress: TaskProgress = self.loaded.work.journal(self.best.version).ok()?.snapshot;
+        let index = progress.tasks.len().checked_sub(1).filter(|index| !progress.done.contains_key(index))?;
+        let checks = self.lab.lab.tasks.get(index)?.checks.iter();
+        Some(checks.filter(|check| progress.passed.contains(&check.id)).map(|check| check.points).sum())
     }
 
     /// `6/10 points, task 2, 5 steps`

@@ -46,7 +46,7 @@ fn journals_become_a_history_and_stay_unchanged() {
     let released = home.read(&journal);
     let attempts = || home.json(&["history", "--lab", "run-a-pod"])["attempts"].as_array().unwrap().clone();
     let imported = attempts();
-    assert_eq!(home.json(&["submit", "--all"])["points"]["run-a-pod"], 3);
+    assert_eq!(home.json(&["submit", "--all"])["points"], json!({"run-a-pod": 3, "the-first-pod": 2}));
     home.run(&["start", "run-a-pod", "--fresh"]).exits_with(0);
     assert_eq!(attempts().len(), imported.len() + 1);
     assert_eq!(home.json(&["undo"])["task"], 3);
