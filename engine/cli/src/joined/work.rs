@@ -186,3 +186,22 @@ fn lines_to_share(loaded: &Loaded) -> Changes {
 fn digest(text: &str) -> u64 {
     fnv1a(text.as_bytes())
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn lines(records: &[(&str, &str)]) -> Changes {
+        Changes(records.iter().map(|&(key, line)| (key.to_owned(), Some(line.to_owned()))).collect())
+    }
+
+    #[test]
+    fn only_new_and_replaced_lines_are_sent() {
+        let before = lines(&[("entry/1", "start"), ("tail/1", "5 s")]);
+        let sent = Sent { lines: before.lines().map(digest).collect(), ..Sent::default() };
+        assert_eq!(sent.standing(&before), Standing::Saved);
+        let after = lines(&[("entry/1", "start"), ("entry/2", "put"), ("tail/1", "9 s")]);
+        assert_eq!(sent.unsent(&after).to_text(), "put\n9 s\n");
+        assert_eq!(sent.standing(&after), Standing::Waiting);
+    }
+}

@@ -1,6 +1,8 @@
 //! Tests that histories are merged between a student's computers and the server, and with nothing else.
 
 use std::fs;
+use std::io::{BufRead, BufReader, Write};
+use std::net::TcpListener;
 
 use serde_json::json;
 
@@ -72,6 +74,28 @@ fn the_server_and_the_computer_repair_each_other() {
         fs::remove_file(laptop.path().join(DATA).join("journals/note").join(name)).unwrap();
     }
     assert_eq!(value(&laptop), "new");
+}
+
+#[test]
+fn work_waits_with_advice_while_the_server_is_from_an_earlier_release() {
+    let instructor = course();
+    let server = Server::start(&instructor, "127.0.0.1:0");
+    let address = server.get("address");
+    let home = Home::new();
+    join(&home, &server, "Kim");
+    drop(server);
+    shell(&home, "labkit etcdctl put a b; labkit stop");
+
+    let listener = TcpListener::bind(address).unwrap();
+    let answer_pulse = move || {
+        let (mut stream, _) = listener.accept().unwrap();
+        BufReader::new(&stream).skip_until(b'}').unwrap();
+        let pulse = json!({"hand": false, "announcements": [], "work": {}, "exams": []}).to_string();
+        write!(stream, "HTTP/1.1 200 OK\r\nContent-Length: {}\r\n\r\n{pulse}", pulse.len()).unwrap();
+    };
+    std::thread::Builder::new().spawn(answer_pulse).unwrap();
+    let overview = home.run(&["join"]).exits_with(1);
+    overview.out_has(&["note: waiting"]).err_has(&["earlier version", "labkit submit --all"]);
 }
 
 #[test]
