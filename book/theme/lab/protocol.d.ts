@@ -47,7 +47,10 @@ export type Requests = {
   student: { id?: string | null };
   /** Sets the time limit of an exam by the clock of the class server. Other labs ignore it. */
   deadline: { secondsLeft: number; minutes: number };
+  /** Returns the work that counts as a submission. */
   submit: {};
+  /** Like `submit`, with the current state even if earlier work is better. */
+  submitCurrent: {};
   programs: {};
   /** Starts or replaces a program. Without a name, the name of the file selects it. */
   load: { name?: string | null; file: string; source: string };
@@ -167,6 +170,7 @@ export type Results = {
   student: StudentView;
   deadline: null;
   submit: ExportedSubmission;
+  submitCurrent: ExportedSubmission;
   programs: unknown;
   load: ProgramLoad;
   logs: unknown;

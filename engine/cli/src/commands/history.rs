@@ -39,7 +39,8 @@ pub fn of_ended_lab(
         screen.print_prose(describe_end(name, &latest));
         screen.print("");
     }
-    Ok(Some(HistoryView::of(&loaded.work, &found.folder.lab)))
+    let end = loaded.latest().and_then(|latest| latest.end);
+    Ok(Some(HistoryView::of(&loaded.work, &found.folder.lab, end)))
 }
 
 /// Fails with the way to continue if a command would move in the history of a lab that has ended.

@@ -60,7 +60,7 @@ impl CommandHost for ThisComputer<'_> {
         if self.screen.json || !self.screen.is_terminal || !stdin().is_terminal() {
             return true;
         }
-        print_raw(&format!("{} [y/N] ", self.screen.localize(question)));
+        print_raw(&format!("{} [y/N] ", self.screen.wrap("", question).join("\n")));
         let answer = stdin().lines().next().and_then(Result::ok);
         answer.is_some_and(|answer| matches!(answer.trim().to_lowercase().as_str(), "y" | "yes"))
     }

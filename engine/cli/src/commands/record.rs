@@ -52,7 +52,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
         let message = text!("{shown} already exists");
         return Err(Failure::usage(message).next(text!("replace it with --force")));
     }
-    let submitted = ask(screen, &running, requests::Submit {})?;
+    let submitted = ask(screen, &running, requests::SubmitCurrent {})?;
     let snapshot = ask(screen, &running, requests::Snapshot { name: None })?;
     let progress = Progress::spinning(screen);
     let files = MemoryFiles(

@@ -118,7 +118,8 @@ fn print_attempt(screen: &Screen, attempt: &AttemptView, shown: &[usize], points
 fn line(screen: &Screen, entry: &EntryView, points_max: Option<u32>) -> String {
     let marker = if entry.is_current { '>' } else { ' ' };
     let mut head = format!("{marker} {:.ID_DIGITS$}  ", entry.id);
-    if let Some((points, max)) = entry.points.zip(points_max) {
+    if let Some(max) = points_max {
+        let points = entry.points.map_or("?".to_owned(), |points| points.to_string());
         head += &format!("{points:>width$}/{max}  ", width = max.to_string().len());
     }
     let remarks = [

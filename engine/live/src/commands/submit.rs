@@ -25,6 +25,9 @@ pub struct SubmitArguments {
     /// Write one ZIP file with your saved work in all labs of the course, without starting them.
     #[arg(long, conflicts_with = "name")]
     pub all: bool,
+    /// Submit the current state of the lab, even if earlier work has more points.
+    #[arg(long, conflicts_with = "all")]
+    pub current: bool,
     /// Replace an existing submission.
     #[arg(long)]
     pub force: bool,
@@ -47,7 +50,11 @@ pub async fn run(
     if store.locate(&file).is_some() && !arguments.force {
         return Err(already_exists(&file.to_string_lossy()));
     }
-    let submitted = lab.ask(requests::Submit {}).await?;
+    let submitted = if arguments.current {
+        lab.ask(requests::SubmitCurrent {}).await?
+    } else {
+        lab.ask(requests::Submit {}).await?
+    };
     for (name, text) in &submitted.files {
         store.write_submission(&folder.join(name), text)?;
     }

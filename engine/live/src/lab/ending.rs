@@ -64,7 +64,10 @@ impl LiveLab {
             self.check_before_move().await;
             self.save_before_end(None).await?;
             self.require_own_world()?;
-            let restart = self.record_move(request, read)?;
+            let mut restart = self.record_move(request, read)?;
+            if let Some(moved) = &mut restart.moved {
+                moved.was_paused = self.clock().is_frozen() && !self.session.cluster().holds_messages();
+            }
             self.state().has_moved = true;
             let mut guard = EndOnDrop { lab: self, ending: Some(Ending::Restart(Box::new(restart))) };
             // After an error, the next world tries again and reports it.

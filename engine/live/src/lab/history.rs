@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use labkit_lab::{Lab, Text, text};
-use labkit_work::{Action, Attempt, Cause, EntryId, Reversal, Version, Work};
+use labkit_work::{Action, Attempt, Cause, EndReason, EntryId, Reversal, Version, Work};
 
 use super::open_work::OpenWork;
 use super::{LiveLab, exam};
@@ -27,9 +27,10 @@ struct History<'a> {
 }
 
 impl HistoryView {
-    /// Describes the work of a lab that does not run.
-    pub fn of(work: &Work, lab: &Lab) -> HistoryView {
-        describe(work, lab, work.latest().map(|latest| latest.entry), None)
+    /// Describes the work of a lab that does not run. `end` is how it has ended on this computer.
+    pub fn of(work: &Work, lab: &Lab, end: Option<EndReason>) -> HistoryView {
+        let stopped = if end == Some(EndReason::Stopped) { work.latest() } else { None };
+        describe(work, lab, work.latest().map(|latest| latest.entry), stopped)
     }
 }
 
@@ -46,6 +47,8 @@ pub(super) async fn view(live: &LiveLab) -> HistoryView {
 fn describe(work: &Work, lab: &Lab, at: Option<EntryId>, stopped: Option<Version>) -> HistoryView {
     let history = History::of(work, at);
     let shown = |points: u32| lab.mode().shows_results().then_some(points);
+    let known =
+        |version: Version, points: u32| if has_points(work, version.entry) { shown(points) } else { None };
     let previous = history.previous(stopped);
     let entry = |action: &Action| EntryView {
         id: action.id.to_string(),
@@ -53,7 +56,7 @@ fn describe(work: &Work, lab: &Lab, at: Option<EntryId>, stopped: Option<Version
         at_ms: action.result.at_ms,
         kind: kind(&action.cause),
         label: label(&action.cause),
-        points: shown(action.points),
+        points: known(action.result, action.points),
         is_current: history.current == Some(action.id),
         counts: history.best == Some(action.id),
         is_undone: action.is_undone,
@@ -61,7 +64,7 @@ fn describe(work: &Work, lab: &Lab, at: Option<EntryId>, stopped: Option<Version
     let attempts = history.attempts.iter().zip(1..).map(|(attempt, number)| AttemptView {
         number,
         name: previous.iter().find(|(_, version)| *version == attempt.end).map(|(name, _)| name.clone()),
-        points: shown(attempt.points_best),
+        points: known(attempt.end, attempt.points_best),
         entries: attempt.actions.iter().map(entry).collect(),
     });
     let named = |name: &str, version: Version| {
@@ -72,7 +75,7 @@ fn describe(work: &Work, lab: &Lab, at: Option<EntryId>, stopped: Option<Version
             name: name.to_owned(),
             at_ms: version.at_ms,
             steps: entry.steps,
-            points: shown(moment.points),
+            points: known(version, moment.points),
         })
     };
     let from = if lab.allows_undo() { at } else { None };
@@ -110,6 +113,9 @@ pub(super) fn find(open: &OpenWork, lab: &Lab, name: &str) -> Result<(Version, T
 
 fn not_found(lab: &str, name: &str, named: &[(String, Version)]) -> Failure {
     let failure = Failure::usage(text!("{lab} has no snapshot {name}"));
+    if named.is_empty() && name == "last" {
+        return failure.next(text!("run labkit snapshot to create one"));
+    }
     if !(1..=NAMES_LISTED_MAX).contains(&named.len()) {
         return failure
             .next(text!("labkit restore --list and labkit history show the states that you can return to"));
@@ -164,6 +170,11 @@ impl History<'_> {
             .chain((2..).map(|number: u32| format!("previous-{number}")));
         names.zip(versions).collect()
     }
+}
+
+/// Work that was saved without a history does not tell the points of its unfinished task.
+pub(super) fn has_points(work: &Work, id: EntryId) -> bool {
+    work.entry(id).is_some_and(|entry| entry.cause != Cause::Import)
 }
 
 pub(super) fn label_of_entry(work: &Work, id: EntryId) -> Text {

@@ -153,7 +153,10 @@ impl LiveOptions {
         };
         open.unstored.extend(recorded.map_err(unreadable)?);
         open.cause = Cause::Progress;
-        let points = self.moved_points(open, points_before, open.current_points());
+        let points = match entry {
+            Some(entry) if !history::has_points(&open.work, entry) => None,
+            _ => self.moved_points(open, points_before, open.current_points()),
+        };
         Ok(Restart { moved: Some(Moved { keeps_tries, ..self.moved(kind, points) }), ..restart })
     }
 
@@ -188,7 +191,7 @@ impl LiveOptions {
     }
 
     fn moved(&self, kind: MoveKind, points: Option<MovedPoints>) -> Moved {
-        Moved { kind, points, allows_undo: self.lab.lab.allows_undo(), keeps_tries: false }
+        Moved { kind, points, allows_undo: self.lab.lab.allows_undo(), keeps_tries: false, was_paused: false }
     }
 
     fn moved_points(&self, open: &OpenWork, before: u32, now: u32) -> Option<MovedPoints> {

@@ -7,7 +7,6 @@ use labkit_work::{Choice, Decision, Policy, Version, Work, choose};
 
 use super::replay::{Replay, grade_text, replay};
 use super::{LiveLab, LiveOptions, checks};
-use crate::commands::submit::FILE;
 use crate::failure::Failure;
 use crate::protocol::replies::ExportedSubmission;
 
@@ -20,6 +19,14 @@ struct Graded {
 
 pub(super) async fn submit(live: &LiveLab) -> Result<ExportedSubmission, Failure> {
     let (chosen, earlier_work) = work_that_counts(live).await?;
+    Ok(describe(live, chosen, earlier_work))
+}
+
+pub(super) async fn submit_current(live: &LiveLab) -> Result<ExportedSubmission, Failure> {
+    Ok(describe(live, grade_current(live).await?, None))
+}
+
+fn describe(live: &LiveLab, chosen: Graded, earlier_work: Option<Text>) -> ExportedSubmission {
     let Replay { submission, text, graded, lost } = chosen.replay;
     let lab = &live.options.lab;
     let student = live.options.student();
@@ -28,12 +35,12 @@ pub(super) async fn submit(live: &LiveLab) -> Result<ExportedSubmission, Failure
     let mut trials =
         lab.lab.tasks.iter().flat_map(|task| &task.checks).filter_map(|check| check.trial.as_ref());
     let adds_seeds = shows_results && trials.any(|trial| !trial.faults.is_empty());
-    Ok(ExportedSubmission {
+    ExportedSubmission {
         lab: lab.name().to_owned(),
         divergence: graded.divergence,
         student_advice: LiveOptions::student_advice(lab, student.as_deref(), chosen.variant_seed),
         student,
-        files: vec![(FILE.to_owned(), text)],
+        files: vec![("submission.yaml".to_owned(), text)],
         steps: submission.steps.len(),
         answers: submission.answers.len(),
         points: shows_results.then_some(graded.points),
@@ -47,7 +54,7 @@ pub(super) async fn submit(live: &LiveLab) -> Result<ExportedSubmission, Failure
         exam: live.exam(),
         tasks_left: lab.lab.tasks.len() - submission.played.as_ref().map_or(0, |played| played.tasks.len()),
         unanswered: questions.filter(|id| !submission.answers.contains_key(id)).collect(),
-    })
+    }
 }
 
 /// Also returns a note if that is not the current state, or if the history promises more points.
@@ -56,11 +63,7 @@ async fn work_that_counts(live: &LiveLab) -> Result<(Graded, Option<Text>), Fail
     checks::points(live).await;
     let version = live.record_version()?;
     let candidates = live.options.with_work(Work::candidates);
-    let current = Graded {
-        replay: replay(live).await?,
-        variant_seed: live.session.variant_seed(),
-        left_out: live.session.left_out(),
-    };
+    let current = grade_current(live).await?;
     let now = current.replay.graded.points;
     let mut points = BTreeMap::from([(version, labkit_work::Replay::Points(now))]);
     let mut others = BTreeMap::new();
@@ -83,12 +86,12 @@ async fn work_that_counts(live: &LiveLab) -> Result<(Graded, Option<Text>), Fail
     }
     let note = match unconfirmed {
         Some(earlier) if let Some(Err(failure)) = others.remove(&earlier.candidate.version) => Some(text!(
-            "The submission contains your current work, because your earlier work with {claimed} points could not be graded: {error}",
+            "The submission contains your current work, because your earlier work with a score of {claimed} could not be graded: {error}",
             claimed = earlier.candidate.claimed,
             error = failure.message
         )),
         Some(earlier) if current.replay.lost.is_empty() => Some(text!(
-            "Your earlier work showed {claimed} points, but earns {points} when it is graded. The submission contains your current work.",
+            "Your earlier work showed a score of {claimed}, but gets {points} when it is graded. The submission contains your current work.",
             claimed = earlier.candidate.claimed,
             points = earlier.points
         )),
@@ -114,7 +117,7 @@ fn reason_to_prefer(lab: &Lab, chosen: &Replay, current: &Replay) -> Option<Text
         Some(text!("The submission contains your last work, which you did on another computer."))
     } else if best > now {
         Some(text!(
-            "The submission contains your best work, not the current state of the lab: {best} points instead of {now}. labkit history shows both."
+            "The submission contains your best work, not the current state of the lab, whose score is {now} instead of {best}. labkit history shows both."
         ))
     } else if best == now && written(chosen) > written(current) {
         Some(text!(
@@ -123,6 +126,11 @@ fn reason_to_prefer(lab: &Lab, chosen: &Replay, current: &Replay) -> Option<Text
     } else {
         None
     }
+}
+
+async fn grade_current(live: &LiveLab) -> Result<Graded, Failure> {
+    let replay = replay(live).await?;
+    Ok(Graded { replay, variant_seed: live.session.variant_seed(), left_out: live.session.left_out() })
 }
 
 async fn grade_version(live: &LiveLab, version: Version) -> Result<Graded, Failure> {

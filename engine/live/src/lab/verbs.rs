@@ -55,6 +55,7 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
             it.reply(())
         }
         Request::Submit(it) => it.reply(submit::submit(live).await?),
+        Request::SubmitCurrent(it) => it.reply(submit::submit_current(live).await?),
         Request::Programs(it) => it.reply(programs::list(live)),
         Request::Load(it) => it.reply(programs::load(live, it).await?),
         Request::Logs(it) => it.reply(programs::log(live, it)?),

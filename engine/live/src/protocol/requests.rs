@@ -129,7 +129,10 @@ requests! {
     "student": Student { id: Option<String> } -> replies::StudentView, NeedsTasks;
     /// Sets the time limit of an exam by the clock of the class server. Other labs ignore it.
     "deadline": Deadline { seconds_left: u32, minutes: u32 } -> ();
+    /// Returns the work that counts as a submission.
     "submit": Submit {} -> replies::ExportedSubmission, NeedsTasks, ShowsWarnings;
+    /// Like `submit`, with the current state even if earlier work is better.
+    "submitCurrent": SubmitCurrent {} -> replies::ExportedSubmission, NeedsTasks, ShowsWarnings;
 
     // Programs
 

@@ -77,7 +77,7 @@ impl Laptop {
     }
 
     fn history(&self) -> HistoryView {
-        HistoryView::of(&self.work(), &self.lab.lab)
+        HistoryView::of(&self.work(), &self.lab.lab, None)
     }
 
     /// The labels of all entries after the start.
@@ -184,10 +184,7 @@ fn each_command_that_changes_something_is_one_entry() {
 fn healing_all_faults_is_one_command() {
     let mut laptop = Laptop::new(&LAB.replace("members: 1", "members: 3"));
     laptop.check("labkit fault kill etcd2; labkit fault kill etcd3; labkit fault heal; labkit undo", &[]);
-    assert_eq!(
-        laptop.labels(),
-        ["labkit fault kill etcd2", "labkit fault kill etcd3", "labkit fault heal"]
-    );
+    assert_eq!(laptop.labels(), ["labkit fault kill etcd2", "labkit fault kill etcd3", "labkit fault heal"]);
 }
 
 #[test]
@@ -221,13 +218,13 @@ fn points_are_claimed_without_a_check_and_submitted_after_practice() {
     laptop.check("labkit reset", &["with 2 of 7 points, is kept", "labkit undo"]);
     laptop.check(
         "etcdctl put a x; labkit submit; labkit reset --task",
-        &["2 points instead of 1", "earns 2 of 7"],
+        &["score is 1 instead of 2", "earns 2 of 7"],
     );
     laptop.check(
         "labkit restore --list; labkit undo",
         &["1 step done, 1/7 points previous-2:", "Undid: labkit reset --task 1"],
     );
-    laptop.check("labkit check", &["1/7 points"]);
+    laptop.check("labkit submit --current --force", &["earns 1 of 7"]);
 }
 
 #[test]

@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::Path;
 
-const DEPENDENCIES: &str = "labkit-lab labkit-cluster labkit-sim async-trait base64 clap futures jiff serde serde_json serde_yaml textwrap tokio parking_lot";
+const DEPENDENCIES: &str = "labkit-work labkit-lab labkit-cluster labkit-sim async-trait base64 clap futures jiff serde serde_json serde_yaml textwrap tokio parking_lot";
 const MODULES: [(&str, &str); 2] = [
     ("std::", "cmp collections error ffi fmt future iter marker mem num ops path pin sync time"),
     ("tokio::", "join select sync time"),

@@ -123,6 +123,7 @@ pub(super) fn is_read_only_script(script: &str) -> bool {
     };
     script
         .split(is_separator)
+        .filter(|command| !command.trim().is_empty())
         .all(|command| shell_words::split(command).is_ok_and(|words| is_read_only(&words)))
 }
 

@@ -75,3 +75,35 @@ impl Commands {
         (!continues).then_some(at.max(last_at))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Each step has its source, and the seconds of its start and its end. `expected` are the times that undo returns to.
+    #[track_caller]
+    fn check(steps: &[(&Source, u64, u64)], expected: &[u64]) {
+        let mut commands = Commands::default();
+        let starts = steps.iter().filter_map(|&(source, at, now)| {
+            commands.begin(source.clone(), Duration::from_secs(at), Duration::from_secs(now))
+        });
+        assert_eq!(starts.map(|start| start.as_secs()).collect::<Vec<_>>(), expected);
+    }
+
+    #[test]
+    fn a_slow_command_is_split_only_by_another_one() {
+        let drain = &Source::Invocation("drain".to_owned());
+        check(&[(drain, 1, 1), (drain, 60, 60), (&Source::Single, 70, 70), (drain, 80, 80)], &[1, 70, 80]);
+    }
+
+    #[test]
+    fn a_pause_ends_the_command_of_a_client_without_sessions() {
+        let helm = &Source::Client("Helm".to_owned());
+        check(&[(helm, 1, 1), (helm, 2, 2), (helm, 3, 3), (helm, 5, 5)], &[1, 5]);
+    }
+
+    #[test]
+    fn undo_keeps_a_command_that_ran_during_the_last_one() {
+        check(&[(&Source::Single, 5, 6), (&Source::Single, 1, 9)], &[5, 6]);
+    }
+}

@@ -393,7 +393,11 @@ impl Session {
 
     /// Records a step that is a whole command.
     fn record_command(&self, at: Duration, after: RecordId, step: Step) {
-        self.inner.recorder.note_command(at, Command::single(&step.command()));
+        let line = match step.fast_forward {
+            Some(by) if self.cluster().world().clock().is_frozen() => format!("labkit step {by}"),
+            _ => step.command(),
+        };
+        self.inner.recorder.note_command(at, Command::single(&line));
         self.inner.recorder.record_step(at, after, step);
     }
 

@@ -92,6 +92,8 @@ pub struct Moved {
     pub allows_undo: bool,
     /// Whether the move has taken back an answer that has cost a try.
     pub keeps_tries: bool,
+    /// Whether the student had paused the clock, which runs in the new world.
+    pub was_paused: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -157,10 +159,14 @@ impl Moved {
         if self.keeps_tries {
             notes.push(text!("Tries for wrong answers stay used."));
         }
-        notes.push(match self.kind {
-            MoveKind::Undo(_) => text!("To take this back, run labkit redo."),
-            _ if self.allows_undo => text!("To take this back, run labkit undo."),
-            _ => text!("Only your last work is graded. To get back the work that you had before, run labkit restore previous."),
+        if self.was_paused {
+            notes.push(text!("The lab's clock is running again. To stop it, run labkit pause."));
+        }
+        notes.extend(match self.kind {
+            MoveKind::Undo(_) => Some(text!("To take this back, run labkit redo.")),
+            _ if self.allows_undo => Some(text!("To take this back, run labkit undo.")),
+            MoveKind::Reset | MoveKind::ResetTask => Some(text!("Only your last work is graded. To get back the work that you had before, run labkit restore previous.")),
+            _ => None,
         });
         notes
     }
