@@ -34,12 +34,16 @@ pub(crate) fn write(inner: &Inner) {
         for program in PROGRAMS.into_iter().filter(|program| exists(&inner.spec, node, *program)) {
             machine.load_image(&image(program));
             let name = program.name();
-            let text = serde_yaml::to_string(&manifest(inner, node, program)).expect("JSON is YAML");
+            let text = serde_yaml::to_string(&manifest(&inner.world, &inner.spec, node, program))
+                .expect("JSON is YAML");
             put(format!("{MANIFESTS}/{name}.yaml"), &text);
             if program == SystemComponent::Etcd {
                 put(format!("{DEFAULT}/{DATABASE}"), &note(0));
             } else {
-                put(format!("{UNITS}/{name}.service"), &unit(name, &command(inner, node, program)));
+                put(
+                    format!("{UNITS}/{name}.service"),
+                    &unit(name, &command(&inner.world, &inner.spec, node, program)),
+                );
             }
         }
     }

@@ -5,12 +5,12 @@
 use std::net::Ipv4Addr;
 
 use labkit_apiserver::AuthorizationMode;
+use labkit_sim::World;
 use serde_json::{Value, json};
 
 use super::certificates::list::{KUBERNETES, PKI};
 use super::flag_files::FLAG_FILES;
 use super::{data_directories, kube_proxy};
-use crate::cluster::Inner;
 use crate::layout::{
     self, SystemComponent, control_plane_nodes, has_authorization_mode, pod_range, target_of,
 };
@@ -35,9 +35,13 @@ pub(super) struct ComponentFlags {
 }
 
 /// Returns the flags that a component has at the start.
-pub(super) fn flags(inner: &Inner, node: &str, program: SystemComponent) -> ComponentFlags {
-    let spec = &inner.spec;
-    let is_early_release = inner.world.replays_early_release();
+pub(super) fn flags(
+    world: &World,
+    spec: &ClusterSpec,
+    node: &str,
+    program: SystemComponent,
+) -> ComponentFlags {
+    let is_early_release = world.replays_early_release();
     let index = control_plane_nodes(spec)
         .iter()
         .position(|name| name == node)
@@ -141,8 +145,13 @@ pub(super) fn flags(inner: &Inner, node: &str, program: SystemComponent) -> Comp
 }
 
 /// Returns the command of a component, sorted by flag as in kubeadm's manifests.
-pub(super) fn command(inner: &Inner, node: &str, program: SystemComponent) -> Vec<String> {
-    let ComponentFlags { connecting: mut all, own } = flags(inner, node, program);
+pub(super) fn command(
+    world: &World,
+    spec: &ClusterSpec,
+    node: &str,
+    program: SystemComponent,
+) -> Vec<String> {
+    let ComponentFlags { connecting: mut all, own } = flags(world, spec, node, program);
     all.extend(own);
     for file in &FLAG_FILES {
         if let Some(value) = all.get_mut(file.flag) {
@@ -157,7 +166,7 @@ pub(super) fn command(inner: &Inner, node: &str, program: SystemComponent) -> Ve
 }
 
 /// Returns the manifest of a static pod.
-pub(super) fn manifest(inner: &Inner, node: &str, program: SystemComponent) -> Value {
+pub(super) fn manifest(world: &World, spec: &ClusterSpec, node: &str, program: SystemComponent) -> Value {
     let name = program.name();
     let directory = |name: &'static str, path: &'static str| (name, path, "DirectoryOrCreate");
     let certificates = directory("k8s-certs", PKI);
@@ -174,7 +183,7 @@ pub(super) fn manifest(inner: &Inner, node: &str, program: SystemComponent) -> V
         SystemComponent::Scheduler => vec![("kubeconfig", "/etc/kubernetes/scheduler.conf", "FileOrCreate")],
         SystemComponent::ApiServer | SystemComponent::KubeProxy => vec![certificates],
     };
-    let own = flags(inner, node, program).own;
+    let own = flags(world, spec, node, program).own;
     host_paths.extend(audit_log_directory(&own).map(|path| ("audit-logs", path, "DirectoryOrCreate")));
     let files = FLAG_FILES.iter().filter(|file| own.contains_key(file.flag));
     host_paths.extend(files.map(|file| (file.volume, file.path, "File")));
@@ -196,7 +205,7 @@ pub(super) fn manifest(inner: &Inner, node: &str, program: SystemComponent) -> V
         "metadata": {"labels": {"component": name, "tier": "control-plane"}, "name": name, "namespace": NAMESPACE},
         "spec": {
             "containers": [{
-                "command": command(inner, node, program),
+                "command": command(world, spec, node, program),
                 "image": image(program),
                 "imagePullPolicy": "IfNotPresent",
                 "name": name,
@@ -210,7 +219,7 @@ pub(super) fn manifest(inner: &Inner, node: &str, program: SystemComponent) -> V
             "volumes": volumes,
         },
     });
-    if inner.world.replays_early_release() {
+    if world.replays_early_release() {
         manifest["spec"].as_object_mut().expect("it was just made").shift_remove("securityContext");
     }
     manifest

@@ -140,7 +140,10 @@ impl ControlPlane {
         };
         let node = node_of(&inner.spec, target)?;
         let files = inner.machines.get(&node)?.system_files();
-        Some(Arc::new(Launch { flags: manifests::flags(inner, &node, program).connecting, files }))
+        Some(Arc::new(Launch {
+            flags: manifests::flags(&inner.world, &inner.spec, &node, program).connecting,
+            files,
+        }))
     }
 
     pub fn set_launch(&self, target: &Target, launch: Arc<Launch>) {

@@ -229,7 +229,7 @@ async fn start(
 ) -> Result<Target, Failure> {
     let target = target_of(&inner.spec, node, program)
         .ok_or_else(|| format!("this cluster has no {} on {node}", program.name()))?;
-    let at_start = manifests::flags(inner, node, program);
+    let at_start = manifests::flags(&inner.world, &inner.spec, node, program);
     let (mut settings, connecting) = command::parse(call.words, &at_start.connecting)?;
     let is_ignored = |name: &String, _: &mut String| upstream_flags::is_ignored(program.name(), name);
     let ignored: Flags = settings.flags.extract_if(.., is_ignored).collect();

@@ -71,7 +71,9 @@ pub(super) fn check(
     let ready = ready(node);
     let grace = if ready.is_some() { grace.monitor } else { grace.startup };
     let mut health = probe(node, ready, known, at);
-    if renewed.is_some() && renewed > health.renewed {
+    // Grading can set the date back, after which a new renewal has an earlier date.
+    let is_set_back = health.renewed > Some(at.date) && renewed != health.renewed;
+    if renewed.is_some() && (renewed > health.renewed || is_set_back) {
         health.renewed = renewed;
         health.probed = at.elapsed;
     }
@@ -174,6 +176,14 @@ mod tests {
         assert_eq!(conditions.len(), 4);
         assert_eq!(conditions[0].message.as_deref(), Some("Kubelet stopped posting node status."));
         assert_eq!(conditions[1].message.as_deref(), Some("Kubelet never posted node status."));
+    }
+
+    #[test]
+    fn a_renewal_is_a_heartbeat_after_the_date_was_set_back() {
+        let node = ready_node("2026-01-01T00:00:00Z");
+        let first = check(&node, Some(at(600).date), None, at(600), GRACE);
+        let set_back = Moment { date: at(100).date, ..at(700) };
+        assert_eq!(check(&node, Some(at(100).date), Some(&first.health), set_back, GRACE).conditions, None);
     }
 
     #[test]

@@ -86,7 +86,12 @@ impl Host for Computer {
     }
 
     fn server_now(&self) -> Timestamp {
-        self.clock.now()
+        // A resumed lab is behind this computer. For any other server that is, the ages are those of upstream's kubectl.
+        if self.variable("LABKIT_LAB").is_some() {
+            self.clock.now()
+        } else {
+            self.clock.now().max(self.now())
+        }
     }
 
     fn sleep(&self, duration: Duration) -> BoxFuture<'_, ()> {

@@ -57,7 +57,7 @@ pub(crate) async fn other_datings(run: &Run, submission: &Submission) -> Vec<Dat
     datings
 }
 
-/// Boots a cluster at the date of a live lab. A live boot takes longer, so this also waits until `boot` has passed.
+/// Boots a cluster at the date of a live lab. A live lab also opens its ports, so this also waits until `boot` has passed.
 pub(crate) async fn boot_at(
     world: &World,
     spec: &ClusterSpec,

@@ -290,7 +290,7 @@ fn play_at_best_date(inputs: Replay<'_>) -> Report {
         if best.points == best.points_max {
             break;
         }
-        let (other, _) = play_once(Replay { dating, recording: None, ..inputs });
+        let (other, _) = play_once(Replay { dating, recording: None, progress: &|_, _| {}, ..inputs });
         if other.points > best.points {
             best = if inputs.recording.is_some() { play_once(Replay { dating, ..inputs }).0 } else { other };
         }

@@ -74,7 +74,8 @@ fn jobs_keep_their_names_after_checks_that_take_longer_in_grading() {
     let task = |id: &str| {
         let setup = HUNG_JOB.replace("sales", id);
         let check = format!("{{id: c, title: {{en: C}}, points: 1, always: 2m, {NO_JOB}}}");
-        format!("\n  - id: {id}\n    setup: {setup}\n    checks: [{check}]")
+        let ready = "{id: r, title: {en: R}, points: 0, count: {of: {kind: Event, fieldSelector: reason=NodeNotReady}, is: 0}}";
+        format!("\n  - id: {id}\n    setup: {setup}\n    checks: [{check}, {ready}]")
     };
     let lab = lab_from_yaml(CLUSTER, " []", &["one", "two"].map(task).concat(), " []");
     let submission = on_date(&lab, "2027-03-09T11:47:31Z", None, async |session| {
@@ -85,7 +86,8 @@ fn jobs_keep_their_names_after_checks_that_take_longer_in_grading() {
         session.export().await
     });
     let report = grade_file(&lab, &submission, 1);
-    assert_eq!((report.points, report.divergence), (2, None));
+    assert!(report.passed(), "{:?}", report.failed());
+    assert_eq!(report.divergence, None);
 }
 
 #[test]

@@ -352,16 +352,16 @@ fn large_and_deep_objects_are_submitted() {
 }
 
 #[test]
-fn a_restored_lab_has_shorter_breaks() {
+fn a_restored_lab_keeps_its_breaks() {
     let lab = lab("{etcd: {members: 1}}", "[]", &["etcd: {keys: [{key: a, value: x}]}"]);
     let mut journal = json!(in_session(&lab, Pace::Virtual, 1, async |session| session.snapshot(1)));
-    journal["steps"] = json!([{"atMs": 36_000_000, "step": {"etcdctl": "put a x"}}]);
-    journal["atMs"] = json!(36_005_000);
+    journal["steps"] = json!([{"atMs": 10_800_000, "step": {"etcdctl": "put a x"}}]);
+    journal["atMs"] = json!(10_805_000);
     let restored = in_session(&lab, Pace::Virtual, 1, async |session| {
         session.restore(&serde_json::from_value(journal).unwrap()).await;
         (session.check().await.points, session.snapshot(1).at_ms / 1000)
     });
-    assert_eq!(restored, (1, 3605));
+    assert_eq!(restored, (1, 10_805));
 }
 
 #[test]

@@ -44,7 +44,7 @@ fn check_warns_once_about_a_step_that_does_not_fit_into_the_submission() {
 }
 
 #[test]
-fn a_long_pause_is_shortened_unless_a_check_depends_on_it() {
+fn a_submission_keeps_its_pauses() {
     let lasted = |check: &str| {
         play(&lab("etcdctl, fastForward", check), None, async |student| {
             let etcdctl = student.lab.session().cluster().etcd_client("etcdctl");
@@ -57,6 +57,21 @@ fn a_long_pause_is_shortened_unless_a_check_depends_on_it() {
             submitted["files"][0][1].as_str().unwrap().split_once("lasted: ").unwrap().1.to_owned()
         })
     };
-    assert!(!lasted(HAS_KEY).starts_with("32m"));
+    assert!(lasted(HAS_KEY).starts_with("32m"));
     assert!(lasted("etcd: {keys: [{prefix: a, count: 1}, {prefix: leased, count: 0}]}").starts_with("32m"));
+}
+
+#[test]
+fn a_lost_point_comes_with_the_first_step_that_differs() {
+    play(&lab("etcdctl", HAS_KEY), None, async |student| {
+        // The replay lacks this lease.
+        let cluster = student.lab.session().cluster();
+        let lease = cluster.etcd_client("other").lease_grant(0, 600).await.unwrap().id;
+        cluster.etcd_client("etcdctl").put(PutRequest { lease, ..PutRequest::new("a", "x") }).await.unwrap();
+        student.send(requests::Clock { forward_ms: 100 }).await;
+        let submitted = student.send(requests::Submit {}).await;
+        let divergence = &submitted["lost"][0]["divergence"];
+        assert_eq!((&submitted["points"], &submitted["divergence"]), (&0.into(), divergence));
+        assert!(divergence["command"].as_str().unwrap().starts_with("etcdctl put --lease"), "{divergence}");
+    });
 }

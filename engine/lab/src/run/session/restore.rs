@@ -41,11 +41,11 @@ pub fn boot_cluster<'a>(
             let of_job = || Some(ScheduledJob::named_in(steps, snapshot.answers.values())?.start_as_first());
             date = snapshot.date.or_else(of_job);
         }
-        let has_external_etcd = spec.etcd.as_ref().is_some_and(|etcd| etcd.external.is_some());
-        if world.clock().pace() == Pace::Wall && (snapshot.is_none() || has_external_etcd) {
+        if spec.etcd.as_ref().is_some_and(|etcd| etcd.external.is_some()) {
             return boot_at(world, spec, date, None).await;
         }
         let boot = snapshot.and_then(|snapshot| snapshot.boot_ms).map(Duration::from_millis);
+        // A boot in real time would start the periodic timers later than a replay does.
         world.clock().run_accelerated(boot_at(world, spec, date, boot)).await
     })
 }

@@ -1,5 +1,5 @@
-//! Works through the course's solutions in live labs, with a break of hours and a resume before the last task. The work
-//! earns the same points live, after another resume, and in grading, each on a computer with another date.
+//! Works through the course's solutions in live labs, with a break and a resume before the last task. The work earns all
+//! points live, after another resume, and in grading, each on a computer with another date.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -9,18 +9,19 @@ use serde_json::json;
 
 use super::{Session, boot_cluster};
 use crate::run::grade::steps_by_task;
-use crate::run::play::with_templates_evaluated;
+use crate::run::play::{run_step, with_templates_evaluated};
 use crate::run::steps::Step;
 use crate::run::verbs::RequestTarget;
+use crate::syntax::duration::millis;
 use crate::{
-    Files, GradeOptions, LabFolder, MemoryFiles, Snapshot, grade, load_course, load_drills, load_lab,
-    load_submission,
+    Files, GradeOptions, LabFolder, Language, MemoryFiles, Snapshot, StepOutcome, grade, load_course,
+    load_drills, load_lab, load_submission, render_plain,
 };
 
 const SEED: u64 = 1;
-const BREAK: Duration = Duration::from_secs(2 * 3600);
-/// A cluster under load never sleeps.
-const BREAK_UNDER_LOAD: Duration = Duration::from_secs(120);
+/// How long the lab stays open before the student leaves.
+const SHORT_BREAK: Duration = Duration::from_secs(70);
+const LONG_BREAK: Duration = Duration::from_secs(2 * 3600);
 const TYPING: Duration = Duration::from_millis(20);
 /// How long the student waits for a task to end.
 const PATIENCE_SECONDS: u32 = 600;
@@ -57,33 +58,48 @@ fn drills(is_selected: fn(&str) -> bool) -> Vec<(String, LabFolder)> {
     labs
 }
 
-#[test]
-fn some_solutions_keep_their_points() {
-    let paths = ["session-0/keep-it-running", "session-0/keep-the-data"];
-    check(paths.map(|path| (path.to_owned(), load_lab(&course(), path).unwrap())).into());
-    check(drills(|cause| cause == "hung-job"));
+fn labs() -> Vec<(String, LabFolder)> {
+    load_course(&course()).unwrap().labs.into_iter().collect()
 }
 
 #[test]
-fn thorough_the_solution_of_every_lab_keeps_its_points() {
-    check(load_course(&course()).unwrap().labs.into_iter().collect());
+fn a_solution_and_a_repair_keep_their_points() {
+    let path = "session-0/keep-it-running";
+    check(vec![(path.to_owned(), load_lab(&course(), path).unwrap())], LONG_BREAK);
+    check(drills(|cause| cause == "hung-job"), SHORT_BREAK);
 }
 
 #[test]
-fn thorough_the_repair_of_every_cause_keeps_its_points() {
-    check(drills(|_| true));
+fn thorough_every_solution_keeps_its_points_on_another_day() {
+    check(labs(), SHORT_BREAK);
+}
+
+#[test]
+fn thorough_every_repair_keeps_its_points_on_another_day() {
+    check(drills(|_| true), SHORT_BREAK);
+}
+
+#[test]
+fn thorough_every_solution_keeps_its_points_in_a_lab_that_was_open_for_hours() {
+    check(labs(), LONG_BREAK);
+}
+
+/// The applications of the drills stay busy, so all causes would take about an hour.
+#[test]
+fn thorough_every_tenth_repair_keeps_its_points_in_a_lab_that_was_open_for_hours() {
+    check(drills(|_| true).into_iter().step_by(10).collect(), LONG_BREAK);
 }
 
 /// `LABKIT_PLAY` selects one of the labs by the number in the output.
 #[track_caller]
-fn check(labs: Vec<(String, LabFolder)>) {
+fn check(labs: Vec<(String, LabFolder)>, pause: Duration) {
     assert!(!labs.is_empty());
     let only = labkit_test_host::number_in("LABKIT_PLAY");
     let mut failed = Vec::new();
     for (number, (name, lab)) in
         (0..).zip(&labs).filter(|(number, _)| only.is_none_or(|only| only == *number))
     {
-        let problems = problems(lab);
+        let problems = problems(lab, pause);
         eprintln!("play {number} of {name}: {problems:?}");
         if !problems.is_empty() {
             failed.push(name);
@@ -92,29 +108,32 @@ fn check(labs: Vec<(String, LabFolder)>) {
     assert!(failed.is_empty(), "{failed:?}");
 }
 
-fn problems(lab: &LabFolder) -> Vec<String> {
+fn problems(lab: &LabFolder, pause: Duration) -> Vec<String> {
     let mut problems = Vec::new();
     let last = lab.lab.tasks.len() - 1;
-    let saved = sit_down(lab, "2027-03-09T11:47:31.250Z", None, &mut problems, async |session| {
+    let mut saved = sit_down(lab, "2027-03-09T11:47:31.250Z", None, &mut problems, async |session| {
         for index in 0..last {
             solve(session, lab, index).await;
         }
-        tokio::time::sleep(if session.inner.run.load_ids().is_empty() { BREAK } else { BREAK_UNDER_LOAD })
-            .await;
         session.snapshot(0)
     });
-    let (live, saved) = sit_down(lab, "2027-03-10T08:00:00Z", Some(&saved), &mut problems, async |session| {
-        solve(session, lab, last).await;
-        (session.check().await, session.snapshot(0))
-    });
-    let (resumed, submission) =
-        sit_down(lab, "2028-07-01T20:15:07Z", Some(&saved), &mut problems, async |session| {
-            (session.check().await, session.export().await)
+    // Time in which the student does nothing changes only this field.
+    saved.at_ms += millis(pause);
+    let (live, saved, submission) =
+        sit_down(lab, "2027-03-10T08:00:00Z", Some(&saved), &mut problems, async |session| {
+            solve(session, lab, last).await;
+            (session.check().await, session.snapshot(0), session.export().await)
         });
+    let mut reports = vec![("live", live)];
+    // A third run through the long break would only cost time.
+    if pause == SHORT_BREAK {
+        let check = async |session: &Session| session.check().await;
+        reports.push(("resumed", sit_down(lab, "2028-07-01T20:15:07Z", Some(&saved), &mut problems, check)));
+    }
     let files = MemoryFiles([("submission.yaml".to_owned(), submission.to_yaml().into_bytes())].into());
     let submission = match load_submission(&files, "", &lab.lab) {
         Ok(submission) => submission,
-        Err(diagnostics) => return vec![crate::render_plain(&diagnostics, crate::Language::En)],
+        Err(diagnostics) => return vec![render_plain(&diagnostics, Language::En)],
     };
     let graded = grade(
         lab,
@@ -122,7 +141,8 @@ fn problems(lab: &LabFolder) -> Vec<String> {
         &GradeOptions { seed: SEED, live_seeds_only: true, ..GradeOptions::default() },
     );
     problems.extend(graded.divergence.as_ref().map(|divergence| divergence.message().en));
-    for (way, report) in [("live", live), ("resumed", resumed), ("graded", graded)] {
+    reports.push(("graded", graded));
+    for (way, report) in reports {
         if let Some((task, check)) = report.checks().find(|(_, check)| !check.verdict.is_good()) {
             problems.push(format!("{way}: {} points: {task}/{}: {}", report.points, check.id, check.actual));
         }
@@ -191,18 +211,23 @@ async fn act(session: &Session, step: &Step) {
     if let Some(answer) = step.answer {
         return run.answer(&answer.id, answer.value);
     }
+    if let Some(at) = step.at {
+        session.sleep_until(run.task_start().at + at.0).await;
+    }
     if !run.cluster.holds_messages() {
         tokio::time::sleep(TYPING).await;
     }
     let (at, after) = session.moment();
-    let has_succeeded = crate::run::play::run_step(run, &step, false, None).await.is_ok();
+    let has_succeeded = run_step(run, &step, false, None).await.is_ok();
     let is_command = match step.verb().1.request_target() {
         RequestTarget::None => has_succeeded && step.wait.is_none(),
         RequestTarget::Node => true,
-        RequestTarget::ApiServer | RequestTarget::Etcd => false,
+        // Such a step starts a process of the lab, whose requests the recorder does not take for the student's.
+        RequestTarget::Etcd => step.id.is_some() && step.command().starts_with("etcdctl lock"),
+        RequestTarget::ApiServer => false,
     };
     if is_command {
-        let outcome = Some(crate::StepOutcome::of_success(has_succeeded));
+        let outcome = Some(StepOutcome::of_success(has_succeeded));
         session.inner.recorder.record_step(at, after, Step { task: None, at: None, outcome, ..step });
     }
 }
