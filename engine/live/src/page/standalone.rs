@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_lab::{ExamAttempt, FILE_BYTES_MAX, LabFolder, Mode, Session, Snapshot, Text, boot_cluster, text};
-use labkit_sim::{World, watch};
+use labkit_sim::{Pace, World, watch};
 use labkit_work::Work;
 
 use super::connection::serve;
@@ -180,6 +180,10 @@ impl Standalone {
     /// Tells the page how much of the saved work has been replayed. Never returns.
     async fn report_replay<T>(&self, world: &World, from_ms: u64) -> T {
         let Some(snapshot) = &self.restart.snapshot else { return std::future::pending().await };
+        // In wall pace, time cannot skip while a task sleeps in real time, so the reports would stall the replay.
+        if world.clock().pace() == Pace::Wall {
+            return std::future::pending().await;
+        }
         let total = snapshot.at_ms;
         let began = world.clock().elapsed();
         loop {
