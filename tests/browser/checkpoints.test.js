@@ -26,8 +26,9 @@ test("a reload and an undo need no replay, and a damaged checkpoint loses nothin
   context.after(() => browser.close().then(site.close));
   const page = await browser.newPage();
   await page.addInitScript(countReplays);
-  /** @type {() => Promise<import("playwright-core").JSHandle<typeof import("../../book/theme/engine/checkpoints.js")>>} */
-  const checkpoints = () => page.evaluateHandle((url) => import(url), `${site.url}assets/engine/checkpoints.js`);
+  /** @type {(url: string) => Promise<typeof import("../../book/theme/engine/checkpoints.js")>} */
+  const load = (url) => import(url);
+  const checkpoints = () => page.evaluateHandle(load, `${site.url}assets/engine/checkpoints.js`);
   const isStored = async () => (await checkpoints()).evaluate(({ browserStore }) => browserStore.read().then(Boolean));
   const student = new Student(page);
   /** @param {string} word */
@@ -61,7 +62,7 @@ test("a reload and an undo need no replay, and a damaged checkpoint loses nothin
   });
   await page.goto(url);
   await student.waitForPrompt();
-  await student.sees(".notice", "The cached copy of the cluster was damaged");
+  await student.sees(".lab-notice", "The cached copy of the cluster was damaged");
   await seesColor("replayed");
   assert.notEqual(await page.evaluate("replays"), 0);
   assert.deepEqual(student.errors, []);

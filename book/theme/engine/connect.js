@@ -1,6 +1,7 @@
 // Connects a page to a lab that runs in a worker. The messages are those of `engine/live/src/page`.
 
 import { t } from "../book/messages.js";
+import { store, stored } from "../book/page.js";
 import { fetchEdition } from "./edition.js";
 import { Gradings } from "./gradings.js";
 import { LIMIT_SECONDS, Watchdog } from "./watchdog.js";
@@ -35,6 +36,15 @@ const PROBLEMS = {
   memory: t("The cluster is too large to cache. Undo and reload take longer, because the lab replays your work."),
 };
 
+/** A small quota would otherwise be reported at every start. @param {CheckpointProblem} problem */
+function isNews(problem) {
+  if (problem !== "storage") return true;
+  const key = "labkit-warned:checkpoint";
+  const wasReported = Boolean(stored(key));
+  store(key, "1");
+  return !wasReported;
+}
+
 /**
  * Returns the size and the release of the module, and the labs that it can run, or null if this book has no module.
  * @returns {Promise<{bytes: number, release: string, labs: string[]} | null>}
@@ -60,7 +70,7 @@ export function prepare() {
 }
 
 /**
- * Connects to a new worker. The first message must be `start`, unless all are of the type `work`. Messages wait until the
+ * Connects to a new worker. The first message must be `start`, or else `work`, which gets one answer. Messages wait until the
  * module is loaded.
  * @param {object} handlers
  * @param {(message: any) => void} handlers.onMessage
@@ -103,7 +113,7 @@ export function connect({ onMessage, onProgress, onClose }) {
   worker?.addEventListener("message", (/** @type {MessageEvent<WorkerEvent>} */ { data }) => {
     if (!worker) return;
     if (data.progress) onProgress(data.progress);
-    if (data.problem) onMessage({ type: "warning", message: PROBLEMS[data.problem] });
+    if (data.problem && isNews(data.problem)) onMessage({ type: "warning", message: PROBLEMS[data.problem] });
     if (data.grading) gradings.add(data.grading);
     if (data.closed) end(data.closed.reason, data.closed.detail);
     if (data.message) {

@@ -47,7 +47,10 @@ export class Gradings {
       watchdog.stop();
     };
     // An error without a message means that a script of the worker did not load.
-    worker.onerror = ({ message }) => fail(message || t("a file could not be downloaded"));
+    worker.onerror = (event) => {
+      event.preventDefault();
+      fail(event.message || t("a file could not be downloaded"));
+    };
     worker.onmessage = ({ data }) => {
       /** @type {FromGrader | { type: "running", source: string | null }} */
       const message = JSON.parse(data);

@@ -67,17 +67,13 @@ async function runLab(lab, start) {
 /** Answers questions about saved work, which need no lab. @param {WebAssembly.Module} module @param {string} first */
 async function answerQuestions(module, first) {
   const instance = await instantiate(module, (message) => send({ message }));
-  inbox.unshift(first);
-  for (;;) {
-    instance.call("answer", inbox.splice(0));
-    await pause();
-  }
+  instance.call("answer", [first]);
 }
 
-/** Waits for a message, or until the time has passed. @param {number} [milliseconds] @returns {Promise<void>} */
+/** Waits for a message, or until the time has passed. @param {number} milliseconds @returns {Promise<void>} */
 function pause(milliseconds) {
   return new Promise((resolve) => {
-    const timer = milliseconds === undefined ? undefined : setTimeout(resolve, milliseconds);
+    const timer = setTimeout(resolve, milliseconds);
     wake = () => {
       clearTimeout(timer);
       resolve();
