@@ -72,7 +72,7 @@ test("a command is undone and redone, and the history returns to it after a rese
   await student.press("History");
   await student.sees(".lab-attempts button", /Counts.*1 \/ 10/);
   await student.sees(".lab-attempts button:focus", /You are here.*0 \/ 10/);
-  await student.restart(() => student.press(/kubectl run web/));
+  await student.restart(() => student.press(/^\d\d:\d\d kubectl run web/));
   await student.sees(".lab-points", "1 / 10");
   await hasPods(student, "web");
 });

@@ -24,7 +24,7 @@ const MY_WORK = `${site.url}en/students/my-work.html`;
 const SCORE = `labkit-progress:/course/:${NAME}`;
 /** Its numbers are too large for JavaScript. */
 const EXPORT = (await readFile(`engine/cli/tests/samples/0.1.0-2718534/browser/${NAME}.labkit.json`, "utf8")).trim();
-const CHANCE = EXPORT.match(/"chance":\d{17,}/)?.[0] ?? assert.fail("the sample has a large seed");
+const DIGEST = EXPORT.match(/"digest":(\d{17,})/)?.[1] ?? assert.fail("the sample has a large digest");
 const SAVED = EXPORT.replace('"20260001"}', '"20260001","secret":18446744073709551615}').replace(
   '"files":{',
   '"files":{".kube/config":{"mode":384,"base64":"a2V5"},',
@@ -136,7 +136,7 @@ test("a program and a drill continue from a backup of release f5be279c", THOROUG
   await student.sees(".drill-explanation", "Cause: ");
 });
 
-test("My work refuses an export and a backup of a newer release, and changes nothing", async (context) => {
+test("My work refuses an export and a backup of a newer release, and changes nothing", THOROUGH, async (context) => {
   const student = await newStudent(context);
   await seed(student, {}, { [NAME]: SAVED });
   const before = await storage(student);
@@ -184,7 +184,7 @@ test("the download has the student's name and the exports, and restores the work
   const exported = Buffer.from(files[`${NAME}.labkit.json`]).toString();
   assert.match(SAVED, /"secret".*\.kube/);
   assert.doesNotMatch(exported, /secret|\.kube/);
-  assert.ok(exported.includes(CHANCE));
+  assert.ok(exported.includes(DIGEST));
   assert.deepEqual({ ...JSON.parse(exported), history: "" }, { ...JSON.parse(EXPORT), history: "" });
   await student.sees(".work-state", "Student ID: 20260001");
   await isAccessible(student);
@@ -196,7 +196,7 @@ test("the download has the student's name and the exports, and restores the work
   assert.deepEqual((await storage(other)).work, [JSON.parse(exported).history]);
 });
 
-test("a backup restores everything, and asks before it adds the work of another ID", async (context) => {
+test("a backup restores everything, and asks before it adds the work of another ID", THOROUGH, async (context) => {
   const [student, other] = [await newStudent(context), await newStudent(context)];
   const local = {
     [SCORE]: "7 10 1700000000000",
@@ -216,7 +216,7 @@ test("a backup restores everything, and asks before it adds the work of another 
   const restored = await storage(other);
   assert.deepEqual(restored.local, local);
   assert.deepEqual(
-    restored.work.map((lines) => lines.includes(CHANCE)),
+    restored.work.map((lines) => lines.includes(DIGEST)),
     [true, true],
   );
 
@@ -326,11 +326,13 @@ test(
     await friend.page.locator(".xterm").click();
     await friend.enter("labkit submit");
     await friend.sees("dialog", "cannot be submitted");
+    assert.deepEqual(await storedWork(friend.page), []);
+    await friend.page.goto(MY_WORK);
     assert.deepEqual(await storage(friend), before);
   },
 );
 
-test("a bad link gets a message", async (context) => {
+test("a bad link gets a message", THOROUGH, async (context) => {
   const student = await newStudent(context);
   for (const [link, message] of [
     [linkTo(EXPORT).slice(0, -3), "damaged"],

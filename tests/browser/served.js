@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { launch } from "./browser.js";
+import { waitUntilStored } from "./stored.js";
 import { Student } from "./student.js";
 
 const address = process.argv[2];
@@ -119,6 +120,16 @@ async function anInterruptedEditSurvivesAReload() {
   await student.reads("메모");
 }
 
+async function thePlaygroundSurvivesAReload() {
+  await student.start(new URL("en/playground.html", address).href);
+  await student.run("kubectl create namespace kept");
+  await waitUntilStored(page, /namespace kept/);
+  await page.reload();
+  await student.waitForPrompt();
+  await student.run("kubectl get namespaces");
+  await student.reads(/^kept +Active/);
+}
+
 try {
   await start();
   await aCommandIsUndone();
@@ -130,6 +141,7 @@ try {
   await student.run("labkit answer who-made-them controller-manager");
   await student.sees(".lab-points", "10 / 10");
   process.stdout.write(await student.submit());
+  await thePlaygroundSurvivesAReload();
   assert.deepEqual(student.errors, []);
 } catch (error) {
   console.error(await page.locator("body").innerText(), student.errors);

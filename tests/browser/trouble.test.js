@@ -64,7 +64,7 @@ test("work survives a reload and a crash", async (context) => {
 test("work that release 2718534 stored in the browser is continued", THOROUGH, async (context) => {
   const student = await newStudent(context);
   // The page of a lab would create the database.
-  await student.page.goto(`${site.url}en/glossary.html`);
+  await student.page.goto(`${site.url}en/students/browser.html`);
   await student.page.evaluate(() => localStorage.setItem("labkit-student", "20260001"));
   await storeAsReleased(student.page, "kill-the-leader", RELEASED);
   await student.start(LAB);
@@ -83,7 +83,7 @@ test("a tab of release 0.1.0 that is still open adds its work, and destroys none
   await student.reads("labkit answer outage 1.5");
   await student.press("History");
   await student.page.locator(".lab-attempts summary", { hasText: "Attempt 1" }).click();
-  await student.restart(() => student.press(/etcdctl put color blue/));
+  await student.restart(() => student.press(/^\d\d:\d\d etcdctl put color blue/));
   await hasWork(student);
 });
 
@@ -223,12 +223,16 @@ test("work in a task that a new edition lacks is exported, and stays in the hist
   const student = await newStudent(context);
   await work(student);
   await saved(student);
-  const { labs } = JSON.parse(readFileSync(`${SITE}/assets/engine/edition.json`, "utf8"));
-  const lab = JSON.parse(readFileSync(`${SITE}/${labs["kill-the-leader"]}`, "utf8"));
+  const edition = JSON.parse(readFileSync(`${SITE}/assets/engine/edition.json`, "utf8"));
+  const lab = JSON.parse(readFileSync(`${SITE}/${edition.labs["kill-the-leader"]}`, "utf8"));
   for (const [file, content] of Object.entries(lab.files)) {
     lab.files[file] = btoa(atob(content).replaceAll("survive", "endure"));
   }
-  site.intercept = (path, response) => path === labs["kill-the-leader"] && Boolean(response.end(JSON.stringify(lab)));
+  // The path of a lab's file changes with its content.
+  edition.labs["kill-the-leader"] = "changed.json";
+  /** @type {Record<string, object>} */
+  const changed = { "assets/engine/edition.json": edition, "changed.json": lab };
+  site.intercept = (path, response) => path in changed && Boolean(response.end(JSON.stringify(changed[path])));
   await student.page.reload();
   assert.match(await student.download(() => student.press("Export it and start over")), /note/);
   await student.waitForPrompt();
