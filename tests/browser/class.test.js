@@ -194,6 +194,11 @@ test("work follows a student to another computer, merges, and repairs the server
 test("work waits for five minutes offline, and another page sends it after a reload", THOROUGH, async () => {
   const student = await computer();
   const { page } = student;
+  // The last request of a closing page bypasses the routes below, and would deliver the work early.
+  await page.addInitScript(`{
+    const send = fetch;
+    window.fetch = (url, options) => (options?.keepalive ? Promise.reject(new TypeError()) : send(url, options));
+  }`);
   await joinAs(student, "id2");
   await student.start(`${room.url}en/${LAB}`);
   await student.sees(".class-state", "Saved");
