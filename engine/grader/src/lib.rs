@@ -6,6 +6,7 @@
 //!   [`class_folder`] and [`class_work`]: the work that a class server has received.
 //! - [`Roster`]: reads the list of students. [`Class`]: finds the student of each submission.
 //! - [`Assignment`]: chooses the variants that a submission is graded with.
+//! - `terms`: a student's deadline and penalty, and the instructor's decision.
 //! - `history`: chooses the version that counts, if work has several. [`Acceptance`]: the instructor's decision about one.
 //! - [`Grading`]: grades them and collects the results. [`Results`]: stores the reports, and finds those of an earlier run.
 //!   `kept`: the copy of a submission for later runs. `commit_time` and `time`: when it was submitted.
@@ -38,6 +39,7 @@ mod results;
 mod roster;
 mod sandbox;
 mod submission_files;
+mod terms;
 mod time;
 mod variants;
 pub mod worker;

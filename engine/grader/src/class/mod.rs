@@ -19,9 +19,9 @@ use labkit_lab::{GradedSubmission, Language, Text, student_seed, text};
 
 use crate::download::{Download, Upload};
 use crate::gradebook::Rules;
-use crate::history::Terms;
 use crate::roster::{Roster, Student};
 use crate::submission_files::names::readable;
+use crate::terms::Terms;
 use crate::variants::Assignment;
 use owner::{Evidence, Owner};
 

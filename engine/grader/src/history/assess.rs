@@ -8,9 +8,10 @@ use labkit_lab::report::{
 use labkit_lab::{Divergence, Outcome, Text, text};
 use labkit_work::{Candidate, Choice, Confirmed, Decision, Policy, Replay, Version, choose};
 
-use super::{History, Terms, written};
+use super::{History, written};
 use crate::class::{SeparateUpload, StudentSubmission};
 use crate::pool::GradeResult;
+use crate::terms::Terms;
 
 /// A worker's response to a submission.
 pub enum Response {

@@ -1,7 +1,6 @@
 //! Grades work that has a history: that in the folder of a class, and exports.
 //!
 //! - [`saved`]: reads the work in a worker process, and turns one version into a submission.
-//! - [`terms`]: a student's deadline and penalty, and the instructor's decision.
 //! - [`assess`]: replays the versions that [`labkit_work::choose`] asks for.
 //! - [`written`]: finds the written answers that count, which may be in other versions.
 //!
@@ -10,7 +9,6 @@
 
 mod assess;
 mod saved;
-mod terms;
 #[cfg(test)]
 mod tests;
 mod written;
@@ -24,7 +22,6 @@ use serde::{Deserialize, Serialize};
 pub(crate) use assess::{Assessment, Response, assess};
 pub use saved::counted_submission;
 pub(crate) use saved::{SavedWork, Unreadable};
-pub(crate) use terms::Terms;
 
 /// The answers that a person grades, by question.
 type WrittenAnswers = BTreeMap<String, WrittenAnswer>;

@@ -14,11 +14,12 @@ use labkit_work::{
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
-use super::{History, Terms};
+use super::History;
 use crate::class_work;
 use crate::kept::Kept;
 use crate::submission_files::file_tree::FileTree;
 use crate::submission_files::{RECORDS_START, SubmissionFiles};
+use crate::terms::Terms;
 
 const SUBMISSION: &str = "submission.yaml";
 /// The name of a class's work in the kept copy.

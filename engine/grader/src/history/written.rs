@@ -5,7 +5,8 @@
 
 use labkit_work::{Candidate, EntryId};
 
-use super::{History, Terms, WrittenAnswers};
+use super::{History, WrittenAnswers};
+use crate::terms::Terms;
 
 /// Returns the answers that count, and the latest version if it has others.
 pub(super) fn choose(

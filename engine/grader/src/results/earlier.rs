@@ -12,8 +12,8 @@ use labkit_lab::{ClassReport, GradedSubmission, Outcome, student_seed, text};
 use super::{MadeWith, Results, StoredReport, read_json, upgrade};
 use crate::class::StudentSubmission;
 use crate::gradebook::{GradedLab, Rules};
-use crate::history::Terms;
 use crate::roster::{Roster, Student};
+use crate::terms::Terms;
 
 /// What [`Results::merge`] has done.
 #[derive(Debug, Default)]

@@ -12,7 +12,7 @@ use super::{Results, file_name, read_json};
 use crate::acceptance;
 use crate::class::{SeparateUpload, StudentSubmission};
 use crate::gradebook::Rules;
-use crate::history::Terms;
+use crate::terms::Terms;
 
 /// The folder beside `reports/`.
 const UPLOADS: &str = ".uploads";

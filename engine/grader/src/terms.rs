@@ -31,7 +31,7 @@ pub struct Terms {
 }
 
 impl Terms {
-    pub(super) fn is_exam(&self, candidates: &[Candidate]) -> bool {
+    pub(crate) fn is_exam(&self, candidates: &[Candidate]) -> bool {
         if candidates.iter().all(|candidate| candidate.receipt.is_none()) {
             return candidates.last().is_some_and(|latest| latest.is_exam);
         }
@@ -39,30 +39,30 @@ impl Terms {
             || candidates.iter().all(|candidate| candidate.is_exam)
     }
 
-    pub(super) fn accepts(&self, candidate: &Candidate) -> bool {
+    pub(crate) fn accepts(&self, candidate: &Candidate) -> bool {
         self.accepted == Some(candidate.version.entry)
     }
 
     /// Work that was in time when it arrived stays so, even if the exam is shortened afterwards.
-    pub(super) fn end_of_exam(&self, candidate: &Candidate) -> Option<Timestamp> {
+    pub(crate) fn end_of_exam(&self, candidate: &Candidate) -> Option<Timestamp> {
         let due = candidate.receipt?.due;
         // The class keeps the times of an exam whose lab has become a practice lab.
         if due.is_some() || candidate.is_exam { due.max(self.exam_end) } else { None }
     }
 
-    pub(super) fn is_after_exam(&self, candidate: &Candidate) -> bool {
+    pub(crate) fn is_after_exam(&self, candidate: &Candidate) -> bool {
         let Some((time, end)) = self.time(candidate).zip(self.end_of_exam(candidate)) else { return false };
         let is_extended = self.extension.is_some_and(|due| days_late(due, time, LatePenalty::default()) == 0);
         time > end && !is_extended
     }
 
     /// The share of its points that a version keeps.
-    pub(super) fn share(&self, candidate: &Candidate, is_exam: bool) -> f64 {
+    pub(crate) fn share(&self, candidate: &Candidate, is_exam: bool) -> f64 {
         let share = 1.0 - self.penalty_percent(candidate, is_exam) / 100.0;
         if !is_exam && self.days_late(candidate) > 0 { share.min(LATE_SHARE_MAX) } else { share }
     }
 
-    pub(super) fn penalty_percent(&self, candidate: &Candidate, is_exam: bool) -> f64 {
+    pub(crate) fn penalty_percent(&self, candidate: &Candidate, is_exam: bool) -> f64 {
         if self.accepts(candidate) {
             return 0.0;
         }
