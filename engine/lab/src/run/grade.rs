@@ -25,7 +25,7 @@ use crate::run::dates::{Dating, boot_at, other_datings, set_back_to};
 use crate::run::faults::schedule::schedule_faults;
 use crate::run::hidden_setup::{SetupFilter, SetupPolicy, hide_in_report};
 use crate::run::play::{await_deletion, begin_checks, run_setup, run_step, run_task_setup};
-use crate::run::sources::{need_only_sources, source_steps};
+use crate::run::sources::{has_drafts, need_only_sources, source_steps};
 use crate::run::state::Run;
 use crate::run::steps::Step;
 use crate::run::verdicts::{failed_check, judge_at_end, judge_now, verdicts};
@@ -402,7 +402,7 @@ async fn replay(run: &Arc<Run>, inputs: Replay<'_>, report: &mut Report) {
             if run.trusted { report.bugs.push(failure.en) } else { report.warnings.push(failure) }
         }
         webhooks.begin_task(index);
-        if !run.trusted && need_only_sources(&lab.tasks[index..]) {
+        if !run.trusted && has_drafts(submission) && need_only_sources(&lab.tasks[index..]) {
             run.trials.stop_starting_programs();
         }
         if !run.trials.starts_programs() {

@@ -2,8 +2,15 @@
 //! student's experiments are not replayed, and a draft that filled the cluster or hung costs nothing.
 
 use crate::files::lab::Task;
+use crate::files::submission::Submission;
 use crate::run::checks::Check;
 use crate::run::steps::Step;
+
+/// Whether a submission can contain experiments. One that somebody has written for a single source runs in full, so that
+/// its timeline shows the program.
+pub(crate) fn has_drafts(submission: &Submission) -> bool {
+    submission.played.is_some() || submission.steps.iter().filter(|step| step.program.is_some()).count() > 1
+}
 
 /// Whether these tasks try a program, and none of them reads the student's cluster.
 pub(crate) fn need_only_sources(tasks: &[Task]) -> bool {
