@@ -1,7 +1,7 @@
 //! Describes versions of saved work without starting their lab.
 
 use jiff::Timestamp;
-use labkit_lab::LabFolder;
+use labkit_lab::{LabFolder, Snapshot};
 use labkit_live::Restart;
 use labkit_work::{Cause, EndReason, Version};
 use serde::Deserialize;
@@ -79,6 +79,13 @@ impl Loaded {
             journal.is_ok_and(|journal| !journal.snapshot.hints.is_empty() || journal.files.has_own_files())
         };
         summary.task > 1 || summary.steps + summary.answers > 0 || can_redo() || has_hints_or_files()
+    }
+
+    /// Whether the version is the latest work in an exam whose time is not up. Starting over would replace it in grading.
+    pub fn is_in_open_exam(&self, summary: &Summary, now: Timestamp) -> bool {
+        let Ok(journal) = self.work.journal::<Snapshot>(summary.version) else { return false };
+        self.work.latest() == Some(summary.version)
+            && journal.snapshot.exam.is_some_and(|exam| !exam.time_left(now).is_zero())
     }
 
     /// Whether the version can continue with the lab's current files.

@@ -193,6 +193,8 @@ fn an_exam_is_taken_without_checks_and_graded_by_the_replay() {
 
     in_exam(&["start", "final", "--student", "kim"]).exits_with(0).out_has(&["Exam: 4"]);
     home.run(&["answer", "code", "7"]).exits_with(0);
+    home.run(&["stop"]).exits_with(0);
+    in_exam(&["start", "final", "--student", "kim"]).exits_with(0).out_has(&["Resuming"]);
     home.run(&["next"]).exits_with(0);
     home.run(&["next"]).exits_with(2).err_has(&["labkit submit"]);
     home.run(&["fault", "kill", "etcd/leader"]).exits_with(0);

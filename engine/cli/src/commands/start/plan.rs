@@ -1,5 +1,5 @@
 //! Decides where a started lab begins: where an interrupted lab has left off, at a snapshot, or at the beginning. A lab
-//! that was stopped continues only with `--continue` or in `labkit shell`.
+//! that was stopped continues only with `--continue`, in `labkit shell`, or during an exam.
 
 use labkit_lab::{LabFolder, Text, text};
 use labkit_live::commands::restore;
@@ -170,7 +170,7 @@ fn continue_unfinished(lab: &LabFolder, loaded: &Loaded) -> (Origin, Option<Text
         text!(
             "{end}. Tasks have been removed or reordered since then, so the lab starts from the beginning. Your earlier work stays in labkit history; to continue it, put the old files back."
         )
-    } else if attempt.is_unfinished() {
+    } else if attempt.is_unfinished() || loaded.is_in_open_exam(&attempt, real_time::date()) {
         return resume(lab, attempt);
     } else {
         text!(
