@@ -60,8 +60,9 @@ struct Races {
     /// The winners to reproduce, by race.
     expected_winners: BTreeMap<String, String>,
     won: BTreeMap<String, String>,
-    /// Whether the world continues a run whose winners lack [`LATENCIES`].
     skips_latencies: bool,
+    /// Whether the world continues a run whose winners lack [`LATENCIES`].
+    predates_latencies: bool,
     /// Whether the world continues a run whose winners lack [`SLEEP`].
     predates_sleep: bool,
 }
@@ -237,7 +238,8 @@ impl World {
     /// Sets the expected winners of races. `winners` comes from [`World::winners`] of another world.
     pub fn reproduce_winners(&self, winners: BTreeMap<String, String>) {
         let mut races = self.inner.races.lock();
-        races.skips_latencies = !winners.contains_key(LATENCIES);
+        races.predates_latencies = !winners.contains_key(LATENCIES);
+        races.skips_latencies = races.predates_latencies;
         races.predates_sleep = World::winners_predate_sleep(&winners);
         races.expected_winners = winners;
     }
@@ -248,10 +250,15 @@ impl World {
         if self.inner.races.lock().skips_latencies { Duration::ZERO } else { usual }
     }
 
+    /// Makes every [`World::latency`] zero.
+    pub fn skip_latencies(&self) {
+        self.inner.races.lock().skips_latencies = true;
+    }
+
     /// Whether the world repeats a run from before [`World::latency`] took time. The edits of such a run have only line
     /// numbers, so nodes need the files of that release.
     pub fn replays_early_release(&self) -> bool {
-        self.inner.races.lock().skips_latencies
+        self.inner.races.lock().predates_latencies
     }
 
     /// Sets what keeps the answers of programs on the host. Only the first call has an effect.

@@ -305,8 +305,8 @@ async fn play(world: World, inputs: Replay<'_>) -> (Report, Vec<Dating>) {
     if let Some(played) = &submission.played {
         world.reproduce_winners(played.winners.clone());
     } else if submission.steps.iter().any(|step| step.at.is_some()) {
-        // The first releases recorded the times of steps, but no `played`.
-        world.reproduce_winners(BTreeMap::new());
+        // The first releases recorded the times of steps, but no `played`. A lab's own submissions keep only their timing.
+        if options.trusted { world.skip_latencies() } else { world.reproduce_winners(BTreeMap::new()) }
     }
     let date = match dating {
         Dating::Inferred(date) => Some(date),
@@ -374,7 +374,7 @@ async fn replay(run: &Arc<Run>, inputs: Replay<'_>, report: &mut Report) {
         step.offer_as_last_version(run);
     }
     run_setup(run, lab, &mut report.bugs).await;
-    let webhooks = Arc::new(SubmittedWebhooks::of(played_tasks));
+    let webhooks = Arc::new(SubmittedWebhooks::of(played_tasks, run.cluster.world().clock().clone()));
     run.cluster.world().set_outside(webhooks.clone());
     let mut steps = steps_by_task(lab, &submission.steps);
     if is_for_earlier_version(lab, submission) {

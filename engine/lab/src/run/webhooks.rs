@@ -1,9 +1,13 @@
-//! The answers of webhooks on the student's computer, which a replay cannot reach. The calls about one subject, such as
-//! the creation of the pod `web`, get the recorded answers in the recorded order. An answer is stored only if it differs
-//! from the previous one, and further calls get the last one.
+//! The answers of webhooks on the student's computer, which a replay cannot reach. An answer is stored only if it differs
+//! from the previous one about its subject, such as the creation of the pod `web`.
+//!
+//! Admission reviews get their answers in the recorded order, because a replay repeats every write. Reads and checks cause
+//! the other reviews too, and a replay repeats few of them, so these get the answer that the webhook gave at that time.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
+use labkit_sim::Clock;
 use labkit_sim::outside::{Answer, Outside};
 use labkit_sim::seed::fnv1a;
 use parking_lot::Mutex;
@@ -12,9 +16,13 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::files::submission::PlayedTask;
+use crate::syntax::duration::{LabDuration, millis};
 
 /// Maximum number of answers in a recording.
 pub(crate) const ANSWERS_MAX: usize = 2000;
+
+/// An answer is recorded when it arrives, and a replay asks for it earlier by the time that the webhook took.
+const ANSWER_TIME_MS: u64 = 1000;
 
 /// Stands for the uid of the review, which an answer must repeat.
 const UID: &str = "(uid of the request)";
@@ -29,6 +37,9 @@ pub struct WebhookAnswer {
     pub about: String,
     /// The number of earlier calls about this subject in the task.
     pub after: u32,
+    /// The time of the answer since the start of the task.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at: Option<LabDuration>,
     /// The HTTP status code.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub code: Option<u16>,
@@ -65,14 +76,20 @@ impl WebhookLog {
         self.calls.clear();
     }
 
-    /// Returns the recorded answer to the next call.
-    pub fn replay(&mut self, url: &str, request: &Value) -> Option<Answer> {
+    /// Returns the recorded answer to the next call. `at_ms` counts from the same moment as the times of the answers.
+    pub fn replay(&mut self, at_ms: u64, url: &str, request: &Value) -> Option<Answer> {
         let about = subject(request);
         let calls = self.calls.entry((url.to_owned(), about.clone())).or_default();
         let position = (self.task, *calls);
         *calls = calls.saturating_add(1);
         let mut known = self.answers.iter().filter(|recorded| recorded.answer.is_for(url, &about));
-        let latest = known.clone().rfind(|recorded| (recorded.task, recorded.answer.after) <= position);
+        let latest = if request["kind"] == "AdmissionReview" {
+            known.clone().rfind(|recorded| (recorded.task, recorded.answer.after) <= position)
+        } else {
+            known
+                .clone()
+                .rfind(|recorded| (recorded.task, recorded.at_ms) <= (self.task, at_ms + ANSWER_TIME_MS))
+        };
         // A controller's call can fall into an earlier task than it did live.
         Some(latest.or_else(|| known.next())?.answer.to_answer(request))
     }
@@ -185,31 +202,36 @@ fn admission_subject(request: &Value) -> String {
     words.join(" ")
 }
 
-/// The webhooks of a graded run.
+/// The webhooks of a graded run. The times of their answers count from the start of each task.
 #[derive(Debug)]
-pub(crate) struct SubmittedWebhooks(Mutex<WebhookLog>);
+pub(crate) struct SubmittedWebhooks {
+    log: Mutex<WebhookLog>,
+    clock: Clock,
+    task_began: Mutex<Duration>,
+}
 
 impl SubmittedWebhooks {
-    pub fn of(tasks: &[PlayedTask]) -> SubmittedWebhooks {
+    pub fn of(tasks: &[PlayedTask], clock: Clock) -> SubmittedWebhooks {
         let mut log = WebhookLog::default();
         for (task, played) in tasks.iter().enumerate() {
-            log.answers.extend(played.webhooks.iter().cloned().map(|answer| RecordedAnswer {
-                at_ms: 0,
-                task,
-                answer,
-            }));
+            for answer in played.webhooks.iter().cloned() {
+                let at_ms = answer.at.map_or(0, |at| millis(at.0));
+                log.answers.push(RecordedAnswer { at_ms, task, answer });
+            }
         }
-        SubmittedWebhooks(Mutex::new(log))
+        SubmittedWebhooks { log: Mutex::new(log), task_began: Mutex::new(clock.elapsed()), clock }
     }
 
     pub fn begin_task(&self, index: usize) {
-        self.0.lock().begin_task(index);
+        self.log.lock().begin_task(index);
+        *self.task_began.lock() = self.clock.elapsed();
     }
 }
 
 impl Outside for SubmittedWebhooks {
     fn replay(&self, url: &str, request: &Value) -> Option<Answer> {
-        self.0.lock().replay(url, request)
+        let at = self.clock.elapsed().saturating_sub(*self.task_began.lock());
+        self.log.lock().replay(millis(at), url, request)
     }
 
     fn record(&self, _: &str, _: &Value, _: &Answer) {}
@@ -242,10 +264,25 @@ mod tests {
         assert_eq!(log.answers.len(), 3);
         log.begin_task(0);
         for (name, allowed) in [("b", true), ("a", false), ("a", false), ("a", true), ("a", true)] {
-            assert_eq!(log.replay("url", &review("9", name)), Some(verdict("9", allowed)));
+            assert_eq!(log.replay(0, "url", &review("9", name)), Some(verdict("9", allowed)));
         }
-        assert_eq!(log.replay("url", &review("9", "c")), None);
-        assert_eq!(log.replay("other", &review("9", "a")), None);
+        assert_eq!(log.replay(0, "url", &review("9", "c")), None);
+        assert_eq!(log.replay(0, "other", &review("9", "a")), None);
+    }
+
+    #[test]
+    fn a_review_that_checks_also_cause_gets_the_answer_of_its_time() {
+        let review = json!({"kind": "SubjectAccessReview", "spec": {"user": "ada"}});
+        let answer = |allowed: bool| response(json!({"status": {"allowed": allowed}}));
+        let mut log = WebhookLog::default();
+        for (at_ms, allowed) in [(10, false), (30_010, false), (60_010, true)] {
+            let stored = log.count(at_ms, "url", &review, &answer(allowed));
+            log.answers.extend(stored);
+        }
+        for (at_ms, allowed) in [(0, false), (50_000, false), (60_000, true), (90_000, true)] {
+            log.begin_task(0);
+            assert_eq!(log.replay(at_ms, "url", &review), Some(answer(allowed)));
+        }
     }
 
     #[test]

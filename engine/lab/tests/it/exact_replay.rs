@@ -139,6 +139,22 @@ fn a_json_patch_an_eviction_and_a_nested_transaction_meet_their_versions() {
 }
 
 #[test]
+fn a_read_of_a_past_version_keeps_its_distance() {
+    let lab = lab(API_SERVER, "[]", &["requests: {verb: list, resource: configmaps, is: 2}"]);
+    let submission = check(&lab, async |session| {
+        shift_revisions(session).await;
+        send(session, Method::POST, CONFIG_MAPS, json!({"metadata": {"name": "a"}})).await;
+        let version = get(session, CONFIG_MAPS).await["metadata"]["resourceVersion"].take();
+        send(session, Method::DELETE, &format!("{CONFIG_MAPS}/a"), Value::Null).await;
+        let query = format!("resourceVersionMatch=Exact&resourceVersion={}", version.as_str().unwrap());
+        get(session, &format!("{CONFIG_MAPS}?{query}")).await;
+    });
+    let path = &submission.steps.last().unwrap().request.as_ref().unwrap().path;
+    assert!(path.ends_with("resourceVersion=1-ago"), "{path}");
+    assert_eq!(grade_file(&lab, &submission, 1).steps.last().unwrap().error, None);
+}
+
+#[test]
 fn the_first_step_that_differs_is_named_and_every_step_is_kept() {
     let setup = "[{kubectl: create configmap a}, {kubectl: create configmap b}]";
     let (submission, saved) = in_session(&lab(API_SERVER, setup, &[]), Pace::Virtual, 1, async |session| {

@@ -9,8 +9,8 @@ use labkit_lab::{Session, Snapshot, boot_cluster};
 use labkit_sim::{Pace, Stepped};
 use serde_json::{Value, json};
 
-use crate::replay::{check, kubectl, lab, send, wait};
-use crate::{grade_solution, in_session, printed, task};
+use crate::replay::{check, grade_file, kubectl, lab, send, wait};
+use crate::{grade_solution, in_session, lab_from_yaml, printed, task};
 
 const HOUR: u64 = 3600;
 const ETCD: &str = "{etcd: {members: 1}}";
@@ -112,4 +112,19 @@ fn only_the_absences_in_released_work_are_limited() {
     saved["winners"] = json!({});
     saved["date"] = Value::Null;
     assert_eq!(hours(&saved), 8 + 24 + 1);
+}
+
+#[test]
+fn a_task_that_ends_during_a_jump_of_days_is_graded_at_that_moment() {
+    let setup = r#" [{kubectl: "create cronjob noon --image=busybox '--schedule=0 12 * * *'"}]"#;
+    // The Event has expired by the end of the jump.
+    let has_run = "count: {of: {kind: Event, fieldSelector: 'reason=SuccessfulCreate,involvedObject.kind=CronJob'}, is: 1}";
+    let cluster = "{etcd: {members: 1}, apiServer: {}, controllerManager: {}}";
+    let lab = lab_from_yaml(cluster, setup, &task(&[has_run]), " []");
+    let submission = in_session(&lab, Pace::Virtual, 1, async |session| {
+        session.fast_forward(SkippedTime::parse("2d").unwrap()).await.unwrap();
+        assert!(session.check().await.passed());
+        session.export().await
+    });
+    assert!(grade_file(&lab, &submission, 1).passed());
 }

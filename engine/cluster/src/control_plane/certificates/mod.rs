@@ -108,6 +108,8 @@ impl Certificates {
     fn current(&self, inner: &Inner, target: &Target) -> Option<Arc<Credentials>> {
         let known = self.of(target)?;
         let Some(reloaded) = known.reload(inner, target).map(Arc::new) else { return Some(known) };
+        // The new certificates may not accept the holders of Leases.
+        inner.world.sleep().wake();
         let mut state = self.0.lock();
         state.known.retain(|(client, server)| ![client, server].contains(&&known.run));
         state.read.insert(target.clone(), reloaded.clone());

@@ -17,6 +17,7 @@ use crate::run::checks::request_info::{RequestInfo, is_dry_run};
 use crate::run::checks::{Check, MessagePattern};
 use crate::run::clients::ETCDCTL;
 use crate::run::state::Run;
+use crate::run::steps::Step;
 
 /// How long to wait for a response. A write without a response was not acknowledged, so it is not recorded. etcd
 /// members answer even if the client has disconnected.
@@ -140,7 +141,11 @@ impl Follower {
             };
             // In a replay, a refused request must take its webhook's answer, or the next request would get it.
             let has_used_answer = code >= 300 && self.recorder.has_called_webhook_since(request.id);
-            requests::step_of(sent, code, is_needed(code) || has_used_answer)
+            let mut step = requests::step_of(sent, code, is_needed(code) || has_used_answer);
+            if let Ok(Some(Step { request: Some(request), .. })) = &mut step {
+                request.keep_distance(self.run.etcd_revision(), self.first_revision);
+            }
+            step
         } else if is_reply || (*is_needed && is_etcd_watch(request)) {
             let mut step = etcd::step_of(&self.run, request, &latest.payload.fields(), *is_needed);
             if let Some(request) = step.as_mut().and_then(|step| step.etcd_request.as_mut()) {

@@ -31,7 +31,7 @@ use crate::files::lab::Lab;
 use crate::files::submission::PlayedTask;
 use crate::run::state::Run;
 use crate::run::steps::Step;
-use crate::run::webhooks::{RecordedAnswer, WebhookLog};
+use crate::run::webhooks::{RecordedAnswer, WebhookAnswer, WebhookLog};
 use crate::syntax::duration::{LabDuration, millis};
 
 pub(crate) use commands::{Command, CommandObserver, Source};
@@ -297,12 +297,16 @@ impl Recording {
             let next = self.tasks.get(index + 1).filter(|next| next.setup_began.is_some() || !end.done);
             let next_ms = next.map(|next| self.since_start(next.setup_began.unwrap_or(next.began)));
             let answers = self.webhooks.answers.iter().filter(|recorded| recorded.task == index);
+            let with_time = |recorded: &RecordedAnswer| WebhookAnswer {
+                at: Some(between(began_ms, recorded.at_ms)),
+                ..recorded.answer.clone()
+            };
             tasks.push(PlayedTask {
                 id: task.id.clone(),
                 lasted: between(began_ms, end_ms),
                 done: end.done,
                 pause: next_ms.map(|next_ms| between(end_ms, next_ms)),
-                webhooks: answers.map(|recorded| recorded.answer.clone()).collect(),
+                webhooks: answers.map(with_time).collect(),
             });
         }
         pauses::clip_fast_forwards(&mut steps, &tasks);

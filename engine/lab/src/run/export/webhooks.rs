@@ -20,7 +20,9 @@ impl Outside for LiveWebhooks {
         if !self.recorder.is_repeating() {
             return None;
         }
-        self.recorder.recording.lock().webhooks.replay(url, request)
+        let mut recording = self.recorder.recording.lock();
+        let at_ms = recording.since_start(self.clock.elapsed());
+        recording.webhooks.replay(at_ms, url, request)
     }
 
     fn record(&self, url: &str, request: &Value, answer: &Answer) {

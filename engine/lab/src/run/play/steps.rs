@@ -14,7 +14,7 @@ use crate::run::state::Run;
 use crate::run::steps::{RequestMethod, Step};
 use crate::run::verbs::{RequestTarget, StepResult};
 use crate::syntax::cel::{Cel, Condition};
-use crate::syntax::duration::millis;
+use crate::syntax::duration::{SkippedTime, millis};
 use crate::syntax::template;
 use crate::text::{Text, text};
 
@@ -94,11 +94,15 @@ pub(crate) async fn await_deletion(run: &Run, previous: &Step, step: &Step) {
 }
 
 /// Runs a step. If Raft messages are held, a request to the cluster cannot finish before later steps release them, so
-/// it continues in the background. The same applies to a request that takes longer than `timeout`.
+/// it continues in the background. The same applies to a request or a jump of days that takes longer than `timeout`.
 pub(crate) async fn perform(run: &Arc<Run>, step: &Step, timeout: Option<Duration>) -> StepProgress {
     let (_, verb) = step.verb();
     let is_held = run.cluster.holds_messages();
-    if verb.request_target() == RequestTarget::None || (!is_held && timeout.is_none()) {
+    // Released work has recorded its later steps after the whole jump.
+    let is_jump = step.fast_forward.is_some_and(SkippedTime::suspends_machines)
+        && !run.cluster.world().predates_sleep();
+    let may_continue = is_jump || verb.request_target() != RequestTarget::None;
+    if !may_continue || (!is_held && timeout.is_none()) {
         return StepProgress::Done(run_and_compare(run, step).await);
     }
     let mut answer = {

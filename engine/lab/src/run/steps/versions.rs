@@ -6,7 +6,7 @@ use std::time::Duration;
 use http::Method;
 use serde_json::Value;
 
-use super::request::{Request, RequestPatch};
+use super::request::{Request, RequestMethod, RequestPatch};
 use crate::run::checks::request_info::RequestInfo;
 use crate::run::state::Run;
 use crate::run::verbs::StepFailure;
@@ -15,6 +15,8 @@ use crate::run::verbs::StepFailure;
 const CURRENT: &str = "current";
 /// Placeholder for an outdated resourceVersion.
 const STALE: &str = "stale";
+/// Ends the placeholder for the version of a read, such as `12-ago`: that many revisions before the current one.
+const AGO: &str = "-ago";
 
 const IN_OBJECT: &str = "/metadata/resourceVersion";
 /// The places in an object or a merge patch, in DeleteOptions, and in an Eviction.
@@ -26,13 +28,30 @@ const IN_QUERY: &str = "resourceVersion=";
 const READ_TIMEOUT: Duration = Duration::from_secs(60);
 
 impl Request {
-    /// Replaces the versions by the placeholder with which the request gets this status code again.
+    /// Replaces the versions by the placeholder with which the request gets this status code again. A read that has
+    /// succeeded needs [`Request::keep_distance`] instead, or it would miss the changes since its version.
     pub(crate) fn replace_versions(&mut self, code: u16) {
-        let placeholder = if self.may_be_outdated(code) { STALE } else { CURRENT };
+        let is_outdated = self.may_be_outdated(code);
+        if self.method == RequestMethod::Get && !is_outdated {
+            return;
+        }
+        let placeholder = if is_outdated { STALE } else { CURRENT };
         self.change_versions(|version| {
             // Zero stands for any version.
             if version.parse::<u64>().is_ok_and(|number| number > 0) {
                 placeholder.clone_into(version);
+            }
+        });
+    }
+
+    /// Makes the remaining versions keep their distance from the current revision. Those up to `fixed` are the same in every
+    /// run.
+    pub(crate) fn keep_distance(&mut self, current: i64, fixed: i64) {
+        self.change_versions(|version| {
+            if let Ok(number) = version.parse::<i64>()
+                && (fixed + 1..=current).contains(&number)
+            {
+                *version = format!("{}{AGO}", current - number);
             }
         });
     }
@@ -51,7 +70,11 @@ impl Request {
         request.change_versions(|version| match version.as_str() {
             CURRENT => version.clone_from(&current),
             STALE => "1".clone_into(version),
-            _ => {}
+            other => {
+                if let Some(Ok(distance)) = other.strip_suffix(AGO).map(str::parse::<u32>) {
+                    *version = (run.etcd_revision() - i64::from(distance)).max(1).to_string();
+                }
+            }
         });
         Ok(request)
     }
