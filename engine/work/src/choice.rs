@@ -1,7 +1,7 @@
 //! Decides which version of the work counts.
 //!
 //! That is the version with the most points after penalties. In an exam, where the student sees no points, it is the last
-//! one that arrived in time, so that branching buys no extra guesses.
+//! one that arrived in time, so that branching buys no extra guesses. An attempt that was only opened replaces nothing.
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
@@ -28,6 +28,8 @@ pub struct Candidate {
     pub is_exam: bool,
     /// The index of its attempt.
     pub attempt: usize,
+    /// Whether the student has done nothing in the attempt so far.
+    pub(crate) is_untouched: bool,
     /// For an estimate, the checks that pass in addition to the claimed points.
     checks_passed: usize,
     pub(crate) answers: usize,
@@ -124,7 +126,9 @@ impl Work {
     pub fn candidates(&self) -> Vec<Candidate> {
         let mut candidates = Vec::new();
         for (attempt, entries) in self.attempts().into_iter().enumerate() {
+            let mut is_untouched = true;
             for (id, entry) in entries {
+                is_untouched &= entry.is_blank();
                 let is_estimate = entry.is_exam || entry.cause == Cause::Import;
                 let last = self.last_moment(id).filter(|last| last.at_ms > entry.moment.at_ms);
                 candidates.extend(std::iter::once(&entry.moment).chain(last).map(|moment| Candidate {
@@ -134,6 +138,7 @@ impl Work {
                     receipt: self.receipt(id),
                     is_exam: entry.is_exam,
                     attempt,
+                    is_untouched,
                     checks_passed: if is_estimate { moment.checks_passed() } else { 0 },
                     answers: entry.answers,
                     recency: (entry.order, entry.depth, moment.date),
@@ -179,8 +184,9 @@ struct Search<'a> {
 impl Search<'_> {
     fn last_in_time(&mut self) -> Result<Decision, Choice> {
         let accepted = self.claims.iter().rfind(|claim| self.policy.accepts(&claim.candidate));
+        let in_time = self.claims.iter().filter(|claim| claim.share >= 1.0);
         let mut counted = None;
-        if let Some(last) = accepted.or_else(|| self.claims.iter().rfind(|claim| claim.share >= 1.0)) {
+        if let Some(last) = accepted.or_else(|| in_time.max_by_key(|claim| !claim.candidate.is_untouched)) {
             counted = Some(self.confirm(last)?.ok_or(Choice::Open(last.candidate))?);
         }
         for claim in self.uncertain() {

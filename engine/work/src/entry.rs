@@ -108,6 +108,11 @@ impl Entry {
         EntryId(digest(self))
     }
 
+    /// Whether the snapshot is in its first task, without steps and answers.
+    pub(crate) fn is_blank(&self) -> bool {
+        self.tasks <= 1 && self.steps + self.answers == 0
+    }
+
     /// Orders entries from the oldest to the latest.
     pub(crate) fn recency(&self) -> (i64, u32, Timestamp) {
         (self.order, self.depth, self.moment.date)

@@ -67,7 +67,8 @@ impl Work {
     fn protected(&self) -> BTreeSet<EntryId> {
         let mut candidates = self.candidates();
         let last_of_exam = candidates.iter().rfind(|candidate| {
-            candidate.is_exam && candidate.receipt.is_none_or(|receipt| !receipt.is_after_exam())
+            let is_in_time = candidate.receipt.is_none_or(|receipt| !receipt.is_after_exam());
+            candidate.is_exam && is_in_time && !candidate.is_untouched
         });
         let mut protected: Vec<_> = candidates.last().into_iter().chain(last_of_exam).copied().collect();
         protected.extend(self.best());

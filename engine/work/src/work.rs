@@ -264,6 +264,12 @@ impl Work {
         self.last_version(self.entries().max_by_key(|(_, entry)| entry.recency())?.0)
     }
 
+    /// Whether an entry has any work. After a return to the first task, all of it may be set aside for later ones.
+    pub fn has_progress(&self, id: EntryId) -> bool {
+        self.entry(id).is_some_and(|entry| !entry.is_blank())
+            || self.state(id).is_ok_and(|state| state.has("later"))
+    }
+
     /// The ID that the student has entered last. A correction applies to all earlier work.
     pub fn student(&self) -> Option<&str> {
         let named = self.entries().filter(|(_, entry)| entry.student.is_some());

@@ -78,7 +78,7 @@ impl Loaded {
             let journal = self.work.journal::<Hints>(summary.version);
             journal.is_ok_and(|journal| !journal.snapshot.hints.is_empty() || journal.files.has_own_files())
         };
-        summary.task > 1 || summary.steps + summary.answers > 0 || can_redo() || has_hints_or_files()
+        self.work.has_progress(summary.version.entry) || can_redo() || has_hints_or_files()
     }
 
     /// Whether the version is the latest work in an exam whose time is not up. Starting over would replace it in grading.

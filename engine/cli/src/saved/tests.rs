@@ -152,3 +152,20 @@ fn a_released_journal_of_the_previous_member_is_left_out() {
     assert!(saved.migrate().unwrap().warnings[0].en.contains("work of 1001"));
     assert_eq!(steps_of_attempts(&saved), [2]);
 }
+
+#[test]
+fn work_that_is_set_aside_for_later_tasks_is_progress() {
+    let (_root, saved) = folder();
+    let mut blank = journal(1);
+    blank["snapshot"]["steps"] = json!([]);
+    let mut returned = blank.clone();
+    returned["snapshot"]["later"] = json!({"1": {"steps": [1]}});
+    let mut work = Work::new("tiny");
+    let mut cursor = work.open("laptop").unwrap();
+    for (journal, cause, is_empty) in [(blank, Cause::Start, true), (returned, Cause::Goto(1), false)] {
+        work.record(&mut cursor, &serde_json::from_value::<Journal<Value>>(journal).unwrap(), cause, 0)
+            .unwrap();
+        saved.store(&work).unwrap();
+        assert_eq!(saved.read().unwrap().is_empty(), is_empty);
+    }
+}

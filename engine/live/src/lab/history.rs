@@ -159,11 +159,7 @@ impl History<'_> {
         {
             versions.push(stopped);
         }
-        versions.retain(|version| {
-            self.work
-                .entry(version.entry)
-                .is_some_and(|entry| entry.tasks > 1 || entry.steps + entry.answers > 0)
-        });
+        versions.retain(|version| self.work.has_progress(version.entry));
         versions
             .sort_by_key(|version| Reverse(self.work.last_moment(version.entry).map(|moment| moment.date)));
         let names = std::iter::once("previous".to_owned())

@@ -114,7 +114,9 @@ fn reason_to_prefer(lab: &Lab, chosen: &Replay, current: &Replay) -> Option<Text
     let best = chosen.graded.points;
     let now = current.graded.points;
     if lab.mode().has_time_limit() {
-        Some(text!("The submission contains your last work, which you did on another computer."))
+        Some(text!(
+            "The submission contains your last work, which is from an earlier attempt or from another computer."
+        ))
     } else if best > now {
         Some(text!(
             "The submission contains your best work, not the current state of the lab, whose score is {now} instead of {best}. labkit history shows both."

@@ -43,6 +43,13 @@ fn in_an_exam_the_last_work_in_time_counts() {
 }
 
 #[test]
+fn an_attempt_that_was_only_opened_replaces_nothing_in_an_exam() {
+    check(Lab::exam(), "9 reset wait", "", (9.0, None));
+    check(Lab::exam(), "9 reset", "1", (9.0, None));
+    check(Lab::exam(), "wait 9 undo", "", (0.0, Some(9)));
+}
+
+#[test]
 fn no_time_passes_after_an_exam() {
     assert_eq!(server(Lab::exam(), "1 wait", "wait").latest().unwrap().at_ms, 10_000);
 }
