@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 use jiff::{SignedDuration, Timestamp};
 use labkit_lab::{Language, Text, text};
 use labkit_work::{
-    Changes, FileError, HomeFiles, Journal, Origin, Placement, Receipt, Work, WorkError, WorkFile,
+    Changes, FileError, HomeFiles, Journal, Merged, Origin, Placement, Receipt, Work, WorkError, WorkFile,
 };
 use serde::Deserialize;
 
@@ -155,22 +155,33 @@ pub fn exam_end(class_folder: &Path, student_folder: &Path, lab: &str) -> io::Re
 
 fn read_records(file: &WorkFile, lab: &str) -> io::Result<ClassWork> {
     let mut work = Work::new(lab);
-    let merged = file.read_into(&mut work).map_err(|error| match error {
-        FileError::Read(error) => error,
-        FileError::Content(error) => {
-            let message = error.message(Text::plain(format!("{lab}{RECORDS_SUFFIX}")));
-            io::Error::new(ErrorKind::InvalidData, message.for_language(Language::En).to_owned())
-        }
-    })?;
-    let lost = merged.damaged + merged.orphans;
+    let merged = merge_file(file, &mut work)?;
+    let mut lost = merged.damaged + merged.orphans;
+    let needs_rewrite = lost > 0;
+    let mut path = file.path.clone();
+    if lost == 0 && file.damaged_path().exists() {
+        // A rewrite has set the damaged file aside. The records behind the damage are missing until it is repaired.
+        path = file.damaged_path();
+        lost = merge_file(&WorkFile { path: path.clone() }, &mut work.clone())?.orphans;
+    }
     let mut damage = Vec::new();
     if lost > 0 {
         damage.push(text!(
             "{file} is damaged (unreadable records: {lost}); the student's computer sends them again when it next connects",
-            file = name_of(&file.path)
+            file = name_of(&path)
         ));
     }
-    Ok(ClassWork { work, damage, needs_rewrite: lost > 0 })
+    Ok(ClassWork { work, damage, needs_rewrite })
+}
+
+fn merge_file(file: &WorkFile, work: &mut Work) -> io::Result<Merged> {
+    file.read_into(work).map_err(|error| match error {
+        FileError::Read(error) => error,
+        FileError::Content(error) => {
+            let message = error.message(Text::plain(format!("{}{RECORDS_SUFFIX}", work.lab())));
+            io::Error::new(ErrorKind::InvalidData, message.for_language(Language::En).to_owned())
+        }
+    })
 }
 
 /// Returns `None` for a journal that the instructor has copied into the folder.

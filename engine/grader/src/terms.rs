@@ -20,7 +20,7 @@ pub struct Terms {
     pub due: Option<Timestamp>,
     /// The `due` of an override.
     pub extension: Option<Timestamp>,
-    /// The `submitted` of an override. It replaces each time of receipt.
+    /// The `submitted` of an override. It replaces each time of receipt, unless it is the time of a separate file.
     pub submitted: Option<Timestamp>,
     pub late: LatePenalty,
     /// The end of an exam, including the extra time that the student has now.
@@ -77,7 +77,8 @@ impl Terms {
         due.zip(self.time(candidate)).map_or(0, |(due, time)| days_late(due, time, self.late))
     }
 
-    fn time(&self, candidate: &Candidate) -> Option<Timestamp> {
-        self.submitted.or(candidate.receipt.map(|receipt| receipt.received))
+    pub(crate) fn time(&self, candidate: &Candidate) -> Option<Timestamp> {
+        let submitted = if self.upload_digest.is_none() { self.submitted } else { None };
+        submitted.or(candidate.receipt.map(|receipt| receipt.received))
     }
 }

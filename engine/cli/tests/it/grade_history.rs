@@ -260,6 +260,41 @@ fn written_answers_and_their_marks_survive_the_choice() {
     check(&home, &listed(&accepted, "--withdraw"), "13");
 }
 
+/// Grades once, and gives 4 points to the written answer `quorum`.
+fn mark_quorum(home: &Home) {
+    check(home, GRADE_CLASS, "");
+    let sheet = "out/written-answers.csv";
+    home.write(sheet, home.read(sheet).replace("quorum,,", "quorum,4,"));
+}
+
+#[test]
+fn late_work_does_not_make_a_written_answer_late() {
+    let home = class();
+    Student::new("essay")
+        .put("b", 1, ON_TIME)
+        .answer("quorum", 1, ON_TIME)
+        .put("a", 10, LATE)
+        .send(&home, "1001");
+    mark_quorum(&home);
+    check(&home, GRADE_CLASS, "9");
+}
+
+#[test]
+fn the_time_of_a_separate_file_applies_to_that_file_alone() {
+    let home = class();
+    write_policy(&home, 50, "{student: 1001, lab: essay, submitted: 2020-03-01 12:10}");
+    let mut student = Student::new("essay");
+    student.put("a", 9, ON_TIME).send(&home, "1001");
+    check(&home, GRADE_CLASS, "4.5");
+    home.write(
+        "uploads/1001/essay.labkit.json",
+        student.put("b", 10, LATE).answer("quorum", 10, LATE).export(),
+    );
+    check(&home, &grade_uploads("uploads"), "");
+    mark_quorum(&home);
+    check(&home, GRADE_CLASS, "11");
+}
+
 #[test]
 fn a_replay_that_differs_from_the_live_run_is_listed() {
     let home = class();
@@ -308,4 +343,23 @@ fn a_damaged_file_in_a_class_is_no_zero_and_lowers_no_grade() {
     fs::remove_dir_all(home.path().join("out")).unwrap();
     run(&home, GRADE_CLASS).exits_with(1);
     assert_eq!(grade_row(&home), ",,keys: not graded yet");
+}
+
+#[test]
+fn damage_leaves_a_first_grade_open_until_the_records_are_back() {
+    let home = class();
+    let mut student = Student::new("keys");
+    student.put("b", 1, ON_TIME).put("c", 1, ON_TIME).put("a", 10, ON_TIME).send(&home, "1001");
+    let file = "fall/work/1001/keys.work.jsonl";
+    let damaged = home.read(file).replace("put c", "put ?");
+    home.write(file, &damaged);
+    run(&home, GRADE_CLASS).exits_with(1);
+    assert_eq!(grade_row(&home), ",,keys: not graded yet");
+
+    // The server has rewritten the file for another computer.
+    home.write(&format!("{file}.damaged"), damaged);
+    Student::new("keys").put("b", 1, ON_TIME).send(&home, "1001");
+    run(&home, GRADE_CLASS).exits_with(1);
+    student.send(&home, "1001");
+    check(&home, GRADE_CLASS, "10");
 }

@@ -183,13 +183,18 @@ fn mark(
 
 /// Sets the status, the points and the score of a submission, whose penalty and written answers are known.
 fn score(lab: &GradedLab, graded: &GradedSubmission, grade: &mut Grade) {
-    let written: Option<f64> = grade.written.iter().map(|mark| mark.valid_points()).sum();
+    let after = |points: f64, penalty_percent: f64| points * (100.0 - penalty_percent) / 100.0;
+    let choice = graded.choice.clone().unwrap_or_default();
+    let written = grade.written.iter().map(|mark| {
+        Some(after(mark.valid_points()?, choice.penalty_of_answer(&mark.question, grade.penalty_percent)))
+    });
+    let written: Option<f64> = written.sum();
     let is_comparable = graded.points_max == lab.class.points_max || graded.points == 0;
     grade.status = Status::of(graded.outcome);
     grade.lab_digest.clone_from(&graded.lab_digest);
     grade.points = (grade.status != Status::Pending && is_comparable).then_some(f64::from(graded.points));
-    let sum = grade.points.zip(written).map(|(points, written)| points + written);
-    grade.score = sum.map(|sum| rounded(sum * (100.0 - grade.penalty_percent) / 100.0));
+    let checks = grade.points.map(|points| after(points, grade.penalty_percent));
+    grade.score = checks.zip(written).map(|(checks, written)| rounded(checks + written));
     if grade.score.is_none() {
         grade.status = Status::Pending;
     }

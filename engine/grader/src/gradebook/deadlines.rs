@@ -155,9 +155,12 @@ impl<'a> Deadlines<'a> {
         let of_platform =
             of_partners.into_iter().flatten().map(|due| self.parse(due)).fold(of_platform, Ord::max);
         let due = times.due.clone().or(self.own.due.clone().max(of_platform));
-        let submitted = due
-            .as_ref()
-            .and_then(|_| times.submitted.clone().or_else(|| self.read(source.submitted.as_ref()?, graded)));
+        // The choice of a version from a class has already applied the override.
+        let is_chosen =
+            source.is_of_class() && graded.choice.as_ref().is_some_and(|choice| choice.version.is_some());
+        let overridden = if is_chosen && source.submitted.is_some() { None } else { times.submitted.clone() };
+        let submitted =
+            due.as_ref().and_then(|_| overridden.or_else(|| self.read(source.submitted.as_ref()?, graded)));
         let days = if let (Some(due), Some(submitted)) = (&due, submitted) {
             self.with_commit_time += usize::from(source.is_commit_time && times.submitted.is_none());
             days_late(due.timestamp(), submitted.timestamp(), late)

@@ -196,6 +196,11 @@ impl GradedLab {
                     | "The submission was {count} days late, which costs {percent}%."
             )
         });
+        let choice = self.submission(grade).and_then(|graded| graded.choice.as_ref());
+        let mut penalties = choice.into_iter().flat_map(|choice| choice.written_penalties.values());
+        let own_penalties = penalties
+            .any(|penalty| super::rounded(*penalty) != percent)
+            .then(|| text!("A written answer has the late penalty for the time at which it arrived."));
         let overridden = (grade.status == Status::Overridden)
             .then(|| text!("Your instructor has set the grade to {score}."));
         let reason = grade.reason.as_ref().map(|reason| text!("Your instructor's note: {reason}"));
@@ -203,7 +208,7 @@ impl GradedLab {
             .kept_in_platform
             .as_ref()
             .map(|there| text!("The course's gradebook has another grade for you: {there}."));
-        [checks, written, late, overridden, reason, kept].into_iter().flatten().collect()
+        [checks, written, late, own_penalties, overridden, reason, kept].into_iter().flatten().collect()
     }
 
     /// Explains a score in one line, for a platform's comment field.

@@ -106,7 +106,7 @@ fn describe(
         version: decision.counted.map(|counted| counted.candidate.version.entry),
         accepted: terms.accepted,
         uncounted: decision.better.map(|better| uncounted(&better, history, terms)),
-        unconfirmed: None,
+        ..WorkChoice::default()
     };
     if let Some(Confirmed { candidate, points, .. }) = decision.unconfirmed {
         let claimed = candidate.claimed.min(history.points_max);
@@ -119,20 +119,21 @@ fn describe(
         assessment.warnings.push(text!("the version that the instructor has accepted is not in this work"));
     }
     if decision.counted.is_none_or(|counted| counted.points < history.points_max) {
-        assessment.failed_replay = replayed.values().find_map(|(_, result)| result.failure());
-        if submitted.is_of_class()
-            && let Some(damage) = history.damage.first()
-        {
-            assessment.failed_replay =
-                Some(FailedReplay { outcome: Outcome::Unreadable, problem: damage.clone() });
+        // The student has sent the missing records, which may earn more.
+        if submitted.is_of_class() && !history.damage.is_empty() {
+            return Assessment::of(
+                submitted,
+                GradeResult::Failed(Outcome::Unreadable, history.damage.clone()),
+            );
         }
+        assessment.failed_replay = replayed.values().find_map(|(_, result)| result.failure());
     }
     if let Some(counted @ Confirmed { candidate, share, .. }) = decision.counted {
         assessment.result = take(&mut replayed, candidate.version);
         assessment.share = share;
         assessment.penalized = (share < 1.0).then(|| uncounted(&counted, history, terms));
         if let (Some(source), Some(receipt)) = (&mut assessment.source, candidate.receipt) {
-            source.submitted = Some(receipt.received.to_string());
+            source.submitted = terms.time(&candidate).map(|time| time.to_string());
             source.due = terms.end_of_exam(&candidate).map(|end| end.to_string());
             if receipt.is_after_exam() && !terms.accepts(&candidate) {
                 assessment.warnings.push(text!(
@@ -141,8 +142,11 @@ fn describe(
             }
         }
         if let GradeResult::Report(replay) = &mut assessment.result {
-            let (answers, newer) = written::choose(history, terms, &candidate);
+            let written::Chosen { answers, penalties, newer } = written::choose(history, terms, &candidate);
             replay.work.written.extend(answers);
+            if submitted.is_of_class() {
+                choice.written_penalties = penalties;
+            }
             replay.work.fingerprint.attempt_seeds.clone_from(&history.seeds);
             let newer =
                 newer.map(|version| UncountedWork { version, reason: UncountedReason::WrittenAnswer });
@@ -177,7 +181,7 @@ impl Assessment {
     }
 
     /// Counts a separately submitted file unless the work in the class earns more after penalties. A written answer that
-    /// only one of them has counts in either case.
+    /// only one of them has counts in either case, with the penalty for its own time.
     fn compare_with(&mut self, upload: &SeparateUpload, mut other: Assessment) {
         if other.result.failure().is_some() {
             if self.result.points() == 0 {
@@ -193,7 +197,9 @@ impl Assessment {
             return;
         }
         let points = other.result.points();
-        if f64::from(points) * upload.share >= f64::from(self.result.points()) * self.share {
+        let file_wins = f64::from(points) * upload.share >= f64::from(self.result.points()) * self.share;
+        self.add_penalties_of_file(&other.result, 100.0 * (1.0 - upload.share), file_wins);
+        if file_wins {
             std::mem::swap(&mut self.result, &mut other.result);
             self.warnings
                 .push(text!("a separately submitted file counts instead of the work on the class server"));
@@ -212,6 +218,23 @@ impl Assessment {
                 winner.work.written.entry(question).or_insert(answer);
             }
             winner.work.fingerprint.attempt_seeds.extend(loser.work.fingerprint.attempt_seeds);
+        }
+    }
+
+    /// Sets the penalties of the written answers that will be taken from a separate file.
+    fn add_penalties_of_file(&mut self, file: &GradeResult, percent: f64, file_wins: bool) {
+        let GradeResult::Report(file) = file else { return };
+        let penalties = &mut self.choice.get_or_insert_default().written_penalties;
+        for (question, answer) in &file.work.written {
+            let in_class = match &self.result {
+                GradeResult::Report(replay) => replay.work.written.get(question),
+                GradeResult::Failed(..) => None,
+            };
+            if in_class == Some(answer) {
+                penalties.entry(question.clone()).and_modify(|penalty| *penalty = penalty.min(percent));
+            } else if in_class.is_none() || file_wins {
+                penalties.insert(question.clone(), percent);
+            }
         }
     }
 }

@@ -1,5 +1,7 @@
 //! Which version counts, for work that has a history.
 
+use std::collections::BTreeMap;
+
 use jiff::Timestamp;
 use labkit_work::EntryId;
 use serde::{Deserialize, Serialize};
@@ -17,6 +19,9 @@ pub struct WorkChoice {
     pub uncounted: Option<UncountedWork>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unconfirmed: Option<UnconfirmedClaim>,
+    /// For work in a class: the late penalty of each written answer in percent, which depends on when that answer arrived.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub written_penalties: BTreeMap<String, f64>,
 }
 
 /// A version that the instructor may want to accept.
@@ -56,6 +61,11 @@ pub struct UnconfirmedClaim {
 }
 
 impl WorkChoice {
+    /// Returns the penalty of a written answer, if `percent` is that of the version that counts.
+    pub fn penalty_of_answer(&self, question: &str, percent: f64) -> f64 {
+        self.written_penalties.get(question).copied().unwrap_or(percent)
+    }
+
     /// Whether the version that counts is the accepted one.
     pub fn counts_accepted(&self) -> bool {
         self.version.is_some() && self.version == self.accepted
