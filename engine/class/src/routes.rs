@@ -85,12 +85,15 @@ async fn answer(
 ) -> Result<Response, Refusal> {
     let token = token(&request.headers).ok_or_else(Refusal::dead_link)?.to_owned();
     let shared_room = Arc::clone(&room);
+    let arrived = Timestamp::now();
     let caller = on_thread(move || shared_room.caller(&token)).await?;
+    // The wait for the student's earlier requests must not make this one late.
+    let waited = Timestamp::now().duration_since(arrived);
     let length = header(&request.headers, CONTENT_LENGTH).and_then(|length| length.parse().ok());
     let has_records = request.path.as_str().starts_with("records/");
     let bytes_max = if has_records { labkit_work::BYTES_MAX } else { REQUEST_BYTES_MAX };
     let body = Body::read(chunks, length, bytes_max).await?;
-    let received = Timestamp::now();
+    let received = Timestamp::now() - waited;
     on_thread(move || match caller {
         Caller::Guest => answer_guest(&room, &request, body.as_ref()),
         Caller::Student(desk) => answer_student(&room, &mut desk.lock(), &request, body.as_ref(), received),

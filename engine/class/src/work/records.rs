@@ -60,6 +60,7 @@ impl Store<'_> {
     /// Returns all lines.
     pub fn records(&mut self) -> Result<String, Refusal> {
         let open = self.open(0)?;
-        Ok(part_in_mode(&open.work, self.is_exam).lines_without_receipts().to_text())
+        let part = part_in_mode(&open.work, self.is_exam);
+        Ok(if part.latest().is_some() { part.lines_without_receipts().to_text() } else { String::new() })
     }
 }
