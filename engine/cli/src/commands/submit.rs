@@ -54,17 +54,17 @@ pub fn run(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Out
     let place = select_lab(selector)?;
     let exit = block_on(submit::run(screen, &*host.lab(selector), &*host.store(selector)?, arguments))?;
     if let Some(occupant) = place.occupant() {
-        report_class(screen, &occupant.owner.course, &[place.saved_work()?.name]);
+        report_class(screen, &occupant.owner.course, &[place.saved_work()?]);
     }
     Ok(exit)
 }
 
 /// Says whether the class server has the work in these folders, if the course has a class.
-fn report_class(screen: &Screen, course: &CourseKey, folders: &[String]) {
-    let Some(class) = joined::send_rest(screen, course) else { return };
-    let labs = class.labs().into_iter().filter(|work| folders.contains(&work.saved.name));
-    let labs: Vec<_> = labs.map(|work| (work.standing(), work.saved.lab)).collect();
-    let unsaved: Vec<_> = labs.iter().filter(|(standing, _)| *standing != Standing::Saved).collect();
+fn report_class(screen: &Screen, course: &CourseKey, folders: &[SavedWork]) {
+    let Some(standings) = joined::send_rest(screen, course) else { return };
+    let labs: Vec<_> =
+        folders.iter().filter_map(|saved| Some((standings.get(&saved.name)?, &saved.lab))).collect();
+    let unsaved: Vec<_> = labs.iter().filter(|(standing, _)| **standing != Standing::Saved).collect();
     unsaved.iter().for_each(|(standing, lab)| screen.warn(standing.line(lab)));
     if unsaved.is_empty() && labs.len() == folders.len() && !screen.json {
         let saved = text!("The class server has your work, so you do not need to upload anything.");
@@ -119,7 +119,7 @@ fn pack_all(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Ou
         screen
             .warn(text!("you have entered no student ID, so name the file after your ID before you send it"));
     }
-    report_class(screen, &course.key(), &Vec::from_iter(chosen.into_iter().map(|work| work.saved.name)));
+    report_class(screen, &course.key(), &Vec::from_iter(chosen.into_iter().map(|work| work.saved)));
     Ok(Exit::Passed)
 }
 

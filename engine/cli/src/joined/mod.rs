@@ -11,7 +11,7 @@ pub mod server;
 pub mod standing;
 pub mod work;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::{fs, io};
 
 use labkit_lab::{Mode, Text, text};
@@ -28,6 +28,10 @@ use crate::state::{State, lock};
 use server::{Pulse, Server};
 use standing::Standing;
 use work::LabWork;
+
+/// By the name of each lab's folder. A running lab can save again at any moment, so a command reports the result of its own
+/// exchange instead of reading the work again.
+pub type Standings = BTreeMap<String, Standing>;
 
 /// A student's place in a class. A course has at most one.
 #[derive(Clone, Serialize, Deserialize)]
@@ -133,10 +137,15 @@ impl Membership {
     }
 
     /// Sends all work that is waiting. Stops at the first error, so labs with work of a newer release come last.
-    pub fn send_all(&self, pulse: &Pulse) -> Result<(), Failure> {
+    pub fn send_all(&self, pulse: &Pulse) -> Result<Standings, Failure> {
         let mut labs = self.labs();
         labs.sort_by_cached_key(|work| work.saved.read().is_err());
-        labs.iter().try_for_each(|work| work.send(pulse).map(drop))
+        labs.iter().map(|work| Ok((work.saved.name.clone(), work.send(pulse)?))).collect()
+    }
+
+    /// Uses only what earlier exchanges have stored.
+    pub fn standings(&self) -> Standings {
+        self.labs().iter().map(|work| (work.saved.name.clone(), work.standing())).collect()
     }
 }
 
@@ -152,24 +161,25 @@ pub fn catch_up(screen: &Screen, found: &SelectedLab, saved: &SavedWork) {
             screen.print_error(text!("Fetched your work from the class server."));
         }
         work.send(&pulse)?.warning(&saved.lab).into_iter().for_each(|warning| screen.warn(warning));
-        class.send_all(&pulse)
+        class.send_all(&pulse).map(drop)
     });
     if let Err(Failure { message, .. }) = caught_up {
         screen.warn(text!("starting with the work on this computer: {message}"));
     }
 }
 
-/// Sends what is left in a course, and warns if that fails. Returns the class, if the course has one.
-pub fn send_rest(screen: &Screen, course: &CourseKey) -> Option<Membership> {
+/// Sends what is left in a course, and warns if that fails. Returns `None` if the course has no class.
+pub fn send_rest(screen: &Screen, course: &CourseKey) -> Option<Standings> {
     let class = Membership::of(course)?;
-    let is_waiting = || class.labs().iter().any(|work| work.standing() == Standing::Waiting);
-    if is_waiting()
-        && let Err(Failure { message, .. }) =
-            class.server.pulse(None, None).and_then(|pulse| class.send_all(&pulse))
-    {
+    let standings = class.standings();
+    if standings.values().all(|standing| *standing != Standing::Waiting) {
+        return Some(standings);
+    }
+    let sent = class.server.pulse(None, None).and_then(|pulse| class.send_all(&pulse));
+    Some(sent.unwrap_or_else(|Failure { message, .. }| {
         screen.warn(text!(
             "some work has not reached the class server; to send it later, run labkit join: {message}"
         ));
-    }
-    Some(class)
+        class.standings()
+    }))
 }

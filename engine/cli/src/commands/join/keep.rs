@@ -1,7 +1,7 @@
 //! `labkit join --keep-local` and `--keep-server`: merge the server's work, and choose where the lab continues. The other
 //! version stays in the history.
 
-use labkit_lab::text;
+use labkit_lab::{Snapshot, text};
 use labkit_live::protocol::requests;
 use labkit_live::{Failure, Screen};
 use labkit_work::{Cause, Journal, Version, Work, WorkError};
@@ -42,6 +42,12 @@ pub fn run(
     let chosen = if side == Side::Local { loaded.work.latest() } else { fetched.latest() };
     let chosen = chosen
         .ok_or_else(|| Failure::usage(text!("there is no saved work to resume for {name}", name = lab)))?;
+    let [own, of_server] = [&loaded.work, &fetched].map(|work| work.latest().map(|latest| latest.entry));
+    if own == of_server {
+        screen.warn(text!(
+            "this computer and the server have the same latest work. To continue another attempt, find it with labkit history, and run labkit restore"
+        ));
+    }
     loaded.work.merge(&fetched).map_err(|error| saved.failure(&error))?;
     let place = state.lab(&saved.lab);
     if place.is_running() && place.saved_work()?.name == saved.name {
@@ -73,7 +79,8 @@ fn return_to(loaded: &mut Loaded, version: Version) -> Result<(), WorkError> {
     let Some(latest) = loaded.latest().filter(|latest| latest.version.entry != version.entry) else {
         return Ok(());
     };
-    let mut journal: Journal = loaded.work.journal(version)?;
+    let mut journal: Journal<Snapshot> = loaded.work.journal(version)?;
+    journal.snapshot.keep_effort_of(&loaded.work.journal::<Snapshot>(latest.version)?.snapshot);
     journal.header.at = real_time::date();
     journal.header.lab_argument = latest.lab_argument;
     let mut cursor = loaded.work.open(&loaded.computer)?;

@@ -8,16 +8,19 @@ use labkit_live::{Exit, Outcome, Screen, Style};
 use serde_json::json;
 
 use super::folder;
-use crate::joined::Membership;
 use crate::joined::server::{Exam, ExamState, Pulse, printable};
 use crate::joined::standing::Standing;
+use crate::joined::{Membership, Standings};
 
 /// Fails after the overview if the work cannot be sent.
 pub fn run(screen: &Screen, class: &Membership) -> Outcome {
     let reached = class.server.pulse(None, None);
     let pulse = reached.as_ref().ok();
-    let sent = pulse.map_or(Ok(()), |pulse| class.send_all(pulse));
-    let labs = standings(class, pulse);
+    let (of_folders, sent) = match pulse.map(|pulse| class.send_all(pulse)).transpose() {
+        Ok(Some(standings)) => (standings, Ok(())),
+        unsent => (class.standings(), unsent.map(drop)),
+    };
+    let labs = standings(class, of_folders, pulse);
     if screen.json {
         let work: BTreeMap<_, _> =
             labs.iter().map(|(lab, standing)| (lab, standing.describe(lab).0)).collect();
@@ -39,14 +42,18 @@ pub fn run(screen: &Screen, class: &Membership) -> Outcome {
     Ok(Exit::Passed)
 }
 
-fn standings(class: &Membership, pulse: Option<&Pulse>) -> BTreeMap<String, Standing> {
+fn standings(
+    class: &Membership,
+    mut of_folders: Standings,
+    pulse: Option<&Pulse>,
+) -> BTreeMap<String, Standing> {
     let mut labs = BTreeMap::new();
     // Work from another computer is fetched when its lab starts.
     if let Some(revisions) = pulse.and_then(|pulse| pulse.records.as_ref()) {
         labs.extend(revisions.keys().map(|lab| (printable(lab), Standing::Saved)));
     }
     for work in class.labs() {
-        let standing = work.standing();
+        let standing = of_folders.remove(&work.saved.name).unwrap_or(Standing::Nothing);
         if standing != Standing::Nothing && pulse.is_none_or(|pulse| work.belongs(pulse)) {
             labs.insert(work.saved.lab, standing);
         }
