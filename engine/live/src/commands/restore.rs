@@ -29,7 +29,7 @@ pub struct RestoreArguments {
 
 pub async fn run(screen: &Screen, lab: &dyn Client, store: &dyn Store, name: &str) -> Outcome {
     let mut file = find(store, name);
-    if is_earlier_reset(screen, name) && !lab.ask(requests::History {}).await?.previous.is_empty() {
+    if file.is_some() && is_replaced(screen, store, name, &lab.ask(requests::History {}).await?) {
         file = None;
     }
     let Some(file) = file else {
@@ -39,6 +39,15 @@ pub async fn run(screen: &Screen, lab: &dyn Client, store: &dyn Store, name: &st
     };
     let ready = lab.ask(requests::Restore { file: file.display().to_string() }).await?;
     Ok(print_move(screen, ready, Some(text!("Restored the snapshot {name}. Your terminals keep working."))))
+}
+
+/// Whether the history has another state under the name of a snapshot's file. It can be from another computer.
+fn is_replaced(screen: &Screen, store: &dyn Store, name: &str, history: &HistoryView) -> bool {
+    if is_earlier_reset(screen, name) {
+        return !history.previous.is_empty();
+    }
+    let Some(recorded) = history.snapshots.iter().find(|state| state.name == name) else { return false };
+    snapshot_files(store, history).any(|file| file.name == name && file.at_ms != recorded.at_ms)
 }
 
 /// On the workstation, release 0.1.0 wrote a snapshot of this name at each reset. It must not hide later attempts.
@@ -109,20 +118,18 @@ pub async fn list(screen: &Screen, lab: &dyn Client, store: &dyn Store) -> Outco
 
 /// Returns the readable snapshot files and the snapshots in the history, sorted by name.
 fn snapshots(store: &dyn Store, history: &HistoryView) -> Vec<NamedState> {
-    let parse = |(file, bytes): (String, Vec<u8>)| {
-        let name = file.strip_suffix(".json")?.to_owned();
-        let snapshot: Snapshot = serde_json::from_slice(&bytes).ok()?;
-        let recorded =
-            history.snapshots.iter().find(|state| state.name == name && state.at_ms == snapshot.at_ms);
-        let points = match recorded {
-            Some(state) => state.points,
-            None => history.points_max.and(Some(snapshot.points_of_ended_tasks())),
-        };
-        Some(NamedState { name, at_ms: snapshot.at_ms, steps: snapshot.steps().len(), points })
-    };
-    let files = store.read_folder(&store.snapshot_folder()).into_iter().filter_map(parse);
-    let mut found: Vec<NamedState> = files.chain(history.snapshots.iter().cloned()).collect();
+    let mut found = history.snapshots.clone();
+    found.extend(snapshot_files(store, history));
     found.sort_by(|one, other| one.name.cmp(&other.name));
     found.dedup_by(|later, first| later.name == first.name);
     found
+}
+
+fn snapshot_files(store: &dyn Store, history: &HistoryView) -> impl Iterator<Item = NamedState> {
+    store.read_folder(&store.snapshot_folder()).into_iter().filter_map(|(file, bytes)| {
+        let name = file.strip_suffix(".json")?.to_owned();
+        let snapshot: Snapshot = serde_json::from_slice(&bytes).ok()?;
+        let points = history.points_max.and(Some(snapshot.points_of_ended_tasks()));
+        Some(NamedState { name, at_ms: snapshot.at_ms, steps: snapshot.steps().len(), points })
+    })
 }
