@@ -324,7 +324,11 @@ test(
     await look(staff, "wall-exam-times");
     await staff.press("Open now");
     await page.getByRole("link", { name: "Go to the exam" }).click();
+    await page.route(/class\/(pulse|records)/, (route) => route.abort());
     await student.press("Start the lab");
+    await student.sees(".lab-cover", "has not sent your work in this exam");
+    await page.unrouteAll();
+    await student.press("Try again");
     await student.sees(".lab-countdown", /^2\d:\d\d left/);
     const offsetMs = await page.workers()[0].evaluate(() => Date.now() - performance.timeOrigin);
     assert.ok(offsetMs >= DAY_MS, "the clock of the lab is wrong, too");

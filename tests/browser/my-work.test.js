@@ -255,6 +255,48 @@ test("a backup is merged with the work that the browser has", THOROUGH, async (c
   await school.sees(".lab-attempts button", /kubectl run web.*Counts/);
 });
 
+test("a backup keeps its files in a browser that has lost its storage and begun again", THOROUGH, async (context) => {
+  const student = await newStudent(context);
+  /** @param {string} text */
+  const writeNote = async (text) => {
+    await student.start(RELEASED_LAB);
+    await student.run(`echo ${text} > note; kubectl run ${text} --image=nginx`);
+    await waitUntilStored(student.page, new RegExp(`kubectl run ${text}`));
+    await student.page.goto(MY_WORK);
+  };
+  await writeNote("old");
+  const backup = await fileOf(student, "Make a backup");
+  await student.page.evaluate(
+    () => new Promise((resolve) => indexedDB.deleteDatabase("labkit").addEventListener("success", resolve)),
+  );
+  await writeNote("new");
+  await upload(student, backup);
+  await student.sees(".work-status", "1 lab was restored");
+  await student.page.goto(RELEASED_LAB);
+  await student.waitForPrompt();
+  await student.run("echo $(cat note note.restored)");
+  await student.reads(/^new old/);
+});
+
+test("an import asks before it adds the work of another student", THOROUGH, async (context) => {
+  const [friend, student] = [await newStudent(context), await newStudent(context)];
+  await seed(friend, { "labkit-student:/course/": "kim" });
+  await friend.start(RELEASED_LAB);
+  await friend.run("kubectl run web --image=nginx");
+  await friend.sees(".lab-points", "1 / 10");
+  const buffer = Buffer.from(await friend.download(() => friend.choose("Export work")));
+  await seed(student, { "labkit-student:/course/": "lee" });
+  await student.start(RELEASED_LAB);
+  await importWork(student, { name: "work.json", mimeType: "application/json", buffer });
+  await student.sees("dialog", /kim.*lee/);
+  await student.press("Cancel");
+  await student.run("kubectl get pods");
+  await student.reads("No resources found");
+  await importWork(student, { name: "work.json", mimeType: "application/json", buffer });
+  await student.press("This is my work");
+  await student.sees(".lab-points", "1 / 10");
+});
+
 test("the download names a lab whose work is unreadable, and has the others", THOROUGH, async (context) => {
   const student = await newStudent(context);
   await seed(student, { "labkit-student:/course/": "kim" }, { [NAME]: SAVED, "run-a-pod": "{" });

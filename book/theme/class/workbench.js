@@ -1,10 +1,12 @@
 // Connects a running lab to the class: the state of its work, the raised hand, the work of another computer, and the
 // server's clock in an exam.
 
+import { classUrl } from "../book/membership.js";
 import { t } from "../book/messages.js";
-import { element } from "../book/page.js";
+import { element, siteUrl } from "../book/page.js";
 import { WorkError } from "../lab/ask-engine.js";
 import { button, openDialog } from "../lab/controls.js";
+import { hasWork } from "../lab/storage.js";
 import { fetchLines, markAllUnsent, NO_WORK, openWork, postLines, refusalOf, stateOf } from "./outbox.js";
 import { setText } from "./parts.js";
 import { follow, INTERVAL_MS, remaining, sendPulse, sendWork, setHand, status } from "./pulse.js";
@@ -13,6 +15,7 @@ import { REVOKED, STATES } from "./student.js";
 /** A lab starts from this computer's work if the server has not answered after this time. */
 const PATIENCE_MS = 6000;
 const SENDING_PATIENCE_MS = 2000;
+const NO_EXAM_WORK = t("The class server has not sent your work in this exam. Check your connection and try again.");
 
 /** @template T @param {number} ms @param {Promise<T>} promise @returns {Promise<T | undefined>} */
 const within = (ms, promise) => Promise.race([promise, new Promise((resolve) => setTimeout(resolve, ms))]);
@@ -76,7 +79,7 @@ export class ClassControls {
     await within(SENDING_PATIENCE_MS, sendWork());
     const remote = await within(PATIENCE_MS, fetchLines(this.#lab)).catch(() => undefined);
     await pulsed;
-    if (!remote) return;
+    if (!remote) return this.#mayLackExamWork() ? { reason: "failed", message: NO_EXAM_WORK } : undefined;
     const local = new Set([...this.#work.lines.values()].map(({ line }) => line));
     if ([...local].some((line) => !remote.has(line))) await markAllUnsent(this.#lab);
     if ([...remote].every((line) => local.has(line))) return;
@@ -96,6 +99,13 @@ export class ClassControls {
       });
       this.#notices.show(text, { kind: "warning" });
     }
+  }
+
+  /** Whether the lab is an exam that the student may have begun elsewhere. A new attempt would replace that work. */
+  #mayLackExamWork() {
+    const isExam = siteUrl.href !== classUrl.href;
+    const { pulse } = status;
+    return isExam && !hasWork(this.#work) && (!pulse || Boolean(pulse.records?.[this.#lab]));
   }
 
   /** A page that closes has no time for its storage. The next page repeats the request, and gets the reply. */

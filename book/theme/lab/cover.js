@@ -3,6 +3,7 @@
 import { t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { button, prose } from "./controls.js";
+import { mayStartExamOver } from "./reset.js";
 import { hasWork } from "./storage.js";
 import { exportWork } from "./work.js";
 
@@ -77,6 +78,7 @@ function rescue(session, reason) {
     return work.isUnsaved ? [button(t("Export work"), () => exportWork(session))] : [];
   }
   const startOver = async () => {
+    if (work.summary?.bestPoints === null && !(await mayStartExamOver())) return;
     await exportWork(session);
     await session.connect({ startsOver: true });
   };

@@ -5,6 +5,14 @@ import { askToChoose } from "./controls.js";
 
 /** @import { Session } from "./session.js" */
 
+const LAST_WORK_COUNTS = t("In an exam, only your last work is graded. The work that you reset earns no points.");
+
+/** Asks before the reset of an exam that cannot start. */
+export async function mayStartExamOver() {
+  const all = { value: true, label: t("Reset everything") };
+  return (await askToChoose(t("Reset"), [LAST_WORK_COUNTS], [all], t("Keep my work"))) ?? false;
+}
+
 /** @param {Session} session */
 export async function askToReset(session) {
   const exam = await session.exam();
@@ -30,10 +38,7 @@ function explanation({ lab, isCopy }) {
 /** @param {import("./protocol").ExamView} exam */
 function warningInExam({ allowsUndo }) {
   const undo = allowsUndo ? t("Undo brings the work back.") : t("This exam has no undo.");
-  return [
-    t("In an exam, only your last work is graded. The work that you reset earns no points."),
-    `${undo} ${t("Your files are kept, and the clock keeps running.")}`,
-  ];
+  return [LAST_WORK_COUNTS, `${undo} ${t("Your files are kept, and the clock keeps running.")}`];
 }
 
 /** Returns whether the reader wants to end the current task. Asks only if there is no way back. @param {Session} session */

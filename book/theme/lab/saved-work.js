@@ -17,7 +17,14 @@ import { keyOf, readWork, textOf, writeChanges, writeOwner } from "./storage.js"
 
 const RETRY_MS = 5000;
 
+export const drawComputerId = () => crypto.getRandomValues(new BigUint64Array(1))[0].toString(16).padStart(16, "0");
+
 export class SavedWork {
+  /**
+   * Tells this copy of the work from all others, so that a merge keeps both versions of a file. One browser can have made
+   * several: as a guest and in a class, or before and after it lost its storage.
+   */
+  computer = drawComputerId();
   /** @type {import("./storage.js").StoredWork["lines"]} */
   lines = new Map();
   revision = 0;
@@ -63,12 +70,17 @@ export class SavedWork {
     }
     this.#channel.postMessage("taken");
     // Reading succeeds even if the storage is full.
-    const stored = await readWork(this.#key).catch((error) => this.#listener.onFailed(error));
+    const stored = await readWork(this.#key).catch((error) => {
+      // A lab must not start from the beginning beside work that the storage may have.
+      if (this.#tab !== undefined) throw error;
+      this.#listener.onFailed(error);
+    });
     if (!stored) return;
     const unsaved = this.isUnsaved ? await mergeCopies(textOf(stored), [textOf(this)]) : undefined;
     this.lines = stored.lines;
     this.revision = this.#storedRevision = stored.revision;
     this.summary = stored.summary;
+    this.computer = stored.computer ?? this.computer;
     this.released = stored.released;
     this.#changed.clear();
     if (unsaved) await this.save(unsaved);
@@ -124,7 +136,8 @@ export class SavedWork {
   async #write() {
     if (this.revision === this.#storedRevision) return;
     clearTimeout(this.#retry);
-    const work = { revision: this.revision, summary: this.summary, lines: new Map(this.lines) };
+    const { revision, summary, computer } = this;
+    const work = { revision, summary, computer, lines: new Map(this.lines) };
     const names = this.#changed;
     const merged = this.#merged;
     this.#changed = new Set();

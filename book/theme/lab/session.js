@@ -6,10 +6,9 @@ import { language, t } from "../book/messages.js";
 import { holdProgress } from "../book/progress.js";
 import { isDrill } from "../engine/edition.js";
 import { WorkError } from "./ask-engine.js";
-import { computerId } from "./computer.js";
 import { messageOf } from "./controls.js";
 import { ForbiddenSources } from "./forbidden.js";
-import { SavedWork } from "./saved-work.js";
+import { drawComputerId, SavedWork } from "./saved-work.js";
 import { hasWork, keyOf, textOf } from "./storage.js";
 import { rememberStudent, studentId } from "./student.js";
 
@@ -120,7 +119,7 @@ export class Session {
       language,
       student: this.isCopy ? null : studentId(this.#host),
       work: this.#lines() || this.#linked,
-      computer: computerId(),
+      computer: this.work?.computer ?? drawComputerId(),
       storageKey: this.work ? keyOf(this.lab) : null,
       startsOver,
       forbidden: this.#forbidden.list(),

@@ -1,7 +1,7 @@
 // The records of work in IndexedDB. Only the engine reads the lines, because JavaScript would round their numbers.
 //
 //   ["line", KEY, NAME]   one record of the work, with the revision at which it was saved
-//   ["head", KEY]         the latest revision, and the engine's summary
+//   ["head", KEY]         the latest revision, the engine's summary, and the ID of this copy
 //   [KEY, "owner"]        the tab that started the lab last
 //   [KEY, "text"]         the journal of release 0.1.0, which a tab of that release may still replace
 //   ["merged", KEY]       that journal, as it was when it was last merged into the lines
@@ -16,6 +16,7 @@ import { dropCheckpoints } from "../engine/checkpoints.js";
  * @typedef {object} Head
  * @property {number} revision Grows with every save. It is 0 if there are no lines.
  * @property {import("./protocol").WorkSummary} [summary]
+ * @property {string} [computer]
  * @property {string} [released] A journal of release 0.1.0 that the lines do not contain yet.
  *
  * @typedef {{ line: string, revision: number }} StoredLine
@@ -81,7 +82,7 @@ async function headIn(store, key) {
   const head = await resultOf(store.get(["head", key]));
   const journal = await resultOf(store.get([key, "text"]));
   const isMerged = !journal || journal === (await resultOf(store.get(["merged", key])));
-  return { revision: head?.revision ?? 0, summary: head?.summary, released: isMerged ? undefined : journal };
+  return { revision: 0, ...head, released: isMerged ? undefined : journal };
 }
 
 /** @param {Head} head */
@@ -160,7 +161,7 @@ export function writeChanges(key, tab, { work, names, merged }) {
       if (line) store.put(line, ["line", key, name]);
       else store.delete(["line", key, name]);
     }
-    store.put({ revision: work.revision, summary: work.summary }, ["head", key]);
+    store.put({ revision: work.revision, summary: work.summary, computer: work.computer }, ["head", key]);
     if (merged) store.put(merged, ["merged", key]);
     return true;
   });

@@ -3,6 +3,7 @@
 import { member } from "../book/membership.js";
 import { t } from "../book/messages.js";
 import { element, siteUrl, store, stored } from "../book/page.js";
+import { askToChoose } from "./controls.js";
 
 /** @import { Host } from "./connection" */
 
@@ -29,6 +30,16 @@ export function rememberStudent(host, id) {
   entered = id;
   store(keyOf(host), id);
   if (field && field.value.trim() !== id) field.value = id;
+}
+
+/** Merged work cannot be separated again, so the reader decides about another ID. @param {string} other @param {string} own */
+export async function isOwnWork(other, own) {
+  if (other === own) return true;
+  const texts = [
+    t("Student ID in the file: {other}. In this browser: {own}.", { other, own }),
+    t("Restored work becomes a part of yours and can be submitted in your name. You cannot remove it again."),
+  ];
+  return askToChoose(t("Is this your work?"), texts, [{ value: true, label: t("This is my work") }], t("Cancel"));
 }
 
 /** @param {string} value @param {boolean} isRequired */

@@ -8,7 +8,7 @@ import { button, chooseFiles, download, openDialog } from "./controls.js";
 import { shareWork } from "./copy.js";
 import { askToReset, mayEndTask } from "./reset.js";
 import { copiesOf } from "./storage.js";
-import { studentInput } from "./student.js";
+import { isOwnWork, studentInput } from "./student.js";
 
 /** @import { Notices } from "./notices.js" */
 /** @import { Session } from "./session.js" */
@@ -30,6 +30,16 @@ export async function exportWork(session) {
   }
 }
 
+/** Returns the student ID in an export. The engine explains why any other text cannot be imported. @param {string} text */
+function authorOf(text) {
+  try {
+    const { student } = JSON.parse(text).kept;
+    return typeof student === "string" ? student : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
 /** Returns the items of the lab's menu. @param {Session} session @param {Notices} notices */
 export function workItems(session, notices) {
   /** @param {string} label @param {() => unknown} action */
@@ -40,7 +50,11 @@ export function workItems(session, notices) {
     if (file.size > IMPORT_BYTES_MAX) {
       throw new Error(t("{file} is too large to be an export.", { file: file.name }));
     }
-    await session.request({ verb: "import", work: await file.text() });
+    const work = await file.text();
+    const author = authorOf(work);
+    const { id } = author && session.lab && !session.isCopy ? await session.request({ verb: "student", id: null }) : {};
+    if (author && id && !(await isOwnWork(author, id))) return;
+    await session.request({ verb: "import", work });
     notices.show(t("Imported {file}.", { file: file.name }));
   };
 

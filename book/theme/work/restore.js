@@ -3,10 +3,10 @@
 import { plural, t } from "../book/messages.js";
 import { store } from "../book/page.js";
 import { storeProgress } from "../book/progress.js";
-import { askToChoose, messageOf } from "../lab/controls.js";
+import { messageOf } from "../lab/controls.js";
 import { mergeWork } from "../lab/saved-work.js";
 import { keyOf } from "../lab/storage.js";
-import { rememberStudent, studentId } from "../lab/student.js";
+import { isOwnWork, rememberStudent, studentId } from "../lab/student.js";
 import { copiesIn, readBackup, readLabs } from "./backup.js";
 
 /** @import { LabState } from "./backup.js" */
@@ -41,16 +41,6 @@ export async function restore(file, host, titleOf) {
     lines.push(t("Skipped, because this book does not have them: {labs}", { labs: unknown.join(", ") }));
   }
   return [plural("{count} lab was restored.", "{count} labs were restored.", restored), ...lines, ...backup.problems];
-}
-
-/** Merged work cannot be separated again, so the reader decides about another ID. @param {string} other @param {string} own */
-async function isOwnWork(other, own) {
-  if (other === own) return true;
-  const texts = [
-    t("Student ID in the file: {other}. In this browser: {own}.", { other, own }),
-    t("Restored work becomes a part of yours and can be submitted in your name. You cannot remove it again."),
-  ];
-  return askToChoose(t("Is this your work?"), texts, [{ value: true, label: t("This is my work") }], t("Cancel"));
 }
 
 /** Returns whether the lab has changed. @param {string} lab @param {LabState} offered @param {LabState} own */

@@ -78,6 +78,8 @@ impl Standalone {
         let saved = PageWork::of(start, options.lab.name())?;
         self.secret = saved.secret(&start.computer).unwrap_or(self.secret);
         let PageWork { work, lost, converted } = saved;
+        // A class can use one lab for practice and as an exam, and the page stores both under one key.
+        let work = work.part(options.lab.lab.mode().has_time_limit());
         let is_other_student = start.student.is_some() && start.student.as_deref() != work.student();
         let starts_over = start.starts_over || is_released_playground(&work);
         let lab_argument = options.lab.name().to_owned();
