@@ -1,6 +1,6 @@
 //! Tests `labkit raft`.
 
-use crate::home::Home;
+use crate::home::{Home, wait_for};
 use crate::live::{built_in, start};
 
 #[test]
@@ -38,4 +38,18 @@ fn a_put_is_delivered_message_by_message_while_time_is_paused() {
         assert!(shown.out.contains(heading), "{}", shown.out);
     }
     home.json(&["stop"]);
+}
+
+#[test]
+fn a_write_that_waits_for_held_messages_is_undone_at_once() {
+    let home = Home::new();
+    let (ready, _) = start(&home, "raft-in-slow-motion");
+    home.json(&["raft", "hold"]);
+    std::thread::scope(|scope| {
+        let put = scope.spawn(|| built_in(&ready, "etcdctl --command-timeout=10m put color blue"));
+        wait_for("the write in the history", || home.run(&["history"]).out.contains("put color blue"));
+        home.run(&["undo"]).exits_with(0).out_has(&["put color blue"]);
+        home.json(&["stop"]);
+        put.join().unwrap().unwrap_err();
+    });
 }

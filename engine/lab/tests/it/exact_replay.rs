@@ -155,6 +155,43 @@ fn a_read_of_a_past_version_keeps_its_distance() {
 }
 
 #[test]
+fn a_write_that_is_committed_after_its_client_has_given_up_is_replayed() {
+    let checks = [
+        "resource: {of: {kind: ConfigMap, name: a}, object: {data: {k: v}}}",
+        "etcd: {keys: [{key: b, value: x}]}",
+    ];
+    check(&lab(API_SERVER, "[]", &checks), async |session| {
+        let pause = serde_json::from_value(json!({"id": "pause", "pause": "etcd1"})).unwrap();
+        session.fault(pause).await.unwrap();
+        let patience = std::time::Duration::from_secs(1);
+        let kubectl = kubectl(session);
+        let create = kubectl.raw(
+            Method::POST,
+            CONFIG_MAPS,
+            Some(json!({"metadata": {"name": "a"}, "data": {"k": "v"}})),
+        );
+        assert!(tokio::time::timeout(patience, create).await.is_err());
+        let etcdctl = session.cluster().etcd_client("etcdctl");
+        assert!(tokio::time::timeout(patience, etcdctl.put(PutRequest::new("b", "x"))).await.is_err());
+        session.heal("pause").await.unwrap();
+        wait(3).await;
+    });
+}
+
+#[test]
+fn a_revision_in_a_command_on_a_node_is_noticed() {
+    let lab = lab(CLUSTER, "[]", &[]);
+    in_session(&lab, Pace::Virtual, 1, async |session| {
+        for (flag, is_copied) in [("--rev=1", false), ("--rev 285", true)] {
+            let command = vec![format!("echo etcdctl get a {flag}")];
+            let _process = session.open_on_node("worker1".to_owned(), command, false, None);
+            wait(1).await;
+            assert_eq!(session.has_copied_revision(), is_copied);
+        }
+    });
+}
+
+#[test]
 fn the_first_step_that_differs_is_named_and_every_step_is_kept() {
     let setup = "[{kubectl: create configmap a}, {kubectl: create configmap b}]";
     let (submission, saved) = in_session(&lab(API_SERVER, setup, &[]), Pace::Virtual, 1, async |session| {

@@ -102,6 +102,21 @@ pub(super) fn new_disallowed_verbs(live: &LiveLab) -> Option<Text> {
     })
 }
 
+/// Returns a warning, once, about a revision that may differ in grading. There, the checks of earlier tasks take time in
+/// which revisions advance. A handout has no checks, so not even its own replay shows that.
+pub(super) fn new_copied_revision(live: &LiveLab) -> Option<Text> {
+    if live.session.mode().shows_results()
+        || live.state().has_reported_revision
+        || !live.session.has_copied_revision()
+    {
+        return None;
+    }
+    live.state().has_reported_revision = true;
+    Some(text!(
+        "a command on a node or in a container names a revision of etcd, which can have another number in grading. If your solution depends on it, run that etcdctl command in the lab's own shell instead"
+    ))
+}
+
 /// Returns the questions of an exam up to the current task, with their answers.
 pub(super) fn questions(lab: &Lab, current: usize, report: &Report) -> Vec<Question> {
     let begun = lab.exam_questions().iter().filter_map(|question| {

@@ -93,6 +93,7 @@ struct State {
     reported_omissions: usize,
     /// In an exam, the verbs that the lab does not allow and that the student has been warned about.
     reported_verbs: Vec<String>,
+    has_reported_revision: bool,
 }
 
 /// Receives the replies that precede the result of a request.

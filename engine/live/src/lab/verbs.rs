@@ -29,7 +29,8 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
     }
     cluster.world().sleep().catch_up().await;
     if request.has(Property::ReportsOmissions) {
-        for warning in replay::new_omissions(live).into_iter().chain(exam::new_disallowed_verbs(live)) {
+        let of_exam = [exam::new_disallowed_verbs(live), exam::new_copied_revision(live)];
+        for warning in replay::new_omissions(live).into_iter().chain(of_exam.into_iter().flatten()) {
             events(Reply::Warning(warning.for_language(live.options.language).to_owned()));
         }
     }

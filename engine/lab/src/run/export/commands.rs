@@ -77,11 +77,22 @@ impl Command {
 
     /// Returns the command behind a request to the API server or to etcd, unless it was a read or was refused.
     pub(super) fn of_request(request: &Record, response: &Record, step: &Step) -> Option<Command> {
-        let Some(sent) = request.payload_as::<HttpRequest>() else {
-            return Command::of_etcd_request(request, response, step);
+        let was_refused = match request.payload_as::<HttpRequest>() {
+            Some(_) => !(200..300).contains(&response.payload_as::<HttpResponse>()?.code),
+            // A change that timed out can still be committed.
+            None => {
+                response.payload.fields()["error"].as_str().is_some_and(|error| !error.contains("timed out"))
+            }
         };
-        let code = response.payload_as::<HttpResponse>()?.code;
-        if !requests::is_change(sent) || !(200..300).contains(&code) {
+        if was_refused { None } else { Command::of_change(request, step) }
+    }
+
+    /// Returns the command behind a request that may take effect, unless it is a read.
+    pub(super) fn of_change(request: &Record, step: &Step) -> Option<Command> {
+        let Some(sent) = request.payload_as::<HttpRequest>() else {
+            return Command::of_etcd_request(request, step);
+        };
+        if !requests::is_change(sent) {
             return None;
         }
         let info = RequestInfo::of(sent.method.as_str(), &sent.target);
@@ -110,13 +121,9 @@ impl Command {
         }
     }
 
-    fn of_etcd_request(request: &Record, response: &Record, step: &Step) -> Option<Command> {
+    fn of_etcd_request(request: &Record, step: &Step) -> Option<Command> {
         let request = request_of(request)?;
-        let fields = response.payload.fields();
-        // A change that timed out can still be committed.
-        let was_refused = fields["error"].as_str().is_some_and(|error| !error.contains("timed out"));
-        if was_refused || !etcd::is_change(request) || matches!(request, etcd::Request::LeaseKeepAlive { .. })
-        {
+        if !etcd::is_change(request) || matches!(request, etcd::Request::LeaseKeepAlive { .. }) {
             return None;
         }
         if let Some(request) = &step.etcd_request {

@@ -2,7 +2,7 @@
 
 use labkit_cluster::etcd::{Request, etcdctl_args, is_change, request_of};
 use labkit_sim::Record;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::results::report::StepOutcome;
 use crate::run::state::Run;
@@ -53,6 +53,11 @@ pub(super) fn step_of(run: &Run, record: &Record, response: &Value, is_needed: b
     words.splice(end_of_flags..end_of_flags, flags);
     let line = words.iter().map(|word| quoted(word)).collect::<Vec<_>>().join(" ");
     Some(Step { etcdctl: Some(Etcdctl(line)), outcome, ..Step::default() })
+}
+
+/// Converts a change whose outcome is not known yet.
+pub(super) fn step_without_response(run: &Run, record: &Record) -> Option<Step> {
+    step_of(run, record, &json!({"error": "timed out"}), false)
 }
 
 /// Returns the members to try for a change that `member` accepted, beginning with that one. The list is empty if the

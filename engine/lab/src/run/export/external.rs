@@ -1,14 +1,15 @@
 //! Finds the requests of external clients in the trace, to the API server and to etcd, and records the steps that repeat
-//! them. A request is recorded if it changed something, or if a check of the lab can see it or one of its effects.
+//! them. A request is recorded if it may have changed something, or if a check of the lab can see it or one of its effects.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
 use futures::StreamExt;
+use futures::future::OptionFuture;
 use futures::stream::FuturesUnordered;
 use labkit_cluster::client::{HttpRequest, HttpResponse};
-use labkit_cluster::etcd::request_of;
+use labkit_cluster::etcd::{Request, request_of};
 use labkit_sim::{Record, RecordId};
 
 use super::{Command, Recorder, etcd, requests};
@@ -19,9 +20,12 @@ use crate::run::clients::ETCDCTL;
 use crate::run::state::Run;
 use crate::run::steps::Step;
 
-/// How long to wait for a response. A write without a response was not acknowledged, so it is not recorded. etcd
-/// members answer even if the client has disconnected.
+/// How long to wait for a response. etcd members answer even if the client has disconnected.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// A write that etcd has not answered in this time is recorded without an outcome. It can still be committed after its
+/// client has given up, or after the lab has been saved.
+const WRITE_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// Reads the trace of a live lab.
 pub(super) struct Follower {
@@ -35,6 +39,8 @@ pub(super) struct Follower {
     records_all: bool,
     /// Requests that have not been recorded, and whose outcome may still change that.
     pending: BTreeMap<RecordId, Pending>,
+    /// The pending requests that have sent a write to etcd, with the time at which each is overdue.
+    writes: BTreeMap<RecordId, Duration>,
     /// For each pending request and its effects, the id of the request.
     origins: BTreeMap<RecordId, RecordId>,
     /// The paths of the reads that were recorded because they store default objects.
@@ -64,6 +70,7 @@ impl Follower {
             patterns,
             records_all,
             pending,
+            writes: BTreeMap::new(),
             origins,
             default_paths,
         }
@@ -75,10 +82,13 @@ impl Follower {
         // No record follows a successful read, so it is decided when the server knows its user.
         let mut authenticating = FuturesUnordered::new();
         loop {
+            let until_overdue = self.writes.values().min().map(|due| due.saturating_sub(self.run.now()));
+            let overdue = OptionFuture::from(until_overdue.map(tokio::time::sleep));
             tokio::select! {
                 biased;
                 Some(id) = authenticating.next() => self.decide_read(id),
                 _ = trace.after(seen) => {}
+                Some(()) = overdue => {}
             }
             for record in trace.since(seen) {
                 seen = record.id;
@@ -95,6 +105,7 @@ impl Follower {
                     });
                 }
             }
+            self.record_overdue_writes();
             self.forget_unanswered();
         }
     }
@@ -116,6 +127,9 @@ impl Follower {
         let Some(mut pending) = origin.and_then(|origin| self.pending.remove(&origin)) else { return };
         pending.is_needed |= self.patterns.iter().any(|pattern| pattern.matching_entry(record).is_some());
         if !self.record_if_decided(&pending, record) {
+            if is_write(&pending.request, record) {
+                self.writes.entry(pending.request.id).or_insert(record.at + WRITE_TIMEOUT);
+            }
             self.origins.insert(record.id, pending.request.id);
             self.pending.insert(pending.request.id, pending);
         }
@@ -155,18 +169,42 @@ impl Follower {
         } else {
             return false;
         };
-        if let Ok(Some(step)) = &step
-            && let Some(command) = Command::of_request(request, latest, step)
-        {
-            self.recorder.note_command(request.at, command);
-        }
         match step {
-            // The request directly follows this record in the trace.
-            Ok(Some(step)) => self.recorder.record_step(request.at, request.id - 1, step),
+            Ok(Some(step)) => self.record(request, Command::of_request(request, latest, &step), step),
             Ok(None) => {}
             Err(action) => self.recorder.record_unsupported(&action),
         }
         true
+    }
+
+    /// While Raft messages are held, the clock is stopped, and no write completes by itself.
+    fn record_overdue_writes(&mut self) {
+        self.writes.retain(|id, _| self.pending.contains_key(id));
+        if self.writes.is_empty() {
+            return;
+        }
+        let now = if self.run.cluster.holds_messages() { Duration::MAX } else { self.run.now() };
+        let overdue: Vec<_> = self.writes.extract_if(.., |_, due| *due <= now).collect();
+        for (id, _) in overdue {
+            let Some(Pending { request, .. }) = self.pending.remove(&id) else { continue };
+            let step = match request.payload_as::<HttpRequest>() {
+                Some(sent) => requests::step_without_response(sent),
+                None => Ok(etcd::step_without_response(&self.run, &request)),
+            };
+            match step {
+                Ok(Some(step)) => self.record(&request, Command::of_change(&request, &step), step),
+                Ok(None) => {}
+                Err(action) => self.recorder.record_unsupported(&action),
+            }
+        }
+    }
+
+    fn record(&self, request: &Record, command: Option<Command>, step: Step) {
+        if let Some(command) = command {
+            self.recorder.note_command(request.at, command);
+        }
+        // The request directly follows this record in the trace.
+        self.recorder.record_step(request.at, request.id - 1, step);
     }
 
     /// Whether the request opens a watch whose events a check looks for.
@@ -205,6 +243,15 @@ fn is_external(record: &Record) -> bool {
     match record.payload_as::<HttpRequest>() {
         Some(sent) => sent.full_request.is_some() && !is_dry_run(sent),
         None => &*record.from == ETCDCTL && (request_of(record).is_some() || is_etcd_watch(record)),
+    }
+}
+
+/// Whether `effect` is a write to etcd for an external request whose step does not depend on the response. That of a
+/// transaction or of a new lease does.
+fn is_write(request: &Record, effect: &Record) -> bool {
+    match request.payload_as::<HttpRequest>() {
+        Some(sent) => requests::is_change(sent) && effect.payload.kind() == "Txn",
+        None => matches!(request_of(effect), Some(Request::Put(_) | Request::DeleteRange(_))),
     }
 }
 

@@ -17,13 +17,14 @@ mod webhooks;
 
 use std::collections::BTreeMap;
 use std::ops::Range;
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, LazyLock, OnceLock};
 use std::time::Duration;
 
 use jiff::Timestamp;
 use labkit_sim::RecordId;
 use labkit_sim::watch;
 use parking_lot::Mutex;
+use regex::Regex;
 use serde::{Deserialize, Serialize};
 
 use crate::files::exam::ExamAttempt;
@@ -190,6 +191,17 @@ impl Recorder {
             .steps
             .last()
             .is_some_and(|recorded| recording.task_of(recorded) + 1 == recording.tasks.len())
+    }
+
+    /// Whether a command on a node or in a container has the flag `--rev` with a number other than 0 or 1.
+    pub fn has_copied_revision(&self) -> bool {
+        static FLAG: LazyLock<Regex> =
+            LazyLock::new(|| Regex::new(r#"--rev(=| |",")([2-9]|[0-9]{2})"#).expect("the pattern is valid"));
+        let recording = self.recording.lock();
+        let steps = recording.steps.iter().map(|recorded| &recorded.step);
+        let mut commands =
+            steps.filter(|step| step.node.is_some() || step.exec.is_some() || step.input.is_some());
+        commands.any(|step| FLAG.is_match(&serde_json::json!(step).to_string()))
     }
 
     /// Counts an action that cannot be expressed as a step.

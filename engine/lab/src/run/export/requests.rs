@@ -75,6 +75,12 @@ pub(super) fn step_of(sent: &HttpRequest, code: u16, is_needed: bool) -> Result<
     Ok(Some(Step { request: Some(request), identity: identity(sent), outcome, ..Step::default() }))
 }
 
+/// Converts a change whose outcome is not known yet.
+pub(super) fn step_without_response(sent: &HttpRequest) -> Result<Option<Step>, String> {
+    let step = step_of(sent, http::StatusCode::OK.as_u16(), false)?;
+    Ok(step.map(|step| Step { outcome: None, ..step }))
+}
+
 /// The user that the server saw, however the client authenticated, unless it is the lab's administrator. If the server
 /// rejected the credentials or the impersonation, the request is repeated without either.
 pub(super) fn identity(sent: &HttpRequest) -> Option<Identity> {

@@ -61,6 +61,9 @@ pub use picture::NewFrames;
 pub use restore::boot_cluster;
 pub use trial::OpenedTrial;
 
+/// How long a lab that ends waits for the open requests of its clients.
+const REQUESTS_TIMEOUT: Duration = Duration::from_millis(500);
+
 /// A live lab. Clones share the same session.
 #[derive(Debug, Clone)]
 pub struct Session {
@@ -506,6 +509,11 @@ impl Session {
         self.inner.recorder.left_out(&self.lab().submission.allow)
     }
 
+    /// Whether a command on a node or in a container names a revision of etcd. A replay cannot adjust that number.
+    pub fn has_copied_revision(&self) -> bool {
+        self.inner.recorder.has_copied_revision()
+    }
+
     /// Reads an object, a key or the whole store at a revision. Revision 0 is the latest.
     pub async fn at_revision(
         &self,
@@ -516,10 +524,19 @@ impl Session {
     }
 
     /// Reads all writes that etcd still has, when the lab ends. If etcd is not ready, the lab's clock is advanced until
-    /// it is.
+    /// it is. Returns `None` if a client's request prevents that, such as one that waits for held Raft messages.
     pub async fn history(&self) -> Option<StoreHistory> {
         self.thaw().await;
-        self.cluster().world().clock().run_accelerated(store_history::history(&self.inner.run)).await
+        let (began, has_begun) = tokio::sync::oneshot::channel();
+        let read = self.cluster().world().clock().run_accelerated(async {
+            let _ = began.send(());
+            store_history::history(&self.inner.run).await
+        });
+        tokio::select! {
+            biased;
+            history = read => history,
+            Err(_) = tokio::time::timeout(REQUESTS_TIMEOUT, has_begun) => None,
+        }
     }
 
     /// Counts the changes that a snapshot has to include: steps, answers, hints, and tasks that began or ended.
