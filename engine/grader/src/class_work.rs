@@ -80,13 +80,7 @@ pub fn work_file(student_folder: &Path, lab: &str) -> WorkFile {
 
 /// Lists the labs in which a student has work.
 pub fn labs(student_folder: &Path) -> io::Result<BTreeSet<String>> {
-    let mut labs = BTreeSet::new();
-    for (lab, path) in files_ending_in(student_folder, RECORDS_SUFFIX)? {
-        // A first save on a full disk leaves an empty file.
-        if fs::metadata(path)?.len() > 0 {
-            labs.insert(lab);
-        }
-    }
+    let mut labs: BTreeSet<String> = files_ending_in(student_folder, RECORDS_SUFFIX)?.into_keys().collect();
     labs.extend(journal_files(student_folder)?.into_iter().map(|file| file.lab));
     Ok(labs)
 }
@@ -165,7 +159,13 @@ fn read_records(file: &WorkFile, lab: &str) -> io::Result<ClassWork> {
         lost = merge_file(&WorkFile { path: path.clone() }, &mut work.clone())?.orphans;
     }
     let mut damage = Vec::new();
-    if lost > 0 {
+    // A first save on a full disk also leaves an empty file, and the student has work in that case too.
+    if fs::metadata(&file.path).is_ok_and(|metadata| metadata.len() == 0) {
+        damage.push(text!(
+            "{file} is empty; the student's computer sends the work again when it next connects",
+            file = name_of(&file.path)
+        ));
+    } else if lost > 0 {
         damage.push(text!(
             "{file} is damaged (unreadable records: {lost}); the student's computer sends them again when it next connects",
             file = name_of(&path)

@@ -186,11 +186,11 @@ fn an_idle_computer_repairs_a_file_that_is_cut_anywhere() {
     let whole = fs::read_to_string(server.file()).unwrap();
     let mut start = 0;
     for line in whole.split_inclusive('\n') {
-        for (length, warnings) in [(start, 0), (start + line.len() / 2, 1)] {
+        for (length, is_noticed) in [(start, start == 0), (start + line.len() / 2, true)] {
             fs::write(server.file(), &whole[..length]).unwrap();
             assert!(computer.send(&mut server).needs_all, "{length}");
             assert_eq!(server.records(), computer.work.lines().to_text(), "{length}");
-            assert_eq!(server.warnings.take().len(), warnings, "{length}");
+            assert_eq!(!server.warnings.take().is_empty(), is_noticed, "{length}");
         }
         start += line.len();
     }

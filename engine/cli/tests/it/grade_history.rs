@@ -254,7 +254,7 @@ fn written_answers_and_their_marks_survive_the_choice() {
     let sheet = "out/written-answers.csv";
     home.write(sheet, home.read(sheet).replace("quorum,,", "quorum,4,"));
     student.answer("majority", 9, LATE).send(&home, "1001");
-    let marked = check(&home, GRADE_CLASS, "13").out_has(&["has a newer written"]);
+    let marked = check(&home, GRADE_CLASS, "13").out_has(&["has another written"]);
     let accepted = check(&home, &listed(&marked, "--accept"), "");
     assert!(home.read(sheet).contains("majority") && !home.read(sheet).contains("quorum"));
     check(&home, &listed(&accepted, "--withdraw"), "13");
@@ -292,7 +292,31 @@ fn the_time_of_a_separate_file_applies_to_that_file_alone() {
     );
     check(&home, &grade_uploads("uploads"), "");
     mark_quorum(&home);
-    check(&home, GRADE_CLASS, "11");
+    check(&home, GRADE_CLASS, "11").out_has(&["a separately submitted file earns more points (10)"]);
+}
+
+#[test]
+fn an_older_separate_file_replaces_no_written_answer() {
+    let home = class();
+    let mut student = Student::new("essay");
+    home.write(
+        "uploads/1001/essay.labkit.json",
+        student.put("a", 9, ON_TIME).answer("draft", 9, ON_TIME).export(),
+    );
+    student.answer("quorum", 9, ON_TIME).send(&home, "1001");
+    mark_quorum(&home);
+    check(&home, &grade_uploads("uploads"), "");
+    check(&home, GRADE_CLASS, "13");
+}
+
+#[test]
+fn a_marked_answer_that_practice_has_replaced_can_be_accepted() {
+    let home = class();
+    let mut student = Student::new("essay");
+    student.put("a", 9, ON_TIME).answer("quorum", 9, ON_TIME).send(&home, "1001");
+    mark_quorum(&home);
+    student.reset(ON_TIME).put("a", 9, ON_TIME).answer("x", 9, ON_TIME).send(&home, "1001");
+    check(&home, &listed(&check(&home, GRADE_CLASS, ""), "--accept"), "13");
 }
 
 #[test]
@@ -339,10 +363,12 @@ fn a_damaged_file_in_a_class_is_no_zero_and_lowers_no_grade() {
     run(&home, GRADE_CLASS).exits_with(1).err_has(&["keys: 1001 (unreadable file)"]);
     run(&home, &grade_uploads("nothing")).exits_with(1);
     assert!(grade_row(&home).starts_with("10,"));
-    home.write(file, "damaged\n");
-    fs::remove_dir_all(home.path().join("out")).unwrap();
-    run(&home, GRADE_CLASS).exits_with(1);
-    assert_eq!(grade_row(&home), ",,keys: not graded yet");
+    for content in ["damaged\n", ""] {
+        home.write(file, content);
+        fs::remove_dir_all(home.path().join("out")).unwrap();
+        run(&home, GRADE_CLASS).exits_with(1);
+        assert_eq!(grade_row(&home), ",,keys: not graded yet");
+    }
 }
 
 #[test]

@@ -80,7 +80,7 @@ impl Gradebook {
                 text!("a version with {points}/{most} was replaced during the exam")
             }
             UncountedReason::WrittenAnswer => {
-                text!("a version that is late or from another attempt has a newer written answer")
+                text!("a version that is late or from another attempt has another written answer")
             }
         };
         if graded.outcome == Outcome::Absent {
@@ -110,7 +110,7 @@ pub(super) fn notes(graded: &GradedSubmission) -> Vec<Text> {
     }
     notes.extend(choice.uncounted.map(|uncounted| match uncounted.reason.points() {
         Some(points) => text!("a version with {points}/{most} does not count", most = graded.points_max),
-        None => text!("a newer written answer does not count"),
+        None => text!("another written answer does not count"),
     }));
     if choice.unconfirmed.is_some() || graded.divergence.is_some() {
         notes.push(text!("the replay differs from the live run"));

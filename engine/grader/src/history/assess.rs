@@ -8,7 +8,8 @@ use labkit_lab::report::{
 use labkit_lab::{Divergence, Outcome, Text, text};
 use labkit_work::{Candidate, Choice, Confirmed, Decision, Policy, Replay, Version, choose};
 
-use super::{History, written};
+use super::History;
+use super::written::Written;
 use crate::class::{SeparateUpload, StudentSubmission};
 use crate::pool::GradeResult;
 use crate::terms::Terms;
@@ -37,6 +38,8 @@ pub struct Assessment {
     share: f64,
     /// The version that counts, if it has a penalty. It is listed if a separate file with fewer points displaces it.
     penalized: Option<UncountedWork>,
+    /// Empty if the submission has no history.
+    written: Written,
 }
 
 /// Grades a submission, or one of its versions. An error stops grading.
@@ -55,6 +58,13 @@ pub fn assess<E>(submitted: &StudentSubmission, grade: &mut Grade<'_, E>) -> Res
         && assessment.result.failure().is_none()
     {
         assessment.compare_with(upload, assess(&upload.submission, grade)?);
+    }
+    if let (GradeResult::Report(replay), Some(choice)) = (&mut assessment.result, &mut assessment.choice) {
+        let Written { answers, penalties, .. } = std::mem::take(&mut assessment.written);
+        replay.work.written.extend(answers);
+        if submitted.is_of_class() {
+            choice.written_penalties = penalties;
+        }
     }
     Ok(assessment)
 }
@@ -142,15 +152,11 @@ fn describe(
             }
         }
         if let GradeResult::Report(replay) = &mut assessment.result {
-            let written::Chosen { answers, penalties, newer } = written::choose(history, terms, &candidate);
-            replay.work.written.extend(answers);
-            if submitted.is_of_class() {
-                choice.written_penalties = penalties;
-            }
+            assessment.written = Written::choose(history, terms, &candidate);
             replay.work.fingerprint.attempt_seeds.clone_from(&history.seeds);
-            let newer =
-                newer.map(|version| UncountedWork { version, reason: UncountedReason::WrittenAnswer });
-            choice.uncounted = choice.uncounted.or(newer);
+            let reason = UncountedReason::WrittenAnswer;
+            let other = assessment.written.other.map(|version| UncountedWork { version, reason });
+            choice.uncounted = choice.uncounted.or(other);
         }
     }
     Assessment { choice: Some(choice), ..assessment }
@@ -177,6 +183,7 @@ impl Assessment {
             warnings: Vec::new(),
             share: 1.0,
             penalized: None,
+            written: Written::default(),
         }
     }
 
@@ -197,9 +204,11 @@ impl Assessment {
             return;
         }
         let points = other.result.points();
-        let file_wins = f64::from(points) * upload.share >= f64::from(self.result.points()) * self.share;
-        self.add_penalties_of_file(&other.result, 100.0 * (1.0 - upload.share), file_wins);
-        if file_wins {
+        let file_counts = f64::from(points) * upload.share >= f64::from(self.result.points()) * self.share;
+        if let GradeResult::Report(file) = &other.result {
+            self.written.add_file(&file.work.written, 100.0 * (1.0 - upload.share), file_counts);
+        }
+        if file_counts {
             std::mem::swap(&mut self.result, &mut other.result);
             self.warnings
                 .push(text!("a separately submitted file counts instead of the work on the class server"));
@@ -212,29 +221,13 @@ impl Assessment {
             choice.uncounted = with_points.or(self.penalized);
             choice.uncounted.take_if(|uncounted| uncounted.reason.points() <= Some(points));
             choice.unconfirmed.take_if(|unconfirmed| unconfirmed.claimed <= points);
+        } else if points > self.result.points() {
+            self.warnings.push(text!(
+                "a separately submitted file earns more points ({points}), but does not count, because it is late; to accept it, add an override with `due`"
+            ));
         }
         if let (GradeResult::Report(winner), GradeResult::Report(loser)) = (&mut self.result, other.result) {
-            for (question, answer) in loser.work.written {
-                winner.work.written.entry(question).or_insert(answer);
-            }
             winner.work.fingerprint.attempt_seeds.extend(loser.work.fingerprint.attempt_seeds);
-        }
-    }
-
-    /// Sets the penalties of the written answers that will be taken from a separate file.
-    fn add_penalties_of_file(&mut self, file: &GradeResult, percent: f64, file_wins: bool) {
-        let GradeResult::Report(file) = file else { return };
-        let penalties = &mut self.choice.get_or_insert_default().written_penalties;
-        for (question, answer) in &file.work.written {
-            let in_class = match &self.result {
-                GradeResult::Report(replay) => replay.work.written.get(question),
-                GradeResult::Failed(..) => None,
-            };
-            if in_class == Some(answer) {
-                penalties.entry(question.clone()).and_modify(|penalty| *penalty = penalty.min(percent));
-            } else if in_class.is_none() || file_wins {
-                penalties.insert(question.clone(), percent);
-            }
         }
     }
 }

@@ -49,7 +49,7 @@ pub enum UncountedReason {
     Replaced {
         points: u32,
     },
-    /// It earns no more points, but has a newer written answer.
+    /// It earns no more points, but has another written answer.
     WrittenAnswer,
 }
 
