@@ -17,10 +17,12 @@ use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
 use super::host::ThisComputer;
+use super::join;
 use crate::arguments::Global;
 use crate::control::{ask, block_on, select_lab};
 use crate::course_key::CourseKey;
 use crate::files::{cannot_write, create_parent, write_atomically};
+use crate::joined::Membership;
 use crate::joined::standing::Standing;
 use crate::saved::owner::Owner;
 use crate::saved::student::{Student, is_same_id};
@@ -66,7 +68,8 @@ fn report_class(screen: &Screen, course: &CourseKey, folders: &[SavedWork]) {
         folders.iter().filter_map(|saved| Some((standings.get(&saved.name)?, &saved.lab))).collect();
     let unsaved: Vec<_> = labs.iter().filter(|(standing, _)| **standing != Standing::Saved).collect();
     unsaved.iter().for_each(|(standing, lab)| screen.warn(standing.line(lab)));
-    if unsaved.is_empty() && labs.len() == folders.len() && !screen.json {
+    let is_any_waiting = standings.values().any(|standing| *standing == Standing::Waiting);
+    if unsaved.is_empty() && !is_any_waiting && labs.len() == folders.len() && !screen.json {
         let saved = text!("The class server has your work, so you do not need to upload anything.");
         screen.print_prose(screen.paint(Style::Green, saved));
     }
@@ -74,7 +77,15 @@ fn report_class(screen: &Screen, course: &CourseKey, folders: &[SavedWork]) {
 
 fn pack_all(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Outcome {
     let course = course::outline(global)?;
-    let chosen = find_best_work(screen, &course)?;
+    let exams =
+        Membership::of(&course.key()).map(|class| join::fetched_exams(global, &class)).unwrap_or_default();
+    let mut chosen: Vec<BestWork<'_>> = Vec::new();
+    for outline in std::iter::once(&course).chain(&exams) {
+        let found = find_best_work(screen, outline)?;
+        // An exam takes the place of the practice in its lab.
+        chosen.retain(|earlier| found.iter().all(|work| work.lab.name() != earlier.lab.name()));
+        chosen.extend(found);
+    }
     if chosen.is_empty() {
         return Err(Failure::usage(text!(
             "no lab of {title} has saved work on this computer",

@@ -18,6 +18,9 @@ use crate::joined::server::{ExamState, printable};
 use crate::joined::{self, Membership, handout};
 use keep::Side;
 
+/// The subfolder of a class with a handout for each exam.
+const EXAMS: &str = "exams";
+
 #[derive(Args)]
 #[command(group(ArgGroup::new("action")))]
 pub struct JoinArguments {
@@ -117,7 +120,15 @@ fn in_folder(global: &Global, folder: &Path) -> Global {
 }
 
 fn exam_folder(class: &Membership, lab: &str) -> PathBuf {
-    folder(class).join("exams").join(lab.replace(['/', '.'], "-"))
+    folder(class).join(EXAMS).join(lab.replace(['/', '.'], "-"))
+}
+
+/// Returns the exams that this computer has fetched. Each is a course of its own.
+pub(super) fn fetched_exams(global: &Global, class: &Membership) -> Vec<course::Outline> {
+    let entries = std::fs::read_dir(folder(class).join(EXAMS)).into_iter().flatten().flatten();
+    let mut folders: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
+    folders.sort();
+    folders.iter().filter_map(|folder| course::outline(&in_folder(global, folder)).ok()).collect()
 }
 
 fn take_exam(screen: &Screen, global: &Global, class: &Membership, lab: &str) -> Outcome {

@@ -158,5 +158,7 @@ fn an_exam_begins_without_the_practice_in_its_lab() {
     assert_eq!(home.json(&["history"])["attempts"].as_array().unwrap().len(), 1);
     home.run(&["stop"]).exits_with(0);
     assert_eq!(home.json(&["join"])["work"]["note"], "saved");
+    let packed = home.json(&["submit", "--all", "--course", "small"]);
+    assert_eq!(packed["points"], json!({"note": null}), "an exam shows no points");
     assert_eq!(value(&home), "b");
 }
