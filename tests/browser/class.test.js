@@ -324,7 +324,7 @@ test(
     await look(staff, "wall-exam-times");
     await staff.press("Open now");
     await page.getByRole("link", { name: "Go to the exam" }).click();
-    await page.route(/class\/(pulse|records)/, (route) => route.abort());
+    await page.route(/class\/(pulse$|records\/)/, (route) => route.abort());
     await student.press("Start the lab");
     await student.sees(".lab-cover", "has not sent your work in this exam");
     await page.unrouteAll();
