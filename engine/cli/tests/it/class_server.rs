@@ -179,7 +179,10 @@ fn released_work_survives_a_second_computer_a_reset_a_crash_and_a_full_disk() {
         (&json!(10), &Value::Null)
     );
 
-    home.run(&["grade", "--all", "class", "--out", "mine"]).exits_with(0);
+    // The server could not store Bomi's work, which must not count as zero.
+    home.run(&["grade", "--all", "class", "--out", "mine"])
+        .exits_with(1)
+        .out_has(&["secret: not graded yet"]);
     assert!(
         home.read("mine/gradebook.csv").contains("1001,<b>Ara</b>,,,9,90,"),
         "{}",
