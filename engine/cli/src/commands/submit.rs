@@ -77,8 +77,9 @@ fn report_class(screen: &Screen, course: &CourseKey, folders: &[SavedWork]) {
 
 fn pack_all(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Outcome {
     let course = course::outline(global)?;
-    let exams =
-        Membership::of(&course.key()).map(|class| join::fetched_exams(global, &class)).unwrap_or_default();
+    let exams = Membership::of(&course.key())
+        .map(|class| join::fetched_exams(screen, global, &class))
+        .unwrap_or_default();
     let mut chosen: Vec<BestWork<'_>> = Vec::new();
     for outline in std::iter::once(&course).chain(&exams) {
         let found = find_best_work(screen, outline)?;

@@ -42,8 +42,8 @@ pub fn run(
     let chosen = if side == Side::Local { loaded.work.latest() } else { fetched.latest() };
     let chosen = chosen
         .ok_or_else(|| Failure::usage(text!("there is no saved work to resume for {name}", name = lab)))?;
-    let [own, of_server] = [&loaded.work, &fetched].map(|work| work.latest().map(|latest| latest.entry));
-    if own == of_server {
+    let latest_entry = |work: &Work| work.latest().map(|latest| latest.entry);
+    if latest_entry(&loaded.work) == latest_entry(&fetched) {
         screen.warn(text!(
             "this computer and the server have the same latest work. To continue another attempt, find it with labkit history, and run labkit restore"
         ));

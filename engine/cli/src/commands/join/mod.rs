@@ -123,12 +123,19 @@ fn exam_folder(class: &Membership, lab: &str) -> PathBuf {
     folder(class).join(EXAMS).join(lab.replace(['/', '.'], "-"))
 }
 
-/// Returns the exams that this computer has fetched. Each is a course of its own.
-pub(super) fn fetched_exams(global: &Global, class: &Membership) -> Vec<course::Outline> {
+/// Returns the exams that this computer has fetched. Each is a course of its own. Warns about those that it cannot read.
+pub(super) fn fetched_exams(screen: &Screen, global: &Global, class: &Membership) -> Vec<course::Outline> {
     let entries = std::fs::read_dir(folder(class).join(EXAMS)).into_iter().flatten().flatten();
     let mut folders: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
     folders.sort();
-    folders.iter().filter_map(|folder| course::outline(&in_folder(global, folder)).ok()).collect()
+    let mut exams = Vec::new();
+    for folder in folders.iter().filter(|folder| folder.is_dir()) {
+        match course::outline(&in_folder(global, folder)) {
+            Ok(exam) => exams.push(exam),
+            Err(failure) => screen.warn(failure.message),
+        }
+    }
+    exams
 }
 
 fn take_exam(screen: &Screen, global: &Global, class: &Membership, lab: &str) -> Outcome {
