@@ -39,18 +39,19 @@ test("a reload and an undo need no replay, and a damaged checkpoint loses nothin
 
   const url = `${site.url}en/${pageOf("session-2/kill-the-leader")}`;
   await student.start(url);
-  await student.run("etcdctl put color blue");
-  await waitUntilStored(page, /color blue/);
   for (const end = Date.now() + TIMEOUT_MS; !(await isStored()); await page.waitForTimeout(200)) {
     assert.ok(Date.now() < end, "no checkpoint is stored");
   }
+  await student.run("etcdctl put color blue");
+  await waitUntilStored(page, /color blue/);
   await page.reload();
   await student.waitForPrompt();
   await seesColor("reloaded");
+  assert.equal(await page.evaluate("replays"), 0, "the reload has replayed");
   await student.run("etcdctl put color red");
   await student.restart(() => student.enter("labkit undo"));
   await seesColor("undone");
-  assert.equal(await page.evaluate("replays"), 0);
+  assert.equal(await page.evaluate("replays"), 0, "the undo has replayed");
   assert.doesNotMatch(await student.submit(), /color red/);
 
   // On another page, no lab can replace the damaged checkpoint.

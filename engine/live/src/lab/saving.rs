@@ -48,10 +48,15 @@ impl LiveLab {
                 return Ok(());
             }
             self.update_points(end).await;
-            let recorded = self.record(end).map_err(|failure| failure.message);
-            self.store().await.and(recorded).map_err(|error| {
-                text!("your work is not being saved: {error}. The lab is still running, but if its process exits, it will resume from the last saved state")
-            })
+            self.save_with_known_points(end).await
+        })
+    }
+
+    /// Saves the work without waiting for the checks.
+    pub(crate) async fn save_with_known_points(&self, end: Option<EndReason>) -> Result<(), Text> {
+        let recorded = self.record(end).map_err(|failure| failure.message);
+        self.store().await.and(recorded).map_err(|error| {
+            text!("your work is not being saved: {error}. The lab is still running, but if its process exits, it will resume from the last saved state")
         })
     }
 

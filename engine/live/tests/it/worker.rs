@@ -187,6 +187,16 @@ fn a_checkpoint_catches_up_with_newer_steps_hints_and_files() {
 }
 
 #[test]
+fn a_checkpoint_fits_a_command_that_arrived_while_it_was_stored() {
+    let mut first = Tab::open(tiny_lab(LAB), Changes::default());
+    first.idle(1);
+    let [mut checkpoint, mut tab] = [(); 2].map(|()| Tab::open(tiny_lab(LAB), first.records.clone()));
+    assert_eq!(checkpoint.receive("store"), tab.receive("store"));
+    tab.check("etcdctl put a x", "OK");
+    checkpoint.reload(&mut tab, json!({})).expect("the checkpoint fits").check("etcdctl get a", "a\nx\n");
+}
+
+#[test]
 fn a_checkpoint_fits_only_its_own_student_language_and_programs() {
     for fields in [
         json!({"student": "1002"}),

@@ -46,8 +46,8 @@ pub struct WorkerLab {
     /// The lab for which the next turn starts a new world.
     next: Option<Standalone>,
     schedule: Schedule,
-    /// Messages that wait until the worker has taken a checkpoint.
-    held: Vec<String>,
+    /// Set while the worker takes a checkpoint, with the messages that wait for it.
+    held: Option<Vec<String>>,
     /// The uptime up to which the lab has advanced.
     advanced: Duration,
     /// The uptime at the page's last message.
@@ -78,7 +78,7 @@ impl WorkerLab {
             world: None,
             next: Some(lab),
             schedule: Schedule::default(),
-            held: Vec::new(),
+            held: None,
             advanced: now,
             last_message: now,
         })
@@ -131,12 +131,12 @@ impl WorkerLab {
             self.world = None;
             self.world = Some(LabWorld::new(lab, self.machine.platform.random()));
         }
-        if !self.held.is_empty() {
+        if let Some(held) = self.held.take() {
             // A step with the time of the checkpoint could have been under way in it.
             self.world.as_ref()?.step(STEP_MIN);
-            messages.splice(0..0, self.held.drain(..));
+            messages.splice(0..0, held);
         } else if messages.iter().any(|message| is_command(message)) && self.keep_checkpoint() {
-            self.held = messages;
+            self.held = Some(messages);
             return Some(Duration::ZERO);
         }
         for message in messages {
@@ -206,6 +206,7 @@ impl WorkerLab {
         {
             world.save();
             ToWorker::Store { position }.send(&self.machine.output);
+            self.held = Some(Vec::new());
         }
     }
 }

@@ -122,8 +122,8 @@ async fn serve_controls(
     loop {
         match controls.recv().await? {
             Control::Position(reply) => drop(reply.send(live.session().position())),
-            // If this has to wait for the checks or fails, the next save in the background takes its place.
-            Control::Save => drop(live.save(None).now_or_never()),
+            // The next save in the background reports a failure.
+            Control::Save => drop(live.save_with_known_points(None).now_or_never()),
             Control::Detach(successor) => return Some(successor),
         }
     }
