@@ -1,5 +1,6 @@
 //! A running lab. It executes requests on a session, and keeps the student's work up to date.
 
+mod answers;
 mod checks;
 mod dashboard;
 mod ending;

@@ -9,8 +9,8 @@ use labkit_lab::{hidden_setup_notice, text};
 use serde_json::Value;
 
 use super::{
-    Events, LiveLab, checks, dashboard, exam, faults, files, history, inspection, programs, replay, student,
-    submit, tasks, trials,
+    Events, LiveLab, answers, checks, dashboard, exam, faults, files, history, inspection, programs, replay,
+    student, submit, tasks, trials,
 };
 use crate::commands::clock::not_paused;
 use crate::failure::Failure;
@@ -49,7 +49,7 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
         Request::Hint(it) => it.reply(checks::hint(live).await),
         Request::GiveUp(it) => it.reply(checks::give_up(live).await?),
         Request::Next(it) => it.reply(replay::with_lost_points(live, checks::next(live).await?).await?),
-        Request::Answer(it) => it.reply(checks::answer(live, &it.id, it.value.clone()).await?),
+        Request::Answer(it) => it.reply(answers::answer(live, &it.id, it.value.clone()).await?),
         Request::Student(it) => it.reply(student::enter(live, it.id.as_deref(), events).await?),
         Request::Deadline(it) => {
             exam::set_deadline(live, it.seconds_left, it.minutes);

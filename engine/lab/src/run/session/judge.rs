@@ -8,19 +8,17 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use serde_json::{Value, json};
+use serde_json::json;
 
-use super::{AcceptedAnswer, Session, Window};
+use super::{Session, Window};
 use crate::files::lab::Task;
 use crate::results::report::{CheckReport, Report, Verdict};
-use crate::results::work::answer_text;
-use crate::run::checks::{AnswerCheck, Check, Timing, earlier_wrong_answers};
+use crate::run::checks::{Check, Timing};
 use crate::run::export::Command;
 use crate::run::faults::schedule::schedule_faults;
 use crate::run::grade::{complete_report, empty};
 use crate::run::play::{LIVE_READ_INTERVAL, begin_checks, watch};
 use crate::run::verdicts::{judge_at_end, judge_now, judge_once, verdicts};
-use crate::syntax::document::list_of;
 use crate::text::{Text, text};
 
 /// Minimum and maximum time between two evaluations.
@@ -96,7 +94,7 @@ impl Session {
         drop(schedule_faults(run, &task.faults));
     }
 
-    async fn lock_and_advance(&self) -> bool {
+    pub(super) async fn lock_and_advance(&self) -> bool {
         let _guard = self.lock_judging().await;
         self.advance().await
     }
@@ -259,95 +257,6 @@ impl Session {
             }
             self.report(index, checks)
         })
-    }
-
-    /// Answers a question of the current task. Returns whether the task is done now.
-    pub fn answer<'a>(&'a self, id: &'a str, value: Value) -> BoxFuture<'a, Result<bool, Text>> {
-        Box::pin(async move {
-            let tasks = &self.lab().tasks;
-            let Some(asking) = tasks.iter().position(|task| self.lab().asks(task, id)) else {
-                let ids = list_of(self.lab().answer_ids());
-                return Err(text!("this lab has no question `{id}`; available: {ids}"));
-            };
-            // The last action may have completed the task before this question.
-            while self.lock_and_advance().await {}
-            // An evaluation must not note its verdict for an answer that was given in the meantime.
-            let guard = self.lock_judging().await;
-            let (present, is_over) = {
-                let state = self.inner.state.lock();
-                (state.task, state.done.contains_key(&asking))
-            };
-            if is_over && self.lab().written_question(id).is_none() {
-                return Err(text!(
-                    "the task with the question `{id}` has ended, so your answer can no longer be changed"
-                ));
-            }
-            if asking > present {
-                return Err(self.not_open_yet(id, asking, present));
-            }
-            self.admit_answer(&tasks[asking], id, &value)?;
-            if !self.has_answer(id, &value) {
-                let line = format!("labkit answer {id} {}", answer_text(&value));
-                self.inner.recorder.note_command(self.inner.run.now(), Command::single(&line));
-                self.inner.state.lock().effort.count_try(id);
-            }
-            self.inner.run.answer(id, value);
-            drop(guard);
-            self.inner.recorder.changed();
-            while self.lock_and_advance().await {}
-            Ok(self.inner.state.lock().done.contains_key(&asking))
-        })
-    }
-
-    /// Whether this is the recorded answer to a question.
-    pub fn has_answer(&self, id: &str, value: &Value) -> bool {
-        self.inner.run.answers().get(id) == Some(value)
-    }
-
-    fn not_open_yet(&self, id: &str, asking: usize, present: usize) -> Text {
-        let title = |index: usize| {
-            let task = &self.lab().tasks[index];
-            task.title.clone().unwrap_or_else(|| Text::plain(task.id.clone()))
-        };
-        let (theirs, ours) = (title(asking), title(present));
-        let (asking, present) = (asking + 1, present + 1);
-        text!(
-            "the question `{id}` belongs to task {asking}, \"{theirs}\"; finish task {present}, \"{ours}\", first"
-        )
-    }
-
-    /// The answers given in a task, with the correct values for checks that are evaluated live.
-    async fn answered(&self, task: &Task) -> BTreeMap<String, AcceptedAnswer> {
-        let mut answered = BTreeMap::new();
-        for check in &task.checks {
-            let Some(answer) = &check.answer else { continue };
-            let Some(given) = self.inner.run.answered(&answer.id) else { continue };
-            let right = if check.live { self.observed(answer, &given).await } else { None };
-            let wrong_tries =
-                Some(earlier_wrong_answers(&self.inner.run, &answer.id)).filter(|count| *count > 0);
-            answered.insert(answer.id.clone(), AcceptedAnswer { given, right, wrong_tries });
-        }
-        answered
-    }
-
-    /// The correct answers at this moment. Only the test that works through labs at random calls this: an answer can
-    /// depend on the state of the run, which is private.
-    #[doc(hidden)]
-    pub fn correct_answers<'a>(&'a self, id: &'a str) -> BoxFuture<'a, Vec<Value>> {
-        Box::pin(async move {
-            let found =
-                self.lab().checks().find_map(|check| check.answer.as_ref().filter(|answer| answer.id == id));
-            match found {
-                Some(answer) => answer.correct_answers(&self.inner.run).await.unwrap_or_default(),
-                None => Vec::new(),
-            }
-        })
-    }
-
-    /// The correct value, if the given answer matches it.
-    pub(super) async fn observed(&self, answer: &AnswerCheck, given: &Value) -> Option<Value> {
-        let right = answer.correct_answers(&self.inner.run).await.unwrap_or_default();
-        right.into_iter().find(|right| answer.accepts(right, given) && self.may_confirm(answer, given))
     }
 
     fn live_verdict(&self, task: &Task, check: &Check, report: &CheckReport) -> Verdict {

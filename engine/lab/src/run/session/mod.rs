@@ -2,6 +2,7 @@
 //! [`judge`](self::judge).
 
 mod absence;
+mod answers;
 mod catch_up;
 mod commands;
 mod effort;

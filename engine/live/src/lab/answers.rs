@@ -1,0 +1,57 @@
+//! The requests about questions and their answers.
+
+use labkit_lab::{Report, Verdict, text};
+use serde_json::Value;
+
+use super::LiveLab;
+use crate::failure::Failure;
+use crate::protocol::replies::Question;
+
+/// Returns the questions up to the current task, with their answers.
+pub(super) fn questions(live: &LiveLab, current: usize, report: &Report) -> Vec<Question> {
+    let mut questions = Vec::new();
+    for (index, task) in live.session.lab().tasks.iter().enumerate().take(current + 1) {
+        for check in &task.checks {
+            let Some(answer) = &check.answer else { continue };
+            let judged = report.checks().find(|(id, judged)| *id == task.id && judged.id == check.id);
+            let given = report.tables.answers.get(&answer.id).cloned();
+            let (limit, wrong) = (task.answer_limit(&answer.id), live.session.wrong_answers(&answer.id));
+            questions.push(Question {
+                id: answer.id.clone(),
+                title: check.title.clone(),
+                is_right: judged.is_some_and(|(_, judged)| judged.verdict.is_good()),
+                is_wrong: given.is_some()
+                    && judged.is_some_and(|(_, judged)| judged.verdict == Verdict::Failed),
+                is_over: index < current,
+                answer: given,
+                tries_left: limit.and_then(|limit| limit.tries_left(wrong)),
+                limit: limit.map(|limit| limit.describe(wrong)),
+            });
+        }
+    }
+    questions
+}
+
+/// Records an answer. Returns whether it has completed its task, or `None` if it cannot be checked now. A written
+/// answer is never known to be correct.
+pub(super) async fn answer(live: &LiveLab, id: &str, value: Value) -> Result<Option<bool>, Failure> {
+    match live.with_host_timeout(live.session.answer(id, value.clone())).await {
+        Ok(Ok(is_task_done)) => Ok(Some(is_task_done && live.session.lab().written_question(id).is_none())),
+        // The answer is recorded, although the time is paused or its task is over.
+        _ if live.session.has_answer(id, &value) => Ok(None),
+        Err(timeout) => Err(timeout),
+        Ok(Err(error)) if is_of_a_later_task(live, id) => Err(Failure::usage(error).next(text!(
+            "run labkit check to see what is missing from the current task, or labkit next to skip the task"
+        ))),
+        Ok(Err(error)) if id.starts_with("quiz") => {
+            Err(Failure::usage(error).next(text!("to answer a quiz, use labkit quiz")))
+        }
+        Ok(Err(error)) => Err(Failure::usage(error).next(text!("labkit answer lists the questions"))),
+    }
+}
+
+/// Whether the question belongs to a task that has not begun.
+fn is_of_a_later_task(live: &LiveLab, id: &str) -> bool {
+    let (lab, present) = (live.session.lab(), &live.session.task().id);
+    lab.tasks.iter().skip_while(|task| task.id != *present).skip(1).any(|task| lab.asks(task, id))
+}
