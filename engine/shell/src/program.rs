@@ -24,6 +24,11 @@ pub trait Program: Send + Sync {
         Box::pin(async { Vec::new() })
     }
 
+    /// Returns the lines that an interactive shell prints before its next prompt, if this program is installed.
+    fn before_prompt(&self, _: &ProcessContext, _columns: u16) -> BoxFuture<'_, String> {
+        Box::pin(async { String::new() })
+    }
+
     /// Whether the program exits with code 0 on SIGTERM when a shell has started it.
     fn handles_sigterm(&self) -> bool {
         false
