@@ -116,6 +116,29 @@ impl ChangeLog {
         log
     }
 
+    /// Returns the objects that a user has deleted and that are still missing, each with the record of its deletion.
+    pub fn deleted_by_users(&self) -> Vec<(RecordId, Value)> {
+        let changes = self.read();
+        let mut last_of_user = BTreeMap::new();
+        let mut missing = BTreeMap::new();
+        for change in &changes.writes {
+            if matches!(change.author, Author::Person(_)) {
+                last_of_user.insert(&change.key, change);
+            }
+            if change.after.is_some() {
+                missing.remove(&change.key);
+            } else {
+                missing.extend(last_of_user.remove_entry(&change.key));
+            }
+        }
+        let deletions = missing.into_values().filter_map(|change| {
+            let (before, after) = change.decoded();
+            let is_deletion = change.after.is_none() || !after["metadata"]["deletionTimestamp"].is_null();
+            is_deletion.then(|| (change.record, before.clone()))
+        });
+        deletions.collect()
+    }
+
     pub(crate) fn read(&self) -> Changes {
         let state = self.0.lock();
         let change = |(position, write): (_, &Arc<Write>)| Change {
