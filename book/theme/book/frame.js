@@ -55,8 +55,8 @@ function addOutline() {
   const sections = [...document.querySelectorAll("html:not(.print) main > :is(h2, .task)[id]")];
   if (sections.length < 2) return;
   const links = sections.map((section) => {
-    const title = section.matches(".task") ? section.querySelector(".label > .title, .label > .id") : section;
-    return element("a", { href: `#${section.id}` }, title?.textContent ?? "");
+    const parts = section.matches(".task") ? [...section.querySelectorAll(".label > :is(.kind, .title)")] : [section];
+    return element("a", { href: `#${section.id}` }, parts.map((part) => part.textContent).join(": "));
   });
   const name = t("On this page");
   const outline = element("nav", { class: "outline", "aria-label": name }, element("p", {}, name), ...links);

@@ -173,7 +173,7 @@ export type Results = {
   submitCurrent: ExportedSubmission;
   programs: unknown;
   load: ProgramLoad;
-  logs: unknown;
+  logs: ProgramLog;
   fault: AffectedTargets;
   faults: unknown;
   heal: AffectedTargets;
@@ -541,6 +541,24 @@ export type ProgramLoad = {
   /** Why the source was not loaded. An earlier version keeps running. */
   error: Text | null;
   warnings: Array<Text>;
+};
+
+export type ProgramLog = {
+  name: string;
+  isLoaded: boolean;
+  /** Oldest first. */
+  lines: Array<LogLineView>;
+};
+
+export type LogLineView = {
+  /** Counts the entries of a program, from 1. */
+  number: number;
+  /** Date in the lab. */
+  date: string;
+  /** Set if the program has several replicas. */
+  replica: string | null;
+  isError: boolean;
+  text: Text;
 };
 
 export type AffectedTargets = {

@@ -8,7 +8,7 @@ use handlebars::html_escape;
 use labkit_lab::page::{Directive, Page, without_title};
 use labkit_lab::{Text, text};
 use mdbook_preprocessor::book::{Book, BookItem, Chapter};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::commands::CommandPage;
 use crate::directive::{Scope, expand};
@@ -118,11 +118,24 @@ fn lab_chapter(lab: &LabPage, scope: Scope<'_>, errors: &mut Vec<Text>) -> BookI
     // The title comes from lab.yaml.
     let start = without_title(&Page::parse(&prose).blocks).first().map_or(prose.len(), |block| block.start);
     let prose = &prose[start..];
-    let head = scope.templates.render("lab", lab);
+    let head = scope.templates.render("lab", &head_of(lab, scope));
     let number = lab.number.as_ref().map(|number| format!("<span class=\"number\">{number}</span> "));
     let title = number.unwrap_or_default() + &plain::to_markdown(&lab.name);
     let content = format!("# {title}\n\n{head}\n\n{}{prose}", untranslated(lab.written_in, scope));
     chapter(&lab.title, content, &place, &lab.linked_pages, scope, errors)
+}
+
+/// Returns the data for the head of a lab's page. It names the next lab, which the page offers after the last task.
+fn head_of(lab: &LabPage, scope: Scope<'_>) -> Value {
+    let labs = scope.contents.course.sessions.iter().flat_map(|session| &session.labs);
+    let next = labs.skip_while(|other| other.id != lab.id).nth(1);
+    let up = "../".repeat(scope.depth);
+    let mut head = json!(lab);
+    head["next"] = match next {
+        Some(next) => json!({"title": next.title, "href": format!("{up}labs/{}/index.html", next.folder)}),
+        None => Value::Null,
+    };
+    head
 }
 
 fn author_chapter(page: &AuthorPage, scope: Scope<'_>, errors: &mut Vec<Text>) -> BookItem {

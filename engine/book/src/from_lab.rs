@@ -179,7 +179,7 @@ fn lab_page(
         needs_student: lab.assigns_variants() || !lab.variants.is_empty(),
         requires_student: lab.assigns_variants(),
         course_key: String::new(),
-        tasks: lab.tasks.iter().map(|task| task_page(task, language)).collect(),
+        tasks: (1..).zip(&lab.tasks).map(|(number, task)| task_page(number, task, language)).collect(),
         run: run.map(|run| run_page(run, language)),
         prose: readme.map(|(_, text)| text.clone()).unwrap_or_default(),
         written_in: readme.map_or(language, |(written_in, _)| written_in),
@@ -208,7 +208,7 @@ fn components(lab: &Lab, language: Language) -> Vec<String> {
     booted.into_iter().flatten().chain(programs).collect()
 }
 
-fn task_page(task: &Task, language: Language) -> TaskPage {
+fn task_page(number: usize, task: &Task, language: Language) -> TaskPage {
     let checks: Vec<CheckPage> = task
         .checks
         .iter()
@@ -224,6 +224,7 @@ fn task_page(task: &Task, language: Language) -> TaskPage {
     });
     TaskPage {
         id: task.id.clone(),
+        number,
         title: task.title.as_ref().map(|title| title.in_language(language)),
         points_max: checks.iter().map(|check| check.points).sum(),
         checks,

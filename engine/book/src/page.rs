@@ -94,6 +94,8 @@ pub struct AuthorPage {
 #[serde(rename_all = "camelCase")]
 pub struct TaskPage {
     pub id: String,
+    /// Position in the lab, from 1.
+    pub number: usize,
     pub title: Option<String>,
     pub points_max: u64,
     pub checks: Vec<CheckPage>,

@@ -112,6 +112,7 @@ fn lab(language: Language) -> LabPage {
         course_key: "sample".to_owned(),
         tasks: vec![TaskPage {
             id: "survive".to_owned(),
+            number: 1,
             title: None,
             points_max: 10,
             checks: vec![check("no-write-lost", lost.clone(), 6), check("new-leader", leader.clone(), 4)],

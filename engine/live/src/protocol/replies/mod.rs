@@ -276,6 +276,7 @@ pub struct ProgramLoad {
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct ProgramLog {
     pub name: String,
@@ -285,11 +286,13 @@ pub struct ProgramLog {
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct LogLineView {
     /// Counts the entries of a program, from 1.
     pub number: u64,
     /// Date in the lab.
+    #[cfg_attr(test, schemars(with = "String"))]
     pub date: Timestamp,
     /// Set if the program has several replicas.
     pub replica: Option<String>,
