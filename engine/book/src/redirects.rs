@@ -21,6 +21,8 @@ pub fn select(config: &mut Config, has_chapter: impl Fn(&str) -> bool) -> anyhow
     // mdBook refuses the redirect of a section without that of its page.
     let all = table.clone();
     table.retain(|old, new| !is_missing(new) && !all.get(page(old)).is_some_and(|new| is_missing(new)));
+    // Chapters that were copied from a release can include a page that has been merged into another since.
+    table.retain(|old, _| !has_chapter(&page(old).trim_start_matches('/').replace(".html", ".md")));
     // `{{begin}}` links to the student guide, which has another path in chapters that were copied from a release.
     if has_chapter("using/student.md") {
         table.insert("/students/lab.html".to_owned(), "../using/student.html".to_owned());
