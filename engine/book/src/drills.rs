@@ -56,5 +56,10 @@ fn ticket(catalogue: &Catalogue, language: Language) -> Ticket {
         Kind::Directive(_) => "\n".to_owned(),
         _ => block.source.into_owned(),
     });
-    Ticket { application: catalogue.application.clone(), text: text.collect() }
+    let mut text: String = text.collect();
+    // The page replaces these placeholders with the values of the running drill.
+    for name in catalogue.variants() {
+        text = text.replace(&format!("${{{name}}}"), &name.to_uppercase());
+    }
+    Ticket { application: catalogue.application.clone(), text }
 }

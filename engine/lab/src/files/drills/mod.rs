@@ -107,6 +107,11 @@ impl Drills {
 }
 
 impl Catalogue {
+    /// Returns the names of the application's variants.
+    pub fn variants(&self) -> impl Iterator<Item = &String> {
+        self.lab["variants"].as_object().into_iter().flat_map(|variants| variants.keys())
+    }
+
     /// Returns a drill with exactly these causes, as `lint` tests it. Its number is 0.
     pub fn unnumbered<'a>(&'a self, causes: Vec<(&'a String, &'a Cause)>) -> Drill<'a> {
         Drill { catalogue: self, number: 0, level: 1, causes }
