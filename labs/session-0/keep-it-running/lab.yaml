@@ -59,7 +59,7 @@ tasks:
   - id: change
     title: {en: Change your mind, ko: 요청 바꾸기}
     hints:
-      - afterFailed: four
+      - untilPassed: four
         en: "In `kubectl scale`, replace NAME with web, and NUMBER with 4."
         ko: "`kubectl scale`의 이름 자리에 web을, 개수 자리에 4를 쓰세요."
       - afterFailed: updated
@@ -73,8 +73,8 @@ tasks:
         says:
           - *no-web
           - {when: web.spec.replicas == 4, en: *image-en, ko: *image-ko}
-          - en: "The number of replicas of web is ${web.spec.replicas}."
-            ko: "Deployment web이 요청한 Pod는 ${web.spec.replicas}개입니다."
+          - en: "The number of replicas of web is ${web.spec.replicas}. `kubectl scale` changes it."
+            ko: "Deployment web이 요청한 Pod는 ${web.spec.replicas}개입니다. `kubectl scale`로 바꾸세요."
       - id: updated
         title: {en: "All pods of web run nginx:1.28", ko: "web의 모든 Pod가 nginx:1.28을 실행한다"}
         points: 2
