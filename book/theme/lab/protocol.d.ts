@@ -90,6 +90,8 @@ export type Requests = {
   recordedRequests: {};
   /** Returns the names of the control-plane nodes. */
   controlPlaneNodes: {};
+  /** Returns the kinds that CustomResourceDefinitions define, with their names. */
+  customKinds: {};
   /** Returns the report so far, with the messages that match the query. */
   timeline: { query: unknown };
   /** Returns the store, or one object, at a revision. */
@@ -191,6 +193,7 @@ export type Results = {
   explainApiCall: unknown;
   recordedRequests: unknown;
   controlPlaneNodes: Array<string>;
+  customKinds: unknown;
   timeline: unknown;
   past: unknown;
   frames: NewFrames;

@@ -232,7 +232,10 @@ fn not_running(wanted: &str, running: &[LabState]) -> Failure {
 
 fn no_lab_running(state: &State) -> Failure {
     let message = text!("no lab is running");
-    let next = match ended(state).iter().find(|(_, latest)| latest.is_unfinished()) {
+    let ended = ended(state);
+    let terminals_lab = variable(LAB_VARIABLE);
+    let of_terminal = ended.iter().find(|(saved, _)| Some(&saved.lab) == terminals_lab.as_ref());
+    let next = match of_terminal.or_else(|| ended.iter().find(|(_, latest)| latest.is_unfinished())) {
         Some((saved, found)) => {
             let (end, word) = (describe_end(&saved.lab, found), shell_quoted(&found.lab_argument));
             text!("{end}; to continue, run labkit shell {word}")

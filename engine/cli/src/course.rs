@@ -156,8 +156,16 @@ impl Outline {
         })
     }
 
-    /// Suggests the labs whose name contains the word, else the most similar name, else all labs.
+    /// Suggests the labs of the session with this number, else those whose name contains the word, else the most
+    /// similar name.
     fn suggestion(&self, wanted: &str) -> Text {
+        let session = format!("{}.", wanted.split('.').next().unwrap_or(wanted));
+        let of_session = self.labs().filter(|(number, _)| number.starts_with(&session));
+        let lines: Vec<String> =
+            of_session.map(|(number, lab)| format!("  {number:<4} {}", lab.name())).collect();
+        if !lines.is_empty() {
+            return text!("choose a lab of that session:\n{labs}", labs = lines.join("\n"));
+        }
         let list = |is_listed: &dyn Fn(&str) -> bool| {
             let labs = self.labs().filter(|(_, lab)| is_listed(lab.name()));
             labs.map(|(number, lab)| format!("{} ({number})", lab.name())).collect::<Vec<_>>()
@@ -172,8 +180,7 @@ impl Outline {
             let similar = labkit_live::layout::alternatives(&similar);
             return text!("did you mean {similar}?");
         }
-        let known = list(&|_| true).join(", ");
-        text!("pass the path to a lab folder, or choose one of: {known}")
+        text!("run labkit to list the labs, or pass the path to a lab folder")
     }
 }
 

@@ -2,12 +2,17 @@
 
 use std::ffi::OsString;
 
-use clap::{Command, CommandFactory};
+use clap::builder::{StringValueParser, TypedValueParser};
+use clap::{Arg, Command, CommandFactory};
 use labkit_lab::text;
+use labkit_live::arguments::{LabSelector, OutputOptions};
 use labkit_live::help::{self, EarlyOptions};
 use labkit_live::{Exit, Failure, Screen};
 
+use crate::arguments::Global;
 use crate::commands::{Arguments, etcd};
+use crate::course;
+use crate::state::State;
 use crate::terminal::{self, language};
 
 /// Parses the command line. Returns `Err` if help was printed or the command line is wrong.
@@ -19,7 +24,29 @@ pub fn parse(arguments: Vec<OsString>) -> Result<(Arguments, Screen), Exit> {
         failure.report(&screen);
         failure.exit
     })?;
-    Ok((help::parse(&screen, &arguments, command)?, screen))
+    let global = Global { course: early.course, output: OutputOptions::default() };
+    let parsed = help::parse(&screen, &arguments, |screen| with_lab_names(command(screen), &global))?;
+    Ok((parsed, screen))
+}
+
+/// Makes every [`LabSelector`] turn a lab's number or path into its name, by which a running lab is found.
+fn with_lab_names(command: Command, global: &Global) -> Command {
+    let with_parser = |argument: Arg| {
+        if !LabSelector::has_argument(&argument) {
+            return argument;
+        }
+        let global = global.clone();
+        argument.value_parser(StringValueParser::new().map(move |word| lab_name(&global, word)))
+    };
+    command.mut_subcommands(|command| command.mut_args(with_parser))
+}
+
+/// A word that the course does not know stays as it is, because it can name a lab of another course.
+fn lab_name(global: &Global, word: String) -> String {
+    if State::open().is_ok_and(|state| state.running().iter().any(|lab| lab.name == word)) {
+        return word;
+    }
+    course::find(global, &word).map_or(word, |found| found.folder.name().to_owned())
 }
 
 /// Builds the clap command with its help texts.
@@ -44,7 +71,7 @@ mod tests {
     use super::*;
 
     fn screen(language: &str) -> Screen {
-        terminal::screen(super::language(Some(language)), false, true)
+        Screen { is_terminal: false, ..terminal::screen(super::language(Some(language)), false, true) }
     }
 
     #[test]

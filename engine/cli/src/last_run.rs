@@ -42,16 +42,19 @@ impl Client for LastRun {
                 Ok(it.reply(Report { timeline: it.query.filter(report.timeline), ..report }))
             }
             Request::Past(it) => {
-                let missing = text!("no lab is running, and the last run did not record its store");
-                let [file, earlier] = store_files(&state);
-                let past =
-                    read(if earlier.exists() { &earlier } else { &file }, StoreHistory::decode, missing)?
-                        .at_revision(it.revision, it.object.as_ref());
+                let past = read_store(&state)?.at_revision(it.revision, it.object.as_ref());
                 Ok(it.reply(past.map_err(|error| Failure::usage(error).next("labkit timeline --last"))?))
             }
+            Request::CustomKinds(it) => Ok(it.reply(read_store(&state)?.custom_kinds())),
             request => Err(Failure::bug(format!("the last run cannot answer {request:?}"))),
         }
     }
+}
+
+fn read_store(state: &State) -> Result<StoreHistory, Failure> {
+    let missing = text!("no lab is running, and the last run did not record its store");
+    let [file, earlier] = store_files(state);
+    read(if earlier.exists() { &earlier } else { &file }, StoreHistory::decode, missing)
 }
 
 fn read<T>(path: &Path, parse: fn(&[u8]) -> std::io::Result<T>, missing: Text) -> Result<T, Failure> {

@@ -2,12 +2,14 @@
 
 use jiff::Timestamp;
 use labkit_lab::{Text, text};
+use labkit_live::arguments::LabSelector;
 use labkit_work::EndReason;
 
 use crate::real_time;
 use crate::saved::SavedWork;
 use crate::saved::summary::Summary;
-use crate::state::State;
+use crate::state::{LAB_VARIABLE, State};
+use crate::terminal::variable;
 
 /// Returns the labs that have saved work and do not run, the latest first.
 pub fn ended(state: &State) -> Vec<(SavedWork, Summary)> {
@@ -20,6 +22,16 @@ pub fn ended(state: &State) -> Vec<(SavedWork, Summary)> {
     }
     labs.sort_by_key(|(_, latest)| std::cmp::Reverse(latest.at));
     labs
+}
+
+/// Selects the named lab, else the lab of this terminal, else the one that has ended last if none is running.
+pub fn select_ended(state: &State, selector: &LabSelector) -> Option<(SavedWork, Summary)> {
+    let wanted = selector.name.clone().or_else(|| variable(LAB_VARIABLE));
+    let is_wanted = |name: &str| wanted.as_deref().is_none_or(|wanted| wanted == name);
+    if state.running().iter().any(|lab| is_wanted(&lab.name)) {
+        return None;
+    }
+    ended(state).into_iter().find(|(saved, _)| is_wanted(&saved.lab))
 }
 
 /// `kill-the-leader was interrupted 3 hours ago (task 2, 5 steps)`

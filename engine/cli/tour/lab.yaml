@@ -5,27 +5,28 @@ metadata: {name: tour}
 title: {en: labkit in 60 seconds, ko: 60초 만에 보는 labkit}
 minutes: 1
 cluster:
-  etcd: {members: 3}
+  etcd: {members: 1}
   apiServer: {}
   controllerManager: {}
   scheduler: {}
-  nodes: {count: 3}
-setup:
-  - {id: writer, load: {rate: 100/s, etcdctl: "put seq ${n}"}}
+  nodes: {count: 2}
+submission: {allow: [kubectl, wait]}
 tasks:
-  - id: survive
-    title: {en: The leader dies mid-write, ko: 쓰기 도중에 리더가 죽다}
-    lasts: 8s
-    faults: [{id: crash, at: 2s, kill: etcd/leader}]
+  - id: run
+    title: {en: Run pods, ko: Pod 실행하기}
     checks:
-      - id: no-write-lost
-        title: {en: No acknowledged write is lost, ko: 확인된 쓰기는 하나도 사라지지 않는다}
+      - id: web
+        title: {en: The pod web is running, ko: Pod web이 실행 중이다}
         points: 6
-        load: {id: writer, acknowledgedLost: 0}
-      - id: new-leader
-        title: {en: The new leader is named, ko: 새 리더의 이름을 안다}
+        cel: {cel: "web.status.phase == 'Running'", objects: {web: {kind: Pod, name: web}}}
+      - id: shop
+        title: {en: The Deployment shop has three pods, ko: Deployment shop의 Pod가 세 개다}
         points: 4
-        answer: {id: leader, equals: "etcd.leader.name"}
+        cel: {cel: shop.status.readyReplicas == 3, objects: {shop: {kind: Deployment, name: shop}}}
+        says:
+          - {when: shop == null, en: There is no Deployment named shop., ko: 이름이 shop인 Deployment가 없습니다.}
+          - en: The Deployment asks for ${shop.spec.replicas} pods.
+            ko: Deployment가 요청한 Pod는 ${shop.spec.replicas}개입니다.
         hint:
-          en: "`etcdctl endpoint status -w table` shows which member is the leader."
-          ko: "`etcdctl endpoint status -w table`은 멤버마다 리더인지 알려 줍니다."
+          en: "`kubectl scale` changes the number of pods."
+          ko: "Pod 수는 `kubectl scale`로 바꿉니다."

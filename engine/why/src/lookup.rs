@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::objects::{Id, Kind};
+use crate::kind::Kind;
+use crate::objects::Id;
 use crate::{Inquiry, Question};
 
 /// Why a question names no object.
@@ -49,16 +50,10 @@ impl Inquiry<'_> {
         })
     }
 
-    /// Accepts `Deployment`, `deployments`, `deploy` and `deployment.apps`.
     fn kind_named(&self, typed: &str) -> Result<&Kind, NotFound> {
-        let typed = typed.to_lowercase();
-        let (name, group) = typed.split_once('.').unwrap_or((&typed, ""));
-        let found = self.objects.kinds.iter().find(|kind| {
-            (kind.name.eq_ignore_ascii_case(name) || kind.aliases.iter().any(|alias| alias == name))
-                && kind.group.starts_with(group)
-        });
+        let found = self.objects.kinds.iter().find(|kind| kind.is_named(typed));
         let known = self.objects.kinds.iter().map(|kind| kind.name.to_lowercase());
-        found.ok_or_else(|| NotFound::Kind { kind: typed.clone(), known: known.collect() })
+        found.ok_or_else(|| NotFound::Kind { kind: typed.to_lowercase(), known: known.collect() })
     }
 
     /// Returns the objects of a kind that exist, and those that the student may know to have existed.

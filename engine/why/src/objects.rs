@@ -9,13 +9,11 @@ use bytes::Bytes;
 use labkit_api::json::{Json, controller_of};
 use labkit_api::selector::LabelSelector;
 use labkit_cluster::Cluster;
-use labkit_kinds::groups::KINDS;
 use labkit_text::Text;
 use serde_json::Value;
 
 use crate::answer::{Link, Origin};
-
-const REGISTRY: &str = "/registry/";
+use crate::kind::{Kind, REGISTRY};
 
 /// Names an object, which need not exist.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -25,17 +23,6 @@ pub(crate) struct Id {
     pub namespace: String,
     pub name: String,
     pub key: String,
-}
-
-/// A kind, and the folder of its objects in etcd.
-#[derive(Debug, Clone)]
-pub(crate) struct Kind {
-    pub name: String,
-    pub group: String,
-    /// The plural and the short names.
-    pub aliases: Vec<String>,
-    pub is_namespaced: bool,
-    folder: String,
 }
 
 #[derive(Debug)]
@@ -55,40 +42,6 @@ pub(crate) struct Objects {
 /// Formats labels as a selector: `app=web,tier=front`.
 pub(crate) fn as_selector(labels: &BTreeMap<String, String>) -> String {
     Vec::from_iter(labels.iter().map(|(key, value)| format!("{key}={value}"))).join(",")
-}
-
-impl Kind {
-    pub fn id(&self, namespace: &str, name: &str) -> Id {
-        let namespace = if self.is_namespaced { namespace } else { "" };
-        let key = format!("{}{name}", self.prefix(namespace));
-        Id { kind: self.name.clone(), namespace: namespace.to_owned(), name: name.to_owned(), key }
-    }
-
-    /// Returns the id of the object with a key, if it has this kind.
-    pub fn id_of(&self, key: &str) -> Option<Id> {
-        let rest = key.strip_prefix(&self.folder)?;
-        let (namespace, name) = if self.is_namespaced { rest.split_once('/')? } else { ("", rest) };
-        Some(self.id(namespace, name))
-    }
-
-    /// The empty namespace stands for all.
-    pub fn prefix(&self, namespace: &str) -> String {
-        let slash = if self.is_namespaced && !namespace.is_empty() { "/" } else { "" };
-        format!("{}{}{slash}", self.folder, if self.is_namespaced { namespace } else { "" })
-    }
-
-    fn of_definition(definition: &Value) -> Kind {
-        let (group, plural) =
-            (definition["spec"]["group"].text(), definition["spec"]["names"]["plural"].text());
-        let short_names = definition["spec"]["names"]["shortNames"].items().iter().map(Json::text);
-        Kind {
-            name: definition["spec"]["names"]["kind"].text().to_owned(),
-            group: group.to_owned(),
-            aliases: short_names.chain([plural]).map(str::to_owned).collect(),
-            is_namespaced: definition["spec"]["scope"].text() == "Namespaced",
-            folder: format!("{REGISTRY}{group}/{plural}/"),
-        }
-    }
 }
 
 impl Id {
@@ -166,19 +119,8 @@ impl Objects {
         let stored = keys.map(|kv| {
             (String::from_utf8_lossy(&kv.key).into_owned(), (kv.value, kv.mod_revision, OnceLock::new()))
         });
-        let built_in = KINDS.iter().filter(|kind| kind.is_stored()).map(|kind| Kind {
-            name: kind.kind.to_owned(),
-            group: kind.group.to_owned(),
-            aliases: kind.short_names.iter().chain([&kind.plural]).map(|name| (*name).to_owned()).collect(),
-            is_namespaced: kind.is_namespaced(),
-            folder: format!("{REGISTRY}{}/", kind.prefix),
-        });
-        let mut objects = Objects { kinds: built_in.collect(), stored: stored.collect() };
-        let definitions = objects.list("CustomResourceDefinition", "");
-        let custom =
-            Vec::from_iter(definitions.into_iter().map(|definition| Kind::of_definition(definition)));
-        objects.kinds.extend(custom);
-        objects
+        let kinds = [Kind::built_in(), &Kind::custom(cluster)].concat();
+        Objects { kinds, stored: stored.collect() }
     }
 
     pub fn is_empty(&self) -> bool {

@@ -3,6 +3,7 @@
 use clap::builder::PossibleValuesParser;
 use clap::{Arg, Args, Command};
 use clap_complete::Shell;
+use labkit_live::arguments::LabSelector;
 use labkit_live::{Exit, Outcome, Screen};
 
 use crate::arguments::Global;
@@ -25,7 +26,7 @@ pub fn script(screen: &Screen, global: &Global, shell: Shell) -> String {
     let labs = course::lab_names(global).unwrap_or_default();
     let labs: Vec<&'static str> = labs.into_iter().map(|name| &*name.leak()).collect();
     let takes_lab = |argument: &Arg| {
-        argument.get_long() == Some("lab") || ["lab", "labs"].contains(&argument.get_id().as_str())
+        LabSelector::has_argument(argument) || ["lab", "labs"].contains(&argument.get_id().as_str())
     };
     let with_labs = |argument: Arg| match takes_lab(&argument) && !labs.is_empty() {
         true => argument.value_parser(PossibleValuesParser::new(labs.clone())),

@@ -10,10 +10,8 @@ use crate::arguments::Global;
 use crate::course;
 use crate::saved::SavedWork;
 use crate::saved::student::Student;
-use crate::saved::summary::Summary;
-use crate::state::{LAB_VARIABLE, State};
-use crate::terminal::variable;
-use crate::unfinished::{describe_end, ended};
+use crate::state::State;
+use crate::unfinished::{describe_end, select_ended};
 
 /// Returns `None` unless the selected lab has ended.
 pub fn of_ended_lab(
@@ -54,14 +52,4 @@ pub fn require_running(command: &LabCommand) -> Result<(), Failure> {
     let word = shell_quoted(&latest.lab_argument);
     Err(Failure::usage(text!("the lab {wanted} is not running", wanted = saved.lab))
         .next(text!("run labkit shell {word} to continue it, and then this command again")))
-}
-
-/// Selects the named lab, else the lab of this terminal, else the one that has ended last if none is running.
-fn select_ended(state: &State, selector: &LabSelector) -> Option<(SavedWork, Summary)> {
-    let wanted = selector.name.clone().or_else(|| variable(LAB_VARIABLE));
-    let is_wanted = |name: &str| wanted.as_deref().is_none_or(|wanted| wanted == name);
-    if state.running().iter().any(|lab| is_wanted(&lab.name)) {
-        return None;
-    }
-    ended(state).into_iter().find(|(saved, _)| is_wanted(&saved.lab))
 }

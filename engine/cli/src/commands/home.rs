@@ -1,11 +1,14 @@
 //! `labkit` without a command: shows the course, the student's progress, and the next command.
 
-use labkit_lab::{LabOutline, Mode, shell_quoted, text};
-use labkit_live::layout::{pad, truncate};
+use labkit_lab::{LabOutline, Mode, Text, shell_quoted, text};
+use labkit_live::layout::{columns, pad, truncate};
+use labkit_live::protocol::requests;
 use labkit_live::{BestScore, BestScores, Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
 
+use super::drill;
 use crate::arguments::Global;
+use crate::control::ask;
 use crate::course;
 use crate::progress;
 use crate::saved::SavedWork;
@@ -29,6 +32,8 @@ struct StudentProgress {
     running: Vec<(bool, String)>,
     /// Labs that ended without `labkit stop`.
     unfinished: Vec<(String, Summary)>,
+    /// Describes the practice exam that is in progress.
+    practice_exam: Option<Text>,
 }
 
 impl StudentProgress {
@@ -66,6 +71,7 @@ impl StudentProgress {
         }
         Ok(StudentProgress {
             best,
+            practice_exam: drill::exam::reminder(),
             running: running.collect(),
             unfinished: unfinished.into_iter().map(|(saved, latest)| (saved.lab, latest)).collect(),
         })
@@ -84,8 +90,7 @@ impl StudentProgress {
 pub fn run(screen: &Screen, global: &Global) -> Outcome {
     let course = course::outline(global)?;
     let student = StudentProgress::of(&course)?;
-    // A script cannot use an interactive shell.
-    let next = next(&course, &student, if screen.json { "start" } else { "shell" });
+    let next = next(screen, &course, &student);
     if screen.json {
         let is_unfinished = |lab: &LabOutline| student.unfinished.iter().any(|(name, _)| name == lab.name());
         screen.print_json(&json!({
@@ -106,7 +111,9 @@ pub fn run(screen: &Screen, global: &Global) -> Outcome {
     } else {
         page(screen, &course, &student, Some(open_session(&course, &student)))
     });
-    if student.best.is_empty() && student.running.is_empty() {
+    if let Some(reminder) = &student.practice_exam {
+        screen.print_prose(screen.paint(Style::Yellow, reminder));
+    } else if student.best.is_empty() && student.running.is_empty() {
         screen.print_prose(text!("New here? Run labkit tour for a 60-second introduction."));
     }
     for (name, found) in &student.unfinished {
@@ -138,7 +145,7 @@ fn open_session(course: &course::Outline, student: &StudentProgress) -> usize {
     course.sessions().iter().position(has_lab).unwrap_or(0)
 }
 
-/// With `only`, lists the labs of that session, and the titles of the others.
+/// With `only`, lists the labs of that session, and the titles and points of the others.
 fn page(
     screen: &Screen,
     course: &course::Outline,
@@ -151,10 +158,7 @@ fn page(
     for (index, session) in course.sessions().iter().enumerate() {
         page.extend((only.is_none() || index == 0).then(String::new));
         if only.is_some_and(|only| only != index) {
-            let first = session.labs.first().map_or("", |(number, _)| number);
-            let number = first.split('.').next().unwrap_or_default();
-            let line = format!("   {number:<4} {}", session.title.for_language(language));
-            page.push(screen.paint(Style::Dim, truncate(&line, screen.prose_width())));
+            page.push(folded_row(screen, session, student));
             continue;
         }
         page.extend(screen.wrap("", &session.title));
@@ -173,13 +177,52 @@ fn page(
     page
 }
 
-/// Returns the command that the student needs next. `start` is the command that starts a lab.
-fn next(course: &course::Outline, student: &StudentProgress, start: &str) -> String {
-    match student.running.as_slice() {
-        [] => {}
-        [_] => return "labkit check".to_owned(),
-        [(_, lab), ..] => return format!("labkit check --lab {lab}"),
+/// Formats a session on one line: status, number, title and points.
+fn folded_row(screen: &Screen, session: &course::Session, student: &StudentProgress) -> String {
+    let first = session.labs.first().map_or("", |(number, _)| number);
+    let number = first.split('.').next().unwrap_or(first);
+    let labs = || session.labs.iter().map(|(_, lab)| lab);
+    let max: u32 = labs().map(|lab| lab.lab.points_max()).sum();
+    let points = labs().filter_map(|lab| student.points(lab)).reduce(|sum, points| sum + points);
+    let (mark, style) = status_mark(labs().any(|lab| student.is_running(lab)), points, max);
+    let score = points.map(|points| format!("  {points}/{max}")).unwrap_or_default();
+    let title = format!("{number:<4} {}", session.title.for_language(screen.language));
+    let title = truncate(&title, screen.prose_width().saturating_sub(3 + columns(&score)));
+    format!(" {} {}", screen.paint(style, mark), screen.paint(Style::Dim, title + &score))
+}
+
+fn status_mark(is_running: bool, points: Option<u32>, max: u32) -> (&'static str, Style) {
+    match points {
+        _ if is_running => ("▶", Style::Cyan),
+        Some(points) if points >= max => ("✓", Style::Green),
+        Some(_) => ("…", Style::Yellow),
+        None => (" ", Style::Dim),
     }
+}
+
+/// Asks a running lab for its points, because its best score may be from an earlier attempt.
+fn has_full_marks(screen: &Screen, name: &str) -> bool {
+    let status = State::open().and_then(|state| ask(screen, &state.lab(name), requests::Status {}));
+    status.is_ok_and(|status| status.points == Some(status.points_max))
+}
+
+/// Returns the command that the student needs next. The advice in JSON is for a script, so it opens no shell.
+fn next(screen: &Screen, course: &course::Outline, student: &StudentProgress) -> String {
+    let terminals_lab = variable(LAB_VARIABLE);
+    let of_terminal = student.running.iter().find(|(_, name)| Some(name) == terminals_lab.as_ref());
+    if let Some((_, name)) = of_terminal.or(student.running.first()) {
+        let command = if !screen.json && has_full_marks(screen, name) { "next" } else { "check" };
+        let is_selected = of_terminal.is_some() || (terminals_lab.is_none() && student.running.len() == 1);
+        return if is_selected {
+            format!("labkit {command}")
+        } else {
+            format!("labkit {command} --lab {name}")
+        };
+    }
+    if student.practice_exam.is_some() && !screen.json {
+        return "labkit drill --exam".to_owned();
+    }
+    let start = if screen.json { "start" } else { "shell" };
     match open_lab(course, student) {
         Some(lab) => format!("labkit {start} {}", shell_quoted(&lab)),
         None => if cfg!(feature = "book") { "labkit book serve" } else { "labkit lint" }.to_owned(),
@@ -226,12 +269,7 @@ fn row(
     let (name, minutes, max) = (lab.name(), lab.lab.minutes, lab.lab.points_max());
     let title = lab.lab.title.for_language(screen.language);
     let points = student.points(lab);
-    let (mark, style) = match points {
-        _ if student.is_running(lab) => ("▶", Style::Cyan),
-        Some(points) if points >= max => ("✓", Style::Green),
-        Some(_) => ("…", Style::Yellow),
-        None => (" ", Style::Dim),
-    };
+    let (mark, style) = status_mark(student.is_running(lab), points, max);
     // Only the instructor can grade an exam, so a 0 would look like a grade.
     let points = if lab.lab.mode().shows_results() {
         format!("{}/{max}", points.unwrap_or(0))

@@ -6,6 +6,7 @@ use labkit_lab::Language;
 use labkit_live::arguments::LabSelector;
 
 use crate::control::select_cluster;
+use crate::state::{LAB_VARIABLE, State};
 use crate::terminal::variable;
 
 pub fn run(arguments: &[OsString]) -> ! {
@@ -19,6 +20,9 @@ fn kubeconfig_of_lab() -> Result<String, String> {
         (Ok(lab), _) if !lab.kubeconfig().exists() => {
             Err(format!("the lab {} has no API server. Use etcdctl instead.", lab.name))
         }
+        (Err(_), Some(_)) if let Some(name) = stopped_lab() => {
+            Err(format!("the lab {name} is stopped. To continue it, run labkit resume."))
+        }
         (_, Some(path)) => Err(format!(
             "KUBECONFIG is {path}, which selects no server. If its lab has stopped, run labkit shell."
         )),
@@ -28,4 +32,10 @@ fn kubeconfig_of_lab() -> Result<String, String> {
             failure.message.for_language(Language::En)
         )),
     }
+}
+
+/// Returns the lab of this terminal if it does not run. A cluster of `labkit up` cannot continue.
+fn stopped_lab() -> Option<String> {
+    let lab = State::open().ok()?.lab(&variable(LAB_VARIABLE)?);
+    (!lab.is_running() && !State::is_name_for_up(&lab.name)).then_some(lab.name)
 }

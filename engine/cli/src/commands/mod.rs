@@ -21,6 +21,7 @@ mod new;
 mod node;
 mod pack;
 mod record;
+mod resume;
 mod run;
 mod schema;
 mod shell;
@@ -58,8 +59,8 @@ pub struct Arguments {
 pub enum Command {
     /// Take a 60-second tour.
     ///
-    /// Boots a control plane with three etcd members, kills the leader while a client writes, shows the messages
-    /// between the members, and explains one failed check. Start here if you are new to labkit.
+    /// Boots a cluster, runs a pod with kubectl, shows how Kubernetes replaces deleted pods, and explains one failed
+    /// check. Start here if you are new to labkit.
     #[command(after_help = examples(&["labkit tour", "labkit tour --lang ko"]))]
     Tour(tour::TourArguments),
     /// Join a class, so that its server receives your work.
@@ -162,7 +163,7 @@ pub enum Command {
     ///
     /// Stops the control plane and removes its files. Your work is saved. Run `labkit shell LAB` to resume it,
     /// and add --fresh to start over.
-    #[command(after_help = examples(&["labkit stop", "labkit stop --all"]))]
+    #[command(after_help = examples(&["labkit stop", "labkit stop 2.4", "labkit stop --all"]))]
     Stop(stop::StopArguments),
     /// Print a script that completes labkit's commands in your shell.
     ///
@@ -333,6 +334,10 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
             drill::exam::next(screen, global)
         }
         Command::Lab(LabCommand::Submit(arguments)) => submit::run(screen, global, &arguments),
+        Command::Lab(LabCommand::Goto(arguments)) if drill::exam::is_current(&arguments.selector) => {
+            drill::exam::goto(screen, global, &arguments.task)
+        }
+        Command::Lab(LabCommand::Resume(selector)) => resume::run(screen, global, &selector),
         Command::Lab(command) => {
             history::require_running(&command)?;
             block_on(labkit_live::commands::run(screen, command, &ThisComputer { screen, global }))

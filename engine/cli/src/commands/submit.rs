@@ -6,6 +6,7 @@ use std::path::Path;
 
 use labkit_lab::{LabOutline, Text, text};
 use labkit_live::commands::CommandHost;
+use labkit_live::commands::student::is_same_id;
 use labkit_live::commands::submit::{self, SubmitArguments};
 use labkit_live::protocol::requests;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
@@ -25,7 +26,7 @@ use crate::files::{cannot_write, create_parent, write_atomically};
 use crate::joined::Membership;
 use crate::joined::standing::Standing;
 use crate::saved::owner::Owner;
-use crate::saved::student::{Student, is_same_id};
+use crate::saved::student::Student;
 use crate::saved::{Loaded, SavedWork};
 use crate::state::State;
 use crate::unfinished::describe_progress;

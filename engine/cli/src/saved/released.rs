@@ -11,11 +11,12 @@ use std::path::{Path, PathBuf};
 use jiff::Timestamp;
 use labkit_lab::{Release, text};
 use labkit_live::Failure;
+use labkit_live::commands::student::is_same_id;
 use labkit_sim::seed::fnv1a;
 use labkit_work::{EndReason, Journal, JournalHeader, Origin, Placement, WorkError};
 use serde::{Deserialize, Serialize};
 
-use super::student::{CLAIM, is_same_id, kept_apart};
+use super::student::{CLAIM, kept_apart};
 use super::{Loaded, SavedWork, names_in};
 use crate::files::cannot_read;
 

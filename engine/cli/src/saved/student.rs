@@ -6,6 +6,7 @@
 use std::path::Path;
 
 use labkit_lab::{Text, shell_quoted, text};
+use labkit_live::commands::student::is_same_id;
 use serde::{Deserialize, Serialize};
 
 use super::{SavedWork, copies};
@@ -137,12 +138,6 @@ impl SavedWork {
             self.store_value(CLAIM, &Claim { student: id.to_owned() });
         }
     }
-}
-
-/// Ignores case and leading zeros.
-pub fn is_same_id(one: &str, other: &str) -> bool {
-    let normalize = |id: &str| id.trim_start_matches('0').to_lowercase();
-    normalize(one) == normalize(other)
 }
 
 pub(super) fn kept_apart(lab: &str, id: &str, file: &Path) -> Text {

@@ -118,6 +118,8 @@ fn a_cause_is_drawn_again_until_it_is_repaired_without_giving_up() {
     let draw = || home.json(&["drill", "--topic", "door", "--explain"]);
     let first = draw();
     assert_eq!(strength(&home, "door"), json!([0, 0, 2]), "reading an explanation is not an attempt");
+    home.run(&["shell", first["lab"].as_str().unwrap(), "-c", "labkit check; labkit stop"]).exits_with(0);
+    assert_eq!(strength(&home, "door"), json!([0, 0, 2]), "opening a drill is not an attempt");
     home.run(&[
         "shell",
         first["lab"].as_str().unwrap(),
@@ -163,9 +165,13 @@ fn a_practice_exam_survives_interruptions_and_ends_with_a_report() {
     for refused in [&["hint"][..], &["give-up"], &["drill", &lab, "--explain"]] {
         home.run(refused).exits_with(2).err_has(&["an exam"]);
     }
-    home.run(&["shell", "-c", &format!("{REPAIR} && labkit stop")]).exits_with(0);
-    home.run(&["drill", "--exam"]).exits_with(0).out_has(&["drill 1 of 3", "Resuming"]);
     home.run(&["next"]).exits_with(0).out_has(&["drill 2 of 3"]);
+    home.run(&["goto", "4"]).exits_with(2).err_has(&["from 1 to 3"]);
+    home.run(&["goto", "1"]).exits_with(0).out_has(&["drill 1 of 3"]);
+    home.run(&["shell", "-c", &format!("{REPAIR} && labkit stop")]).exits_with(0);
+    home.run(&[]).out_has(&["practice exam is at drill 1 of 3", "Next: labkit drill --exam"]);
+    home.run(&["drill", "--exam"]).exits_with(0).out_has(&["drill 1 of 3", "Resuming"]);
+    home.run(&["goto", "2"]).exits_with(0).out_has(&["drill 2 of 3"]);
     home.run(&["shell", "-c", &format!("{REPAIR} && labkit stop")]).exits_with(0);
 
     let file = ".local/share/labkit/drill-exam/exam.json";

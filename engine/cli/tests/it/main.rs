@@ -35,6 +35,7 @@ mod languages;
 mod lecture_commands;
 mod live;
 #[cfg(feature = "book")]
+mod names;
 mod new_course;
 mod node;
 mod pack;

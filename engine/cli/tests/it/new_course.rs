@@ -139,7 +139,7 @@ fn lint_accepts_names_and_numbers() {
         home.json(&["lint", lab, "--course", "notes", "--seeds", "1", "--quick"])[0]["lab"].clone()
     };
     assert_eq!([linted("two-replicas"), linted("1.1"), linted("notes/two-replicas")], ["two-replicas"; 3]);
-    home.run(&["lint", "nope", "--course", "notes"]).exits_with(2).err_has(&["two-replicas (1.1)"]);
+    home.run(&["lint", "replicas", "--course", "notes"]).exits_with(2).err_has(&["two-replicas (1.1)"]);
 }
 
 #[test]

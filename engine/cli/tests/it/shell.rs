@@ -175,7 +175,12 @@ fn check_shell(name: &str, start_up_file: &str, start_up: &str) {
     terminal.type_in("labkit shell\r", "(one) own>");
     // A script does not switch the shell that it was started from.
     terminal.type_in("sh -c 'labkit start ./two'; labkit stop\r", "(one, stopped) own>");
-    terminal.type_in("labkit shell two\r", "(two) own>");
+    let installed = home.write("bin/kubectl", "#!/bin/sh\necho installed $LABKIT_LANG\n");
+    std::fs::set_permissions(installed, std::fs::Permissions::from_mode(0o755)).unwrap();
+    terminal.type_in("kubectl get pods; labkit resume\r", "(one) own>");
+    assert!(terminal.shown().contains("the lab one is stopped"));
+    terminal.type_in("labkit --lang ko shell two; kubectl\r", "(two) own>");
+    assert!(terminal.shown().contains("installed ko"));
 
     // One `exit` is enough, because no shell was nested.
     terminal.type_in("exit 3\r", "LEFT 3");

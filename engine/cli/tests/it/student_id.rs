@@ -88,7 +88,7 @@ fn an_id_is_entered_and_corrected_without_losing_work() {
 
     home.run(&["shell", "./secret", "--student", "kim", "--", "true"])
         .exits_with(0)
-        .err_has(&["keeps its values", "from kin to kim"]);
+        .err_has(&["another version of the lab", "from kin to kim"]);
     assert_eq!(home.json(&["submit", "--out", "mine"])["points"], 10);
     assert_eq!(home.json(&["run", "./secret", "--submission", "mine", "--student", "kim"])["points"], 10);
 
@@ -125,4 +125,20 @@ fn exported_work_keeps_its_id_on_another_computer() {
         started.out.contains("Student ID: 1001") && !started.out.contains("labkit student"),
         "{started:?}"
     );
+}
+
+#[test]
+fn restoring_the_work_of_another_student_warns_a_script() {
+    let classmate = home();
+    classmate.run(&["start", "./secret", "--student", "kim"]).exits_with(0);
+    classmate.run(&["answer", "number", &number(&classmate, Some("kim"))]).exits_with(0);
+    let home = home();
+    home.write("export", classmate.read(".local/share/labkit/journals/secret/work.jsonl"));
+    let warning = "export is the work of kim, but your student ID is lee";
+    home.run(&["start", "./secret", "--student", "lee", "--snapshot", "export"])
+        .exits_with(0)
+        .err_has(&[warning]);
+    home.run(&["restore", "export"]).exits_with(0).err_has(&[warning]);
+    home.run(&["student", "KIM"]).exits_with(0);
+    assert_eq!(home.run(&["restore", "export"]).exits_with(0).err, "");
 }

@@ -13,7 +13,7 @@ fn bad_usage_exits_with_2_and_prints_the_next_step() {
     let home = Home::new();
     refused(&home, &["frobnicate"], &["unrecognized subcommand", "--help"]);
     refused(&home, &["run"], &["<LAB>"]);
-    refused(&home, &["run", "no-such-lab"], &["no lab no-such-lab", "next:", "kill-the-leader"]);
+    refused(&home, &["run", "no-such-lab"], &["no lab no-such-lab", "next:", "list the labs"]);
     refused(&home, &["run", "./nowhere"], &["nowhere", "next:"]);
     refused(&home, &["run", "a", "--solution", "--submission", "b"], &["cannot be used with"]);
     refused(&home, &["check"], &["no lab is running", "labkit shell"]);
@@ -29,6 +29,18 @@ fn a_mistyped_lab_gets_a_suggestion() {
     let home = Home::new();
     refused(&home, &["shell", "Kill_the_laeder"], &["did you mean kill-the-leader (2."]);
     refused(&home, &["start", "leader"], &["did you mean kill-the-leader (2.", " or leader-election (6."]);
+    let session = home.run(&["shell", "0"]).exits_with(2).err_has(&["0.1", "run-a-pod"]);
+    assert!(!session.err.contains("kill-the-leader"), "{session:?}");
+}
+
+#[test]
+fn a_guessed_command_leads_to_the_real_one() {
+    let home = Home::new();
+    refused(&home, &["list"], &["`labkit` without a command"]);
+    refused(&home, &["--lang", "ko", "playground"], &["labkit up"]);
+    refused(&home, &["get", "pods"], &["kubectl get"]);
+    refused(&home, &["0.1"], &["labkit shell 0.1"]);
+    refused(&home, &["fault", "list"], &["Usage: labkit fault"]);
 }
 
 #[test]
@@ -45,8 +57,8 @@ fn examples_in_the_help_are_not_wrapped() {
 #[test]
 fn help_and_version_exit_with_0() {
     let home = Home::new();
-    home.run(&["help"]).exits_with(0).out_has(&["Students:", "Instructors:", "kubectl"]);
-    home.run(&["--help", "--lang", "ko"]).exits_with(0).out_has(&["학생:"]);
+    home.run(&["help"]).exits_with(0).out_has(&["Work through a lab:\n  shell ", "Instructors:", "kubectl"]);
+    home.run(&["--help", "--lang", "ko"]).exits_with(0).out_has(&["실습 진행:"]);
     home.run(&["raft", "--help", "--lang", "ko"]).out_has(&["예:\n  labkit raft hold", "(다른 터미널에서)"]);
     home.run(&["start", "--help"]).exits_with(0).out_has(&["Examples:"]);
     home.run(&["--version"]).exits_with(0);
@@ -136,11 +148,28 @@ fn the_course_and_the_next_command_are_shown() {
 }
 
 #[test]
+fn the_course_advises_the_next_lab_only_while_the_running_one_has_full_marks() {
+    let home = Home::new();
+    tiny(&home);
+    home.run(&["shell", "./tiny", "-c", "labkit etcdctl put a b; labkit check; labkit answer leader etcd1"])
+        .exits_with(0);
+    home.run(&["check"]).exits_with(0);
+    home.run(&[]).out_has(&["Next: labkit next"]);
+    home.run(&["reset"]).exits_with(0);
+    home.run(&[]).out_has(&["Next: labkit check"]);
+}
+
+#[test]
 fn the_tour_runs_without_other_programs() {
     let home = Home::new();
     let first = format!("labkit shell {}", home.json(&[])["labs"][0]["name"].as_str().unwrap());
     for language in ["en", "ko"] {
         let tour = home.run(&["tour", "--lang", language]).exits_with(0).out;
-        assert!(tour.contains("etcd/etcd") && tour.contains("✗") && tour.contains(&first), "{tour}");
+        assert!(tour.contains("$ kubectl run web --image=nginx\n  pod/web created"), "{tour}");
+        assert_eq!(tour.matches("$ kubectl get pods\n  NAME ").count(), 2, "{tour}");
+        assert!(
+            tour.contains("Scheduled") && tour.contains("✓") && tour.contains("✗") && tour.contains(&first),
+            "{tour}"
+        );
     }
 }

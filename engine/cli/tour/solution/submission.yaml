@@ -2,4 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: tour
-answers: {leader: "${etcd.leader.name}"}
+steps:
+  - kubectl: run web --image=nginx
+  - kubectl: create deployment shop --image=nginx --replicas=3
+  - wait: 10s

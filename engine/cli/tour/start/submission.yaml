@@ -2,4 +2,14 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: tour
-answers: {leader: "${faults.crash.target.split('/')[1]}"}
+# The READMEs show these commands, in the same order.
+steps:
+  - kubectl: run web --image=nginx
+  - wait: 10s
+  - kubectl: get pods
+  - kubectl: events --for pod/web
+  - kubectl: create deployment shop --image=nginx --replicas=2
+  - wait: 10s
+  - kubectl: delete pods -l app=shop
+  - wait: 5s
+  - kubectl: get pods

@@ -6,6 +6,7 @@ use labkit_api::{GroupVersionKind, Resource, Scope};
 use labkit_cluster::TimelineEntry;
 use labkit_cluster::timeline::timeline_of;
 use labkit_sim::{Record, RecordId};
+use labkit_why::Kind;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -35,9 +36,9 @@ pub enum ObjectOrKey {
 }
 
 impl ObjectOrKey {
-    /// Parses `pod/web`, `Pod/web` or `pods/web`. A custom kind needs its group: `gadget.example.com/a`. An etcd key is
-    /// written as `key/NAME`, or begins with a slash.
-    pub fn parse(text: &str) -> Result<ObjectOrKey, Text> {
+    /// Parses `KIND/NAME`, with any of kubectl's names for the kind. A custom kind that is not among `custom_kinds`
+    /// needs its group: `gadget.example.com/a`. An etcd key is written as `key/NAME`, or begins with a slash.
+    pub fn parse(text: &str, custom_kinds: &[Kind]) -> Result<ObjectOrKey, Text> {
         if text.starts_with('/') {
             return Ok(ObjectOrKey::Key(text.to_owned()));
         }
@@ -48,17 +49,10 @@ impl ObjectOrKey {
             return Ok(ObjectOrKey::Key(name.to_owned()));
         }
         let kind = kind.to_ascii_lowercase();
-        let served = labkit_cluster::resources();
-        let (name_of_kind, group) =
-            kind.split_once('.').map_or((kind.as_str(), None), |(name, group)| (name, Some(group)));
-        let found = served.iter().find(|resource| {
-            (resource.plural == name_of_kind || resource.gvk.kind.to_ascii_lowercase() == name_of_kind)
-                && group.is_none_or(|group| group == resource.gvk.group)
-        });
-        let custom = || group.and_then(|group| custom(name_of_kind, group));
-        let resource = found.cloned().or_else(custom).ok_or_else(|| {
-            let kinds: BTreeSet<String> =
-                served.iter().map(|resource| resource.gvk.kind.to_ascii_lowercase()).collect();
+        let served = || Kind::built_in().iter().chain(custom_kinds);
+        let found = served().find(|served| served.is_named(&kind)).map(resource_of);
+        let resource = found.or_else(|| guess_custom(&kind)).ok_or_else(|| {
+            let kinds: BTreeSet<String> = served().map(|served| served.name.to_ascii_lowercase()).collect();
             let help = suggestion(&kind, kinds.iter().map(String::as_str));
             text!("unknown kind `{kind}`; {help}")
         })?;
@@ -91,18 +85,16 @@ impl ObjectOrKey {
         }
     }
 
-    /// Prefix of the object's key in etcd. As upstream, the prefixes of nodes and services differ from their resource
-    /// names.
+    /// Prefix of the object's key in etcd.
     pub(crate) fn prefix(&self) -> String {
         match self {
             ObjectOrKey::Key(key) => key.clone(),
             ObjectOrKey::Object { resource, .. } => {
                 let group = &resource.gvk.group;
-                match resource.plural.as_str() {
-                    plural if is_custom(group) => format!("/registry/{group}/{plural}/"),
-                    "nodes" => "/registry/minions/".to_owned(),
-                    "services" => "/registry/services/specs/".to_owned(),
-                    plural => format!("/registry/{plural}/"),
+                let plural = &resource.plural;
+                match Kind::built_in().iter().find(|kind| kind.group == *group && kind.plural == *plural) {
+                    Some(kind) => kind.folder.clone(),
+                    None => format!("/registry/{group}/{plural}/"),
                 }
             }
         }
@@ -119,9 +111,17 @@ fn is_custom(group: &str) -> bool {
     !labkit_cluster::resources().iter().any(|resource| resource.gvk.group == group)
 }
 
-/// The resource of a custom kind, by its plural or singular name. There is no cluster to ask, so the plural is guessed
-/// as upstream does (`meta.UnsafeGuessKindToResource`).
-fn custom(name: &str, group: &str) -> Option<Resource> {
+/// Leaves out the version, on which messages and keys are not matched.
+fn resource_of(kind: &Kind) -> Resource {
+    let gvk = GroupVersionKind { group: kind.group.clone(), version: String::new(), kind: kind.name.clone() };
+    let scope = if kind.is_namespaced { Scope::Namespaced } else { Scope::Cluster };
+    Resource { gvk, plural: kind.plural.clone(), scope }
+}
+
+/// The resource for `gadget.example.com` if its definition is gone. The plural is guessed as upstream does
+/// (`meta.UnsafeGuessKindToResource`).
+fn guess_custom(kind: &str) -> Option<Resource> {
+    let (name, group) = kind.split_once('.')?;
     let plural = match name.strip_suffix('y') {
         _ if name.ends_with('s') => name.to_owned(),
         Some(stem) => format!("{stem}ies"),
@@ -252,7 +252,7 @@ mod tests {
     }
 
     fn object(text: &str) -> Query {
-        Query { object: Some(ObjectOrKey::parse(text).unwrap()), component: None }
+        Query { object: Some(ObjectOrKey::parse(text, &[]).unwrap()), component: None }
     }
 
     #[test]
@@ -271,7 +271,7 @@ mod tests {
 
     #[test]
     fn invalid_object_names_are_refused_with_a_suggestion() {
-        let refusal = |text: &str| ObjectOrKey::parse(text).unwrap_err().en;
+        let refusal = |text: &str| ObjectOrKey::parse(text, &[]).unwrap_err().en;
         assert!(refusal("web").contains("KIND/NAME"));
         assert!(refusal("pod/").contains("KIND/NAME"));
         assert!(refusal("pdo/web").contains("did you mean `pod"));

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_cluster::etcd::{Client, EtcdError, EventKind, KeyValue, RangeRequest, WatchRequest};
+use labkit_why::Kind;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -253,6 +254,13 @@ impl StoreHistory {
         let key = wanted.and_then(|wanted| keys.first().map(|key| key.key.clone()).or(default_key(wanted)));
         let written_at = key.map(|key| self.written_at(&key)).unwrap_or_default();
         Ok(StoreAtRevision { revision: at, present: self.present, keys, count, written_at })
+    }
+
+    /// Returns the custom kinds that were ever defined, the latest first.
+    pub fn custom_kinds(&self) -> Vec<Kind> {
+        let folder = Kind::definitions_folder();
+        let definitions = self.writes.iter().rev().filter(|write| write.key.starts_with(folder));
+        definitions.filter_map(|write| Kind::of_definition(write.value.as_bytes())).collect()
     }
 
     /// Revisions at which a key was written since it was last created.

@@ -32,7 +32,7 @@ pub fn print_rules(screen: &Screen, exam: &ExamView) {
         return screen.print_lines(time_is_up(screen, exam));
     }
     if exam.is_practice {
-        return screen.print_prose(text!("There are no checks or hints, and the time keeps running if you stop the lab. When you have repaired this drill, or to skip it, run `labkit next`. You cannot return to it. After an interruption, continue with `labkit drill --exam`."));
+        return screen.print_prose(text!("There are no checks or hints, and the time keeps running if you stop the lab. When you have repaired this drill, or to skip it, run `labkit next`. To return to a drill, run `labkit goto NUMBER`. After an interruption, continue with `labkit drill --exam`."));
     }
     if exam.attempt > 1 {
         screen.print_prose(text!("The time of your previous attempt is up, and your instructor will see that this is a new one. To submit the previous attempt instead, run labkit restore previous, and then labkit submit."));
@@ -72,9 +72,11 @@ pub(super) fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
     if let Some(exam) = checked.exam.filter(|exam| exam.seconds_left == 0) {
         return time_is_up(screen, &exam);
     }
-    let next = if checked.exam.is_some_and(|exam| exam.is_practice) {
-        text!("When you have repaired this drill, or to skip it, run labkit next. You cannot return to it.")
-    } else if checked.exam.is_some_and(|exam| exam.any_order) {
+    // The text of a drill is so long that it would push the time out of view.
+    if checked.exam.is_some_and(|exam| exam.is_practice) {
+        return screen.wrap("", text!("To read the ticket again, run labkit task. To go on, run labkit next. To return to a drill, run labkit goto NUMBER."));
+    }
+    let next = if checked.exam.is_some_and(|exam| exam.any_order) {
         text!(
             "To open another task, run labkit goto NUMBER. When you have finished all of them, run labkit submit."
         )

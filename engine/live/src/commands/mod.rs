@@ -68,7 +68,8 @@ pub enum LabCommand {
     /// Open another task of an exam.
     ///
     /// Works in an exam whose tasks can be done in any order. Each task continues as you have left it, and your work in
-    /// all tasks counts. Going back restarts the cluster, which takes a few seconds.
+    /// all tasks counts. Going back restarts the cluster, which takes a few seconds. In a practice exam, it opens
+    /// another drill.
     #[command(after_help = examples(&["labkit goto 4"]))]
     Goto(goto::GotoArguments),
     /// Get the next hint for the checks that still fail.
@@ -157,7 +158,9 @@ pub enum LabCommand {
     ]))]
     Step(clock::StepArguments),
     /// Resume the lab's clock.
-    #[command(after_help = examples(&["labkit resume"]))]
+    ///
+    /// In a terminal, this command also continues a lab that was stopped, as `labkit shell LAB` does.
+    #[command(after_help = examples(&["labkit resume", "labkit resume 2.4"]))]
     Resume(LabSelector),
     /// Step through Raft, one message at a time.
     ///
@@ -266,7 +269,7 @@ pub enum HostCommand {
     /// until it is compacted.
     #[command(after_help = examples(&[
         "labkit timeline",
-        "labkit timeline --object pod/web",
+        "labkit timeline deploy/web",
         "labkit timeline --component scheduler --limit 20",
         "labkit timeline --object pod/web --at 42",
         "labkit timeline --format html > timeline.html",
@@ -363,7 +366,7 @@ pub async fn run(screen: &Screen, command: LabCommand, host: &dyn CommandHost) -
             restore::list(screen, &*host.lab(&selector), &*host.store(&selector)?).await
         }
         LabCommand::Restore(RestoreArguments { snapshot, selector, .. }) => {
-            restore::run(screen, &*host.lab(&selector), &*host.store(&selector)?, &snapshot).await
+            restore::run(screen, host, &selector, &snapshot).await
         }
         LabCommand::Student(arguments) => {
             student::run(screen, &*host.lab(&arguments.selector), arguments.id).await

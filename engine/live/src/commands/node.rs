@@ -4,11 +4,12 @@
 use std::sync::Arc;
 
 use clap::Args;
+use clap::builder::{StringValueParser, TypedValueParser};
 use labkit_cluster::client::Session;
 use labkit_cluster::shell::Editor;
 use labkit_lab::{Text, text};
 
-use crate::arguments::LabSelector;
+use crate::arguments::{LabSelector, without_kind};
 use crate::failure::Failure;
 use crate::protocol::requests;
 
@@ -18,7 +19,7 @@ const VERSION_2: [&str; 5] = ["backup", "cluster-health", "mk", "mkdir", "set"];
 #[derive(Debug, Args)]
 pub struct NodeArguments {
     /// Name of the node, as shown by `kubectl get nodes`, or `workstation` for a simulated computer with kubectl.
-    #[arg(value_name = "NODE")]
+    #[arg(value_name = "NODE", value_parser = StringValueParser::new().map(|node| without_kind(&node, &["Node"]).to_owned()))]
     pub node: String,
     /// The command to run. A single argument is passed to the node's shell [default: an interactive shell].
     #[arg(value_name = "COMMAND", last = true)]

@@ -4,11 +4,13 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use labkit_lab::{Snapshot, Text, text};
+use labkit_work::{FILE_BYTES_MAX, Work};
 use serde_json::json;
 
-use super::{Store, snapshot};
+use super::student::is_same_id;
+use super::{CommandHost, Store, snapshot};
 use crate::arguments::LabSelector;
-use crate::failure::{Exit, Outcome};
+use crate::failure::{Exit, Failure, Outcome};
 use crate::lab::LiveLab;
 use crate::layout::format_duration;
 use crate::protocol::replies::{HistoryView, NamedState, Ready};
@@ -27,7 +29,9 @@ pub struct RestoreArguments {
     pub selector: LabSelector,
 }
 
-pub async fn run(screen: &Screen, lab: &dyn Client, store: &dyn Store, name: &str) -> Outcome {
+pub async fn run(screen: &Screen, host: &dyn CommandHost, selector: &LabSelector, name: &str) -> Outcome {
+    let lab = host.lab(selector);
+    let store = &*host.store(selector)?;
     let mut file = find(store, name);
     if file.is_some() && is_replaced(screen, store, name, &lab.ask(requests::History {}).await?) {
         file = None;
@@ -37,8 +41,42 @@ pub async fn run(screen: &Screen, lab: &dyn Client, store: &dyn Store, name: &st
         snapshot::file(store, name)?;
         return Ok(print_move(screen, lab.ask(requests::Return { to: name.to_owned() }).await?, None));
     };
+    let student = lab.ask(requests::Student { id: None }).await?.id;
+    confirm_author(screen, host, store, name, student.as_deref()).await?;
     let ready = lab.ask(requests::Restore { file: file.display().to_string() }).await?;
     Ok(print_move(screen, ready, Some(text!("Restored the snapshot {name}. Your terminals keep working."))))
+}
+
+/// Warns if `name` is an export of another student, and fails unless the user confirms it. A script is not asked.
+pub async fn confirm_author(
+    screen: &Screen,
+    host: &dyn CommandHost,
+    store: &dyn Store,
+    name: &str,
+    student: Option<&str>,
+) -> Result<(), Failure> {
+    let Some(student) = student else { return Ok(()) };
+    let Some(author) = author_of_export(host, store, name) else { return Ok(()) };
+    if is_same_id(&author, student) {
+        return Ok(());
+    }
+    let author = author.escape_debug().to_string();
+    screen.warn(text!("{name} is the work of {author}, but your student ID is {student}"));
+    let consequence = text!(
+        "Restored work becomes a part of yours and can be submitted in your name. You cannot remove it again."
+    );
+    screen.print_error(screen.wrap("", consequence).join("\n"));
+    if host.confirm(&text!("Is this your work?")).await {
+        return Ok(());
+    }
+    Err(Failure::failed(text!("nothing was restored")))
+}
+
+/// Returns `None` for a snapshot, and for a file that cannot be read, which the lab reports when it restores it.
+fn author_of_export(host: &dyn CommandHost, store: &dyn Store, name: &str) -> Option<String> {
+    let bytes = host.read_file(&find(store, name)?, FILE_BYTES_MAX).ok()??;
+    let parsed = Work::parse(&bytes).ok()?;
+    parsed.work.journal::<Snapshot>(parsed.version).ok()?.header.student
 }
 
 /// Whether the history has another state under the name of a snapshot's file. It can be from another computer.

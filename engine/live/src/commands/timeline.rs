@@ -19,6 +19,9 @@ const WIDE_MIN: usize = 70;
 
 #[derive(Debug, Args)]
 pub struct TimelineArguments {
+    /// Same as --object.
+    #[arg(value_name = "KIND/NAME", conflicts_with = "object")]
+    pub operand: Option<String>,
     /// Show only messages about this object, such as pod/web. Use key/NAME for an etcd key.
     #[arg(long, value_name = "KIND/NAME")]
     pub object: Option<String>,
@@ -51,7 +54,7 @@ pub enum TimelineFormat {
 
 pub async fn run(screen: &Screen, lab: &dyn Client, filter: &TimelineArguments) -> Outcome {
     if let Some(revision) = filter.at {
-        return at(screen, lab, revision, filter.object.as_deref()).await;
+        return at(screen, lab, revision, filter.object()).await;
     }
     let json = match filter.format {
         None => screen.json,
@@ -69,7 +72,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, filter: &TimelineArguments) 
             "timeline": report.timeline, "leftOut": report.left_out, "warnings": report.warnings,
         }));
     } else {
-        print_text(screen, &report, &filter.messages(screen)?, left_out);
+        print_text(screen, &report, &filter.messages(screen, lab).await?, left_out);
     }
     Ok(Exit::Passed)
 }
@@ -80,15 +83,19 @@ pub async fn report(
     lab: &dyn Client,
     filter: &TimelineArguments,
 ) -> Result<(Report, usize), Failure> {
-    let filter = filter.messages(screen)?;
+    let filter = filter.messages(screen, lab).await?;
     let mut report = lab.ask(requests::Timeline { query: filter.query.clone() }).await?;
     let left_out = filter.cut(&mut report.timeline);
     Ok((report, left_out))
 }
 
 impl TimelineArguments {
-    fn messages(&self, screen: &Screen) -> Result<MessageFilter, Failure> {
-        MessageFilter::parse(screen, self.object.as_deref(), self.component.as_deref(), self.limit)
+    fn object(&self) -> Option<&str> {
+        self.object.as_deref().or(self.operand.as_deref())
+    }
+
+    async fn messages(&self, screen: &Screen, lab: &dyn Client) -> Result<MessageFilter, Failure> {
+        MessageFilter::parse(screen, lab, self.object(), self.component.as_deref(), self.limit).await
     }
 }
 
@@ -99,14 +106,15 @@ pub(super) struct MessageFilter {
 }
 
 impl MessageFilter {
-    pub fn parse(
+    pub async fn parse(
         screen: &Screen,
+        lab: &dyn Client,
         object: Option<&str>,
         component: Option<&str>,
         limit: Option<usize>,
     ) -> Result<MessageFilter, Failure> {
         let query =
-            Query { object: object.map(parse_object).transpose()?, component: component.map(str::to_owned) };
+            Query { object: parse_object(lab, object).await?, component: component.map(str::to_owned) };
         let limit = limit.unwrap_or(if screen.is_terminal { MESSAGES_ON_TERMINAL } else { usize::MAX });
         Ok(MessageFilter { query, limit })
     }
@@ -119,8 +127,11 @@ impl MessageFilter {
     }
 }
 
-fn parse_object(text: &str) -> Result<ObjectOrKey, Failure> {
-    ObjectOrKey::parse(text).map_err(|message| {
+async fn parse_object(lab: &dyn Client, text: Option<&str>) -> Result<Option<ObjectOrKey>, Failure> {
+    let Some(text) = text else { return Ok(None) };
+    // A lab of an earlier release has no such request. The next request reports any other failure.
+    let custom_kinds = lab.ask(requests::CustomKinds {}).await.unwrap_or_default();
+    ObjectOrKey::parse(text, &custom_kinds).map(Some).map_err(|message| {
         let next = text!("specify an object as in --object pod/web, or an etcd key as in --object key/NAME");
         Failure::usage(message).next(next)
     })
@@ -262,7 +273,7 @@ fn clock(at_ms: u64) -> String {
 
 /// Shows the store, or one object, at a revision.
 pub async fn at(screen: &Screen, lab: &dyn Client, revision: i64, name: Option<&str>) -> Outcome {
-    let object = name.map(parse_object).transpose()?;
+    let object = parse_object(lab, name).await?;
     if revision < 0 {
         let message = text!("a revision cannot be negative");
         let next =

@@ -37,7 +37,7 @@ pub struct TrialArguments {
 
 pub async fn run(screen: &Screen, lab: &dyn Client, arguments: &TrialArguments) -> Outcome {
     let TrialArguments { object, component, limit, .. } = arguments;
-    let filter = MessageFilter::parse(screen, object.as_deref(), component.as_deref(), *limit)?;
+    let filter = MessageFilter::parse(screen, lab, object.as_deref(), component.as_deref(), *limit).await?;
     let is_summary = !screen.json && limit.is_none() && filter.query == Query::default();
     let query = (!is_summary).then(|| filter.query.clone());
     let request = requests::Trial {

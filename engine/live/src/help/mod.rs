@@ -2,82 +2,26 @@
 //! translations.
 
 mod errors;
+mod guesses;
+mod overview;
 mod translation;
 
 use std::ffi::OsString;
+use std::path::PathBuf;
 
 use clap::{Arg, ArgAction, ColorChoice, Command, FromArgMatches};
 use labkit_lab::{Language, Text, text};
 
+use crate::arguments::LabSelector;
 use crate::failure::Exit;
-use crate::layout::{NO_BREAK, pad, protect_commands, wrap};
+use crate::layout::{NO_BREAK, protect_commands};
 use crate::screen::Screen;
 
-type Heading = fn() -> Text;
-
-/// The commands by audience, in the order in which people use them.
-const GROUPS: &[(Heading, &[&str])] = &[
-    (
-        || text!("Students"),
-        &[
-            "tour",
-            "join",
-            "shell",
-            "drill",
-            "start",
-            "task",
-            "check",
-            "watch",
-            "next",
-            "goto",
-            "hint",
-            "give-up",
-            "answer",
-            "quiz",
-            "lesson",
-            "skeleton",
-            "load",
-            "logs",
-            "fault",
-            "clock",
-            "pause",
-            "step",
-            "resume",
-            "raft",
-            "why",
-            "timeline",
-            "trial",
-            "explain",
-            "node",
-            "kubectl",
-            "etcdctl",
-            "certs",
-            "status",
-            "undo",
-            "redo",
-            "history",
-            "snapshot",
-            "restore",
-            "reset",
-            "student",
-            "submit",
-            "stop",
-            "completion",
-        ],
-    ),
-    (|| text!("Instructors"), &["run", "grade", "class", "lint", "record", "new", "pack", "schema"]),
-    (|| text!("Publishers"), &["book"]),
-    (|| text!("Experiments"), &["up", "etcd"]),
-];
+pub(crate) use overview::is_command;
 
 /// Formats the examples of a command, for clap's `after_help`.
 pub fn examples(lines: &[&str]) -> String {
     format!("Examples:\n  {}", lines.join("\n  "))
-}
-
-/// Whether labkit has this command on the student's computer.
-pub(crate) fn is_command(name: &str) -> bool {
-    GROUPS.iter().any(|(_, names)| names.contains(&name))
 }
 
 /// Parses a command line. Returns `Err` if help was printed or the command line is wrong.
@@ -89,7 +33,13 @@ pub fn parse<T: FromArgMatches>(
     let parse = |command: Command| T::from_arg_matches(&command.try_get_matches_from(arguments)?);
     // Only help and errors are wrapped, so a valid command line does not wait for that preparation.
     let parsed = parse(command(screen)).or_else(|_| parse(with_protected_commands(command(screen))));
-    parsed.map_err(|error| print_help_or_error(screen, &error))
+    parsed.map_err(|error| match guesses::explain(screen, arguments, &error) {
+        Some(failure) => {
+            failure.report(screen);
+            failure.exit
+        }
+        None => print_help_or_error(screen, &error),
+    })
 }
 
 /// Keeps clap from wrapping the examples, and the commands in the descriptions.
@@ -121,10 +71,11 @@ fn print_help_or_error(screen: &Screen, error: &clap::Error) -> Exit {
     Exit::Passed
 }
 
-/// Global options, read before clap parses the command line, because they affect how its errors are printed.
+/// Global options, read before clap parses the command line, because its values and errors depend on them.
 #[derive(Debug, Default)]
 pub struct EarlyOptions {
     pub language: Option<String>,
+    pub course: Option<PathBuf>,
     pub json: bool,
     pub no_color: bool,
 }
@@ -139,9 +90,12 @@ impl EarlyOptions {
                 "--json" => early.json = true,
                 "--no-color" => early.no_color = true,
                 "--lang" => early.language = words.next().map(|language| language.into_owned()),
+                "--course" => early.course = words.next().map(|folder| folder.into_owned().into()),
                 word => {
                     if let Some(language) = word.strip_prefix("--lang=") {
                         early.language = Some(language.to_owned());
+                    } else if let Some(folder) = word.strip_prefix("--course=") {
+                        early.course = Some(folder.into());
                     }
                 }
             }
@@ -155,6 +109,7 @@ pub fn command(screen: &Screen, mut command: Command, footer: &Text) -> Command 
     if screen.language != Language::En {
         command = translation::of_descriptions(command, screen.language);
     }
+    command = command.mut_subcommands(|command| LabSelector::add_operand(command, screen.language));
     let help = screen.localize(text!("Print help (use --help for more detail than -h)"));
     let help = Arg::new("help").short('h').long("help").action(ArgAction::Help).global(true).help(help);
     let version = screen.localize(text!("Print version"));
@@ -162,27 +117,6 @@ pub fn command(screen: &Screen, mut command: Command, footer: &Text) -> Command 
     let mut command = command.disable_help_flag(true).disable_version_flag(true).arg(help).arg(version);
     let color = if screen.color || screen.color_errors { ColorChoice::Auto } else { ColorChoice::Never };
     command = command.color(color).max_term_width(100);
-    let template = root_template(screen, &command, footer);
+    let template = overview::template(screen, &command, footer);
     command.help_template(template)
-}
-
-fn root_template(screen: &Screen, command: &Command, footer: &Text) -> String {
-    let mut groups = String::new();
-    for (heading, names) in GROUPS {
-        for (place, command) in names.iter().filter_map(|name| command.find_subcommand(name)).enumerate() {
-            if place == 0 {
-                groups.push_str(&format!("\n{}:\n", screen.localize(heading())));
-            }
-            let about = command.get_about().map(ToString::to_string).unwrap_or_default();
-            let about = wrap(&about, screen.prose_width().saturating_sub(14), "");
-            for (index, line) in about.iter().enumerate() {
-                let name = if index == 0 { command.get_name() } else { "" };
-                groups.push_str(&format!("  {}{line}\n", pad(name, 12)));
-            }
-        }
-    }
-    let usage = screen.localize(text!("Usage:"));
-    let options = screen.localize(text!("Options:"));
-    let more = screen.wrap("", footer).join("\n");
-    format!("{{about-with-newline}}\n{usage} {{usage}}\n{groups}\n{options}\n{{options}}\n\n{more}\n")
 }

@@ -65,6 +65,10 @@ pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResult
 }
 
 pub(super) fn record_score(live: &LiveLab, points: u32) {
+    // With a score, a drill that was only opened would count as failed.
+    if labkit_lab::drills::number_of(live.options.lab.name()).is_some() && !live.session.was_attempted() {
+        return;
+    }
     if live.session.mode().shows_results() && live.state().recorded_points != Some(points) {
         match live.host.record_score(BestScore::new(points, live.session.lab().points_max())) {
             Ok(()) => live.state().recorded_points = Some(points),

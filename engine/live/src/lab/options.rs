@@ -69,7 +69,7 @@ impl LiveOptions {
                 "An exam is graded with the values of your own ID, but this work was not started as {id} and has other values. If {id} is your ID, run `labkit reset` and redo the tasks."
             )),
             Some(id) => Some(text!(
-                "This work was not started as {id}, and keeps its values. They count in grading, unless they are a classmate's or your instructor requires your own. To start over with your own, run `labkit reset`."
+                "Some names and numbers in this lab depend on the student ID. You began before you entered {id}, so you have another version of the lab. It counts in grading, unless it is a classmate's or your instructor requires your own. To start over with your own version, run `labkit reset`."
             )),
         }
     }

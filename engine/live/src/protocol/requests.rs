@@ -187,6 +187,8 @@ requests! {
     "recordedRequests": RecordedRequests {} -> Vec<RequestReport>;
     /// Returns the names of the control-plane nodes.
     "controlPlaneNodes": ControlPlaneNodes {} -> Vec<String>;
+    /// Returns the kinds that CustomResourceDefinitions define, with their names.
+    "customKinds": CustomKinds {} -> Vec<labkit_lab::why::Kind>;
     /// Returns the report so far, with the messages that match the query.
     "timeline": Timeline { #[cfg_attr(test, schemars(with = "Value"))] query: Query } -> Report;
     /// Returns the store, or one object, at a revision.

@@ -26,12 +26,12 @@ pub(super) struct Invocation<'a> {
 }
 
 impl Invocation<'_> {
-    /// Fails if `--lab` names another lab.
+    /// Fails if the command names another lab.
     pub fn select(&self, selector: &LabSelector) -> Result<Self, Failure> {
         let own = self.lab_name();
-        if selector.name.as_ref().is_some_and(|name| name != own) {
+        if selector.name.as_ref().is_some_and(|name| !self.program.is_own_lab(name)) {
             let message = text!("this workstation belongs to the lab {own}");
-            return Err(Failure::usage(message).next(text!("omit --lab")));
+            return Err(Failure::usage(message).next(text!("run the command without naming a lab")));
         }
         Ok(*self)
     }

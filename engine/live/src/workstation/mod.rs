@@ -170,7 +170,8 @@ impl Labkit {
         let name = call.arguments().first().map_or("", String::as_str);
         let outcome = match name {
             "kubectl" | "etcd" | "etcdctl" => return habits::run(call, &[], call.arguments()).await,
-            "shell" if self.is_own_lab(&call.arguments()[1..]) => {
+            // The labs' pages ask for this command in each terminal.
+            "shell" if call.arguments()[1..].iter().all(|word| self.is_own_lab(word)) => {
                 screen.print(text!("This terminal is already connected to the lab."));
                 Ok(Exit::Passed)
             }
@@ -204,9 +205,10 @@ impl Labkit {
         Ok(exit_code(&screen, outcome))
     }
 
-    /// Whether the arguments of `labkit shell`, which the labs' pages ask for in each terminal, select this lab.
-    fn is_own_lab(&self, arguments: &[String]) -> bool {
-        arguments.is_empty() || arguments == [self.lab.options().lab.name()]
+    /// Whether a word is the name or the number of this lab.
+    fn is_own_lab(&self, word: &str) -> bool {
+        let folder = &self.lab.options().lab;
+        word == folder.name() || folder.lab.metadata.number.as_deref() == Some(word)
     }
 }
 

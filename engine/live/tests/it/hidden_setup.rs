@@ -24,7 +24,7 @@ tasks:
 /// Returns whether any view shows each of the two puzzles, and whether the timeline says that it hides something.
 async fn shown(student: &Student) -> [bool; 3] {
     student.send(requests::Clock { forward_ms: 1_000 }).await;
-    let object = Some(ObjectOrKey::parse("deployment/second-puzzle").unwrap());
+    let object = Some(ObjectOrKey::parse("deployment/second-puzzle", &[]).unwrap());
     let frames = student.send(requests::Frames { since: None }).await;
     let frames = frames["frames"].as_array().unwrap();
     let labels: Vec<_> = frames.iter().map(|frame| frame["text"].clone()).collect();

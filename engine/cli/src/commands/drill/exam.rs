@@ -1,5 +1,6 @@
 //! `labkit drill --exam`: a set of drills with one time limit. Each drill runs as an exam handout, so it has no checks
-//! or hints, and its saved work is separate from practice. `labkit next` grades it with the original lab.
+//! or hints, and its saved work is separate from practice. Whenever the student leaves it, it is graded with the
+//! original lab.
 //!
 //! The exam is a file in the data folder, so any terminal can continue it. A user has one exam at a time.
 
@@ -12,19 +13,22 @@ use labkit_lab::{
     ExamAttempt, GradeOptions, LabFolder, MemoryFiles, Text, grade, load_lab, load_submission, text,
 };
 use labkit_live::arguments::LabSelector;
+use labkit_live::commands::CommandHost;
+use labkit_live::layout::{format_duration, millis};
 use labkit_live::protocol::requests;
-use labkit_live::{BestScore, Failure, Outcome, Screen};
+use labkit_live::{BestScore, Exit, Failure, Outcome, Screen};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::history::History;
 use super::{DrillArguments, report};
 use crate::arguments::Global;
+use crate::commands::host::ThisComputer;
 use crate::commands::pack::{self, Handout};
 use crate::commands::shell::{self, ShellArguments};
 use crate::commands::start::{self, StartArguments};
 use crate::commands::stop;
-use crate::control::{ask, select_lab};
+use crate::control::{ask, block_on, select_lab};
 use crate::course_key::CourseKey;
 use crate::files::{cannot_read, cannot_write, create_parent, write_atomically, write_file};
 use crate::progress_bar::Progress;
@@ -42,6 +46,8 @@ pub(super) struct Exam {
     /// The titles of the domains.
     pub domains: Vec<Text>,
     pub drills: Vec<ExamDrill>,
+    /// The index of the current drill. Without it, that is the first one that is not graded.
+    opened: Option<usize>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -84,11 +90,46 @@ pub(super) fn includes(lab: &str) -> bool {
     Exam::load().ok().flatten().is_some_and(|exam| exam.drills.iter().any(|drill| drill.lab == lab))
 }
 
-/// `labkit next`: grades the current drill, and starts the next one.
+/// `labkit next`: starts the next drill, or ends the exam if all have begun.
 pub fn next(screen: &Screen, global: &Global) -> Outcome {
-    let mut exam = Exam::load()?.ok_or_else(no_exam)?;
-    exam.grade_current(screen, global)?;
-    exam.proceed(screen, global)
+    let exam = Exam::load()?.ok_or_else(no_exam)?;
+    if let Some(index) = exam.following() {
+        return exam.open(screen, global, index);
+    }
+    let host = ThisComputer { screen, global };
+    let question = text!("You have opened every drill. End the exam and show your report?");
+    if exam.is_time_up() || block_on(async { Ok(host.confirm(&question).await) })? {
+        return exam.finish(screen, global);
+    }
+    screen.print_prose(text!("The exam continues. To return to a drill, run labkit goto NUMBER."));
+    Ok(Exit::Failed)
+}
+
+/// `labkit goto`: opens a drill as the student has left it. `number` counts from 1.
+pub fn goto(screen: &Screen, global: &Global, number: &str) -> Outcome {
+    let exam = Exam::load()?.ok_or_else(no_exam)?;
+    let max = exam.drills.len();
+    match number.parse::<usize>() {
+        Ok(number) if (1..=max).contains(&number) => exam.open(screen, global, number - 1),
+        _ => Err(Failure::usage(text!("this exam has no drill {number}"))
+            .next(text!("use a number from {min} to {max}", min = 1))),
+    }
+}
+
+/// Describes the exam that is in progress, if there is one.
+pub fn reminder() -> Option<Text> {
+    let exam = Exam::load().ok()??;
+    if exam.is_time_up() {
+        return Some(text!(
+            "The time of your practice exam is up. For your report, run labkit drill --exam."
+        ));
+    }
+    Some(text!(
+        "Your practice exam is at drill {number} of {total}, with {left} left.",
+        number = exam.current()? + 1,
+        total = exam.drills.len(),
+        left = format_duration(millis(exam.attempt.time_left(real_time::date())))
+    ))
 }
 
 fn no_exam() -> Failure {
@@ -146,7 +187,7 @@ impl Exam {
         drills.sort_by_key(|drill| random.hash_one(&drill.lab));
         let attempt = ExamAttempt::current(None, plan.minutes, real_time::date());
         let domains = plan.domains.iter().map(|domain| domain.title.clone()).collect();
-        Ok(Exam { course, attempt, pass_percent: plan.pass_percent, domains, drills })
+        Ok(Exam { course, attempt, pass_percent: plan.pass_percent, domains, drills, opened: None })
     }
 
     fn load() -> Result<Option<Exam>, Failure> {
@@ -167,7 +208,24 @@ impl Exam {
     }
 
     fn current(&self) -> Option<usize> {
-        self.drills.iter().position(|drill| drill.score.is_none())
+        let opened = self.opened.filter(|index| *index < self.drills.len());
+        opened.or_else(|| self.drills.iter().position(|drill| drill.score.is_none()))
+    }
+
+    /// Returns the next drill that has not begun. After the last drill, the search continues with the first.
+    fn following(&self) -> Option<usize> {
+        let current = self.current()?;
+        (current + 1..self.drills.len()).chain(0..current).find(|index| self.drills[*index].score.is_none())
+    }
+
+    /// Leaves the current drill, and opens a shell for another.
+    fn open(mut self, screen: &Screen, global: &Global, index: usize) -> Outcome {
+        if self.current() != Some(index) && !self.is_time_up() {
+            self.grade_current(screen, global)?;
+            self.opened = Some(index);
+            self.save()?;
+        }
+        self.proceed(screen, global)
     }
 
     /// Returns the current drill if it is running as a part of the exam.

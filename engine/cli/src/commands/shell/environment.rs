@@ -11,6 +11,7 @@ use labkit_live::{Failure, Screen};
 use labkit_sim::seed::fnv1a;
 
 use super::link::LINK_VARIABLE;
+use crate::arguments::Global;
 use crate::files::{cannot_create, executable};
 use crate::state::{LabState, State};
 use crate::terminal::{LAB_LANGUAGE_VARIABLE, language_of_system};
@@ -30,6 +31,7 @@ pub struct Environment {
 impl Environment {
     pub fn new(
         screen: &Screen,
+        global: &Global,
         place: &LabState,
         of_lab: &[(String, String)],
     ) -> Result<Environment, Failure> {
@@ -45,6 +47,9 @@ impl Environment {
             variables.push((LAB_LANGUAGE_VARIABLE.into(), screen.language.code().into()));
         }
         variables.extend(of_lab.iter().map(|(name, value)| (name.into(), value.into())));
+        if let Some(language) = global.output.lang {
+            variables.push((LAB_LANGUAGE_VARIABLE.into(), language.code().into()));
+        }
         Ok(Environment { programs, variables })
     }
 

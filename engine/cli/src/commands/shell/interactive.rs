@@ -63,7 +63,7 @@ impl UserShell {
             .tempdir();
         let folder = folder.map_err(|error| cannot_create(&std::env::temp_dir(), &error))?;
         let link = folder.path().join("lab");
-        link::point(&link, place)?;
+        link::point(&link, place, global.output.lang)?;
         let mut command = environment.command(&self.program);
         if let Some(kind) = self.kind {
             let values = [

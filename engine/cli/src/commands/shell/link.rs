@@ -5,6 +5,7 @@
 use std::path::Path;
 use std::{fs, io};
 
+use labkit_lab::Language;
 use labkit_live::Failure;
 
 use crate::files::cannot_create;
@@ -19,12 +20,16 @@ pub(super) fn is_in_shell() -> bool {
 }
 
 /// Connects the shell in which this command was typed to a lab. Returns `false` if there is no such shell.
-pub fn switch_to(place: &LabState) -> Result<bool, Failure> {
-    variable(LINK_VARIABLE).map_or(Ok(false), |link| point(Path::new(&link), place).map(|()| true))
+pub fn switch_to(place: &LabState, language: Option<Language>) -> Result<bool, Failure> {
+    variable(LINK_VARIABLE).map_or(Ok(false), |link| point(Path::new(&link), place, language).map(|()| true))
 }
 
-pub(super) fn point(link: &Path, place: &LabState) -> Result<(), Failure> {
+/// The `language` of `--lang` is stored beside the link. In this shell, it takes precedence over the language of any lab.
+pub(super) fn point(link: &Path, place: &LabState, language: Option<Language>) -> Result<(), Failure> {
     let replace = || -> io::Result<()> {
+        if let Some(language) = language {
+            fs::write(link.with_extension("lang"), format!("{}\n", language.code()))?;
+        }
         if link.is_symlink() {
             fs::remove_file(link)?;
         }

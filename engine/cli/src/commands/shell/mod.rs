@@ -59,12 +59,13 @@ impl ShellArguments {
 pub fn run(screen: &Screen, global: &Global, arguments: &ShellArguments) -> Outcome {
     let (place, started) = find_or_start(screen, global, arguments)?;
     let status = ask(screen, &place, requests::Status {})?;
-    let (environment, shell) = (Environment::new(screen, &place, &status.host.env)?, UserShell::find());
+    let environment = Environment::new(screen, global, &place, &status.host.env)?;
+    let shell = UserShell::find();
     if !arguments.is_interactive() {
         started.iter().for_each(|started| started.print_briefly(screen));
         return run_command(screen, arguments, &environment, &shell);
     }
-    let has_switched = link::switch_to(&place)?;
+    let has_switched = link::switch_to(&place, global.output.lang)?;
     match &started {
         Some(started) => started.print(screen),
         None if screen.json => screen.print_json(&status),

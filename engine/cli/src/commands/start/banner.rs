@@ -78,12 +78,19 @@ impl Started {
             screen.print("");
             screen.print_prose(screen.paint(Style::Yellow, advice));
         }
-        let (boot_ms, components) = (ready.boot_ms, ready.components.join(", "));
         screen.print("");
         if let Some(id) = &ready.student {
             screen.print_prose(text!("Student ID: {id}"));
         }
-        screen.print_prose(text!("Ready in {boot_ms} ms: {components}"));
+    }
+
+    /// Also names the components, for `labkit start`. A shell leaves the room to the task.
+    pub(super) fn print_with_components(&self, screen: &Screen) {
+        self.print(screen);
+        if !screen.json {
+            let components = self.ready.components.join(", ");
+            screen.print_prose(text!("Ready in {boot_ms} ms: {components}", boot_ms = self.ready.boot_ms));
+        }
     }
 
     /// Prints only on the error stream, because the output belongs to a command.
@@ -112,7 +119,7 @@ pub(super) fn print_how_to_connect(screen: &Screen, place: &LabState, exam: Opti
 /// Says that the shell belongs to the lab, and which other labs are running.
 pub fn print_connected(screen: &Screen, place: &LabState, exam: Option<&ExamView>) -> Result<(), Failure> {
     let name = &place.name;
-    screen.print_prose(text!("This shell is connected to {name}. To connect another terminal, run `labkit shell` there. To leave, run `exit`."));
+    screen.print_prose(text!("This shell is connected to {name}. To leave, run `exit`."));
     print_commands(screen, place, exam);
     for other in State::open()?.running().into_iter().map(|other| other.name).filter(|other| other != name) {
         let text = text!("{other} is also running. To stop it: labkit stop --lab {other}");
@@ -130,7 +137,7 @@ fn print_commands(screen: &Screen, place: &LabState, exam: Option<&ExamView>) {
         true if drills::number_of(&place.name).is_some() => {
             "labkit task, labkit check, labkit hint, labkit undo, labkit give-up, labkit stop"
         }
-        true => "labkit task, labkit check, labkit watch, labkit hint, labkit undo, labkit stop",
+        true => "labkit check, labkit hint, labkit undo, labkit next, labkit help",
     };
     screen.print_prose(text!("Commands: {commands}"));
 }

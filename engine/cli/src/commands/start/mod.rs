@@ -11,6 +11,7 @@ use std::process::{Command, Stdio};
 
 use clap::Args;
 use labkit_lab::{LabFolder, Mode, Text, text};
+use labkit_live::commands::student::is_same_id;
 use labkit_live::protocol::ErrorReply;
 use labkit_live::protocol::replies::Ready;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
@@ -23,7 +24,7 @@ use crate::files::{cannot_write, executable};
 use crate::joined::{self, Membership};
 use crate::progress_bar::Progress;
 use crate::saved::SavedWork;
-use crate::saved::student::{Continues, Student, is_same_id};
+use crate::saved::student::{Continues, Student};
 use crate::state::{LabState, RunLock, State};
 use plan::StartPlan;
 
@@ -73,6 +74,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outc
         return Err(running_already(&place));
     }
     let start = plan(screen, arguments, &found, arguments.continues())?;
+    start.confirm_author(screen, global, &found)?;
     if arguments.foreground {
         let course = found.owner().course;
         // An exam may have asked for the ID, which selects the saved work.
@@ -82,8 +84,8 @@ pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outc
         return outcome;
     }
     let ready = background(screen, global, arguments, &found.folder, &place, &start)?;
-    let (exam, has_switched) = (ready.exam, link::switch_to(&place)?);
-    Started::new(&found.folder, ready, start).print(screen);
+    let (exam, has_switched) = (ready.exam, link::switch_to(&place, global.output.lang)?);
+    Started::new(&found.folder, ready, start).print_with_components(screen);
     match (screen.json, has_switched) {
         (true, _) => {}
         (false, true) => print_connected(screen, &place, exam.as_ref())?,
@@ -190,7 +192,7 @@ fn foreground(screen: &Screen, arguments: &StartArguments, found: SelectedLab) -
     progress.set_message(booting(&lab, &start));
     daemon::run(options, running, |ready| {
         drop(progress);
-        Started::new(&lab, ready.clone(), start).print(screen);
+        Started::new(&lab, ready.clone(), start).print_with_components(screen);
         if !screen.json {
             banner::print_how_to_connect(screen, &place, ready.exam.as_ref());
             screen.print(screen.paint(Style::Dim, text!("Press Ctrl-C to stop the lab.")));

@@ -7,7 +7,9 @@ use labkit_live::protocol::replies::Resumed;
 use labkit_live::{Computer, Failure, LiveOptions, Screen, StartPoint};
 
 use super::{StartArguments, student};
-use crate::commands::host::Disk;
+use crate::arguments::Global;
+use crate::commands::host::{Disk, ThisComputer};
+use crate::control::block_on;
 use crate::course::SelectedLab;
 use crate::daemon::DaemonOptions;
 use crate::files::cannot_read;
@@ -72,6 +74,21 @@ impl StartPlan {
             }
         }
         Ok(StartPlan { student, from, continues, saved, loaded, messages })
+    }
+
+    /// Asks before the lab starts from an export of another student.
+    pub fn confirm_author(
+        &self,
+        screen: &Screen,
+        global: &Global,
+        found: &SelectedLab,
+    ) -> Result<(), Failure> {
+        let Origin::Snapshot(name) = &self.from else { return Ok(()) };
+        let remembered = progress::remembered_student(&found.owner().course);
+        let given = self.student.as_deref().filter(|id| !id.is_empty());
+        let student = given.or(self.loaded.work.student()).or(remembered.as_deref());
+        let host = ThisComputer { screen, global };
+        block_on(restore::confirm_author(screen, &host, &Disk(self.saved.clone()), name, student))
     }
 
     /// Flags that make `labkit daemon` choose the same starting point.

@@ -4,6 +4,7 @@
 use std::io::{IsTerminal, stdin};
 
 use labkit_lab::{LabFolder, Text, shell_quoted, text};
+use labkit_live::commands::student::is_same_id;
 use labkit_live::protocol::requests;
 use labkit_live::{Failure, LiveOptions, Screen};
 
@@ -11,7 +12,6 @@ use super::StartArguments;
 use crate::control::ask;
 use crate::course::SelectedLab;
 use crate::progress::remembered_student;
-use crate::saved::student::is_same_id;
 use crate::state::LabState;
 use crate::terminal::{print_raw, variable};
 

@@ -6,7 +6,7 @@ pub mod schedule;
 
 use clap::{Args, Subcommand, ValueEnum};
 
-use crate::arguments::LabSelector;
+use crate::arguments::{LabSelector, without_kind};
 use crate::failure::Outcome;
 use crate::help::examples;
 use crate::protocol::Client;
@@ -83,7 +83,8 @@ pub enum ExplainFormat {
 pub async fn run(screen: &Screen, cluster: &dyn Client, verb: ExplainVerb) -> Outcome {
     match verb {
         ExplainVerb::Schedule { pod, namespace, output } => {
-            schedule::run(&screen.with_json(screen.json || output.is_some()), cluster, &namespace, &pod).await
+            let pod = without_kind(&pod, &["Pod"]);
+            schedule::run(&screen.with_json(screen.json || output.is_some()), cluster, &namespace, pod).await
         }
         ExplainVerb::Packet { packet_from, packet_to, udp } => {
             packet::run(screen, cluster, &packet_from, &packet_to, udp).await

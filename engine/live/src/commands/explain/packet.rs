@@ -5,6 +5,7 @@ use labkit_cluster::network::{Packet, Protocol, RuleStep, ipvs, nftables};
 use labkit_cluster::{PacketOutcome, PacketReport};
 use labkit_lab::{Text, text};
 
+use crate::arguments::without_kind;
 use crate::failure::{Exit, Failure, Outcome};
 use crate::protocol::{Client, requests};
 use crate::screen::{Screen, Style};
@@ -17,8 +18,15 @@ pub async fn run(screen: &Screen, lab: &dyn Client, from: &str, to: &str, udp: b
         return Err(Failure::usage(message).next("labkit explain packet client web:80"));
     };
     let protocol = if udp { Protocol::Udp } else { Protocol::Tcp };
-    let request = requests::ExplainPacket { from: from.to_owned(), host: host.to_owned(), port, protocol };
-    let report = lab.ask(request).await?;
+    let host = without_kind(host, &["Service", "Node"]);
+    let request =
+        |from: &str| requests::ExplainPacket { from: from.to_owned(), host: host.to_owned(), port, protocol };
+    let pod = without_kind(from, &["Pod"]);
+    // In `pods/web`, the first part is the kind only if no such namespace has the pod.
+    let report = match lab.ask(request(from)).await {
+        Err(_) if pod != from => lab.ask(request(pod)).await?,
+        report => report?,
+    };
     if screen.json {
         screen.print_json(&report);
     } else {

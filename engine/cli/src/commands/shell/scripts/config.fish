@@ -10,6 +10,12 @@ function __labkit_connect
             set -eg $name
         end
         echo $__labkit_env | source
+        set -g __labkit_kubeconfig $KUBECONFIG
+    end
+    test -r $__labkit_link.lang; and read -gx LABKIT_LANG <$__labkit_link.lang
+    test "$PATH[1]" = $__labkit_programs; and set -e PATH[1]
+    if test -z "$__labkit_env" -a "$KUBECONFIG" = "$__labkit_kubeconfig"
+        set -gx PATH $__labkit_programs $PATH
     end
 end
 

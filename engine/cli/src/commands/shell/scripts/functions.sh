@@ -8,7 +8,12 @@ __labkit_connect() {
     __labkit_applied=$__labkit_env
     export KUBECONFIG="$__labkit_link/kubeconfig"
     eval "unset $__labkit_optional; $__labkit_env"
+    __labkit_kubeconfig=$KUBECONFIG
   fi
+  if [ -r "$__labkit_link.lang" ]; then read -r LABKIT_LANG <"$__labkit_link.lang" && export LABKIT_LANG; fi
+  # Without its kubeconfig, an installed kubectl would try localhost:8080. The built-in one says that the lab is stopped.
+  PATH=${PATH#"$__labkit_programs:"}
+  if [ -z "$__labkit_env" ] && [ "${KUBECONFIG-}" = "${__labkit_kubeconfig-}" ]; then PATH=$__labkit_programs:$PATH; fi
 }
 
 # Runs before each prompt, after the hooks of a theme that may have rebuilt it.
