@@ -94,3 +94,14 @@ pub fn language_of_system() -> Language {
 pub fn variable(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
 }
+
+/// Whether a person has typed this command. An interactive shell gives each command a process group of its own, whereas
+/// the commands of a script stay in that of the script, even in a terminal.
+pub fn is_typed(screen: &Screen) -> bool {
+    has_person(screen) && nix::unistd::getpgrp() == nix::unistd::getpid()
+}
+
+/// Whether somebody can read the output, and type an answer.
+pub fn has_person(screen: &Screen) -> bool {
+    screen.is_terminal && !screen.json && std::io::stdin().is_terminal()
+}

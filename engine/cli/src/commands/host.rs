@@ -56,6 +56,10 @@ impl CommandHost for ThisComputer<'_> {
         write(file, text, 0o666)
     }
 
+    fn is_typed(&self) -> bool {
+        crate::terminal::is_typed(self.screen)
+    }
+
     async fn confirm(&self, question: &Text) -> bool {
         if self.screen.json || !self.screen.is_terminal || !stdin().is_terminal() {
             return true;

@@ -18,6 +18,7 @@ mod join;
 pub mod kubectl;
 mod lint;
 mod new;
+mod next;
 mod node;
 mod pack;
 mod record;
@@ -285,6 +286,9 @@ pub enum Command {
     #[cfg(feature = "book")]
     #[command(subcommand)]
     Class(class::ClassCommand),
+    /// Say that a task is finished. A lab's shell runs this command before each prompt.
+    #[command(hide = true)]
+    Announce(LabSelector),
     /// Run a lab's control plane. `labkit start` runs this command.
     #[command(hide = true)]
     Daemon(start::StartArguments),
@@ -330,9 +334,11 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         Command::Class(command) => class::run(screen, global, command),
         Command::Daemon(arguments) => start::daemon(screen, global, &arguments),
         Command::GradeWorker(arguments) => grade::worker(screen, global, &arguments),
-        Command::Lab(LabCommand::Next(selector)) if drill::exam::is_current(&selector) => {
+        Command::Lab(LabCommand::Next(arguments)) if drill::exam::is_current(&arguments.selector) => {
             drill::exam::next(screen, global)
         }
+        Command::Lab(LabCommand::Next(arguments)) => next::run(screen, global, &arguments),
+        Command::Announce(selector) => next::announce(screen, &selector),
         Command::Lab(LabCommand::Submit(arguments)) => submit::run(screen, global, &arguments),
         Command::Lab(LabCommand::Goto(arguments)) if drill::exam::is_current(&arguments.selector) => {
             drill::exam::goto(screen, global, &arguments.task)

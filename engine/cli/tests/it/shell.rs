@@ -166,6 +166,13 @@ fn check_shell(name: &str, start_up_file: &str, start_up: &str) {
     let context = || std::fs::read_to_string(home.path().join("context")).unwrap_or_default();
     wait_for("kubectl uses the lab", || context().ends_with("one\n"));
 
+    // With JSON output, the command itself announces nothing.
+    terminal.type_in("labkit answer a 1 --json\r", "(one) own>");
+    wait_for("a prompt announces the end of the task", || {
+        terminal.type_in("\r", "(one) own>");
+        terminal.shown().contains("Task 1 of 2 is done")
+    });
+
     terminal.type_in("labkit shel\tkill-the-l\t", "(one) own> labkit shell kill-the-leader");
     terminal.type_in("\u{15}kubectl versi\t", "(one) own> kubectl version");
 
@@ -204,4 +211,30 @@ fn fish_follows_the_student_from_lab_to_lab() {
     let start_up = "function fish_prompt; echo 'own> '; end\nset -gx KUBECONFIG ~/another-cluster\n\
         set -g fish_autosuggestion_enabled 0\n";
     check_shell("fish", ".config/fish/config.fish", start_up);
+}
+
+#[test]
+fn next_leads_a_person_to_the_next_lab_and_asks_a_script_nothing() {
+    if !has("tmux") || !has("bash") {
+        return;
+    }
+    let home = home_with_labs();
+    let sessions = "[{id: a, title: A, labs: [two, one]}]";
+    home.write(
+        "course.yaml",
+        format!("{{apiVersion: labkit.dev/v1alpha1, kind: Course, title: Two, sessions: {sessions}}}"),
+    );
+    home.write(".bashrc", "PS1='own> '\n");
+    let shell = find_program("bash").unwrap().display().to_string();
+    let line = format!("cd; PATH=~/bin SHELL={shell} {} shell two", env!("CARGO_BIN_EXE_labkit"));
+    let terminal = Terminal(&home);
+    tmux(&home, &["new-session", "-d", "-x", "120", "-y", "100", &line]);
+    terminal.type_in("", "(two) own>");
+    terminal.type_in("labkit answer a 1; labkit next; labkit answer b 2; labkit next\r", "(one) own>");
+    assert!(terminal.shown().contains("Your work in two is saved: 2/2 points"));
+    terminal
+        .type_in("labkit next\r", "Task 1 is not finished, and has 0 of 1 points. Leave it anyway? [y/N]");
+    terminal.type_in("\r", "(one) own>");
+    terminal.type_in("sh -c 'labkit next; :'; PS1='end> '\r", "(one) end>");
+    assert!(terminal.shown().contains("Task 1 ended with 0 of 1 points"));
 }

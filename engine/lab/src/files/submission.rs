@@ -119,6 +119,11 @@ pub struct PlayedTask {
     #[serde(deserialize_with = "crate::syntax::duration::optional_recorded")]
     #[schemars(with = "Option<SkippedTime>")]
     pub pause: Option<LabDuration>,
+    /// Time from the start of the task at which only its questions were left. Later work also counts for the next task.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "crate::syntax::duration::optional_recorded")]
+    #[schemars(with = "Option<SkippedTime>")]
+    pub ahead: Option<LabDuration>,
     /// The answers of webhooks on the student's computer. The replay uses them instead of calling the webhooks.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = ANSWERS_MAX))]

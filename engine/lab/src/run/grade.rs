@@ -11,7 +11,6 @@ use labkit_sim::{Pace, Record, RecordId, Seed, World};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use tokio::time::Instant;
 
 use crate::files::lab::{Lab, Task, YOUR_TURN};
 use crate::files::load::LabFolder;
@@ -22,15 +21,14 @@ use crate::results::report::{CheckReport, ComponentRow, Report, Tables, TaskRepo
 use crate::results::store_history::{self, READ_TIMEOUT, StoreHistory};
 use crate::run::checks::Check;
 use crate::run::dates::{Dating, boot_at, other_datings, set_back_to};
-use crate::run::faults::schedule::schedule_faults;
 use crate::run::hidden_setup::{SetupFilter, SetupPolicy, hide_in_report};
-use crate::run::play::{await_deletion, begin_checks, run_setup, run_step, run_task_setup};
+use crate::run::play::{LiveEnd, TaskReplay, WorkAhead, play_task, run_setup, run_task_setup};
 use crate::run::sources::{has_drafts, need_only_sources, source_steps};
 use crate::run::state::Run;
 use crate::run::steps::Step;
-use crate::run::verdicts::{failed_check, judge_at_end, judge_now, verdicts};
+use crate::run::verdicts::failed_check;
 use crate::run::webhooks::SubmittedWebhooks;
-use crate::syntax::duration::{LabDuration, millis};
+use crate::syntax::duration::millis;
 use crate::text::{Text, text};
 
 /// The virtual time that the steps of a submission get in addition to its recorded run.
@@ -39,9 +37,6 @@ const STEPS_TIME: Duration = Duration::from_secs(8 * 3600);
 const CHECKS_TIME: Duration = Duration::from_secs(4 * 3600);
 /// The longest recorded run, so that a file with invented times cannot keep a replay busy for hours.
 const PLAYED_MAX: Duration = Duration::from_secs(30 * 24 * 3600);
-
-/// Extra time for a task that was completed live: background work takes slightly longer or shorter in each run.
-const REPLAY_GRACE: Duration = Duration::from_secs(5);
 
 /// Options for grading.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -380,6 +375,7 @@ async fn replay(run: &Arc<Run>, inputs: Replay<'_>, report: &mut Report) {
     if is_for_earlier_version(lab, submission) {
         steps.entry(0).or_default().splice(0..0, lab.submission.earlier.clone());
     }
+    let mut work_ahead = WorkAhead::default();
     for (index, task) in lab.tasks.iter().enumerate() {
         let own = steps.get(&index).map(Vec::as_slice).unwrap_or_default();
         let end = match &submission.played {
@@ -405,22 +401,27 @@ async fn replay(run: &Arc<Run>, inputs: Replay<'_>, report: &mut Report) {
         if !run.trusted && has_drafts(submission) && need_only_sources(&lab.tasks[index..]) {
             run.trials.stop_starting_programs();
         }
-        if !run.trials.starts_programs() {
-            let steps = source_steps(own);
-            report.tasks[index] =
-                play_task(run, task, &steps, &submission.answers, LiveEnd::Unknown, &mut advance).await;
-            run.note_verdicts(index, &task.id, &report.tasks[index].checks);
-            continue;
-        }
-        report.tasks[index] = play_task(run, task, own, &submission.answers, end, &mut advance).await;
+        let sources;
+        let (steps, ended, played) = if run.trials.starts_programs() {
+            (own, end, played_tasks.get(index))
+        } else {
+            sources = source_steps(own);
+            (sources.as_slice(), LiveEnd::Unknown, None)
+        };
+        let part = TaskReplay {
+            tasks: &lab.tasks[index..],
+            steps,
+            answers: &submission.answers,
+            ended,
+            ahead: played.and_then(|played| played.ahead),
+            pause: played.and_then(|played| played.pause),
+        };
+        report.tasks[index] = task_report(task, play_task(run, part, &mut work_ahead, &mut advance).await);
         run.note_verdicts(index, &task.id, &report.tasks[index].checks);
-        let Some(PlayedTask { lasted, pause, .. }) = played_tasks.get(index) else { continue };
-        let next_due = run.task_start().at + lasted.0 + pause.map_or(Duration::ZERO, |pause| pause.0);
-        if pause.is_some() {
-            sleep_until(run, next_due.min(run.until)).await;
-        }
-        if dating == Dating::SetBack {
-            set_back_to(run, next_due).await;
+        if let Some(PlayedTask { lasted, pause, .. }) = played
+            && dating == Dating::SetBack
+        {
+            set_back_to(run, run.task_start().at + lasted.0 + pause.unwrap_or_default().0).await;
         }
     }
 }
@@ -463,92 +464,6 @@ pub(crate) fn steps_by_task(lab: &Lab, steps: &[Step]) -> BTreeMap<usize, Vec<St
         by_task.entry(current).or_default().push(step.clone());
     }
     by_task
-}
-
-/// How a task ended in the live run, and when, measured from its start.
-#[derive(Debug, Clone, Copy)]
-enum LiveEnd {
-    /// There was no live run. The task ends when its steps are done and the time windows of its checks have elapsed.
-    Unknown,
-    /// All checks passed.
-    Done(LabDuration),
-    /// The student moved on to the next task. The checks get their full time windows.
-    Left(LabDuration),
-    /// The student submitted the lab. The checks count as they were at that moment.
-    HandedIn(LabDuration),
-}
-
-impl LiveEnd {
-    fn lasted(self) -> Option<LabDuration> {
-        match self {
-            LiveEnd::Unknown => None,
-            LiveEnd::Done(lasted) | LiveEnd::Left(lasted) | LiveEnd::HandedIn(lasted) => Some(lasted),
-        }
-    }
-}
-
-async fn play_task(
-    run: &Arc<Run>,
-    task: &Task,
-    steps: &[Step],
-    answers: &BTreeMap<String, Value>,
-    ended: LiveEnd,
-    advance: &mut dyn FnMut(),
-) -> TaskReport {
-    run.begin_task();
-    let began = run.now();
-    let watches = begin_checks(run, task, Duration::MAX);
-    let faults = schedule_faults(run, &task.faults);
-    let moment = |at: LabDuration| (began + at.0).min(run.until);
-    let end = ended.lasted().map(moment);
-    for (index, step) in steps.iter().enumerate() {
-        if let Some(at) = step.at {
-            sleep_until(run, moment(at)).await;
-            if let Some(previous) = steps[..index].last().filter(|previous| previous.at == step.at) {
-                await_deletion(run, previous, step).await;
-            }
-        }
-        // Do not wait for a request that was still unanswered when the next step ran live: it may be waiting for that
-        // step.
-        let next = steps.get(index + 1).map_or(end, |next| next.at.map(moment));
-        let timeout = next.filter(|_| step.at.is_some()).map(|next| next.saturating_sub(run.now()));
-        // A failed step is not an error of the grader. The report lists it, and the checks show its effect.
-        let _ = run_step(run, step, run.trusted, timeout).await;
-        advance();
-    }
-    if let Some(end) = end {
-        sleep_until(run, end).await;
-    }
-    for fault in faults {
-        // This always ends, because every trigger has a time limit.
-        let _ = fault.await;
-    }
-    if let Some(lasts) = task.lasts {
-        sleep_until(run, began + lasts.0).await;
-    }
-    // Answers are given last, because they are about the run.
-    for check in task.checks.iter().filter_map(|check| check.answer.as_ref()) {
-        if let Some(answer) = answers.get(&check.id).filter(|_| run.answered(&check.id).is_none()) {
-            let _ = run_step(run, &Step::answer(&check.id, answer.clone()), run.trusted, None).await;
-        }
-    }
-    let mut judged = match ended {
-        LiveEnd::HandedIn(_) => judge_now(run, task, &watches).await,
-        _ => judge_at_end(run, task, &watches).await,
-    };
-    if let LiveEnd::Done(_) = ended {
-        let deadline = Instant::now() + REPLAY_GRACE;
-        while judged.iter().any(|judged| !judged.passed) && Instant::now() < deadline {
-            run.wait_for_change_until(run.change_count(), deadline, true).await;
-            judged = judge_at_end(run, task, &watches).await;
-        }
-    }
-    advance();
-    task_report(task, verdicts(task, judged))
-}
-
-async fn sleep_until(run: &Run, at: Duration) {
-    tokio::time::sleep(at.saturating_sub(run.now())).await;
 }
 
 /// Adds the messages around the steps, faults and checks of a completed report. This reads the whole trace.

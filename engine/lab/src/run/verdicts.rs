@@ -64,6 +64,8 @@ pub(crate) async fn judge_at_end(
 ) -> Vec<Judgement> {
     let has_window = |check: &&Check| {
         matches!(check.timing(), Timing::Eventually(_) | Timing::Always(_) | Timing::Never(_))
+            // Only work that was done ahead gives such a check a watch.
+            && !watches.contains_key(&check.id)
     };
     let timed =
         task.checks.iter().filter(has_window).map(async |check| (check.id.clone(), judge(run, check).await));

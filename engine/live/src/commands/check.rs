@@ -74,6 +74,7 @@ pub(super) fn page(
         }
         page.push(String::new());
     }
+    page.extend(setback(screen, checked.setback.as_ref()));
     page.extend(closing);
     page.extend(match unread {
         Some(index) => new_task(screen, checked, index),
@@ -302,12 +303,27 @@ pub fn questions(screen: &Screen, questions: &[Question]) -> Vec<String> {
     lines
 }
 
+/// Returns a mistake of the student with the way back, and an empty line.
+pub fn setback(screen: &Screen, setback: Option<&Text>) -> Vec<String> {
+    let Some(setback) = setback else { return Vec::new() };
+    let text = text!(
+        "{setback} If that was a mistake, labkit undo takes back your last command, and labkit history lists the earlier ones."
+    );
+    let lines = screen.wrap("", text).into_iter().map(|line| screen.paint(Style::Yellow, line));
+    lines.chain([String::new()]).collect()
+}
+
+/// What to do when the lab waits after a task.
+pub(super) fn task_done() -> Text {
+    text!("This task is done. To open the next one, run labkit next.")
+}
+
 /// What to do when every task is complete.
 pub fn all_done(screen: &Screen) -> Text {
     if screen.is_workstation {
         return text!("All done. Next: labkit submit.");
     }
-    text!("All done. Next: labkit submit, labkit stop. To start your next lab: labkit shell.")
+    text!("All done. Next: labkit submit. To go on to the next lab, run labkit next.")
 }
 
 /// Whether a task has a failing check that is not a question without tries.
@@ -324,7 +340,9 @@ fn new_task(screen: &Screen, checked: &CheckResults, index: usize) -> Vec<String
         screen.wrap("", super::quiz::until_open_quiz(screen, task.text.for_language(screen.language), &[])),
     );
     lines.push(String::new());
-    if checked.is_attempted {
+    if checked.is_waiting {
+        lines.extend(screen.wrap("", task_done()));
+    } else if checked.is_attempted {
         lines.extend(task.checks.iter().flat_map(|check| check_lines(screen, check, true, false)));
     } else {
         lines.extend(screen.wrap("", text!("To see the checks of this task, run labkit check.")));
@@ -341,6 +359,7 @@ fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
     let is_stuck =
         !can_earn_more(checked, task) && task.checks.iter().any(|check| checked.is_out_of_tries(check));
     let text = match index + 1 == checked.tasks.len() {
+        false if checked.is_waiting => task_done(),
         true if is_stuck || checked.is_last_task_solved() => text!("Next: labkit submit"),
         false if is_stuck => text!("Next: labkit next"),
         true => text!(

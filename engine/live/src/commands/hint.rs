@@ -2,7 +2,7 @@
 
 use labkit_lab::text;
 
-use super::check::all_done;
+use super::check::{all_done, setback, task_done};
 use crate::failure::{Exit, Outcome};
 use crate::protocol::replies::Hints;
 use crate::protocol::{Client, requests};
@@ -20,7 +20,10 @@ pub async fn run(screen: &Screen, lab: &dyn Client) -> Outcome {
 
 /// Returns the newest hint, and how many are left.
 pub fn page(screen: &Screen, hints: &Hints) -> Vec<String> {
-    let mut page = Vec::new();
+    if hints.is_waiting {
+        return screen.wrap("", task_done());
+    }
+    let mut page = setback(screen, hints.setback.as_ref());
     if let Some(hint) = hints.given.last() {
         let (count, task) = (hints.given.len(), hint.task_number);
         let head = text!("Hint {count}, task {task}");

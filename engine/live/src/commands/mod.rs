@@ -1,6 +1,7 @@
 //! The commands for a running lab: their list, whose doc comments clap prints as help, and one file for each, with its
 //! arguments. They are the same on every [`CommandHost`]. With `--json` they print the lab's reply.
 
+pub mod announce;
 pub mod answer;
 pub mod check;
 pub mod clock;
@@ -59,12 +60,12 @@ pub enum LabCommand {
     /// look. It also lists the questions that are still open.
     #[command(after_help = examples(&["labkit check"]))]
     Check(LabSelector),
-    /// Finish the current task with its current score, and begin the next one.
+    /// Open the next task, or the next lab.
     ///
-    /// Your score for the task becomes final. When all checks of a task pass, the next task begins automatically and
-    /// this command is not needed.
-    #[command(after_help = examples(&["labkit next"]))]
-    Next(LabSelector),
+    /// If the current task is unfinished, its score becomes final, so labkit asks first. In a script, it does not ask,
+    /// and does not go on to the next lab.
+    #[command(after_help = examples(&["labkit next", "labkit next --skip"]))]
+    Next(next::NextArguments),
     /// Open another task of an exam.
     ///
     /// Works in an exam whose tasks can be done in any order. Each task continues as you have left it, and your work in
@@ -291,12 +292,26 @@ pub enum HostCommand {
 }
 
 pub async fn run(screen: &Screen, command: LabCommand, host: &dyn CommandHost) -> Outcome {
+    let may_end_task = match &command {
+        LabCommand::Clock(arguments) => Some(arguments.selector.clone()),
+        LabCommand::Fault(arguments) => Some(arguments.selector.clone()),
+        LabCommand::Answer(arguments) => Some(arguments.selector.clone()),
+        _ => None,
+    };
+    let exit = dispatch(screen, command, host).await?;
+    if let Some(selector) = may_end_task {
+        announce::run(screen, &*host.cluster(&selector)).await;
+    }
+    Ok(exit)
+}
+
+async fn dispatch(screen: &Screen, command: LabCommand, host: &dyn CommandHost) -> Outcome {
     match command {
         LabCommand::Task(arguments) => {
             task::run(screen, &*host.lab(&arguments.selector), arguments.task, arguments.commands).await
         }
         LabCommand::Check(selector) => check::run(screen, &*host.lab(&selector)).await,
-        LabCommand::Next(selector) => next::run(screen, &*host.lab(&selector)).await,
+        LabCommand::Next(arguments) => next::run(screen, host, &arguments).await,
         LabCommand::Goto(arguments) => {
             goto::run(screen, &*host.lab(&arguments.selector), arguments.task).await
         }

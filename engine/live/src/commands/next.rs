@@ -1,14 +1,76 @@
-//! `labkit next`: ends the current task and begins the next one.
+//! `labkit next`: opens the next task. It asks a person before it gives up points.
 
+use clap::Args;
 use labkit_lab::{Text, text};
 
-use super::check;
+use super::{CommandHost, check, task};
+use crate::arguments::LabSelector;
 use crate::failure::{Exit, Outcome};
 use crate::protocol::replies::CheckResults;
 use crate::protocol::{Client, requests};
 use crate::screen::{Screen, Style};
 
-pub async fn run(screen: &Screen, lab: &dyn Client) -> Outcome {
+#[derive(Debug, Args)]
+pub struct NextArguments {
+    /// Leave an unfinished task without asking.
+    #[arg(long)]
+    pub skip: bool,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
+
+pub async fn run(screen: &Screen, host: &dyn CommandHost, arguments: &NextArguments) -> Outcome {
+    let lab = &*host.lab(&arguments.selector);
+    if arguments.skip || !host.is_typed() {
+        return leave_task(screen, lab).await;
+    }
+    let checked = lab.ask(requests::CheckOnChange { after: None }).await?.checked;
+    if checked.is_last_task_solved() {
+        return check::run(screen, lab).await.map(|_| Exit::Passed);
+    }
+    let Some(index) = unfinished_task(&checked) else { return leave_task(screen, lab).await };
+    // The student means the task after the one that they have read, and it has begun already.
+    if checked.is_new_task && !checked.is_attempted {
+        return task::run(screen, lab, None, false).await;
+    }
+    if index + 1 < checked.tasks.len() && !confirm_skip(screen, host, &checked, index).await {
+        return Ok(Exit::Failed);
+    }
+    // Another terminal or the lab itself may have moved on during the question.
+    if lab.ask(requests::CheckOnChange { after: None }).await?.checked.current_task != Some(index) {
+        return task::run(screen, lab, None, false).await;
+    }
+    leave_task(screen, lab).await
+}
+
+/// Returns the index of the current task if the student can see that it is not finished.
+fn unfinished_task(checked: &CheckResults) -> Option<usize> {
+    if checked.is_waiting || !checked.mode().shows_results() {
+        return None;
+    }
+    checked.current_task
+}
+
+/// Shows what a task lacks, and asks whether to leave it anyway.
+pub async fn confirm_skip(
+    screen: &Screen,
+    host: &dyn CommandHost,
+    checked: &CheckResults,
+    index: usize,
+) -> bool {
+    screen.print_lines(check::tasks(screen, checked, check::Detail::Minimal));
+    let number = index + 1;
+    let (points, max) = checked.tasks[index].points();
+    let question = text!("Task {number} is not finished, and has {points} of {max} points. Leave it anyway?");
+    let is_confirmed = host.confirm(&question).await;
+    if !is_confirmed {
+        screen.print_prose(text!("You are working on task {current}.", current = number));
+    }
+    is_confirmed
+}
+
+/// Begins the next task, whether or not the current one is finished.
+pub async fn leave_task(screen: &Screen, lab: &dyn Client) -> Outcome {
     let checked = lab.ask(requests::Next {}).await?;
     if screen.json {
         screen.print_json(&checked)

@@ -33,7 +33,15 @@ pub async fn run(screen: &Screen, lab: &dyn Client, wanted: Option<String>, comm
     let is_whole = commands || task.number != task.current;
     let text = if is_whole { text.to_owned() } else { until_open_quiz(screen, text, &task.answered_quizzes) };
     lines.extend(page(screen, (task.number, task.count), &task.title, text));
-    if task.number != task.current {
+    if task.is_waiting {
+        let note = text!(
+            "Task {number} of {count} is done. To open the next one, run labkit next.",
+            number = task.current,
+            count = task.count
+        );
+        lines.push(String::new());
+        lines.extend(screen.wrap("", screen.paint(Style::Green, note)));
+    } else if task.number != task.current {
         let current = task.current;
         let note = text!("You are working on task {current}.");
         lines.extend([String::new(), screen.paint(Style::Yellow, note)]);

@@ -40,6 +40,9 @@ pub(super) async fn answer(live: &LiveLab, id: &str, value: Value) -> Result<Opt
         // The answer is recorded, although the time is paused or its task is over.
         _ if live.session.has_answer(id, &value) => Ok(None),
         Err(timeout) => Err(timeout),
+        Ok(Err(error)) if live.session.is_waiting() => {
+            Err(Failure::usage(error).next(text!("run labkit next to open the next task")))
+        }
         Ok(Err(error)) if is_of_a_later_task(live, id) => Err(Failure::usage(error).next(text!(
             "run labkit check to see what is missing from the current task, or labkit next to skip the task"
         ))),

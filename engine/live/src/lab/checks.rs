@@ -5,6 +5,7 @@ use std::time::Duration;
 use labkit_lab::checks::Check;
 use labkit_lab::{CheckReport, Task, Text, Verdict, drills, text};
 
+use super::announcements::Position;
 use super::{LiveLab, answers, exam, tasks};
 use crate::failure::Failure;
 use crate::host::BestScore;
@@ -28,13 +29,14 @@ pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResult
     // Wrong answers may have cost points, although all checks pass.
     let passes = report.bugs.is_empty() && report.checks().all(|(_, check)| check.verdict.is_good());
     let complete = passes && lab.mode().shows_results();
-    let current = lab.tasks.iter().position(|task| task.id == live.session.task().id).unwrap_or(0);
+    let current = live.session.task_index();
     let is_new_task = {
         let mut state = live.state();
         state.points = Some(report.points);
         let is_new = state.shown_task != current;
         if marks_task_shown {
             state.shown_task = current;
+            state.announced = Position::of(&live.session);
         }
         is_new
     };
@@ -46,7 +48,11 @@ pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResult
         .map(|(index, (task, report))| task_view(live, task, &report.checks, index <= current))
         .collect();
     let gave_up = live.session.has_given_up();
+    let instructions = |task: &Task| tasks::from_page(live, true, Part::Task(&task.id)).en;
+    let texts = || lab.tasks[..=current].iter().map(instructions).collect();
     CheckResults {
+        is_waiting: live.session.is_waiting(),
+        setback: live.session.setback(&report.tasks[current].checks, texts),
         questions: [answers::questions(live, current, &report), exam::questions(lab, current, &report)]
             .concat(),
         lab: report.lab,
@@ -114,6 +120,11 @@ pub(super) async fn check_on_change(live: &LiveLab, after: Option<u64>) -> Resul
 
 /// Checks the lab and records its points. If the check takes too long, returns the points of the last check.
 pub(super) async fn points(live: &LiveLab) -> Option<u32> {
+    check_briefly(live).await.map(|checked| checked.points).or_else(|| live.state().points)
+}
+
+/// Returns `None` if the check takes too long.
+async fn check_briefly(live: &LiveLab) -> Option<CheckResults> {
     let timeout = async {
         tokio::select! {
             biased;
@@ -123,8 +134,8 @@ pub(super) async fn points(live: &LiveLab) -> Option<u32> {
     };
     tokio::select! {
         biased;
-        checked = check(live, false) => Some(checked.points),
-        () = timeout => live.state().points,
+        checked = check(live, false) => Some(checked),
+        () = timeout => None,
     }
 }
 
@@ -207,6 +218,11 @@ pub(super) async fn next(live: &LiveLab) -> Result<CheckResults, Failure> {
     live.with_host_timeout(check(live, true)).await
 }
 
+pub(super) async fn open_next(live: &LiveLab) -> Result<CheckResults, Failure> {
+    live.with_host_timeout(live.session.open_next()).await?;
+    live.with_host_timeout(check(live, true)).await
+}
+
 /// Returns the explanation of a drill, and records that the student has given up.
 pub(super) async fn give_up(live: &LiveLab) -> Result<Text, Failure> {
     let is_drill = drills::number_of(live.options.lab.name()).is_some();
@@ -226,9 +242,10 @@ pub(super) async fn give_up(live: &LiveLab) -> Result<Text, Failure> {
 }
 
 pub(super) async fn hint(live: &LiveLab) -> Hints {
-    if live.session.was_checked() {
-        // Check again, because the next hint depends on what the student has done since the last check.
-        points(live).await;
+    let mut setback = None;
+    // The next hint depends on what the student has done since the last check.
+    if live.session.was_checked() || live.session.was_attempted() {
+        setback = check_briefly(live).await.and_then(|checked| checked.setback);
     }
     let hints = live.session.hint();
     let tasks = &live.session.lab().tasks;
@@ -239,5 +256,11 @@ pub(super) async fn hint(live: &LiveLab) -> Hints {
         text: hint.text,
     });
     let given = given.collect();
-    Hints { given, left: hints.left, is_complete: hints.is_complete }
+    Hints {
+        given,
+        left: hints.left,
+        is_complete: hints.is_complete,
+        is_waiting: live.session.is_waiting(),
+        setback,
+    }
 }

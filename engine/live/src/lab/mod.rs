@@ -1,5 +1,6 @@
 //! A running lab. It executes requests on a session, and keeps the student's work up to date.
 
+mod announcements;
 mod answers;
 mod checks;
 mod dashboard;
@@ -77,6 +78,8 @@ struct State {
     recorded_points: Option<u32>,
     /// The task whose text was shown last.
     shown_task: usize,
+    /// Where the student was last told to be.
+    announced: announcements::Position,
     /// The numbers of the quizzes that the student has answered.
     answered_quizzes: std::collections::BTreeSet<usize>,
     /// Whether the closing section was shown after the student had earned it.
@@ -113,7 +116,10 @@ impl LiveLab {
         }
         LiveLab {
             host: Arc::new(host),
-            state: Mutex::default(),
+            state: Mutex::new(State {
+                announced: announcements::Position::at_start(&session),
+                ..State::default()
+            }),
             storing: tokio::sync::Mutex::default(),
             workstation: OnceLock::new(),
             unsaved_files: Mutex::new(files.root().changes()),
@@ -135,7 +141,7 @@ impl LiveLab {
 
     /// Returns the number of the current task, from 1.
     pub fn task_number(&self) -> usize {
-        self.session.lab().tasks.iter().take_while(|task| task.id != self.session.task().id).count() + 1
+        self.session.task_index() + 1
     }
 
     pub(crate) fn workstation(&self) -> &Workstation {

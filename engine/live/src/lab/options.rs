@@ -6,6 +6,7 @@ use futures::future::BoxFuture;
 use jiff::Timestamp;
 use labkit_cluster::Cluster;
 use labkit_cluster::node::WorkstationDisk;
+use labkit_lab::session::TaskPace;
 use labkit_lab::{ExamAttempt, LabFolder, Language, Session, Snapshot, Text, starting_seed, text};
 use labkit_sim::watch;
 use labkit_work::Work;
@@ -22,6 +23,7 @@ pub struct LiveOptions {
     pub(crate) student: watch::Sender<Option<String>>,
     /// Language of the person who started the lab.
     pub language: Language,
+    pub pace: TaskPace,
     pub(crate) disk: WorkstationDisk,
     pub(super) work: Arc<Mutex<OpenWork>>,
 }
@@ -33,6 +35,7 @@ impl LiveOptions {
             lab,
             student: watch::Sender::new(student),
             language,
+            pace: TaskPace::Auto,
             disk: WorkstationDisk::default(),
             work: Arc::new(Mutex::new(work)),
         }
@@ -113,6 +116,7 @@ impl LiveOptions {
     ) -> BoxFuture<'a, (Session, Vec<String>)> {
         Box::pin(async move {
             let session = Session::start(self.lab.clone(), cluster, self.variant_seed(snapshot)).await;
+            session.set_pace(self.pace);
             let trouble = match snapshot {
                 Some(snapshot) => session.restore(snapshot).await,
                 None => Vec::new(),

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use labkit_lab::{Language, Text, text};
 
+use super::announcements::Position;
 use super::{LiveLab, checks};
 use crate::failure::Failure;
 use crate::protocol::replies::{Lesson, QuizView, TaskText};
@@ -31,6 +32,7 @@ pub(super) async fn text(live: &LiveLab, request: &requests::Task) -> Result<Tas
     let task = &tasks[index];
     if index == current && !request.title_only {
         live.state().shown_task = current;
+        live.state().announced = Position::of(&live.session);
     }
     let answered_quizzes = live.state().answered_quizzes.iter().copied().collect();
     Ok(TaskText {
@@ -41,6 +43,7 @@ pub(super) async fn text(live: &LiveLab, request: &requests::Task) -> Result<Tas
         number: index + 1,
         current: current + 1,
         count: tasks.len(),
+        is_waiting: live.session.is_waiting(),
         introduction: if index == 0 { from_page(live, unfolds, Part::Introduction) } else { Text::default() },
         text: from_page(live, unfolds, Part::Task(&task.id)),
     })

@@ -10,8 +10,8 @@ use labkit_lab::{hidden_setup_notice, text};
 use serde_json::Value;
 
 use super::{
-    Events, LiveLab, answers, checks, dashboard, exam, faults, files, history, inspection, programs, replay,
-    student, submit, tasks, trials,
+    Events, LiveLab, announcements, answers, checks, dashboard, exam, faults, files, history, inspection,
+    programs, replay, student, submit, tasks, trials,
 };
 use crate::commands::clock::not_paused;
 use crate::failure::Failure;
@@ -50,6 +50,10 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
         Request::Hint(it) => it.reply(checks::hint(live).await),
         Request::GiveUp(it) => it.reply(checks::give_up(live).await?),
         Request::Next(it) => it.reply(replay::with_lost_points(live, checks::next(live).await?).await?),
+        Request::OpenNext(it) => {
+            it.reply(replay::with_lost_points(live, checks::open_next(live).await?).await?)
+        }
+        Request::Announce(it) => it.reply(announcements::take(live).await),
         Request::Answer(it) => it.reply(answers::answer(live, &it.id, it.value.clone()).await?),
         Request::Student(it) => it.reply(student::enter(live, it.id.as_deref(), events).await?),
         Request::Deadline(it) => {
@@ -180,6 +184,7 @@ fn needs_the_clock(request: &Request) -> bool {
             | Request::Fault(_)
             | Request::Heal(_)
             | Request::Next(_)
+            | Request::OpenNext(_)
             | Request::Pause(_)
             | Request::Raft(_)
             | Request::Resume(_)

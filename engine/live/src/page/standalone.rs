@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use labkit_lab::session::TaskPace;
 use labkit_lab::{ExamAttempt, FILE_BYTES_MAX, LabFolder, Mode, Session, Snapshot, Text, boot_cluster, text};
 use labkit_sim::{Pace, World, watch};
 use labkit_work::Work;
@@ -52,7 +53,8 @@ impl Standalone {
         secret: u64,
     ) -> Option<Standalone> {
         let outbox = Outbox { sender: channel.to_page.clone(), language: start.language };
-        let options = LiveOptions::new(lab, start.student.clone(), start.language);
+        let mut options = LiveOptions::new(lab, start.student.clone(), start.language);
+        options.pace = TaskPace::Student;
         let host = PageStorage { options, machine, outbox, saves: watch::Sender::new(0) };
         let mut lab =
             Standalone { host, channel, restart: Restart::default(), secret, exam: None, notes: Vec::new() };

@@ -122,6 +122,10 @@ requests! {
     "giveUp": GiveUp {} -> Text, NeedsTasks, ShowsWarnings;
     /// Ends the current task as it is and begins the next one.
     "next": Next {} -> CheckResults, NeedsTasks, NeedsExamTime, ShowsWarnings, ReportsOmissions;
+    /// Begins the next task only if the current one is finished.
+    "openNext": OpenNext {} -> CheckResults, NeedsTasks, ShowsWarnings, ReportsOmissions;
+    /// Says that a task is finished or has begun, unless a command has said so already.
+    "announce": Announce {} -> Option<Text>, NeedsTasks, DefersSaving;
     /// Records an answer. Returns whether it has completed its task, or nothing if it cannot be checked now.
     "answer": Answer { id: String, value: Value }
         -> Option<bool>, NeedsTasks, NeedsExamTime, ShowsWarnings, ReportsOmissions;

@@ -62,6 +62,10 @@ impl CommandHost for Invocation<'_> {
         self.write_private(file, text)
     }
 
+    fn is_typed(&self) -> bool {
+        self.call.io.stdin.is_terminal() && self.screen.is_terminal && !self.screen.json
+    }
+
     async fn confirm(&self, question: &Text) -> bool {
         let io = &self.call.io;
         if !io.stdin.is_terminal() || !self.screen.is_terminal {

@@ -112,6 +112,20 @@ impl Program for Labkit {
         })
     }
 
+    fn before_prompt(&self, context: &ProcessContext, columns: u16) -> BoxFuture<'_, String> {
+        let (sender, mut texts) = mpsc::unbounded_channel();
+        let screen = Screen {
+            width: usize::from(columns).max(24),
+            is_terminal: true,
+            color_errors: context.variable("NO_COLOR").is_none_or(str::is_empty),
+            ..Screen::new(Arc::new(Printed(sender)), self.language)
+        };
+        Box::pin(async move {
+            commands::announce::run(&screen, &*self.lab).await;
+            std::iter::from_fn(|| texts.try_recv().ok()).map(|(_, text)| text).collect()
+        })
+    }
+
     fn complete<'a>(&'a self, arguments: &'a [String], _: &'a ProcessContext) -> BoxFuture<'a, Vec<String>> {
         let root = Arguments::command();
         let before = arguments.split_last().map_or(arguments, |(_, before)| before);

@@ -52,7 +52,11 @@ fn an_exam_shows_no_verdicts_and_records_nothing_after_its_time() {
 
         MINUTE.set(29);
         student
-            .check(next::run(screen, lab), Passed, &["put (ended)", "1m00s left", "answer members VALUE"])
+            .check(
+                next::leave_task(screen, lab),
+                Passed,
+                &["put (ended)", "1m00s left", "answer members VALUE"],
+            )
             .await;
         assert_eq!(
             student.check(student.answer("members", "1"), Passed, &[]).await,

@@ -34,6 +34,7 @@ fn with_terminal<T>(work: impl AsyncFnOnce(&mut Page) -> T) -> T {
 async fn solve_first_task(page: &mut Page) -> String {
     page.check("etcdctl put a x", "OK").await;
     page.check("labkit check --no-color", "1/3 points").await;
+    page.check("labkit next", "Do second.").await;
     page.check("mkdir bin; echo 'echo 안녕' > bin/greet; chmod +x bin/greet", "").await;
     page.wait().await;
     page.work.clone().unwrap()
@@ -303,7 +304,7 @@ fn requests_and_commands_for_the_host_are_refused() {
         assert!(page.receive("warning").await["message"].as_str().unwrap().contains("explode"));
         page.check("labkit up", "labkit up is not available on the workstation").await;
         page.check("labkit chek", "check").await;
-        page.check("labkit --help", "Fast-forward the lab's clock").await;
+        page.check("labkit --help", "Work through a lab:").await;
         page.check("labkit fault --lang ko --help", "장애를 주입하거나").await;
         page.check("labkit shell another-lab", "open the page of that lab").await;
     });

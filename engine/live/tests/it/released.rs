@@ -36,7 +36,7 @@ fn stored_work_is_continued() {
 fn stored_work_keeps_its_points_when_the_id_is_corrected() {
     let start = json!({"student": "1010", "work": sample("browser/secret.stored.json")});
     Page::open(lab(), start).in_world(async |page, started| {
-        assert!(started["notes"].to_string().contains("not started as 1010"), "{started}");
+        assert!(started["notes"].to_string().contains("before you entered 1010"), "{started}");
         page.request(json!({"verb": "student", "id": " 1011 "})).await;
         assert_eq!(page.receive("student").await["id"], "1011");
         let submitted = page.request(json!({"verb": "submit"})).await["done"].take();

@@ -65,9 +65,9 @@ fn next_makes_the_points_of_a_task_final() {
     play(LAB, None, async |student| {
         let (screen, lab) = (&student.screen, &student.lab);
         student.check(student.answer("first", "etcd1"), Usage, &["labkit next"]).await;
-        student.check(next::run(screen, lab), Passed, &["Task 1 ended with 0 of 2 points"]).await;
-        student.check(next::run(screen, lab), Passed, &["Task 2 ended with 1 of 3 points"]).await;
-        student.check(next::run(screen, lab), Usage, &["last task"]).await;
+        student.check(next::leave_task(screen, lab), Passed, &["Task 1 ended with 0 of 2 points"]).await;
+        student.check(next::leave_task(screen, lab), Passed, &["Task 2 ended with 1 of 3 points"]).await;
+        student.check(next::leave_task(screen, lab), Usage, &["last task"]).await;
         student.check(check::run(screen, lab), Failed, &["There 0/2 not done", "member 0/1 not yet"]).await;
         student.check(student.answer("first", "etcd1"), Passed, &[]).await;
         assert_eq!(student.send(requests::Submit {}).await["points"], 2);

@@ -83,7 +83,10 @@ fn going_back_returns_no_try() {
             student.check(task::run(screen, lab, None, false), Passed, &["`color`: No tries are left"]).await;
             student.check(check::run(screen, lab), Failed, &["0/8 failed", "Next: labkit next"]).await;
             assert!(
-                !student.check(next::run(screen, lab), Passed, &["0 of 8 points."]).await.contains("retry")
+                !student
+                    .check(next::leave_task(screen, lab), Passed, &["0 of 8 points."])
+                    .await
+                    .contains("retry")
             );
         });
     }

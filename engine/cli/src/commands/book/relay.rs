@@ -83,7 +83,12 @@ impl Labs {
                 refusal.into_iter().flat_map(|failure| [Some(failure.message), failure.next]).flatten();
             return Ok((place, notes.collect()));
         }
-        let arguments = StartArguments { lab: name.to_owned(), student: start.student, ..Default::default() };
+        let arguments = StartArguments {
+            lab: name.to_owned(),
+            student: start.student,
+            pace: Some(start::Pace::Student),
+            ..Default::default()
+        };
         match start::continue_or_start(&screen, &self.global, &arguments, found?, &place) {
             Ok(started) => Ok((place, started.into_messages())),
             // Another page has started it at the same time.

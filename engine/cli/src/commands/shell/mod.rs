@@ -21,12 +21,12 @@ use labkit_live::protocol::requests;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 
 use super::home;
-use super::start::{self, StartArguments, Started};
+use super::start::{self, Pace, StartArguments, Started};
 use crate::arguments::Global;
 use crate::control::{ask, select_cluster, terminals_cluster};
 use crate::course;
 use crate::state::{LAB_VARIABLE, LabState, State};
-use crate::terminal::variable;
+use crate::terminal::{has_person, variable};
 use environment::Environment;
 use interactive::UserShell;
 
@@ -42,6 +42,9 @@ pub struct ShellArguments {
     /// Start from the beginning, even if the lab has saved work.
     #[arg(long)]
     pub fresh: bool,
+    /// When the next task begins [default: student if you type this command, auto in a script].
+    #[arg(long, value_enum, value_name = "PACE")]
+    pub pace: Option<Pace>,
     /// Run this line in your shell, and exit with its exit code.
     #[arg(short = 'c', value_name = "LINE", conflicts_with = "shell_command")]
     pub line: Option<String>,
@@ -128,7 +131,9 @@ fn find_or_start(
         return Err(Failure::usage(message).next(text!("when you are ready, run labkit shell {word}")));
     }
     let (student, fresh) = (arguments.student.clone(), arguments.fresh);
-    let arguments = StartArguments { lab: wanted, student, fresh, ..Default::default() };
+    let is_for_person = arguments.is_interactive() && has_person(screen);
+    let pace = arguments.pace.or(is_for_person.then_some(Pace::Student));
+    let arguments = StartArguments { lab: wanted, student, fresh, pace, ..Default::default() };
     let started = start::continue_or_start(screen, global, &arguments, found, &place)?;
     Ok((place, Some(started)))
 }
@@ -147,6 +152,9 @@ fn check_flags(screen: &Screen, arguments: &ShellArguments, place: &LabState) ->
     if arguments.fresh {
         let next = text!("to start over, run labkit reset --lab {name}");
         return Err(start::running_already(place).next(next));
+    }
+    if arguments.pace.is_some() {
+        screen.warn(text!("{name} is already running, and keeps its pace. To change it, stop the lab first"));
     }
     arguments.student.as_deref().map_or(Ok(()), |student| start::join_as(screen, place, student))
 }

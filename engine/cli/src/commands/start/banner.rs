@@ -79,6 +79,11 @@ impl Started {
             screen.print_prose(screen.paint(Style::Yellow, advice));
         }
         screen.print("");
+        if start.pace == super::Pace::Auto && ready.exam.is_none() && lab.lab.tasks.len() > 1 {
+            screen.print_prose(text!(
+                "Each task begins as soon as the one before it is done. With --pace student, you open it yourself."
+            ));
+        }
         if let Some(id) = &ready.student {
             screen.print_prose(text!("Student ID: {id}"));
         }

@@ -1,6 +1,7 @@
 //! `labkit start`: runs a lab in a background process, or in this terminal.
 
 mod banner;
+mod pace;
 mod plan;
 mod student;
 
@@ -29,6 +30,7 @@ use crate::state::{LabState, RunLock, State};
 use plan::StartPlan;
 
 pub(super) use banner::{Started, print_connected};
+pub(super) use pace::Pace;
 pub(super) use student::join_as;
 
 #[derive(Debug, Clone, Default, Args)]
@@ -51,6 +53,9 @@ pub struct StartArguments {
     /// Start from the beginning, even if the previous session was interrupted.
     #[arg(long, conflicts_with = "snapshot")]
     pub fresh: bool,
+    /// When the next task begins [default: student if you type this command, auto in a script].
+    #[arg(long, value_enum, value_name = "PACE")]
+    pub pace: Option<Pace>,
 }
 
 impl StartArguments {
@@ -66,6 +71,8 @@ impl StartArguments {
 }
 
 pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outcome {
+    let pace = arguments.pace.or(crate::terminal::is_typed(screen).then_some(Pace::Student));
+    let arguments = &StartArguments { pace, ..arguments.clone() };
     let found = course::find(global, &arguments.lab)?;
     let state = State::open()?;
     let place = state.lab(found.folder.name());
@@ -221,6 +228,9 @@ fn background(
     let log = open_log(place).map_err(|error| cannot_write(&place.log(), &error))?;
     let mut command = Command::new(executable()?);
     command.arg("daemon").arg(&arguments.lab).args(["--lang", screen.language.code()]).args(start.flags());
+    if start.pace == Pace::Student {
+        command.arg("--pace=student");
+    }
     if let Some(course) = &global.course {
         command.arg("--course").arg(course);
     }

@@ -6,7 +6,7 @@ use labkit_live::commands::restore;
 use labkit_live::protocol::replies::Resumed;
 use labkit_live::{Computer, Failure, LiveOptions, Screen, StartPoint};
 
-use super::{StartArguments, student};
+use super::{Pace, StartArguments, student};
 use crate::arguments::Global;
 use crate::commands::host::{Disk, ThisComputer};
 use crate::control::block_on;
@@ -25,6 +25,7 @@ use crate::{progress, real_time};
 pub struct StartPlan {
     /// The ID that was given for this start.
     pub student: Option<String>,
+    pub pace: Pace,
     from: Origin,
     continues: Continues,
     saved: SavedWork,
@@ -73,7 +74,15 @@ impl StartPlan {
                 messages.extend(student::describe_correction(loaded.work.student(), student.as_deref()));
             }
         }
-        Ok(StartPlan { student, from, continues, saved, loaded, messages })
+        Ok(StartPlan {
+            student,
+            pace: arguments.pace.unwrap_or_default(),
+            from,
+            continues,
+            saved,
+            loaded,
+            messages,
+        })
     }
 
     /// Asks before the lab starts from an export of another student.
@@ -117,7 +126,9 @@ impl StartPlan {
         let own_course = found.owner().course;
         let SelectedLab { folder: lab, course, path } = found;
         let lab_argument = path.map_or_else(|| lab.name().to_owned(), |path| path.display().to_string());
-        let live = LiveOptions::new(lab, self.student.clone().filter(|id| !id.is_empty()), screen.language);
+        let mut live =
+            LiveOptions::new(lab, self.student.clone().filter(|id| !id.is_empty()), screen.language);
+        live.pace = self.pace.into();
         // The secret has a file of its own, so that the files with the work contain none.
         let computer = Computer { id: self.loaded.computer, secret: None, lab_argument };
         live.open_work(self.loaded.work, computer, real_time::date());

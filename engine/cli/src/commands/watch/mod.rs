@@ -166,7 +166,7 @@ impl Watch<'_> {
         let (points, points_max) = task.points();
         // For the last task, the lab replies that there is no next one.
         let is_last = task.id == checked.tasks[checked.tasks.len() - 1].id;
-        if !self.view.confirms(&task.id) && !is_last {
+        if !self.view.confirms(&task.id) && !is_last && !checked.is_waiting {
             let text = match checked.exam {
                 Some(_) => text!("Press n again to begin the next task. You cannot return to this one."),
                 None => text!(

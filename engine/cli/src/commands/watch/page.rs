@@ -125,8 +125,19 @@ fn check_rows(screen: &Screen, checked: &CheckResults, room: usize) -> Vec<Strin
     if !questions.is_empty() {
         questions.insert(0, String::new());
     }
+    let mut news = check::setback(screen, checked.setback.as_ref());
+    if checked.is_waiting {
+        let done = text!("This task is done. Press n to open the next one.");
+        news.extend(screen.wrap("", screen.paint(Style::Green, done)));
+    }
     let with = |detail, questions: &[String]| {
-        [check::tasks(screen, checked, detail), questions.to_vec(), check::bugs(screen, checked)].concat()
+        [
+            news.clone(),
+            check::tasks(screen, checked, detail),
+            questions.to_vec(),
+            check::bugs(screen, checked),
+        ]
+        .concat()
     };
     let details = [Detail::CurrentTask, Detail::FirstFailure, Detail::Minimal];
     let mut attempts = details.into_iter().map(|detail| with(detail, &questions));
@@ -256,6 +267,8 @@ pub(super) mod tests {
             questions: Vec::new(),
             current_task: Some(1),
             is_new_task: false,
+            is_waiting: false,
+            setback: None,
             gave_up: false,
             is_attempted: false,
             bugs: Vec::new(),

@@ -185,7 +185,9 @@ fn differs(one: &CheckResults, other: &CheckResults) -> bool {
         let checks = checked.tasks.iter().flat_map(|task| &task.checks);
         checks.map(|check| (check.verdict, check.points)).collect::<Vec<_>>()
     };
-    (one.current_task, &one.questions, &one.bugs) != (other.current_task, &other.questions, &other.bugs)
+    (one.is_waiting, &one.setback) != (other.is_waiting, &other.setback)
+        || (one.current_task, &one.questions, &one.bugs)
+            != (other.current_task, &other.questions, &other.bugs)
         || verdicts(one) != verdicts(other)
 }
 

@@ -16,8 +16,8 @@ use super::request_info::is_client;
 use super::selection::{Selection, covers, differences};
 use super::words::{Words, sentences};
 use crate::files::variants::Secrets;
-use crate::run::state::Run;
 use crate::run::state::store::{Through, Write};
+use crate::run::state::{FoldKey, Run};
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::text::{Text, text};
 
@@ -84,7 +84,7 @@ pub enum How {
 #[derive(Debug, Clone, Default)]
 struct Seen {
     /// The number of writes that were read.
-    read: usize,
+    read: Option<usize>,
     count: u64,
     /// The last write that counts.
     last: Option<Sighting>,
@@ -105,6 +105,10 @@ struct Sighting {
 impl CheckVerb for ChangedCheck {
     fn input(&self) -> Input {
         Input::Store
+    }
+
+    fn deed(&self) -> Option<FoldKey> {
+        (self.is.is_none() && self.at_most.is_none()).then(|| FoldKey::of(self))
     }
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
@@ -146,10 +150,13 @@ impl CheckVerb for ChangedCheck {
 impl ChangedCheck {
     /// Adds the new writes to those that the check has seen.
     fn seen(&self, run: &Run) -> Seen {
-        run.trace_folds().update(self, |seen: &mut Seen| {
+        run.trace_folds().update(self, |seen: &mut Seen, start| {
             let writes = run.store.writes();
-            writes.after(seen.read).iter().for_each(|write| self.add(run, write, seen));
-            seen.read = writes.count();
+            writes
+                .after(seen.read.unwrap_or(start.writes))
+                .iter()
+                .for_each(|write| self.add(run, write, seen));
+            seen.read = Some(writes.count());
             seen.clone()
         })
     }

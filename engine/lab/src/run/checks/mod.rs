@@ -174,7 +174,16 @@ impl Check {
     /// Whether a failed check is shown as work that remains to be done. A wrong answer, a violated `throughout` check
     /// and a forbidden change are shown as failed.
     pub fn can_still_pass(&self) -> bool {
-        self.answer.is_none() && self.timing() != Timing::Throughout && !self.verb().1.is_prohibition()
+        self.answer.is_none() && !self.is_rule()
+    }
+
+    /// Whether the check passes until the student does something that the task forbids.
+    pub(crate) fn is_rule(&self) -> bool {
+        match self.timing() {
+            Timing::Throughout => true,
+            Timing::Sometime => false,
+            _ => self.verb().1.is_prohibition(),
+        }
     }
 
     /// The points that the instructor can award for a written answer.

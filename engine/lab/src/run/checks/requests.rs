@@ -17,7 +17,7 @@ use super::request_info::{METHODS, RequestInfo, VERBS, is_client, is_dry_run};
 use super::words::Words;
 use crate::files::variants::Secrets;
 use crate::run::clients::{GRADER, is_external_user};
-use crate::run::state::Run;
+use crate::run::state::{FoldKey, Run};
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::syntax::objects::RbacTarget;
 use crate::text::{Text, text};
@@ -96,6 +96,10 @@ impl CheckVerb for RequestsCheck {
     /// The trace has no responses to successful reads, so their code is assumed to be 200.
     fn counts(&self, request: &HttpRequest, code: u16) -> bool {
         self.selects(request) && self.accepts(request, code)
+    }
+
+    fn deed(&self) -> Option<FoldKey> {
+        (self.is.is_none() && self.at_most.is_none()).then(|| FoldKey::of(self))
     }
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {

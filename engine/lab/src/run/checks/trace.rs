@@ -20,7 +20,7 @@ use super::request_info::is_dry_run;
 use super::words::Words;
 use crate::files::variants::Secrets;
 use crate::run::clients::GRADER;
-use crate::run::state::Run;
+use crate::run::state::{FoldKey, Run};
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::syntax::template::plain_text;
 use crate::text::{Text, text};
@@ -126,6 +126,10 @@ impl CheckVerb for TraceCheck {
 
     fn patterns(&self) -> &[MessagePattern] {
         &self.order
+    }
+
+    fn deed(&self) -> Option<FoldKey> {
+        Some(FoldKey::of(self))
     }
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {

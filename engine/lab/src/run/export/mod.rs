@@ -98,6 +98,8 @@ pub(crate) struct TaskRecord {
     pub setup_began: Option<Duration>,
     /// The trace record that preceded the task.
     pub after: RecordId,
+    /// The time from which work has also counted for the next task.
+    pub ahead: Option<Duration>,
     pub end: Option<TaskEnd>,
 }
 
@@ -105,6 +107,8 @@ pub(crate) struct TaskRecord {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct TaskEnd {
     pub at: Duration,
+    /// The trace record that preceded the end.
+    pub after: RecordId,
     pub done: bool,
 }
 
@@ -147,22 +151,37 @@ impl Recorder {
             let mut recording = self.recording.lock();
             let index = recording.tasks.len();
             recording.webhooks.begin_task(index);
-            recording.tasks.push(TaskRecord { id: id.to_owned(), began, setup_began, after, end: None });
+            recording.tasks.push(TaskRecord {
+                id: id.to_owned(),
+                began,
+                setup_began,
+                after,
+                ahead: None,
+                end: None,
+            });
         }
         self.changed();
     }
 
+    /// Notes that work counts for the next task from this time. Returns `false` if it did so already.
+    pub fn begin_work_ahead(&self, at: Duration) -> bool {
+        let mut recording = self.recording.lock();
+        let Some(task) = recording.tasks.last_mut().filter(|task| task.ahead.is_none()) else { return false };
+        task.ahead = Some(at);
+        true
+    }
+
     /// Ends the current task.
-    pub fn end_task(&self, at: Duration, done: bool) {
+    pub fn end_task(&self, (at, after): (Duration, RecordId), done: bool) {
         if let Some(task) = self.recording.lock().tasks.last_mut() {
-            task.end = Some(TaskEnd { at, done });
+            task.end = Some(TaskEnd { at, after, done });
         }
         self.changed();
     }
 
     /// Records a step. `after` is the id of the trace record that preceded the step. It decides the order while the
     /// clock is stopped, because requests are recorded only when their response arrives.
-    pub fn record_step(&self, at: Duration, after: RecordId, step: Step) {
+    pub fn record_step(&self, at: Duration, after: RecordId, mut step: Step) {
         if self.is_time_up() {
             return;
         }
@@ -178,6 +197,8 @@ impl Recorder {
             let place = recording.order.partition_point(|before| *before <= (at, after));
             recording.order.insert(place, (at, after));
             let task = recording.tasks.iter().rposition(|task| (task.began, task.after) <= (at, after));
+            let end = task.and_then(|task| recording.tasks[task].end);
+            step.after_task = end.is_some_and(|end| end.done && (end.at, end.after) <= (at, after));
             let recorded = RecordedStep::new(recording.since_start(at), task.unwrap_or(0), step);
             recording.steps.insert(place, recorded);
         }
@@ -296,17 +317,18 @@ impl Recording {
         let mut steps = Vec::new();
         let mut tasks = Vec::new();
         for (index, task) in self.tasks.iter().enumerate() {
-            let end = task.end.unwrap_or(TaskEnd { at: now, done: false });
+            let end = task.end.unwrap_or(TaskEnd { at: now, after: 0, done: false });
             let began_ms = self.since_start(task.began);
             let end_ms = self.since_start(end.at);
+            let next = self.tasks.get(index + 1);
             for recorded in self.steps.iter().filter(|recorded| self.task_of(recorded) == index) {
-                if recorded.at_ms <= end_ms && recorded.step.is_allowed(allowed) {
+                let has_effect = if recorded.after_task { next.is_some() } else { recorded.at_ms <= end_ms };
+                if has_effect && recorded.step.is_allowed(allowed) {
                     let at = Some(between(began_ms, recorded.at_ms));
                     steps.push(Step { task: Some(task.id.clone()), at, ..recorded.to_step() });
                 }
             }
-            // After a task that the student has left, the time windows of its checks pass before the next one begins.
-            let next = self.tasks.get(index + 1).filter(|next| next.setup_began.is_some() || !end.done);
+            let next = next.filter(|next| next.setup_began.is_some() || !end.done || next.began > end.at);
             let next_ms = next.map(|next| self.since_start(next.setup_began.unwrap_or(next.began)));
             let answers = self.webhooks.answers.iter().filter(|recorded| recorded.task == index);
             let with_time = |recorded: &RecordedAnswer| WebhookAnswer {
@@ -318,6 +340,7 @@ impl Recording {
                 lasted: between(began_ms, end_ms),
                 done: end.done,
                 pause: next_ms.map(|next_ms| between(end_ms, next_ms)),
+                ahead: task.ahead.map(|ahead| between(began_ms, self.since_start(ahead))),
                 webhooks: answers.map(with_time).collect(),
             });
         }
@@ -339,7 +362,7 @@ mod tests {
         let recorder = Recorder::default();
         for (id, began, end) in tasks {
             recorder.begin_task(id, None, (seconds(*began), 1));
-            end.iter().for_each(|end| recorder.end_task(seconds(*end), true));
+            end.iter().for_each(|end| recorder.end_task((seconds(*end), 1), true));
         }
         for (at, step) in steps {
             recorder.record_step(seconds(*at), 0, serde_yaml::from_str(step).unwrap());

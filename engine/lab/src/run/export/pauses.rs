@@ -28,9 +28,12 @@ impl Submission {
 /// that suspends the machines stays whole, because it also sets the date.
 pub(super) fn clip_fast_forwards(steps: &mut [Step], tasks: &[PlayedTask]) {
     for task in tasks {
-        let mut next = task.lasted.0;
+        let mut next = task.lasted.0 + task.pause.unwrap_or_default().0;
         for step in steps.iter_mut().rev().filter(|step| step.task.as_ref() == Some(&task.id)) {
             let Some(at) = step.at else { continue };
+            if !step.after_task {
+                next = next.min(task.lasted.0);
+            }
             if let Some(skipped) = &mut step.fast_forward
                 && !skipped.suspends_machines()
             {

@@ -19,21 +19,24 @@ pub(crate) struct RecordedStep {
     /// For a request: it was refused, or its outcome is not known.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub may_fail: bool,
-    /// It is stored outside `step`, where release 0.1.0 refuses unknown fields.
+    /// This and the next field are stored outside `step`, where release 0.1.0 refuses unknown fields.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub outcome: Option<StepOutcome>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub after_task: bool,
 }
 
 impl RecordedStep {
     pub fn new(at_ms: u64, task: usize, mut step: Step) -> RecordedStep {
         let outcome = step.outcome.take();
         let may_fail = step.request.is_some() && outcome != Some(StepOutcome::Accepted);
-        RecordedStep { at_ms, task: Some(task), step, may_fail, outcome }
+        let after_task = std::mem::take(&mut step.after_task);
+        RecordedStep { at_ms, task: Some(task), step, may_fail, outcome, after_task }
     }
 
     /// Returns the step with its outcome, as a replay runs it.
     pub fn to_step(&self) -> Step {
-        let mut step = Step { outcome: self.outcome, ..self.step.clone() };
+        let mut step = Step { outcome: self.outcome, after_task: self.after_task, ..self.step.clone() };
         // A labkit command is recorded only if it succeeds.
         if step.verb().1.request_target() == RequestTarget::None && step.fast_forward.is_none() {
             step.outcome.get_or_insert(StepOutcome::Accepted);

@@ -42,6 +42,7 @@ impl Recorder {
         for (task, saved) in recording.tasks.iter_mut().zip(saved.tasks) {
             task.began = start + saved.began;
             task.setup_began = saved.setup_began.map(|began| start + began);
+            task.ahead = saved.ahead.map(|ahead| start + ahead);
             task.end = saved.end.map(|end| TaskEnd { at: start + end.at, ..end });
         }
         for recorded in saved.steps {

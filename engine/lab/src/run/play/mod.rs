@@ -3,13 +3,17 @@
 mod outcome;
 mod setup;
 mod steps;
+mod task;
 mod timing;
+mod work_ahead;
 
 pub(crate) use outcome::outcome_of;
 pub(crate) use setup::{run_setup, run_task_setup, run_unlisted};
 #[cfg(test)]
 pub(crate) use steps::with_templates_evaluated;
 pub(crate) use steps::{StepProgress, await_deletion, perform, run_step};
+pub(crate) use task::{LiveEnd, TaskReplay, play_task};
 pub(crate) use timing::{
     Judgement, LIVE_READ_INTERVAL, Watch, begin_checks, evaluate_once, judge, judgement, watch,
 };
+pub(crate) use work_ahead::WorkAhead;

@@ -81,8 +81,17 @@ pub(crate) fn begin_checks(
     task: &Task,
     unread_time_max: Duration,
 ) -> BTreeMap<String, Watch> {
+    follow_writes(run, &task.checks);
+    follow_trace(run, task, unread_time_max);
+    let watched =
+        task.checks.iter().filter(|check| matches!(check.timing(), Timing::Throughout | Timing::Sometime));
+    watched.map(|check| (check.id.clone(), watch(run, check))).collect()
+}
+
+/// Lets these checks read each write to etcd from now on.
+pub(super) fn follow_writes(run: &Arc<Run>, checks: &[Check]) {
     let readers: Vec<Check> =
-        task.checks.iter().filter(|check| check.verb().1.input() == Input::Store).cloned().collect();
+        checks.iter().filter(|check| check.verb().1.input() == Input::Store).cloned().collect();
     if !readers.is_empty() {
         let own = Arc::downgrade(run);
         run.store.follow(&run.cluster, move || {
@@ -90,10 +99,21 @@ pub(crate) fn begin_checks(
             readers.iter().for_each(|check| check.verb().1.read_writes(&run));
         });
     }
-    follow_trace(run, task, unread_time_max);
-    let watched =
-        task.checks.iter().filter(|check| matches!(check.timing(), Timing::Throughout | Timing::Sometime));
-    watched.map(|check| (check.id.clone(), watch(run, check))).collect()
+}
+
+/// Starts to watch a check until it becomes true. What holds already is not the result of later work.
+pub(super) fn watch_until_achieved(run: &Arc<Run>, check: Check) -> Watch {
+    let verdict = Arc::new(Mutex::new(None));
+    let slot = verdict.clone();
+    let shared = run.clone();
+    let task = run.component().spawn(async move {
+        if check.verb().1.deed().is_none() {
+            evaluate_until(&shared, &check, Duration::MAX, false).await;
+        }
+        let judged = evaluate_until(&shared, &check, Duration::MAX, true).await;
+        *slot.lock() = judged.passed.then_some(judged);
+    });
+    Watch { verdict, _task: Arc::new(AbortOnDrop(task.abort_handle())) }
 }
 
 /// Starts to watch a check until its verdict is final.

@@ -24,6 +24,7 @@ impl Session {
             };
             // The last action may have completed the task before this question.
             while self.lock_and_advance().await {}
+            self.open_for_answer(asking).await;
             // An evaluation must not note its verdict for an answer that was given in the meantime.
             let guard = self.lock_judging().await;
             let (present, is_over) = {
@@ -64,6 +65,11 @@ impl Session {
         };
         let (theirs, ours) = (title(asking), title(present));
         let (asking, present) = (asking + 1, present + 1);
+        if self.is_waiting() {
+            return text!(
+                "the question `{id}` belongs to task {asking}, \"{theirs}\", which you have not opened"
+            );
+        }
         text!(
             "the question `{id}` belongs to task {asking}, \"{theirs}\"; finish task {present}, \"{ours}\", first"
         )

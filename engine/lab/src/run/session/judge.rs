@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use labkit_sim::RecordId;
 use serde_json::json;
 
 use super::{Session, Window};
@@ -65,6 +66,9 @@ impl Session {
 
     /// How often to evaluate the current task, if it may end without any change in the cluster.
     fn poll_interval(&self) -> Option<Duration> {
+        if self.has_task_ended() {
+            return None;
+        }
         let (index, has_window) = {
             let state = self.inner.state.lock();
             (state.task, state.window.is_some())
@@ -76,10 +80,12 @@ impl Session {
 
     pub(super) fn begin(&self, index: usize, setup_began: Option<Duration>) {
         let run = &self.inner.run;
+        let achieved = std::mem::take(&mut self.inner.state.lock().work_ahead).into_achieved();
         run.begin_task();
         let task = &self.lab().tasks[index];
         self.inner.recorder.begin_task(&task.id, setup_began, self.moment());
-        let watches = begin_checks(run, task, LIVE_READ_INTERVAL);
+        let mut watches = begin_checks(run, task, LIVE_READ_INTERVAL);
+        watches.extend(achieved);
         {
             let mut state = self.inner.state.lock();
             state.task = index;
@@ -107,12 +113,11 @@ impl Session {
             let state = self.inner.state.lock();
             (state.task, state.done.contains_key(&state.task), state.is_restoring)
         };
-        // The work was saved during the setup of the next task, or before the lab had that task.
-        if is_over && !is_restoring && index + 1 < self.lab().tasks.len() {
-            self.move_on_to(index + 1).await;
-            return true;
+        // Saved work can be between two tasks, also if it had another pace or the lab had no next task.
+        if is_over && !is_restoring {
+            return self.move_on_from(index).await;
         }
-        if is_over || is_restoring || !self.mode().shows_results() {
+        if is_restoring || !self.mode().shows_results() {
             return false;
         }
         run.trials.note_actions(Some(self.snapshot_changes()), run.now());
@@ -140,7 +145,8 @@ impl Session {
         if !self.has_held(task) {
             return false;
         }
-        self.finish_task(index, verdicts(task, judged.into_values().collect()), run.now(), true).await;
+        self.end_task(index, verdicts(task, judged.into_values().collect()), self.moment(), true).await;
+        self.move_on_from(index).await;
         true
     }
 
@@ -170,8 +176,14 @@ impl Session {
         }
     }
 
-    /// Stores the results of a task and begins the next one, if there is one.
-    pub(super) async fn finish_task(&self, index: usize, checks: Vec<CheckReport>, at: Duration, done: bool) {
+    /// Stores the results of a task.
+    pub(super) async fn end_task(
+        &self,
+        index: usize,
+        checks: Vec<CheckReport>,
+        at: (Duration, RecordId),
+        done: bool,
+    ) {
         self.count_tries(&self.lab().tasks[index], &checks);
         self.inner.run.note_verdicts(index, &self.lab().tasks[index].id, &checks);
         let answered = self.answered(&self.lab().tasks[index]).await;
@@ -180,12 +192,12 @@ impl Session {
             state.answered.extend(answered);
             state.effort.note_wrong_answers(&self.lab().tasks[index], &checks, &self.inner.run.answers());
             state.done.insert(index, checks);
+            state.watches.clear();
+            state.window = None;
         }
         self.note_points(index, &[]);
         self.inner.recorder.end_task(at, done);
-        if index + 1 < self.lab().tasks.len() {
-            self.move_on_to(index + 1).await;
-        }
+        self.inner.run.notify();
     }
 
     /// Evaluates the current task like at the end of a graded run, without waiting in real time.
@@ -202,21 +214,21 @@ impl Session {
         verdicts(task, run.cluster.world().clock().run_accelerated(rest).await)
     }
 
-    /// Skips the current task and begins the next one. The current task is evaluated like at the end of a graded run.
-    /// If its checks pass, it counts as done.
+    /// Begins the next task. If the current one is unfinished, it is evaluated like at the end of a graded run.
     pub fn next(&self) -> BoxFuture<'_, Result<Report, Text>> {
         Box::pin(async move {
-            let run = &self.inner.run;
             {
                 let _guard = self.lock_judging().await;
-                if !self.advance().await {
+                let has_advanced = self.advance().await;
+                if !self.open_if_waiting().await && !has_advanced {
                     let index = self.inner.state.lock().task;
                     if index + 1 == self.lab().tasks.len() {
                         return Err(text!("this is the last task"));
                     }
-                    let left_at = run.now();
-                    self.inner.recorder.note_command(left_at, Command::single("labkit next"));
-                    self.finish_task(index, self.judge_as_graded(index).await, left_at, false).await;
+                    let left = self.moment();
+                    self.inner.recorder.note_command(left.0, Command::single("labkit next"));
+                    self.end_task(index, self.judge_as_graded(index).await, left, false).await;
+                    self.move_on_to(index + 1).await;
                 }
             }
             Ok(self.check().await)

@@ -12,6 +12,7 @@ mod picture;
 mod points;
 mod reset;
 mod restore;
+mod setback;
 pub(crate) mod snapshot;
 mod snapshot_submission;
 #[cfg(test)]
@@ -49,7 +50,7 @@ use crate::results::store_history::{self, StoreAtRevision, StoreHistory};
 use crate::run::export::{self, Command, Omission, Recorder, Source};
 use crate::run::faults::FaultSpec;
 use crate::run::hidden_setup::SetupPolicy;
-use crate::run::play::{Watch, run_setup};
+use crate::run::play::{Watch, WorkAhead, run_setup};
 use crate::run::state::Run;
 use crate::run::steps::{Heal, ProgramStep, Raft, Start, Step, Stop};
 use crate::syntax::duration::{LabDuration, SkippedTime};
@@ -57,6 +58,7 @@ use crate::text::{Text, text};
 pub use catch_up::WorkPosition;
 pub use commands::CommandStart;
 use effort::Effort;
+pub use next_task::TaskPace;
 use picture::LivePicture;
 pub use picture::NewFrames;
 pub use restore::boot_cluster;
@@ -97,6 +99,8 @@ struct Inner {
 struct State {
     /// Index of the current task.
     task: usize,
+    pace: TaskPace,
+    work_ahead: WorkAhead,
     /// Watches for the `throughout` checks of the current task, by check id.
     watches: BTreeMap<String, Watch>,
     /// The period in which the `always` and `never` checks have to hold.
@@ -237,8 +241,11 @@ impl Session {
 
     /// The current task. Panics if the lab has none.
     pub fn task(&self) -> &Task {
-        let index = self.inner.state.lock().task;
-        &self.lab().tasks[index]
+        &self.lab().tasks[self.task_index()]
+    }
+
+    pub fn task_index(&self) -> usize {
+        self.inner.state.lock().task
     }
 
     /// Sets the time limit of an exam. `now` returns the real date, which the lab's own clock does not affect. Later
@@ -275,13 +282,14 @@ impl Session {
     /// checks that have passed are left out.
     pub fn hint(&self) -> Hints {
         let (task, is_complete) = (self.task(), self.is_complete());
+        let has_ended = self.has_task_ended();
         let mut state = self.inner.state.lock();
         let has_passed = |index: usize| {
             let mut checks = [&task.hints[index].after_failed, &task.hints[index].until_passed].into_iter();
             checks.any(|check| check.as_ref().is_some_and(|check| state.passed.contains(check)))
         };
         let is_known = |index: &usize| state.hints.contains(index) || state.hints_in_checks.contains(index);
-        let is_open = |index: &usize| !is_complete && !is_known(index) && !has_passed(*index);
+        let is_open = |index: &usize| !has_ended && !is_known(index) && !has_passed(*index);
         let open: Vec<usize> = (0..task.hints.len()).filter(is_open).collect();
         let has_failed = |index: &&usize| {
             task.hints[**index].after_failed.as_ref().is_some_and(|check| state.failed.contains(check))

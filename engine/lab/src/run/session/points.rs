@@ -83,7 +83,7 @@ impl Session {
             tokio::select! {
                 biased;
                 () = self.wait_for_snapshot_change(actions) => acted = run.now(),
-                () = changed, if !self.is_complete() => {}
+                () = changed, if !self.has_task_ended() => {}
             }
         }
     }
@@ -111,13 +111,15 @@ impl Session {
     async fn judge_quietly(&self) {
         let run = &self.inner.run;
         let index = self.inner.state.lock().task;
-        if self.is_complete() {
+        if self.has_task_ended() {
             return self.note_points(index, &[]);
         }
         let task = &self.lab().tasks[index];
         let watches = self.inner.state.lock().watches.clone();
         run.trials.note_actions(Some(self.snapshot_changes()), run.now());
         let mut judgements = judge_now(run, task, &watches).await;
+        let mut judged = task.checks.iter().zip(&judgements);
+        let has_only_questions = judged.all(|(check, judged)| check.answer.is_some() || judged.passed);
         for (check, judgement) in task.checks.iter().zip(&mut judgements) {
             let Some(question) = &check.answer else { continue };
             // The history shows the points, which would tell for free whether this answer is correct.
@@ -127,5 +129,8 @@ impl Session {
             }
         }
         self.note_points(index, &verdicts(task, judgements));
+        if has_only_questions {
+            self.begin_work_ahead_within(index).await;
+        }
     }
 }

@@ -29,6 +29,8 @@ pub(super) struct LaterWork {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     webhooks: Vec<RecordedAnswer>,
     answers: BTreeMap<String, Value>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    ahead_ms: Option<u64>,
     /// `None` if the student was still working on the task.
     end: Option<LaterEnd>,
 }
@@ -37,6 +39,9 @@ pub(super) struct LaterWork {
 #[serde(rename_all = "camelCase")]
 struct LaterEnd {
     lasted_ms: u64,
+    /// The time until the setup of the next task, or until the reset.
+    #[serde(default)]
+    pause_ms: u64,
     points: u32,
     /// Whether all checks had passed.
     #[serde(default)]
@@ -72,8 +77,12 @@ impl Snapshot {
         self.answers.retain(|id, _| lab.tasks.iter().any(|task| lab.asks(task, id)));
         for index in (0..self.tasks.len()).rev() {
             let work = self.take_work(lab);
+            // A task that the student has opened stays open, even without work.
+            let is_known = self.task_ids.get(index) == lab.tasks.get(index).map(|task| &task.id);
             if !work.is_empty() {
                 self.later.insert(index, work);
+            } else if index > 0 && index < lab.tasks.len() && is_known {
+                self.later.entry(index).or_insert(work);
             }
             self.tasks.truncate(index.max(1));
         }
@@ -108,6 +117,7 @@ impl Snapshot {
         self.at_ms = self.tasks.last().map_or(at_ms, |began| at_ms.max(*began));
         self.steps.retain(|step| step.at_ms <= self.at_ms);
         self.webhooks.retain(|recorded| recorded.at_ms < self.at_ms);
+        self.ahead.retain(|_, ahead_ms| *ahead_ms <= self.at_ms);
     }
 
     /// Sets the work in all tasks after this one aside.
@@ -146,7 +156,7 @@ impl Snapshot {
     pub(super) fn with_later_work(mut self, lab: &Lab) -> Snapshot {
         let mut later = std::mem::take(&mut self.later);
         later.retain(|index, _| (self.tasks.len().saturating_sub(1)..lab.tasks.len()).contains(index));
-        for (index, LaterWork { steps, webhooks, answers, end }) in later {
+        for (index, LaterWork { steps, webhooks, answers, end, .. }) in later {
             while self.tasks.len() <= index {
                 self.end_current_task();
                 self.tasks.push(self.at_ms);
@@ -173,10 +183,11 @@ impl Snapshot {
         let index = self.tasks.len() - 1;
         let (began, end) = (self.tasks[index], self.ends.get(index).copied().flatten());
         self.ends.truncate(index);
+        let left_ms = self.setups.get(&(index + 1)).copied().unwrap_or(self.at_ms);
         self.at_ms = began;
         let mut steps = self.steps.split_off(self.steps.partition_point(|step| step.task < Some(index)));
         self.omissions.retain(|omission| omission.task < index);
-        steps.retain(|step| end.is_none_or(|end| step.at_ms <= end.at_ms));
+        steps.retain(|step| step.after_task || end.is_none_or(|end| step.at_ms <= end.at_ms));
         steps.iter_mut().for_each(|step| step.at_ms = step.at_ms.saturating_sub(began));
         let mut webhooks =
             self.webhooks.split_off(self.webhooks.partition_point(|recorded| recorded.task < index));
@@ -191,8 +202,10 @@ impl Snapshot {
             steps,
             webhooks,
             answers,
+            ahead_ms: self.ahead.remove(&index).map(|ahead_ms| ahead_ms.saturating_sub(began)),
             end: end.map(|end| LaterEnd {
                 lasted_ms: end.at_ms.saturating_sub(began),
+                pause_ms: left_ms.saturating_sub(end.at_ms),
                 points,
                 done: end.done,
             }),
@@ -276,7 +289,10 @@ impl Session {
     /// Ends the task again if it is as complete as before. Otherwise the student continues with it.
     async fn repeat_task(&self, index: usize, work: LaterWork) {
         let (run, number) = (&self.inner.run, index + 1);
-        self.cluster().world().clock().run_accelerated(self.repeat_steps(number, &work)).await;
+        let clock = self.cluster().world().clock();
+        let count = work.steps.iter().take_while(|step| !step.after_task).count();
+        let (within, afterwards) = work.steps.split_at(count);
+        clock.run_accelerated(self.repeat_to_end(number, within, &work)).await;
         work.answers.into_iter().for_each(|(id, answer)| run.answer(&id, answer));
         // After the end of an exam, the repeated steps were not recorded.
         if self.exam().is_some_and(|(_, left)| left.is_zero()) {
@@ -285,8 +301,8 @@ impl Session {
         self.inner.state.lock().later.remove(&index);
         self.inner.recorder.changed();
         let end = work.end.filter(|_| !self.lab().has_free_order());
-        let Some(LaterEnd { points: before, done: was_done, .. }) = end else { return };
-        let ended = run.now();
+        let Some(LaterEnd { points: before, done: was_done, lasted_ms, pause_ms }) = end else { return };
+        let ended = self.moment();
         let checks = self.judge_as_graded(index).await;
         let now = points(&checks);
         let is_done = self.mode().shows_results() && checks.iter().all(|check| check.verdict.is_good());
@@ -295,18 +311,46 @@ impl Session {
         } else if was_done && !is_done && self.mode().shows_results() {
             self.warn(text!("your earlier work in task {number} was repeated, but does not pass all of its checks now. Run labkit check to see what is missing"));
         } else if is_done || number < self.lab().tasks.len() {
-            self.finish_task(index, checks, ended, is_done).await;
+            self.end_task(index, checks, ended, is_done).await;
+            let has_waited = was_done && (pause_ms > 0 || !afterwards.is_empty());
+            if has_waited && number < self.lab().tasks.len() {
+                self.begin_work_ahead();
+                let began = run.now().saturating_sub(Duration::from_millis(lasted_ms));
+                let end_ms = Some(lasted_ms.saturating_add(pause_ms));
+                clock.run_accelerated(self.repeat_steps(number, afterwards, &[], began, end_ms)).await;
+            }
+            self.move_on_from(index).await;
         }
     }
 
-    async fn repeat_steps(&self, number: usize, work: &LaterWork) {
-        let (began, after) = self.moment();
-        self.inner.recorder.begin_repetition(after, &work.webhooks);
-        let at = |at_ms: u64| began + Duration::from_millis(at_ms);
+    async fn repeat_to_end(&self, number: usize, steps: &[RecordedStep], work: &LaterWork) {
+        let began = self.inner.run.now();
         let end_ms = work.end.map(|end| end.lasted_ms);
-        for (index, done @ RecordedStep { at_ms, step, .. }) in work.steps.iter().enumerate() {
+        let work_ahead = async {
+            if let Some(ahead_ms) = work.ahead_ms
+                && end_ms.is_none_or(|end_ms| ahead_ms < end_ms)
+            {
+                self.sleep_until(began + Duration::from_millis(ahead_ms)).await;
+                self.begin_work_ahead();
+            }
+        };
+        tokio::join!(biased; work_ahead, self.repeat_steps(number, steps, &work.webhooks, began, end_ms));
+    }
+
+    /// Repeats steps whose times count from `began`.
+    async fn repeat_steps(
+        &self,
+        number: usize,
+        steps: &[RecordedStep],
+        webhooks: &[RecordedAnswer],
+        began: Duration,
+        end_ms: Option<u64>,
+    ) {
+        self.inner.recorder.begin_repetition(self.moment().1, webhooks);
+        let at = |at_ms: u64| began + Duration::from_millis(at_ms);
+        for (index, done @ RecordedStep { at_ms, step, .. }) in steps.iter().enumerate() {
             self.sleep_until(at(*at_ms)).await;
-            let next_ms = work.steps.get(index + 1).map(|next| next.at_ms).or(end_ms).unwrap_or(*at_ms);
+            let next_ms = steps.get(index + 1).map(|next| next.at_ms).or(end_ms).unwrap_or(*at_ms);
             if let Err(error) = self.repeat(done, Duration::from_millis(next_ms.saturating_sub(*at_ms))).await
             {
                 let command = step.command();

@@ -24,6 +24,8 @@ const BACKDATED: SignedDuration = SignedDuration::from_mins(5);
 /// An event to replay.
 enum ReplayEvent<'a> {
     Task(usize),
+    /// From here on, work also counts for the next task.
+    WorkAhead,
     Step(&'a RecordedStep),
 }
 
@@ -136,6 +138,10 @@ impl Session {
             self.sleep_until(start + Duration::from_millis(at_ms)).await;
             let step = match event {
                 ReplayEvent::Step(recorded) => recorded.to_step(),
+                ReplayEvent::WorkAhead => {
+                    self.begin_work_ahead();
+                    continue;
+                }
                 ReplayEvent::Task(index) => {
                     self.set_up_and_begin(index).await;
                     continue;
@@ -188,15 +194,22 @@ impl Session {
 
 /// Returns the starts of the later tasks and all steps, with their times, in order.
 fn events<'a>(snapshot: &'a Snapshot, tasks: &[TaskRecord]) -> Vec<(u64, ReplayEvent<'a>)> {
-    let tasks = tasks.iter().enumerate().skip(1);
-    let tasks =
-        tasks.map(|(index, task)| (millis(task.setup_began.unwrap_or(task.began)), ReplayEvent::Task(index)));
-    let steps = snapshot.steps.iter().map(|recorded| (recorded.at_ms, ReplayEvent::Step(recorded)));
-    let mut events: Vec<_> = tasks.chain(steps).collect();
-    // The sort is stable, so a task begins before its steps of the same moment.
-    events.sort_by_key(|(at_ms, event)| match event {
-        ReplayEvent::Task(index) => (*at_ms, *index),
-        ReplayEvent::Step(recorded) => (*at_ms, recorded.task.unwrap_or(usize::MAX)),
-    });
-    events
+    let mut events = Vec::new();
+    for (index, task) in tasks.iter().enumerate() {
+        if index > 0 {
+            let at_ms = millis(task.setup_began.unwrap_or(task.began));
+            events.push(((at_ms, index, false), ReplayEvent::Task(index)));
+        }
+        if let Some(ahead) = task.ahead {
+            let is_after_task = task.end.is_some_and(|end| end.at <= ahead);
+            events.push(((millis(ahead), index, is_after_task), ReplayEvent::WorkAhead));
+        }
+    }
+    for recorded in &snapshot.steps {
+        let task = recorded.task.unwrap_or(usize::MAX);
+        events.push(((recorded.at_ms, task, recorded.after_task), ReplayEvent::Step(recorded)));
+    }
+    // The sort is stable, so the other events precede the steps of the same moment.
+    events.sort_by_key(|(moment, _)| *moment);
+    events.into_iter().map(|((at_ms, ..), event)| (at_ms, event)).collect()
 }

@@ -54,6 +54,9 @@ pub struct Snapshot {
     /// Start time of each setup, by the index of its task.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) setups: BTreeMap<usize, u64>,
+    /// The time from which work has also counted for the next task, by the index of the task before it.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) ahead: BTreeMap<usize, u64>,
     /// End of each task. Snapshots of older versions do not have it; there, each task ended when the next one began.
     #[serde(default)]
     pub(super) ends: Vec<Option<RecordedEnd>>,
@@ -125,6 +128,7 @@ impl Session {
                 .zip(&tasks)
                 .filter_map(|(index, task)| Some((index, since(task.setup_began?))))
                 .collect(),
+            ahead: (0..).zip(&tasks).filter_map(|(index, task)| Some((index, since(task.ahead?)))).collect(),
             ends: tasks
                 .iter()
                 .map(|task| task.end.map(|end| RecordedEnd { at_ms: since(end.at), done: end.done }))

@@ -77,9 +77,10 @@ impl Snapshot {
             began: at(*began),
             setup_began: self.setups.get(&index).copied().map(at),
             after: 0,
+            ahead: self.ahead.get(&index).copied().map(at),
             end: match self.ends.get(index) {
-                Some(end) => end.map(|end| TaskEnd { at: at(end.at_ms), done: end.done }),
-                None => self.tasks.get(index + 1).map(|next| TaskEnd { at: at(*next), done: true }),
+                Some(end) => end.map(|end| TaskEnd { at: at(end.at_ms), after: 0, done: end.done }),
+                None => self.tasks.get(index + 1).map(|next| TaskEnd { at: at(*next), after: 0, done: true }),
             },
         });
         Recording::of(self.boot_ms.map(at), tasks.collect(), self.steps.clone(), self.webhooks.clone())

@@ -46,6 +46,7 @@ use removed_events::RemovedEvents;
 use store::Store;
 pub(crate) use terminals::ScriptedEditor;
 use terminals::Terminals;
+pub(crate) use trace_folds::FoldKey;
 use trace_folds::TraceFolds;
 use trials::Trials;
 pub(crate) use try_log::TryLog;

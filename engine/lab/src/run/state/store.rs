@@ -79,7 +79,7 @@ type Decoded = BTreeMap<(Bytes, i64), (Bytes, Arc<Value>)>;
 pub(crate) struct Store {
     writes: Arc<Mutex<Writes>>,
     /// Makes the checks of the task read its new writes.
-    read: Mutex<Option<Box<dyn Fn() + Send>>>,
+    read: Mutex<Vec<Box<dyn Fn() + Send>>>,
     decoded: Mutex<Decoded>,
 }
 
@@ -88,12 +88,12 @@ impl Store {
     pub fn reset(&self, cluster: &Cluster) {
         cluster.etcd().stop_observing_writes(OBSERVER);
         *self.writes() = Writes::default();
-        *self.read.lock() = None;
+        self.read.lock().clear();
     }
 
     /// Collects the writes from now on. Of routine keys, it collects only the student's writes.
     pub fn follow(&self, cluster: &Cluster, read: impl Fn() + Send + 'static) {
-        *self.read.lock() = Some(Box::new(read));
+        self.read.lock().push(Box::new(read));
         let (world, writes) = (cluster.world(), self.writes.clone());
         let (trace, clock) = (world.trace().clone(), world.clock().clone());
         cluster.etcd().observe_writes(OBSERVER, move |KeyWrite { before, after, cause }| {

@@ -8,22 +8,44 @@ use std::fmt::Debug;
 use labkit_sim::{Record, RecordId, Trace};
 use parking_lot::Mutex;
 
-/// The value of each check.
-type Folds = BTreeMap<String, Box<dyn Any + Send>>;
+/// Identifies the value of a check. Equal checks share one.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct FoldKey(String);
+
+/// The part of the past that a check does not see.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct FoldStart {
+    /// The last such record.
+    pub record: RecordId,
+    /// The number of such writes in the task.
+    pub writes: usize,
+}
 
 /// The folds of a task.
 #[derive(Debug)]
 pub(crate) struct TraceFolds {
     trace: Trace,
-    /// The last record before the task.
-    start: RecordId,
-    folds: Mutex<Folds>,
+    start: FoldStart,
+    late_starts: Mutex<BTreeMap<FoldKey, FoldStart>>,
+    folds: Mutex<BTreeMap<FoldKey, Box<dyn Any + Send>>>,
+}
+
+impl FoldKey {
+    pub fn of(check: &impl Debug) -> FoldKey {
+        FoldKey(format!("{check:?}"))
+    }
 }
 
 impl TraceFolds {
     /// Starts after the latest record.
     pub fn start(trace: &Trace) -> TraceFolds {
-        TraceFolds { trace: trace.clone(), start: trace.last_id(), folds: Mutex::default() }
+        let start = FoldStart { record: trace.last_id(), writes: 0 };
+        TraceFolds { trace: trace.clone(), start, late_starts: Mutex::default(), folds: Mutex::default() }
+    }
+
+    /// Lets a check that has not been evaluated start after the latest record, and after this many writes.
+    pub fn start_late(&self, key: FoldKey, writes: usize) {
+        self.late_starts.lock().insert(key, FoldStart { record: self.trace.last_id(), writes });
     }
 
     /// Passes the records that are new since the last call for this check to `add`, and then reads the value.
@@ -33,8 +55,8 @@ impl TraceFolds {
         add: impl Fn(&mut T, &Record),
         read: impl FnOnce(&T) -> R,
     ) -> R {
-        self.update(check, |(seen, value): &mut (Option<RecordId>, T)| {
-            for record in self.trace.since(seen.unwrap_or(self.start)) {
+        self.update(check, |(seen, value): &mut (Option<RecordId>, T), start| {
+            for record in self.trace.since(seen.unwrap_or(start.record)) {
                 *seen = Some(record.id);
                 add(value, &record);
             }
@@ -46,10 +68,12 @@ impl TraceFolds {
     pub fn update<T: Default + Send + 'static, R>(
         &self,
         check: &impl Debug,
-        update: impl FnOnce(&mut T) -> R,
+        update: impl FnOnce(&mut T, FoldStart) -> R,
     ) -> R {
+        let key = FoldKey::of(check);
+        let start = self.late_starts.lock().get(&key).copied().unwrap_or(self.start);
         let mut folds = self.folds.lock();
-        let value = folds.entry(format!("{check:?}")).or_insert_with(|| Box::new(T::default()));
-        update(value.downcast_mut().expect("a check always keeps the same type"))
+        let value = folds.entry(key).or_insert_with(|| Box::new(T::default()));
+        update(value.downcast_mut().expect("a check always keeps the same type"), start)
     }
 }

@@ -92,6 +92,10 @@ verbs! {
         /// name the first step with another result. It earns no points.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub outcome: Option<StepOutcome>,
+        /// The student did this after finishing the task, and before opening the next one. `labkit submit` writes it, so
+        /// that the step cannot change the task's result.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        pub after_task: bool,
         /// Runs the step only if the variants have these values: {cause: taint} or {cause: [taint, quota]}. Students
         /// cannot use this field.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]

@@ -11,7 +11,7 @@ use super::validator::Validator;
 use crate::files::variants::Secrets;
 use crate::run::checks::trace::MessagePattern;
 use crate::run::checks::words::{Words, sentences};
-use crate::run::state::Run;
+use crate::run::state::{FoldKey, Run};
 use crate::syntax::objects::ObjectRef;
 use crate::text::{Text, text};
 
@@ -124,6 +124,11 @@ pub(crate) trait CheckVerb: Send + Sync {
     /// Whether the check forbids something. A failure is then a mistake, not work that remains to be done.
     fn is_prohibition(&self) -> bool {
         false
+    }
+
+    /// If the check only asks that something has happened, returns the key of its value in the task's folds.
+    fn deed(&self) -> Option<FoldKey> {
+        None
     }
 
     /// The objects that the check reads. `lint` observes them to find shortcuts.

@@ -88,6 +88,7 @@ fn acts(request: &Request) -> bool {
         Request::Raft(raft) => raft.raft.is_some(),
         Request::Answer(_)
         | Request::Next(_)
+        | Request::OpenNext(_)
         | Request::Fault(_)
         | Request::Heal(_)
         | Request::StopComponent(_)

@@ -24,6 +24,12 @@ pub struct CheckResults {
     pub current_task: Option<usize>,
     /// Whether the current task has changed since `check` or `task` last showed its text.
     pub is_new_task: bool,
+    /// Whether the current task is finished, and the student has yet to open the next one.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_waiting: bool,
+    /// Says that the student has broken a rule of the current task, or has deleted an object that it needs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub setback: Option<Text>,
     /// Whether the student has given up the drill.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub gave_up: bool,
@@ -257,6 +263,9 @@ pub struct TaskText {
     /// Number of the current task, and of all tasks.
     pub current: usize,
     pub count: usize,
+    /// Whether the current task is finished, and the student has yet to open the next one.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_waiting: bool,
     /// The text before the first task. It is empty for the other tasks.
     pub introduction: Text,
     pub text: Text,
@@ -310,6 +319,12 @@ pub struct Hints {
     /// All tasks have ended.
     #[serde(default)]
     pub is_complete: bool,
+    /// The current task is finished, and the student has yet to open the next one.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_waiting: bool,
+    /// A mistake that the hints do not allow for.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub setback: Option<Text>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

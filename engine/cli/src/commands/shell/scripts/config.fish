@@ -26,6 +26,10 @@ function labkit
     return $code
 end
 
+function __labkit_announce --on-event fish_prompt
+    test -r $__labkit_link/env; and $__labkit_programs/labkit announce
+end
+
 functions --copy fish_prompt __labkit_own_prompt
 function fish_prompt
     # The student's prompt comes first, because it may show the status of the last command.

@@ -22,6 +22,7 @@ __labkit_prompt() {
   __labkit_connect
   __labkit_label="($LABKIT_LAB) "
   [ -n "$__labkit_env" ] || __labkit_label="($LABKIT_LAB, $__labkit_stopped) "
+  [ -z "$__labkit_env" ] || "$__labkit_programs/labkit" announce || :
   PS1=$__labkit_label${PS1/"$before"/}
   return $code
 }

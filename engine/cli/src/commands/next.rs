@@ -1,0 +1,87 @@
+//! The parts of `labkit next` that need this computer: going on to the next lab, and the announcement before a prompt.
+
+use std::time::Duration;
+
+use labkit_lab::{drills, text};
+use labkit_live::arguments::LabSelector;
+use labkit_live::commands::next::{self, NextArguments};
+use labkit_live::commands::{announce, check};
+use labkit_live::protocol::requests;
+use labkit_live::{Exit, Failure, Outcome, Screen};
+
+use super::host::ThisComputer;
+use super::shell::{self, ShellArguments};
+use super::stop;
+use crate::arguments::Global;
+use crate::control::{Connection, ask, block_on, select_lab};
+use crate::terminal::is_typed;
+use crate::{course, joined};
+
+/// The longest time for which a lab that hangs delays a prompt. One that works limits the time for its checks itself.
+const ANNOUNCEMENT_TIMEOUT: Duration = Duration::from_secs(10);
+
+pub fn run(screen: &Screen, global: &Global, arguments: &NextArguments) -> Outcome {
+    let host = ThisComputer { screen, global };
+    let next_task = || block_on(next::run(screen, &host, arguments));
+    if !is_typed(screen) {
+        return next_task();
+    }
+    let place = select_lab(&arguments.selector)?;
+    let checked = ask(screen, &place, requests::CheckOnChange { after: None })?.checked;
+    let is_solved = checked.is_last_task_solved();
+    let is_unread = checked.is_new_task && !checked.is_attempted && !is_solved;
+    if checked.exam.is_some() || is_unread || checked.tasks.iter().any(|task| !task.begun) {
+        return next_task();
+    }
+    let following = lab_after(global, &place.name)?;
+    if !is_solved && !arguments.skip {
+        let question = next::confirm_skip(screen, &host, &checked, checked.tasks.len() - 1);
+        if !block_on(async { Ok(question.await) })? {
+            return Ok(Exit::Failed);
+        }
+    }
+    let occupant = place.occupant();
+    stop::end(screen, &place, false)?;
+    screen.print_prose(text!(
+        "Your work in {name} is saved: {points}. To return to it, run labkit shell {name}.",
+        name = place.name,
+        points = check::points(screen, &checked)
+    ));
+    if let Some(occupant) = occupant {
+        joined::send_rest(screen, &occupant.owner.course);
+    }
+    screen.print("");
+    shell::run(screen, global, &ShellArguments { lab: Some(following), ..ShellArguments::default() })
+}
+
+/// Returns the lab that follows one in the course, unless it must not start without the student's word.
+fn lab_after(global: &Global, name: &str) -> Result<String, Failure> {
+    if drills::number_of(name).is_some() {
+        return Err(
+            Failure::usage(text!("this is the last task")).next(text!("for another drill, run labkit drill"))
+        );
+    }
+    let outline = course::outline(global)?;
+    let mut names = outline.labs().map(|(_, lab)| lab.name()).skip_while(|listed| *listed != name);
+    let Some(wanted) = names.nth(1) else {
+        let message = text!("the course in this folder has no lab after {name}");
+        return Err(Failure::usage(message).next(text!("when you have finished, run labkit submit")));
+    };
+    if course::find(global, wanted)?.folder.lab.mode().has_time_limit() {
+        let message = text!("{wanted} is an exam, and starting it starts its time limit");
+        return Err(
+            Failure::usage(message).next(text!("when you are ready, run labkit shell {word}", word = wanted))
+        );
+    }
+    Ok(wanted.to_owned())
+}
+
+/// `labkit announce`
+pub fn announce(screen: &Screen, selector: &LabSelector) -> Outcome {
+    block_on(async {
+        let lab = Connection::to_cluster(screen, selector);
+        // The student's next command reports a lab that does not respond.
+        let _ = tokio::time::timeout(ANNOUNCEMENT_TIMEOUT, announce::run(screen, &lab)).await;
+        Ok(Exit::Passed)
+    })
+}

@@ -1,0 +1,60 @@
+//! Counts what a student does for the next task before opening it. Checks of a state need no help with that. This is for
+//! those that ask whether something has happened, which otherwise see only their own task.
+//!
+//! Counting begins when only questions are left in the current task, so its own work earns nothing in the next one. Steps
+//! with the same time come after that moment, unless it is the end of the task.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use super::timing::{Watch, follow_writes, watch_until_achieved};
+use crate::files::lab::Task;
+use crate::run::checks::{Check, Timing};
+use crate::run::state::Run;
+use crate::run::verbs::Input;
+
+/// Watches checks of the next task, by their ids.
+#[derive(Debug, Default)]
+pub(crate) struct WorkAhead(BTreeMap<String, Watch>);
+
+impl WorkAhead {
+    /// Whether there is anything to watch. `tasks` begins with the current one.
+    pub fn is_possible(tasks: &[Task]) -> bool {
+        !deeds(tasks).is_empty()
+    }
+
+    pub fn begin(run: &Arc<Run>, tasks: &[Task]) -> WorkAhead {
+        let checks: Vec<Check> = deeds(tasks).into_iter().cloned().collect();
+        let writes = run.store.writes().count();
+        for key in checks.iter().filter_map(|check| check.verb().1.deed()) {
+            run.trace_folds().start_late(key, writes);
+        }
+        follow_writes(run, &checks);
+        WorkAhead(
+            checks.into_iter().map(|check| (check.id.clone(), watch_until_achieved(run, check))).collect(),
+        )
+    }
+
+    /// Stops watching, and returns the watches of the checks that have passed.
+    pub fn into_achieved(mut self) -> BTreeMap<String, Watch> {
+        self.0.retain(|_, watch| watch.final_verdict().is_some());
+        self.0
+    }
+}
+
+fn deeds(tasks: &[Task]) -> Vec<&Check> {
+    let [current, next, ..] = tasks else { return Vec::new() };
+    // Such a task is about a situation that does not exist yet.
+    if !next.setup.is_empty() || !next.faults.is_empty() {
+        return Vec::new();
+    }
+    let current_deeds: Vec<_> = current.checks.iter().filter_map(|check| check.verb().1.deed()).collect();
+    let counts = |check: &&Check| match (check.timing(), check.verb().1.deed()) {
+        (Timing::AtTheEnd | Timing::Eventually(_) | Timing::Sometime, Some(deed)) => {
+            !current_deeds.contains(&deed)
+        }
+        (Timing::Sometime, None) => matches!(check.verb().1.input(), Input::State | Input::Containers),
+        _ => false,
+    };
+    next.checks.iter().filter(counts).collect()
+}

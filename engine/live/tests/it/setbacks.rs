@@ -1,0 +1,46 @@
+//! Tests that `labkit check` and `labkit hint` name a mistake that stands in the way of a task.
+
+use crate::laptop::{Laptop, run};
+
+const LAB: &str = "\
+cluster: {etcd: {members: 1}, apiServer: {}}
+submission: {allow: [kubectl, etcdctl]}
+setup:
+  - kubectl: create configmap menu
+  - kubectl: create configmap prices
+  - kubectl: create configmap unused
+tasks:
+  - id: menu
+    hints: [Look at the menu.]
+    checks:
+      - {id: rule, title: Keep the key, points: 0, changed: {key: kept, is: 0}}
+      - {id: price, title: Price, points: 1, after: [rule], resource: {of: {kind: ConfigMap, name: prices}, object: {data: {tea: '2'}}}}
+";
+
+#[track_caller]
+fn check(script: &str, expected: Option<&str>) {
+    Laptop::new(LAB).in_world(async |lab| {
+        run(lab, script, None).await;
+        for command in ["labkit hint", "labkit check"] {
+            let printed = run(lab, command, None).await;
+            assert_eq!(printed.contains("labkit undo"), expected.is_some(), "{printed}");
+            assert!(expected.is_none_or(|expected| printed.contains(expected)), "{printed}");
+        }
+    });
+}
+
+#[test]
+fn an_object_that_the_text_or_a_check_names_is_missed() {
+    check("kubectl delete configmap menu", Some("You have deleted the ConfigMap menu"));
+    check("kubectl delete configmap prices", Some("You have deleted the ConfigMap prices"));
+}
+
+#[test]
+fn an_object_that_is_unused_or_back_is_not_missed() {
+    check("kubectl delete configmap unused menu; kubectl create configmap menu", None);
+}
+
+#[test]
+fn a_broken_rule_is_named() {
+    check("etcdctl put kept x", Some("A rule of this task is broken: “Keep the key”."));
+}
