@@ -60,8 +60,8 @@ tasks:
     title: {en: Change your mind, ko: 요청 바꾸기}
     hints:
       - untilPassed: four
-        en: "In `kubectl scale`, replace NAME with web, and NUMBER with 4."
-        ko: "`kubectl scale`의 이름 자리에 web을, 개수 자리에 4를 쓰세요."
+        en: "If web does not ask for four pods yet, run `kubectl scale` with web as NAME, and 4 as NUMBER."
+        ko: "web이 아직 Pod 네 개를 요청하지 않았다면 `kubectl scale`의 이름 자리에 web을, 개수 자리에 4를 쓰세요."
       - afterFailed: updated
         en: "The last part of `kubectl set image` is nginx=nginx:1.28: the container's name, and then its new image."
         ko: "`kubectl set image`의 마지막 부분은 nginx=nginx:1.28입니다. 앞은 컨테이너의 이름이고, 뒤는 새 이미지입니다."

@@ -56,6 +56,13 @@ fn a_command_runs_in_the_lab_with_the_built_in_clients() {
 }
 
 #[test]
+fn a_shell_can_have_another_language_than_its_lab() {
+    let home = home_with_labs();
+    shell(&home, &["./two", "--lang", "ko", "-c", "labkit task 9"]).exits_with(2).err_has(&["과제 `9`"]);
+    shell(&home, &["two", "--lang", "en", "-c", "labkit task 9"]).exits_with(2).err_has(&["no task `9`"]);
+}
+
+#[test]
 fn the_students_credentials_work_when_the_lab_continues() {
     let home = home_with_labs();
     let add_user = "for part in certificate key; do

@@ -102,6 +102,16 @@ pub struct ErrorReply {
     exit: Exit,
     message: String,
     next: Option<String>,
+    /// For a terminal in another language. A lab of an earlier release does not send it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(skip))]
+    translations: Option<Box<ErrorTexts>>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+struct ErrorTexts {
+    message: Text,
+    next: Option<Text>,
 }
 
 impl ErrorReply {
@@ -111,13 +121,20 @@ impl ErrorReply {
             exit: failure.exit,
             message: localize(&failure.message),
             next: failure.next.as_ref().map(localize),
+            translations: Some(Box::new(ErrorTexts {
+                message: failure.message.clone(),
+                next: failure.next.clone(),
+            })),
         }
     }
 }
 
 impl From<ErrorReply> for Failure {
-    fn from(ErrorReply { exit, message, next }: ErrorReply) -> Failure {
-        Failure { exit, next: next.map(Text::plain), ..Failure::failed(message) }
+    fn from(ErrorReply { exit, message, next, translations }: ErrorReply) -> Failure {
+        match translations {
+            Some(texts) => Failure { exit, next: texts.next, ..Failure::failed(texts.message) },
+            None => Failure { exit, next: next.map(Text::plain), ..Failure::failed(message) },
+        }
     }
 }
 
@@ -126,15 +143,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_failure_is_sent_in_one_language() {
+    fn a_failure_is_sent_in_the_language_of_the_lab() {
         let reply = Reply::of(
             Err(Failure::usage(serde_json::from_str::<Text>(r#"{"en": "no", "ko": "아니요"}"#).unwrap())
                 .next("labkit check")),
             Language::Ko,
         );
-        assert_eq!(
-            json!(reply),
-            json!({"failed": {"exit": "usage", "message": "아니요", "next": "labkit check"}})
-        );
+        let failed = &json!(reply)["failed"];
+        assert_eq!(failed["exit"], "usage");
+        assert_eq!(failed["message"], "아니요");
+        assert_eq!(failed["next"], "labkit check");
     }
 }
