@@ -93,7 +93,7 @@ test("the live picture keeps its unchanged parts, and neither asks nor draws whi
       const frames = Array(3).fill({ atMs: 0, kind: "request", from: "etcd1", to: "etcd2" });
       return { scene: since ? undefined : { etcd1: {}, etcd2: {} }, frames, position: (since ?? 0) + 3 };
     };
-    (await import(script)).mount(root, { request });
+    await (await import(script)).mount(root, { request });
     new MutationObserver((records) => {
       for (const node of records.flatMap(({ target, addedNodes }) => [target, ...addedNodes]))
         if (node instanceof Element) events.add(node.classList[0]);

@@ -6,9 +6,11 @@ import { element } from "../book/page.js";
 /** @param {import("./session.js").Session} session @param {import("./notices.js").Notices} notices @returns {import("./tabs.js").Pane} */
 export function picturePane(session, notices) {
   const pane = element("div", { class: "lab-picture" });
+  /** @type {import("./protocol").PictureView | null | undefined} */
+  let firstView;
   const load = async () => {
     const { mount } = await import("../picture/live.js");
-    const picture = mount(pane, { request: (request) => session.request(request) });
+    const picture = await mount(pane, { request: (request) => session.request(request), firstView });
     session.on("started", () => picture.reset());
     return picture;
   };
@@ -19,7 +21,10 @@ export function picturePane(session, notices) {
     if (isActive) picture ??= load();
     notices.attempt(async () => (await picture)?.setActive(isActive));
   };
-  session.on("started", update);
+  session.on("started", (started) => {
+    firstView = started.picture;
+    update();
+  });
   session.on("interrupted", update);
   return { title: t("Cluster"), icon: "cluster", element: pane, setVisible: update };
 }

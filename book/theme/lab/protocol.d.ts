@@ -98,6 +98,8 @@ export type Requests = {
   past: { revision: number; object?: unknown };
   /** Returns the frames of the cluster's picture after the position of an earlier reply, or all of them. */
   frames: { since?: number | null };
+  /** Returns the graph of the applications, unless it still has the version of an earlier reply. */
+  application: { version?: number | null };
   /** Returns the dashboard's table for a resource such as `pods`, or the YAML of one of its objects. */
   objects: { resource: string; namespace?: string | null; name?: string | null };
   listFiles: {};
@@ -197,6 +199,7 @@ export type Results = {
   timeline: unknown;
   past: unknown;
   frames: NewFrames;
+  application: ApplicationUpdate;
   objects: Objects;
   listFiles: Array<FileView>;
   readFile: string;
@@ -629,6 +632,32 @@ export type NewFrames = {
   position: number;
 };
 
+export type ApplicationUpdate = { state: "changed"; graph: ApplicationGraph; version: number } | { state: "unchanged" } | { state: "unavailable" };
+
+export type ApplicationGraph = { cards: Array<Card>; relations: Array<Relation>; omitted: number };
+
+export type Card = {
+  id: string;
+  namespace: string;
+  kind: string;
+  name: string;
+  isMissing: boolean;
+  summary: string;
+  fields: Record<string, string>;
+  pods: Array<CardPod>;
+  podCount: number;
+};
+
+export type CardPod = { name: string; status: string; node: string; owner: string | null };
+
+export type Relation = { from: string; to: string; kind: RelationKind; items: Array<string>; problem: Breakage | null };
+
+export type RelationKind = "routes" | "selects" | "uses" | "owns" | "calls";
+
+export type Breakage = { type: "notFound" } | { type: "noKey"; key: string } | { type: "noPort"; port: string } | { type: "noPod" } | { type: "noReadyPod" } | { type: "unresolved" } | { type: "refused"; port: number } | { type: "reset"; port: number } | { type: "noAnswer"; port: number } | { type: "http"; status: number };
+
+export type PictureView = "controlPlane" | "application";
+
 export type Objects = { columns: Array<string>; rows: Array<ObjectRow>; isComplete: boolean } | { yaml: string };
 
 export type ObjectRow = { namespace: string | null; name: string; cells: Array<unknown> };
@@ -697,6 +726,8 @@ export type ToPage = {
   moved?: string | null;
   /** The names of the programs that the lab declares. */
   programs: Array<string>;
+  /** The view that the picture shows first. Absent without an API server, where only the control plane can be shown. */
+  picture?: PictureView | null;
 } | { type: "restarting" } | { type: "replaying"; done: number; total: number } | {
   type: "stopped";
   error?: ErrorReply | null;

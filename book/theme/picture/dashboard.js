@@ -13,13 +13,18 @@ const RESOURCES = `Pods Deployments ReplicaSets StatefulSets DaemonSets Jobs Cro
   /\s+/,
 );
 
+/** Returns the resource of a kind, if the dashboard shows it. @param {string} kind */
+export function resourceOf(kind) {
+  return RESOURCES.find((plural) => plural === `${kind}s` || plural === `${kind}es`)?.toLowerCase();
+}
+
 export class Dashboard {
   #resource = element(
     "select",
     { "aria-label": t("Resource") },
     ...RESOURCES.map((name) => element("option", { value: name.toLowerCase() }, name)),
   );
-  filters = element("span", { class: "filters" }, this.#resource);
+  tools = element("span", { class: "filters" }, this.#resource);
   root = element("div", {
     class: "dashboard",
     tabindex: "0",

@@ -12,7 +12,7 @@ import { hasPodIcon } from "./pods.js";
 const CLOUD = "M7 19a4.5 4.5 0 01-.5-9 6 6 0 0111.5 1 4 4 0 010 8z";
 
 /** @type {Record<string, string>} Paths on a grid of 24 by 24. */
-const ICONS = {
+export const ICONS = {
   client: "M3 5h18v14H3zM7 10l3 2-3 2M12.5 15H17",
   apiServer: "M12 2.5l7.5 3.6 1.9 8.2-5.2 6.5H7.8l-5.2-6.5 1.9-8.2zM12 9a3 3 0 100 6 3 3 0 000-6",
   etcd: "M4 6c0-4 16-4 16 0s-16 4-16 0v12c0 4 16 4 16 0V6M4 12c0 4 16 4 16 0",

@@ -18,7 +18,7 @@ mod syntax;
 
 pub use files::course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, Course, CourseSession, LabEntry};
 pub use files::exam::ExamAttempt;
-pub use files::lab::{Lab, Task};
+pub use files::lab::{Lab, PictureView, Task};
 pub use files::load::{BuiltInCourse, Lock, renamed_copy, with_built_in};
 pub use files::load::{
     LabFolder, LabOutline, LoadedCourse, Page, PolicyFile, SessionPages, load_course, load_lab,
@@ -53,7 +53,7 @@ pub use results::report::{
 pub use results::request_stages::{RequestStages, request_stages};
 pub use results::store_history::{KeyAtRevision, StoreAtRevision, StoreHistory};
 pub use results::work::{summarize_work, written_answers};
-pub use results::{copies, picture, report};
+pub use results::{application, copies, picture, report};
 pub use run::export::Omission;
 pub use run::grade::{
     self, GradeOptions, grade, grade_with_excerpt, grade_with_history, grade_with_progress,

@@ -45,6 +45,9 @@ impl Restart {
 /// does not invalidate the students' journals.
 pub fn grading_digest(lab: &Lab) -> u64 {
     let mut lab = serde_json::to_value(lab).expect("a lab is plain data");
+    if let Some(fields) = lab.as_object_mut() {
+        fields.shift_remove("picture");
+    }
     remove_prose(&mut lab);
     labkit_sim::seed::fnv1a(lab.to_string().as_bytes())
 }

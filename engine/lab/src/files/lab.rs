@@ -53,6 +53,10 @@ pub struct Lab {
     /// Outside of exams, they always may.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allow_undo: bool,
+    /// The view that the picture of the running lab shows first: `controlPlane` (the default) or `application`. Changing it
+    /// affects neither the lab's version nor saved work.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub picture: Option<PictureView>,
     /// Steps that run before the first task begins.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub setup: Vec<Step>,
@@ -74,6 +78,13 @@ fn require_checks_or_exam(schema: &mut Schema) {
     fields.insert("if".to_owned(), json!({"required": ["exam"]}));
     let task = json!({"required": ["checks"], "properties": {"checks": {"items": {"required": ["points"]}}}});
     fields.insert("else".to_owned(), json!({"properties": {"tasks": {"items": task}}}));
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum PictureView {
+    ControlPlane,
+    Application,
 }
 
 /// The version of the file format.

@@ -1,6 +1,7 @@
 //! The results of a run: its `report`, its `picture`, a summary of the student's `work`, and the detection of `copies`.
-//! The other modules answer questions about the trace and the store.
+//! `application` is the graph of its objects. The other modules answer questions about the trace and the store.
 
+pub mod application;
 pub mod copies;
 pub mod picture;
 pub(crate) mod program_timeline;

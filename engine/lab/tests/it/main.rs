@@ -1,6 +1,7 @@
 //! Integration tests of the lab engine.
 
 mod access;
+mod application;
 mod bad_input;
 mod built_in;
 mod containers;

@@ -28,7 +28,10 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
     if needs_the_clock(request) {
         session.attend().await;
     }
-    cluster.world().sleep().catch_up().await;
+    // The graph shows neither Leases nor revisions.
+    if !matches!(request, Request::Application(_)) {
+        cluster.world().sleep().catch_up().await;
+    }
     if request.has(Property::ReportsOmissions) {
         let of_exam = [exam::new_disallowed_verbs(live), exam::new_copied_revision(live)];
         for warning in replay::new_omissions(live).into_iter().chain(of_exam.into_iter().flatten()) {
@@ -103,6 +106,7 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
         Request::Timeline(it) => it.reply(session.timeline_report(&it.query)),
         Request::Past(it) => it.reply(live.with_host_timeout(inspection::past(session, it)).await??),
         Request::Frames(it) => it.reply(live.with_host_timeout(session.frames(it.since)).await?),
+        Request::Application(it) => it.reply(live.with_host_timeout(session.application(it.version)).await?),
         Request::Objects(it) => it.reply(live.with_host_timeout(dashboard::read(session, it)).await??),
         Request::ListFiles(it) => it.reply(files::list(live)),
         Request::ReadFile(it) => it.reply(files::read(live, &it.path)?),

@@ -42,6 +42,7 @@ pub fn serve<'a>(
             notes: localize(notes),
             moved: moved.map(|moved| localize(&moved.notes()).join("\n")),
             programs: lab.session().lab().cluster.programs.keys().cloned().collect(),
+            picture: lab.session().first_view(),
         });
         let mut student = lab.options().student.subscribe();
         let mut connection = Connection { lab, outbox, edits: Edits::default(), terminals: BTreeMap::new() };

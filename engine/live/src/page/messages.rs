@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::{Language, Text, text};
+use labkit_lab::{Language, PictureView, Text, text};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tokio::sync::mpsc::UnboundedSender;
@@ -113,6 +113,9 @@ pub(super) enum ToPage {
         moved: Option<String>,
         /// The names of the programs that the lab declares.
         programs: Vec<String>,
+        /// The view that the picture shows first. Absent without an API server, where only the control plane can be shown.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        picture: Option<PictureView>,
     },
     Restarting,
     /// Saved work is being replayed. The figures are milliseconds of the lab's time.

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use labkit_cluster::network::Protocol;
 use labkit_cluster::scheduler::Decision;
 use labkit_cluster::{PacketReport, RaftView, RequestReport};
-use labkit_lab::session::NewFrames;
+use labkit_lab::session::{ApplicationUpdate, NewFrames};
 use labkit_lab::{Language, ObjectOrKey, Query, Report, StoreAtRevision, Text, steps};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -200,6 +200,8 @@ requests! {
         -> StoreAtRevision, NeedsOwnEtcd;
     /// Returns the frames of the cluster's picture after the position of an earlier reply, or all of them.
     "frames": Frames { since: Option<usize> } -> NewFrames;
+    /// Returns the graph of the applications, unless it still has the version of an earlier reply.
+    "application": Application { version: Option<u64> } -> ApplicationUpdate, DefersSaving;
     /// Returns the dashboard's table for a resource such as `pods`, or the YAML of one of its objects.
     "objects": Objects { resource: String, namespace: Option<String>, name: Option<String> } -> replies::Objects;
 

@@ -1,5 +1,6 @@
 //! Tests of a running lab through the library alone, in virtual time.
 
+mod application;
 mod browser;
 mod exam;
 mod explain;

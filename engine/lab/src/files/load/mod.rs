@@ -162,6 +162,7 @@ impl LabFolder {
             hides_faults: false,
             any_order: false,
             allow_undo: false,
+            picture: None,
             setup: Vec::new(),
             tasks: Vec::new(),
             exam: None,
@@ -262,7 +263,9 @@ impl LabFolder {
 
     /// Hash of the lab and the files that it refers to. It changes whenever a grade could change.
     pub fn digest(&self) -> u64 {
-        labkit_sim::seed::fnv1a(self.document.to_string().as_bytes())
+        let mut document = self.document.clone();
+        remove(Some(&mut document), &["picture"]);
+        labkit_sim::seed::fnv1a(document.to_string().as_bytes())
     }
 
     /// Whether work that was saved with this [digest](Self::digest) can be continued.
@@ -471,7 +474,10 @@ fn read_lab(files: &dyn Files, path: &str) -> Result<LoadedFile<Lab>, Vec<Diagno
 
 /// Computes [`LabFolder::version`] from the content of `lab.yaml`.
 fn version_of(mut played: Value) -> String {
-    remove(Some(&mut played), &["metadata", "title", "minutes", "objectives", "anyOrder", "allowUndo"]);
+    remove(
+        Some(&mut played),
+        &["metadata", "title", "minutes", "objectives", "anyOrder", "allowUndo", "picture"],
+    );
     for task in items(&mut played, "tasks") {
         for check in items(task, "checks") {
             remove(check.get_mut("answer"), &["equals", "oneOf"]);

@@ -28,7 +28,7 @@ use serde::Serialize;
 
 pub use excerpt::Excerpt;
 pub(crate) use excerpt::{Extractor, Sources};
-pub(crate) use scene::is_pictured_key;
+pub(crate) use scene::{is_pictured_key, is_ready, pod_status};
 pub use selection::{Figure, Selection};
 pub use summary::{MessageGroup, Summary};
 pub use writes::{Writer, Writes};

@@ -244,21 +244,33 @@ fn id_of(key: &str) -> Option<String> {
     pod.or_else(|| key.strip_prefix(NODES).map(|name| format!("node/{name}")))
 }
 
-/// The status is that of `kubectl get pods`, or `NotReady` for a running pod that is not ready.
 fn pod(object: &Value) -> Part {
+    let on = object["spec"]["nodeName"].as_str().unwrap_or_default().to_owned();
+    Part { status: pod_status(object), on, ..Part::default() }
+}
+
+/// The status is that of `kubectl get pods`, or `NotReady` for a running pod that is not ready.
+pub(crate) fn pod_status(object: &Value) -> String {
     let status = &object["status"];
     let containers = status["containerStatuses"].as_array().into_iter().flatten();
-    let mut reasons = containers.filter_map(|container| {
-        let state = &container["state"];
-        state["waiting"]["reason"].as_str().or(state["terminated"]["reason"].as_str())
-    });
+    let mut reasons = containers.filter_map(container_reason);
     let shown = match status["reason"].as_str().or(reasons.next()).or(status["phase"].as_str()) {
         _ if object["metadata"]["deletionTimestamp"].is_string() => "Terminating",
         Some("Running") if !is_ready(object) => "NotReady",
         other => other.unwrap_or("Pending"),
     };
-    let on = object["spec"]["nodeName"].as_str().unwrap_or_default().to_owned();
-    Part { status: super::label::cut(shown), on, ..Part::default() }
+    let init_containers = status["initContainerStatuses"].as_array().into_iter().flatten();
+    let mut init_reasons = init_containers.filter_map(container_reason);
+    match init_reasons.find(|reason| !["Completed", "PodInitializing"].contains(reason)) {
+        Some(reason) if shown == "PodInitializing" => super::label::cut(&format!("Init:{reason}")),
+        _ => super::label::cut(shown),
+    }
+}
+
+/// Returns why a container does not run.
+fn container_reason(container: &Value) -> Option<&str> {
+    let state = &container["state"];
+    state["waiting"]["reason"].as_str().or(state["terminated"]["reason"].as_str())
 }
 
 /// The status is that of `kubectl get nodes`.
@@ -268,7 +280,7 @@ fn node(object: &Value) -> Part {
     Part { status: format!("{ready}{cordoned}"), ..Part::default() }
 }
 
-fn is_ready(object: &Value) -> bool {
+pub(crate) fn is_ready(object: &Value) -> bool {
     let mut conditions = object["status"]["conditions"].as_array().into_iter().flatten();
     conditions.any(|condition| condition["type"] == "Ready" && condition["status"] == "True")
 }

@@ -3,6 +3,7 @@
 
 mod absence;
 mod answers;
+mod application;
 mod catch_up;
 mod commands;
 mod effort;
@@ -55,6 +56,8 @@ use crate::run::state::Run;
 use crate::run::steps::{Heal, ProgramStep, Raft, Start, Step, Stop};
 use crate::syntax::duration::{LabDuration, SkippedTime};
 use crate::text::{Text, text};
+pub use application::ApplicationUpdate;
+use application::LiveApplication;
 pub use catch_up::WorkPosition;
 pub use commands::CommandStart;
 use effort::Effort;
@@ -90,6 +93,7 @@ struct Inner {
     /// Held during the setup of a task.
     setting_up: Arc<tokio::sync::Mutex<()>>,
     picture: tokio::sync::Mutex<LivePicture>,
+    application: tokio::sync::Mutex<LiveApplication>,
     /// `None` without an API server, or if etcd is external.
     changes: Option<ChangeLog>,
     points: labkit_sim::watch::Sender<points::PointsLog>,
@@ -189,6 +193,7 @@ impl Session {
             let session = Session {
                 inner: Arc::new(Inner {
                     picture: LivePicture::new(drawn.hides_faults).into(),
+                    application: Default::default(),
                     changes,
                     lab: drawn,
                     run,

@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::BuiltInCourse;
 use crate::files::course::{BUILT_IN_PREFIX, Course, LabEntry};
 use crate::files::drills;
-use crate::files::load::parse_lab;
+use crate::files::load::{parse_lab, remove};
 use crate::files::source::{MemoryFiles, files_below};
 use crate::syntax::document::to_yaml;
 use crate::text::{Language, Text, text};
@@ -92,6 +92,7 @@ fn hashes(built_in: &BuiltInCourse, name: &str) -> Hashes {
                 for pointer in ["/metadata/number", "/minutes", "/submission/continues"] {
                     value.pointer_mut(pointer).map(Value::take);
                 }
+                remove(Some(&mut value), &["picture"]);
                 take_texts(&mut value, &mut texts);
                 grading.extend(value.to_string().bytes());
             }
