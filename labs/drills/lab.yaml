@@ -9,6 +9,7 @@ kind: Lab
 metadata: {name: drills}
 title: {en: The shop is down, ko: 쇼핑몰 장애}
 minutes: 15
+picture: application
 objectives:
   - en: You can trace a symptom to its cause, and repair it without causing further damage.
     ko: 증상에서 출발해 원인을 찾고, 다른 것을 망가뜨리지 않고 고칠 수 있습니다.

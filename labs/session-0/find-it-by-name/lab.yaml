@@ -4,6 +4,7 @@ kind: Lab
 metadata: {name: find-it-by-name, number: "0.3"}
 title: {en: Find it by name with a Service, ko: Service로 이름 붙여 찾기}
 minutes: 10
+picture: application
 objectives:
   - en: You can give a group of pods one name with a Service, and see which pods are behind it.
     ko: Service로 여러 Pod에 이름 하나를 붙이고, 그 뒤에 어떤 Pod가 있는지 확인할 수 있습니다.

@@ -4,6 +4,7 @@ kind: Lab
 metadata: {name: keep-it-running, number: "0.2"}
 title: {en: Keep it running with a Deployment, ko: Deployment로 계속 실행하기}
 minutes: 10
+picture: application
 objectives:
   - en: You can create, scale and update a Deployment.
     ko: Deployment를 만들고, Pod 수를 바꾸고, 업데이트할 수 있습니다.

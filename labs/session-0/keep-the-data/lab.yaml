@@ -4,6 +4,7 @@ kind: Lab
 metadata: {name: keep-the-data, number: "0.5"}
 title: {en: Keep the data in a volume, ko: 볼륨에 데이터 보관하기}
 minutes: 10
+picture: application
 objectives:
   - en: You can give a pod a volume that outlives it.
     ko: Pod가 없어져도 남는 볼륨을 Pod에 붙일 수 있습니다.

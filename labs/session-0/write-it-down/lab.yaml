@@ -4,6 +4,7 @@ kind: Lab
 metadata: {name: write-it-down, number: "0.4"}
 title: {en: Write the configuration down, ko: 설정을 파일에 적기}
 minutes: 10
+picture: application
 objectives:
   - en: You can read an object as YAML, pick a field with JSONPath, and apply a file.
     ko: 오브젝트를 YAML로 읽고, JSONPath로 필드를 고르고, 파일을 적용할 수 있습니다.

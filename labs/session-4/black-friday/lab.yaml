@@ -4,6 +4,7 @@ kind: Lab
 metadata: {name: black-friday, number: "4.7"}
 title: {en: Black Friday, ko: 블랙 프라이데이}
 minutes: 25
+picture: application
 objectives:
   - en: You can estimate how long a controller takes to process many objects, and say what it is waiting for.
     ko: 오브젝트가 많을 때 컨트롤러가 얼마나 걸릴지 어림잡고, 무엇을 기다리느라 느린지 말할 수 있습니다.

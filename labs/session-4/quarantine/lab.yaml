@@ -4,6 +4,7 @@ kind: Lab
 metadata: {name: quarantine, number: "4.3"}
 title: {en: A pod in quarantine, ko: Pod 격리하기}
 minutes: 20
+picture: application
 objectives:
   - en: You can take a pod out of service without stopping it.
     ko: Pod를 멈추지 않고 사용자에게서 떼어 놓을 수 있습니다.

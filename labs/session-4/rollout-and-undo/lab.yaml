@@ -4,6 +4,7 @@ kind: Lab
 metadata: {name: rollout-and-undo, number: "4.4"}
 title: {en: "Undo a stuck rolling update", ko: 롤링 업데이트와 롤백}
 minutes: 25
+picture: application
 objectives:
   - en: You can say what Kubernetes does about a rolling update that makes no progress, and what it leaves to you.
     ko: 롤링 업데이트가 더 나아가지 못할 때 쿠버네티스가 무엇을 하고, 무엇을 사람에게 맡기는지 말할 수 있습니다.

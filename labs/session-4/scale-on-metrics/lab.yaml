@@ -4,6 +4,7 @@ kind: Lab
 metadata: {name: scale-on-metrics, number: "4.8"}
 title: {en: "Scale on metrics", ko: "메트릭으로 오토스케일링하기"}
 minutes: 25
+picture: application
 objectives:
   - en: "You can follow a measurement from the kubelet to kubectl top and the autoscaler."
     ko: "측정값이 kubelet에서 kubectl top과 오토스케일러까지 가는 경로를 따라갈 수 있습니다."

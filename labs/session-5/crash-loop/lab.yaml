@@ -4,6 +4,7 @@ kind: Lab
 metadata: {name: crash-loop, number: "5.5"}
 title: {en: CrashLoopBackOff without a crash, ko: 오류 없는 CrashLoopBackOff}
 minutes: 20
+picture: application
 objectives:
   - en: You can say when the kubelet restarts a container, and how long it waits before doing so.
     ko: kubelet이 컨테이너를 언제 다시 시작하는지, 그 전에 얼마나 기다리는지 말할 수 있습니다.

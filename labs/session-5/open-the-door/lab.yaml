@@ -4,6 +4,7 @@ kind: Lab
 metadata: {name: open-the-door, number: "5.10"}
 title: {en: Open the door, ko: 클러스터의 문 열기}
 minutes: 25
+picture: application
 objectives:
   - en: You can publish an application with a node port or an Ingress, and restrict access to it with a network policy.
     ko: 노드 포트나 Ingress로 애플리케이션을 공개하고, 네트워크 정책으로 접근을 제한할 수 있습니다.

@@ -4,6 +4,7 @@ kind: Lab
 metadata: {name: service-plumbing, number: "5.8"}
 title: {en: An address that no machine has, ko: 아무도 갖지 않은 주소}
 minutes: 25
+picture: application
 objectives:
   - en: You can explain how a request to a service's address reaches a pod.
     ko: Service의 주소로 보낸 요청이 어떻게 Pod에 도착하는지 설명할 수 있습니다.

@@ -4,6 +4,7 @@ kind: Lab
 metadata: {name: write-a-controller, number: "8.1"}
 title: {en: Write a controller, ko: 컨트롤러 작성하기}
 minutes: 60
+picture: application
 objectives:
   - en: You can write a controller that creates, updates and owns objects, and reports a status.
     ko: 오브젝트를 만들고, 갱신하고, 소유하고, status를 보고하는 컨트롤러를 작성할 수 있습니다.

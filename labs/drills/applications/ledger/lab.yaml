@@ -8,6 +8,7 @@ kind: Lab
 metadata: {name: drills}
 title: {en: The books do not balance, ko: 맞지 않는 장부}
 minutes: 15
+picture: application
 objectives:
   - en: You can repair a StatefulSet without losing the identity or the data of its pods.
     ko: Pod의 고유한 이름과 데이터를 잃지 않고 StatefulSet을 고칠 수 있습니다.

@@ -6,6 +6,7 @@ kind: Lab
 metadata: {name: drills}
 title: {en: The student portal shows errors, ko: 오류가 나는 학생 포털}
 minutes: 15
+picture: application
 objectives:
   - en: You can follow a request through a load balancer, an Ingress and a Service, and find where it stops or takes a wrong turn.
     ko: 로드 밸런서, Ingress, Service를 거치는 요청을 따라가며 어디에서 멈추거나 잘못 전달되는지 찾을 수 있습니다.

@@ -8,6 +8,7 @@ kind: Lab
 metadata: {name: drills}
 title: {en: The report is out of date, ko: 갱신되지 않는 보고서}
 minutes: 15
+picture: application
 objectives:
   - en: You can follow a CronJob to its Jobs and their pods, and find the step at which a run stops.
     ko: CronJob에서 Job과 Pod까지 따라가며 실행이 어느 단계에서 멈추는지 찾을 수 있습니다.
