@@ -90,7 +90,8 @@ test("a student joins and works, and the wall and the gradebook show it", async 
   await joinAs(student, "id7");
   assert.equal(await student.page.locator(".lab-unavailable").count(), 0);
   await student.start(`${room.url}en/${LAB}`);
-  await student.run("etcdctl put sky blue; labkit check");
+  await student.run("etcdctl put sky blue");
+  await student.openNextTask();
   await student.sees(".lab-task", "Task 2/4");
   await arrives("id7", "sky blue");
   await student.sees(".class-state", "Saved");
@@ -446,16 +447,16 @@ test("the wall shows a workshop of 30 and of 300", THOROUGH, async (context) => 
   /** @param {string} command @param {string} seen @param {RegExp} saved */
   const record = async (command, seen, saved) => {
     await student.run(command);
-    await student.sees(".lab-checks", seen);
+    await student.sees(".lab-task", seen);
     const read = () => workshop.ask(own, "GET", "work/colors");
     await until(command, async () => saved.test(await read()));
     journals.push(await read());
   };
   await record("etcdctl put sky red", "Task 1/4", /sky red/);
-  await record(`etcdctl put sky blue; labkit check; labkit answer revision '${MARKUP}'`, "Task 2/4", /"wrong":\[.*img/);
+  await record(`etcdctl put sky blue; labkit next; labkit answer revision '${MARKUP}'`, "Task 2/4", /"wrong":\[.*img/);
   await record("labkit answer revision 1", "Task 2/4", /"wrong":\[[^\]]*"1"/);
-  await record("labkit answer revision 2; labkit check", "Task 3/4", /"tasks":\[\d+(,\d+){2}\]/);
-  await record("etcdctl put sky black; labkit check", "Task 4/4", /"tasks":\[\d+(,\d+){3}\]/);
+  await record("labkit answer revision 2; labkit next", "Task 3/4", /"tasks":\[\d+(,\d+){2}\]/);
+  await record("etcdctl put sky black; labkit next", "Task 4/4", /"tasks":\[\d+(,\d+){3}\]/);
   await record("etcdctl put grass green; labkit check", "All done", /("done":true.*){4}/);
   await student.run("clear");
   await student.press("No, never.");

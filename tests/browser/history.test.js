@@ -109,7 +109,7 @@ test("the lab answers while Submit is grading, and a notice offers the result", 
   await student.press("Back to the lab");
   await student.page.locator(".xterm").click();
   await hasPods(student, "web");
-  await student.sees(".lab-checks-head button", "Grading…");
+  await student.sees(".lab-task-bar button", "Grading…");
   release();
   await student.press("Open");
   await student.sees(".lab-score", "1 / 10");
@@ -135,6 +135,7 @@ test("on a phone, the Korean history is accessible and works with the keyboard",
   await student.run(`kubectl run slip --image=nginx --annotations='a=<img src=x>${"x".repeat(60)}'`);
   await page.getByRole("button", { name: /^실행 취소: kubectl run slip/ }).waitFor();
   assert.deepEqual(await findings(page), []);
+  await page.locator(".lab-menu summary").last().press("Enter");
   await page.getByRole("button", { name: "작업 기록" }).press("Enter");
   await student.sees(".lab-attempts button:focus", "<img src=x>");
   assert.deepEqual(await findings(page), []);

@@ -44,11 +44,12 @@ async function follow(student, lab, button, block) {
 }
 
 /**
- * Runs a command in the free terminal that a button opens.
+ * Runs a command in the free terminal that a button opens. The form of a question may hide that button.
  * @param {Student} student @param {import("playwright-core").Locator} button @param {string} command
  */
 async function runInstead(student, button, command) {
-  await student.click(button);
+  await button.dispatchEvent("click");
+  await student.page.locator(".lab-terminal[data-advice]:focus-within").waitFor();
   await student.page.keyboard.press("Control+u");
   await student.run(command);
 }
@@ -62,23 +63,48 @@ async function commandsOf({ page }, language, lab) {
     .evaluateAll((buttons) => buttons.map((button) => button.getAttribute("value")));
 }
 
-/** @param {Student} student @param {string} language @param {string} lab */
-async function play(student, language, lab) {
-  await student.start(`${site.url}${language}/${pageOf(lab)}`);
-  const folded = student.page.locator("details:is(.solution, .fold, .afterwards) > summary");
-  for (const summary of await folded.all()) await summary.click();
+/** Follows the commands of the page, and opens each task that has some. @param {Student} student @param {string} lab */
+async function followBlocks(student, lab) {
   for (const block of await student.page.locator(BLOCKS).all()) {
+    const isLater = () => block.evaluate((code) => code.closest(".lab-later") !== null);
+    while (await isLater()) await student.openNextTask();
     const buttons = await block.locator(".lab-insert").all();
     for (const button of buttons) await follow(student, lab, button, await block.innerText());
     if (buttons.length > 0) await runInstead(student, buttons[0], READ_ON);
   }
-  if (await student.page.locator("#task-your-turn").count()) await student.sees(".lab-task", /Your turn|직접 해 보기/);
+}
+
+/** @param {Student} student */
+async function openLastTask(student) {
+  while (await student.page.locator(".task[data-state=later]").count()) await student.openNextTask();
+}
+
+/** @param {Student} student @param {string} script */
+async function runScript(student, script) {
   await student.page.locator("[role=tab][data-state=prompt]").click();
+  await student.run(`(\n${script})`);
+}
+
+/** @param {Student} student @param {string} language @param {string} lab */
+async function play(student, language, lab) {
+  await student.start(`${site.url}${language}/${pageOf(lab)}`);
+  await student.page.locator(".lab-panel").waitFor();
+  await student.page.locator("details:is(.solution, .fold, .afterwards)").evaluateAll((folds) => {
+    for (const fold of folds) fold.setAttribute("open", "");
+  });
   const read = (/** @type {string} */ file) => readFileSync(`labs/${lab}/solution/${file}`, "utf8");
   const program = readdirSync(`labs/${lab}/solution`).find((file) => file.endsWith(".js"));
-  await student.run(
-    `(\n${program ? `cat > ${program} <<'END'\n${read(program)}END\nlabkit load\n` : read("your-turn.sh")})`,
-  );
+  if (program) await runScript(student, `cat > ${program} <<'END'\n${read(program)}END\nlabkit load\n`);
+  await followBlocks(student, lab);
+  if (program) {
+    await openLastTask(student);
+  } else if (await student.page.locator("#task-your-turn").count()) {
+    await openLastTask(student);
+    await runScript(student, read("your-turn.sh"));
+  } else {
+    // The script of the exam solves all tasks, and expects a check to open the next one.
+    await runScript(student, read("your-turn.sh").replace("labkit check", "labkit next"));
+  }
   await student.sees(".lab-task", /All done|모두 완료/);
   const { points, pointsMax } = await grade(basename(lab), await student.submit());
   assert.equal(points, pointsMax);

@@ -305,12 +305,22 @@ test("the download names a lab whose work is unreadable, and has the others", TH
   await student.sees(".work-status.failed", "run-a-pod is not in the file");
 });
 
+/** @param {Student} student */
+async function skipTask(student) {
+  await student.pressInTask("Skip this task…");
+  await student.press("Skip the task");
+  await student.sees(".lab-task", "Task 2/");
+}
+
 test("lost work is reported and keeps its score, and the risk is mentioned once", THOROUGH, async (context) => {
   const student = await newStudent(context);
   const { page } = student;
   await student.start(LAB);
   await student.sees(".lab-points", "/");
-  await student.sees(".lab-risk", "may delete");
+  assert.equal(await page.locator(".lab-risk").count(), 0);
+  await skipTask(student);
+  await page.locator(".lab-risk", { hasText: "may delete" }).scrollIntoViewIfNeeded();
+  await page.waitForFunction(() => Object.keys(localStorage).some((key) => key.startsWith("labkit-warned")));
   const pointsMax = (await storage(student)).local[SCORE].split(" ")[1];
   await page.goto(MY_WORK);
   await page.evaluate(
@@ -323,10 +333,10 @@ test("lost work is reported and keeps its score, and the risk is mentioned once"
   await page.goto(LAB);
   await student.sees(".notice.warning", "no longer in this browser");
   await student.press("Start the lab");
-  await student.sees(".lab-points", "/");
+  await skipTask(student);
   assert.equal(await page.locator(".lab-risk").count(), 0);
   await page.goto(MY_WORK);
-  await student.sees(".session li", new RegExp(`Score of lost work.*9 / ${pointsMax}`));
+  await student.sees(".work-latest li", new RegExp(`Score of lost work.*9 / ${pointsMax}`));
 });
 
 test(
@@ -414,6 +424,8 @@ test("a frame shows one lab in a page of another origin", THOROUGH, async (conte
   await student.page.goto(blog.url.replace("127.0.0.1", "localhost"));
   const frame = student.page.frameLocator("iframe");
   await frame.getByRole("button", { name: "Start the lab" }).click();
+  await frame.getByRole("button", { name: "Skip this task…" }).click();
+  await frame.getByRole("button", { name: "Skip the task" }).click();
   await frame.getByText("inside another page").waitFor();
   assert.equal(await frame.locator(".site-header, #book-contents, .pager").filter({ visible: true }).count(), 0);
   await frame.getByRole("button", { name: "Submit" }).click();

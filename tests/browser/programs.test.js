@@ -40,17 +40,36 @@ async function save(student, source) {
   await student.press("Save and run");
 }
 
-test("a syntax error shows its line, and the mended program passes its trial", async (context) => {
+test("errors appear beside the code, and the mended program passes its trial", async (context) => {
   const student = await start(context);
-  await openFile(student, "Copy the ConfigMap here.");
+  await student.sees(".cm-content", "Copy the ConfigMap here.");
   await student.sees(".cm-content .tok-keyword", "function");
   await save(student, "async function reconcile() {\n  const markup = <b>bold</b>;\n}\n");
   await student.sees(".lab-outcome samp", "const markup = <b>bold</b>;");
+  await save(student, 'console.log("<i>hello");\nasync function reconcile() {\n  missing();\n}\n');
+  await student.sees(".lab-log li", "<i>hello");
+  await student.page.getByRole("tab", { name: "Terminal 1" }).click();
+  await student.run("kubectl create configmap any");
+  await student.page.getByRole("tab", { name: "Log Error" }).click();
+  await student.sees(".lab-log li.failed", /line 3.*missing/);
+  await student.sees(".lab-outcome", "has reported an error");
   await save(student, SOLUTION);
   await student.sees(".lab-outcome", "copier is running.");
   await student.sees(".lab-task", "All done");
   await student.page.getByRole("tab", { name: "Cluster" }).click();
   await student.sees(".part.program.is-running", "copier");
+  assert.deepEqual(student.errors, []);
+});
+
+test("a trial opens at the program's error, and leaves the code visible", THOROUGH, async (context) => {
+  const student = await start(context);
+  await save(student, 'async function reconcile() { throw new Error("broken"); }');
+  await student.sees(".lab-panel .detail", "broken");
+  await student.pressInTask("Open the trial");
+  await student.sees(".lab-trial .caption", "broken");
+  await student.sees(".lab-trial-events [aria-current]", "broken");
+  await save(student, SOLUTION);
+  await student.sees(".lab-task", "All done");
   assert.deepEqual(student.errors, []);
 });
 

@@ -47,8 +47,10 @@ async function markupStaysText() {
   const markup = "<img src=x>";
   await student.run(`echo 'a: ${markup}' | tee '${markup}.yaml'`);
   await student.reads(/^a: <img src=x>/);
-  await student.run(`labkit answer who-made-them '${markup}'`);
-  await student.sees(".lab-checks .advice", markup);
+  await student.run(`kubectl set image deployment/web nginx='${markup}'`);
+  await student.sees(".lab-panel .detail", markup);
+  assert.equal(await page.locator(":is(.lab-panel, .lab-bench) img").count(), 0);
+  await student.restart(() => student.press(/^Undo: kubectl set image/));
   await page.getByRole("tab", { name: "Files" }).click();
   await student.sees(".cm-line", markup);
   await student.sees(".lab-editor select", markup);
@@ -82,7 +84,7 @@ async function filesKeepTheirBytes() {
 async function endlessOutputCanBeInterrupted() {
   await student.enter("while true; do seq 1000; done");
   await student.reads(/^\d+\s*$/);
-  await student.press("Hint");
+  await student.pressInTask("Hint");
   await student.sees(".lab-hints", "No more hints");
   await page.getByRole("tab", { name: "Terminal 1" }).click();
   await page.keyboard.press("Control+c");
@@ -138,7 +140,8 @@ try {
   await endlessOutputCanBeInterrupted();
   await viWritesAndQuits();
   await anInterruptedEditSurvivesAReload();
-  await student.run("labkit answer who-made-them controller-manager");
+  await page.locator(".lab-answer select").selectOption("kube-controller-manager");
+  await student.press("Answer");
   await student.sees(".lab-points", "10 / 10");
   process.stdout.write(await student.submit());
   await thePlaygroundSurvivesAReload();

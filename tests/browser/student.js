@@ -18,6 +18,10 @@ export class Student {
   async start(url) {
     await this.page.goto(url);
     await this.page.locator(".lab-start > button, .invitation > button").click();
+    await this.page.locator("[role=tab][data-state=prompt]").waitFor({ state: "attached" });
+    // A narrow window opens on the text.
+    const toWorkbench = this.page.locator(".lowered .lab-switch");
+    if (await toWorkbench.isVisible()) await toWorkbench.click();
     await this.waitForPrompt();
   }
 
@@ -84,6 +88,18 @@ export class Student {
   /** @param {string | RegExp} name */
   press(name) {
     return this.page.getByRole("button", { name, exact: true }).click();
+  }
+
+  /** Presses a button at the end of the current task. The bar may have the same one. @param {string} name */
+  pressInTask(name) {
+    return this.page.locator(".lab-panel").getByRole("button", { name, exact: true }).click();
+  }
+
+  /** Waits until the current task is done, and opens the next one. */
+  async openNextTask() {
+    const card = await this.page.locator(".task[aria-current]").getAttribute("id");
+    await this.page.locator(".lab-panel button.lab-onward").click();
+    await this.page.locator(`[id="${card}"]:not([aria-current])`).waitFor();
   }
 
   /** Chooses an item of the menu "More". @param {string} name */

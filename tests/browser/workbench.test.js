@@ -52,6 +52,15 @@ test("a command in the narrow text wraps between its words, not after a hyphen",
   assert.deepEqual(linesOfWords, [1, 1]);
 });
 
+test("a wide table stays whole when long prose follows it", async () => {
+  await student.run("clear; printf 'a  b  %0120dend\\n' 1");
+  await student.sees(".lab-viewport.wide", "a  b");
+  await student.run("echo $(seq 101 140)");
+  await student.reads(/^1[23]\d .*140\s*$/);
+  await student.reads(/^a {2}b {2}\d+end/);
+  await student.run("clear");
+});
+
 test("a watch keeps its table and its pane, and the next command gets another pane", async () => {
   assert.deepEqual(await visibleTabs(), ["Terminal 1", "Cluster"]);
   assert.ok((await page.locator(".xterm-rows > div").count()) >= 30);

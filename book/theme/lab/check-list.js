@@ -1,10 +1,12 @@
-// Draws the checks of a task. Like `labkit watch`, it shows the hint of the first check that does not pass.
+// Draws checks, with what labkit found. Like `labkit watch`, a list shows the advice of the first check that does not pass.
 
 import { localized, localizedValues, t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { button, icon, prose, proseWithLines } from "./controls.js";
+import { isMissing, passes, verdictOf } from "./step.js";
 
-/** @import { CheckView, Question, TaskView } from "./protocol" */
+/** @import { CheckView } from "./protocol" */
+/** @typedef {{ showQuestion(id: string): void, openTrial(check: CheckView): void }} CheckActions */
 
 const VERDICTS = {
   passed: t("done"),
@@ -14,54 +16,51 @@ const VERDICTS = {
   skipped: t("later"),
 };
 
-/** @param {CheckView} check */
-export const verdictOf = (check) => (check.canStillPass ? "notYet" : check.verdict);
-
-/** The checks whose details the reader has opened or closed. @type {Map<string, boolean>} */
-const isUnfolded = new Map();
-
-/** @param {CheckView} check */
-const isMissing = (check) => ["failed", "notYet"].includes(check.verdict) && !check.unanswered;
-
-/**
- * @param {Pick<TaskView, "id" | "checks">} task
- * @param {Question[]} questions
- * @param {{ insert: (command: string) => void, openTrial: (check: CheckView) => void }} [actions]
- */
-export function checkList(task, questions, actions) {
-  const first = task.checks.find(isMissing);
-  const rows = task.checks.map((check) => {
-    const verdict = verdictOf(check);
-    const sign = verdict === "failed" ? icon("close") : ["passed", "soFar"].includes(verdict) ? icon("check") : "";
-    const asked = check.question ?? check.unanswered;
-    const question = questions.find(({ id, isRight, isOver }) => id === asked && !isRight && !isOver);
-    const isWrongAnswer = isMissing(check) && question && !check.error;
-    const isWaiting = verdict === "skipped" && !question;
-    const details = (isMissing(check) || isWaiting) && !isWrongAnswer && explanation(check);
-    return element(
+/** @param {CheckView[]} checks @param {CheckActions} [actions] */
+export function checkList(checks, actions) {
+  const first = checks.find(isMissing);
+  // A check that waits needs a reason only if no other one is open.
+  const isBlocked = checks.every((check) => passes(check) || check.verdict === "skipped");
+  const rows = checks.map((check) =>
+    element(
       "li",
-      { "data-verdict": verdict },
-      element(
-        "span",
-        { class: "verdict", role: "img", "aria-label": VERDICTS[verdict], title: VERDICTS[verdict] },
-        sign,
-      ),
+      { "data-verdict": verdictOf(check) },
+      verdictMark(verdictOf(check)),
       element("span", { class: "title" }, ...prose(localized(check.title))),
-      actions && check.isTrial && isMissing(check) ? trialButton(check, actions.openTrial) : "",
-      actions && question && question.triesLeft !== 0
-        ? answerButton(question.id, actions.insert)
-        : details
-          ? foldButton(`${task.id}/${check.id}`, details, verdict === "failed")
-          : "",
-      verdict === "soFar" ? element("span", { class: "muted" }, VERDICTS.soFar) : "",
       element("span", { class: "points" }, score(check)),
-      isWrongAnswer ? wrongAnswer(check, question) : "",
-      question?.limit ? element("p", { class: "advice" }, ...prose(localized(question.limit))) : "",
+      ...(check.verdict !== "skipped" || isBlocked ? details(check) : []),
       check === first && check.hint ? element("p", { class: "advice" }, ...prose(localized(check.hint))) : "",
-      details || "",
-    );
-  });
-  return element("ul", {}, ...rows);
+      actions && check.isTrial ? checkButton(check, actions) : "",
+    ),
+  );
+  return element("ul", { class: "lab-check-list" }, ...rows);
+}
+
+/** @param {CheckView["verdict"]} verdict */
+export function verdictMark(verdict) {
+  const label = VERDICTS[verdict];
+  const mark = element("span", { class: `lab-verdict ${verdict}`, role: "img", "aria-label": label, title: label });
+  if (verdict === "failed") mark.append(icon("close"));
+  if (verdict === "passed" || verdict === "soFar") mark.append(icon("check"));
+  return mark;
+}
+
+/** Returns what labkit found instead of the expected state. @param {CheckView} check */
+export function findingOf(check) {
+  if (!isMissing(check) || check.shows?.actual === false) return "";
+  return localizedValues(check).actual;
+}
+
+/** Returns the button that leads to the question or the trial of an open check. @param {CheckView} check @param {CheckActions} actions */
+export function checkButton(check, { showQuestion, openTrial }) {
+  const { question, isTrial, id } = check;
+  if (question && !passes(check) && check.verdict !== "skipped") {
+    const show = button(t("Go to the question"), () => showQuestion(question), "small lab-check-action");
+    return Object.assign(show, { value: id });
+  }
+  if (!isTrial || !isMissing(check)) return "";
+  const open = button(t("Open the trial"), () => openTrial(check), "small lab-check-action");
+  return Object.assign(open, { value: id });
 }
 
 /** @param {CheckView} check */
@@ -70,60 +69,17 @@ function score({ points, pointsMax, instructorPoints }) {
   return pointsMax === 0 ? t("rule", { context: "check without points" }) : `${points}/${pointsMax}`;
 }
 
-/** @param {string} key @param {HTMLElement} details @param {boolean} byDefault */
-function foldButton(key, details, byDefault) {
-  const show = (/** @type {boolean} */ isShown) => {
-    details.hidden = !isShown;
-    made.ariaExpanded = String(isShown);
-  };
-  const flip = () => {
-    show(made.ariaExpanded !== "true");
-    isUnfolded.set(key, !details.hidden);
-  };
-  const made = button(t("Details"), flip, "small quiet");
-  made.value = key;
-  show(isUnfolded.get(key) ?? byDefault);
-  return made;
-}
-
-/** @param {string} question @param {(command: string) => void} insert */
-export function answerButton(question, insert) {
-  const command = `labkit answer ${question} `;
-  const made = button(t("Answer"), () => insert(command), "small quiet answer");
-  made.title = made.value = command;
-  return made;
-}
-
-/** @param {CheckView} check @param {(check: CheckView) => void} open */
-function trialButton(check, open) {
-  const made = button(t("Open the trial"), () => open(check), "small quiet answer");
-  made.value = `labkit trial ${check.id}`;
-  made.ariaHasPopup = "dialog";
-  return made;
-}
-
-/** @param {CheckView} check @param {Question} question */
-function wrongAnswer({ actual }, { answer, triesLeft }) {
-  if (triesLeft === 0) {
-    return answer === null ? "" : element("p", { class: "advice" }, t("“{actual}” is not correct.", { actual }));
-  }
-  const text = t("“{actual}” is not correct. Answer again, or choose Hint.", { actual });
-  return element("p", { class: "advice" }, text);
-}
-
 /** @param {CheckView} check */
-function explanation(check) {
+function details(check) {
   const { expected = "", actual, error } = localizedValues(check);
+  if (check.verdict === "skipped") return [element("p", { class: "detail" }, ...prose(actual))];
+  if (!isMissing(check)) return [];
   const rows = [
-    [t("Expected"), check.shows?.expected ? expected : ""],
-    [check.verdict === "skipped" ? t("Reason") : t("Found"), check.shows?.actual === false ? "" : actual],
+    [t("Expected"), check.shows?.expected && !check.question ? expected : ""],
+    [t("Found"), findingOf(check)],
     [t("Error"), error ?? check.error ?? ""],
   ];
-  const shown = rows.filter(([, text]) => text);
-  if (shown.length === 0) return undefined;
-  return element(
-    "dl",
-    {},
-    ...shown.flatMap(([label, text]) => [element("dt", {}, label), element("dd", {}, ...proseWithLines(text))]),
-  );
+  return rows
+    .filter(([, text]) => text)
+    .map(([label, text]) => element("p", { class: "detail" }, element("b", {}, `${label}: `), ...proseWithLines(text)));
 }

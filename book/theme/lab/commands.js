@@ -59,7 +59,8 @@ export function enableCommands(insert) {
   }
   // The highlighter replaces the elements of a block, so the listener is outside them.
   document.querySelector("main")?.addEventListener("click", ({ target }) => {
-    if (!(target instanceof Element)) return;
+    // The commands of a task that has not begun are only for reading.
+    if (!(target instanceof Element) || target.closest(".workbench .lab-later")) return;
     const button = target.closest(".lab-command")?.querySelector("button");
     // The reader may have clicked to select text.
     if (button && (target === button || getSelection()?.isCollapsed)) insert(button.value);

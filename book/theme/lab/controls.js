@@ -16,13 +16,16 @@ const ICONS = {
   hint: "M9.5 21h5M9 17c0-3-3-4-3-8a6 6 0 0 1 12 0c0 4-3 5-3 8z",
   history: "M6 4a2.5 2.5 0 1 0 0 5 2.5 2.5 0 0 0 0-5zm0 5v6a2.5 2.5 0 1 0 0 5 2.5 2.5 0 0 0 0-5m7-8.5h8m-8 11h8",
   join: "M5 12h14",
+  log: "M4 6h16M4 12h16M4 18h10",
   more: "M4.5 12a.5.5 0 1 0 1 0 .5.5 0 0 0-1 0m7 0a.5.5 0 1 0 1 0 .5.5 0 0 0-1 0m7 0a.5.5 0 1 0 1 0 .5.5 0 0 0-1 0",
+  onward: "M5 12h14m-6-6l6 6-6 6",
   play: "M7 4.5v15L19.5 12z",
   plus: "M12 5v14M5 12h14",
   redo: "M15 4l5 5-5 5m5-5H9.5a5.5 5.5 0 0 0 0 11H13",
   split: "M4 5h16v14H4zm8 0v14",
   terminal: "M4 6l6 6-6 6m9 0h7",
   trash: "M4 7h16M9 7V4h6v3M6 7l1 13h10l1-13",
+  trial: "M9 3h6m-5 0v6L4.5 20h15L14 9V3M7.5 15h9",
   turn: "M4 11h9v9H4zm6-6h4a5 5 0 0 1 5 5v4m-2.5-2.5L19 14l2.5-2.5",
   undo: "M9 4L4 9l5 5M4 9h10.5a5.5 5.5 0 0 1 0 11H11",
   upload: "M12 15V4M7 9l5-5 5 5M5 20h14",
@@ -112,6 +115,22 @@ export function askToChoose(title, paragraphs, choices, safeLabel) {
   return new Promise((resolve) => {
     dialog.addEventListener("close", () => resolve(choices[Number.parseInt(dialog.returnValue, 10)]?.value));
   });
+}
+
+/**
+ * Replaces the children of an element. If one of its controls had the focus, its successor gets it.
+ * @param {HTMLElement} parent @param {(Node | string)[]} children
+ */
+export function redraw(parent, ...children) {
+  // A click is lost if its button is replaced while it is pressed.
+  const copy = element("div", {}, ...children.map((child) => (child instanceof Node ? child.cloneNode(true) : child)));
+  if (!copy.querySelector("input, select, textarea") && copy.innerHTML === parent.innerHTML) return;
+  const focused = parent.contains(document.activeElement) ? document.activeElement : null;
+  parent.replaceChildren(...children.filter(Boolean));
+  if (!focused) return;
+  const controls = [...parent.querySelectorAll(focused.localName)];
+  const successor = controls.find((control) => control.isEqualNode(focused)) ?? controls[0];
+  if (successor instanceof HTMLElement) successor.focus({ preventScroll: true });
 }
 
 /** Converts Markdown with `code` and **bold** text to nodes. @param {string} text */

@@ -20,8 +20,10 @@ const DELAY_MS = 400;
 export class Drafts {
   /** Called when a draft has been changed or written. */
   onChange = () => {};
-  /** Called when the lab has tried to load a draft. @type {(path: string, text: string, program: ProgramLoad) => void} */
-  onLoad = () => {};
+  /** Called just before a draft is written. @type {(path: string) => void} */
+  onWrite = () => {};
+  /** Called when a draft is in its file. @type {(path: string, program: ProgramLoad | null) => void} */
+  onSave = () => {};
   #session;
   #notices;
   #key;
@@ -74,8 +76,9 @@ export class Drafts {
     this.#store();
     for (const [path, draft] of [...this.#drafts].filter(([, { isHeld }]) => !isHeld)) {
       await this.#notices.attempt(async () => {
+        this.onWrite(path);
         const program = await this.#session.request({ verb: "writeFile", path, text: draft.text });
-        if (program) this.onLoad(path, draft.text, program);
+        this.onSave(path, program);
         if (this.#drafts.get(path) !== draft) return;
         this.delete(path);
         if (draft.isRescued) this.#reportRescue(path);

@@ -27,10 +27,13 @@ export async function mount(place) {
   }
   place.append(strength(applications, !id));
   if (!id) return;
-  document.querySelector(`[data-application="${name}"]`)?.removeAttribute("hidden");
   const note = element("p", {}, t("In your own terminal: "), element("code", {}, `labkit drill ${id}`));
   const start = element("div", { class: "lab-start", "data-lab": `drill-${id}` }, note);
-  place.after(start);
+  // The ticket comes first. The forms are then for the next drill.
+  const ticket = document.querySelector(`[data-application="${name}"]`) ?? element("div", {});
+  ticket.removeAttribute("hidden");
+  ticket.insertBefore(start, ticket.querySelector(":scope > :not(h2)"));
+  place.before(ticket, element("h2", {}, t("Next drill")));
   await mountLab(start);
 }
 

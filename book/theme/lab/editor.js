@@ -25,7 +25,12 @@ export const isScript = (file) => file.endsWith(".js");
 function languageOf(file) {
   if (isScript(file) || file.endsWith(".d.ts")) {
     const dialect = isScript(file) ? "" : "ts";
-    return [cm.javascriptLanguage.configure({ dialect }), cm.bracketMatching(), cm.indentOnInput()];
+    return [
+      cm.javascriptLanguage.configure({ dialect }),
+      cm.bracketMatching(),
+      cm.indentOnInput(),
+      cm.EditorView.lineWrapping,
+    ];
   }
   return /\.(ya?ml|json|conf)$|config$/.test(file) ? cm.yaml() : [];
 }

@@ -47,7 +47,6 @@ export class ExamTasks {
       const from = this.#current;
       if (to < from) await this.#session.request({ verb: "returnToTask", task });
       for (let index = from; index < to; index++) await this.#session.request({ verb: "next" });
-      document.getElementById(`task-${task}`)?.scrollIntoView();
     } finally {
       this.element.ariaBusy = null;
     }

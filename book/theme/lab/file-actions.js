@@ -94,7 +94,7 @@ export class FileActions {
     this.#drafts.delete(path);
     const base64 = btoa(Array.from(new Uint8Array(buffer), (byte) => String.fromCharCode(byte)).join(""));
     const program = await this.#session.request({ verb: "uploadFile", path, base64 });
-    if (program) this.#drafts.onLoad(path, new TextDecoder("utf-8", { ignoreBOM: true }).decode(buffer), program);
+    this.#drafts.onSave(path, program);
     return path;
   }
 

@@ -1,15 +1,14 @@
 // The tab with the files of the workstation's home folder. Changes are saved as the reader types. Saving a
 // program runs it, so a script is saved only on request, or when the reader leaves the editor.
 
-import { localized, t } from "../book/messages.js";
+import { t } from "../book/messages.js";
 import { element } from "../book/page.js";
-import { button, messageOf, proseWithLines } from "./controls.js";
+import { button, messageOf } from "./controls.js";
 import { createEditor, isScript } from "./editor.js";
 import { FileActions, UPLOAD_MIB_MAX } from "./file-actions.js";
 
 /** @import { Drafts } from "./drafts.js" */
 /** @import { Notices } from "./notices.js" */
-/** @import { ProgramLoad } from "./protocol" */
 /** @import { Session } from "./session.js" */
 
 export class Files {
@@ -27,13 +26,8 @@ export class Files {
   #status = element("span", { class: "path" });
   #content = element("div", { class: "lab-editor-content" });
   #saveButton = button("", () => this.#save(), "small primary");
-  #outcome = element("div", { class: "lab-outcome", role: "status" });
   /** The files of the lab's programs. @type {string[]} */
   #programs = [];
-  /** The text that was loaded last, and the result, by file. @type {Map<string, { text: string, program: ProgramLoad }>} */
-  #loads = new Map();
-  /** @type {HTMLElement | undefined} */
-  #reminder;
   /** @type {{ path: string, editor: ReturnType<typeof createEditor> } | undefined} */
   #open;
 
@@ -60,7 +54,7 @@ export class Files {
       ...this.#fileButtons,
     );
     const bar = element("div", { class: "lab-editor-bar" }, this.#list, this.#status, buttons, this.#saveButton);
-    this.element = element("div", { class: "lab-editor" }, bar, this.#content, this.#outcome);
+    this.element = element("div", { class: "lab-editor" }, bar, this.#content);
     Object.assign(this.#saveButton, { title: "Ctrl+S", hidden: true });
     // The editor keeps the focus, because losing it would save a second time.
     this.#saveButton.addEventListener("mousedown", (event) => event.preventDefault());
@@ -68,11 +62,8 @@ export class Files {
     // The reader's next command must find the text in the file.
     this.#content.addEventListener("focusout", () => drafts.write());
     drafts.onChange = () => this.#showStatus();
-    drafts.onLoad = (path, text, program) => this.#noteLoad(path, text, program);
     session.on("started", ({ programs }) => {
       this.#programs = programs.map((name) => `${name}.js`);
-      this.#loads.clear();
-      this.#showOutcome();
       this.#showStatus();
       this.refresh();
     });
@@ -82,9 +73,7 @@ export class Files {
     this.#open?.editor.focus();
   }
 
-  /** @param {boolean} isVisible */
-  setVisible(isVisible) {
-    if (isVisible) this.#reminder?.remove();
+  setVisible() {
     this.refresh();
   }
 
@@ -129,7 +118,6 @@ export class Files {
     try {
       const read = await this.#session.request({ verb: "readFile", path });
       const text = this.#drafts.get(path) ?? read;
-      if (this.#loads.get(path)?.text !== read) this.#loads.delete(path);
       const isShown =
         this.#open?.path === path && this.#open.editor.state.doc.toString() === text.replace(/\r\n?/g, "\n");
       if (isShown || path !== this.#list.value) return;
@@ -150,25 +138,6 @@ export class Files {
     this.#drafts.write();
   }
 
-  /** @param {string} path @param {string} text @param {ProgramLoad} program */
-  #noteLoad(path, text, program) {
-    this.#loads.set(path, { text, program });
-    this.#showOutcome();
-    this.#reminder?.remove();
-    // The reader may have saved the file by leaving it.
-    if (program.error && !(this.#open?.path === path && this.element.contains(document.activeElement))) {
-      const reminder = t("`{path}` was saved, but not loaded. The Files tab shows the error.", { path });
-      this.#reminder = this.#notices.show(reminder, { kind: "warning" });
-    }
-  }
-
-  #showOutcome() {
-    const program = this.#loads.get(this.#open?.path ?? "")?.program;
-    this.#outcome.replaceChildren(...(program ? describe(program) : []));
-    // The keyboard must be able to scroll a long error.
-    this.#outcome.tabIndex = program ? 0 : -1;
-  }
-
   /** @param {string} text */
   #showMessage(text) {
     this.#replace(element("p", { class: "lab-empty" }, text), undefined);
@@ -179,7 +148,6 @@ export class Files {
     this.#open?.editor.destroy();
     this.#open = open;
     this.#content.replaceChildren(content);
-    this.#showOutcome();
     this.#showStatus();
   }
 
@@ -191,16 +159,4 @@ export class Files {
     this.#saveButton.hidden = !path || !isScript(path);
     this.#saveButton.textContent = path && this.#programs.includes(path) ? t("Save and run") : t("Save");
   }
-}
-
-/** @param {ProgramLoad} program */
-function describe({ name, error, warnings }) {
-  const verdict = error
-    ? element("p", { class: "failed" }, t("This version of {name} was not loaded.", { name }))
-    : element("p", { class: "running" }, t("{name} is running.", { name }));
-  return [
-    verdict,
-    error ? element("samp", { class: "lab-lines" }, localized(error)) : "",
-    ...warnings.map((warning) => element("p", { class: "warning" }, ...proseWithLines(localized(warning)))),
-  ];
 }

@@ -7,6 +7,7 @@ import { findHost } from "./host.js";
 import { hasWork, keyOf, readHead } from "./storage.js";
 
 const isInFrame = self !== top;
+let hasAsked = false;
 
 /** @param {string} label */
 const myWork = (label) => element("a", { href: new URL("students/my-work.html", bookUrl).href }, label);
@@ -48,9 +49,11 @@ export async function askToKeep() {
 
 /** Asks for persistent storage, and shows a refusal after `place` until the reader has seen it once. @param {Element} place */
 export async function askToKeepOnce(place) {
+  if (hasAsked) return;
+  hasAsked = true;
   const key = `labkit-warned:${siteUrl.pathname}:${isInFrame ? "frame" : "storage"}`;
   const risk = await askToKeep();
-  if (!risk || stored(key) || document.querySelector(".lab-risk")) return;
+  if (!risk || stored(key)) return;
   // A link would leave the frame's storage, or the one lab that the frame is for.
   const advice = isInFrame
     ? t("To take it with you, choose Export work in the More menu.")

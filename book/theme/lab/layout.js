@@ -17,25 +17,17 @@ export function dock(bench, focus) {
   /** @param {boolean} showsText */
   const switchTo = (showsText) => {
     bench.classList.toggle("lowered", showsText);
-    toggle.textContent = showsText ? t("Show the terminal") : t("Show the text");
+    toggle.textContent = showsText ? t("Show the workbench") : t("Show the text");
   };
   const raise = () => {
     switchTo(false);
     focus();
   };
-  const toggle = button(
-    "",
-    () => (bench.classList.contains("lowered") ? raise() : switchTo(true)),
-    "small primary lab-switch",
-  );
+  const toggle = button("", () => (bench.classList.contains("lowered") ? raise() : switchTo(true)), "lab-switch");
   switchTo(false);
   bench.classList.add("docked");
   bench.prepend(divider());
   bench.append(toggle);
-  bench.addEventListener(
-    "click",
-    ({ target }) => target instanceof Element && target.closest("a[href^='#']") && switchTo(true),
-  );
   document.querySelector("main")?.addEventListener("focusin", ({ target }) => {
     reading = /** @type {Element} */ (target);
   });
@@ -48,7 +40,7 @@ export function dock(bench, focus) {
   });
   followKeyboard(bench);
   document.body.append(bench);
-  return { raise: () => switchTo(false) };
+  return { raise: () => switchTo(false), lower: () => switchTo(true) };
 }
 
 /** Shows or hides the workbench, and keeps the reader's place although the text reflows. @param {HTMLElement} bench @param {boolean} isShown */
@@ -75,17 +67,17 @@ function divider() {
   return made.element;
 }
 
-/** Lets F6 and Shift+F6 move the focus through the panes and the checks, because a terminal takes Tab. @param {HTMLElement} bench */
+/** Lets F6 and Shift+F6 move the focus through the panes and the bar of the task, because a terminal takes Tab. @param {HTMLElement} bench */
 export function cycleFocus(bench) {
   bench.addEventListener("keydown", (event) => {
     if (event.key !== "F6") return;
     event.preventDefault();
-    const parts = [...bench.querySelectorAll(".lab-group:not([hidden]), .lab-checks:not([hidden])")];
+    const parts = [...bench.querySelectorAll(".lab-group:not([hidden]), .lab-task-bar:not([hidden])")];
     const index = parts.findIndex((part) => part.contains(document.activeElement));
     const next = parts.at((index + (event.shiftKey ? -1 : 1)) % parts.length);
     const target =
       next?.querySelector(".lab-panes > :not([hidden]) :is(.xterm textarea, .cm-content)") ??
-      next?.querySelector("[aria-selected=true], .lab-fold");
+      next?.querySelector("[aria-selected=true], .lab-task");
     if (target instanceof HTMLElement) target.focus();
   });
 }
@@ -94,7 +86,9 @@ export function cycleFocus(bench) {
 function followKeyboard(bench) {
   const viewport = window.visualViewport;
   const follow = () => {
-    const hasKeyboard = viewport !== null && viewport.scale < 1.01 && innerHeight - viewport.height > 100;
+    const isCovered = viewport !== null && viewport.scale < 1.01 && innerHeight - viewport.height > 100;
+    // The reader may be typing an answer in the text.
+    const hasKeyboard = isCovered && !document.activeElement?.closest("main");
     bench.classList.toggle("above-keyboard", hasKeyboard);
     bench.style.top = hasKeyboard ? `${viewport.offsetTop}px` : "";
     bench.style.height = hasKeyboard ? `${viewport.height}px` : "";

@@ -7,7 +7,7 @@ import { element, inSession, isCopy } from "../book/page.js";
 import { enableCommands } from "./commands.js";
 import { button } from "./controls.js";
 import { findHost } from "./host.js";
-import { askToKeepOnce, goneNotice, stateOfWork } from "./keeping.js";
+import { goneNotice, stateOfWork } from "./keeping.js";
 import { studentField } from "./student.js";
 
 /** @import { Host } from "./connection" */
@@ -80,7 +80,6 @@ async function offerStart(place, host) {
   const open = async (command = "") => {
     if (place.querySelector("input")?.reportValidity() === false) return;
     inSession((storage) => storage.setItem(OPEN, lab ?? ""));
-    if (lab && !host.isNative && !member) askToKeepOnce(place);
     await openWorkbench(command);
   };
   place.prepend(start, element("p", { class: "where" }, describe(host)));

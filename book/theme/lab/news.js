@@ -12,7 +12,8 @@ const INTERVAL_MAX_MS = 8000;
 const SLOW_MS = 700;
 
 /**
- * Reports each change of the results while the lab runs. Returns a function to call when the reader has done something.
+ * Reports each change of the results while the lab runs. Call `refresh` when the reader has done something, and
+ * `accept` with the results that another request has returned.
  * @param {import("./session.js").Session} session
  * @param {{ onResults(results: CheckResults): void, onNote(message: string): void, onBusy(isBusy: boolean): void }} listener
  */
@@ -20,6 +21,8 @@ export function followChecks(session, { onResults, onNote, onBusy }) {
   let intervalMs = INTERVAL_MIN_MS;
   let reported = "";
   let isPolling = false;
+  /** Whether newer results have arrived during the current poll. */
+  let isOvertaken = false;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   let timer;
 
@@ -32,13 +35,15 @@ export function followChecks(session, { onResults, onNote, onBusy }) {
 
   async function poll() {
     isPolling = true;
+    isOvertaken = false;
     // Trials can take seconds, in which the old results must not pass for new ones.
     const slow = setTimeout(onBusy, SLOW_MS, true);
     try {
       // Checks send requests to the cluster. They must not appear among the Raft messages that the reader holds.
       const { paused } = await session.request({ verb: "clock", forwardMs: 0 });
       onNote(paused ? PAUSED : "");
-      if (!paused) report((await session.request({ verb: "news", after: null })).checked);
+      const update = paused ? null : await session.request({ verb: "news", after: null });
+      if (update && !isOvertaken) report(update.checked);
     } catch (error) {
       if (!(error instanceof Interrupted)) onNote(messageOf(error));
     }
@@ -56,6 +61,16 @@ export function followChecks(session, { onResults, onNote, onBusy }) {
     poll();
   }
 
-  session.on("started", refresh);
-  return refresh;
+  /** @param {CheckResults} results */
+  function accept(results) {
+    isOvertaken = true;
+    report(results);
+    refresh();
+  }
+
+  session.on("started", () => {
+    reported = "";
+    refresh();
+  });
+  return { refresh, accept };
 }

@@ -3,6 +3,8 @@
 //   a wide workbench       a tall one
 //   main    | side         main | second
 //   second  |              side
+//
+// A lab with a program has the editor in the main pane, and the terminals and the log in the second one.
 
 import { t } from "../book/messages.js";
 import { element } from "../book/page.js";
@@ -20,8 +22,8 @@ const WIDE_PX = 850;
 const TWO_COLUMNS_PX = 1100;
 /** Three panes fit above each other. */
 const THREE_ROWS_PX = 800;
-/** A narrower workbench has all panes above each other. */
-const NARROW_PX = 600;
+/** A narrower workbench starts with one pane, and has all panes above each other. */
+export const NARROW_PX = 600;
 /** A lower window, such as that of a phone that is turned sideways, starts with one pane. */
 const LOW_PX = 560;
 
@@ -46,7 +48,8 @@ export class Panes {
   #dragged;
   #bench;
   #isEmbedded;
-  #startsWithOne = innerHeight < LOW_PX;
+  #startsWithOne = innerHeight < LOW_PX || innerWidth < NARROW_PX;
+  #hasProgram = false;
   #size = { width: 0, height: 0 };
 
   /**
@@ -69,7 +72,16 @@ export class Panes {
     new ResizeObserver(() => this.#arrange()).observe(bench);
   }
 
-  /** Adds controls to the bar of the main pane. @param {HTMLElement} afterTabs @param {HTMLElement[]} atEnd */
+  /** Gives the editor the main pane. The places that the reader has chosen are for other labs. @param {Pane} editor */
+  arrangeForProgram(editor) {
+    if (this.#hasProgram) return;
+    this.#hasProgram = true;
+    for (const pane of [editor, ...this.#remembered.keys()]) this.#transfer(pane, this.#groups.main);
+    this.#remembered.clear();
+    this.#groups.main.select(editor, false);
+  }
+
+  /** Adds controls to the bar of the main pane. @param {HTMLElement | ""} afterTabs @param {HTMLElement[]} atEnd */
   addControls(afterTabs, ...atEnd) {
     const { bar } = this.#groups.main;
     bar.firstElementChild?.after(afterTabs);
@@ -79,7 +91,8 @@ export class Panes {
   /**
    * Adds a tab, and returns it.
    * @param {Pane} pane
-   * @param {Remembered | "main" | "active" | "apart"} place `apart` leaves the main pane visible.
+   * @param {Remembered | "console" | "second" | "side" | "active" | "apart"} place `console` is that of the first
+   *   terminal. `apart` leaves the main pane visible.
    */
   add(pane, place) {
     const tab = createTab(pane);
@@ -99,15 +112,31 @@ export class Panes {
       if (!this.#isEmbedded) this.#remembered.set(pane, place);
       this.#placeOf(place).add(pane, tab);
     } else {
-      const groups = { main: undefined, active: this.#groupOf(this.#active), apart: this.#apart(pane) };
-      (groups[place] ?? this.#groups.main).add(pane, tab);
+      const { main, second, side } = this.#groups;
+      const groups = {
+        console: this.#hasProgram ? second : main,
+        second,
+        // A phone has no room for another pane.
+        side: this.#size.width < NARROW_PX ? main : side,
+        active: this.#groupOf(this.#active) ?? main,
+        apart: this.#apart(pane),
+      };
+      groups[place].add(pane, tab);
     }
     return tab;
   }
 
   /** @param {Pane} pane */
   select(pane) {
+    // An inert pane cannot take the focus yet.
+    if (pane.focus) this.#active = pane;
     this.#groupOf(pane)?.select(pane);
+  }
+
+  /** Shows a tab, unless that would hide the one in which the reader types. @param {Pane} pane */
+  reveal(pane) {
+    const group = this.#groupOf(pane);
+    if (!group?.content.contains(document.activeElement)) group?.select(pane, false);
   }
 
   /** @param {Pane} pane */
@@ -233,7 +262,12 @@ export class Panes {
       split.classList.toggle("downwards", !(target === second ? hasColumns : isBeside));
     }
     const edge = hasColumns ? "left" : "top";
-    second.element.style.flexBasis = `${this.#secondDivider.control({ name: "second-size", edge, percent: [20, 50, 80] })}%`;
+    const secondPercent = this.#secondDivider.control(
+      this.#hasProgram
+        ? { name: "console-size", edge, percent: [15, 33, 80] }
+        : { name: "second-size", edge, percent: [20, 50, 80] },
+    );
+    second.element.style.flexBasis = `${secondPercent}%`;
     side.element.style.flexBasis = `${this.#sideDivider.control(sideShare(isBeside, side.current))}%`;
   }
 }
@@ -247,5 +281,6 @@ function sideShare(isBeside, pane) {
   if (!isBeside) return { name: "side-height", edge: "top", percent: [20, 50, 80] };
   if (pane?.icon === "cluster")
     return { name: "picture-width", edge: "left", percent: [20, innerWidth < 1600 ? 42 : 50, 70] };
+  if (pane?.icon === "trial") return { name: "trial-width", edge: "left", percent: [20, 42, 70] };
   return { name: "editor-width", edge: "left", percent: [20, 52, 70] };
 }

@@ -4,15 +4,15 @@ import { store, stored } from "../book/page.js";
 
 const NAMES = /** @type {const} */ ([
   "width",
-  "checks",
-  "checks-height",
   "files-pane",
   "picture-pane",
   "second-size",
+  "console-size",
   "side",
   "side-height",
   "picture-width",
   "editor-width",
+  "trial-width",
   "vi-keys",
 ]);
 

@@ -552,6 +552,8 @@ export type ProgramLoad = {
 export type ProgramLog = {
   name: string;
   isLoaded: boolean;
+  /** Whether the current version was stopped, or has thrown an error from which it has not recovered. */
+  isFailing: boolean;
   /** Oldest first. */
   lines: Array<LogLineView>;
 };

@@ -1,4 +1,4 @@
-// The dialogs before a reset and before the end of an exam's task. They say what is kept.
+// The dialogs before a reset. They say what is kept.
 
 import { t } from "../book/messages.js";
 import { askToChoose } from "./controls.js";
@@ -39,13 +39,4 @@ function explanation({ lab, isCopy }) {
 function warningInExam({ allowsUndo }) {
   const undo = allowsUndo ? t("Undo brings the work back.") : t("This exam has no undo.");
   return [LAST_WORK_COUNTS, `${undo} ${t("Your files are kept, and the clock keeps running.")}`];
-}
-
-/** Returns whether the reader wants to end the current task. Asks only if there is no way back. @param {Session} session */
-export async function mayEndTask(session) {
-  const exam = await session.exam();
-  if (!exam || exam.anyOrder || exam.allowsUndo) return true;
-  const text = `${t("The current task ends, and is graded as it is now.")} ${t("This exam has no undo.")}`;
-  const end = { value: true, label: t("End this task") };
-  return (await askToChoose(t("Go on to the next task"), [text], [end], t("Stay in this task"))) ?? false;
 }

@@ -56,8 +56,6 @@ export function studentField(host, isRequired) {
   field = input;
   const help = isRequired
     ? t("Check your ID before you start: the exam is graded with the values that belong to it.")
-    : t(
-        "You can also enter or correct your ID later. If the text has placeholders in capitals, labkit task shows your own values.",
-      );
+    : t("You can also enter or correct your ID later.");
   return element("label", {}, t("Student ID"), input, element("small", {}, help));
 }

@@ -3,6 +3,7 @@
 import { t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { followInputMethod } from "./composition.js";
+import { breakProse, TABLE_ROW } from "./long-lines.js";
 import { FitAddon, Terminal as Xterm } from "./vendor/xterm.js";
 
 /** @import { Session } from "./session.js" */
@@ -16,8 +17,6 @@ const SOFT_RESET = "\x1b[!p";
 
 /** Width of a terminal that does not wrap lines. The tables of `kubectl get -o wide` fit. */
 const WIDE_COLUMNS = 200;
-/** A line with at least three columns. */
-const TABLE_ROW = /\S {2,}\S.* {2,}\S|^[+|].*[+|]$/;
 const PROMPT = /^\S+ ?[#$] /;
 
 /** A terminal is dark in both themes. */
@@ -60,6 +59,8 @@ export class Terminal {
   #prompts = new Map();
   /** The reader's choice. Without one, tables scroll and prose wraps. @type {boolean | undefined} */
   #choiceToWrap;
+  /** Whether the shell was told the visible width instead of the real one. */
+  #isNarrowed = false;
   #forgetComposition = () => {};
   #viewport = element("div", { class: "lab-viewport" });
 
@@ -90,10 +91,7 @@ export class Terminal {
     this.#xterm.attachCustomKeyEventHandler((event) => !this.#isForBrowser(event));
     this.#xterm.buffer.onBufferChange(() => this.#colorPrompts());
     this.#xterm.onData((text) => this.input(text));
-    this.#xterm.onResize(
-      ({ cols, rows }) =>
-        this.#shell > 0 && this.#session.send({ type: "resize", terminal: this.#number, columns: cols, rows }),
-    );
+    this.#xterm.onResize(({ cols }) => this.#reportWidth(cols));
     this.#xterm.onWriteParsed(() => {
       if (this.state === "busy") this.#noteLongLines();
       this.#notePrompt();
@@ -146,7 +144,11 @@ export class Terminal {
   /** Shows output. The lab waits for the acknowledgement, so endless output cannot flood the page. @param {string} text */
   write(text) {
     const shell = this.#shell;
-    this.#xterm.write(text, () => shell === this.#shell && this.#session.send({ type: "ack", terminal: this.#number }));
+    const shown = this.state === "busy" && this.#keepsTable() ? breakProse(text, this.#proseColumns()) : text;
+    this.#xterm.write(
+      shown,
+      () => shell === this.#shell && this.#session.send({ type: "ack", terminal: this.#number }),
+    );
   }
 
   /** @param {string} text */
@@ -221,6 +223,28 @@ export class Terminal {
     if (returned > 0) this.#xterm.write(scrollUp(returned, buffer.cursorY, size.rows));
   }
 
+  /** @param {number} columns */
+  #reportWidth(columns) {
+    this.#isNarrowed = columns !== this.#xterm.cols;
+    if (this.#shell === 0) return;
+    this.#session.send({ type: "resize", terminal: this.#number, columns, rows: this.#xterm.rows });
+  }
+
+  /** Whether the screen shows a table that wrapping would break. */
+  #keepsTable() {
+    const buffer = this.#xterm.buffer.active;
+    if (this.wraps || this.#choiceToWrap !== undefined || buffer.type === "alternate") return false;
+    const columns = this.#visibleColumns();
+    const rows = Array.from({ length: buffer.cursorY }, (_, row) => buffer.getLine(buffer.baseY + row));
+    const lines = rows.map((row) => row?.translateToString(true) ?? "");
+    return lines.some((line) => line.length > columns && TABLE_ROW.test(line));
+  }
+
+  /** The last columns of a terminal that scrolls sideways fade out. */
+  #proseColumns() {
+    return this.#visibleColumns() - 2;
+  }
+
   #followCursor() {
     if (this.wraps || this.state !== "prompt") return;
     const { scrollWidth, clientWidth } = this.#viewport;
@@ -231,7 +255,10 @@ export class Terminal {
   /** labkit wraps its own prose to the width of the terminal, so that must be the visible width. */
   #noteEnter() {
     const line = this.#cursorLine().trimEnd();
-    if (line.replace(PROMPT, "").startsWith("labkit ") && line.length < this.#visibleColumns()) this.#wrap(true);
+    if (line.replace(PROMPT, "").startsWith("labkit ") && line.length < this.#proseColumns()) {
+      if (this.#keepsTable()) this.#reportWidth(this.#proseColumns());
+      else this.#wrap(true);
+    }
     this.#setState("busy");
   }
 
@@ -274,7 +301,7 @@ export class Terminal {
     if (this.#xterm.buffer.active.type === "alternate" || this.element.clientWidth === 0) return;
     const columns = this.#visibleColumns();
     const longLines = this.#lastOutput().filter((line) => line.length > columns);
-    if (longLines.length > 0) this.#wrap(!longLines.every((line) => TABLE_ROW.test(line)));
+    if (longLines.length > 0 && !this.#keepsTable()) this.#wrap(!longLines.every((line) => TABLE_ROW.test(line)));
   }
 
   /** Returns the lines on the screen between the previous prompt and the cursor, last line first. */
@@ -296,6 +323,7 @@ export class Terminal {
   #setState(state) {
     this.state = state;
     this.#isPromptNoted = false;
+    if (state === "prompt" && this.#isNarrowed) this.#reportWidth(this.#xterm.cols);
     this.#onState();
     if (this.#pending) this.insert(this.#pending);
   }

@@ -87,7 +87,7 @@ export class Terminals {
         this.#remove(number);
       },
     });
-    this.#tabs.set(terminal, this.#panes.add(terminal, this.#terminals.size === 0 ? "main" : "apart"));
+    this.#tabs.set(terminal, this.#panes.add(terminal, this.#terminals.size === 0 ? "console" : "apart"));
     this.#terminals.set(number, terminal);
     this.addButton.disabled = this.#terminals.size >= COUNT_MAX;
     this.#lastUsed = terminal;

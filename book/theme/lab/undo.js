@@ -8,9 +8,10 @@ import { showHistory } from "./history.js";
 /** @import { HistoryView } from "./protocol" */
 
 export class UndoControls {
-  #undo = button(t("Undo"), () => this.#move({ verb: "undo" }), "small quiet lab-undo", "undo");
+  #undo = button(t("Undo"), () => this.undo(), "small quiet lab-undo", "undo");
   #redo = button(t("Redo"), () => this.#move({ verb: "redo" }), "small quiet icon lab-redo", "redo");
-  buttons = [this.#undo, this.#redo, button(t("History"), () => this.#showHistory(), "small quiet icon", "history")];
+  buttons = [this.#undo, this.#redo];
+  historyButton = button(t("History"), () => this.#showHistory(), "small quiet icon", "history");
   /** Tells a screen reader what a move has done. The terminals show the same. */
   status = element("p", { class: "visually-hidden lab-moved", role: "status" });
   #session;
@@ -35,6 +36,10 @@ export class UndoControls {
     // Under `labkit book serve`, the reader also works in terminals outside the page.
     addEventListener("focus", () => this.refresh());
     for (const type of ["pointerenter", "focus"]) this.#undo.addEventListener(type, () => this.refresh());
+  }
+
+  undo() {
+    this.#move({ verb: "undo" });
   }
 
   async refresh() {

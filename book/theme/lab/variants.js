@@ -20,7 +20,7 @@ function fillIn(values) {
   };
   const walker = document.createTreeWalker(main, NodeFilter.SHOW_TEXT);
   for (let node = walker.nextNode(); node; node = walker.nextNode()) {
-    if (node.parentElement?.closest(".lab-bench, script, style, svg")) continue;
+    if (node.parentElement?.closest(".lab-bench, .lab-live, script, style, svg")) continue;
     const text = filled(node, node.nodeValue ?? "");
     if (text !== node.nodeValue) node.nodeValue = text;
   }

@@ -1,4 +1,4 @@
-// The actions on a lab as a whole: export, import, reset, skip a task, enter the student ID, and stop.
+// The actions on a lab as a whole: export, import, reset, enter the student ID, and stop.
 
 import { member } from "../book/membership.js";
 import { localized, t } from "../book/messages.js";
@@ -6,7 +6,7 @@ import { element } from "../book/page.js";
 import { accepted, askEngine } from "./ask-engine.js";
 import { button, chooseFiles, download, openDialog } from "./controls.js";
 import { shareWork } from "./copy.js";
-import { askToReset, mayEndTask } from "./reset.js";
+import { askToReset } from "./reset.js";
 import { copiesOf } from "./storage.js";
 import { isOwnWork, studentInput } from "./student.js";
 
@@ -78,17 +78,11 @@ export function workItems(session, notices) {
     if (advice) notices.show(localized(advice), { kind: "warning" });
   };
 
-  const skip = async () => {
-    if (!(await mayEndTask(session))) return;
-    await session.request({ verb: "next" });
-    notices.show(t("The next task has begun."));
-  };
   const isOwnLab = session.lab && !session.isCopy;
   // The address of `labkit book serve` works only on this computer.
   const canShare = session.lab && (session.work || session.isCopy);
   const transfers = [item(t("Export work"), () => exportWork(session)), item(t("Import work…"), chooseFile)];
   return [
-    ...(session.lab ? [item(t("Go on to the next task"), skip)] : []),
     ...(canShare ? [item(t("Copy a link"), () => shareWork(session))] : []),
     ...(isOwnLab || session.work ? transfers : []),
     ...(isOwnLab && !member ? [item(t("Student ID…"), askForStudent)] : []),

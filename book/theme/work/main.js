@@ -7,7 +7,7 @@ import { labOfLink, labsWithProgress, progressOf, renderProgress } from "../book
 import { isDrill } from "../engine/edition.js";
 import { hasWholeBook, storeWholeBook } from "../engine/offline.js";
 import { askEngine } from "../lab/ask-engine.js";
-import { button, download, messageOf, prose } from "../lab/controls.js";
+import { button, download, messageOf, prose, redraw } from "../lab/controls.js";
 import { findHost } from "../lab/host.js";
 import { askToKeep } from "../lab/keeping.js";
 import { listWork } from "../lab/storage.js";
@@ -18,6 +18,8 @@ import { restore } from "./restore.js";
 
 /** @import { Host, WorkerHost } from "../lab/connection" */
 /** @import { Head } from "../lab/storage.js" */
+
+const LATEST_COUNT = 4;
 
 /** What the engine has said about journals of release 0.1.0, by their text. @type {Map<string, Head["summary"]>} */
 const releasedSummaries = new Map();
@@ -44,10 +46,12 @@ export async function mount(place) {
   const input = studentInput(studentId(host), true);
   input.addEventListener("input", () => rememberStudent(host, input.value.trim()));
   const [drills, problems] = [drillsSection(), element("div", {})];
+  const latest = element("div", {});
   const refresh = async () => {
     if (input.value.trim() !== studentId(host)) input.value = studentId(host);
     const labs = await listWork().catch(() => undefined);
     problems.replaceChildren(showLabs(labs, drills, studentId(host)));
+    redraw(latest, latestWork());
     // This may have to download the engine, so the table does not wait for it.
     if (labs) summarizeReleased(labs).then((hasNews) => hasNews && void refresh(), console.error);
   };
@@ -63,7 +67,7 @@ export async function mount(place) {
     session.querySelector(".label")?.append(save);
     session.querySelector("ol")?.before(status);
   }
-  place.append(problems, submitCard(input), backupCard(host, refresh), offlineCard());
+  place.append(problems, latest, submitCard(input), backupCard(host, refresh), offlineCard());
   input.addEventListener("change", refresh);
   for (const type of ["focus", "pageshow"]) addEventListener(type, refresh);
   await refresh();
@@ -215,6 +219,17 @@ function titleOf(lab, host) {
   return courseLinks()
     .find((link) => labOfLink(link) === lab)
     ?.querySelector(".title")?.textContent;
+}
+
+/** Repeats the rows of the labs that the reader has worked on last, because the table may have them far down. */
+function latestWork() {
+  const changedAt = (/** @type {Element} */ link) => progressOf(labOfLink(link))?.changed ?? 0;
+  const links = [...document.querySelectorAll(".course li a")].filter((link) => changedAt(link) > 0);
+  if (links.length === 0) return "";
+  links.sort((one, other) => changedAt(other) - changedAt(one));
+  const rows = links.slice(0, LATEST_COUNT).map((link) => element("li", {}, link.cloneNode(true)));
+  const label = element("p", { class: "label" }, t("Your latest work"));
+  return element("section", { class: "session work-latest" }, label, element("ol", {}, ...rows));
 }
 
 function drillsSection() {

@@ -74,5 +74,6 @@ pub(super) fn log(live: &LiveLab, request: &Logs) -> Result<ProgramLog, Failure>
         text: line.text,
     };
     let lines = lines.into_iter().map(view).collect();
-    Ok(ProgramLog { is_loaded: programs.source(&name).is_some(), name, lines })
+    let is_failing = programs.last_error(&name).is_some() || programs.end(&name).is_some();
+    Ok(ProgramLog { is_loaded: programs.source(&name).is_some(), is_failing, name, lines })
 }

@@ -64,6 +64,19 @@ fn a_saved_program_runs_and_its_file_survives_an_import() {
 }
 
 #[test]
+fn a_program_is_failing_until_it_is_replaced() {
+    Page::open(lab(), json!({})).in_world(async |page, _| {
+        page.open_terminal(1).await;
+        save(page, "async function reconcile() { missing(); }").await;
+        page.check("kubectl create configmap kim; sleep 1", "created").await;
+        let logs = json!({"verb": "logs", "after": 0});
+        assert_eq!(page.request(logs.clone()).await["done"]["isFailing"], true);
+        save(page, GREETER).await;
+        assert_eq!(page.request(logs).await["done"]["isFailing"], false);
+    });
+}
+
+#[test]
 fn the_example_works_in_a_lab_without_tasks() {
     let cluster = serde_json::from_value(json!({"etcd": {"members": 1}, "apiServer": {}})).unwrap();
     let mut lab = LabFolder::without_tasks("playground", cluster);

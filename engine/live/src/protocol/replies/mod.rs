@@ -281,6 +281,9 @@ pub struct ProgramLoad {
 pub struct ProgramLog {
     pub name: String,
     pub is_loaded: bool,
+    /// Whether the current version was stopped, or has thrown an error from which it has not recovered.
+    #[serde(default)]
+    pub is_failing: bool,
     /// Oldest first.
     pub lines: Vec<LogLineView>,
 }

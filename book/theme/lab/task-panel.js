@@ -1,0 +1,101 @@
+// The panel at the end of the current task's text: its checks, its hints, and the way to the next task.
+
+import { localized, t } from "../book/messages.js";
+import { element } from "../book/page.js";
+import { checkList, verdictMark } from "./check-list.js";
+import { button, icon, prose, redraw } from "./controls.js";
+import { doneTitle, mainAction, undoButton } from "./task-actions.js";
+
+/** @import { Hints, TaskView } from "./protocol" */
+/** @import { Step } from "./step.js" */
+/** @import { TaskActions } from "./task-actions.js" */
+
+export class TaskPanel {
+  #checks = element("div", {});
+  #hints = element("div", { class: "lab-hints", role: "status" });
+  footer = element("div", { class: "lab-panel-footer" });
+  element = element(
+    "section",
+    { class: "lab-panel lab-live", tabindex: "-1", "aria-label": t("Checks of the current task") },
+    this.#checks,
+    this.#hints,
+    this.footer,
+  );
+  #actions;
+  #giveUpButton;
+  #canSubmit;
+
+  /** @param {TaskActions} actions @param {{ giveUpButton: HTMLElement, canSubmit: boolean }} options */
+  constructor(actions, { giveUpButton, canSubmit }) {
+    this.#actions = actions;
+    this.#giveUpButton = giveUpButton;
+    this.#canSubmit = canSubmit;
+  }
+
+  /** @param {Step} step */
+  update(step) {
+    const { exam, bugs, setback } = step.results;
+    this.element.classList.toggle("done", step.isDone);
+    redraw(
+      this.#checks,
+      element("p", { class: "label" }, t("Checks")),
+      ...bugs.map((bug) => element("p", { class: "notice failed" }, t("Bug in labkit: {bug}", { bug }))),
+      exam ? element("p", { class: "muted" }, examRule(exam)) : checkList(step.task.checks, this.#actions),
+      setback ? this.#setback(localized(setback)) : "",
+    );
+    redraw(this.footer, ...(step.isDone ? this.#conclusion(step) : this.#choices(step)));
+  }
+
+  /** @param {Hints} hints @param {string | undefined} taskId */
+  showHints({ given, left }, taskId) {
+    const hints = given.filter(({ task }) => task === taskId);
+    const rows = hints.map(({ text }) =>
+      element("p", { class: "hint" }, icon("hint"), element("span", {}, ...prose(localized(text)))),
+    );
+    const rest = left > 0 ? t("Hints left: {left}", { left }) : t("No more hints for now.");
+    this.#hints.replaceChildren(...rows, element("p", { class: "muted" }, rest));
+    rows.at(-1)?.scrollIntoView({ block: "nearest" });
+    this.footer.scrollIntoView({ block: "nearest" });
+  }
+
+  clearHints() {
+    this.#hints.replaceChildren();
+  }
+
+  /** @param {string} text */
+  #setback(text) {
+    return element("p", { class: "lab-setback" }, element("span", {}, ...prose(text)), undoButton(this.#actions));
+  }
+
+  /** @param {Step} step */
+  #choices(step) {
+    const { skip } = this.#actions;
+    if (step.results.exam) return step.isLast ? [] : [button(t("Go on to the next task"), skip)];
+    const leave = step.isLast ? this.#giveUpButton : button(t("Skip this task…"), skip, "small quiet");
+    return [mainAction(step, this.#actions), leave];
+  }
+
+  /** @param {Step} step */
+  #conclusion(step) {
+    const advice = t("If this lab is an assignment, choose Submit to download your work.");
+    return [
+      element("p", { class: "lab-done" }, verdictMark("passed"), doneTitle(step)),
+      explanationOf(step.task),
+      step.isLast && this.#canSubmit ? element("p", { class: "advice" }, advice) : "",
+      mainAction(step, this.#actions),
+    ];
+  }
+}
+
+/** @param {import("./protocol").ExamView} exam */
+function examRule({ anyOrder }) {
+  return anyOrder
+    ? t("An exam shows no checks. Choose a number to open another task. Your work in all tasks counts.")
+    : t("An exam shows no checks. Test your work before you go on.");
+}
+
+/** In the text, an indented line is a command. @param {TaskView} task */
+function explanationOf(task) {
+  const text = localized(task.explanation).replace(/^ {4}(.+)$/gm, "`$1`");
+  return text ? element("p", { class: "lab-explanation" }, ...prose(text)) : "";
+}
