@@ -51,7 +51,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         ],
     ),
     ("why", &["cluster", "kinds", "api", "sim", "text"]),
-    ("lab", &["work", "cluster", "why", "api", "sim", "flags", "expr", "text"]),
+    ("lab", &["work", "cluster", "why", "api", "kinds", "sim", "flags", "expr", "text"]),
     ("book", &["lab", "sim", "templates"]),
     ("live", &["work", "lab", "cluster", "sim"]),
     ("grader", &["work", "lab", "sim", "templates"]),

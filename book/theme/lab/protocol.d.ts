@@ -347,7 +347,25 @@ export type Question = {
   triesLeft?: number | null;
   /** Explains the tries that are left, and the cost of a wrong answer. */
   limit?: Text | null;
+  /** Absent if the question has no type. */
+  form?: QuestionForm | null;
 };
+
+/** The answers that a typed question takes. */
+export type QuestionForm = {
+  type: AnswerType;
+  /** The candidates, or those for each item of a list, if naming them reveals nothing. */
+  options?: string[];
+  /** The symbol of a number's unit. */
+  unit?: string | null;
+  /** Whether the order of a list matters. An item may then occur more than once. */
+  isOrdered?: boolean;
+  /** Says what to type. */
+  expects: Text;
+};
+
+/** The type of a question. */
+export type AnswerType = "choice" | "component" | "object" | "number" | "list" | "text" | "written";
 
 /** The time limit of an exam. A reply that includes it has no points and no checks. */
 export type ExamView = {

@@ -77,15 +77,18 @@ fn watch_continues_after_a_reset_and_ends_with_ctrl_c() {
     for missing in [&["answer", "leader"][..], &["answer", "leader="], &["answer", "leader", "..."]] {
         home.run(missing).exits_with(2).err_has(&["labkit answer leader VALUE"]);
     }
-    home.run(&["answer", "leader=nobody"]).exits_with(0);
+    home.run(&["answer", "leader=etcd3"]).exits_with(0);
     let asked = |line: &str| serde_json::from_str::<Value>(line).unwrap()["questions"].to_string();
-    assert!(lines.any(|line| asked(&line).contains("nobody")));
+    assert!(lines.any(|line| asked(&line).contains(r#""answer":"etcd3""#)));
 
     let after = home.json(&["reset"]);
     assert_eq!((&before["env"], &before["pid"]), (&after["env"], &after["pid"]));
     assert_eq!(built_in(&before, "etcdctl get mine").unwrap(), "", "the cluster is a fresh one");
     assert!(home.json(&["status"])["elapsedMs"].as_u64().unwrap() < 60_000);
-    assert!(lines.any(|line| !asked(&line).contains("nobody")), "the watch has found the new lab");
+    assert!(
+        lines.any(|line| !asked(&line).contains(r#""answer":"etcd3""#)),
+        "the watch has found the new lab"
+    );
     assert_eq!(interrupt(&mut child), Some(1), "left before all was done");
     home.run(&["status"]).exits_with(0);
     let filtered = home.json(&["timeline", "--last", "--object", "key/mine"]);

@@ -6,6 +6,7 @@ use jiff::{SignedDuration, Timestamp};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::run::checks::AnswerForm;
 use crate::text::Text;
 
 /// The settings of an exam handout.
@@ -37,6 +38,12 @@ pub struct ExamQuestion {
     pub id: String,
     /// A short description of the goal.
     pub title: Text,
+    /// The question's type and its candidates. Any other answer is refused, and costs no try.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub form: Option<AnswerForm>,
+    /// Accepts a list in any order.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub any_order: bool,
 }
 
 /// An attempt at an exam.

@@ -241,7 +241,7 @@ impl Lab {
     }
 
     /// Ids of all questions.
-    pub(crate) fn answer_ids(&self) -> Vec<&str> {
+    pub fn answer_ids(&self) -> Vec<&str> {
         let answers = self.checks().filter_map(|check| check.answer.as_ref());
         let of_exam = self.exam_questions().iter().map(|question| question.id.as_str());
         answers.map(|answer| answer.id.as_str()).chain(of_exam).collect()

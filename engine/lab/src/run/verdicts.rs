@@ -119,7 +119,11 @@ pub(crate) fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> 
             let awaited = task.checks.iter().filter(|other| skipped_for.contains(&&other.id));
             let titles = Vec::from_iter(awaited.map(|other| other.title.map(|title| format!("“{title}”"))));
             let titles = Text::joined(&titles, ", ");
-            let expected = check.secrets.hide(judged.result.clone()).expected;
+            let expected = match &check.answer {
+                // A skipped check must not give a verdict that costs no try.
+                Some(answer) if !check.is_revealed => answer.expected_without_verdict(),
+                _ => check.secrets.hide(judged.result.clone()).expected,
+            };
             let actual = text!("this check waits for {titles}");
             CheckReport {
                 verdict: Verdict::Skipped,

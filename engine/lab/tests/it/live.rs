@@ -86,7 +86,8 @@ fn kubectl_requests_are_exported_as_steps() {
 fn hints_are_given_one_at_a_time_and_faults_are_exported() {
     let lab = guided_lab("session-2/kill-the-leader");
     in_session(&lab, Pace::Wall, 1, async |session| {
-        session.answer("leader", json!("nobody")).await.unwrap();
+        let leader = session.cluster().etcd().leader().unwrap();
+        session.answer("leader", json!(leader)).await.unwrap();
         assert!(session.fault(kills_the_leader()).await.unwrap().starts_with("kill etcd/etcd"));
         session.fast_forward(LabDuration::seconds(13)).await.unwrap();
         assert!(session.check().await.failed().contains(&"survive/new-leader".to_owned()));

@@ -287,11 +287,12 @@ pub fn questions(screen: &Screen, questions: &[Question]) -> Vec<String> {
         }
         let title = question.title.for_language(language);
         let given = question.answer.as_ref().map(|answer| {
-            let answer = answer.as_str().map_or_else(|| answer.to_string(), str::to_owned);
+            let answer = labkit_lab::checks::as_text_list(answer);
             if question.is_wrong { text!("  (not {answer})") } else { text!("  ({answer}, not checked yet)") }
         });
         let text = format!("{title}{}", screen.localize(given.unwrap_or_default()));
         lines.extend(screen.wrap("  ", text));
+        lines.extend(question.form.iter().flat_map(|form| screen.wrap("    ", &form.expects)));
         lines.extend(question.limit.iter().flat_map(|limit| screen.wrap("    ", limit)));
         if question.tries_left == Some(0) {
             continue;

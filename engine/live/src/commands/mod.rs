@@ -86,7 +86,7 @@ pub enum LabCommand {
     /// Answer one of the lab's questions.
     ///
     /// Some tasks ask about your observations. If no ID is given, the questions are listed.
-    #[command(after_help = examples(&["labkit answer", "labkit answer leader etcd2"]))]
+    #[command(after_help = examples(&["labkit answer", "labkit answer leader etcd2", "labkit answer etcd2"]))]
     Answer(answer::AnswerArguments),
     /// Answer a quiz and see the outcome.
     ///
@@ -318,14 +318,7 @@ async fn dispatch(screen: &Screen, command: LabCommand, host: &dyn CommandHost) 
         LabCommand::Hint(selector) => hint::run(screen, &*host.lab(&selector)).await,
         LabCommand::GiveUp(selector) => give_up::run(screen, &*host.lab(&selector)).await,
         LabCommand::Answer(arguments) => {
-            let (lab, words) = (
-                &*host.lab(&arguments.selector),
-                Vec::from_iter(arguments.value.into_iter().chain(arguments.more)),
-            );
-            match arguments.id {
-                Some(id) => answer::run(screen, lab, &id, &words).await,
-                None => answer::list(screen, lab).await,
-            }
+            answer::execute(screen, &*host.lab(&arguments.selector), &arguments).await
         }
         LabCommand::Quiz(arguments) => {
             let words = Vec::from_iter(arguments.number.into_iter().chain(arguments.prediction));

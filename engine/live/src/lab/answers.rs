@@ -1,11 +1,33 @@
 //! The requests about questions and their answers.
 
+use labkit_lab::checks::AnswerType;
 use labkit_lab::{Report, Verdict, text};
 use serde_json::Value;
 
 use super::LiveLab;
 use crate::failure::Failure;
-use crate::protocol::replies::Question;
+use crate::protocol::replies::{Question, QuestionOutline};
+
+impl LiveLab {
+    /// Returns each question of the lab once.
+    pub(crate) fn question_outlines(&self) -> Vec<QuestionOutline> {
+        let lab = self.session.lab();
+        let mut ids = lab.answer_ids();
+        ids.sort_unstable();
+        ids.dedup();
+        let outline = |id: &str| {
+            let is_current = lab.asks(self.session.task(), id);
+            let form = if is_current { self.session.question_form(id) } else { None };
+            QuestionOutline {
+                id: id.to_owned(),
+                is_current,
+                is_list: form.as_ref().is_some_and(|form| form.answer_type == AnswerType::List),
+                options: form.map(|form| form.options).unwrap_or_default(),
+            }
+        };
+        ids.into_iter().map(outline).collect()
+    }
+}
 
 /// Returns the questions up to the current task, with their answers.
 pub(super) fn questions(live: &LiveLab, current: usize, report: &Report) -> Vec<Question> {
@@ -26,6 +48,7 @@ pub(super) fn questions(live: &LiveLab, current: usize, report: &Report) -> Vec<
                 answer: given,
                 tries_left: limit.and_then(|limit| limit.tries_left(wrong)),
                 limit: limit.map(|limit| limit.describe(wrong)),
+                form: live.session.question_form(&answer.id),
             });
         }
     }
@@ -46,6 +69,7 @@ pub(super) async fn answer(live: &LiveLab, id: &str, value: Value) -> Result<Opt
         Ok(Err(error)) if is_of_a_later_task(live, id) => Err(Failure::usage(error).next(text!(
             "run labkit check to see what is missing from the current task, or labkit next to skip the task"
         ))),
+        Ok(Err(error)) if live.session.question_form(id).is_some() => Err(Failure::usage(error)),
         Ok(Err(error)) if id.starts_with("quiz") => {
             Err(Failure::usage(error).next(text!("to answer a quiz, use labkit quiz")))
         }

@@ -53,8 +53,11 @@ pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResult
     CheckResults {
         is_waiting: live.session.is_waiting(),
         setback: live.session.setback(&report.tasks[current].checks, texts),
-        questions: [answers::questions(live, current, &report), exam::questions(lab, current, &report)]
-            .concat(),
+        questions: [
+            answers::questions(live, current, &report),
+            exam::questions(&live.session, current, &report),
+        ]
+        .concat(),
         lab: report.lab,
         title: report.title,
         points: report.points,

@@ -1,7 +1,7 @@
 //! The requests of an exam, which has questions and a time limit, but no checks and no hints.
 
 use jiff::Timestamp;
-use labkit_lab::{ExamAttempt, Lab, Mode, Report, Session, Text, text};
+use labkit_lab::{ExamAttempt, Mode, Report, Session, Text, text};
 
 use super::LiveLab;
 use crate::failure::Failure;
@@ -118,7 +118,8 @@ pub(super) fn new_copied_revision(live: &LiveLab) -> Option<Text> {
 }
 
 /// Returns the questions of an exam up to the current task, with their answers.
-pub(super) fn questions(lab: &Lab, current: usize, report: &Report) -> Vec<Question> {
+pub(super) fn questions(session: &Session, current: usize, report: &Report) -> Vec<Question> {
+    let lab = session.lab();
     let begun = lab.exam_questions().iter().filter_map(|question| {
         let index = lab.tasks[..=current].iter().position(|task| task.id == question.task)?;
         Some(Question {
@@ -130,6 +131,7 @@ pub(super) fn questions(lab: &Lab, current: usize, report: &Report) -> Vec<Quest
             is_over: index < current,
             tries_left: None,
             limit: None,
+            form: session.question_form(&question.id),
         })
     });
     begun.collect()

@@ -119,7 +119,13 @@ impl LiveOptions {
             session.set_pace(self.pace);
             let trouble = match snapshot {
                 Some(snapshot) => session.restore(snapshot).await,
-                None => Vec::new(),
+                None => {
+                    session.keep_limited_tries(|| {
+                        let current = self.work.lock().current()?;
+                        Some(self.journal_of(current).ok()?.snapshot)
+                    });
+                    Vec::new()
+                }
             };
             (session, trouble)
         })

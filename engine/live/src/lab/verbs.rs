@@ -58,6 +58,7 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
         }
         Request::Announce(it) => it.reply(announcements::take(live).await),
         Request::Answer(it) => it.reply(answers::answer(live, &it.id, it.value.clone()).await?),
+        Request::Questions(it) => it.reply(live.question_outlines()),
         Request::Student(it) => it.reply(student::enter(live, it.id.as_deref(), events).await?),
         Request::Deadline(it) => {
             exam::set_deadline(live, it.seconds_left, it.minutes);

@@ -129,6 +129,8 @@ requests! {
     /// Records an answer. Returns whether it has completed its task, or nothing if it cannot be checked now.
     "answer": Answer { id: String, value: Value }
         -> Option<bool>, NeedsTasks, NeedsExamTime, ShowsWarnings, ReportsOmissions;
+    /// Lists all questions without checking the lab, so it also works while the time is paused.
+    "questions": Questions {} -> Vec<replies::QuestionOutline>, NeedsTasks;
     /// Returns the student's ID, after changing it if one is given.
     "student": Student { id: Option<String> } -> replies::StudentView, NeedsTasks;
     /// Sets the time limit of an exam by the clock of the class server. Other labs ignore it.

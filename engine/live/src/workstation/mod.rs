@@ -140,6 +140,9 @@ impl Program for Labkit {
                     command.get_arguments().filter_map(|flag| Some(format!("--{}", flag.get_long()?))),
                 );
             }
+            ("answer", _) => {
+                words.extend(commands::answer::completions(&self.lab.question_outlines(), &arguments[1..]))
+            }
             ("node", 1) => words.extend(cluster.node_names().into_iter().map(str::to_owned)),
             ("logs" | "skeleton", 1) => {
                 words.extend(cluster.spec().programs.keys().cloned().chain(cluster.programs().names()));

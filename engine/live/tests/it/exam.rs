@@ -177,7 +177,7 @@ fn hints_and_tries_are_recorded_and_survive_a_restart() {
         {
             student.check(student.answer(id, answer), Passed, &[]).await;
         }
-        // The task has four hints.
+        // The task has four hints, one of which is for a check that passes already.
         for _ in 0..6 {
             student.send(requests::Hint {}).await;
         }
@@ -191,5 +191,5 @@ fn hints_and_tries_are_recorded_and_survive_a_restart() {
         played["tries"],
         json!({"members": {"count": 3, "wrong": ["5", "7"]}, "quorum": {"count": 1}})
     );
-    assert_eq!(played["hints"], json!({"put": 4}));
+    assert_eq!(played["hints"], json!({"put": 3}));
 }

@@ -209,3 +209,11 @@ fn an_exam_asks_before_a_reset_only_on_a_terminal() {
     laptop.check("labkit restore previous", &["Restored"]);
     laptop.check("labkit submit --force", &["1 step"]);
 }
+
+#[test]
+fn a_full_reset_keeps_the_tries_of_a_typed_question() {
+    let mut laptop = Laptop::new(&LAB.replace("tries: 2", "tries: 2, form: {type: text, shape: word}"));
+    laptop.check("labkit next; labkit answer color blue; labkit reset", &["1 try left"]);
+    laptop.check("labkit next; labkit answer color green; labkit reset", &["No tries are left"]);
+    laptop.check("labkit next; labkit answer color red", &["takes no more answers"]);
+}

@@ -14,6 +14,7 @@ mod page;
 mod picture;
 mod programs;
 mod protocol;
+mod questions;
 mod quiz;
 mod released;
 mod replay;

@@ -22,7 +22,7 @@ tasks:
       - {id: size, title: Size, points: 4, answer: {id: size, equals: '7', penalty: 2}}
 ";
 
-async fn live_and_graded_points(student: &Student) -> [u64; 2] {
+pub async fn live_and_graded_points(student: &Student) -> [u64; 2] {
     let (live, graded) = (student.send(requests::Check {}).await, student.send(requests::Submit {}).await);
     [live, graded].map(|reply| reply["points"].as_u64().unwrap())
 }

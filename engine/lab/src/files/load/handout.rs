@@ -18,13 +18,21 @@ impl LabFolder {
             records_all_requests: self.lab.checks().any(|check| check.expects_messages()),
             practice: None,
         };
+        let mut forms = Vec::new();
         for (task, written) in self.lab.tasks.iter().zip(items(&mut lab, "tasks")) {
-            // The titles are read from the file, because they may contain variants.
+            // The titles and forms are read from the file, because they may contain variants.
             for (check, written) in task.checks.iter().zip(items(written, "checks")) {
                 let Some(answer) = &check.answer else { continue };
                 let title = serde_json::from_value(written["title"].take()).expect("the lab is valid");
                 if !exam.questions.iter().any(|asked| asked.task == task.id && asked.id == answer.id) {
-                    exam.questions.push(ExamQuestion { task: task.id.clone(), id: answer.id.clone(), title });
+                    exam.questions.push(ExamQuestion {
+                        task: task.id.clone(),
+                        id: answer.id.clone(),
+                        title,
+                        form: None,
+                        any_order: answer.form.is_some() && answer.ignores_order(),
+                    });
+                    forms.push(written["answer"]["form"].take());
                 }
             }
             remove(Some(written), &["checks", "hints", "explanation"]);
@@ -34,6 +42,13 @@ impl LabFolder {
         // The handout includes the files themselves.
         remove_from_embedded(&mut lab, "manifest");
         (lab["minutes"], lab["exam"]) = (json!(minutes), json!(exam));
+        for (question, mut form) in items(&mut lab["exam"], "questions").zip(forms) {
+            // Authors tend to give other names only to the correct option.
+            remove(Some(&mut form), &["aliases"]);
+            if !form.is_null() {
+                question["form"] = form;
+            }
+        }
         format!("{lab:#}\n")
     }
 }

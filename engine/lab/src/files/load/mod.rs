@@ -480,7 +480,7 @@ fn version_of(mut played: Value) -> String {
     );
     for task in items(&mut played, "tasks") {
         for check in items(task, "checks") {
-            remove(check.get_mut("answer"), &["equals", "oneOf"]);
+            remove(check.get_mut("answer"), &["equals", "oneOf", "measuredWhen", "form"]);
             remove(Some(check), &["title", "points", "says"]);
         }
         remove(Some(task), &["title", "hints", "explanation"]);

@@ -46,9 +46,12 @@ pub(super) fn probe(subject: &Subject<'_>) {
     let checks = subject.task.checks.iter().zip(&subject.solved.checks);
     let unlimited = checks.filter(|(check, _)| {
         let question = json!(check.answer);
+        let has_options =
+            ["choice", "component", "object"].iter().any(|name| question["form"]["type"] == *name);
         question["tries"].is_null()
             && question["penalty"].is_null()
-            && solution_answer(subject, check).is_some_and(|(_, right)| has_few_alternatives(subject, right))
+            && solution_answer(subject, check)
+                .is_some_and(|(_, right)| has_options || has_few_alternatives(subject, right))
     });
     subject.report("guessable", unlimited.map(|(_, report)| report), |checks| {
         text!("trying a few answers passes {checks}; set `tries` or `penalty`")

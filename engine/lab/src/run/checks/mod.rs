@@ -40,7 +40,7 @@ use crate::syntax::duration::LabDuration;
 use crate::syntax::objects::{ObjectRef, collect_events};
 use crate::text::Text;
 
-pub use answer::{AnswerCheck, AnswerLimit};
+pub use answer::{AnswerCheck, AnswerForm, AnswerLimit, AnswerType, QuestionForm, as_text_list};
 pub(crate) use answer::{WRITTEN_MAX, answer_key, earlier_wrong_answers};
 pub use cel::CelCheck;
 pub use during::During;

@@ -83,6 +83,7 @@ pub(crate) fn begin_checks(
 ) -> BTreeMap<String, Watch> {
     follow_writes(run, &task.checks);
     follow_trace(run, task, unread_time_max);
+    task.answer_checks().for_each(|answer| answer.start_measuring(run));
     let watched =
         task.checks.iter().filter(|check| matches!(check.timing(), Timing::Throughout | Timing::Sometime));
     watched.map(|check| (check.id.clone(), watch(run, check))).collect()

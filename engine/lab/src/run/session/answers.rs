@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::{AcceptedAnswer, Session};
 use crate::files::lab::Task;
 use crate::results::work::answer_text;
-use crate::run::checks::{AnswerCheck, earlier_wrong_answers};
+use crate::run::checks::{AnswerCheck, as_text_list, earlier_wrong_answers};
 use crate::run::export::Command;
 use crate::syntax::document::list_of;
 use crate::text::{Text, text};
@@ -39,6 +39,8 @@ impl Session {
             if asking > present {
                 return Err(self.not_open_yet(id, asking, present));
             }
+            let value = self.read_answer(id, &value)?;
+            self.keep_correct_answer(&tasks[asking], id, &value).await?;
             self.admit_answer(&tasks[asking], id, &value)?;
             if !self.has_answer(id, &value) {
                 let line = format!("labkit answer {id} {}", answer_text(&value));
@@ -55,7 +57,24 @@ impl Session {
 
     /// Whether this is the recorded answer to a question.
     pub fn has_answer(&self, id: &str, value: &Value) -> bool {
-        self.inner.run.answers().get(id) == Some(value)
+        self.read_answer(id, value).is_ok_and(|value| self.inner.run.answered(id) == Some(value))
+    }
+
+    /// Fails if a new answer to a typed question would lose a check that the recorded one is known to pass.
+    async fn keep_correct_answer(&self, task: &Task, id: &str, new: &Value) -> Result<(), Text> {
+        let Some(given) = self.inner.run.answered(id).filter(|given| given != new) else { return Ok(()) };
+        for check in &task.checks {
+            let Some(answer) = check.answer.as_ref().filter(|answer| answer.id == id) else { continue };
+            if answer.form.is_none() || !self.may_confirm(answer, &given) {
+                continue;
+            }
+            if self.observed(answer, &given).await.is_some_and(|right| !answer.accepts(&right, new)) {
+                let title = &check.title;
+                let given = as_text_list(&given);
+                return Err(text!("your answer `{given}` already passes “{title}”, so labkit has kept it"));
+            }
+        }
+        Ok(())
     }
 
     fn not_open_yet(&self, id: &str, asking: usize, present: usize) -> Text {

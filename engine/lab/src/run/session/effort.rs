@@ -1,5 +1,5 @@
 //! Counts the hints that a student has asked for and the tries for each question, for the submission. No move in the
-//! history gives them back, except a full reset.
+//! history gives them back, except a full reset, and even that keeps the limited tries of a typed question.
 
 use std::collections::BTreeMap;
 
@@ -24,6 +24,24 @@ pub(super) struct Effort {
 }
 
 impl Session {
+    /// Takes over the tries that a full reset does not return. `left` reads the state before the reset.
+    pub fn keep_limited_tries(&self, left: impl FnOnce() -> Option<Snapshot>) {
+        let mut questions = self.lab().answer_ids();
+        questions.retain(|id| {
+            self.lab().tasks.iter().filter_map(|task| task.answer_limit(id)).any(|limit| limit.survives_reset)
+        });
+        if questions.is_empty() {
+            return;
+        }
+        let Some(mut left) = left() else { return };
+        for id in questions {
+            if let Some(used) = left.tries.remove(id) {
+                self.inner.run.change_try_log(id, |log| log.merge(used));
+            }
+            self.inner.state.lock().effort.tries.extend(left.effort.tries.remove_entry(id));
+        }
+    }
+
     pub fn give_up(&self) {
         self.inner.state.lock().effort.gave_up = true;
         self.inner.recorder.changed();

@@ -7,6 +7,7 @@ mod application;
 mod catch_up;
 mod commands;
 mod effort;
+mod forms;
 mod judge;
 mod next_task;
 mod picture;

@@ -7,6 +7,8 @@ mod fault_state;
 mod faults;
 mod history;
 mod load;
+mod measurements;
+mod object_names;
 mod pod_sessions;
 mod reads;
 mod removed_events;
@@ -39,6 +41,8 @@ use cel_results::CelResults;
 use change_notifier::ChangeNotifier;
 use fault_state::FaultState;
 pub(crate) use load::Load;
+use measurements::Measurements;
+use object_names::ObjectNames;
 pub(crate) use pod_sessions::PodSession;
 use reads::Reads;
 pub(crate) use reads::objects_of;
@@ -63,6 +67,8 @@ pub(crate) struct Run {
     /// Deadline for the steps of a submission.
     pub until: Duration,
     pub cel_results: CelResults,
+    pub measurements: Measurements,
+    pub object_names: ObjectNames,
     pub store: Store,
     pub trials: Trials,
     /// Is notified when the student uses a live lab, even without a change.
@@ -133,6 +139,8 @@ impl Run {
             reveal_answers,
             until,
             cel_results,
+            measurements: Measurements::default(),
+            object_names: ObjectNames::default(),
             store,
             trials,
             student_activity: tokio::sync::Notify::new(),

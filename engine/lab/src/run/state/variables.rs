@@ -14,7 +14,7 @@ use serde_json::{Map, Value, json};
 use tokio::time::Instant;
 
 use super::Run;
-use crate::syntax::cel::{Condition, not_a_boolean};
+use crate::syntax::cel::{Cel, Condition, not_a_boolean};
 use crate::text::{Text, text};
 
 /// Polling interval for conditions on `elapsed`, which change without any event.
@@ -50,6 +50,15 @@ fn reads_progress(condition: &Condition) -> bool {
 impl Run {
     /// Computes the variables that an expression uses.
     pub(crate) async fn variables(&self, condition: &Condition) -> Result<SharedVariables, Text> {
+        self.variables_shared_with(condition, &condition.cel).await
+    }
+
+    /// The same, with the fields that another expression reads of these variables.
+    pub(crate) async fn variables_shared_with(
+        &self,
+        condition: &Condition,
+        other: &Cel,
+    ) -> Result<SharedVariables, Text> {
         let mut variables = BTreeMap::new();
         for name in condition.cel.expression().variables() {
             if let Some(key) = condition.history.get(name) {
@@ -67,7 +76,7 @@ impl Run {
                     if reads_progress(condition) {
                         self.cluster.world().sleep().catch_up().await;
                     }
-                    self.etcd_value(condition.cel.expression())
+                    self.etcd_value(&[condition.cel.expression(), other.expression()])
                 }
                 "faults" => self.faults_value(),
                 "load" => self.load_table(),
@@ -146,15 +155,15 @@ impl Run {
         millis as f64 / 1000.0
     }
 
-    /// The `etcd` variable, with only the fields that the expression reads.
-    fn etcd_value(&self, expression: &Expression) -> Value {
+    /// The `etcd` variable, with only the fields that the expressions read.
+    fn etcd_value(&self, expressions: &[&Expression]) -> Value {
         let members = self.cluster.etcd().members();
         let leader = self.cluster.etcd().leader();
         let running = || members.iter().filter(|member| member.state == ComponentState::Running);
         let leader_id = leader.as_ref().and_then(|name| members.iter().find(|member| member.name == *name));
         let mut fields = Map::new();
         let mut put = |name: &str, value: &dyn Fn() -> Value| {
-            if expression.reads("etcd", name) {
+            if expressions.iter().any(|expression| expression.reads("etcd", name)) {
                 fields.insert(name.to_owned(), value());
             }
         };

@@ -14,8 +14,8 @@ use serde_json::Value;
 pub(crate) use history::damaged_records;
 pub use history::{AttemptView, EntryKind, EntryView, HistoryView, MoveKind, Moved, MovedPoints, NamedState};
 pub use tasks::{
-    CheckResults, CheckUpdate, CheckView, HintView, Hints, Lesson, Question, QuizOptionView, QuizView,
-    ShownValues, TaskText, TaskView, TrialView, Trials,
+    CheckResults, CheckUpdate, CheckView, HintView, Hints, Lesson, Question, QuestionOutline, QuizOptionView,
+    QuizView, ShownValues, TaskText, TaskView, TrialView, Trials,
 };
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

@@ -1,6 +1,7 @@
 //! The replies about a lab's tasks: their texts, checks, trials and hints.
 
 use labkit_cluster::TimelineEntry;
+use labkit_lab::checks::QuestionForm;
 use labkit_lab::report::Translations;
 use labkit_lab::{FaultReport, Language, StepReport, Text, TimelineGap, Verdict};
 use serde::{Deserialize, Serialize};
@@ -211,6 +212,20 @@ pub struct Question {
     /// Explains the tries that are left, and the cost of a wrong answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub limit: Option<Text>,
+    /// Absent if the question has no type.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub form: Option<QuestionForm>,
+}
+
+/// A question without its verdict.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct QuestionOutline {
+    pub id: String,
+    /// Whether the current task asks it. Other questions have no options.
+    pub is_current: bool,
+    pub is_list: bool,
+    pub options: Vec<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

@@ -12,11 +12,15 @@ use crate::text::{Text, text};
 /// The field of a check's evidence that has the number of earlier wrong answers.
 pub(super) const WRONG_TRIES: &str = "wrongTries";
 
-/// The limits of a question. If several checks use the question, the strictest values apply.
+/// The limits of a question. If several checks use the question, the strictest values apply, and the penalties add up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct AnswerLimit {
     pub tries: Option<u32>,
     pub penalty: Option<u32>,
+    /// The number of wrong answers before the penalty applies.
+    pub free_tries: u32,
+    /// Whether the tries stay used after a full reset. A question without a form returns them, because a typo costs one.
+    pub survives_reset: bool,
 }
 
 impl AnswerLimit {
@@ -27,6 +31,11 @@ impl AnswerLimit {
     /// Explains the limits to a student who has given this number of wrong answers.
     pub fn describe(self, wrong: u32) -> Text {
         let tries = match self.tries_left(wrong) {
+            Some(0) if self.survives_reset => {
+                return text!(
+                    "No tries are left. Continue without these points (labkit next, or labkit submit in the last task)."
+                );
+            }
             Some(0) => {
                 return text!(
                     "No tries are left. Continue without these points (labkit next, or labkit submit in the last task), or start the lab over with labkit reset."
@@ -36,11 +45,25 @@ impl AnswerLimit {
             Some(count) => Some(text!("You have {count} try left." | "You have {count} tries left.")),
             None => None,
         };
-        let penalty = self.penalty.map(|count| {
-            text!("Each wrong answer costs {count} point." | "Each wrong answer costs {count} points.")
-        });
+        let penalty =
+            self.penalty.map(|points| describe_penalty(points, self.free_tries.saturating_sub(wrong)));
         Text::joined(tries.iter().chain(&penalty), " ")
     }
+}
+
+fn describe_penalty(points: u32, free_tries_left: u32) -> Text {
+    let count = points;
+    if free_tries_left == 0 {
+        return text!(
+            "From now on, each wrong answer costs {count} point. The correct one earns at least 1."
+                | "From now on, each wrong answer costs {count} points. The correct one earns at least 1."
+        );
+    }
+    let later = text!("After that, each costs {count} point." | "After that, each costs {count} points.");
+    let count = free_tries_left;
+    let free =
+        text!("You have {count} free wrong answer left." | "You have {count} free wrong answers left.");
+    Text::joined([&free, &later], " ")
 }
 
 impl Task {
@@ -48,8 +71,10 @@ impl Task {
     pub fn answer_limit(&self, question: &str) -> Option<AnswerLimit> {
         let checks = || self.answer_checks().filter(|answer| answer.id == question);
         let tries = checks().filter_map(|answer| answer.tries).min();
-        let penalty = checks().filter_map(|answer| answer.penalty).max();
-        tries.or(penalty).map(|_| AnswerLimit { tries, penalty })
+        let penalty = checks().filter_map(|answer| answer.penalty).reduce(u32::saturating_add);
+        let free_tries = checks().map(|answer| answer.free_tries.unwrap_or(0)).min()?;
+        let survives_reset = tries.is_some() && checks().any(|answer| answer.form.is_some());
+        tries.or(penalty).map(|_| AnswerLimit { tries, penalty, free_tries, survives_reset })
     }
 
     /// The questions that have limits, in order.
@@ -89,7 +114,8 @@ impl AnswerCheck {
     /// The points that are left of `points` after the penalty for earlier wrong answers.
     pub(crate) fn points_after_penalty(&self, points: u32, result: &CheckResult) -> u32 {
         let wrong = result.evidence[WRONG_TRIES].as_u64().unwrap_or(0);
-        let penalty = u32::try_from(wrong).unwrap_or(u32::MAX).saturating_mul(self.penalty.unwrap_or(0));
+        let charged = u32::try_from(wrong).unwrap_or(u32::MAX).saturating_sub(self.free_tries.unwrap_or(0));
+        let penalty = charged.saturating_mul(self.penalty.unwrap_or(0));
         points.saturating_sub(penalty).max(points.min(1))
     }
 }

@@ -1,6 +1,8 @@
 //! `answer`: compares the student's answer with the result of the run.
 
+mod form;
 mod limit;
+mod measurement;
 mod reading;
 
 use std::sync::Arc;
@@ -14,10 +16,11 @@ use serde_json::{Value, json};
 use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
-use crate::syntax::cel::Condition;
+use crate::syntax::cel::{Cel, Condition};
 use crate::syntax::template::plain_text;
 use crate::text::{Text, text};
 
+pub use form::{AnswerForm, AnswerType, QuestionForm};
 pub use limit::AnswerLimit;
 pub(crate) use limit::{answer_key, earlier_wrong_answers};
 
@@ -31,6 +34,9 @@ pub struct AnswerCheck {
     /// The question's id.
     #[schemars(length(min = 1))]
     pub id: String,
+    /// The question's type and its candidates. Any other answer is refused, and costs no try.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub form: Option<AnswerForm>,
     /// An expression that evaluates to the correct answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub equals: Option<Condition>,
@@ -38,6 +44,10 @@ pub struct AnswerCheck {
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "list_or_condition")]
     #[schemars(schema_with = "list_or_condition_schema")]
     pub one_of: Option<Condition>,
+    /// A value that was correct while this condition held stays correct for the rest of the task. The condition can use
+    /// `value` and the variables of the answer's expression.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub measured_when: Option<Cel>,
     /// Makes this a written answer, for which the instructor awards up to this many points in the gradebook. The check
     /// itself passes with any text, so its own points are usually 0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -62,6 +72,10 @@ pub struct AnswerCheck {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1000))]
     pub penalty: Option<u32>,
+    /// The number of wrong answers that cost no penalty.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 100))]
+    pub free_tries: Option<u32>,
 }
 
 /// Reads a plain list as an expression: its JSON is valid CEL.
@@ -106,7 +120,7 @@ impl CheckVerb for AnswerCheck {
                     found,
                 );
             }
-            let hidden = text!("the correct answer to the question `{id}`");
+            let hidden = self.expected_without_verdict();
             let wrong_tries = earlier_wrong_answers(run, id);
             if self.tries.is_some_and(|tries| wrong_tries >= tries) {
                 let count = wrong_tries;
@@ -119,6 +133,13 @@ impl CheckVerb for AnswerCheck {
             let Some(answer) = run.answered(&self.id).filter(is_not_blank) else {
                 return CheckResult::one(false, hidden, text!("no answer"));
             };
+            // The lab's own submissions must get by with the answers that a live lab takes.
+            if run.trusted
+                && let Some(form) = &self.form
+                && let Err(refusal) = form.read(&answer, &form.candidates(run))
+            {
+                return CheckResult::one(false, hidden, refusal.describe(&[]));
+            }
             let shown = self.correct_answers(run).await;
             let reported = run.observed(&self.id).filter(|reported| {
                 let is_right = |right: &[Value]| right.iter().any(|right| self.accepts(right, &answer));
@@ -136,13 +157,13 @@ impl CheckVerb for AnswerCheck {
                 }
             };
             let holds = right.iter().any(|right| self.accepts(right, &answer));
-            // The report of a skipped check has the expected value, too. It must not give a verdict that costs no try.
-            let expected = match (holds && !self.is_limited(), run.reveal_answers) {
-                (false, false) => hidden,
-                _ => {
-                    let right: Vec<Text> = right.iter().map(plain_text).map(Text::plain).collect();
-                    Text::joined(&right, " / ")
-                }
+            let expected = if run.reveal_answers || (holds && !self.is_limited()) {
+                let right: Vec<Text> = right.iter().map(plain_text).map(Text::plain).collect();
+                Text::joined(&right, " / ")
+            } else if holds {
+                hidden
+            } else {
+                text!("a different answer")
             };
             let mut evidence = json!({"answer": answer});
             if is_reported {
@@ -151,7 +172,8 @@ impl CheckVerb for AnswerCheck {
             if self.is_limited() && wrong_tries > 0 {
                 evidence[limit::WRONG_TRIES] = json!(wrong_tries);
             }
-            CheckResult::one(holds, expected, plain_text(&answer)).with_evidence(evidence)
+            let found = if self.form.is_some() { as_text_list(&answer) } else { plain_text(&answer) };
+            CheckResult::one(holds, expected, found).with_evidence(evidence)
         })
     }
 
@@ -160,6 +182,11 @@ impl CheckVerb for AnswerCheck {
             if let Some(condition) = condition {
                 validator.condition(&format!("{at}/{name}"), condition);
             }
+        }
+        self.validate_measurement(at, validator);
+        self.validate_form(&format!("{at}/form"), validator);
+        if self.free_tries.is_some() && self.penalty.is_none() {
+            validator.report(&format!("{at}/freeTries"), text!("`freeTries` needs `penalty`"));
         }
     }
 }
@@ -170,16 +197,55 @@ impl AnswerCheck {
         self.instructor_points.is_some()
     }
 
-    /// All correct answers.
+    /// Whether the items of a list can be in any order.
+    pub(crate) fn ignores_order(&self) -> bool {
+        self.any_order || self.in_list_of.is_some()
+    }
+
+    /// The expected value for a report that must not tell whether the answer is correct.
+    pub(crate) fn expected_without_verdict(&self) -> Text {
+        let id = &self.id;
+        text!("an answer to the question `{id}`")
+    }
+
+    fn expression(&self) -> Option<&Condition> {
+        self.equals.as_ref().or(self.one_of.as_ref())
+    }
+
+    fn validate_form(&self, at: &str, validator: &mut Validator<'_>) {
+        let Some(form) = &self.form else { return };
+        form.validate(at, validator);
+        if self.is_written() != (form.answer_type == AnswerType::Written) {
+            validator.report(at, text!("`type: written` and `instructorPoints` need each other"));
+        }
+        if self.ignores_order() && form.answer_type != AnswerType::List {
+            validator.report(at, text!("`anyOrder` and `inListOf` need `type: list`"));
+        }
+    }
+
+    /// All correct answers: those of this moment, and those that were measured earlier in the task.
     pub(crate) async fn correct_answers(&self, run: &Arc<Run>) -> Result<Vec<Value>, Text> {
-        if let Some(equals) = &self.equals {
-            return run.evaluate(equals).await.map(|value| vec![value]);
+        let expression = self.expression().ok_or_else(|| text!("the check defines no correct answer"))?;
+        let mut results = run.measurements.values(&self.id, expression.cel.source());
+        match run.evaluate(expression).await {
+            Ok(present) if !results.contains(&present) => results.push(present),
+            Err(error) if results.is_empty() => return Err(error),
+            _ => {}
         }
-        let one_of = self.one_of.as_ref().ok_or_else(|| text!("the check defines no correct answer"))?;
-        match run.evaluate(one_of).await? {
-            Value::Array(values) => Ok(values),
-            other => Err(text!("oneOf evaluates to {other}, not a list")),
+        if self.equals.is_some() {
+            return Ok(results);
         }
+        let mut answers = Vec::new();
+        for result in results {
+            match result {
+                Value::Array(mut values) => {
+                    values.retain(|value| !answers.contains(value));
+                    answers.extend(values);
+                }
+                other => return Err(text!("oneOf evaluates to {other}, not a list")),
+            }
+        }
+        Ok(answers)
     }
 
     /// Whether to use the value that the submission reports from its own run. In a replay, only a number with a small
@@ -197,6 +263,26 @@ impl AnswerCheck {
 
     /// Whether an answer is correct. If it can be read in several ways, one correct reading is enough.
     pub(crate) fn accepts(&self, right: &Value, answer: &Value) -> bool {
+        match self.comparable(right, answer) {
+            Some((right, answer)) => self.accepts_as_written(&right, &answer),
+            // A submission may also be older than the form of its question.
+            None => self.accepts_as_written(right, answer),
+        }
+    }
+
+    /// Reads both values with the question's form. Returns `None` if there is none, or if it refuses one of them.
+    fn comparable(&self, right: &Value, answer: &Value) -> Option<(Value, Value)> {
+        let form = self.form.as_ref()?;
+        let answer = form.comparable(answer, right)?;
+        let right = match form.item_type() {
+            AnswerType::Number => right.clone(),
+            _ if self.in_list_of.is_some() => form.item_form().comparable(right, right)?,
+            _ => form.comparable(right, right)?,
+        };
+        Some((right, answer))
+    }
+
+    fn accepts_as_written(&self, right: &Value, answer: &Value) -> bool {
         let Some(count_max) = self.in_list_of else { return self.matches(right, answer) };
         let items = reading::items(&as_text_list(answer), count_max).unwrap_or_default();
         items.into_iter().any(|item| self.matches(right, &Value::String(item)))
@@ -263,7 +349,8 @@ impl AnswerCheck {
     }
 }
 
-fn as_text_list(answer: &Value) -> String {
+/// An answer as a student would type it.
+pub fn as_text_list(answer: &Value) -> String {
     match answer {
         Value::Array(items) => items.iter().map(plain_text).collect::<Vec<_>>().join(", "),
         other => plain_text(other),

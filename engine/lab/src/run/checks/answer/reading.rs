@@ -4,8 +4,8 @@
 use labkit_api::duration::parse_duration;
 use unicode_normalization::UnicodeNormalization;
 
-/// Time units in seconds, and words for factors.
-const UNITS: [(&[&str], f64); 13] = [
+/// Time units in seconds.
+pub(super) const TIME_UNITS: [(&[&str], f64); 7] = [
     (&["ns", "nanosecond", "nanoseconds", "나노초"], 1e-9),
     (&["us", "μs", "microsecond", "microseconds", "마이크로초"], 1e-6),
     (&["ms", "msec", "msecs", "millisecond", "milliseconds", "밀리초"], 1e-3),
@@ -13,6 +13,10 @@ const UNITS: [(&[&str], f64); 13] = [
     (&["m", "min", "mins", "minute", "minutes", "분"], 60.0),
     (&["h", "hr", "hrs", "hour", "hours", "시간"], 3600.0),
     (&["d", "day", "days", "일"], 86400.0),
+];
+
+/// Words for factors.
+const FACTORS: [(&[&str], f64); 6] = [
     (&["k", "thousand", "천"], 1e3),
     (&["만"], 1e4),
     (&["million", "백만"], 1e6),
@@ -62,7 +66,7 @@ pub(super) fn normalized(text: &str) -> String {
 }
 
 /// Nouns that may follow a name, as in `the DELETE event`.
-const NOUNS_AFTER: [&str; 6] = [" event", " message", " member", " 이벤트", " 메시지", " 멤버"];
+pub(super) const NOUNS_AFTER: [&str; 6] = [" event", " message", " member", " 이벤트", " 메시지", " 멤버"];
 
 /// Whether an answer is this name. An article or the kind may precede it, as in `etcd/etcd2` and `pod/web`, or follow it.
 pub(super) fn matches_name(right: &str, answer: &str) -> bool {
@@ -81,15 +85,20 @@ pub(super) fn matches_name(right: &str, answer: &str) -> bool {
     answer == right || answer.split_once('/').is_some_and(|(kind, name)| name == right && is_kind(kind))
 }
 
-/// Returns all readings of a number. Durations are in seconds.
-pub(super) fn numbers(text: &str) -> Vec<f64> {
+/// Returns a number in digits with its unit, without the words around them.
+pub(super) fn quantity(text: &str) -> String {
     let text = normalized(text);
     let mut bare = text.as_str();
     while let Some(rest) = WORDS_BEFORE.iter().find_map(|word| bare.strip_prefix(word)) {
         bare = rest.trim_start();
     }
     let bare = WORDS_AFTER.iter().find_map(|word| bare.strip_suffix(word)).unwrap_or(bare).trim();
-    let bare = &with_digits(bare);
+    with_digits(bare)
+}
+
+/// Returns all readings of a number. Durations are in seconds.
+pub(super) fn numbers(text: &str) -> Vec<f64> {
+    let bare = &quantity(text);
     let mut found: Vec<f64> = bare.parse().into_iter().collect();
     found.extend(parse_duration(bare).map(|time| time.as_secs_f64()));
     found.extend(figures(bare));
@@ -162,8 +171,9 @@ fn with_units(text: &str) -> Vec<f64> {
         terms.push((figures(figure.trim()), unit.trim().trim_end_matches(',')));
         rest = next;
     }
-    let factor =
-        |unit: &str| UNITS.iter().find(|(words, _)| words.contains(&unit)).map(|(_, factor)| *factor);
+    let factor = |unit: &str| {
+        TIME_UNITS.iter().chain(&FACTORS).find(|(words, _)| words.contains(&unit)).map(|(_, factor)| *factor)
+    };
     match terms.as_slice() {
         [] => Vec::new(),
         [(figures, "%")] => figures.iter().flat_map(|figure| [*figure, figure / 100.0]).collect(),
@@ -212,12 +222,12 @@ pub(super) fn items(text: &str, count_max: usize) -> Option<Vec<String>> {
     Some(items.into_iter().map(str::to_owned).collect())
 }
 
-fn without_brackets(text: &str) -> &str {
+pub(super) fn without_brackets(text: &str) -> &str {
     let text = text.trim();
     text.strip_prefix(['[', '(']).and_then(|text| text.strip_suffix([']', ')'])).unwrap_or(text)
 }
 
-fn at_separators(text: &str) -> Vec<&str> {
+pub(super) fn at_separators(text: &str) -> Vec<&str> {
     let parts = text.split([',', ';', '\n', '、', '，', '→', '>']);
     let parts = parts.flat_map(|part| part.trim_end_matches('-').split(" and ")).map(str::trim);
     parts.filter(|part| !part.is_empty()).collect()

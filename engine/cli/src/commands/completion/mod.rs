@@ -1,4 +1,5 @@
-//! `labkit completion`: prints a script that completes labkit's commands, their flags, and the names of the course's labs.
+//! `labkit completion`: prints a script that completes labkit's commands, their flags, the names of the course's labs,
+//! and the questions and answers of the running lab.
 
 use clap::builder::PossibleValuesParser;
 use clap::{Arg, Args, Command};
@@ -50,5 +51,11 @@ pub fn script(screen: &Screen, global: &Global, shell: Shell) -> String {
             labs.join(" ")
         );
     }
+    script += match shell {
+        Shell::Bash => include_str!("answers.bash"),
+        Shell::Zsh => include_str!("answers.zsh"),
+        Shell::Fish => include_str!("answers.fish"),
+        _ => "",
+    };
     script
 }
