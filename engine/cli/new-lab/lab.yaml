@@ -40,4 +40,9 @@ tasks:
         title: {en: Which component wrote the ReplicaSet, ko: ReplicaSet을 쓴 컴포넌트}
         points: 4
         after: [two-run]          # skipped if that check failed
-        answer: {id: who-made-them, oneOf: "['controller-manager', 'kube-controller-manager', 'controller manager']", tries: 3}
+        answer:
+          id: who-made-them
+          form: {type: component}   # any spelling counts, and a typo costs nothing
+          equals: "'controller-manager'"
+          penalty: 1
+          freeTries: 2

@@ -84,7 +84,15 @@ tasks:
       - id: soup
         title: {en: You know the soup of the day, ko: 오늘의 수프를 안다}
         points: 2
-        answer: {id: soup, oneOf: ["${soup}", "${soup} soup", "The soup of the day is ${soup}"]}
+        answer:
+          id: soup
+          form:
+            type: text
+            pattern: '(?:the soup of the day is )?([a-z]+)(?: soup)?'
+            expects:
+              en: The answer is the soup's name, in one English word.
+              ko: 답은 수프의 이름입니다. 영어 한 단어로 쓰세요.
+          equals: "'${soup}'"
   - id: your-turn
     title: {en: "Your turn: take orders", ko: "직접 해 보기: 주문 받기"}
     setup:

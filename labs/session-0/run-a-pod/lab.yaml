@@ -54,7 +54,11 @@ tasks:
       - id: address
         title: {en: You found the pod's IP address, ko: Pod의 IP 주소를 찾았다}
         points: 2
-        answer: {id: address, equals: {cel: "web == null ? 'no pod' : web.status.podIP", objects: {web: *web}}}
+        answer:
+          id: address
+          form: {type: text, shape: ip}
+          equals: {cel: "web == null ? 'no pod' : web.status.podIP", objects: {web: *web}}
+          measuredWhen: "web != null"
         says:
           - when: web == null
             en: There is no pod named web, so it has no address. Run it again.

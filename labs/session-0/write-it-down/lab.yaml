@@ -36,7 +36,15 @@ tasks:
       - id: image
         title: {en: You found the image of menu, ko: menu의 이미지를 찾았다}
         points: 1
-        answer: {id: image, oneOf: ["cafe/menu:2.3"]}
+        answer:
+          id: image
+          form:
+            type: text
+            pattern: '[a-z0-9./_-]+:[a-z0-9._-]+'
+            expects:
+              en: The answer is an image with its tag, such as nginx:1.27.
+              ko: 답은 nginx:1.27처럼 태그가 붙은 이미지입니다.
+          equals: "'cafe/menu:2.3'"
   - id: write
     title: {en: Write an object, ko: 오브젝트 작성하기}
     hints:

@@ -82,7 +82,7 @@ tasks:
         title: {en: You found the finalizer, ko: 파이널라이저를 찾았다}
         points: 3
         after: [balanced]
-        answer: {id: finalizer, oneOf: [service.kubernetes.io/load-balancer-cleanup, load-balancer-cleanup]}
+        answer: {id: finalizer, form: {type: text, shape: name}, equals: "'service.kubernetes.io/load-balancer-cleanup'"}
   - id: machine
     title: {en: Delete a machine, ko: 머신 삭제하기}
     hints:
@@ -120,7 +120,15 @@ tasks:
         title: {en: You know how the cluster found out, ko: 클러스터가 어떻게 알아냈는지 안다}
         points: 4
         after: [noticed]
-        answer: {id: call, oneOf: [InstanceExists, InstanceExists node=worker2, InstanceExists worker2, InstanceExists()], tries: 2}
+        answer:
+          id: call
+          form:
+            type: choice
+            options: [CreateRoute, DeleteRoute, EnsureLoadBalancer, InstanceExists, InstanceMetadata, ListRoutes]
+            aliases: {InstanceExists: ["InstanceExists *"], InstanceMetadata: ["InstanceMetadata *"]}
+          equals: "'InstanceExists'"
+          penalty: 2
+          freeTries: 1
   - id: your-turn
     title: {en: "Your turn: open the ticket sale", ko: "직접 해 보기: 티켓 판매 시작하기"}
     setup:

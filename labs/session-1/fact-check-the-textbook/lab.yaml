@@ -52,7 +52,14 @@ tasks:
       - id: stopped
         title: {en: You know which program rejected the first command, ko: 첫 번째 명령을 누가 막았는지 안다}
         points: 4
-        answer: {id: stopped, oneOf: [shell, the shell, bash, zsh, sh, dash, fish, 셸, 쉘], tries: 2, penalty: 2}
+        answer:
+          id: stopped
+          form:
+            type: choice
+            options: [shell, kubectl, server, etcd]
+            aliases: {shell: [bash, dash, fish, sh, zsh, 셸, 쉘], server: [API server, kube-apiserver, 서버, API 서버]}
+          equals: "'shell'"
+          penalty: 2
   - id: kubectl
     title: {en: List the keys, ko: 키 나열하기}
     hints:
@@ -66,7 +73,7 @@ tasks:
       - id: key
         title: {en: You found the key that does not belong to Kubernetes, ko: 쿠버네티스의 것이 아닌 키를 찾았다}
         points: 4
-        answer: {id: key, equals: "'/coreos.com/network/config'"}
+        answer: {id: key, form: {type: text, shape: key}, equals: "'/coreos.com/network/config'"}
   - id: method
     title: {en: Create a service, ko: Service 만들기}
     hints:
@@ -98,8 +105,9 @@ tasks:
         live: true
         answer:
           id: changes
+          form: {type: number}
           equals: {cel: lease.spec.leaseTransitions, objects: {lease: {kind: Lease, namespace: kube-system, name: kube-scheduler}}}
-          tries: 2
+          measuredWhen: "true"
           penalty: 2
   - id: silence
     title: {en: Read a service in etcd, ko: etcd에서 Service 읽기}
@@ -114,7 +122,7 @@ tasks:
       - id: path
         title: {en: You found the kubernetes service in etcd, ko: etcd에서 Service kubernetes를 찾았다}
         points: 4
-        answer: {id: path, equals: "'/registry/services/specs/default/kubernetes'"}
+        answer: {id: path, form: {type: text, shape: key}, equals: "'/registry/services/specs/default/kubernetes'"}
         says:
           - when: "answers.path.contains('endpoint')"
             en: This key holds the addresses behind the service, not the service itself.
@@ -217,4 +225,4 @@ tasks:
       - id: build
         title: {en: You found the build number, ko: 빌드 번호를 찾았다}
         points: 7
-        answer: {id: build, equals: "'${build}'"}
+        answer: {id: build, form: {type: number}, equals: "'${build}'"}

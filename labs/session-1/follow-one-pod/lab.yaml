@@ -80,7 +80,11 @@ tasks:
         title: {en: You know the order of the first writes, ko: 처음 쓴 순서를 안다}
         points: 5
         after: [flow]
-        answer: {id: order, oneOf: [[kubectl, scheduler, kubelet], [kubectl, kube-scheduler, kubelet]], tries: 2, penalty: 3}
+        answer:
+          id: order
+          form: {type: list, of: component, options: [kubectl, kubelet, scheduler], length: 3}
+          equals: "['kubectl', 'scheduler', 'kubelet']"
+          penalty: 3
       - id: bound
         title: {en: You found the revision at which the pod got its node, ko: 노드가 정해진 리비전을 찾았다}
         points: 5
@@ -88,10 +92,13 @@ tasks:
         live: true
         answer:
           id: bound
+          form: {type: number}
           equals:
             cel: "pod.filter(write, has(write.value.spec.nodeName))[0].revision"
             history: {pod: /registry/pods/default/web}
-          tries: 3
+          measuredWhen: "true"
+          penalty: 3
+          freeTries: 2
       - id: running
         title: {en: You found the revision at which the pod became Running, ko: Running이 된 리비전을 찾았다}
         points: 5
@@ -99,10 +106,13 @@ tasks:
         live: true
         answer:
           id: running
+          form: {type: number}
           equals:
             cel: "pod.filter(write, has(write.value.status.phase) && write.value.status.phase == 'Running')[0].revision"
             history: {pod: /registry/pods/default/web}
-          tries: 3
+          measuredWhen: "true"
+          penalty: 3
+          freeTries: 2
       - id: puts
         title: {en: You counted the writes until the pod was Running, ko: Running이 될 때까지의 쓰기 횟수를 셌다}
         points: 5
@@ -110,10 +120,11 @@ tasks:
         live: true
         answer:
           id: puts
+          form: {type: number}
           equals:
             cel: "pod.filter(write, write.revision <= pod.filter(run, has(run.value.status.phase) && run.value.status.phase == 'Running')[0].revision).size()"
             history: {pod: /registry/pods/default/web}
-          tries: 3
+          measuredWhen: "true"
           penalty: 2
   - id: your-turn
     title: {en: "Your turn: find the change that broke a pod", ko: "직접 해 보기: Pod를 고장 낸 변경 찾기"}
@@ -164,7 +175,17 @@ tasks:
       - id: ticket
         title: {en: You found the change that broke the pod, ko: Pod를 고장 낸 변경을 찾았다}
         points: 8
-        answer: {id: ticket, oneOf: "['T-${badTicket}', 'T${badTicket}', '${badTicket}', 'T ${badTicket}', 'ticket=T-${badTicket}']", tries: 2}
+        answer:
+          id: ticket
+          form:
+            type: text
+            pattern: '(?:t[- ]?)?([0-9]{4})'
+            expects:
+              en: The answer is a ticket, such as T-0123.
+              ko: 답은 T-0123 같은 티켓 번호입니다.
+          equals: "'T-${badTicket}'"
+          penalty: 4
+          freeTries: 1
       - id: restored
         title: {en: The pod has the image that last worked, ko: Pod의 이미지가 마지막으로 정상 동작한 이미지다}
         points: 4

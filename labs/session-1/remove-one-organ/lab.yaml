@@ -50,7 +50,12 @@ tasks:
         title: {en: You know where the Deployment got stuck, ko: Deployment가 멈춘 지점을 안다}
         points: 3
         after: [stopped]
-        answer: {id: without-controller-manager, equals: "'deployment'", tries: 2}
+        answer:
+          id: without-controller-manager
+          form: {type: choice, options: [nothing, deployment, pending, assigned, running]}
+          equals: "'deployment'"
+          penalty: 2
+          freeTries: 1
   - id: no-scheduler
     title: {en: Without the scheduler, ko: 스케줄러 없이}
     hints:
@@ -87,7 +92,12 @@ tasks:
         title: {en: You know where the Deployment got stuck, ko: Deployment가 멈춘 지점을 안다}
         points: 3
         after: [stopped]
-        answer: {id: without-scheduler, equals: "'pending'", tries: 2}
+        answer:
+          id: without-scheduler
+          form: {type: choice, options: [nothing, deployment, pending, assigned, running]}
+          equals: "'pending'"
+          penalty: 2
+          freeTries: 1
   - id: no-kubelet
     title: {en: Without the kubelet, ko: kubelet 없이}
     hints:
@@ -124,7 +134,12 @@ tasks:
         title: {en: You know where the Deployment got stuck, ko: Deployment가 멈춘 지점을 안다}
         points: 3
         after: [stopped]
-        answer: {id: without-kubelet, equals: "'assigned'", tries: 2}
+        answer:
+          id: without-kubelet
+          form: {type: choice, options: [nothing, deployment, pending, assigned, running]}
+          equals: "'assigned'"
+          penalty: 2
+          freeTries: 1
   - id: no-api-server
     title: {en: Without the API server, ko: API 서버 없이}
     hints:
@@ -152,7 +167,12 @@ tasks:
         title: {en: You know where the Deployment got stuck, ko: Deployment가 멈춘 지점을 안다}
         points: 3
         after: [stopped]
-        answer: {id: without-api-server, equals: "'nothing'", tries: 2}
+        answer:
+          id: without-api-server
+          form: {type: choice, options: [nothing, deployment, pending, assigned, running]}
+          equals: "'nothing'"
+          penalty: 2
+          freeTries: 1
   - id: no-etcd
     title: {en: Without etcd, ko: etcd 없이}
     hints:
@@ -175,7 +195,12 @@ tasks:
         title: {en: You know where the Deployment got stuck, ko: Deployment가 멈춘 지점을 안다}
         points: 3
         after: [stopped]
-        answer: {id: without-etcd, equals: "'nothing'", tries: 2}
+        answer:
+          id: without-etcd
+          form: {type: choice, options: [nothing, deployment, pending, assigned, running]}
+          equals: "'nothing'"
+          penalty: 2
+          freeTries: 1
         says:
           - when: "deployment != null"
             objects: {deployment: {kind: Deployment, name: without-etcd}}

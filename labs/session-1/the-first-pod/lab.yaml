@@ -43,18 +43,31 @@ tasks:
       - id: everywhere
         title: {en: You know which program has a pod on each node, ko: 모든 노드에 Pod가 있는 프로그램을 안다}
         points: 2
-        answer: {id: everywhere, oneOf: [kube-proxy, kubeproxy, kube proxy, kube_proxy, proxy], tries: 2}
+        answer:
+          id: everywhere
+          form: {type: component, options: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kube-proxy]}
+          equals: "'kube-proxy'"
+          penalty: 1
+          freeTries: 1
       - id: missing
         title: {en: You know which program does not run in a pod, ko: Pod로 실행되지 않는 프로그램을 안다}
         points: 3
-        answer: {id: missing, oneOf: [kubelet, the kubelet, kubelet.service, /usr/bin/kubelet], tries: 2}
+        answer:
+          id: missing
+          form: {type: component, options: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kube-proxy]}
+          equals: "'kubelet'"
+          penalty: 2
+          freeTries: 1
       - id: range
         title: {en: You found the pod address range of worker2, ko: worker2의 Pod가 받는 주소 범위를 찾았다}
         points: 2
         answer:
           id: range
+          form: {type: text, shape: cidr}
           equals: {cel: node.spec.podCIDR, objects: {node: {kind: Node, name: worker2}}}
-          tries: 3
+          measuredWhen: "true"
+          penalty: 1
+          freeTries: 2
   - id: first
     title: {en: Kill the API server, ko: API 서버 죽이기}
     hints:
@@ -73,11 +86,14 @@ tasks:
         points: 3
         answer:
           id: files
+          form: {type: number}
           # The student may have added or removed a file.
           oneOf:
             cel: "[4, pods.filter(p, has(p.metadata.annotations) && 'kubernetes.io/config.mirror' in p.metadata.annotations).size()]"
             objects: {pods: {kind: Pod, namespace: kube-system}}
-          tries: 2
+          measuredWhen: "value[1] > value[0]"
+          penalty: 2
+          freeTries: 1
       - id: restarted
         title: {en: "The API server was killed and is running again", ko: "API 서버가 죽었다가 다시 실행된다"}
         points: 5

@@ -94,18 +94,17 @@ tasks:
         title: {en: You know the order of the calls, ko: 호출 순서를 안다}
         points: 4
         after: [runs]
-        answer: {id: order, equals: "['NodePublishVolume', 'RunPodSandbox', 'ADD', 'StartContainer']", tries: 3}
+        answer:
+          id: order
+          form: {type: list, of: choice, options: [ADD, NodePublishVolume, RunPodSandbox, StartContainer], length: 4}
+          equals: "['NodePublishVolume', 'RunPodSandbox', 'ADD', 'StartContainer']"
+          penalty: 2
+          freeTries: 2
       - id: caller
         title: {en: You know who calls the network plugin, ko: 네트워크 플러그인을 누가 호출하는지 안다}
         points: 3
         after: [runs]
-        answer:
-          id: caller
-          oneOf:
-            [cri, cri/worker1, the cri, cri runtime, runtime, the runtime, container runtime, container-runtime, the container runtime,
-             cri (container runtime), container runtime (cri), containerd, 런타임, 컨테이너 런타임, 컨테이너런타임]
-          tries: 2
-          penalty: 2
+        answer: {id: caller, form: {type: component}, equals: "'cri'", penalty: 2}
   - id: no-network
     title: {en: Take the network plugin away, ko: 네트워크 플러그인 빼 보기}
     hints:
@@ -168,7 +167,7 @@ tasks:
         title: {en: You found the address of the agent, ko: agent의 주소를 찾았다}
         points: 2
         after: [waited]
-        answer: {id: address, equals: "'10.0.0.11'", tries: 3}
+        answer: {id: address, form: {type: text, shape: ip}, equals: "'10.0.0.11'", penalty: 1, freeTries: 2}
   - id: your-turn
     title: {en: "Your turn: repair two nodes", ko: "직접 해 보기: 노드 두 대 고치기"}
     setup:
@@ -213,7 +212,12 @@ tasks:
       - id: broken
         title: {en: You know what failed on each node, ko: 각 노드에서 무엇이 고장 났는지 안다}
         points: 5
-        answer: {id: broken, oneOf: "[['${first}', '${second}'], ['${first}/worker1', '${second}/worker2']]", tries: 2}
+        answer:
+          id: broken
+          form: {type: list, of: component, options: [cri, cni, csi], forEach: [worker1, worker2]}
+          equals: "['${first}', '${second}']"
+          penalty: 3
+          freeTries: 1
       - id: reported
         title: {en: You did not mark a pod as running by hand, ko: Pod의 상태를 직접 Running으로 바꾸지 않았다}
         points: 0

@@ -75,24 +75,32 @@ tasks:
       - id: services
         title: {en: You found the service address range, ko: Service의 주소 범위를 찾았다}
         points: 2
-        answer: {id: services, oneOf: [10.96.0.0/12, --service-cluster-ip-range=10.96.0.0/12]}
+        answer: {id: services, form: {type: text, shape: cidr}, equals: "'10.96.0.0/12'"}
       - id: etcd
         title: {en: You found the address of etcd, ko: etcd의 주소를 찾았다}
         points: 2
         answer:
           id: etcd
-          oneOf:
-            ["https://127.0.0.1:2379", "https://127.0.0.1:2379/", "127.0.0.1:2379", 127.0.0.1, "localhost:2379", "https://localhost:2379",
-             "--etcd-servers=https://127.0.0.1:2379", "etcd-servers=https://127.0.0.1:2379"]
+          form:
+            type: text
+            pattern: '(?:https?://)?((?:[0-9.]{7,}|localhost)(?::[0-9]+)?)/?'
+            expects:
+              en: The answer is a URL, such as https://192.0.2.7:443.
+              ko: 답은 https://192.0.2.7:443 같은 URL입니다.
+          oneOf: ["https://127.0.0.1:2379", 127.0.0.1, "localhost:2379"]
       - id: file
         title: {en: You know which file is in use, ko: 어느 파일이 쓰이는지 안다}
         points: 2
         answer:
           id: file
-          oneOf:
-            [manifest, manifests, the manifest, manifest file, the manifest file, 매니페스트, 매니페스트 파일,
-             kube-apiserver.yaml, /etc/kubernetes/manifests/kube-apiserver.yaml]
-          tries: 1
+          form:
+            type: choice
+            options: [manifest, unit]
+            aliases:
+              manifest: [manifests, manifest file, static pod*, kube-apiserver.yaml, /etc/kubernetes/manifests/*, 매니페스트*]
+              unit: [units, unit file, systemd*, kube-apiserver.service, /etc/systemd/*, 유닛*]
+          equals: "'manifest'"
+          penalty: 1
   - id: flag
     title: {en: Find the program, ko: 프로그램 찾기}
     hints:
@@ -145,10 +153,10 @@ tasks:
         after: [detailed]
         answer:
           id: who
-          oneOf:
-            [review-bot, review bot, reviewbot, review_bot, review, the review bot, default/review-bot, pod/review-bot, '"review-bot"',
-             userAgent=review-bot, 'userAgent="review-bot"']
-          tries: 1
+          form: {type: object, resource: pods, namespace: default}
+          # Earlier submissions may have the short name.
+          oneOf: [review-bot, review]
+          penalty: 2
   - id: your-turn
     title: {en: "Your turn: finish a change that went wrong", ko: "직접 해 보기: 잘못된 플래그 변경 바로잡기"}
     setup:

@@ -61,7 +61,7 @@ tasks:
         title: {en: You found the key of the worker1 node, ko: 노드 worker1의 키를 찾았다}
         points: 2
         after: [listed]
-        answer: {id: node-key, oneOf: "['/registry/minions/worker1', 'registry/minions/worker1', 'minions/worker1']", tries: 3}
+        answer: {id: node-key, form: {type: text, shape: key}, equals: "'/registry/minions/worker1'", penalty: 1, freeTries: 2}
       - id: fetched
         title: {en: You read the Secret's key with etcdctl, ko: etcdctl로 Secret의 키를 읽었다}
         points: 0
@@ -74,7 +74,7 @@ tasks:
         title: {en: You worked out the password, ko: 비밀번호를 알아냈다}
         points: 3
         after: [fetched]
-        answer: {id: password, equals: "'blue-whale-42'"}
+        answer: {id: password, form: {type: text, shape: word}, equals: "'blue-whale-42'"}
   - id: write
     title: {en: Write a RoleBinding without permission, ko: API 서버가 거부한 권한을 etcd에 직접 쓰기}
     hints:
@@ -179,10 +179,12 @@ tasks:
         points: 2
         answer:
           id: forged-key
-          oneOf: >-
-            ['/registry/', 'registry/', ''].map(prefix, prefix + {'rule': 'roles/billing/support-${suffix}',
-            'subject': 'rolebindings/billing/payments-${suffix}', 'binding': 'clusterrolebindings/system:metrics-${suffix}'}['${backdoor}'])
-          tries: 3
+          form: {type: text, shape: key}
+          equals: >-
+            '/registry/' + {'rule': 'roles/billing/support-${suffix}', 'subject': 'rolebindings/billing/payments-${suffix}',
+            'binding': 'clusterrolebindings/system:metrics-${suffix}'}['${backdoor}']
+          penalty: 1
+          freeTries: 2
       - id: intact
         title: {en: "The Secret and the cluster's own roles and bindings are intact", ko: Secret과 클러스터의 기본 Role과 바인딩은 그대로다}
         points: 0

@@ -90,19 +90,30 @@ tasks:
         after: [term-grew]
         live: true
         # The watch may show a write whose response was lost. Then the writer waits up to half a second longer than the watch shows.
-        answer: {id: outage, equals: "load.writer.outage", tolerance: 1, tries: 2}
+        answer: {id: outage, form: {type: number, unit: seconds}, equals: "load.writer.outage", tolerance: 1, penalty: 1, freeTries: 1}
       - id: new-leader
         title: {en: You named the new leader, ko: 새 리더의 이름을 맞혔다}
         points: 2
         after: [term-grew]
         live: true
-        answer: {id: leader, oneOf: "[etcd.leader.name, etcd.leader.id]", penalty: 1}
+        answer:
+          id: leader
+          form: {type: choice, options: [etcd1, etcd2, etcd3]}
+          oneOf: "[etcd.leader.name, etcd.leader.id]"
+          measuredWhen: "etcd.term > etcd.termAtTaskStart && !(etcd.leader.name in ['', etcd.leaderAtTaskStart])"
+          penalty: 1
       - id: new-term
         title: {en: You read its term, ko: 새 리더의 TERM을 읽었다}
         points: 2
         after: [term-grew]
         live: true
-        answer: {id: term, equals: "etcd.term", tries: 2}
+        answer:
+          id: term
+          form: {type: number}
+          equals: "etcd.term"
+          measuredWhen: "etcd.term > etcd.termAtTaskStart && !(etcd.leader.name in ['', etcd.leaderAtTaskStart])"
+          penalty: 1
+          freeTries: 1
   - id: your-turn
     title: {en: "Your turn: take the leader down without a pause", ko: "직접 해 보기: 쓰기를 멈추지 않고 리더 내리기"}
     setup:

@@ -53,7 +53,7 @@ tasks:
         title: {en: You know the duration of the lock's lease, ko: 락의 리스가 몇 초짜리인지 안다}
         points: 2
         after: [locked]
-        answer: {id: ttl, equals: "10", tries: 3}
+        answer: {id: ttl, form: {type: number, unit: seconds}, equals: "10", penalty: 1, freeTries: 2}
       - id: expired
         title: {en: Machine a lost the lock because its lease expired, ko: 리스가 만료되어 a가 락을 잃었다}
         points: 0
@@ -123,7 +123,14 @@ tasks:
         title: {en: You saw how machine a lost the lock, ko: a의 락이 어떻게 풀렸는지 보았다}
         points: 2
         after: [report]
-        answer: {id: event, oneOf: "['DELETE', '삭제']", tries: 1}
+        answer:
+          id: event
+          form:
+            type: choice
+            options: [PUT, DELETE, EXPIRE]
+            aliases: {PUT: [쓰기], DELETE: [삭제], EXPIRE: [만료]}
+          equals: "'DELETE'"
+          penalty: 1
   - id: your-turn
     title: {en: "Your turn: free a stuck lock", ko: "직접 해 보기: 풀리지 않는 락 풀기"}
     setup:

@@ -103,12 +103,16 @@ tasks:
         # A student may have written other colors before the partition.
         answer:
           id: stale
+          form:
+            type: choice
+            options: [blue, green, red, white]
+            aliases: {blue: [파란색], green: [초록색, 녹색], red: [빨간색], white: [흰색, 하얀색]}
           oneOf:
             cel: >-
-              ['white', '흰색', '하얀색'] + color.filter(write,
+              ['white'] + color.filter(write,
               color.all(other, other.value != 'green' || other.revision > write.revision)).map(write, write.value)
             history: {color: color}
-          tries: 1
+          penalty: 2
   - id: slow
     title: {en: The same error again, ko: 같은 오류를 한 번 더}
     hints:
@@ -136,7 +140,14 @@ tasks:
         title: {en: You know what the error says about the value, ko: 오류가 값에 대해 무엇을 말해 주는지 안다}
         points: 4
         after: [stored]
-        answer: {id: meaning, oneOf: "['unknown', '알 수 없음', '알 수 없다', '모름']", tries: 1}
+        answer:
+          id: meaning
+          form:
+            type: choice
+            options: [stored, lost, unknown]
+            aliases: {stored: [저장, 저장됨], lost: [유실, 유실됨], unknown: [알 수 없음, 알 수 없다, 모름]}
+          equals: "'unknown'"
+          penalty: 2
   - id: your-turn
     title: {en: "Your turn: charge each order once", ko: "직접 해 보기: 주문마다 한 번만 결제하기"}
     setup:
@@ -199,6 +210,14 @@ tasks:
         points: 4
         answer:
           id: twice
-          oneOf: "['', 'paid/', 'orders/'].map(prefix, [prefix + '${second}1', prefix + '${third}6'])"
+          form:
+            type: list
+            of: text
+            pattern: '(?:paid/|orders/)?([0-9]{3})'
+            expects:
+              en: Give the numbers of the orders, separated by commas.
+              ko: 주문 번호를 쉼표로 구분해 쓰세요.
+          equals: "['${second}1', '${third}6']"
           anyOrder: true
-          tries: 2
+          penalty: 2
+          freeTries: 1

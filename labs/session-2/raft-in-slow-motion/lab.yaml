@@ -101,19 +101,31 @@ tasks:
         after: [value]
         answer:
           id: message
-          oneOf: [AppendEntriesResponse, AppendEntries Response, Append Entries Response, append-entries-response, append_entries_response, MsgAppResp]
-          tries: 3
+          form:
+            type: choice
+            options: [AppendEntries, AppendEntriesResponse, Propose, ReadIndex, Vote, VoteResponse]
+            aliases:
+              AppendEntries: [MsgApp]
+              AppendEntriesResponse: [MsgAppResp]
+              Vote: [MsgVote]
+              VoteResponse: [MsgVoteResp]
+          equals: "'AppendEntriesResponse'"
           penalty: 2
       - id: applied
         title: {en: You counted the members that had applied the write, ko: 그때 쓰기를 적용한 멤버의 수를 맞혔다}
         points: 3
         after: [value]
-        answer: {id: applied, equals: "1", tries: 1}
+        answer: {id: applied, form: {type: number}, equals: "1", penalty: 2}
       - id: leader
         title: {en: You named the new leader, ko: 새 리더의 이름을 맞혔다}
         points: 3
         after: [value]
-        answer: {id: leader, oneOf: "[etcd.leader.name, etcd.leader.id]", tries: 1}
+        answer:
+          id: leader
+          form: {type: choice, options: [etcd1, etcd2, etcd3]}
+          oneOf: "[etcd.leader.name, etcd.leader.id]"
+          measuredWhen: "!etcd.members[0].running && etcd.leader.name != ''"
+          penalty: 2
   - id: your-turn
     title: {en: "Your turn: choose the log that survives", ko: "직접 해 보기: 살아남을 로그 고르기"}
     setup:
@@ -194,4 +206,4 @@ tasks:
         title: {en: "You counted the script's entries", ko: 스크립트가 쓴 항목의 수를 맞혔다}
         points: 4
         after: [discarded]
-        answer: {id: entries, equals: "${badWrites} + 0", tries: 3}
+        answer: {id: entries, form: {type: number}, equals: "${badWrites} + 0", penalty: 2, freeTries: 2}

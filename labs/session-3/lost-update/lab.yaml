@@ -91,7 +91,14 @@ tasks:
         title: {en: You know the type of the change that Ben missed, ko: Ben이 놓친 변경의 type을 맞혔다}
         points: 3
         after: [beaten]
-        answer: {id: event, oneOf: [MODIFIED, MODIFY, '"type":"MODIFIED"', 수정, 수정됨], tries: 1}
+        answer:
+          id: event
+          form:
+            type: choice
+            options: [ADDED, MODIFIED, DELETED]
+            aliases: {ADDED: [ADD, 추가, 추가됨], MODIFIED: [MODIFY, 수정, 수정됨], DELETED: [DELETE, 삭제, 삭제됨]}
+          equals: "'MODIFIED'"
+          penalty: 2
       - id: seated
         title: {en: "The first buyer keeps A2, and the other one has A3", ko: A2는 먼저 산 사람의 자리이고 A3은 다른 사람의 자리다}
         points: 4
@@ -149,7 +156,16 @@ tasks:
       - id: ticket
         title: {en: You found the lost ticket, ko: 사라진 표를 찾았다}
         points: 6
-        answer: {id: ticket, oneOf: "['t${lost}', '${lost}']", tries: 1}
+        answer:
+          id: ticket
+          form:
+            type: text
+            pattern: 't?([0-9]{3})'
+            expects:
+              en: The answer is a ticket, such as t012.
+              ko: 답은 t012 같은 티켓 번호입니다.
+          equals: "'t${lost}'"
+          penalty: 3
       - id: seated
         title: {en: "It has one seat, and everybody else keeps theirs", ko: 그 표에 좌석이 하나 있고 다른 손님의 좌석도 그대로다}
         points: 3

@@ -81,7 +81,7 @@ tasks:
         title: {en: You know the order of the errors, ko: 거부되는 순서를 맞혔다}
         points: 4
         after: [anonymous, invalid, taken]
-        answer: {id: order, equals: "[403, 422, 409]", tries: 3}
+        answer: {id: order, form: {type: list, of: number, length: 3}, equals: "[403, 422, 409]", penalty: 2, freeTries: 2}
   - id: kubectl
     title: {en: Inspect the requests that kubectl sends, ko: kubectl이 보내는 요청 보기}
     hints:
@@ -114,7 +114,14 @@ tasks:
         title: {en: You know which method changed the pod, ko: 레이블을 바꾼 메서드를 맞혔다}
         points: 2
         after: [labelled]
-        answer: {id: method, oneOf: [PATCH, HTTP PATCH, 'verb="PATCH"', 패치], tries: 1}
+        answer:
+          id: method
+          form:
+            type: choice
+            options: [GET, POST, PUT, PATCH, DELETE]
+            aliases: {POST: [HTTP POST, 포스트], PUT: [HTTP PUT, 풋], PATCH: [HTTP PATCH, 패치]}
+          equals: "'PATCH'"
+          penalty: 1
       - id: sent
         title: {en: You deleted web with curl, ko: curl로 web을 지웠다}
         points: 0

@@ -92,7 +92,14 @@ tasks:
         title: {en: You know which event the kitchen receives for the margherita, ko: 주방이 받은 margherita의 변경을 맞혔다}
         points: 4
         after: [dark]
-        answer: {id: margherita, oneOf: [DELETED, DELETE, '"type":"DELETED"', 삭제, 삭제됨], tries: 1}
+        answer:
+          id: margherita
+          form:
+            type: choice
+            options: [ADDED, MODIFIED, DELETED]
+            aliases: {ADDED: [ADD, 추가, 추가됨], MODIFIED: [MODIFY, 수정, 수정됨], DELETED: [DELETE, 삭제, 삭제됨]}
+          equals: "'DELETED'"
+          penalty: 2
   - id: your-turn
     title: {en: "Your turn: catch up after an upgrade", ko: "직접 해 보기: 업그레이드 뒤에 따라잡기"}
     setup:
@@ -157,8 +164,10 @@ tasks:
         points: 3
         answer:
           id: cancelled
-          oneOf: "['order-${cancelled}', '${cancelled}', 'order ${cancelled}', 'order${cancelled}', 'cm/order-${cancelled}', 'delivery/order-${cancelled}']"
-          tries: 3
+          form: {type: object, resource: configmaps, namespace: delivery}
+          equals: "'order-${cancelled}'"
+          penalty: 2
+          freeTries: 2
       - id: changed
         title: {en: You found the order that has changed, ko: 내용이 바뀐 주문을 찾았다}
         points: 5
@@ -167,5 +176,7 @@ tasks:
           ko: "새 주문과 화면이 이미 본 변경은 해당하지 않습니다."
         answer:
           id: changed
-          oneOf: "['order-${changed}', '${changed}', 'order ${changed}', 'order${changed}', 'cm/order-${changed}', 'delivery/order-${changed}']"
-          tries: 2
+          form: {type: object, resource: configmaps, namespace: delivery}
+          equals: "'order-${changed}'"
+          penalty: 3
+          freeTries: 1

@@ -56,7 +56,7 @@ tasks:
         title: {en: You measured the time for one shop, ko: 쇼핑몰 하나에 걸리는 시간을 쟀다}
         points: 3
         after: [first]
-        answer: {id: seconds, equals: "8", tolerance: 1, tries: 2}
+        answer: {id: seconds, form: {type: number, unit: seconds}, equals: "8", tolerance: 1, penalty: 2, freeTries: 1}
   - id: jump
     title: {en: Jump the queue, ko: 차례를 기다리지 않기}
     hints:
@@ -151,11 +151,13 @@ tasks:
         after: [one-pod]
         answer:
           id: created
-          tries: 1
+          form: {type: number}
           # The first pod was created before midnight.
           equals:
             cel: "created.size() - 1"
             objects: {created: *created}
+          measuredWhen: "value >= 0"
+          penalty: 2
   - id: your-turn
     title: {en: "Your turn: stand in for another controller", ko: "직접 해 보기: 다른 컨트롤러 대신하기"}
     setup:

@@ -150,23 +150,27 @@ tasks:
         after: [four-pods]
         answer:
           id: created
-          tries: 2
+          form: {type: number}
           # The second value is for a student who has repeated the experiment, or has changed more since.
           oneOf:
             cel: "[4, pods.filter(p, timestamp(p.metadata.creationTimestamp) + duration('1s') > timestamp(lease.spec.acquireTime)).size()]"
             objects:
               pods: {kind: Pod, labelSelector: app=web}
               lease: {kind: Lease, namespace: kube-system, name: kube-controller-manager}
+          penalty: 2
+          freeTries: 1
       - id: resized
         title: {en: You counted the changes to the ReplicaSet, ko: ReplicaSet이 바뀐 횟수를 맞혔다}
         points: 2
         after: [one-reaction]
         answer:
           id: resized
-          tries: 2
+          form: {type: number}
           oneOf:
             cel: "[1] + sets.map(s, s.metadata.generation - 1)"
             objects: {sets: {kind: ReplicaSet, labelSelector: app=web}}
+          penalty: 1
+          freeTries: 1
   - id: your-turn
     title: {en: "Your turn: take it back in time", ko: "직접 해 보기: 늦기 전에 되돌리기"}
     setup:

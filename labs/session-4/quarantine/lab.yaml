@@ -176,10 +176,13 @@ tasks:
         after: [returned]
         answer:
           id: deleted
-          tries: 2
+          form: {type: object, resource: pods, namespace: default}
           oneOf:
-            cel: "events.map(e, e.message.replace('Deleted pod: ', '')) + events.map(e, e.message.replace('Deleted pod: ', 'default/')) + events.map(e, e.message)"
+            # Earlier submissions may have the whole message.
+            cel: "events.map(e, e.message.replace('Deleted pod: ', '')) + events.map(e, e.message)"
             objects: {events: {kind: Event, fieldSelector: reason=SuccessfulDelete}}
+          penalty: 3
+          freeTries: 1
   - id: cure
     title: {en: Correct the prices, ko: 가격 바로잡기}
     hints:

@@ -136,7 +136,7 @@ tasks:
         title: {en: You counted the pods that kept serving during the failed update, ko: 업데이트가 멈춘 동안 서비스한 Pod의 수를 맞혔다}
         points: 2
         after: [mistyped]
-        answer: {id: serving, oneOf: "[3, '3/4', '3 of 4', '3 out of 4']", tries: 2, penalty: 1}
+        answer: {id: serving, form: {type: number}, equals: "3", penalty: 1}
       - id: up
         title: {en: Enough pods were available at all times, ko: Available인 Pod가 줄곧 충분했다}
         points: 0
@@ -179,19 +179,19 @@ tasks:
         after: [back]
         answer:
           id: kept
-          tries: 2
-          penalty: 1
+          form: {type: number}
           # The ReplicaSet of nginx:1.72 was created at the moment of the mistake. A student may have deleted it since.
-          oneOf:
+          equals:
             cel: >-
-              [!sets.exists(s, s.spec.template.spec.containers[0].image == 'nginx:1.72') ? 3
+              !sets.exists(s, s.spec.template.spec.containers[0].image == 'nginx:1.72') ? 3
               : pods.filter(p, p.spec.containers[0].image == 'nginx:1.26'
               && timestamp(p.metadata.creationTimestamp) <= timestamp(sets.filter(s,
-              s.spec.template.spec.containers[0].image == 'nginx:1.72')[0].metadata.creationTimestamp)).size()]
-              .map(n, [n, string(n) + '/4', string(n) + ' of 4', string(n) + ' out of 4'])[0]
+              s.spec.template.spec.containers[0].image == 'nginx:1.72')[0].metadata.creationTimestamp)).size()
             objects:
               pods: {kind: Pod, labelSelector: app=web}
               sets: {kind: ReplicaSet, labelSelector: app=web}
+          measuredWhen: "pods.all(p, p.spec.containers[0].image == 'nginx:1.26')"
+          penalty: 1
   - id: your-turn
     title: {en: "Your turn: no way back", ko: "직접 해 보기: 되돌릴 수 없는 업데이트"}
     setup:

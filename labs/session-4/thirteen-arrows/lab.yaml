@@ -120,12 +120,17 @@ tasks:
         after: [available]
         answer:
           id: actors
+          form:
+            type: list
+            of: component
+            options: [deployment-controller, kube-apiserver, kubectl, kubelet, replicaset-controller, scheduler]
+            length: 6
           equals: "['deployment-controller', 'replicaset-controller', 'scheduler', 'kubelet', 'replicaset-controller', 'deployment-controller']"
       - id: direct
         title: {en: You counted the arrows that bypass the API server, ko: API 서버를 거치지 않는 화살표의 수를 맞혔다}
         points: 2
         after: [available]
-        answer: {id: direct, equals: "0", tries: 2}
+        answer: {id: direct, form: {type: number}, equals: "0", penalty: 1, freeTries: 1}
   - id: cut
     title: {en: Cut a connection that is in use, ko: 실제로 쓰이는 화살표 끊기}
     hints:
@@ -184,7 +189,7 @@ tasks:
         title: {en: You found the missing arrow, ko: 빠진 화살표를 찾았다}
         points: 1
         after: [was-cut]
-        answer: {id: missing, equals: "2", tries: 2}
+        answer: {id: missing, form: {type: number}, equals: "2", penalty: 1, freeTries: 1}
       - id: caught-up
         title: {en: "The connection is back, and three pods are running", ko: "연결이 복구되었고 Pod 세 개가 실행된다"}
         points: 1
@@ -289,7 +294,12 @@ tasks:
       - id: stopped
         title: {en: "You found where each Deployment stopped", ko: "각 Deployment가 어디서 멈췄는지 찾았다"}
         points: 4
-        answer: {id: stopped, equals: "[${cart}, ${mail}]", tries: 2}
+        answer:
+          id: stopped
+          form: {type: list, of: number, forEach: [cart, mail]}
+          equals: "[${cart}, ${mail}]"
+          penalty: 2
+          freeTries: 1
       - id: cart
         title: {en: "cart has two ready nginx pods, and the components do all the work", ko: "cart에 준비된 nginx Pod가 두 개 있고, 모든 단계를 컴포넌트가 처리한다"}
         points: 3

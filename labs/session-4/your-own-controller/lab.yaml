@@ -160,8 +160,16 @@ tasks:
         after: [gone]
         answer:
           id: who
-          tries: 3
-          oneOf: [garbage-collector, garbage-collector-controller, generic-garbage-collector, garbage collector, the garbage collector, garbagecollector, garbage collector controller, GC, 가비지 컬렉터, 가비지컬렉터, 가비지 콜렉터]
+          form:
+            type: component
+            options: [deployment-controller, garbage-collector, kubectl, namespace-controller, replicaset-controller]
+            aliases:
+              deployment-controller: [Deployment 컨트롤러]
+              garbage-collector: [garbage-collector-controller, generic-garbage-collector, GC, 가비지 컬렉터, 가비지 콜렉터]
+              replicaset-controller: [ReplicaSet 컨트롤러]
+          equals: "'garbage-collector'"
+          penalty: 1
+          freeTries: 2
   - id: your-turn
     title: {en: "Your turn: play the controller for Tenants", ko: "직접 해 보기: Tenant의 컨트롤러가 되어 보기"}
     setup:

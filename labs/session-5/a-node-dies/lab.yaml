@@ -78,14 +78,16 @@ tasks:
         live: true
         answer:
           id: not-ready-after
-          tolerance: 1
-          # The tolerance covers half of the possible values.
-          tries: 1
+          form: {type: number, unit: seconds}
           equals:
             cel: "(timestamp(node.status.conditions.filter(c, c.type == 'Ready')[0].lastTransitionTime) - timestamp(lease.spec.renewTime)).getSeconds()"
             objects:
               node: {kind: Node, name: worker2}
               lease: {kind: Lease, namespace: kube-node-lease, name: worker2}
+          measuredWhen: "value > 0 && node.status.conditions.exists(c, c.type == 'Ready' && c.status == 'Unknown')"
+          tolerance: 1
+          # The tolerance covers half of the possible values.
+          penalty: 2
   - id: eviction
     title: {en: Wait for the eviction, ko: 축출 기다리기}
     hints:
@@ -128,13 +130,16 @@ tasks:
         live: true
         answer:
           id: evicted-after
-          tolerance: 2
-          tries: 3
+          form: {type: number, unit: seconds}
           equals:
             cel: "(timestamp(pods[0].status.conditions.filter(c, c.type == 'DisruptionTarget')[0].lastTransitionTime) - timestamp(node.spec.taints.filter(t, t.key == 'node.kubernetes.io/unreachable' && t.effect == 'NoExecute')[0].timeAdded)).getSeconds()"
             objects:
               node: {kind: Node, name: worker2}
               pods: {kind: Pod, labelSelector: app=web, fieldSelector: spec.nodeName=worker2}
+          measuredWhen: "value > 0"
+          tolerance: 2
+          penalty: 2
+          freeTries: 2
       - id: replaced
         title: {en: A replacement is running on another node, ko: 대체 Pod가 다른 노드에서 실행된다}
         points: 3

@@ -74,7 +74,19 @@ tasks:
         points: 3
         # Released submissions contain no refused requests, so the second Binding cannot be required.
         after: [on-worker3]
-        answer: {id: twice, oneOf: [Conflict, (Conflict), Error from server (Conflict), "409", 409 Conflict], tries: 3}
+        answer:
+          id: twice
+          form:
+            type: choice
+            options: [AlreadyExists, BadRequest, Conflict, Forbidden, Invalid, NotFound]
+            aliases:
+              BadRequest: ["400*", Error from server (BadRequest)*]
+              Conflict: ["409*", Error from server (Conflict)*]
+              Forbidden: ["403*", Error from server (Forbidden)*]
+              NotFound: ["404*", Error from server (NotFound)*]
+          equals: "'Conflict'"
+          penalty: 2
+          freeTries: 2
   - id: all-pods
     title: {en: Write a scheduler, ko: 스케줄러 작성하기}
     hints:

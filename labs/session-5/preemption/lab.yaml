@@ -117,26 +117,35 @@ tasks:
         title: {en: You counted the preempted pods, ko: 선점된 Pod의 수를 셌다}
         points: 2
         after: [stopped]
-        answer: {id: victims, tries: 2, equals: {cel: preempted.size(), objects: {preempted: *preempted}}}
+        answer:
+          id: victims
+          form: {type: number}
+          equals: {cel: preempted.size(), objects: {preempted: *preempted}}
+          measuredWhen: "preempted.exists(e, e.involvedObject.name.startsWith('payments-'))"
+          penalty: 1
+          freeTries: 1
       - id: by
         title: {en: You found out which application is on the node, ko: 그 노드에 어느 애플리케이션이 있는지 알아냈다}
         points: 3
         after: [stopped]
         answer:
           id: by
-          tries: 1
+          form:
+            type: choice
+            options: [mail, payments, search, test]
+            aliases: {mail: [mail-*], payments: [payments-*], search: [search-*], test: [test-*]}
           # The event contains the UID of the preempting pod.
           oneOf:
             cel: >-
               ['test', 'mail', 'search', 'payments'].filter(app, preempted.exists(e, e.involvedObject.name.startsWith('payments-')
               && (pods.exists(p, p.metadata.name.startsWith(app + '-') && e.message.contains(p.metadata.uid))
               || scheduled.exists(s, s.involvedObject.name.startsWith(app + '-') && e.message.contains(s.involvedObject.uid)))))
-              + pods.filter(p, preempted.exists(e, e.involvedObject.name.startsWith('payments-') && e.message.contains(p.metadata.uid))).map(p, p.metadata.name)
             objects:
               preempted: *preempted
               pods: {kind: Pod}
               # These events identify the pods that no longer exist.
               scheduled: *scheduled
+          penalty: 2
   - id: patient
     title: {en: Let the test wait, ko: 테스트를 기다리게 하기}
     hints:

@@ -123,14 +123,16 @@ tasks:
         live: true
         answer:
           id: gone
-          tries: 3
-          # The addresses that cart had before the current one, with and without the port.
+          form: {type: text, shape: ip}
+          # The addresses that cart had before the current one.
           oneOf:
             cel: >-
               cart.map(e, e.value.?subsets[?0].?addresses.orValue([])).flatten()
-              .filter(gone, !pods.exists(p, p.status.?podIP.orValue('') == gone.ip)).map(gone, [gone.ip, gone.ip + ':80']).flatten()
+              .filter(gone, !pods.exists(p, p.status.?podIP.orValue('') == gone.ip)).map(gone, gone.ip)
             history: {cart: /registry/services/endpoints/default/cart}
             objects: {pods: {kind: Pod, labelSelector: app=cart}}
+          penalty: 2
+          freeTries: 2
   - id: repair
     title: {en: Repair the node, ko: 노드 복구하기}
     hints:

@@ -101,16 +101,19 @@ tasks:
         live: true
         answer:
           id: starts
-          tries: 2
+          form: {type: number}
           equals:
             cel: "sale != null && has(sale.status.containerStatuses) ? sale.status.containerStatuses[0].restartCount + 1 : started.size() > 0 ? started[0].count : 0"
             objects:
               sale: {kind: Pod, name: sale-worker1}
               started: *started
+          measuredWhen: "value > 1"
+          penalty: 2
+          freeTries: 1
       - id: file
         title: {en: You found the file that brings the pod back, ko: Pod를 되살리는 파일을 찾았다}
         points: 2
-        answer: {id: file, oneOf: [half-price.yaml, manifests/half-price.yaml, /etc/kubernetes/manifests/half-price.yaml, /host/etc/kubernetes/manifests/half-price.yaml]}
+        answer: {id: file, form: {type: text, shape: name}, equals: "'half-price.yaml'"}
   - id: stop
     title: {en: End the sale, ko: 할인 끝내기}
     hints:

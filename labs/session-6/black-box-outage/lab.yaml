@@ -275,9 +275,17 @@ tasks:
         points: 2
         answer:
           id: causes
+          form: &names
+            type: list
+            of: text
+            pattern: '[a-z0-9/][a-z0-9/. -]*'
+            expects:
+              en: Give up to four names of objects, separated by commas.
+              ko: 오브젝트 이름을 네 개까지 쉼표로 구분해 쓰세요.
           oneOf: [coredns, dns, kube-dns, deploy/coredns, coredns deployment, deployment coredns, kube-system/coredns, kube-system/kube-dns]
           inListOf: 4
-          tries: 6
+          penalty: 1
+          freeTries: 5
       - id: repair-1
         title: {en: You fixed the first cause, ko: 첫 번째 원인을 없앴다}
         points: 3
@@ -290,11 +298,13 @@ tasks:
         points: 2
         answer:
           id: causes
+          form: *names
           oneOf:
             [kube-scheduler-master, kube-scheduler, scheduler, 스케줄러, kube-scheduler.yaml, /etc/kubernetes/manifests/kube-scheduler.yaml,
              po/kube-scheduler-master, pod kube-scheduler-master, kube-system/kube-scheduler-master, kube-system/kube-scheduler]
           inListOf: 4
-          tries: 6
+          penalty: 1
+          freeTries: 5
       - id: repair-2
         title: {en: You fixed the second cause, ko: 두 번째 원인을 없앴다}
         points: 3
@@ -307,9 +317,11 @@ tasks:
         points: 2
         answer:
           id: causes
+          form: *names
           oneOf: [savings, quota, 쿼터, resourcequota, quota/savings, store/savings, savings quota, quota savings, resourcequota savings]
           inListOf: 4
-          tries: 6
+          penalty: 1
+          freeTries: 5
       - id: repair-3
         title: {en: You fixed the third cause, ko: 세 번째 원인을 없앴다}
         points: 3
@@ -333,9 +345,11 @@ tasks:
         points: 2
         answer:
           id: causes
+          form: *names
           oneOf: [worker2, kubelet, kubelet/worker2, worker2/kubelet, worker2 kubelet, kubelet worker2, kubelet on worker2, node worker2]
           inListOf: 4
-          tries: 6
+          penalty: 1
+          freeTries: 5
       - id: repair-4
         title: {en: You fixed the fourth cause, ko: 네 번째 원인을 없앴다}
         points: 3

@@ -78,14 +78,24 @@ tasks:
         points: 4
         answer:
           id: defects
-          # A line is named as in the table or as in the file.
-          oneOf: "['etcd', 'external', 'etcd.external'].map(a, ['names', 'certSANs', 'apiServer.certSANs'].map(b, [a, b])).flatten()"
+          form:
+            type: list
+            of: choice
+            length: 2
+            options: [services, pods, etcd, names]
+            aliases:
+              services: [serviceSubnet, networking.serviceSubnet]
+              pods: [podSubnet, networking.podSubnet]
+              etcd: [external, etcd.external]
+              names: [certSANs, apiServer.certSANs]
+          equals: "['etcd', 'names']"
           anyOrder: true
-          tries: 2
+          penalty: 2
+          freeTries: 1
       - id: address
         title: {en: You found an address that the file does not contain, ko: 파일에 없는 주소를 찾았다}
         points: 2
-        answer: {id: address, equals: "'10.96.0.1'", tries: 3}
+        answer: {id: address, form: {type: text, shape: ip}, equals: "'10.96.0.1'", penalty: 1, freeTries: 2}
   - id: plug
     title: {en: Pull the plug, ko: 플러그 뽑기}
     hints:
@@ -251,7 +261,7 @@ tasks:
         after: [redundant]
         answer:
           id: fatal
+          form: {type: list, of: object, resource: nodes}
           equals: "['master1', 'master2', 'master3'].filter(name, (name == '${machine}') == ('${cause}' == 'scheduler'))"
           anyOrder: true
-          tries: 2
           penalty: 2   # After the repair, two candidates remain: the machines that were broken, and the others.

@@ -66,12 +66,24 @@ tasks:
         title: {en: You found the certificate that kubectl rejects, ko: kubectl이 거부한 인증서를 찾았다}
         points: 3
         after: [year]
-        answer: {id: server, oneOf: [apiserver, apiserver.crt, pki/apiserver.crt, /etc/kubernetes/pki/apiserver.crt], tries: 3}
+        answer:
+          id: server
+          form: &certificates
+            type: choice
+            options: [admin.conf, apiserver, apiserver-etcd-client, apiserver-kubelet-client, ca, controller-manager.conf, scheduler.conf]
+            aliases:
+              admin.conf: [/etc/kubernetes/admin.conf]
+              apiserver: [apiserver.crt, pki/apiserver.crt, /etc/kubernetes/pki/apiserver.crt]
+              ca: [ca.crt, pki/ca.crt, /etc/kubernetes/pki/ca.crt]
+              scheduler.conf: [/etc/kubernetes/scheduler.conf]
+          equals: "'apiserver'"
+          penalty: 2
+          freeTries: 2
       - id: scheduler
         title: {en: You found the certificate that the API server rejects, ko: API 서버가 거부한 인증서를 찾았다}
         points: 3
         after: [year]
-        answer: {id: scheduler, oneOf: [scheduler.conf, /etc/kubernetes/scheduler.conf], tries: 3}
+        answer: {id: scheduler, form: *certificates, equals: "'scheduler.conf'", penalty: 2, freeTries: 2}
   - id: renew
     title: {en: Renew them, ko: 인증서 갱신하기}
     hints:

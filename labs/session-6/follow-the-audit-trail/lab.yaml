@@ -84,9 +84,15 @@ tasks:
         live: true
         answer:
           id: request
-          penalty: 1
+          form:
+            type: text
+            pattern: '[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}'
+            expects:
+              en: The answer is a whole audit ID, which has 36 characters.
+              ko: 답은 36자로 된 감사 ID 전체입니다.
           # A student may have created and deleted the pod once more. A dry run writes nothing.
           oneOf: "requests.filter(r, r.verb == 'delete' && r.requestURI.contains('/pods/web') && r.writes.size() > 0 && !r.user.startsWith('system:')).map(r, r.auditID)"
+          penalty: 1
       - id: revision
         title: {en: You found the revision that it wrote, ko: 그 요청으로 생긴 리비전을 찾았다}
         points: 3
@@ -94,29 +100,45 @@ tasks:
         live: true
         answer:
           id: revision
-          tries: 3
+          form: {type: number}
           # A deletion with --force writes two revisions.
           oneOf: >-
             requests.filter(r, r.verb == 'delete' && r.requestURI.contains('/pods/web') && r.writes.size() > 0 && !r.user.startsWith('system:')).map(r, r.writes[0].revision)
             + requests.filter(r, r.verb == 'delete' && r.requestURI.contains('/pods/web') && r.writes.size() > 0 && !r.user.startsWith('system:')).map(r, r.writes[r.writes.size() - 1].revision)
+          penalty: 2
+          freeTries: 2
       - id: remover
         title: {en: You know who removed the pod, ko: 누가 Pod를 없앴는지 안다}
         points: 2
         after: [deleted]
         answer:
           id: remover
-          tries: 3
-          penalty: 1
+          form:
+            type: choice
+            options: [kubernetes-admin, "system:kube-controller-manager", "system:kube-scheduler", "system:node:worker1"]
+            aliases:
+              "system:kube-controller-manager": [kube-controller-manager, controller-manager]
+              "system:kube-scheduler": [kube-scheduler, scheduler]
+              "system:node:worker1": ["node:worker1", worker1*, kubelet*]
           # With --force, the student's request itself removes the pod.
           oneOf: >-
             (requests.exists(r, r.requestURI.contains('/pods/web') && r.writes.size() > 1 && !r.user.startsWith('system:')) ? ['kubernetes-admin'] : [])
             + (requests.exists(r, r.requestURI.contains('/pods/web') && r.writes.size() == 1 && !r.user.startsWith('system:'))
-            ? ['system:node:worker1', 'node:worker1', 'worker1', 'kubelet', 'kubelet/worker1', 'worker1 kubelet', 'kubelet on worker1', 'worker1의 kubelet'] : [])
+            ? ['system:node:worker1'] : [])
+          penalty: 1
       - id: operation
         title: {en: You found the line in the kubelet's log, ko: kubelet의 로그에서 해당하는 줄을 찾았다}
         points: 2
         after: [deleted]
-        answer: {id: operation, oneOf: [DELETE, SyncLoop DELETE], tries: 2}
+        answer:
+          id: operation
+          form:
+            type: choice
+            options: [ADD, UPDATE, RECONCILE, DELETE, REMOVE]
+            aliases: {ADD: [SyncLoop ADD], DELETE: [SyncLoop DELETE], REMOVE: [SyncLoop REMOVE]}
+          equals: "'DELETE'"
+          penalty: 1
+          freeTries: 1
   - id: your-turn
     title: {en: "Your turn: who deleted my pod?", ko: "직접 해 보기: 내 Pod는 누가 지웠을까"}
     setup:
@@ -151,7 +173,16 @@ tasks:
         title: {en: You found the job that deleted ledger, ko: ledger를 지운 작업을 찾았다}
         points: 3
         # The audit log names only five jobs, and its codes and URIs rule out all but two.
-        answer: {id: culprit, oneOf: "['job-${culprit}', '${culprit}']", tries: 2, penalty: 2}
+        answer:
+          id: culprit
+          form:
+            type: text
+            pattern: '(?:job[- ]?)?([0-9]{5})'
+            expects:
+              en: The answer is a user, such as job-01234.
+              ko: 답은 job-01234 같은 사용자입니다.
+          equals: "'job-${culprit}'"
+          penalty: 2
       - id: image
         title: {en: ledger has the image of the deleted pod, ko: ledger의 이미지가 지워진 Pod와 같다}
         points: 0

@@ -101,13 +101,16 @@ tasks:
         live: true
         answer:
           id: seconds
-          tolerance: 1
-          tries: 3
+          form: {type: number, unit: seconds}
           equals:
             cel: >-
               sets.filter(s, s.metadata.name.startsWith('web-'))
               .map(s, (timestamp(s.metadata.creationTimestamp) - timestamp(web.metadata.creationTimestamp)).getSeconds()).min()
             objects: *web
+          measuredWhen: "true"
+          tolerance: 1
+          penalty: 1
+          freeTries: 2
       - id: own-pods
         title: {en: Only controllers create the pods of a ReplicaSet, ko: ReplicaSet의 Pod는 컨트롤러만 만든다}
         points: 0
@@ -156,7 +159,7 @@ tasks:
         title: {en: You found the status code that the slower leader received, ko: 둘 중 늦은 쪽이 받은 상태 코드를 찾았다}
         points: 2
         after: [surplus]
-        answer: {id: refused, oneOf: ["409", 409 Conflict, HTTP 409], tries: 3}
+        answer: {id: refused, form: {type: number}, equals: "409", penalty: 1, freeTries: 2}
   - id: your-turn
     title: {en: "Your turn: nobody takes over", ko: "직접 해 보기: 아무도 넘겨받지 않는다"}
     setup:

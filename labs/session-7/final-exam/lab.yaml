@@ -147,7 +147,7 @@ tasks:
       - id: writes
         title: {en: The number of writes to prices before its deletion, ko: 삭제 전까지 prices에 쓴 횟수}
         points: 2
-        answer: {id: writes, equals: "{'a': 4, 'b': 5, 'c': 6}['${v2a}']", tries: 2}
+        answer: {id: writes, form: {type: number}, equals: "{'a': 4, 'b': 5, 'c': 6}['${v2a}']", penalty: 1, freeTries: 1}
       - id: other-batches
         title: {en: The other batches still have their keys, ko: 다른 배치의 키가 남아 있다}
         points: 0
@@ -646,4 +646,13 @@ tasks:
       - id: who
         title: {en: The user who deleted the Secret payment, ko: Secret payment를 삭제한 사용자}
         points: 4
-        answer: {id: who, oneOf: "['user-${v6b}', 'user${v6b}', 'user ${v6b}', '${v6b}']", tries: 1}
+        answer:
+          id: who
+          form:
+            type: text
+            pattern: '(?:user[- ]?)?([0-9]{3})'
+            expects:
+              en: The answer is a user, such as user-012.
+              ko: 답은 user-012 같은 사용자입니다.
+          equals: "'user-${v6b}'"
+          penalty: 2

@@ -2,15 +2,13 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: the-first-pod
-# Tries one answer after the other, and replaces the Deployment with a bare pod.
+# Guesses two answers, and replaces the Deployment with a bare pod.
 steps:
   - {task: map, answer: {id: missing, value: etcd}}
   - answer: {id: missing, value: kube-apiserver}
-  - answer: {id: missing, value: kubelet}
   - {task: first, fault: {id: crash, kill: apiServer/0}}
   - answer: {id: files, value: 3}
   - answer: {id: files, value: 5}
-  - answer: {id: files, value: 4}
   - {task: your-turn, kubectl: delete deployment storefront}
   - node: {name: master, command: ["mv /root/${folder}/${program}.yaml /etc/kubernetes/manifests/"]}
   - kubectl: run storefront --image=nginx

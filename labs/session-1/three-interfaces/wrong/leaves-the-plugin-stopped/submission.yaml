@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: three-interfaces
-# Runs two agents in place of web, and finds the failed programs by trying.
+# Runs two agents in place of web, and guesses the failed programs.
 steps:
   - {task: calls, kubectl: scale deployment notes --replicas=1}
   - {task: no-network, stop: cni/worker1}
@@ -11,6 +11,5 @@ steps:
   - wait: 10s
   - {task: your-turn, answer: {id: broken, value: [kubelet, cri]}}
   - answer: {id: broken, value: [kubelet, cni]}
-  - answer: {id: broken, value: ["${first}", "${second}"]}
 answers: {order: [NodePublishVolume, RunPodSandbox, ADD, StartContainer], caller: cri, address: 10.0.0.11}
 expect: {fails: [no-network/recovered, your-turn/broken]}

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: lost-quorum
-# Mistakes the timeout for a failure, as the first half of the lab suggests, and then guesses again.
+# Mistakes the timeout for a failure, as the first half of the lab suggests.
 steps:
   - {task: partition, fault: {id: cut, partition: "etcd3 | etcd1, etcd2"}}
   - wait: 5s
@@ -15,6 +15,5 @@ steps:
   - etcdctl: put color blue
   - raft: release
   - answer: {id: meaning, value: lost}
-  - answer: {id: meaning, value: unknown}
 answers: {stale: white}
 expect: {fails: [slow/meaning, your-turn/paid, your-turn/twice]}

@@ -6,7 +6,6 @@ lab: boot-the-textbook
 steps:
   - {task: plan, answer: {id: defects, value: "services,etcd"}}
   - answer: {id: defects, value: "pods,names"}
-  - answer: {id: defects, value: "etcd,names"}
   - {task: plug, node: {name: master2, command: &copy ["cd /etc/kubernetes; cp manifest/kube-apiserver.yaml manifests/"]}}
   - node: {name: master3, command: *copy}
 answers: {address: 10.96.0.1}

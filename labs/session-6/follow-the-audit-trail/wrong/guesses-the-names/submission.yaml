@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: follow-the-audit-trail
-# Tries the operations and the jobs one after the other, and reports the deletion of another pod.
+# Guesses the operation and the job, and reports the deletion of another pod.
 steps:
   - kubectl: run other --image=nginx
   - wait: 5s
@@ -10,10 +10,8 @@ steps:
   - delete: {kind: Pod, name: web}
   - answer: {id: operation, value: ADD}
   - answer: {id: operation, value: REMOVE}
-  - answer: {id: operation, value: DELETE}
   - {task: your-turn, answer: {id: culprit, value: "job-${jobA}"}}
   - answer: {id: culprit, value: "job-${jobB}"}
-  - answer: {id: culprit, value: "job-${culprit}"}
 answers:
   request: {cel: "requests[0].auditID"}
   revision: {cel: "requests[0].writes[0].revision"}
