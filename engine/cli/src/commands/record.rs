@@ -86,7 +86,8 @@ fn extract_sources(submission: &mut Submission, lab: &Lab) -> BTreeMap<String, S
         let name = name.map_or("program", String::as_str);
         let mut file = format!("{name}.js");
         if files.get(&file).is_some_and(|later| *later != source) {
-            file = format!("{name}.{}.js", step.task.as_deref().unwrap_or("earlier"));
+            let prefix = if step.after_task { "after-" } else { "" };
+            file = format!("{name}.{prefix}{}.js", step.task.as_deref().unwrap_or("earlier"));
         }
         files.insert(file.clone(), source);
         program.file = Some(file);

@@ -167,6 +167,13 @@ pub struct Task {
     pub explanation: Option<Text>,
 }
 
+impl Task {
+    /// Whether the task has no setup, no faults and no rules, so that it makes no difference when a student opens it.
+    pub(crate) fn begins_quietly(&self) -> bool {
+        self.setup.is_empty() && self.faults.is_empty() && !self.checks.iter().any(Check::is_rule)
+    }
+}
+
 /// The id of the task in which students work without instructions. By default, the book does not show its run.
 pub(crate) const YOUR_TURN: &str = "your-turn";
 

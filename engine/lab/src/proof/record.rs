@@ -97,7 +97,9 @@ fn exact(live: &Submission) -> Submission {
 fn with_last_programs(steps: &[Step]) -> Vec<&Step> {
     let mut seen = BTreeSet::new();
     let is_kept = |step: &&Step| {
-        step.program.as_ref().is_none_or(|program| seen.insert((step.task.clone(), program.name.clone())))
+        step.program
+            .as_ref()
+            .is_none_or(|program| seen.insert((step.task.clone(), step.after_task, program.name.clone())))
     };
     let mut kept: Vec<&Step> = steps.iter().rev().filter(is_kept).collect();
     kept.reverse();

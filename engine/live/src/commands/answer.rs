@@ -92,7 +92,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, first: &str, words: &[String
         _ if checked.is_some_and(|checked| !checked.mode().shows_results()) => {
             text!("Recorded: {id} is {value}.")
         }
-        Some(true) => text!("{id} is {value}: correct, and the task is done. Next: labkit check"),
+        Some(true) => text!("{id} is {value}: correct, and the task is done."),
         Some(false) if is_right => text!(
             "{id} is {value}: correct. The task is not done yet. Run labkit check to see what is missing."
         ),

@@ -295,7 +295,7 @@ pub async fn run(screen: &Screen, command: LabCommand, host: &dyn CommandHost) -
     let may_end_task = match &command {
         LabCommand::Clock(arguments) => Some(arguments.selector.clone()),
         LabCommand::Fault(arguments) => Some(arguments.selector.clone()),
-        LabCommand::Answer(arguments) => Some(arguments.selector.clone()),
+        LabCommand::Answer(arguments) if !arguments.complete => Some(arguments.selector.clone()),
         _ => None,
     };
     let exit = dispatch(screen, command, host).await?;

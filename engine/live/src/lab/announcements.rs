@@ -1,4 +1,4 @@
-//! Tells the student once that a task is finished, or that the next one has begun by itself.
+//! Tells the student that a task is finished, or that the next one has begun by itself.
 
 use std::time::Duration;
 
@@ -13,11 +13,17 @@ const CHECKS_TIMEOUT: Duration = Duration::from_millis(150);
 pub(super) struct Position {
     task: usize,
     has_ended: bool,
+    /// A student who works on without opening the next task is told again.
+    steps_while_waiting: usize,
 }
 
 impl Position {
     pub fn of(session: &Session) -> Position {
-        Position { task: session.task_index(), has_ended: session.has_task_ended() }
+        Position {
+            task: session.task_index(),
+            has_ended: session.has_task_ended(),
+            steps_while_waiting: session.steps_while_waiting(),
+        }
     }
 
     /// A student who returns to a finished task is reminded how to go on.

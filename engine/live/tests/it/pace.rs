@@ -103,6 +103,22 @@ fn work_between_two_tasks_is_repeated_after_a_change_of_the_lab() {
 }
 
 #[test]
+fn the_reset_of_a_task_takes_back_the_work_that_was_done_ahead_for_it() {
+    let mut laptop = laptop();
+    laptop.check(&format!("{FIRST}; etcdctl put b x; labkit next; labkit reset --task"), &[]);
+    laptop.check("echo b=$(etcdctl get b).; labkit task", &["b=.", "Do second."]);
+    check_points(&mut laptop, 3);
+}
+
+#[test]
+fn work_ahead_survives_the_reset_of_the_task_before() {
+    let mut laptop = laptop();
+    laptop.check(&format!("{FIRST}; {DEEDS}; labkit answer size big; labkit reset --task 1"), &[]);
+    laptop.check(FIRST, &["Task 2 of 3 is done"]);
+    check_points(&mut laptop, 31);
+}
+
+#[test]
 fn a_script_advances_by_itself_and_says_so() {
     let mut laptop = Laptop::new(LAB);
     laptop.check(&format!("{FIRST}; labkit next"), &["Task 2 of 3 has begun", "Task 2 ended with 0 of 28"]);
@@ -118,12 +134,13 @@ fn a_person_never_gives_up_an_unread_task() {
 }
 
 #[test]
-fn the_shell_announces_a_task_once_and_next_asks_before_giving_up_points() {
+fn the_shell_announces_a_task_and_next_asks_before_giving_up_points() {
     Page::open(tiny_lab(LAB), json!({})).in_world(async |page, _| {
         page.open_terminal(1).await;
         assert_eq!(page.request(json!({"verb": "openNext"})).await["done"]["currentTask"], 0);
         page.check("labkit answer color red; etcdctl put a x", "Task 1 of 3 is done").await;
         assert_eq!(page.request(json!({"verb": "announce"})).await, json!({"done": null}));
+        page.check("etcdctl put z x; sleep 1", "Task 1 of 3 is done").await;
         page.check("labkit next", "Do second.").await;
         for (key, expected) in [("\r", "You are working on task 2"), ("y\r", "Task 2 ended with 0 of 28")] {
             page.press("labkit next\r");

@@ -214,6 +214,11 @@ impl Recorder {
             .is_some_and(|recorded| recording.task_of(recorded) + 1 == recording.tasks.len())
     }
 
+    /// The number of steps since the last one that was within a task.
+    pub fn steps_after_task(&self) -> usize {
+        self.recording.lock().steps.iter().rev().take_while(|recorded| recorded.after_task).count()
+    }
+
     /// Whether a command on a node or in a container has the flag `--rev` with a number other than 0 or 1.
     pub fn has_copied_revision(&self) -> bool {
         static FLAG: LazyLock<Regex> =

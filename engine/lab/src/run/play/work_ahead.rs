@@ -20,11 +20,14 @@ pub(crate) struct WorkAhead(BTreeMap<String, Watch>);
 impl WorkAhead {
     /// Whether there is anything to watch. `tasks` begins with the current one.
     pub fn is_possible(tasks: &[Task]) -> bool {
-        !deeds(tasks).is_empty()
+        let Some((current, next)) = with_quiet_next(tasks) else { return false };
+        !deeds(current, next).is_empty() || next.answer_checks().any(|answer| answer.measured_when.is_some())
     }
 
     pub fn begin(run: &Arc<Run>, tasks: &[Task]) -> WorkAhead {
-        let checks: Vec<Check> = deeds(tasks).into_iter().cloned().collect();
+        let Some((current, next)) = with_quiet_next(tasks) else { return WorkAhead::default() };
+        next.answer_checks().for_each(|answer| answer.start_measuring(run));
+        let checks: Vec<Check> = deeds(current, next).into_iter().cloned().collect();
         let writes = run.store.writes().count();
         for key in checks.iter().filter_map(|check| check.verb().1.deed()) {
             run.trace_folds().start_late(key, writes);
@@ -42,12 +45,15 @@ impl WorkAhead {
     }
 }
 
-fn deeds(tasks: &[Task]) -> Vec<&Check> {
-    let [current, next, ..] = tasks else { return Vec::new() };
-    // Such a task is about a situation that does not exist yet.
-    if !next.setup.is_empty() || !next.faults.is_empty() {
-        return Vec::new();
+/// Any other task is about a situation that does not exist yet, or has rules that earlier work would evade.
+fn with_quiet_next(tasks: &[Task]) -> Option<(&Task, &Task)> {
+    match tasks {
+        [current, next, ..] if next.begins_quietly() => Some((current, next)),
+        _ => None,
     }
+}
+
+fn deeds<'a>(current: &Task, next: &'a Task) -> Vec<&'a Check> {
     let current_deeds: Vec<_> = current.checks.iter().filter_map(|check| check.verb().1.deed()).collect();
     let counts = |check: &&Check| match (check.timing(), check.verb().1.deed()) {
         (Timing::AtTheEnd | Timing::Eventually(_) | Timing::Sometime, Some(deed)) => {

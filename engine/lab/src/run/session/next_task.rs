@@ -6,8 +6,6 @@ use futures::future::BoxFuture;
 use tokio::sync::MutexGuard;
 
 use super::Session;
-use crate::files::lab::Task;
-use crate::run::checks::Check;
 use crate::run::export::Command;
 use crate::run::play::{WorkAhead, run_task_setup};
 use crate::text::text;
@@ -46,6 +44,11 @@ impl Session {
             && !state.later.contains_key(&next)
     }
 
+    /// The number of steps since the lab began to wait for the student.
+    pub fn steps_while_waiting(&self) -> usize {
+        if self.is_waiting() { self.inner.recorder.steps_after_task() } else { 0 }
+    }
+
     /// Ends the current task if its checks pass. Unlike [`Session::check`], this shows no verdict.
     pub async fn settle(&self) {
         while self.lock_and_advance().await {}
@@ -62,7 +65,7 @@ impl Session {
     pub(super) async fn open_for_answer(&self, index: usize) {
         let _guard = self.lock_judging().await;
         let is_next = self.inner.state.lock().task + 1 == index;
-        if is_next && begins_quietly(&self.lab().tasks[index]) {
+        if is_next && self.lab().tasks[index].begins_quietly() {
             self.open_if_waiting().await;
         }
     }
@@ -166,9 +169,4 @@ impl Session {
         }
         self.inner.run.notify();
     }
-}
-
-/// Whether a task has no setup, no faults and no rules.
-fn begins_quietly(task: &Task) -> bool {
-    task.setup.is_empty() && task.faults.is_empty() && !task.checks.iter().any(Check::is_rule)
 }

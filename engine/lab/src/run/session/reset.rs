@@ -52,6 +52,27 @@ impl LaterWork {
     fn is_empty(&self) -> bool {
         self.end.is_none() && self.steps.is_empty() && self.answers.is_empty()
     }
+
+    /// Takes over the steps between the previous task and this one, because that task has to be done again.
+    fn take_steps_after(&mut self, previous: &LaterWork) {
+        let Some(end) = previous.end else { return };
+        let between = previous.steps.iter().filter(|step| step.after_task).map(|step| RecordedStep {
+            at_ms: step.at_ms.saturating_sub(end.lasted_ms),
+            after_task: false,
+            ..step.clone()
+        });
+        let between: Vec<RecordedStep> = between.collect();
+        if between.is_empty() {
+            return;
+        }
+        let steps = self.steps.iter_mut().map(|step| &mut step.at_ms);
+        let webhooks = self.webhooks.iter_mut().map(|recorded| &mut recorded.at_ms);
+        let lasted = self.end.as_mut().map(|end| &mut end.lasted_ms);
+        for at_ms in steps.chain(webhooks).chain(&mut self.ahead_ms).chain(lasted) {
+            *at_ms = at_ms.saturating_add(end.pause_ms);
+        }
+        self.steps.splice(0..0, between);
+    }
 }
 
 impl Snapshot {
@@ -213,6 +234,15 @@ impl Snapshot {
     }
 }
 
+/// Keeps the steps that followed the task with this index for the next task, unless a setup came in between.
+fn pass_on_work_ahead(later: &mut BTreeMap<usize, LaterWork>, lab: &Lab, index: usize, work: &LaterWork) {
+    if let Some(next) = later.get_mut(&(index + 1))
+        && lab.tasks.get(index + 1).is_some_and(|task| task.setup.is_empty())
+    {
+        next.take_steps_after(work);
+    }
+}
+
 fn points(checks: &[CheckReport]) -> u32 {
     checks.iter().map(|check| check.points).sum()
 }
@@ -223,7 +253,10 @@ impl Session {
         let mut snapshot = self.snapshot(digest);
         snapshot.tasks.get(index)?;
         snapshot.set_aside_after(index, self.lab());
-        snapshot.take_work(self.lab());
+        let work = snapshot.take_work(self.lab());
+        pass_on_work_ahead(&mut snapshot.later, self.lab(), index, &work);
+        // What the student did just before opening the task may be the mistake.
+        snapshot.steps.retain(|step| !step.after_task || step.task != index.checked_sub(1));
         snapshot.failed.clear();
         snapshot.passed.clear();
         Some(snapshot)
@@ -293,7 +326,7 @@ impl Session {
         let count = work.steps.iter().take_while(|step| !step.after_task).count();
         let (within, afterwards) = work.steps.split_at(count);
         clock.run_accelerated(self.repeat_to_end(number, within, &work)).await;
-        work.answers.into_iter().for_each(|(id, answer)| run.answer(&id, answer));
+        work.answers.iter().for_each(|(id, answer)| run.answer(id, answer.clone()));
         // After the end of an exam, the repeated steps were not recorded.
         if self.exam().is_some_and(|(_, left)| left.is_zero()) {
             return;
@@ -320,7 +353,9 @@ impl Session {
                 clock.run_accelerated(self.repeat_steps(number, afterwards, &[], began, end_ms)).await;
             }
             self.move_on_from(index).await;
+            return;
         }
+        pass_on_work_ahead(&mut self.inner.state.lock().later, self.lab(), index, &work);
     }
 
     async fn repeat_to_end(&self, number: usize, steps: &[RecordedStep], work: &LaterWork) {
