@@ -116,9 +116,14 @@ impl Terminal<'_> {
     /// Types keys, and waits until the last line on the screen is the expected one.
     #[track_caller]
     fn type_in(&self, keys: &str, last_line: &str) {
+        let before = self.shown();
         tmux(self.0, &["send-keys", "-t", "0", "-l", keys]);
         wait_for(&format!("{keys:?} leads to {last_line:?}"), || {
-            self.shown().trim_end().lines().last() == Some(last_line)
+            let shown = self.shown();
+            // The old prompt must not pass for the new one.
+            let has_changed = keys.is_empty() || shown.trim_end() != before.trim_end();
+            // Keys that arrive while a prompt is being prepared are echoed before it.
+            has_changed && shown.trim_end().ends_with(last_line)
         });
     }
 }
