@@ -10,6 +10,8 @@ import { exportWork } from "./work.js";
 /** @import { Halt } from "./connection" */
 /** @import { Session } from "./session.js" */
 
+/** Most moves in the history end within this time. A cover would only flash, and drawing it costs more than the move. */
+const BRIEF_MS = 1000;
 const RETRY = t("Try again");
 
 /** @type {Record<Halt["reason"], [title: string, action: string]>} */
@@ -32,6 +34,7 @@ export function cover(session, close) {
   const detail = element("p", { class: "detail" });
   const actions = element("div", { class: "lab-actions" });
   const made = element("div", { class: "lab-cover" }, title, bar, detail, actions);
+  let briefTimer = 0;
 
   /** @param {string} heading @param {string} text @param {HTMLElement[]} buttons */
   const show = (heading, text, buttons = []) => {
@@ -41,6 +44,8 @@ export function cover(session, close) {
     bar.hidden = buttons.length > 0;
     bar.removeAttribute("value");
     made.hidden = false;
+    clearTimeout(briefTimer);
+    made.classList.remove("brief");
   };
 
   const starting = t("Starting the cluster");
@@ -53,7 +58,11 @@ export function cover(session, close) {
     show(t("Restoring your work"), "");
     if (total > 0) bar.value = done / total;
   });
-  session.on("restarting", () => show(starting, ""));
+  session.on("restarting", () => {
+    show(starting, "");
+    made.classList.add("brief");
+    briefTimer = window.setTimeout(() => made.classList.remove("brief"), BRIEF_MS);
+  });
   session.on("started", () => {
     made.hidden = true;
   });
