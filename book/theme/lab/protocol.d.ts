@@ -41,8 +41,14 @@ export type Requests = {
   giveUp: {};
   /** Ends the current task as it is and begins the next one. */
   next: {};
+  /** Begins the next task only if the current one is finished. */
+  openNext: {};
+  /** Says that a task is finished or has begun, unless a command has said so already. */
+  announce: {};
   /** Records an answer. Returns whether it has completed its task, or nothing if it cannot be checked now. */
   answer: { id: string; value: unknown };
+  /** Lists all questions without checking the lab, so it also works while the time is paused. */
+  questions: {};
   /** Returns the student's ID, after changing it if one is given. */
   student: { id?: string | null };
   /** Sets the time limit of an exam by the clock of the class server. Other labs ignore it. */
@@ -170,7 +176,10 @@ export type Results = {
   hint: Hints;
   giveUp: Text;
   next: CheckResults;
+  openNext: CheckResults;
+  announce: Text | null;
   answer: boolean | null;
+  questions: unknown;
   student: StudentView;
   deadline: null;
   submit: ExportedSubmission;
@@ -269,6 +278,10 @@ export type CheckResults = {
   currentTask: number | null;
   /** Whether the current task has changed since `check` or `task` last showed its text. */
   isNewTask: boolean;
+  /** Whether the current task is finished, and the student has yet to open the next one. */
+  isWaiting?: boolean;
+  /** Says that the student has broken a rule of the current task, or has deleted an object that it needs. */
+  setback?: Text | null;
   /** Whether the student has given up the drill. */
   gaveUp?: boolean;
   /** Whether the student has done something in the current task. */
@@ -355,7 +368,7 @@ export type Question = {
 export type QuestionForm = {
   type: AnswerType;
   /** The candidates, or those for each item of a list, if naming them reveals nothing. */
-  options?: string[];
+  options?: Array<string>;
   /** The symbol of a number's unit. */
   unit?: string | null;
   /** Whether the order of a list matters. An item may then occur more than once. */
@@ -515,6 +528,10 @@ export type Hints = {
   left: number;
   /** All tasks have ended. */
   isComplete: boolean;
+  /** The current task is finished, and the student has yet to open the next one. */
+  isWaiting?: boolean;
+  /** A mistake that the hints do not allow for. */
+  setback?: Text | null;
 };
 
 export type HintView = {
@@ -654,29 +671,55 @@ export type NewFrames = {
 
 export type ApplicationUpdate = { state: "changed"; graph: ApplicationGraph; version: number } | { state: "unchanged" } | { state: "unavailable" };
 
-export type ApplicationGraph = { cards: Array<Card>; relations: Array<Relation>; omitted: number };
+export type ApplicationGraph = {
+  cards: Array<Card>;
+  relations: Array<Relation>;
+  /** Number of cards that were left out for lack of room. */
+  omitted: number;
+};
 
+/** An object, or the place of one that is missing. */
 export type Card = {
+  /** `NAMESPACE/KIND/NAME`. */
   id: string;
   namespace: string;
+  /** A kind of the API, or `DNS` for a name that did not resolve. */
   kind: string;
+  /** Missing pods are named by their selector. */
   name: string;
   isMissing: boolean;
+  /** The ready and the desired replicas, the ports of a Service, or the phase of a claim. */
   summary: string;
+  /** Fields of the object, such as `selector` and `image`. */
   fields: Record<string, string>;
+  /** The pods of a workload. A pod without an owner is its own workload. */
   pods: Array<CardPod>;
+  /** Includes the pods that were left out for lack of room. */
   podCount: number;
 };
 
-export type CardPod = { name: string; status: string; node: string; owner: string | null };
+export type CardPod = {
+  name: string;
+  status: string;
+  node: string;
+  /** The owner between the pod and its workload, such as `ReplicaSet web-5d9c7b`. */
+  owner: string | null;
+};
 
-export type Relation = { from: string; to: string; kind: RelationKind; items: Array<string>; problem: Breakage | null };
+/** A link between two cards. */
+export type Relation = {
+  from: string;
+  to: string;
+  kind: RelationKind;
+  /** The paths of a route, the pods that are selected, or the pods that have called. */
+  items: Array<string>;
+  problem: Breakage | null;
+};
 
 export type RelationKind = "routes" | "selects" | "uses" | "owns" | "calls";
 
+/** How a link is broken. */
 export type Breakage = { type: "notFound" } | { type: "noKey"; key: string } | { type: "noPort"; port: string } | { type: "noPod" } | { type: "noReadyPod" } | { type: "unresolved" } | { type: "refused"; port: number } | { type: "reset"; port: number } | { type: "noAnswer"; port: number } | { type: "http"; status: number };
-
-export type PictureView = "controlPlane" | "application";
 
 export type Objects = { columns: Array<string>; rows: Array<ObjectRow>; isComplete: boolean } | { yaml: string };
 
@@ -767,6 +810,8 @@ export type ToPage = {
   changes: Record<string, string | null>;
   summary?: WorkSummary | null;
 } | { type: "student"; id: string } | { type: "download"; name: string; text: string } | { type: "warning"; message: string };
+
+export type PictureView = "controlPlane" | "application";
 
 /** A [`Failure`] in the language of the person who started the lab. */
 export type ErrorReply = { exit: Exit; message: string; next: string | null };
