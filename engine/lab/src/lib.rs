@@ -17,7 +17,7 @@ mod run;
 mod syntax;
 
 pub use files::course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, Course, CourseSession, LabEntry};
-pub use files::exam::ExamAttempt;
+pub use files::exam_attempt::ExamAttempt;
 pub use files::lab::{Lab, PictureView, Task};
 pub use files::load::{BuiltInCourse, Lock, renamed_copy, with_built_in};
 pub use files::load::{

@@ -7,10 +7,11 @@ use schemars::{JsonSchema, Schema};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::json;
 
-use crate::files::exam::{Exam, ExamAttempt, ExamQuestion};
+use crate::files::exam::{Exam, ExamQuestion};
+use crate::files::exam_attempt::ExamAttempt;
 use crate::files::mode::Mode;
 use crate::files::variants::Variant;
-use crate::run::checks::Check;
+use crate::run::checks::{AnswerForm, Check};
 use crate::run::faults::FaultSpec;
 use crate::run::steps::Step;
 use crate::syntax::duration::LabDuration;
@@ -198,6 +199,15 @@ fn hints<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Hint>, D::Err
 }
 
 impl Lab {
+    /// The form of a question, if it is typed.
+    pub(crate) fn answer_form(&self, id: &str) -> Option<&AnswerForm> {
+        if let Some(question) = self.exam_questions().iter().find(|question| question.id == id) {
+            return question.form.as_ref();
+        }
+        let questions = self.checks().filter_map(|check| check.answer.as_ref());
+        questions.filter(|question| question.id == id).find_map(|question| question.form.as_ref())
+    }
+
     /// A lab file needs at least one task, so only [`crate::LabFolder::without_tasks`] is free.
     pub fn mode(&self) -> Mode {
         match self.exam {

@@ -4,6 +4,7 @@
 pub(crate) mod course;
 pub mod drills;
 pub(crate) mod exam;
+pub(crate) mod exam_attempt;
 pub mod kubeadm;
 pub(crate) mod lab;
 pub(crate) mod load;

@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::files::exam::ExamAttempt;
+use crate::files::exam_attempt::ExamAttempt;
 use crate::files::lab::ApiVersion;
 use crate::files::mode::Mode;
 use crate::files::variants::{starting_seed, template_values};

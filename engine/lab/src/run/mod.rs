@@ -1,6 +1,6 @@
 //! A run of a lab. `verbs` defines the interfaces that `steps`, `faults` and `checks` implement, and `state` is what
 //! they act on. `play` drives them over time, and `verdicts` turns the results into points. `grade` replays a
-//! submission in virtual time. `session` is a live lab, which `export` records as a submission. `hidden_setup`
+//! submission in virtual time, with `task_replay`. `session` is a live lab, which `export` records as a submission. `hidden_setup`
 //! keeps the puzzles of open tasks out of what a student sees of either. `trial` runs steps and checks in a second
 //! cluster, and `program_cases` generates the faults for the trial of a program. `sources` spares grading the drafts.
 //! `dates` and `webhooks` give a replay what the live lab took from outside.
@@ -18,6 +18,7 @@ pub mod session;
 pub(crate) mod sources;
 pub(crate) mod state;
 pub mod steps;
+mod task_replay;
 pub(crate) mod trial;
 pub(crate) mod verbs;
 pub(crate) mod verdicts;

@@ -7,5 +7,6 @@ pub(crate) mod document;
 pub mod duration;
 pub(crate) mod identity;
 pub(crate) mod objects;
+pub(crate) mod one_line;
 pub(crate) mod shell_words;
 pub(crate) mod template;

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::files::exam::ExamAttempt;
+use crate::files::exam_attempt::ExamAttempt;
 use crate::results::copies::Fingerprint;
 use crate::text::Text;
 

@@ -11,12 +11,11 @@ use crate::files::load::LabFolder;
 use crate::files::submission::Submission;
 use crate::results::report::{Report, StepReport, Tries, Verdict, Work, WorkStep, WrittenAnswer};
 use crate::run::checks::WRITTEN_MAX;
+use crate::syntax::one_line::one_line;
 use crate::syntax::template::plain_text;
 
 /// Maximum number of steps in a summary.
 const STEPS_MAX: usize = 40;
-/// Maximum length of a command, its result and an answer, in bytes.
-const TEXT_MAX: usize = 120;
 
 /// Summarizes a submission. `report` is the result of grading it.
 pub fn summarize_work(lab: &LabFolder, submission: &Submission, report: &Report) -> Work {
@@ -94,15 +93,4 @@ fn action(step: &StepReport) -> String {
 /// Formats an answer for the record of tries.
 pub(crate) fn answer_text(answer: &Value) -> String {
     one_line(&plain_text(answer))
-}
-
-/// Joins the lines of a text and shortens it.
-fn one_line(text: &str) -> String {
-    let words = text.split(|c: char| c.is_whitespace() || c.is_control()).filter(|word| !word.is_empty());
-    let mut line = words.collect::<Vec<_>>().join(" ");
-    if line.len() > TEXT_MAX {
-        line.truncate(line.floor_char_boundary(TEXT_MAX - '…'.len_utf8()));
-        line.push('…');
-    }
-    line
 }

@@ -27,7 +27,7 @@ use parking_lot::Mutex;
 use regex::Regex;
 use serde::{Deserialize, Serialize};
 
-use crate::files::exam::ExamAttempt;
+use crate::files::exam_attempt::ExamAttempt;
 use crate::files::lab::Lab;
 use crate::files::submission::PlayedTask;
 use crate::run::state::Run;

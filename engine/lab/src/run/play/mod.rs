@@ -3,7 +3,6 @@
 mod outcome;
 mod setup;
 mod steps;
-mod task;
 mod timing;
 mod work_ahead;
 
@@ -12,7 +11,6 @@ pub(crate) use setup::{run_setup, run_task_setup, run_unlisted};
 #[cfg(test)]
 pub(crate) use steps::with_templates_evaluated;
 pub(crate) use steps::{StepProgress, await_deletion, perform, run_step};
-pub(crate) use task::{LiveEnd, TaskReplay, play_task};
 pub(crate) use timing::{
     Judgement, LIVE_READ_INTERVAL, Watch, begin_checks, evaluate_once, judge, judgement, watch,
 };

@@ -41,7 +41,7 @@ use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::files::exam::ExamAttempt;
+use crate::files::exam_attempt::ExamAttempt;
 use crate::files::lab::{Lab, Task};
 use crate::files::load::LabFolder;
 use crate::files::mode::Mode;

@@ -10,7 +10,7 @@ use serde_json::Value;
 use super::reset::LaterWork;
 use super::{AcceptedAnswer, Effort, Session};
 use crate::Release;
-use crate::files::exam::ExamAttempt;
+use crate::files::exam_attempt::ExamAttempt;
 use crate::results::report::CheckReport;
 pub(super) use crate::run::export::RecordedStep;
 use crate::run::export::{Omission, Recording};

@@ -20,7 +20,7 @@ use crate::syntax::cel::{Cel, Condition};
 use crate::syntax::template::plain_text;
 use crate::text::{Text, text};
 
-pub use form::{AnswerForm, AnswerType, QuestionForm};
+pub use form::{AnswerForm, AnswerType, QuestionForm, as_text_list};
 pub use limit::AnswerLimit;
 pub(crate) use limit::{answer_key, earlier_wrong_answers};
 
@@ -346,14 +346,6 @@ impl AnswerCheck {
             }
             None => false,
         })
-    }
-}
-
-/// An answer as a student would type it.
-pub fn as_text_list(answer: &Value) -> String {
-    match answer {
-        Value::Array(items) => items.iter().map(plain_text).collect::<Vec<_>>().join(", "),
-        other => plain_text(other),
     }
 }
 

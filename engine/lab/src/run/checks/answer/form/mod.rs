@@ -19,10 +19,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::{as_text_list, reading};
-use crate::files::lab::Lab;
-use crate::results::work::answer_text;
+use super::reading;
 use crate::run::state::Run;
+use crate::syntax::one_line::one_line;
 use crate::syntax::template::plain_text;
 use crate::text::{Text, text};
 
@@ -107,7 +106,7 @@ impl Refusal {
                 text!("your list has {count} item." | "your list has {count} items.")
             }
             Refusal::Unreadable(typed) => {
-                let typed = answer_text(&Value::from(typed.as_str()));
+                let typed = one_line(typed.as_str());
                 match names::nearest(&typed, options) {
                     Some(near) => text!("`{typed}` is not a possible answer. Did you mean `{near}`?"),
                     None => text!("`{typed}` is not a possible answer."),
@@ -117,14 +116,11 @@ impl Refusal {
     }
 }
 
-impl Lab {
-    /// The form of a question, if it is typed.
-    pub(crate) fn answer_form(&self, id: &str) -> Option<&AnswerForm> {
-        if let Some(question) = self.exam_questions().iter().find(|question| question.id == id) {
-            return question.form.as_ref();
-        }
-        let questions = self.checks().filter_map(|check| check.answer.as_ref());
-        questions.filter(|question| question.id == id).find_map(|question| question.form.as_ref())
+/// An answer as a student would type it.
+pub fn as_text_list(answer: &Value) -> String {
+    match answer {
+        Value::Array(items) => items.iter().map(plain_text).collect::<Vec<_>>().join(", "),
+        other => plain_text(other),
     }
 }
 

@@ -7,10 +7,10 @@ use std::time::Duration;
 use serde_json::Value;
 use tokio::time::Instant;
 
-use super::{Watch, WorkAhead, await_deletion, begin_checks, run_step};
 use crate::files::lab::Task;
 use crate::results::report::CheckReport;
 use crate::run::faults::schedule::schedule_faults;
+use crate::run::play::{Watch, WorkAhead, await_deletion, begin_checks, run_step};
 use crate::run::state::Run;
 use crate::run::steps::Step;
 use crate::run::verdicts::{judge_at_end, judge_now, verdicts};
