@@ -24,12 +24,15 @@ const GRADER_RECORDS_MAX: usize = 20_000;
 #[derive(Debug, Clone)]
 pub(super) struct ChangeNotifier {
     changes: watch::Sender<u64>,
+    /// The count at the last change that was more than the routine of an idle cluster.
+    last_activity: watch::Sender<u64>,
 }
 
 impl ChangeNotifier {
     pub fn start(grader: &Component) -> ChangeNotifier {
-        let changes = watch::Sender::new(0);
-        let sender = changes.clone();
+        let notifier =
+            ChangeNotifier { changes: watch::Sender::new(0), last_activity: watch::Sender::new(0) };
+        let sender = notifier.clone();
         let (trace, clock) = (grader.world().trace().clone(), grader.world().clock().clone());
         let mut seen = trace.last_id();
         let world = grader.world().clone();
@@ -66,16 +69,21 @@ impl ChangeNotifier {
                 }
                 if is_changed && counts(now, active_at, counted_at) {
                     counted_at = now;
-                    sender.send_modify(|count| *count += 1);
+                    if now < active_at + IDLE_TIME {
+                        sender.notify();
+                    } else {
+                        sender.changes.send_modify(|count| *count += 1);
+                    }
                 }
             }
         });
-        ChangeNotifier { changes }
+        notifier
     }
 
     /// Reports a change that causes no message, such as a killed process.
     pub fn notify(&self) {
         self.changes.send_modify(|count| *count += 1);
+        self.last_activity.send_replace(self.count());
     }
 
     pub fn count(&self) -> u64 {
@@ -86,6 +94,11 @@ impl ChangeNotifier {
     pub async fn wait_for_change(&self, count: u64) {
         let mut changes = self.changes.subscribe();
         changes.wait_for(|changes| *changes > count).await.map(drop).expect("the notifier holds the sender");
+    }
+
+    pub async fn wait_for_activity(&self, count: u64) {
+        let mut activity = self.last_activity.subscribe();
+        activity.wait_for(|last| *last > count).await.map(drop).expect("the notifier holds the sender");
     }
 }
 

@@ -243,6 +243,11 @@ impl Run {
         self.changes.wait_for_change(count).await;
     }
 
+    /// Like [`Run::wait_for_change`], but ignores the routine of an idle cluster.
+    pub async fn wait_for_activity(&self, count: u64) {
+        self.changes.wait_for_activity(count).await;
+    }
+
     /// Reports a change that causes no message in the trace.
     pub fn notify(&self) {
         self.changes.notify();

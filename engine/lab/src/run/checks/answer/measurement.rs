@@ -15,7 +15,7 @@ use crate::text::text;
 const VALUE: &str = "value";
 
 impl AnswerCheck {
-    /// Measures after every change in the cluster, until the next task begins.
+    /// Measures after every change in a cluster that is not idle, until the next task begins.
     pub(crate) fn start_measuring(&self, run: &Arc<Run>) {
         let (Some(expression), Some(when)) = (self.expression().cloned(), self.measured_when.clone()) else {
             return;
@@ -38,7 +38,7 @@ impl AnswerCheck {
                     }
                     previous = Some(variables);
                 }
-                run.wait_for_change(seen).await;
+                run.wait_for_activity(seen).await;
             }
         });
     }
