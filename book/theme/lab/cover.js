@@ -10,7 +10,7 @@ import { exportWork } from "./work.js";
 /** @import { Halt } from "./connection" */
 /** @import { Session } from "./session.js" */
 
-/** Most moves in the history end within this time. A cover would only flash, and drawing it costs more than the move. */
+/** Most moves in the history end within this time. A cover would only flash. */
 const BRIEF_MS = 1000;
 const RETRY = t("Try again");
 

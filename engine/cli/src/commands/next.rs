@@ -54,7 +54,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &NextArguments) -> Outco
     shell::run(screen, global, &ShellArguments { lab: Some(following), ..ShellArguments::default() })
 }
 
-/// Returns the lab that follows one in the course, unless it must not start without the student's word.
+/// Returns the next lab of the course. Fails if there is none, or if it is an exam.
 fn lab_after(global: &Global, name: &str) -> Result<String, Failure> {
     if drills::number_of(name).is_some() {
         return Err(

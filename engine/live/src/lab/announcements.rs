@@ -13,7 +13,7 @@ const CHECKS_TIMEOUT: Duration = Duration::from_millis(150);
 pub(super) struct Position {
     task: usize,
     has_ended: bool,
-    /// A student who works on without opening the next task is told again.
+    /// Each further step repeats the announcement, until the student opens the next task.
     steps_while_waiting: usize,
 }
 

@@ -78,7 +78,7 @@ struct State {
     recorded_points: Option<u32>,
     /// The task whose text was shown last.
     shown_task: usize,
-    /// Where the student was last told to be.
+    /// The position at the last announcement.
     announced: announcements::Position,
     /// The numbers of the quizzes that the student has answered.
     answered_quizzes: std::collections::BTreeSet<usize>,

@@ -82,8 +82,10 @@ impl Session {
             let task = &self.lab().tasks[index];
             task.title.clone().unwrap_or_else(|| Text::plain(task.id.clone()))
         };
-        let (theirs, ours) = (title(asking), title(present));
-        let (asking, present) = (asking + 1, present + 1);
+        let theirs = title(asking);
+        let ours = title(present);
+        let asking = asking + 1;
+        let present = present + 1;
         if self.is_waiting() {
             return text!(
                 "the question `{id}` belongs to task {asking}, \"{theirs}\", which you have not opened"

@@ -17,7 +17,8 @@ const VALUE: &str = "value";
 impl AnswerCheck {
     /// Measures after every change in a cluster that is not idle, until the next task begins.
     pub(crate) fn start_measuring(&self, run: &Arc<Run>) {
-        let (Some(expression), Some(when)) = (self.expression().cloned(), self.measured_when.clone()) else {
+        let Some(expression) = self.expression().cloned() else { return };
+        let Some(when) = self.measured_when.clone() else {
             return;
         };
         let question = self.id.clone();

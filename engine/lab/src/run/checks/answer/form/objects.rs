@@ -41,7 +41,8 @@ pub(super) fn without_kind(text: &str) -> Option<&str> {
 /// Whether a name is the candidate with its namespace or its custom kind, or the number in a candidate like `order-15`.
 pub(super) fn is_other_name(name: &str, candidate: &str, form: &AnswerForm) -> bool {
     if let Some((qualifier, bare)) = name.split_once('/') {
-        let fits = qualifier.contains('.') || form.namespace.as_deref().is_none_or(|own| own == qualifier);
+        let fits = qualifier.contains('.')
+            || form.namespace.as_deref().is_none_or(|namespace| namespace == qualifier);
         return fits && bare == candidate;
     }
     name.parse::<u64>().is_ok() && candidate.rsplit('-').next() == Some(name)
