@@ -34,7 +34,7 @@ export class Student {
     const cover = await this.page.locator(".lab-cover").evaluateHandle((/** @type {HTMLElement} */ cover) => {
       const state = { wasLifted: false };
       new MutationObserver(() => Object.assign(state, { wasLifted: cover.hidden })).observe(cover, {
-        attributes: true,
+        attributeFilter: ["hidden"],
       });
       return state;
     });
@@ -49,8 +49,13 @@ export class Student {
   }
 
   /** Waits until a row of the terminal contains a text. @param {string | RegExp} text */
-  reads(text) {
-    return this.sees(".xterm-rows > div", text);
+  async reads(text) {
+    try {
+      await this.sees(".xterm-rows > div", text);
+    } catch (cause) {
+      const screens = await this.page.locator(".xterm-rows").allInnerTexts();
+      throw new Error(`no terminal shows ${text}:\n${screens.join("\n")}`, { cause });
+    }
   }
 
   /** @param {string} text */

@@ -64,6 +64,7 @@ export function cover(session, close) {
     briefTimer = window.setTimeout(() => made.classList.remove("brief"), BRIEF_MS);
   });
   session.on("started", () => {
+    clearTimeout(briefTimer);
     made.hidden = true;
   });
   session.on("halted", ({ reason, message }) => {
