@@ -89,6 +89,15 @@ test("skipping a task asks first, and Enter stays in it", async () => {
   assert.deepEqual(await states(), ["done", "done", "ended", "current"]);
 });
 
+test("a skipped task can be retried", THOROUGH, async () => {
+  await student.press("Retry task 3");
+  await student.restart(() => student.press("Retry the task"));
+  await page.locator("#task-delete[aria-current]").waitFor();
+  await student.run("kubectl delete pod web --now");
+  await student.openNextTask();
+  assert.deepEqual(await states(), ["done", "done", "done", "current"]);
+});
+
 test("a stopped lab is a book again, and Continue returns to the current task", THOROUGH, async () => {
   await student.choose("Stop");
   await student.sees("details.hint", "Hint 1");

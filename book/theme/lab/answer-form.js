@@ -77,8 +77,7 @@ export class AnswerForm {
         this.#showFeedback(state, text);
       }
     } catch (error) {
-      // Further lines advise commands for a terminal.
-      this.#showFeedback("refused", messageOf(error).split("\n")[0]);
+      this.#showFeedback("refused", refusalOf(error, question));
     }
     this.element.ariaBusy = null;
   }
@@ -96,7 +95,14 @@ function answerOf(question) {
   return typeof answer === "object" && !Array.isArray(answer) ? JSON.stringify(answer) : String(answer);
 }
 
-/** Choices on the screen need no sentence that lists them. @param {Question} question */
+/** Leaves out what the form shows anyway, and the commands for a terminal. @param {unknown} error @param {Question} question */
+function refusalOf(error, { form }) {
+  const [reason] = messageOf(error).split("\n");
+  const expects = localized(form?.expects);
+  return expects && helpOn({ form }).includes(expects) ? reason.replace(` ${expects}`, "") : reason;
+}
+
+/** Choices on the screen need no sentence that lists them. @param {Pick<Question, "form" | "limit">} question */
 function helpOn({ form, limit }) {
   const hasChoices = form?.options?.length && !form.isOrdered;
   return `${hasChoices ? "" : localized(form?.expects)} ${localized(limit)}`;

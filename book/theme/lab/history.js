@@ -7,7 +7,7 @@ import { button, openDialog } from "./controls.js";
 /** @import { HistoryView } from "./protocol" */
 
 /**
- * @typedef {import("./connection").Request<"undo" | "redo" | "return">} Move
+ * @typedef {import("./connection").Request<"undo" | "redo" | "return" | "resetTask">} Move
  * @typedef {HistoryView["attempts"][number]} Attempt
  * @typedef {Attempt["entries"][number]} Entry
  */

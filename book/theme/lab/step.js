@@ -42,6 +42,11 @@ export function stepOf(results) {
   return { results, task, index, isDone, isLast, questions };
 }
 
+/** Whether the reader has left a task unfinished. @param {Step} step @param {number} index */
+export function isSkipped({ results: { exam, tasks }, index: current }, index) {
+  return !exam && index < current && !tasks[index].checks.every(passes);
+}
+
 /** Returns the points that the reader would give up by leaving a task. @param {TaskView} task */
 export function openPoints({ checks }) {
   const open = checks.filter((check) => !passes(check));

@@ -9,7 +9,8 @@ import { openPoints } from "./step.js";
 /** @import { Step } from "./step.js" */
 /**
  * @typedef {import("./check-list.js").CheckActions
- *   & Record<"showTask" | "showChecks" | "showHint" | "openNext" | "skip" | "undo", () => void>} TaskActions
+ *   & Record<"showTask" | "showChecks" | "showHint" | "openNext" | "skip", () => void>
+ *   & { undo(count: number): void, retry(task: string): void }} TaskActions
  */
 
 /** @param {Step} step @param {TaskActions} actions */
@@ -20,8 +21,24 @@ export function mainAction({ results, isDone, isLast, index }, { showHint, openN
   return button(t("Hint"), showHint, "", "hint");
 }
 
-/** Offered when the reader has removed something that the task needs. @param {TaskActions} actions */
-export const undoButton = ({ undo }) => button(t("Undo"), undo, "primary", "undo");
+/** Takes back a mistake, and the commands after it. @param {import("./protocol").SetbackView} setback @param {TaskActions} actions */
+export function undoButton({ undoCount }, { undo }) {
+  const number = undoCount ?? 1;
+  const label = number === 1 ? t("Undo") : t("Undo {number} commands", { number });
+  return button(label, () => undo(number), "primary", "undo");
+}
+
+/** Returns to a skipped task. @param {string} task @param {number} index @param {Pick<TaskActions, "retry">} actions */
+export function retryButton(task, index, { retry }) {
+  const label = t("Retry task {number}", { number: index + 1 });
+  const text = t(
+    "The cluster returns to the start of that task. When you have finished it, labkit repeats your work in the later tasks.",
+  );
+  const ask = async () => {
+    if (await askToChoose(label, [text], [{ value: true, label: t("Retry the task") }])) retry(task);
+  };
+  return button(label, ask, "small", "undo");
+}
 
 /** @param {Step} step */
 export function doneTitle({ results, index }) {
@@ -43,8 +60,8 @@ function linkToNextLab(lab) {
 export async function mayLeave({ results: { exam }, task, index }) {
   if (exam?.anyOrder) return true;
   const stay = t("Stay in this task");
-  const wayBack = exam && !exam.allowsUndo ? t("This exam has no undo.") : t("Undo brings you back to this task.");
   if (exam) {
+    const wayBack = exam.allowsUndo ? t("Undo brings you back to this task.") : t("This exam has no undo.");
     const text = `${t("The current task ends, and is graded as it is now.")} ${wayBack}`;
     return askToChoose(t("Go on to the next task"), [text], [{ value: true, label: t("End this task") }], stay);
   }
@@ -58,5 +75,5 @@ export async function mayLeave({ results: { exam }, task, index }) {
         )
       : t("The current task ends, and is graded as it is now.");
   const title = t("Skip task {number}?", { number: index + 1 });
-  return askToChoose(title, [`${cost} ${wayBack}`], [{ value: true, label: t("Skip the task") }], stay);
+  return askToChoose(title, [`${cost} ${t("You can retry it later.")}`], [{ value: true, label: t("Skip the task") }], stay);
 }

@@ -51,11 +51,11 @@ export class TaskBar {
     const check = setback ? undefined : firstOpenCheck(step);
     // A trial has nothing to show before the first attempt.
     const toCheck = check && (isAttempted || !check.isTrial) ? checkButton(check, this.#actions) : "";
-    redraw(this.#buttons, toCheck, setback ? undoButton(this.#actions) : mainAction(step, this.#actions));
+    redraw(this.#buttons, toCheck, setback ? undoButton(setback, this.#actions) : mainAction(step, this.#actions));
     this.#points.hidden = Boolean(exam);
     this.#points.classList.toggle("passed", points === pointsMax);
     announce(this.#points, `${points} / ${pointsMax}`);
-    announce(this.#announcement, step.isDone ? doneTitle(step) : localized(setback));
+    announce(this.#announcement, step.isDone ? doneTitle(step) : localized(setback?.text));
   }
 
   /** Explains why the results are not up to date. @param {string} note */
@@ -72,7 +72,7 @@ export class TaskBar {
 
   #showFinding() {
     const step = this.#step;
-    const warning = this.#note || localized(step?.results.setback);
+    const warning = this.#note || localized(step?.results.setback?.text);
     const check = step && firstOpenCheck(step);
     /** @type {(Node | string)[]} */
     let parts = [];

@@ -4,7 +4,8 @@ import { localized, t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { checkList, verdictMark } from "./check-list.js";
 import { button, icon, prose, redraw } from "./controls.js";
-import { doneTitle, mainAction, undoButton } from "./task-actions.js";
+import { isSkipped } from "./step.js";
+import { doneTitle, mainAction, retryButton, undoButton } from "./task-actions.js";
 
 /** @import { Hints, TaskView } from "./protocol" */
 /** @import { Step } from "./step.js" */
@@ -41,7 +42,7 @@ export class TaskPanel {
       element("p", { class: "label" }, t("Checks")),
       ...bugs.map((bug) => element("p", { class: "notice failed" }, t("Bug in labkit: {bug}", { bug }))),
       exam ? element("p", { class: "muted" }, examRule(exam)) : checkList(step.task.checks, this.#actions),
-      setback ? this.#setback(localized(setback)) : "",
+      setback ? this.#setback(setback) : "",
     );
     redraw(this.footer, ...(step.isDone ? this.#conclusion(step) : this.#choices(step)));
   }
@@ -62,9 +63,10 @@ export class TaskPanel {
     this.#hints.replaceChildren();
   }
 
-  /** @param {string} text */
-  #setback(text) {
-    return element("p", { class: "lab-setback" }, element("span", {}, ...prose(text)), undoButton(this.#actions));
+  /** @param {import("./protocol").SetbackView} setback */
+  #setback(setback) {
+    const text = element("span", {}, ...prose(localized(setback.text)));
+    return element("p", { class: "lab-setback" }, text, undoButton(setback, this.#actions));
   }
 
   /** @param {Step} step */
@@ -76,11 +78,18 @@ export class TaskPanel {
   }
 
   /** @param {Step} step */
+  #retries(step) {
+    const buttons = step.results.tasks.map(({ id }, index) => retryButton(id, index, this.#actions));
+    return buttons.filter((_, index) => isSkipped(step, index));
+  }
+
+  /** @param {Step} step */
   #conclusion(step) {
     const advice = t("If this lab is an assignment, choose Submit to download your work.");
     return [
       element("p", { class: "lab-done" }, verdictMark("passed"), doneTitle(step)),
       explanationOf(step.task),
+      ...(step.isLast ? this.#retries(step) : []),
       step.isLast && this.#canSubmit ? element("p", { class: "advice" }, advice) : "",
       mainAction(step, this.#actions),
     ];

@@ -4,7 +4,8 @@
 import { localized, t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { button, prose } from "./controls.js";
-import { passes, verdictOf } from "./step.js";
+import { isSkipped, passes, verdictOf } from "./step.js";
+import { retryButton } from "./task-actions.js";
 
 /** @import { TaskView } from "./protocol" */
 /** @import { Step } from "./step.js" */
@@ -13,6 +14,7 @@ import { passes, verdictOf } from "./step.js";
  * @typedef {object} Section
  * @property {HTMLElement} card
  * @property {HTMLElement} status
+ * @property {HTMLElement} retry
  * @property {Element[]} before The sections since the previous task, which lead up to this one.
  * @property {Element[]} after The instructions.
  */
@@ -24,8 +26,8 @@ export class TaskText {
   /** @type {Section[]} */
   #sections = [];
 
-  /** @param {TaskView[]} tasks */
-  constructor(tasks) {
+  /** @param {TaskView[]} tasks @param {{ retry(task: string): void }} actions */
+  constructor(tasks, actions) {
     for (const [index, task] of tasks.entries()) {
       const card = document.getElementById(`task-${task.id}`) ?? addCard(task, index);
       const status = element("span", { class: "status lab-live" });
@@ -35,17 +37,20 @@ export class TaskText {
       card.tabIndex = -1;
       card.querySelector(".kind")?.after(status);
       if (after.length > 0) card.append(readAheadButton([...before, ...after]));
-      this.#sections.push({ card, status, before, after });
+      const retry = element("p", { class: "lab-retry lab-live" }, retryButton(task.id, index, actions));
+      card.append(retry);
+      this.#sections.push({ card, status, retry, before, after });
     }
   }
 
   /** @param {Step} step */
   update(step) {
-    for (const [index, { card, status, before, after }] of this.#sections.entries()) {
+    for (const [index, { card, status, retry, before, after }] of this.#sections.entries()) {
       const { state, label } = stateOf(step, index);
       card.dataset.state = state;
       card.ariaCurrent = index === step.index ? "step" : null;
       status.textContent = label;
+      retry.hidden = !isSkipped(step, index);
       markChecks(card, step.results.tasks[index]);
       for (const block of [...before, ...after]) block.classList.toggle("lab-later", state === "later");
     }

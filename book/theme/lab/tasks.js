@@ -17,10 +17,11 @@ import { TaskPanel } from "./task-panel.js";
 import { TaskText } from "./task-text.js";
 
 /** @import { Notices } from "./notices.js" */
-/** @import { CheckResults, CheckView } from "./protocol" */
+/** @import { CheckResults } from "./protocol" */
 /** @import { Session } from "./session.js" */
 /** @import { Step } from "./step.js" */
-/** @typedef {{ showText(): void, undo(): void, openTrial(check: CheckView): void }} Bench */
+/** @import { TaskActions } from "./task-actions.js" */
+/** @typedef {Pick<TaskActions, "undo" | "retry" | "openTrial"> & { showText(): void }} Bench */
 
 export class Tasks {
   #session;
@@ -72,11 +73,12 @@ export class Tasks {
     this.#checks.refresh();
   }
 
-  /** @returns {import("./task-actions.js").TaskActions} */
+  /** @returns {TaskActions} */
   #actions() {
-    const { showText, undo, openTrial } = this.#bench;
+    const { showText, undo, retry, openTrial } = this.#bench;
     return {
       undo,
+      retry,
       openTrial,
       showTask: () => this.#showTask(),
       showChecks: () => {
@@ -123,7 +125,7 @@ export class Tasks {
     const isNewTask = step.index !== previous?.index;
     this.#step = step;
     this.#session.results = results;
-    this.#text ??= new TaskText(results.tasks);
+    this.#text ??= new TaskText(results.tasks, this.#bench);
     this.#text.update(step);
     if (isNewTask) this.#enter(step, this.#text);
     // The hints may be about a check that has just passed. The button shows them again.

@@ -38,8 +38,13 @@ export class UndoControls {
     for (const type of ["pointerenter", "focus"]) this.#undo.addEventListener(type, () => this.refresh());
   }
 
-  undo() {
-    this.#move({ verb: "undo" });
+  undo(count = 1) {
+    this.#move({ verb: "undo", count });
+  }
+
+  /** @param {string} task Its id. */
+  retry(task) {
+    this.#move({ verb: "resetTask", task });
   }
 
   async refresh() {

@@ -151,7 +151,8 @@ class Workbench {
     const trial = new TrialPane(this.#session, panes);
     return new Tasks(this.#session, notices, {
       showText: () => this.#dock?.lower(),
-      undo: () => undo.undo(),
+      undo: (count) => undo.undo(count),
+      retry: (task) => undo.retry(task),
       openTrial: (check) => {
         this.#dock?.raise();
         trial.open(check);

@@ -65,5 +65,6 @@ pub use run::webhooks::WebhookAnswer;
 pub use run::{checks, faults, session, steps};
 pub use syntax::diagnostic::{Diagnostic, render_plain};
 pub use syntax::document::{decode, did_you_mean, to_yaml};
+pub use syntax::keyboard::in_latin_layout;
 pub use syntax::shell_words::quoted as shell_quoted;
 pub use syntax::{cel, duration};

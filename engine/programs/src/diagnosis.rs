@@ -129,6 +129,8 @@ fn advice(error: &str, line: &str) -> Option<Text> {
         text!("The API server leaves out empty fields. Read them with ?. and ??, as in a.b?.c ?? 0.")
     } else if has(&["of null"]) {
         text!("api.get returns null if the object does not exist, for example after its deletion.")
+    } else if error.starts_with("SyntaxError") && error.ends_with(": ''") {
+        text!("The file ends too early. Look for a bracket that is not closed.")
     } else if error.starts_with("SyntaxError") && line.trim_start().starts_with("import ") {
         text!("A program is one file, and imports nothing.")
     } else if error.starts_with("SyntaxError") && line.contains("await ") {

@@ -82,6 +82,14 @@ pub(crate) struct Change {
     decoded: OnceLock<(Value, Value)>,
 }
 
+#[derive(Debug)]
+pub struct Deletion {
+    /// The last trace record before the commit.
+    pub record: RecordId,
+    pub at: Duration,
+    pub object: Value,
+}
+
 impl ChangeLog {
     /// Collects the writes from now on. The cluster must have its own etcd.
     pub fn follow(cluster: &Cluster) -> ChangeLog {
@@ -116,8 +124,8 @@ impl ChangeLog {
         log
     }
 
-    /// Returns the objects that a user has deleted and that are still missing, each with the record of its deletion.
-    pub fn deleted_by_users(&self) -> Vec<(RecordId, Value)> {
+    /// Returns the objects that a user has deleted and that are still missing.
+    pub fn deleted_by_users(&self) -> Vec<Deletion> {
         let changes = self.read();
         let mut last_of_user = BTreeMap::new();
         let mut missing = BTreeMap::new();
@@ -134,7 +142,7 @@ impl ChangeLog {
         let deletions = missing.into_values().filter_map(|change| {
             let (before, after) = change.decoded();
             let is_deletion = change.after.is_none() || !after["metadata"]["deletionTimestamp"].is_null();
-            is_deletion.then(|| (change.record, before.clone()))
+            is_deletion.then(|| Deletion { record: change.record, at: change.at, object: before.clone() })
         });
         deletions.collect()
     }

@@ -33,7 +33,7 @@ use labkit_text::text;
 use parking_lot::Mutex;
 
 pub use answer::{Explanation, FieldChange, Link, PastWrite, State};
-pub use changes::ChangeLog;
+pub use changes::{ChangeLog, Deletion};
 pub use kind::Kind;
 pub use lookup::NotFound;
 use objects::Objects;

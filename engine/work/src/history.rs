@@ -133,6 +133,11 @@ impl Work {
         None
     }
 
+    /// Returns the targets of one undo after another.
+    pub fn undo_targets(&self, from: EntryId) -> impl Iterator<Item = Reversal> {
+        std::iter::successors(self.undo_target(from), |last| self.undo_target(last.target.entry))
+    }
+
     /// Finds the last undo that has not been taken back, unless a command or a move has followed it.
     pub fn redo_target(&self, from: EntryId) -> Option<Reversal> {
         let is_skipped = |cause: &Cause| {

@@ -75,8 +75,8 @@ tasks:
             objects: {db: {kind: Deployment, name: db}}
             en: The Deployment db is gone. To get it back, run labkit reset.
             ko: Deployment db가 없어졌습니다. 되돌리려면 labkit reset을 실행하세요.
-          - en: PostgreSQL is not running in the pod of db. If you have just changed the Deployment, wait a few seconds.
-            ko: db의 Pod에서 PostgreSQL이 실행되고 있지 않습니다. 방금 Deployment를 바꿨다면 몇 초만 기다리세요.
+          - en: PostgreSQL is not running in the pod of db. If it still is not after a few seconds, `kubectl logs` shows why.
+            ko: db의 Pod에서 PostgreSQL이 실행되고 있지 않습니다. 몇 초 뒤에도 그대로라면 `kubectl logs`로 이유를 확인하세요.
   - id: your-turn
     title: {en: "Your turn: open the till", ko: "직접 해 보기: 계산대 열기"}
     setup:

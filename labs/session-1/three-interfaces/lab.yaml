@@ -88,8 +88,8 @@ tasks:
             objects: {pods: {kind: Pod, labelSelector: app=notes}}
             en: Deployment notes has no pod.
             ko: Deployment notes에 Pod가 없습니다.
-          - en: No pod of notes has started with its CSI volume yet.
-            ko: CSI 볼륨과 함께 시작된 notes의 Pod가 아직 없습니다.
+          - en: No pod of notes has started with its CSI volume yet. If it keeps waiting, `kubectl describe pod` gives the reason.
+            ko: CSI 볼륨과 함께 시작된 notes의 Pod가 아직 없습니다. 계속 기다린다면 `kubectl describe pod`로 이유를 확인하세요.
       - id: order
         title: {en: You know the order of the calls, ko: 호출 순서를 안다}
         points: 4

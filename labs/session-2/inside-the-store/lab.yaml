@@ -61,7 +61,7 @@ tasks:
         title: {en: You found the key of the worker1 node, ko: 노드 worker1의 키를 찾았다}
         points: 2
         after: [listed]
-        answer: {id: node-key, form: {type: text, shape: key}, equals: "'/registry/minions/worker1'", penalty: 1, freeTries: 2}
+        answer: {id: node-key, form: {type: text, shape: storedKey}, equals: "'/registry/minions/worker1'", penalty: 1, freeTries: 2}
       - id: fetched
         title: {en: You read the Secret's key with etcdctl, ko: etcdctl로 Secret의 키를 읽었다}
         points: 0
@@ -179,7 +179,7 @@ tasks:
         points: 2
         answer:
           id: forged-key
-          form: {type: text, shape: key}
+          form: {type: text, shape: storedKey}
           equals: >-
             '/registry/' + {'rule': 'roles/billing/support-${suffix}', 'subject': 'rolebindings/billing/payments-${suffix}',
             'binding': 'clusterrolebindings/system:metrics-${suffix}'}['${backdoor}']

@@ -3,6 +3,7 @@
 use labkit_lab::{shell_quoted, text};
 use labkit_live::arguments::LabSelector;
 use labkit_live::commands::LabCommand;
+use labkit_live::commands::undo::UndoArguments;
 use labkit_live::protocol::replies::HistoryView;
 use labkit_live::{Failure, Screen};
 
@@ -44,7 +45,7 @@ pub fn of_ended_lab(
 /// Fails with the way to continue if a command would move in the history of a lab that has ended.
 pub fn require_running(command: &LabCommand) -> Result<(), Failure> {
     let selector = match command {
-        LabCommand::Undo(selector) | LabCommand::Redo(selector) => selector,
+        LabCommand::Undo(UndoArguments { selector, .. }) | LabCommand::Redo(selector) => selector,
         LabCommand::History(arguments) if arguments.entry.is_some() => &arguments.selector,
         _ => return Ok(()),
     };

@@ -8,7 +8,7 @@ use async_trait::async_trait;
 use labkit_lab::Text;
 use labkit_live::arguments::LabSelector;
 use labkit_live::commands::status::Scores;
-use labkit_live::commands::{CommandHost, Store, submit};
+use labkit_live::commands::{CommandHost, Store, confirmation, submit};
 use labkit_live::protocol::replies::{HistoryView, Status};
 use labkit_live::{Client, Failure, Screen};
 
@@ -21,7 +21,6 @@ use crate::joined::Membership;
 use crate::progress;
 use crate::saved::SavedWork;
 use crate::state::State;
-use crate::terminal::print_raw;
 
 pub struct ThisComputer<'a> {
     pub screen: &'a Screen,
@@ -64,9 +63,9 @@ impl CommandHost for ThisComputer<'_> {
         if self.screen.json || !self.screen.is_terminal || !stdin().is_terminal() {
             return true;
         }
-        print_raw(&format!("{} [y/N] ", self.screen.wrap("", question).join("\n")));
+        confirmation::ask(self.screen, question);
         let answer = stdin().lines().next().and_then(Result::ok);
-        answer.is_some_and(|answer| matches!(answer.trim().to_lowercase().as_str(), "y" | "yes"))
+        answer.is_some_and(|answer| confirmation::is_yes(self.screen, &answer))
     }
 
     fn stopped_history(&self, selector: &LabSelector) -> Result<Option<HistoryView>, Failure> {

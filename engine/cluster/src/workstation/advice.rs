@@ -37,7 +37,9 @@ fn on_name(inner: &Inner, name: &str) -> Text {
     match found {
         Some(namespace) => {
             let command = format!("kubectl port-forward -n {namespace} service/{service} 8080:PORT &");
-            text!("only pods can resolve the name of a Service. Run `{command}`, and then use localhost:8080")
+            text!(
+                "only pods can resolve the name of a Service, so run your command in one: `kubectl exec POD -- COMMAND`. Or run `{command}` with the Service's port as PORT, and then use localhost:8080"
+            )
         }
         None => text!(
             "the workstation has no DNS server. It knows only the names in /etc/hosts, such as those of the nodes"

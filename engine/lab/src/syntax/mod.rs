@@ -6,6 +6,7 @@ pub(crate) mod diagnostic;
 pub(crate) mod document;
 pub mod duration;
 pub(crate) mod identity;
+pub(crate) mod keyboard;
 pub(crate) mod objects;
 pub(crate) mod one_line;
 pub(crate) mod shell_words;

@@ -7,6 +7,8 @@ use bytes::Bytes;
 use labkit_api::{GroupVersionKind, Object, ObjectList, Resource};
 use labkit_cluster::client::discovery;
 use labkit_cluster::client::{Client, Decode, Error, ListParams};
+use labkit_kinds::groups::KINDS;
+use labkit_kinds::kind::Kind;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -152,6 +154,16 @@ impl RbacTarget<'_> {
         let (plural, group) = name.split_once('.').map_or((name, None), |(name, group)| (name, Some(group)));
         RbacTarget::Resource { plural, group, subresource }
     }
+}
+
+/// Finds a built-in kind by a name such as `pod`, `po` or `deployments.apps`.
+pub(crate) fn built_in_kind(resource: &str) -> Option<&'static Kind> {
+    let (name, group) = resource.split_once('.').unwrap_or((resource, ""));
+    KINDS.iter().copied().find(|kind| {
+        let has_name =
+            kind.plural == name || kind.kind.eq_ignore_ascii_case(name) || kind.short_names.contains(&name);
+        has_name && (group.is_empty() || kind.group == group)
+    })
 }
 
 /// Finds the resource of a built-in kind.

@@ -2,7 +2,7 @@
 
 use clap::Args;
 use labkit_lab::checks::{AnswerType, as_text_list};
-use labkit_lab::{did_you_mean, parse_answer, text};
+use labkit_lab::{Verdict, did_you_mean, parse_answer, text};
 use serde_json::json;
 
 use super::check::questions;
@@ -86,6 +86,16 @@ pub async fn run(screen: &Screen, lab: &dyn Client, first: &str, words: &[String
     let limit = question.and_then(|asked| asked.limit.clone()).filter(|_| is_wrong);
     if let Some(limit) = limit {
         screen.print_prose(text!("{id} is {value}: not correct. {limit}"));
+        return Ok(Exit::Passed);
+    }
+    let mut checks = checked.iter().flat_map(|checked| &checked.tasks).flat_map(|task| &task.checks);
+    if let Some(check) = checks.find(|check| check.question.as_deref() == Some(id))
+        && check.verdict == Verdict::Skipped
+    {
+        let (_, reason) = check.expected_and_actual(screen.language);
+        screen.print_prose(text!(
+            "Recorded: {id} is {value}. It is not checked yet: {reason}. Run labkit check to see what is missing."
+        ));
         return Ok(Exit::Passed);
     }
     screen.print_prose(match is_task_done {

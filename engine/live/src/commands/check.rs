@@ -6,7 +6,7 @@ use labkit_lab::{Text, Verdict, text};
 use super::{exam, lesson};
 use crate::failure::Outcome;
 use crate::layout::{NO_BREAK, pad};
-use crate::protocol::replies::{CheckResults, CheckView, LostPoints, Question, TaskView};
+use crate::protocol::replies::{CheckResults, CheckView, LostPoints, Question, SetbackView};
 use crate::protocol::{Client, requests};
 use crate::screen::{Localize, Screen, Style};
 
@@ -124,6 +124,13 @@ pub fn tasks(screen: &Screen, checked: &CheckResults, detail: Detail) -> Vec<Str
             let lines = check_lines(screen, check, explains, is_done);
             has_explained |= lines.len() > 1 && is_open(check);
             page.extend(lines);
+        }
+        if is_done && checked.can_earn_more(task) {
+            let text = text!(
+                "These are the results from when you left this task. To retry it, run labkit reset --task {number}.",
+                number = index + 1
+            );
+            page.extend(screen.wrap("  ", text));
         }
         if let Some(explanation) = &task.explanation {
             page.push(String::new());
@@ -305,11 +312,17 @@ pub fn questions(screen: &Screen, questions: &[Question]) -> Vec<String> {
 }
 
 /// Returns a mistake of the student with the way back, and an empty line.
-pub fn setback(screen: &Screen, setback: Option<&Text>) -> Vec<String> {
-    let Some(setback) = setback else { return Vec::new() };
-    let text = text!(
-        "{setback} If that was a mistake, labkit undo takes back your last command, and labkit history lists the earlier ones."
-    );
+pub fn setback(screen: &Screen, setback: Option<&SetbackView>) -> Vec<String> {
+    let Some(SetbackView { text: setback, undo_count }) = setback else { return Vec::new() };
+    let text = match undo_count {
+        Some(1) => text!("{setback} If that was a mistake, run labkit undo."),
+        Some(number) => text!(
+            "{setback} If that was a mistake, run labkit undo {number}, which takes back your last {number} commands."
+        ),
+        None => text!(
+            "{setback} If that was a mistake, labkit undo takes back your last command, and labkit history lists the earlier ones."
+        ),
+    };
     let lines = screen.wrap("", text).into_iter().map(|line| screen.paint(Style::Yellow, line));
     lines.chain([String::new()]).collect()
 }
@@ -327,9 +340,11 @@ pub fn all_done(screen: &Screen) -> Text {
     text!("All done. Next: labkit submit. To go on to the next lab, run labkit next.")
 }
 
-/// Whether a task has a failing check that is not a question without tries.
-pub(super) fn can_earn_more(checked: &CheckResults, task: &TaskView) -> bool {
-    task.checks.iter().any(|check| is_open(check) && !checked.is_out_of_tries(check))
+/// What to do at the end of a lab in which the student has left a task unfinished.
+pub(super) fn retry_or_submit(number: usize) -> Text {
+    text!(
+        "Task {number} is still unfinished. To retry it, run labkit reset --task {number}. Your work in the other tasks is kept. Otherwise, run labkit submit."
+    )
 }
 
 /// Returns the text of a task that the student has not read here. Its checks follow if the work on it has begun.
@@ -358,10 +373,12 @@ fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
     let Some(index) = checked.current_task else { return screen.wrap("", all_done(screen)) };
     let task = &checked.tasks[index];
     let is_stuck =
-        !can_earn_more(checked, task) && task.checks.iter().any(|check| checked.is_out_of_tries(check));
+        !checked.can_earn_more(task) && task.checks.iter().any(|check| checked.is_out_of_tries(check));
     let text = match index + 1 == checked.tasks.len() {
         false if checked.is_waiting => task_done(),
-        true if is_stuck || checked.is_last_task_solved() => text!("Next: labkit submit"),
+        true if is_stuck || checked.is_last_task_solved() => {
+            checked.task_to_retry().map_or_else(|| text!("Next: labkit submit"), retry_or_submit)
+        }
         false if is_stuck => text!("Next: labkit next"),
         true => text!(
             "Run labkit task to read the task again, or labkit hint if you are stuck. You can run labkit submit even if some checks still fail."

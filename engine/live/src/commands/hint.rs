@@ -2,7 +2,7 @@
 
 use labkit_lab::text;
 
-use super::check::{all_done, setback, task_done};
+use super::check::{all_done, retry_or_submit, setback, task_done};
 use crate::failure::{Exit, Outcome};
 use crate::protocol::replies::Hints;
 use crate::protocol::{Client, requests};
@@ -31,7 +31,7 @@ pub fn page(screen: &Screen, hints: &Hints) -> Vec<String> {
         page.extend(screen.wrap("  ", &hint.text));
     }
     let more = match (hints.given.is_empty(), hints.left) {
-        _ if hints.is_complete => all_done(screen),
+        _ if hints.is_complete => hints.task_to_retry.map_or_else(|| all_done(screen), retry_or_submit),
         (true, 0) => {
             text!("There are no hints for the remaining checks. Run labkit check to see why they fail.")
         }

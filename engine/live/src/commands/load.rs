@@ -36,7 +36,7 @@ pub async fn run(screen: &Screen, host: &dyn CommandHost, arguments: &LoadArgume
     let path = arguments.file.clone().unwrap_or_else(|| file_of(&name).into());
     let file = path.to_string_lossy().into_owned();
     let Some(bytes) = host.read_file(&path, FILE_BYTES_MAX)? else {
-        return Err(no_such_file(&programs, &name, &file));
+        return Err(no_such_file(host, &programs, &name, &file));
     };
     if bytes.len() > FILE_BYTES_MAX {
         return Err(Failure::usage(too_large()));
@@ -51,8 +51,16 @@ pub async fn run(screen: &Screen, host: &dyn CommandHost, arguments: &LoadArgume
     Ok(if loaded.error.is_some() { Exit::Usage } else { Exit::Passed })
 }
 
-fn no_such_file(programs: &Programs, name: &str, file: &str) -> Failure {
+fn no_such_file(host: &dyn CommandHost, programs: &Programs, name: &str, file: &str) -> Failure {
     let failure = Failure::usage(text!("there is no file {file}"));
+    let usual = file_of(name);
+    if matches!(host.read_file(Path::new(&usual), 0), Ok(Some(_))) {
+        return failure.next(text!("did you mean `{near}`?", near = usual));
+    }
+    if programs.sources.contains_key(name) {
+        return failure
+            .next(text!("to get back the version that is running, run labkit skeleton {name} --running"));
+    }
     if programs.has_tasks && !programs.skeletons.contains_key(name) {
         return failure;
     }

@@ -5,6 +5,7 @@ pub mod announce;
 pub mod answer;
 pub mod check;
 pub mod clock;
+pub mod confirmation;
 pub mod exam;
 pub mod explain;
 pub mod fault;
@@ -219,8 +220,8 @@ pub enum LabCommand {
     /// The cluster, your answers and the current task return to the moment before that command. Run it again to go
     /// further back. Your files and your best work are kept, and tries and hints stay used. An exam has no undo unless
     /// it says so.
-    #[command(after_help = examples(&["labkit undo"]))]
-    Undo(LabSelector),
+    #[command(after_help = examples(&["labkit undo", "labkit undo 3"]))]
+    Undo(undo::UndoArguments),
     /// Take back the last undo.
     #[command(after_help = examples(&["labkit redo"]))]
     Redo(LabSelector),
@@ -364,7 +365,9 @@ async fn dispatch(screen: &Screen, command: LabCommand, host: &dyn CommandHost) 
             status::run(screen, &*host.cluster(&selector), |status| host.best_scores(status)).await
         }
         LabCommand::Reset(arguments) => reset::run(screen, host, arguments).await,
-        LabCommand::Undo(selector) => undo::undo(screen, &*host.lab(&selector)).await,
+        LabCommand::Undo(arguments) => {
+            undo::undo(screen, &*host.lab(&arguments.selector), arguments.count).await
+        }
         LabCommand::Redo(selector) => undo::redo(screen, &*host.lab(&selector)).await,
         LabCommand::History(arguments) => history::run(screen, host, arguments).await,
         LabCommand::Snapshot(SnapshotArguments { snapshot, selector }) => {

@@ -89,7 +89,7 @@ fn left(checked: &CheckResults) -> Option<Text> {
     let task = &checked.tasks[number - 1];
     let (points, max) = task.points();
     // Resetting a task returns neither tries nor the points that wrong answers have cost.
-    if points < max && !check::can_earn_more(checked, task) {
+    if points < max && !checked.can_earn_more(task) {
         return Some(text!("Task {number} ended with {points} of {max} points."));
     }
     (points < max).then(|| {

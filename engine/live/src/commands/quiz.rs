@@ -2,7 +2,7 @@
 //! often gives the outcome away, so a terminal shows it only after the prediction.
 
 use clap::Args;
-use labkit_lab::text;
+use labkit_lab::{in_latin_layout, text};
 use serde_json::json;
 
 use super::check::hanging;
@@ -108,7 +108,7 @@ fn missing(number: Option<usize>, all: &[QuizView]) -> Failure {
 
 /// Finds an option by its letter, such as `b` or `B)`, or by its position.
 fn chosen<'a>(quiz: &'a QuizView, prediction: &str) -> Result<Option<&'a QuizOptionView>, Failure> {
-    let word = prediction.trim_matches([' ', '(', ')', '.']);
+    let word = &in_latin_layout(prediction.trim_matches([' ', '(', ')', '.']));
     let by_letter = quiz.options.iter().find(|option| option.letter.eq_ignore_ascii_case(word));
     let found = by_letter.or_else(|| quiz.options.get(word.parse::<usize>().ok()?.checked_sub(1)?));
     if found.is_some() || quiz.options.is_empty() {

@@ -22,13 +22,19 @@ pub struct SkeletonArguments {
     /// Print the skeleton instead of writing files.
     #[arg(long)]
     pub print: bool,
+    /// Use the version of your program that is running instead of the skeleton.
+    #[arg(long)]
+    pub running: bool,
     #[command(flatten)]
     pub selector: LabSelector,
 }
 
 pub async fn run(screen: &Screen, host: &dyn CommandHost, arguments: &SkeletonArguments) -> Outcome {
     let lab = &*host.cluster(&arguments.selector);
-    let (name, source) = select(&lab.ask(requests::Programs {}).await?, arguments.program.as_deref())?;
+    let programs = lab.ask(requests::Programs {}).await?;
+    let wanted = arguments.program.as_deref();
+    let (name, source) =
+        if arguments.running { select_running(&programs, wanted)? } else { select(&programs, wanted)? };
     let file = file_of(&name);
     let is_written = !arguments.print && write(host, Path::new(&file), &source)?;
     if screen.json {
@@ -57,6 +63,14 @@ fn select(programs: &Programs, wanted: Option<&str>) -> Result<(String, String),
         Some(source) => Ok((name, source.clone())),
         None => Err(Failure::usage(text!("the program {name} has no skeleton"))
             .next(text!("labkit task shows the current task"))),
+    }
+}
+
+fn select_running(programs: &Programs, wanted: Option<&str>) -> Result<(String, String), Failure> {
+    let name = programs.select(wanted)?;
+    match programs.sources.get(&name) {
+        Some(source) => Ok((name, source.clone())),
+        None => Err(Failure::usage(text!("no version of {name} is running"))),
     }
 }
 

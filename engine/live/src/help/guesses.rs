@@ -4,7 +4,7 @@
 use std::ffi::OsString;
 
 use clap::error::{ContextKind, ErrorKind};
-use labkit_lab::{Text, text};
+use labkit_lab::{Text, in_latin_layout, text};
 
 use super::is_command;
 use crate::failure::Failure;
@@ -12,6 +12,9 @@ use crate::screen::Screen;
 
 /// Returns a better error than clap's, if the command is a known guess.
 pub(super) fn explain(screen: &Screen, arguments: &[OsString], error: &clap::Error) -> Option<Failure> {
+    if error.kind() == ErrorKind::MissingRequiredArgument && arguments.iter().any(|word| word == "fault") {
+        return missing_target(error);
+    }
     if error.kind() != ErrorKind::InvalidSubcommand {
         return None;
     }
@@ -23,6 +26,18 @@ pub(super) fn explain(screen: &Screen, arguments: &[OsString], error: &clap::Err
     }
     let message = text!("unrecognized subcommand {command}", command = format!("'{guess}'"));
     Some(Failure::usage(message).next(advice(screen, &guess)?))
+}
+
+fn missing_target(error: &clap::Error) -> Option<Failure> {
+    let argument = error.get(ContextKind::InvalidArg)?.to_string();
+    let failure = Failure::usage(text!("required arguments are missing: {argument}"));
+    (argument == "<TARGET>").then(|| failure.next(text!("name a component; labkit fault lists them")))
+}
+
+/// Explains a word that was typed while the Korean keyboard layout was active.
+pub(crate) fn keyboard_advice(word: &str) -> Option<Text> {
+    let keys = in_latin_layout(word);
+    (keys != word).then(|| text!("your keyboard is set to Korean. In English, these keys are `{keys}`"))
 }
 
 fn advice(screen: &Screen, guess: &str) -> Option<Text> {
@@ -57,7 +72,7 @@ fn advice(screen: &Screen, guess: &str) -> Option<Text> {
         "ssh" => "labkit node",
         "version" => "labkit --version",
         _ if is_lab_number => &format!("labkit shell {guess}"),
-        _ => return None,
+        _ => return keyboard_advice(guess),
     };
     Some(text!("did you mean {similar}?", similar = format!("`{command}`")))
 }

@@ -2,7 +2,7 @@
 //! translations.
 
 mod errors;
-mod guesses;
+pub(crate) mod guesses;
 mod overview;
 mod translation;
 

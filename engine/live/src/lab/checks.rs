@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use labkit_lab::checks::Check;
+use labkit_lab::session::Setback;
 use labkit_lab::{CheckReport, Task, Text, Verdict, drills, text};
 
 use super::announcements::Position;
@@ -11,7 +12,7 @@ use crate::failure::Failure;
 use crate::host::BestScore;
 use crate::layout::millis;
 use crate::protocol::replies::{
-    CheckResults, CheckUpdate, CheckView, HintView, Hints, ShownValues, TaskView,
+    CheckResults, CheckUpdate, CheckView, HintView, Hints, SetbackView, ShownValues, TaskView,
 };
 use crate::readme::Part;
 
@@ -48,11 +49,12 @@ pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResult
         .map(|(index, (task, report))| task_view(live, task, &report.checks, index <= current))
         .collect();
     let gave_up = live.session.has_given_up();
-    let instructions = |task: &Task| tasks::from_page(live, true, Part::Task(&task.id)).en;
-    let texts = || lab.tasks[..=current].iter().map(instructions).collect();
     CheckResults {
         is_waiting: live.session.is_waiting(),
-        setback: live.session.setback(&report.tasks[current].checks, texts),
+        setback: live
+            .session
+            .setback(&report.tasks[current].checks)
+            .map(|setback| setback_view(live, setback)),
         questions: [
             answers::questions(live, current, &report),
             exam::questions(&live.session, current, &report),
@@ -71,6 +73,19 @@ pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResult
         exam: live.exam(),
         lost: Vec::new(),
     }
+}
+
+fn setback_view(live: &LiveLab, Setback { text, at_ms }: Setback) -> SetbackView {
+    let undo_count = at_ms.and_then(|at_ms| {
+        // The next save reports an error.
+        if live.has_unsaved_work() {
+            live.record(None).ok()?;
+        }
+        let open = live.options.work.lock();
+        let mut targets = (1..).zip(open.work.undo_targets(open.cursor.entry()?));
+        targets.find(|(_, reversal)| reversal.target.at_ms <= at_ms).map(|(count, _)| count)
+    });
+    SetbackView { text, undo_count }
 }
 
 pub(super) fn record_score(live: &LiveLab, points: u32) {
@@ -152,8 +167,9 @@ fn task_view(live: &LiveLab, task: &Task, checks: &[CheckReport], begun: bool) -
         let view = check_view(check, report, has_open_question);
         let tries_left = |id: &str| task.answer_limit(id)?.tries_left(live.session.wrong_answers(id));
         let has_tries = view.question.as_deref().and_then(tries_left) != Some(0);
+        let hint = if gives_advice { view.hint } else { advice_after_reading_ahead(live, check, report) };
         CheckView {
-            hint: view.hint.filter(|_| gives_advice && has_tries),
+            hint: hint.filter(|_| has_tries),
             can_still_pass: view.can_still_pass && has_tries,
             ..view
         }
@@ -166,6 +182,15 @@ fn task_view(live: &LiveLab, task: &Task, checks: &[CheckReport], begun: bool) -
         explanation: task.explanation.clone().filter(|_| checks.iter().all(|check| check.verdict.is_good())),
         checks: judged().map(view).collect(),
     }
+}
+
+/// A student who has read ahead may have run the commands before they counted.
+fn advice_after_reading_ahead(live: &LiveLab, check: &Check, report: &CheckReport) -> Option<Text> {
+    let task = live.session.task();
+    let first = task.checks.iter().find(|check| check.asks_for_deed())?;
+    let could_have = live.session.task_index() > 0 && task.setup.is_empty() && task.faults.is_empty();
+    (could_have && first.id == check.id && !report.verdict.is_good())
+        .then(|| text!("This counts from the start of the task. If you did it earlier, do it again."))
 }
 
 pub(super) fn check_view(check: &Check, report: &CheckReport, has_open_question: bool) -> CheckView {
@@ -245,10 +270,10 @@ pub(super) async fn give_up(live: &LiveLab) -> Result<Text, Failure> {
 }
 
 pub(super) async fn hint(live: &LiveLab) -> Hints {
-    let mut setback = None;
+    let mut checked = None;
     // The next hint depends on what the student has done since the last check.
     if live.session.was_checked() || live.session.was_attempted() {
-        setback = check_briefly(live).await.and_then(|checked| checked.setback);
+        checked = check_briefly(live).await;
     }
     let hints = live.session.hint();
     let tasks = &live.session.lab().tasks;
@@ -264,6 +289,7 @@ pub(super) async fn hint(live: &LiveLab) -> Hints {
         left: hints.left,
         is_complete: hints.is_complete,
         is_waiting: live.session.is_waiting(),
-        setback,
+        task_to_retry: checked.as_ref().and_then(CheckResults::task_to_retry),
+        setback: checked.and_then(|checked| checked.setback),
     }
 }

@@ -9,7 +9,7 @@ use labkit_work::{Cause, EndReason};
 
 use super::{LiveLab, StartPoint, checks, exam, tasks};
 use crate::failure::Failure;
-use crate::protocol::requests::{Import, ResetTask, Restore, Return, ReturnToTask};
+use crate::protocol::requests::{Import, ResetTask, Restore, Return, ReturnToTask, Undo};
 use crate::protocol::{Property, Request};
 use crate::restart::Restart;
 
@@ -81,7 +81,7 @@ impl LiveLab {
         let now = self.date();
         let current = self.record_version()?.entry;
         match request {
-            Request::Undo(_) => options.undo(current, now),
+            Request::Undo(Undo { count }) => options.undo(current, count.unwrap_or(1), now),
             Request::Redo(_) => options.redo(current, now),
             Request::Reset(_) => options.begin(StartPoint::Fresh, now),
             Request::Return(Return { to }) => options.begin(StartPoint::Named(to.clone()), now),

@@ -33,6 +33,7 @@ use futures::future::BoxFuture;
 use labkit_cluster::RealSleep;
 use labkit_cluster::node::Workstation;
 use labkit_cluster::shell::Files;
+use labkit_lab::session::TaskPace;
 use labkit_lab::{Session, Text, text};
 use labkit_sim::{Clock, watch};
 use parking_lot::{Mutex, MutexGuard};
@@ -118,6 +119,8 @@ impl LiveLab {
             host: Arc::new(host),
             state: Mutex::new(State {
                 announced: announcements::Position::at_start(&session),
+                // The student has read the task when opening it.
+                shown_task: if options.pace == TaskPace::Student { session.task_index() } else { 0 },
                 ..State::default()
             }),
             storing: tokio::sync::Mutex::default(),
@@ -224,10 +227,15 @@ impl LiveLab {
     }
 }
 
-/// A client in the lab's own process. It drops progress and warnings.
+/// A client in the lab's own process. It drops progress, and leaves warnings for the next client.
 #[async_trait]
 impl Client for LiveLab {
     async fn send(&self, request: Request) -> Result<Value, Failure> {
-        self.execute(request, &|_| {}).await
+        let keep = |event| {
+            if let Reply::Warning(warning) = event {
+                self.session.warn(Text::plain(warning));
+            }
+        };
+        self.execute(request, &keep).await
     }
 }

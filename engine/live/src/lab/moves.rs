@@ -63,12 +63,18 @@ impl LiveOptions {
         Restart { moved: Some(self.moved(MoveKind::Reset, points)), ..Restart::default() }
     }
 
-    pub(super) fn undo(&self, from: EntryId, now: Timestamp) -> Result<Restart, Failure> {
-        let Some(reversal) = self.with_work(|work| work.undo_target(from)) else {
+    pub(super) fn undo(&self, from: EntryId, count: u32, now: Timestamp) -> Result<Restart, Failure> {
+        let earliest = self.with_work(|work| (0..count).zip(work.undo_targets(from)).last());
+        let Some((later, reversal)) = earliest else {
             let next = text!("labkit history lists the commands that have changed something");
             return Err(Failure::failed(text!("there is nothing to undo")).next(next));
         };
-        self.move_to_version(reversal.target, Cause::Undo, MoveKind::Undo(self.label(reversal.action)), now)
+        let command = self.label(reversal.action);
+        let label = match later {
+            0 => command,
+            count => text!("{command}, and {count} later command" | "{command}, and {count} later commands"),
+        };
+        self.move_to_version(reversal.target, Cause::Undo, MoveKind::Undo(label), now)
     }
 
     pub(super) fn redo(&self, from: EntryId, now: Timestamp) -> Result<Restart, Failure> {

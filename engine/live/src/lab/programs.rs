@@ -11,12 +11,15 @@ use crate::protocol::requests::{Load, Logs};
 
 pub(super) fn list(live: &LiveLab) -> Programs {
     let has_tasks = live.session.mode().has_tasks();
-    let names = if has_tasks {
+    let names: Vec<String> = if has_tasks {
         live.session.lab().cluster.programs.keys().cloned().collect()
     } else {
         live.session.cluster().programs().names()
     };
-    Programs { has_tasks, names, skeletons: live.options.lab.skeletons.clone() }
+    let running = live.session.cluster().programs();
+    let sources =
+        names.iter().filter_map(|name| Some((name.clone(), running.source(name)?.to_string()))).collect();
+    Programs { has_tasks, names, sources, skeletons: live.options.lab.skeletons.clone() }
 }
 
 pub(super) async fn load(live: &LiveLab, request: &Load) -> Result<ProgramLoad, Failure> {

@@ -98,7 +98,12 @@ mod tests {
         expected: Result<&str, &str>,
     ) {
         let names = declared.unwrap_or_default().iter().map(|name| (*name).to_owned()).collect();
-        let programs = Programs { has_tasks: declared.is_some(), names, skeletons: BTreeMap::new() };
+        let programs = Programs {
+            has_tasks: declared.is_some(),
+            names,
+            sources: Default::default(),
+            skeletons: BTreeMap::new(),
+        };
         match (programs.select_for_file(name, file), expected) {
             (Ok(found), Ok(expected)) => assert_eq!(found, expected),
             (Err(failure), Err(part)) => assert!(failure.message.en.contains(part), "{failure:?}"),

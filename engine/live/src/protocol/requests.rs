@@ -125,7 +125,7 @@ requests! {
     /// Begins the next task only if the current one is finished.
     "openNext": OpenNext {} -> CheckResults, NeedsTasks, ShowsWarnings, ReportsOmissions;
     /// Says that a task is finished or has begun, unless a command has said so already.
-    "announce": Announce {} -> Option<Text>, NeedsTasks, DefersSaving;
+    "announce": Announce {} -> Option<Text>, NeedsTasks, DefersSaving, ShowsWarnings;
     /// Records an answer. Returns whether it has completed its task, or nothing if it cannot be checked now.
     "answer": Answer { id: String, value: Value }
         -> Option<bool>, NeedsTasks, NeedsExamTime, ShowsWarnings, ReportsOmissions;
@@ -250,8 +250,8 @@ requests! {
     "history": History {} -> replies::HistoryView, NeedsJournal, DefersSaving, ShowsWarnings;
     /// Adds lines from another copy of the work. The running lab stays where it is.
     "merge": Merge { records: String } -> (), NeedsJournal;
-    /// Restarts the lab before the last command that changed something.
-    "undo": Undo {} -> Option<Ready>, Moves, NeedsJournal, NeedsExamTime;
+    /// Restarts the lab before the last command that changed something, or before the last `count` of them.
+    "undo": Undo { count: Option<u32> } -> Option<Ready>, Moves, NeedsJournal, NeedsExamTime;
     /// Takes back the last undo.
     "redo": Redo {} -> Option<Ready>, Moves, NeedsJournal, NeedsExamTime;
     /// Restarts the lab at an entry of the history, given by its ID or by a name such as `previous`.

@@ -7,6 +7,9 @@ use labkit_cluster::node::Workstation;
 use labkit_cluster::shell::{self, Call, CommandResult, ProcessContext, Program};
 use labkit_lab::{Language, did_you_mean, text};
 
+use crate::help::guesses::keyboard_advice;
+use crate::help::is_command;
+
 pub(super) fn install(workstation: &mut Workstation, language: Language) {
     let habits: Arc<dyn Program> = Arc::new(Habits { language });
     workstation.programs.extend(["help", "ssh"].map(|name| (name, habits.clone())));
@@ -61,7 +64,8 @@ impl Program for ShortKubectl {
 fn not_found(name: &str, language: Language) -> String {
     let advice = match did_you_mean(name, ["kubectl", "etcdctl", "labkit"]) {
         Some(near) => text!("Did you mean {near}?"),
-        None => text!("Type help for a list of commands."),
+        None if is_command(name) => text!("Did you mean {near}?", near = format!("labkit {name}")),
+        None => keyboard_advice(name).unwrap_or_else(|| text!("Type help for a list of commands.")),
     };
     format!("sh: {name}: not found\n{}\n", advice.for_language(language))
 }

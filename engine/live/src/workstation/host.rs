@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use super::Labkit;
 use crate::arguments::LabSelector;
-use crate::commands::{CommandHost, Store};
+use crate::commands::{CommandHost, Store, confirmation};
 use crate::failure::Failure;
 use crate::home;
 use crate::lab::Ending;
@@ -71,14 +71,8 @@ impl CommandHost for Invocation<'_> {
         if !io.stdin.is_terminal() || !self.screen.is_terminal {
             return true;
         }
-        let prompt = format!("{} [y/N] ", self.screen.wrap("", question).join("\n"));
-        if io.stdout.write(prompt).await.is_err() {
-            return false;
-        }
-        io.stdin
-            .read_line()
-            .await
-            .is_some_and(|line| matches!(line.trim().to_lowercase().as_str(), "y" | "yes"))
+        confirmation::ask(self.screen, question);
+        io.stdin.read_line().await.is_some_and(|reply| confirmation::is_yes(self.screen, &reply))
     }
 }
 

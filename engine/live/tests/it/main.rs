@@ -20,6 +20,7 @@ mod released;
 mod replay;
 mod reset;
 mod setbacks;
+mod slips;
 mod student;
 mod tasks;
 mod timeline;

@@ -44,3 +44,22 @@ fn an_object_that_is_unused_or_back_is_not_missed() {
 fn a_broken_rule_is_named() {
     check("etcdctl put kept x", Some("A rule of this task is broken: “Keep the key”."));
 }
+
+#[test]
+fn the_advised_undo_reaches_back_to_the_deletion() {
+    let mut laptop = Laptop::new(LAB);
+    laptop.check(
+        "etcdctl put a 1; sleep 1; kubectl delete configmap menu; sleep 1; etcdctl put a 2; etcdctl put a 3; labkit check; labkit undo 3",
+        &["run labkit undo 3", "Undid: kubectl delete configmap menu, and 2 later commands"],
+    );
+    laptop.check("kubectl get configmap menu -o name; etcdctl get a; labkit redo", &["configmap/menu a 1"]);
+    laptop.check("etcdctl get a", &["a 3"]);
+}
+
+#[test]
+fn a_deletion_that_a_hint_suggests_is_no_mistake() {
+    Laptop::new(&LAB.replace("Look at the menu.", "Replace one of the ConfigMaps.")).in_world(async |lab| {
+        let printed = run(lab, "kubectl delete configmap menu; labkit check", None).await;
+        assert!(!printed.contains("labkit undo"), "{printed}");
+    });
+}

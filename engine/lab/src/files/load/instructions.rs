@@ -10,6 +10,13 @@ use crate::text::{Language, Text, text};
 const ACCOMPANYING: [&str; 3] = ["kubectl get ", "labkit check", "labkit clock "];
 
 impl LabFolder {
+    /// Returns the English Markdown of each task.
+    pub(crate) fn instructions(&self) -> Vec<String> {
+        let page = Page::parse(self.readme_in(Language::En).map_or("", String::as_str));
+        let source = |task: &Task| section(&page, &task.id).iter().map(|block| &*block.source).collect();
+        self.lab.tasks.iter().map(source).collect()
+    }
+
     /// Whether the instructions or the hints of a task refer to `labkit timeline`.
     pub(crate) fn reads_timeline(&self, task: &Task) -> bool {
         let page = Page::parse(self.readme_in(Language::En).map_or("", String::as_str));

@@ -186,6 +186,11 @@ impl Check {
         }
     }
 
+    /// Whether something must happen during the task, as opposed to a state at its end.
+    pub fn asks_for_deed(&self) -> bool {
+        self.timing() == Timing::Sometime || (self.verb().1.deed().is_some() && !self.is_rule())
+    }
+
     /// The points that the instructor can award for a written answer.
     pub fn instructor_points(&self) -> u32 {
         self.answer.as_ref().and_then(|answer| answer.instructor_points).unwrap_or(0)

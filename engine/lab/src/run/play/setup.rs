@@ -18,7 +18,8 @@ pub(crate) async fn run_setup(run: &Arc<Run>, lab: &Lab, bugs: &mut Vec<String>)
     if !events.is_empty() {
         run.keep_events(events);
     }
-    let prefixes = lab.answer_ids().into_iter().filter_map(|id| lab.answer_form(id)?.key_prefix()).collect();
+    let prefixes =
+        lab.answer_ids().into_iter().filter_map(|id| lab.answer_form(id)?.followed_prefix()).collect();
     run.object_names.follow(&run.cluster, prefixes);
     for (index, step) in lab.setup.iter().enumerate() {
         if let Err(error) = run_step(run, step, true, None).await {

@@ -40,6 +40,9 @@ impl Session {
         let candidates = form.candidates(&self.inner.run);
         let mut answer =
             form.read(typed, &candidates).map_err(|refusal| refuse(refusal.describe(options)))?;
+        if let Some(key) = answer.as_str().filter(|key| form.lacks_key(key, &self.inner.run)) {
+            return Err(refuse(text!("etcd has no key `{key}`.")));
+        }
         // The same items in another order must not cost another try.
         if let Value::Array(items) = &mut answer
             && shown.is_some_and(|shown| shown.answer_type == AnswerType::List && !shown.is_ordered)

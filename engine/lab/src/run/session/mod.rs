@@ -47,6 +47,7 @@ use crate::files::lab::{Lab, Task};
 use crate::files::load::LabFolder;
 use crate::files::mode::Mode;
 use crate::files::submission::{Played, Submission};
+use crate::files::variants::fill_in;
 use crate::results::query::ObjectOrKey;
 use crate::results::report::CheckReport;
 use crate::results::store_history::{self, StoreAtRevision, StoreHistory};
@@ -67,6 +68,7 @@ pub use next_task::TaskPace;
 use picture::LivePicture;
 pub use picture::NewFrames;
 pub use restore::boot_cluster;
+pub use setback::Setback;
 pub use trial::OpenedTrial;
 
 /// How long a lab that ends waits for the open requests of its clients.
@@ -86,6 +88,8 @@ struct Inner {
     /// Version of the lab.
     version: String,
     variants: BTreeMap<String, Value>,
+    /// The English Markdown of each task.
+    instructions: Vec<String>,
     recorder: Recorder,
     setup_policy: SetupPolicy,
     state: Mutex<State>,
@@ -201,6 +205,7 @@ impl Session {
                     run,
                     seed,
                     version,
+                    instructions: lab.instructions().iter().map(|text| fill_in(text, &variants)).collect(),
                     variants,
                     recorder,
                     setup_policy: SetupPolicy::of(&lab),
@@ -239,7 +244,7 @@ impl Session {
 
     /// Fills in the variants in a part of the lab's README.
     pub fn fill_in_variants(&self, text: &str) -> String {
-        crate::files::variants::fill_in(text, &self.inner.variants)
+        fill_in(text, &self.inner.variants)
     }
 
     pub fn cluster(&self) -> &Cluster {

@@ -1,56 +1,78 @@
 //! Notices that the student has made the current task harder than its hints assume: a rule is broken, or an object that
-//! the task needs is gone. A task needs the objects that its text or its checks name, unless the page has asked for their
-//! deletion.
+//! the task needs is gone. A task needs the objects that its text or its checks name, unless the lab asks for their
+//! deletion. If that is in doubt, labkit says nothing.
 
+use labkit_why::Deletion;
 use serde_json::{Value, json};
 
 use super::Session;
 use crate::results::report::{CheckReport, Verdict};
 use crate::run::checks::Check;
+use crate::syntax::duration::millis;
+use crate::syntax::objects::built_in_kind;
 use crate::text::{Text, text};
 
+const VERBS_OF_DELETION: [&str; 4] = ["delete", "remove", "replace", "recreate"];
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Setback {
+    pub text: Text,
+    /// The time of the mistake, as a snapshot counts it, if it is known.
+    pub at_ms: Option<u64>,
+}
+
 impl Session {
-    /// `checks` are the results of the current task. `texts` returns the instructions of all tasks up to it.
-    pub fn setback(&self, checks: &[CheckReport], texts: impl FnOnce() -> Vec<String>) -> Option<Text> {
+    /// `checks` are the results of the current task.
+    pub fn setback(&self, checks: &[CheckReport]) -> Option<Setback> {
         if self.has_task_ended() || !self.mode().shows_results() {
             return None;
         }
-        self.missing_object(checks, texts).or_else(|| self.broken_rule(checks))
+        self.missing_object(checks).or_else(|| self.broken_rule(checks))
     }
 
-    fn broken_rule(&self, checks: &[CheckReport]) -> Option<Text> {
+    fn broken_rule(&self, checks: &[CheckReport]) -> Option<Setback> {
         let mut judged = self.task().checks.iter().zip(checks);
         let (rule, _) = judged.find(|(check, report)| {
             check.is_rule() && report.verdict == Verdict::Failed && report.error.is_none()
         })?;
-        self.was_attempted().then(|| text!("A rule of this task is broken: “{title}”.", title = rule.title))
+        let text = text!("A rule of this task is broken: “{title}”.", title = rule.title);
+        self.was_attempted().then_some(Setback { text, at_ms: None })
     }
 
-    fn missing_object(&self, checks: &[CheckReport], texts: impl FnOnce() -> Vec<String>) -> Option<Text> {
+    /// Reports the earliest deletion, because undoing it brings the later ones back, too.
+    pub(super) fn missing_object(&self, checks: &[CheckReport]) -> Option<Setback> {
         let run = &self.inner.run;
-        let mut deleted = self.inner.changes.as_ref()?.deleted_by_users();
+        let mut deletions = self.inner.changes.as_ref()?.deleted_by_users();
         // An owner replaces its objects.
-        deleted.retain(|(record, object)| {
+        deletions.retain(|Deletion { record, object, .. }| {
             *record > run.picture_start()
                 && !run.is_of_setup(*record)
                 && object["metadata"]["ownerReferences"].is_null()
         });
-        if deleted.is_empty() {
-            return None;
-        }
-        deleted.sort_by_key(|(record, _)| *record);
-        let texts = texts();
+        deletions.sort_by_key(|deletion| deletion.record);
         let judged = self.task().checks.iter().zip(checks);
         let open: Vec<&Check> =
             judged.filter(|(_, report)| !report.verdict.is_good()).map(|(check, _)| check).collect();
-        deleted.iter().rev().find_map(|(_, object)| {
+        deletions.iter().find_map(|Deletion { object, at, .. }| {
             let kind = object["kind"].as_str()?;
             let name = object["metadata"]["name"].as_str()?;
-            let is_named = texts.last().is_some_and(|text| has_word(text, name))
+            let is_named = words(&self.inner.instructions[self.task_index()]).any(|word| word == name)
                 || open.iter().any(|check| reads(check, object));
-            let is_needed = is_named && !texts.iter().any(|text| asks_to_delete(text, kind, name));
-            is_needed.then(|| text!("You have deleted the {kind} {name}, which this task refers to."))
+            (is_named && !self.expects_deletion(kind, name)).then(|| Setback {
+                text: text!("You have deleted the {kind} {name}, which this task refers to."),
+                at_ms: Some(millis(at.saturating_sub(self.inner.recorder.start()))),
+            })
         })
+    }
+
+    /// A puzzle does not name the object, and may leave even the kind to its hints.
+    fn expects_deletion(&self, kind: &str, name: &str) -> bool {
+        let (earlier, rest) = self.inner.instructions.split_at(self.task_index());
+        let hints: Vec<String> = self.task().hints.iter().map(|hint| hint.text().en).collect();
+        let mut current = rest.iter().take(1).chain(&hints);
+        let mut of_earlier_tasks = earlier.iter().flat_map(|text| sentences_that_delete(text, kind));
+        current.any(|text| sentences_that_delete(text, kind).next().is_some())
+            || of_earlier_tasks.any(|sentence| words(sentence).any(|word| word == name))
     }
 }
 
@@ -62,18 +84,24 @@ fn reads(check: &Check, object: &Value) -> bool {
         .any(|wanted| object["kind"] == wanted.kind && object["metadata"]["name"] == json!(wanted.name))
 }
 
-/// Whether a line of the instructions deletes the object, with kubectl, with a request, or in words.
-fn asks_to_delete(text: &str, kind: &str, name: &str) -> bool {
-    let kind = kind.to_lowercase();
-    text.to_lowercase().lines().any(|line| {
-        (has_word(line, "delete") || has_word(line, "remove")) && line.contains(&kind) && has_word(line, name)
+/// Returns the sentences and commands in which the kind follows a verb such as "delete".
+fn sentences_that_delete<'a>(text: &'a str, kind: &'a str) -> impl Iterator<Item = &'a str> {
+    let is_verb = |word: &str| VERBS_OF_DELETION.iter().any(|verb| verb.eq_ignore_ascii_case(word));
+    let sentences = text.lines().flat_map(|line| line.split(". "));
+    sentences.filter(move |sentence| {
+        let rest = words(sentence).skip_while(|word| !is_verb(word));
+        rest.take_while(|word| *word != "not").any(|word| names_kind(word, kind))
     })
 }
 
-fn has_word(text: &str, word: &str) -> bool {
-    let is_in_name = |letter: char| letter.is_ascii_alphanumeric() || letter == '-';
-    text.match_indices(word)
-        .any(|(at, _)| !text[..at].ends_with(is_in_name) && !text[at + word.len()..].starts_with(is_in_name))
+fn names_kind(word: &str, kind: &str) -> bool {
+    word.trim_end_matches('s').eq_ignore_ascii_case(kind)
+        || built_in_kind(&word.to_lowercase()).is_some_and(|named| named.kind == kind)
+}
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    let is_in_name = |letter: char| letter.is_ascii_alphanumeric() || matches!(letter, '-' | '.');
+    text.split(move |letter| !is_in_name(letter)).map(|word| word.trim_matches('.'))
 }
 
 #[cfg(test)]
@@ -81,12 +109,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_deletion_must_name_the_kind_and_the_whole_name() {
-        for line in ["kubectl delete pod web", "curl -X DELETE $API/pods/web", "Remove the Pod `web`."] {
-            assert!(asks_to_delete(line, "Pod", "web"), "{line}");
+    fn a_deletion_names_the_kind_after_its_verb() {
+        for line in ["kubectl delete po web", "curl -X DELETE $API/pods/web", "Replace it with a Pod."] {
+            assert_eq!(sentences_that_delete(line, "Pod").count(), 1, "{line}");
         }
-        for line in ["kubectl delete pod web-2", "kubectl delete service web", "delete pod db\nget pod web"] {
-            assert!(!asks_to_delete(line, "Pod", "web"), "{line}");
+        for line in ["Delete the Job, not the pod.", "Delete it. A pod stays.", "delete svc db\nget pod web"]
+        {
+            assert_eq!(sentences_that_delete(line, "Pod").count(), 0, "{line}");
         }
     }
 }

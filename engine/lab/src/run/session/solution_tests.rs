@@ -12,12 +12,14 @@ use crate::run::grade::steps_by_task;
 use crate::run::play::{run_step, with_templates_evaluated};
 use crate::run::steps::Step;
 use crate::run::verbs::RequestTarget;
+use crate::run::verdicts::failed_check;
 use crate::syntax::duration::millis;
 use crate::{
-    Files, GradeOptions, LabFolder, Language, MemoryFiles, Snapshot, StepOutcome, grade, load_course,
+    Files, GradeOptions, LabFolder, Language, MemoryFiles, Snapshot, StepOutcome, Text, grade, load_course,
     load_drills, load_lab, load_submission, render_plain,
 };
 
+const FALSE_ALARM: &str = "a false alarm";
 const SEED: u64 = 1;
 /// How long the lab stays open before the student leaves.
 const SHORT_BREAK: Duration = Duration::from_secs(70);
@@ -170,7 +172,10 @@ fn sit_down<T>(
             let changed = fields.filter(|field| before[field] != after[field]);
             problems.extend(changed.map(|field| format!("the resume has changed `{field}`")));
         }
-        work(&session).await
+        let result = work(&session).await;
+        let warnings = session.take_warnings().into_iter().map(|warning| warning.en);
+        problems.extend(warnings.filter(|warning| warning.starts_with(FALSE_ALARM)));
+        result
     })
 }
 
@@ -183,6 +188,7 @@ async fn solve(session: &Session, lab: &LabFolder, index: usize) {
         let _guard = session.lock_judging().await;
         for step in steps_by_task(session.lab(), &solution.steps).remove(&index).unwrap_or_default() {
             act(session, &step).await;
+            note_false_alarm(session);
         }
         while session.is_in_progress(task) {
             tokio::time::sleep(TYPING).await;
@@ -201,6 +207,14 @@ async fn solve(session: &Session, lab: &LabFolder, index: usize) {
     }
     // The report names the check that has failed.
     let _ = session.next().await;
+}
+
+/// No step of a solution may look like a mistake, even while all checks still fail.
+fn note_false_alarm(session: &Session) {
+    let checks: Vec<_> = session.task().checks.iter().map(failed_check).collect();
+    if let Some(setback) = session.missing_object(&checks) {
+        session.warn(Text::plain(format!("{FALSE_ALARM} in {}: {}", session.task().id, setback.text.en)));
+    }
 }
 
 /// Runs a step. The recorder finds its requests in the trace, like those of a student's kubectl.

@@ -33,6 +33,10 @@ impl ObjectNames {
         });
     }
 
+    pub fn has_key(&self, is_wanted: impl Fn(&str) -> bool) -> bool {
+        self.0.lock().iter().any(|key| is_wanted(key))
+    }
+
     /// Sorted, and without namespaces.
     pub fn with_prefix(&self, prefix: &str) -> Vec<String> {
         let keys = self.0.lock();

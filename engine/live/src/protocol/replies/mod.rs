@@ -15,7 +15,7 @@ pub(crate) use history::damaged_records;
 pub use history::{AttemptView, EntryKind, EntryView, HistoryView, MoveKind, Moved, MovedPoints, NamedState};
 pub use tasks::{
     CheckResults, CheckUpdate, CheckView, HintView, Hints, Lesson, Question, QuestionOutline, QuizOptionView,
-    QuizView, ShownValues, TaskText, TaskView, TrialView, Trials,
+    QuizView, SetbackView, ShownValues, TaskText, TaskView, TrialView, Trials,
 };
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -263,6 +263,9 @@ pub struct Programs {
     pub names: Vec<String>,
     /// The sources to start from, by program.
     pub skeletons: BTreeMap<String, String>,
+    /// The sources that are running, by program.
+    #[serde(default)]
+    pub sources: BTreeMap<String, String>,
 }
 
 /// The result of loading a program. Its texts can have several lines that quote the source.

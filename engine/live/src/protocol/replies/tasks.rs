@@ -30,7 +30,7 @@ pub struct CheckResults {
     pub is_waiting: bool,
     /// Says that the student has broken a rule of the current task, or has deleted an object that it needs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub setback: Option<Text>,
+    pub setback: Option<SetbackView>,
     /// Whether the student has given up the drill.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub gave_up: bool,
@@ -45,7 +45,28 @@ pub struct CheckResults {
     pub lost: Vec<LostPoints>,
 }
 
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct SetbackView {
+    pub text: Text,
+    /// The number of commands that undo has to take back, if the mistake's command is known.
+    pub undo_count: Option<u32>,
+}
+
 impl CheckResults {
+    /// Returns the number of the first task that the student has left, and that a retry can improve.
+    pub fn task_to_retry(&self) -> Option<usize> {
+        let earlier = &self.tasks[..self.current_task?];
+        earlier.iter().position(|task| self.can_earn_more(task)).map(|index| index + 1)
+    }
+
+    /// Whether a task has a failing check that is not a question without tries.
+    pub(crate) fn can_earn_more(&self, task: &TaskView) -> bool {
+        let fails = |check: &CheckView| matches!(check.verdict, Verdict::Failed | Verdict::NotYet);
+        task.checks.iter().any(|check| fails(check) && !self.is_out_of_tries(check))
+    }
+
     pub fn mode(&self) -> labkit_lab::Mode {
         self.exam.map_or(labkit_lab::Mode::Practice, |_| labkit_lab::Mode::Exam)
     }
@@ -337,9 +358,12 @@ pub struct Hints {
     /// The current task is finished, and the student has yet to open the next one.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_waiting: bool,
+    /// The number of a task that the student has left unfinished.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub task_to_retry: Option<usize>,
     /// A mistake that the hints do not allow for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub setback: Option<Text>,
+    pub setback: Option<SetbackView>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

@@ -3,7 +3,8 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{AnswerForm, AnswerShape, AnswerType, AnswerUnit, objects};
+use super::{AnswerForm, AnswerShape, AnswerType, AnswerUnit};
+use crate::syntax::objects::built_in_kind;
 use crate::text::{Text, text};
 
 /// The answers that a typed question takes.
@@ -74,7 +75,7 @@ impl AnswerForm {
             }
             AnswerType::Object => {
                 let resource = self.resource.as_deref().unwrap_or_default();
-                let kind = objects::built_in_kind(resource).map_or(resource, |kind| kind.kind);
+                let kind = built_in_kind(resource).map_or(resource, |kind| kind.kind);
                 match &self.namespace {
                     Some(namespace) => text!("the name of one {kind} in the namespace {namespace}"),
                     None => text!("the name of one {kind}"),
@@ -92,7 +93,9 @@ impl AnswerForm {
                 Some(AnswerShape::Name) => text!("one name, as the cluster shows it"),
                 Some(AnswerShape::Ip) => text!("an IP address, such as 192.0.2.7"),
                 Some(AnswerShape::Cidr) => text!("an address range, such as 192.0.2.0/24"),
-                Some(AnswerShape::Key) => text!("a whole etcd key, with its slashes"),
+                Some(AnswerShape::Key | AnswerShape::StoredKey) => {
+                    text!("a whole etcd key, with its slashes")
+                }
                 None => text!("a text in your own words"),
             },
         }

@@ -4,7 +4,6 @@
 
 mod components;
 mod description;
-mod keyboard;
 mod names;
 mod objects;
 mod shapes;
@@ -21,6 +20,7 @@ use serde_json::Value;
 
 use super::reading;
 use crate::run::state::Run;
+use crate::syntax::keyboard::in_latin_layout;
 use crate::syntax::one_line::one_line;
 use crate::syntax::template::plain_text;
 use crate::text::{Text, text};
@@ -145,8 +145,13 @@ impl AnswerForm {
         self.options.clone()
     }
 
+    /// The prefix of the etcd keys that the form has to know.
+    pub(crate) fn followed_prefix(&self) -> Option<String> {
+        if self.shape == Some(AnswerShape::StoredKey) { Some("/".to_owned()) } else { self.key_prefix() }
+    }
+
     /// The etcd prefix of the objects that are candidates.
-    pub(crate) fn key_prefix(&self) -> Option<String> {
+    fn key_prefix(&self) -> Option<String> {
         objects::key_prefix(self.resource.as_deref()?, self.namespace.as_deref())
     }
 
@@ -190,7 +195,7 @@ impl AnswerForm {
             // A Korean word would become a valid text in the Latin layout, and cost a try.
             self.read_text(typed).map(Value::from)
         } else {
-            read(typed).or_else(|| read(&keyboard::in_latin_layout(typed)))
+            read(typed).or_else(|| read(&in_latin_layout(typed)))
         };
         found.ok_or_else(|| Refusal::Unreadable(typed.to_owned()))
     }

@@ -1,9 +1,10 @@
 //! Finds the candidate that a name means. A misspelled name is never corrected silently: the wrong correction would cost
 //! a try.
 
-use super::{AnswerForm, AnswerType, components, keyboard, objects};
+use super::{AnswerForm, AnswerType, components, objects};
 use crate::run::checks::answer::reading::{NOUNS_AFTER, normalized};
 use crate::syntax::document::did_you_mean;
+use crate::syntax::keyboard::in_latin_layout;
 
 impl AnswerForm {
     pub(super) fn find_name<'a>(&self, typed: &str, candidates: &'a [String]) -> Option<&'a str> {
@@ -74,7 +75,7 @@ fn is_same_word(one: &str, other: &str) -> bool {
 
 /// Returns the option that a refused answer resembles or mentions.
 pub(super) fn nearest<'a>(typed: &str, options: &'a [String]) -> Option<&'a str> {
-    let typed = normalized(&keyboard::in_latin_layout(typed));
+    let typed = normalized(&in_latin_layout(typed));
     let options = || options.iter().map(String::as_str);
     did_you_mean(&typed, options())
         .or_else(|| only(options().filter(|option| typed.contains(&option.to_lowercase()))))

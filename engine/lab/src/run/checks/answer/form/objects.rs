@@ -1,20 +1,9 @@
 //! The names of objects and of their kinds, as kubectl takes and prints them.
 
 use labkit_api::Scope;
-use labkit_kinds::groups::KINDS;
-use labkit_kinds::kind::Kind;
 
 use super::AnswerForm;
-
-/// Finds a built-in kind by a name such as `pod`, `po` or `deployments.apps`.
-pub(super) fn built_in_kind(resource: &str) -> Option<&'static Kind> {
-    let (name, group) = resource.split_once('.').unwrap_or((resource, ""));
-    KINDS.iter().copied().find(|kind| {
-        let has_name =
-            kind.plural == name || kind.kind.eq_ignore_ascii_case(name) || kind.short_names.contains(&name);
-        has_name && (group.is_empty() || kind.group == group)
-    })
-}
+use crate::syntax::objects::built_in_kind;
 
 /// Returns `None` if the resource is not built in and has no group.
 pub(super) fn key_prefix(resource: &str, namespace: Option<&str>) -> Option<String> {

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::AnswerForm;
 use super::names::bare_forms;
+use crate::run::state::Run;
 
 /// The words that stand for an answer in instructions. They have the shape of a word.
 const PLACEHOLDERS: [&str; 7] = ["ANSWER", "ID", "KEY", "NAME", "NAMES", "NUMBER", "USER"];
@@ -20,6 +21,7 @@ pub enum AnswerShape {
     Ip,
     Cidr,
     Key,
+    StoredKey,
 }
 
 impl AnswerShape {
@@ -29,10 +31,10 @@ impl AnswerShape {
         }
         match self {
             AnswerShape::Word => Some(text.to_owned()),
-            AnswerShape::Name | AnswerShape::Key if text.contains(',') => None,
+            AnswerShape::Name | AnswerShape::Key | AnswerShape::StoredKey if text.contains(',') => None,
             AnswerShape::Name => text.rsplit('/').find(|part| !part.is_empty()).map(str::to_owned),
-            AnswerShape::Key => {
-                let key = text.trim_start_matches('/').trim_start_matches("registry/");
+            AnswerShape::Key | AnswerShape::StoredKey => {
+                let key = text.trim_matches('/').trim_start_matches("registry/");
                 text.contains('/').then(|| key.to_owned())
             }
             AnswerShape::Ip => {
@@ -48,6 +50,13 @@ impl AnswerShape {
 }
 
 impl AnswerForm {
+    /// Whether the answer has to be a key that etcd has had, and is not.
+    pub(crate) fn lacks_key(&self, answer: &str, run: &Run) -> bool {
+        let wanted = self.significant_part(answer);
+        self.shape == Some(AnswerShape::StoredKey)
+            && !run.object_names.has_key(|key| self.significant_part(key) == wanted)
+    }
+
     pub(super) fn read_text(&self, typed: &str) -> Option<String> {
         let typed = typed.trim();
         if PLACEHOLDERS.contains(&typed) {

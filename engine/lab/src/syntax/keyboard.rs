@@ -18,7 +18,7 @@ const CONSONANTS: [&str; 30] = [
 ];
 
 /// Replaces Hangul by the keys that produce it.
-pub(super) fn in_latin_layout(text: &str) -> String {
+pub fn in_latin_layout(text: &str) -> String {
     let mut keys = String::new();
     for character in text.chars() {
         let offset_from = |first: char| character as usize - first as usize;
