@@ -51,7 +51,10 @@ const LAYERS: &[(&str, &[&str])] = &[
         ],
     ),
     ("why", &["cluster", "kinds", "api", "sim", "text"]),
-    ("lab", &["work", "cluster", "why", "api", "kinds", "sim", "flags", "expr", "text"]),
+    ("syntax", &["sim", "cluster", "kinds", "api", "text", "expr"]),
+    ("results", &["syntax", "work", "cluster", "why", "api", "sim", "text"]),
+    ("lab", &["syntax", "results", "work", "cluster", "why", "api", "sim", "flags", "text", "expr"]),
+    ("lint", &["syntax", "results", "lab", "api", "sim", "text"]),
     ("book", &["lab", "sim", "templates"]),
     ("live", &["work", "lab", "cluster", "sim"]),
     ("grader", &["work", "lab", "sim", "templates"]),
@@ -60,7 +63,10 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("web", &["stamp", "live", "lab", "sim"]),
     (
         "cli",
-        &["work", "stamp", "book", "live", "class", "grader", "lab", "cluster", "kubectl", "sim", "flags"],
+        &[
+            "work", "stamp", "book", "live", "class", "grader", "lint", "lab", "cluster", "kubectl", "sim",
+            "flags",
+        ],
     ),
 ];
 

@@ -1,23 +1,19 @@
 //! The lab engine: reads a lab from YAML, boots its control plane, replays a submission, injects the faults,
 //! evaluates the checks and writes the report.
 //!
-//! - `syntax`: the notations of lab files, such as YAML, CEL and templates.
 //! - `files`: the types of a course's files, their schemas, and the loader.
 //! - `run`: steps, faults and checks, in a graded replay and in a live session.
-//! - `results`: reports, pictures and copies.
-//! - `proof`: `lint`, which tests a lab.
+//!
+//! A verb keeps its fields and its behaviour in one file, so both folders are in one crate. The notations of lab files are
+//! in `labkit_syntax`, and the reports in `labkit_results`.
 //!
 //! Invariants: this crate opens no files but reads them through [`Files`]. The same lab, submission and seed give the
 //! same bytes. A student's mistake fails a check; an engine bug is listed separately in the report.
 
-mod files;
-mod proof;
-mod results;
-mod run;
-mod syntax;
+pub mod files;
+pub mod run;
 
 pub use files::course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, Course, CourseSession, LabEntry};
-pub use files::exam_attempt::ExamAttempt;
 pub use files::lab::{Lab, PictureView, Task};
 pub use files::load::{BuiltInCourse, Lock, renamed_copy, with_built_in};
 pub use files::load::{
@@ -36,24 +32,23 @@ pub use files::translations;
 pub use files::variants::{starting_seed, student_seed};
 pub use files::{drills, kubeadm, page, policy, schema};
 pub use labkit_cluster::programs;
+pub use labkit_results::exam_attempt::ExamAttempt;
+pub use labkit_results::query::{ObjectOrKey, Query};
+pub use labkit_results::report::{
+    CheckReport, CheckStatistics, ClassReport, Divergence, FaultReport, GradedSubmission, Outcome, Pasted,
+    Report, StepOutcome, StepReport, TaskReport, TimelineGap, Verdict,
+};
+pub use labkit_results::request_stages::{RequestStages, request_stages};
+pub use labkit_results::store_history::{KeyAtRevision, StoreAtRevision, StoreHistory};
+pub use labkit_results::{application, copies, picture, report};
+pub use labkit_syntax::diagnostic::{Diagnostic, render_plain};
+pub use labkit_syntax::document::{decode, did_you_mean, to_yaml};
+pub use labkit_syntax::keyboard::in_latin_layout;
+pub use labkit_syntax::shell_words::quoted as shell_quoted;
+pub use labkit_syntax::{cel, duration};
 pub use labkit_text::{self as text, Language, Text, text};
 pub use labkit_why as why;
 pub use labkit_work::{NewerRelease, Release};
-pub use proof::executor;
-pub use proof::lint::{LintOptions, LintResult, Pasted, Survivor, lint_with};
-pub use proof::lint_drills::{lint_drill, lint_drills};
-pub use proof::lint_languages::{lint_languages, misnamed_pages};
-pub use proof::probes::Finding;
-pub use proof::record::{Recorded, record};
-pub use results::query::{ObjectOrKey, Query};
-pub use results::report::{
-    CheckReport, CheckStatistics, ClassReport, Divergence, FaultReport, GradedSubmission, Outcome, Report,
-    StepOutcome, StepReport, TaskReport, TimelineGap, Verdict,
-};
-pub use results::request_stages::{RequestStages, request_stages};
-pub use results::store_history::{KeyAtRevision, StoreAtRevision, StoreHistory};
-pub use results::work::{summarize_work, written_answers};
-pub use results::{application, copies, picture, report};
 pub use run::export::Omission;
 pub use run::grade::{
     self, GradeOptions, grade, grade_with_excerpt, grade_with_history, grade_with_progress,
@@ -62,9 +57,5 @@ pub use run::hidden_setup::notice as hidden_setup_notice;
 pub use run::session::snapshot::Snapshot;
 pub use run::session::{Session, boot_cluster};
 pub use run::webhooks::WebhookAnswer;
+pub use run::work_summary::{summarize_work, written_answers};
 pub use run::{checks, faults, session, steps};
-pub use syntax::diagnostic::{Diagnostic, render_plain};
-pub use syntax::document::{decode, did_you_mean, to_yaml};
-pub use syntax::keyboard::in_latin_layout;
-pub use syntax::shell_words::quoted as shell_quoted;
-pub use syntax::{cel, duration};

@@ -4,11 +4,9 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use labkit_lab::drills::{self, Catalogue};
-use labkit_lab::executor::{Executor, in_order, reporting};
-use labkit_lab::{
-    Files, LabFolder, LintOptions, LintResult, Page, Pasted, Text, lint_drills, lint_languages, lint_with,
-    load_pages, misnamed_pages, text,
-};
+use labkit_lab::{Files, LabFolder, Page, Pasted, Text, load_pages, text};
+use labkit_lint::executor::{Executor, in_order, reporting};
+use labkit_lint::{LintOptions, LintResult, lint_drills, lint_languages, lint_with, misnamed_pages};
 use labkit_live::{Exit, Failure, Outcome, Screen, Style, paste};
 use labkit_sim::Pace;
 

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use labkit_lab::{Lab, MemoryFiles, Recorded, Submission, Text, load_submission, record, text};
+use labkit_lab::{Lab, MemoryFiles, Submission, Text, load_submission, text};
+use labkit_lint::{Recorded, record};
 use labkit_live::arguments::LabSelector;
 use labkit_live::commands::submit;
 use labkit_live::layout::steps_and_answers;

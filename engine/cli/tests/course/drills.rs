@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use labkit_lab::Files;
 use labkit_lab::drills::{APPLICATIONS, Catalogue, Drill, FOLDER, MAIN};
-use labkit_lab::{Files, lint_drill};
+use labkit_lint::lint_drill;
 use labkit_test_host::seeds;
 
 use crate::cases::Cases;

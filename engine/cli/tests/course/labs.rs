@@ -1,8 +1,9 @@
 //! Grades the submissions that each lab contains.
 
-use labkit_lab::executor::in_order;
 use labkit_lab::grade::grade_and_record;
-use labkit_lab::{GradeOptions, LabFolder, LintOptions, lint_with};
+use labkit_lab::{GradeOptions, LabFolder};
+use labkit_lint::executor::in_order;
+use labkit_lint::{LintOptions, lint_with};
 use labkit_sim::Pace;
 use labkit_test_host::seeds;
 

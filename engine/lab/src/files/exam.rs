@@ -1,9 +1,9 @@
 //! Exams: the part of a handout that replaces the checks.
 
+use labkit_results::exam_attempt::ExamAttempt;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::files::exam_attempt::ExamAttempt;
 use crate::run::checks::AnswerForm;
 use crate::text::Text;
 

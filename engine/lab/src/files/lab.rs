@@ -3,18 +3,18 @@
 use std::collections::BTreeMap;
 
 use labkit_cluster::ClusterSpec;
+use labkit_results::exam_attempt::ExamAttempt;
+use labkit_syntax::duration::LabDuration;
 use schemars::{JsonSchema, Schema};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::json;
 
 use crate::files::exam::{Exam, ExamQuestion};
-use crate::files::exam_attempt::ExamAttempt;
 use crate::files::mode::Mode;
 use crate::files::variants::Variant;
 use crate::run::checks::{AnswerForm, Check};
 use crate::run::faults::FaultSpec;
 use crate::run::steps::Step;
-use crate::syntax::duration::LabDuration;
 use crate::text::{Language, Text, from_string_or_mapping, with_languages};
 
 /// A lab defines a small cluster, the tasks to perform on it, and the checks that grade them.
@@ -242,7 +242,7 @@ impl Lab {
     }
 
     /// The checks of all tasks, in order.
-    pub(crate) fn checks(&self) -> impl Iterator<Item = &Check> {
+    pub fn checks(&self) -> impl Iterator<Item = &Check> {
         self.tasks.iter().flat_map(|task| &task.checks)
     }
 

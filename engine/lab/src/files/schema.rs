@@ -48,7 +48,7 @@ pub(crate) fn images() -> Value {
     of::<labkit_cluster::node::Catalogue>("images")
 }
 
-pub(crate) fn lab() -> Value {
+pub fn lab() -> Value {
     of::<Lab>("lab")
 }
 
@@ -66,7 +66,7 @@ pub(crate) fn policy() -> Value {
     of::<GradingPolicy>("grading")
 }
 
-pub(crate) fn submission() -> Value {
+pub fn submission() -> Value {
     of::<Submission>("submission")
 }
 
@@ -130,7 +130,7 @@ mod tests {
         for (name, definition) in lab()["$defs"].as_object().unwrap() {
             let fields: Vec<&String> =
                 definition["properties"].as_object().into_iter().flat_map(Map::keys).collect();
-            let listed = crate::syntax::document::list_of(fields.iter().map(|field| field.as_str())).en;
+            let listed = labkit_syntax::document::list_of(fields.iter().map(|field| field.as_str())).en;
             assert_eq!(listed.matches('`').count(), 2 * fields.len(), "{name}: {listed}");
         }
     }

@@ -5,8 +5,7 @@ use std::io;
 
 use crate::text::{Text, text};
 
-/// Maximum size of a file of a lab or a submission.
-pub const FILE_BYTES_MAX: usize = 8 << 20;
+pub use labkit_syntax::FILE_BYTES_MAX;
 
 /// The files of a course or a lab. Paths are relative and use `/` as the separator.
 pub trait Files {
@@ -57,7 +56,7 @@ pub fn files_below(files: &dyn Files, folder: &str) -> MemoryFiles {
 }
 
 /// Joins two path parts. The first may be empty.
-pub(crate) fn join(folder: &str, name: &str) -> String {
+pub fn join(folder: &str, name: &str) -> String {
     if folder.is_empty() { name.to_owned() } else { format!("{folder}/{name}") }
 }
 

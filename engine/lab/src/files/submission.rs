@@ -3,19 +3,19 @@
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
+use labkit_results::exam_attempt::ExamAttempt;
+use labkit_results::report::Tries;
+use labkit_syntax::duration::{LabDuration, SkippedTime};
+use labkit_syntax::template::{Pass, substitute};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::files::exam_attempt::ExamAttempt;
 use crate::files::lab::ApiVersion;
 use crate::files::mode::Mode;
 use crate::files::variants::{starting_seed, template_values};
-use crate::results::report::Tries;
 use crate::run::steps::{ProgramStep, Step};
 use crate::run::webhooks::{ANSWERS_MAX, WebhookAnswer};
-use crate::syntax::duration::{LabDuration, SkippedTime};
-use crate::syntax::template::{Pass, substitute};
 use crate::text::Text;
 
 /// Maximum number of steps in a submission.
@@ -108,7 +108,7 @@ pub struct Played {
 pub struct PlayedTask {
     pub id: String,
     /// Time from the start of the task to its end.
-    #[serde(deserialize_with = "crate::syntax::duration::recorded")]
+    #[serde(deserialize_with = "labkit_syntax::duration::recorded")]
     #[schemars(with = "SkippedTime")]
     pub lasted: LabDuration,
     /// Whether all checks had passed when the task ended.
@@ -116,12 +116,12 @@ pub struct PlayedTask {
     pub done: bool,
     /// Time from the end of the task to the setup of the next one, for example the rest of a fast-forward.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(deserialize_with = "crate::syntax::duration::optional_recorded")]
+    #[serde(deserialize_with = "labkit_syntax::duration::optional_recorded")]
     #[schemars(with = "Option<SkippedTime>")]
     pub pause: Option<LabDuration>,
     /// Time from the start of the task at which only its questions were left. Later work also counts for the next task.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(deserialize_with = "crate::syntax::duration::optional_recorded")]
+    #[serde(deserialize_with = "labkit_syntax::duration::optional_recorded")]
     #[schemars(with = "Option<SkippedTime>")]
     pub ahead: Option<LabDuration>,
     /// The answers of webhooks on the student's computer. The replay uses them instead of calling the webhooks.
@@ -188,7 +188,7 @@ impl Submission {
     }
 
     /// Fills in the variants, which only the course's own submissions can use.
-    pub(crate) fn with_variants(&self, variants: &BTreeMap<String, Value>) -> Submission {
+    pub fn with_variants(&self, variants: &BTreeMap<String, Value>) -> Submission {
         let (mut filled, values) = (self.clone(), template_values(variants));
         filled.answers.values_mut().for_each(|answer| substitute(answer, &values, Pass::First));
         filled.steps = crate::run::steps::with_tasks(&self.steps);
@@ -221,6 +221,6 @@ impl Submission {
 
     /// Formats the submission as YAML, as `labkit submit` writes it.
     pub fn to_yaml(&self) -> String {
-        crate::syntax::document::to_yaml(self)
+        labkit_syntax::document::to_yaml(self)
     }
 }

@@ -4,25 +4,25 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use labkit_syntax::diagnostic::Diagnostic;
+use labkit_syntax::document::decode;
 use labkit_text::Catalogue;
 
 use crate::files::source::{Files, is_absent, join};
-use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::document::decode;
 use crate::text::Language;
 
 /// Folder with the course's catalogues.
 pub const LOCALES: &str = "locales";
 
 /// Reads a tag, also if it is spelled like `JA` or `zh_CN`.
-pub(crate) fn language_of(tag: &str) -> Option<Language> {
+pub fn language_of(tag: &str) -> Option<Language> {
     let language = tag.parse().unwrap_or_else(|_| Language::of_tag(tag));
     let primary = language.code().split('-').next()?;
     tag.split(['-', '_']).next()?.eq_ignore_ascii_case(primary).then_some(language)
 }
 
 /// Splits `rules.ko.md` into `rules` and Korean. Returns `None` unless the file is a translation.
-pub(crate) fn split(file: &str) -> Option<(&str, Language)> {
+pub fn split(file: &str) -> Option<(&str, Language)> {
     let (stem, tag) = file.strip_suffix(".md")?.rsplit_once('.')?;
     Some((stem, language_of(tag).filter(|language| language.markdown_file(stem) == file)?))
 }
@@ -65,7 +65,7 @@ pub fn install_catalogues(files: &dyn Files) -> Result<(), Vec<Diagnostic>> {
     if problems.is_empty() { Ok(()) } else { Err(problems) }
 }
 
-pub(crate) fn load_catalogue(files: &dyn Files, path: &str) -> Result<Catalogue, Vec<Diagnostic>> {
+pub fn load_catalogue(files: &dyn Files, path: &str) -> Result<Catalogue, Vec<Diagnostic>> {
     let bytes = files.read(path).map_err(|error| vec![Diagnostic::unreadable(path, &error)])?;
     let source: Arc<str> = decode(path, &bytes).map_err(|problem| vec![problem])?.into();
     Catalogue::parse(&source).map_err(|errors| {

@@ -7,7 +7,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_cluster::{RequestReport, StateChange};
+use labkit_results::picture::{Excerpt, Extractor, Sources, Writes, is_pictured_key};
+use labkit_results::report::{CheckReport, ComponentRow, Report, Tables, TaskReport, timeline_excerpt};
+use labkit_results::store_history::{self, READ_TIMEOUT, StoreHistory};
 use labkit_sim::{Pace, Record, RecordId, Seed, World};
+use labkit_syntax::duration::millis;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -16,9 +20,6 @@ use crate::files::lab::{Lab, Task, YOUR_TURN};
 use crate::files::load::LabFolder;
 use crate::files::submission::{Played, PlayedTask, Submission};
 use crate::files::variants::{Secrets, student_seed};
-use crate::results::picture::{Excerpt, Extractor, Sources, Writes, is_pictured_key};
-use crate::results::report::{CheckReport, ComponentRow, Report, Tables, TaskReport, timeline_excerpt};
-use crate::results::store_history::{self, READ_TIMEOUT, StoreHistory};
 use crate::run::checks::Check;
 use crate::run::dates::{Dating, boot_at, other_datings, set_back_to};
 use crate::run::hidden_setup::{SetupFilter, SetupPolicy, hide_in_report};
@@ -29,7 +30,6 @@ use crate::run::steps::Step;
 use crate::run::task_replay::{LiveEnd, TaskReplay, play_task};
 use crate::run::verdicts::failed_check;
 use crate::run::webhooks::SubmittedWebhooks;
-use crate::syntax::duration::millis;
 use crate::text::{Text, text};
 
 /// The virtual time that the steps of a submission get in addition to its recorded run.
@@ -56,7 +56,7 @@ pub struct GradeOptions {
 }
 
 /// Options for one of the course's own submissions. Only the lab's author sees the report.
-pub(crate) fn trusted(name: &str, seed: u64) -> GradeOptions {
+pub fn trusted(name: &str, seed: u64) -> GradeOptions {
     GradeOptions {
         seed,
         trusted: true,
@@ -337,9 +337,9 @@ async fn play(world: World, inputs: Replay<'_>) -> (Report, Vec<Dating>) {
         let is_for_picture = kept.lock().is_for_picture;
         // The history is read after all faults are healed: etcd cannot answer without a majority.
         let store = if is_for_picture {
-            store_history::history_since(&run, 0, is_pictured_key, READ_TIMEOUT).await
+            store_history::history_since(&run.cluster, 0, is_pictured_key, READ_TIMEOUT).await
         } else {
-            store_history::history(&run).await
+            store_history::history(&run.cluster).await
         };
         *kept.lock() =
             Recording { trace, store, is_for_picture, states, requests, loads, task_setups, booted, end };
@@ -455,7 +455,7 @@ fn unreached_task(task: &Task) -> TaskReport {
 }
 
 /// Groups the steps by task. A step that names no task belongs to the same task as the step before it.
-pub(crate) fn steps_by_task(lab: &Lab, steps: &[Step]) -> BTreeMap<usize, Vec<Step>> {
+pub fn steps_by_task(lab: &Lab, steps: &[Step]) -> BTreeMap<usize, Vec<Step>> {
     let mut by_task: BTreeMap<usize, Vec<Step>> = BTreeMap::new();
     let mut current = 0;
     for step in steps {

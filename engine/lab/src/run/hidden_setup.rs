@@ -7,11 +7,11 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
+use labkit_results::report::Report;
 use labkit_sim::{Record, RecordId};
 
 use crate::files::lab::Lab;
 use crate::files::load::LabFolder;
-use crate::results::report::Report;
 use crate::text::{Text, text};
 
 /// How long the effects of a setup's last messages are hidden, too.

@@ -3,10 +3,9 @@
 //! submission in virtual time, with `task_replay`. `session` is a live lab, which `export` records as a submission. `hidden_setup`
 //! keeps the puzzles of open tasks out of what a student sees of either. `trial` runs steps and checks in a second
 //! cluster, and `program_cases` generates the faults for the trial of a program. `sources` spares grading the drafts.
-//! `dates` and `webhooks` give a replay what the live lab took from outside.
+//! `dates` and `webhooks` give a replay what the live lab took from outside. `work_summary` describes a submission.
 
 pub mod checks;
-pub(crate) mod clients;
 pub(crate) mod dates;
 pub(crate) mod export;
 pub mod faults;
@@ -23,3 +22,4 @@ pub(crate) mod trial;
 pub(crate) mod verbs;
 pub(crate) mod verdicts;
 pub(crate) mod webhooks;
+pub(crate) mod work_summary;

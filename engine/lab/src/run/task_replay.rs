@@ -4,17 +4,17 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use labkit_results::report::CheckReport;
+use labkit_syntax::duration::LabDuration;
 use serde_json::Value;
 use tokio::time::Instant;
 
 use crate::files::lab::Task;
-use crate::results::report::CheckReport;
 use crate::run::faults::schedule::schedule_faults;
 use crate::run::play::{Watch, WorkAhead, await_deletion, begin_checks, run_step};
 use crate::run::state::Run;
 use crate::run::steps::Step;
 use crate::run::verdicts::{judge_at_end, judge_now, verdicts};
-use crate::syntax::duration::LabDuration;
 
 /// Extra time for a task that was completed live: background work takes slightly longer or shorter in each run.
 const REPLAY_GRACE: Duration = Duration::from_secs(5);

@@ -4,17 +4,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use futures::future::join_all;
+use labkit_results::report::{CheckReport, Verdict};
+use labkit_syntax::duration::millis;
 use serde_json::Value;
 
 use crate::files::lab::Task;
-use crate::results::report::{CheckReport, Verdict};
 use crate::run::checks::words::{Words, violated};
 use crate::run::checks::{Check, Timing};
 use crate::run::play::{Judgement, Watch, evaluate_once, judge, judgement};
 use crate::run::state::Run;
 use crate::run::trial::{PROGRAM_ERROR, failed_version};
 use crate::run::verbs::CheckResult;
-use crate::syntax::duration::millis;
 use crate::text::{Text, text};
 
 /// Evaluates a check at this moment, unless its watch has a final verdict.

@@ -10,13 +10,13 @@ use std::time::Duration;
 use labkit_sim::Clock;
 use labkit_sim::outside::{Answer, Outside};
 use labkit_sim::seed::fnv1a;
+use labkit_syntax::duration::{LabDuration, millis};
 use parking_lot::Mutex;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::files::submission::PlayedTask;
-use crate::syntax::duration::{LabDuration, millis};
 
 /// Maximum number of answers in a recording.
 pub(crate) const ANSWERS_MAX: usize = 2000;

@@ -1,8 +1,9 @@
 //! Mistakes that only lint finds: checks that test nothing, mutants that cost no points, and different commands in the
 //! two READMEs.
 
-use labkit_lab::executor::in_order;
-use labkit_lab::{Equivalent, Expect, LabFolder, Language, LintOptions, LintResult, Text, lint_with};
+use labkit_lab::{Equivalent, Expect, LabFolder, Language, Text};
+use labkit_lint::executor::in_order;
+use labkit_lint::{LintOptions, LintResult, lint_with};
 use parking_lot::Mutex;
 
 use crate::{lab_from_yaml, lint_lab, lint_without_mutants};

@@ -35,9 +35,10 @@ use std::path::{Path, PathBuf};
 
 use labkit_cluster::Cluster;
 use labkit_lab::{
-    Files, GradeOptions, LabFolder, Language, LintOptions, LintResult, MemoryFiles, Report, Session,
-    Submission, executor, grade, lint_with, load_course, load_lab, render_plain,
+    Files, GradeOptions, LabFolder, Language, MemoryFiles, Report, Session, Submission, grade, load_course,
+    load_lab, render_plain,
 };
+use labkit_lint::{LintOptions, LintResult, executor, lint_with};
 use labkit_sim::Pace;
 
 struct Folder(PathBuf);

@@ -1,6 +1,7 @@
 //! Variants in the results of checks, and in recorded solutions.
 
-use labkit_lab::{GradeOptions, LabFolder, Submission, grade, record};
+use labkit_lab::{GradeOptions, LabFolder, Submission, grade};
+use labkit_lint::record;
 use serde_json::{Value, json};
 
 use crate::lab_from_yaml;

@@ -18,9 +18,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use clap::{Args, Subcommand};
 use labkit_book::{Audience, BookError, BuildOptions, ReferenceRun};
-use labkit_lab::{
-    GradeOptions, LabEntry, Language, LoadedCourse, Report, grade_with_excerpt, lint_languages, text,
-};
+use labkit_lab::{GradeOptions, LabEntry, Language, LoadedCourse, Report, grade_with_excerpt, text};
+use labkit_lint::lint_languages;
 use labkit_live::help::examples;
 use labkit_live::layout::{format_duration, truncate};
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};

@@ -85,7 +85,7 @@ pub(crate) fn is_application_name(name: &str) -> bool {
     name != MAIN && name.split('-').all(is_word)
 }
 
-pub(crate) fn folder_of(application: &str) -> String {
+pub fn folder_of(application: &str) -> String {
     if application == MAIN { FOLDER.to_owned() } else { format!("{APPLICATIONS}/{application}") }
 }
 

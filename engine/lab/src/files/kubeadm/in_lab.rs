@@ -20,7 +20,7 @@ pub(crate) fn problems(spec: &ClusterSpec) -> Vec<Text> {
 }
 
 /// Returns warnings about settings that labkit ignores or treats differently from kubeadm.
-pub(crate) fn warnings(spec: &ClusterSpec) -> Vec<Text> {
+pub fn warnings(spec: &ClusterSpec) -> Vec<Text> {
     read(spec).and_then(Result::ok).unwrap_or_default().warnings
 }
 

@@ -3,7 +3,7 @@
 //! Fields that labkit does not support, and fields that kubeadm does not know, are reported as warnings.
 
 mod etcd;
-pub(crate) mod in_lab;
+pub mod in_lab;
 
 use std::collections::BTreeMap;
 use std::path::Path;

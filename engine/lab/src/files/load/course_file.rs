@@ -1,9 +1,9 @@
 //! Adds a lab to `course.yaml`. The file is edited as text, so that its comments and its layout stay.
 
+use labkit_syntax::document::{Document, Part};
 use serde_json::Value;
 
 use crate::files::course::{Course, LabEntry};
-use crate::syntax::document::{Document, Part};
 
 /// Returns the text of `course.yaml` with the lab in `folder`, and the id of its session. That is the last session with
 /// a lab in the same parent folder, else the last one of the course. Returns `None` if the file is not a valid course,

@@ -2,6 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use labkit_syntax::diagnostic::Diagnostic;
+use labkit_syntax::document::Part;
+
 use super::reader::{self, FileKind, LoadedFile};
 use super::{inline, read_lab, readme, references};
 use crate::files::drills::{
@@ -10,8 +13,6 @@ use crate::files::drills::{
 };
 use crate::files::lab::Lab;
 use crate::files::source::{Files, MemoryFiles, is_absent, join};
-use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::document::Part;
 use crate::text::text;
 
 /// Loads a course's drills, if it has any.

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use labkit_cluster::node::Catalogue;
+use labkit_syntax::diagnostic::Diagnostic;
+use labkit_syntax::document::Part;
 
 use super::reader::{self, FileKind, LoadedFile};
 use crate::files::source::Files;
-use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::document::Part;
 use crate::text::Text;
 
 /// Reads a file with the content of `cluster.images` in a lab file.

@@ -1,5 +1,7 @@
 //! Replaces the file names in steps by the content of the files. After loading, the folder is no longer needed.
 
+use labkit_syntax::diagnostic::Diagnostic;
+use labkit_syntax::document::{Document, PROBLEMS_MAX, Part, decode, parse_manifest};
 use serde_json::Value;
 
 use super::program_edits::{self, Originals};
@@ -8,8 +10,6 @@ use super::reader::LoadedFile;
 use super::scalars::step_lists;
 use crate::files::source::{Files, join, read_within};
 use crate::run::steps::{Manifest, Step};
-use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::document::{Document, PROBLEMS_MAX, Part, decode, parse_manifest};
 use crate::text::{Text, text};
 
 /// Maximum number of objects in all manifests of a lab or submission.

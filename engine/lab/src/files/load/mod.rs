@@ -23,6 +23,9 @@ use std::path::PathBuf;
 
 use labkit_cluster::ClusterSpec;
 use labkit_sim::Seed;
+use labkit_syntax::diagnostic::Diagnostic;
+use labkit_syntax::document::Part;
+use labkit_syntax::template::{self, Pass};
 use serde_json::Value;
 
 use crate::files::course::{BUILT_IN_FOLDER, Course, LabEntry};
@@ -31,9 +34,6 @@ use crate::files::source::{Files, join};
 use crate::files::submission::Submission;
 use crate::files::translations::choose;
 use crate::files::variants::{self, Secrets, Variant};
-use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::document::Part;
-use crate::syntax::template::{self, Pass};
 use crate::text::{Language, Text, text};
 
 pub use built_in::{BuiltInCourse, Lock, renamed_copy, with_built_in};
@@ -41,7 +41,7 @@ pub use course_file::add_lab_to_course;
 pub use drills::{drill_files, load_drills};
 use handout::{items, remove};
 pub use images::load_images;
-pub(crate) use pages::CHAPTERS;
+pub use pages::CHAPTERS;
 pub use pages::{Page, load_pages};
 pub use policy::PolicyFile;
 pub use programs::decode_source;
@@ -289,7 +289,7 @@ impl LabFolder {
     }
 
     /// The lab without setup and faults: an empty cluster.
-    pub(crate) fn without_setup(&self) -> LabFolder {
+    pub fn without_setup(&self) -> LabFolder {
         let mut bare = self.clone();
         bare.lab.setup.clear();
         remove(Some(&mut bare.document), &["setup"]);

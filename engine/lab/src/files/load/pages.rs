@@ -3,14 +3,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use labkit_syntax::diagnostic::Diagnostic;
+
 use super::readme::load_translations;
 use crate::files::source::{Files, join};
 use crate::files::translations::split;
-use crate::syntax::diagnostic::Diagnostic;
 use crate::text::Language;
 
 /// Folder with the course's chapters.
-pub(crate) const CHAPTERS: &str = "chapters";
+pub const CHAPTERS: &str = "chapters";
 
 /// File name of a session's chapter, which the book shows before the labs of the session.
 pub(super) const CHAPTER: &str = "README";

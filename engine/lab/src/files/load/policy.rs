@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use labkit_syntax::diagnostic::Diagnostic;
+use labkit_syntax::document::Part;
+use labkit_syntax::template::escaped;
+
 use super::reader::{self, FileKind, LoadedFile};
 use crate::files::policy::GradingPolicy;
 use crate::files::source::Files;
-use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::document::Part;
-use crate::syntax::template::escaped;
 use crate::text::Text;
 
 /// A policy that is valid according to its schema. Its times, labs and students are not validated yet.

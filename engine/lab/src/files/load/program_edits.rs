@@ -5,13 +5,13 @@
 
 use std::ops::Range;
 
+use labkit_syntax::diagnostic::Diagnostic;
+use labkit_syntax::document::{Document, Part};
 use serde_json::{Value, json};
 
 use super::programs::{decode_source, read_source};
 use crate::files::source::Files;
 use crate::run::steps::{ProgramStep, SourceEdit};
-use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::document::{Document, Part};
 use crate::text::{Text, text};
 
 /// The lab's folder, to which `from` is relative.

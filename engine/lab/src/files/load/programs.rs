@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use labkit_cluster::programs::{SOURCE_BYTES_MAX, too_large};
+use labkit_syntax::diagnostic::Diagnostic;
+use labkit_syntax::document::{Document, Part, decode};
 
 use crate::files::lab::Lab;
 use crate::files::source::{Files, read_within};
-use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::document::{Document, Part, decode};
 use crate::text::Text;
 
 /// Decodes a source, and converts its line endings to `\n`.

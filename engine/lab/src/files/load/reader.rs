@@ -4,15 +4,15 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
+use labkit_syntax::diagnostic::Diagnostic;
+use labkit_syntax::document::{Document, Part, SchemaValidator, add_quote_help, with_plain_spaces};
+use labkit_syntax::template::{self, Pass};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use super::scalars;
 use crate::files::schema;
 use crate::files::source::Files;
-use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::document::{Document, Part, SchemaValidator, add_quote_help, with_plain_spaces};
-use crate::syntax::template::{self, Pass};
 
 /// Type of a file. It selects the schema.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

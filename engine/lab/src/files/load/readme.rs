@@ -5,13 +5,14 @@ use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::sync::Arc;
 
+use labkit_results::picture::{Figure, Selection};
+use labkit_syntax::diagnostic::Diagnostic;
+use labkit_syntax::document::{decode, list_of, suggestion};
+
 use crate::files::lab::Lab;
 use crate::files::page::{Block, Directive, Kind, Link, Page, within};
 use crate::files::source::{Files, join};
 use crate::files::translations::languages_of;
-use crate::results::picture::{Figure, Selection};
-use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::document::{decode, list_of, suggestion};
 use crate::text::{Language, Text, text};
 
 /// Loads the README files. At least one must exist.

@@ -3,6 +3,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use labkit_syntax::cel::VARIABLES;
+use labkit_syntax::diagnostic::Diagnostic;
+use labkit_syntax::document::{Document, PROBLEMS_MAX, Part, list_of, suggestion};
+use labkit_syntax::objects::{CustomKinds, collect_custom_kinds};
+use labkit_syntax::template::{escaped, plain_text, with_escape_help};
 use serde_json::Value;
 
 use super::names::known_names;
@@ -15,11 +20,6 @@ use crate::files::submission::Submission;
 use crate::run::checks::{Check, Ground, Timing, TrialCheck};
 use crate::run::steps::Step;
 use crate::run::verbs::{RequestTarget, Validator};
-use crate::syntax::cel::VARIABLES;
-use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::document::{Document, PROBLEMS_MAX, Part, list_of, suggestion};
-use crate::syntax::objects::{CustomKinds, collect_custom_kinds};
-use crate::syntax::template::{escaped, plain_text, with_escape_help};
 use crate::text::{Text, text};
 
 pub(super) fn check_course(loaded: &LoadedFile<Course>) -> Vec<Diagnostic> {
@@ -210,7 +210,7 @@ impl Validator<'_> {
     /// Validates all templates. Outside the setup steps, only variants are available.
     fn templates(&mut self, value: &Value) {
         let mut found = Vec::new();
-        crate::syntax::template::expressions(value, "", &mut found);
+        labkit_syntax::template::expressions(value, "", &mut found);
         // A check validates the expressions in its sentences.
         found.retain(|(pointer, _)| match Vec::from_iter(pointer.split('/'))[..] {
             [.., "checks", _, "says", _] | [.., "program", "source"] => false,

@@ -2,12 +2,11 @@
 //! Kubernetes objects mean what they mean to kubectl, and all other fields are YAML 1.2. That includes the body of a
 //! `request`, in which earlier releases wrote strings such as `off` without quotes.
 
-use serde_json::Value;
-
-use crate::syntax::document::{
+use labkit_syntax::document::{
     Document, built_in_kind, keep_as_written, read_fields_as_kubectl, read_manifest_as_kubectl,
 };
-use crate::syntax::template::{escaped, expressions};
+use labkit_syntax::template::{escaped, expressions};
+use serde_json::Value;
 
 /// The fields of a lab that take a fraction.
 const FRACTIONS: [&str; 2] = ["/tolerance", "/probability"];
@@ -122,7 +121,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::syntax::document::to_yaml;
+    use labkit_syntax::document::to_yaml;
 
     #[track_caller]
     fn check(yaml: &str, pointer: &str, expected: Value) {

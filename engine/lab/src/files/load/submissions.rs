@@ -2,6 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use labkit_syntax::cel::Condition;
+use labkit_syntax::diagnostic::Diagnostic;
+use labkit_syntax::document::{Part, decode};
+use labkit_syntax::template;
 use serde_json::Value;
 
 use super::names::known_names;
@@ -13,10 +17,6 @@ use crate::files::lab::Lab;
 use crate::files::source::{Files, MemoryFiles, is_absent, join};
 use crate::files::submission::Submission;
 use crate::files::variants::template_names;
-use crate::syntax::cel::Condition;
-use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::document::{Part, decode};
-use crate::syntax::template;
 use crate::text::text;
 
 /// Author of a submission.

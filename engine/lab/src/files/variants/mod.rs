@@ -11,17 +11,16 @@ use std::time::Duration;
 
 use labkit_api::duration::format_duration;
 use labkit_sim::Seed;
+use labkit_syntax::duration::{LabDuration, millis};
+use labkit_syntax::template::plain_text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use unicode_normalization::UnicodeNormalization;
 
-use crate::syntax::duration::{LabDuration, millis};
-use crate::syntax::template::plain_text;
-
 pub(crate) use secrets::MASK;
 pub use secrets::Secrets;
-pub(crate) use templates::{template_names, template_values};
+pub use templates::{template_names, template_values};
 
 /// A pseudorandom value, derived from the names of the lab and the student.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -70,7 +69,7 @@ impl Variant {
 }
 
 /// Draws the value of each variant from a seed.
-pub(crate) fn draw(variants: &BTreeMap<String, Variant>, lab: &str, seed: Seed) -> BTreeMap<String, Value> {
+pub fn draw(variants: &BTreeMap<String, Variant>, lab: &str, seed: Seed) -> BTreeMap<String, Value> {
     let of = |name: &str| Seed(mix_bits(seed.derive(&format!("variant/{lab}/{name}")).0));
     variants.iter().map(|(name, variant)| (name.clone(), variant.draw(of(name)))).collect()
 }
@@ -115,7 +114,7 @@ pub(crate) fn fill_in(page: &str, values: &BTreeMap<String, Value>) -> String {
 }
 
 /// Replaces `word` wherever it is not part of a longer word or number.
-pub(crate) fn replace_word(text: &str, word: &str, replacement: &str) -> String {
+pub fn replace_word(text: &str, word: &str, replacement: &str) -> String {
     let is_inner = |letter: char| letter.is_ascii_alphanumeric();
     let (mut replaced, mut end) = (String::new(), 0);
     for (start, _) in text.match_indices(word).filter(|_| !word.is_empty()) {

@@ -7,11 +7,11 @@
 
 use std::collections::BTreeMap;
 
+use labkit_syntax::template::{Piece, expressions, pieces, plain_text};
 use serde_json::Value;
 
 use super::replace_word;
 use crate::run::verbs::CheckResult;
-use crate::syntax::template::{Piece, expressions, pieces, plain_text};
 use crate::text::{Text, text};
 
 pub(crate) const MASK: &str = "***";

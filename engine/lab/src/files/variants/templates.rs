@@ -3,17 +3,16 @@
 use std::collections::BTreeMap;
 
 use base64::prelude::{BASE64_STANDARD, Engine};
+use labkit_syntax::template::plain_text;
 use serde_json::Value;
 
-use crate::syntax::template::plain_text;
-
 /// The templates of a variant: its value, the value as text, and that text as in the `data` of a Secret.
-pub(crate) fn template_names(variant: &str) -> [String; 3] {
+pub fn template_names(variant: &str) -> [String; 3] {
     [variant.to_owned(), format!("string({variant})"), format!("base64({variant})")]
 }
 
 /// The values of all templates of these variants.
-pub(crate) fn template_values(variants: &BTreeMap<String, Value>) -> BTreeMap<String, Value> {
+pub fn template_values(variants: &BTreeMap<String, Value>) -> BTreeMap<String, Value> {
     let of_variant = |(name, value): (&String, &Value)| {
         let text = plain_text(value);
         let encoded = BASE64_STANDARD.encode(&text);

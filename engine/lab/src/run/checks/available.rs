@@ -6,6 +6,7 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use labkit_api::selector::LabelSelector;
 use labkit_cluster::image::is_ready;
+use labkit_syntax::objects::ObjectRef;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -16,7 +17,6 @@ use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::state::store::current;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
-use crate::syntax::objects::ObjectRef;
 use crate::text::{Text, text};
 
 /// `available: {of: {kind: Deployment, name: blog}}`. With `throughout: task`, it means that the blog never goes down.

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use http::Method;
+use labkit_syntax::objects::{ObjectRef, RbacTarget, discover_plural, namespace};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -13,7 +14,6 @@ use crate::files::variants::Secrets;
 use crate::run::state::{Run, objects_of};
 use crate::run::steps::Identity;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator, exclusive_fields};
-use crate::syntax::objects::{ObjectRef, RbacTarget, discover_plural, namespace};
 use crate::text::{Text, text};
 
 /// `can: {as: bob, verb: delete, resource: pods, namespace: shop, is: false}`

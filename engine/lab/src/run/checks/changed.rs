@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_api::duration::format_duration;
+use labkit_results::request_info::is_client;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -12,7 +13,6 @@ use serde_json::Value;
 use super::compare::compare;
 use super::count::within;
 use super::during::During;
-use super::request_info::is_client;
 use super::selection::{Selection, covers, differences};
 use super::words::{Words, sentences};
 use crate::files::variants::Secrets;

@@ -3,9 +3,8 @@
 //! Quantities are compared by their amount.
 
 use labkit_api::Quantity;
+use labkit_syntax::template::plain_text;
 use serde_json::Value;
-
-use crate::syntax::template::plain_text;
 
 /// A field that differs.
 #[derive(Debug, Clone, PartialEq, Eq)]

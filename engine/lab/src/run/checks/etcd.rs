@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_cluster::etcd::RangeRequest;
+use labkit_results::clients::GRADER;
 use labkit_sim::ComponentState;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -12,7 +13,6 @@ use serde_json::{Value, json};
 use super::count::{there_are, within};
 use super::words::{Words, sentences};
 use crate::files::variants::Secrets;
-use crate::run::clients::GRADER;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input};
 use crate::text::{Text, text};

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
+use labkit_syntax::objects::ObjectRef;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -11,7 +12,6 @@ use super::words::{Words, sentences};
 use crate::files::variants::Secrets;
 use crate::run::state::{Run, objects_of};
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
-use crate::syntax::objects::ObjectRef;
 use crate::text::{Text, text};
 
 /// `event: {reason: NodeNotReady, regarding: {kind: Node, name: worker2}}`

@@ -4,15 +4,15 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_api::duration::format_duration;
+use labkit_results::clients::GRADER;
+use labkit_syntax::duration::LabDuration;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::files::variants::Secrets;
-use crate::run::clients::GRADER;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
-use crate::syntax::duration::LabDuration;
 use crate::text::text;
 
 /// `load: {id: writer, acknowledgedLost: 0}`: all conditions must hold.

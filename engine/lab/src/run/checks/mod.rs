@@ -17,7 +17,6 @@ mod load;
 mod logs;
 mod pod_or_node;
 mod reach;
-pub(crate) mod request_info;
 mod requests;
 mod resource;
 mod says;
@@ -31,13 +30,13 @@ mod wrote;
 
 use std::time::Duration;
 
+use labkit_syntax::duration::LabDuration;
+use labkit_syntax::objects::{ObjectRef, collect_events};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::files::variants::Secrets;
 use crate::run::verbs::{CheckVerb, Input, verbs};
-use crate::syntax::duration::LabDuration;
-use crate::syntax::objects::{ObjectRef, collect_events};
 use crate::text::Text;
 
 pub use answer::{AnswerCheck, AnswerForm, AnswerLimit, AnswerType, QuestionForm, as_text_list};
@@ -161,7 +160,7 @@ verbs! {
 
 /// The time window in which a check is evaluated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Timing {
+pub enum Timing {
     AtTheEnd,
     Eventually(LabDuration),
     Always(LabDuration),
@@ -189,6 +188,11 @@ impl Check {
     /// Whether something must happen during the task, as opposed to a state at its end.
     pub fn asks_for_deed(&self) -> bool {
         self.timing() == Timing::Sometime || (self.verb().1.deed().is_some() && !self.is_rule())
+    }
+
+    /// The objects that the check reads.
+    pub fn objects(&self) -> Vec<&ObjectRef> {
+        self.verb().1.objects()
     }
 
     /// The points that the instructor can award for a written answer.
@@ -234,7 +238,7 @@ impl Check {
         events
     }
 
-    pub(crate) fn timing(&self) -> Timing {
+    pub fn timing(&self) -> Timing {
         match (self.eventually, self.always, self.never, self.throughout) {
             (Some(span), ..) => Timing::Eventually(span),
             (_, Some(span), ..) => Timing::Always(span),

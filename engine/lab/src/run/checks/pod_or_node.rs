@@ -4,13 +4,13 @@
 use labkit_api::selector::LabelSelector;
 use labkit_cluster::node::PodContainer;
 use labkit_cluster::{PreviewError, PreviewHost};
+use labkit_syntax::objects::ObjectRef;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::words::Words;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, Validator, exclusive_fields};
-use crate::syntax::objects::ObjectRef;
 use crate::text::{Text, text};
 
 /// `{pod: web}`, `{labelSelector: app=web, container: proxy}` or `{node: worker1}`

@@ -6,20 +6,20 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_cluster::client::{HttpRequest, HttpResponse};
+use labkit_results::clients::{GRADER, is_external_user};
+use labkit_results::request_info::{METHODS, RequestInfo, VERBS, is_client, is_dry_run};
 use labkit_sim::{Record, RecordId};
+use labkit_syntax::objects::RbacTarget;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::count::{there_are, within};
 use super::during::During;
-use super::request_info::{METHODS, RequestInfo, VERBS, is_client, is_dry_run};
 use super::words::Words;
 use crate::files::variants::Secrets;
-use crate::run::clients::{GRADER, is_external_user};
 use crate::run::state::{FoldKey, Run};
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
-use crate::syntax::objects::RbacTarget;
 use crate::text::{Text, text};
 
 /// `requests: {by: bob, verb: delete, resource: pods, code: 403}`: counts the requests since the start of the task that

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
+use labkit_syntax::objects::ObjectRef;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -12,7 +13,6 @@ use super::words::{Words, first_facts};
 use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator, exclusive_fields};
-use crate::syntax::objects::ObjectRef;
 use crate::text::{Text, text};
 
 /// `resource: {of: {kind: Deployment, name: web}, object: {status: {readyReplicas: 3}}}`

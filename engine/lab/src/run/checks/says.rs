@@ -2,6 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use labkit_syntax::cel::{Cel, Condition};
+use labkit_syntax::objects::ObjectRef;
+use labkit_syntax::template::{Pass, Piece, escaped, pieces, plain_text, substitute};
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Value, json};
@@ -9,9 +12,6 @@ use serde_json::{Value, json};
 use super::Check;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, Validator};
-use crate::syntax::cel::{Cel, Condition};
-use crate::syntax::objects::ObjectRef;
-use crate::syntax::template::{Pass, Piece, escaped, pieces, plain_text, substitute};
 use crate::text::{Language, Message, Text, from_string_or_mapping, with_languages};
 
 /// The variable, and the field of the evidence, with the output of an `exec` check.
@@ -87,7 +87,7 @@ impl Check {
 
 impl Sentence {
     /// The sentence with its templates.
-    pub(crate) fn text(&self) -> Text {
+    pub fn text(&self) -> Text {
         Text::from_languages(self.texts.clone()).unwrap_or_default()
     }
 

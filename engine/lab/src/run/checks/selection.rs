@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_api::selector::LabelSelector;
+use labkit_syntax::objects::ObjectRef;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use crate::run::verbs::Validator;
-use crate::syntax::objects::ObjectRef;
 
 /// Objects of one kind. Fields that are left out match everything.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

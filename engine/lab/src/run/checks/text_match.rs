@@ -1,5 +1,6 @@
 //! Conditions on a log, on the output of a command, or on the body of a response.
 
+use labkit_syntax::template::plain_text;
 use regex::{Regex, RegexBuilder};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
@@ -7,7 +8,6 @@ use serde_json::Value;
 
 use super::words::{Words, sentences};
 use crate::run::verbs::Validator;
-use crate::syntax::template::plain_text;
 use crate::text::{Text, text};
 
 /// `{contains: started, excludes: error}`: all conditions must hold.

@@ -5,24 +5,23 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use labkit_cluster::TimelineEntry;
+use labkit_cluster::client::HttpRequest;
+use labkit_cluster::timeline::timeline_of;
+use labkit_results::clients::GRADER;
+use labkit_results::request_info::is_dry_run;
+use labkit_sim::{Record, RecordId};
+use labkit_syntax::template::plain_text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use labkit_cluster::TimelineEntry;
-use labkit_cluster::client::HttpRequest;
-use labkit_cluster::timeline::timeline_of;
-use labkit_sim::{Record, RecordId};
-
 use super::compare::compare;
 use super::during::During;
-use super::request_info::is_dry_run;
 use super::words::Words;
 use crate::files::variants::Secrets;
-use crate::run::clients::GRADER;
 use crate::run::state::{FoldKey, Run};
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
-use crate::syntax::template::plain_text;
 use crate::text::{Text, text};
 
 /// `trace: {order: [{from: scheduler/0, kind: POST, text: /binding}, {to: kubelet/worker1, kind: MODIFIED}]}`

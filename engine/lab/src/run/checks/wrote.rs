@@ -5,16 +5,16 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_cluster::client::HttpResponse;
+use labkit_results::report::FaultReport;
+use labkit_results::request_info::RequestInfo;
 use labkit_sim::Record;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::count::{missing_number, there_are, within};
-use super::request_info::RequestInfo;
 use super::words::Words;
 use crate::files::variants::Secrets;
-use crate::results::report::FaultReport;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::text::{Text, text};

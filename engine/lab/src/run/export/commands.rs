@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use labkit_cluster::client::{HttpRequest, HttpResponse};
 use labkit_cluster::etcd::{self, request_of};
+use labkit_results::request_info::RequestInfo;
 use labkit_sim::Record;
 use percent_encoding::percent_decode_str;
 
 use super::{Recorder, requests};
-use crate::run::checks::request_info::RequestInfo;
 use crate::run::steps::Step;
 
 /// Maximum length of a label, in characters.

@@ -1,10 +1,10 @@
 //! Converts requests to etcd to steps.
 
 use labkit_cluster::etcd::{Request, etcdctl_args, is_change, request_of};
+use labkit_results::report::StepOutcome;
 use labkit_sim::Record;
 use serde_json::{Value, json};
 
-use crate::results::report::StepOutcome;
 use crate::run::state::Run;
 use crate::run::steps::{EtcdRequest, Etcdctl, Step};
 
@@ -91,7 +91,7 @@ mod tests {
     fn quoting_and_splitting_words_round_trips() {
         for word in ["a", "", "a b", r#"say "hi" \n"#, "리더", "${n}"] {
             assert_eq!(
-                crate::syntax::shell_words::split(&format!("put -- {}", quoted(word))).unwrap()[2],
+                labkit_syntax::shell_words::split(&format!("put -- {}", quoted(word))).unwrap()[2],
                 word
             );
         }

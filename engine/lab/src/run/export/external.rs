@@ -10,13 +10,13 @@ use futures::future::OptionFuture;
 use futures::stream::FuturesUnordered;
 use labkit_cluster::client::{HttpRequest, HttpResponse};
 use labkit_cluster::etcd::{Request, request_of};
+use labkit_results::clients::ETCDCTL;
+use labkit_results::request_info::{RequestInfo, is_dry_run};
 use labkit_sim::{Record, RecordId};
 
 use super::{Command, Recorder, etcd, requests};
 use crate::files::lab::Lab;
-use crate::run::checks::request_info::{RequestInfo, is_dry_run};
 use crate::run::checks::{Check, MessagePattern};
-use crate::run::clients::ETCDCTL;
 use crate::run::state::Run;
 use crate::run::steps::Step;
 

@@ -21,19 +21,19 @@ use std::sync::{Arc, LazyLock, OnceLock};
 use std::time::Duration;
 
 use jiff::Timestamp;
+use labkit_results::exam_attempt::ExamAttempt;
 use labkit_sim::RecordId;
 use labkit_sim::watch;
+use labkit_syntax::duration::{LabDuration, millis};
 use parking_lot::Mutex;
 use regex::Regex;
 use serde::{Deserialize, Serialize};
 
-use crate::files::exam_attempt::ExamAttempt;
 use crate::files::lab::Lab;
 use crate::files::submission::PlayedTask;
 use crate::run::state::Run;
 use crate::run::steps::Step;
 use crate::run::webhooks::{RecordedAnswer, WebhookAnswer, WebhookLog};
-use crate::syntax::duration::{LabDuration, millis};
 
 pub(crate) use commands::{Command, CommandObserver, Source};
 pub(crate) use node::record_session;

@@ -10,17 +10,17 @@ use futures::future::BoxFuture;
 use labkit_cluster::client::{Input, Session};
 use labkit_cluster::node::SessionOptions;
 use labkit_cluster::shell::Editor;
+use labkit_results::report::StepOutcome;
 use labkit_sim::RecordId;
+use labkit_syntax::duration::{LAB_DURATION_MAX, LabDuration};
 use parking_lot::Mutex;
 
 use super::read_only::{TypedLines, is_read_only_script};
 use super::streams::{InputRecorder, has_final_key, record_input, with_line_feeds};
 use super::{Command, Recorder, whole_millis};
 use crate::files::source::FILE_BYTES_MAX;
-use crate::results::report::StepOutcome;
 use crate::run::state::Run;
 use crate::run::steps::{Content, FileEdit, NodeCommand, Step};
-use crate::syntax::duration::{LAB_DURATION_MAX, LabDuration};
 
 /// The outcome of input to a terminal. The shell has taken it, but does not report exit codes.
 const TYPED: Option<StepOutcome> = Some(StepOutcome::Accepted);

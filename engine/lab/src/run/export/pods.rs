@@ -7,13 +7,13 @@ use std::time::Duration;
 use labkit_cluster::client::{HttpRequest, Input, Session};
 use labkit_cluster::shell::TypedInput;
 use labkit_cluster::{SessionObserver, SessionRequest};
+use labkit_results::report::StepOutcome;
 use labkit_sim::RecordId;
 use parking_lot::Mutex;
 
 use super::read_only::{TypedLines, is_read_only};
 use super::streams::{InputRecorder, has_final_key, record_input, with_line_feeds};
 use super::{Command, Recorder, requests};
-use crate::results::report::StepOutcome;
 use crate::run::state::Run;
 use crate::run::steps::{Content, ExecStep, InputStep, SessionPart, Step};
 

@@ -1,8 +1,8 @@
 //! A step as saved work stores it. It never changes once it is recorded.
 
+use labkit_results::report::StepOutcome;
 use serde::{Deserialize, Serialize};
 
-use crate::results::report::StepOutcome;
 use crate::run::steps::Step;
 use crate::run::verbs::RequestTarget;
 

@@ -2,11 +2,11 @@
 
 use http::Method;
 use labkit_cluster::client::HttpRequest;
+use labkit_results::clients::KUBECTL;
+use labkit_results::report::StepOutcome;
+use labkit_results::request_info::{RequestInfo, parse_body};
 use serde_json::Value;
 
-use crate::results::report::StepOutcome;
-use crate::run::checks::request_info::{RequestInfo, parse_body};
-use crate::run::clients::KUBECTL;
 use crate::run::steps::{Identity, Request, RequestMethod, RequestPatch, Step};
 
 /// The student's default user, and the group that permits everything to it.

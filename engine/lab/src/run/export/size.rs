@@ -1,12 +1,12 @@
 //! Keeps a recording within the limits of a file, so that `labkit submit` always writes a submission that can be read.
 
+use labkit_syntax::document::{DEPTH_MAX, VALUES_MAX};
 use serde_json::Value;
 
 use crate::files::source::FILE_BYTES_MAX;
 use crate::files::submission::STEP_COUNT_MAX;
 use crate::run::steps::Step;
 use crate::run::webhooks::WebhookAnswer;
-use crate::syntax::document::{DEPTH_MAX, VALUES_MAX};
 
 /// The number of bytes that a value counts as at least. A recording that fits into a file then also has few enough
 /// values, including those that long texts count as.

@@ -5,10 +5,9 @@ use std::sync::Arc;
 
 use labkit_cluster::client::{Input, Output, ServerSession, Session};
 use labkit_cluster::shell::TypedInput;
+use labkit_results::report::StepOutcome;
 use labkit_sim::Component;
 use parking_lot::Mutex;
-
-use crate::results::report::StepOutcome;
 
 /// Keys that make a terminal pass on its input: Ctrl-C, Ctrl-D, and Enter.
 const FINAL_KEYS: [u8; 4] = [0x03, 0x04, b'\n', b'\r'];

@@ -2,13 +2,13 @@
 
 use jiff::SignedDuration;
 use labkit_cluster::{Fault, WriteEffect, WriteFault};
+use labkit_syntax::duration::{LabDuration, Offset};
+use labkit_syntax::template::plain_text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::run::verbs::{FaultVerb, text_verb};
-use crate::syntax::duration::{LabDuration, Offset};
-use crate::syntax::template::plain_text;
 
 /// Generates faults whose value is only a target, as in `kill: etcd/leader`. Each has the name of its [`Fault`].
 macro_rules! with_target {

@@ -3,10 +3,11 @@
 mod kinds;
 pub(crate) mod schedule;
 
+use labkit_syntax::cel::Condition;
+use labkit_syntax::duration::LabDuration;
+use labkit_syntax::template::plain_text;
+
 use crate::run::verbs::{FaultVerb, Validator, exclusive_fields, verbs};
-use crate::syntax::cel::Condition;
-use crate::syntax::duration::LabDuration;
-use crate::syntax::template::plain_text;
 
 verbs! {
     /// A fault has exactly one verb and a time or condition that triggers it. Faults that are still active at the end

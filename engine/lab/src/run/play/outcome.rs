@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
-use crate::results::report::{Divergence, StepOutcome};
+use labkit_results::report::{Divergence, StepOutcome};
+use labkit_syntax::duration::millis;
+
 use crate::run::state::Run;
 use crate::run::steps::Step;
 use crate::run::verbs::StepResult;
-use crate::syntax::duration::millis;
 
 /// Runs a step, and notes in the run if its outcome is not the recorded one.
 pub(super) async fn run_and_compare(run: &Arc<Run>, step: &Step) -> StepResult {

@@ -5,17 +5,17 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_api::duration::format_duration;
+use labkit_results::report::{StepReport, shortened};
+use labkit_syntax::cel::{Cel, Condition};
+use labkit_syntax::duration::{SkippedTime, millis};
+use labkit_syntax::template;
 use serde_json::Value;
 use tokio::task::{JoinError, JoinHandle};
 
 use super::outcome::run_and_compare;
-use crate::results::report::{StepReport, is_translated, shortened};
 use crate::run::state::Run;
 use crate::run::steps::{RequestMethod, Step};
-use crate::run::verbs::{RequestTarget, StepResult};
-use crate::syntax::cel::{Cel, Condition};
-use crate::syntax::duration::{SkippedTime, millis};
-use crate::syntax::template;
+use crate::run::verbs::{RequestTarget, StepResult, set_outcome};
 use crate::text::{Text, text};
 
 /// Output of a step that has not finished.
@@ -69,7 +69,7 @@ pub(crate) async fn run_step(
     let error = outcome.as_ref().err().map(|failure| failure.error.clone());
     let mut report =
         StepReport { command: shortened(command), at_ms: millis(at), after, ..StepReport::default() };
-    report.set_outcome(outcome);
+    set_outcome(&mut report, outcome);
     let index = run.record_step(report);
     if let Some(answer) = waits {
         let run = run.clone();
@@ -123,27 +123,6 @@ pub(crate) async fn perform(run: &Arc<Run>, step: &Step, timeout: Option<Duratio
         StepProgress::Done(answer.await.unwrap_or_else(panicked))
     } else {
         StepProgress::Waiting(answer)
-    }
-}
-
-impl StepReport {
-    /// Returns the command. If that does not name its objects, a comment with its output follows.
-    pub(crate) fn with_objects(&self) -> String {
-        if self.command.ends_with("-f -") && !self.output.is_empty() {
-            format!("{} # {}", self.command, Vec::from_iter(self.output.lines()).join(", "))
-        } else {
-            self.command.clone()
-        }
-    }
-
-    pub(crate) fn set_outcome(&mut self, outcome: StepResult) {
-        let (output, error) = match outcome {
-            Ok(output) => (output, None),
-            Err(failure) => (failure.output, Some(failure.error.map(|error| shortened(error.to_owned())))),
-        };
-        self.output = shortened(output);
-        self.error = error.clone().map(String::from);
-        self.localized_error = error.filter(is_translated);
     }
 }
 

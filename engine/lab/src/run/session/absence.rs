@@ -6,10 +6,10 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use labkit_sim::World;
+use labkit_syntax::duration::{LAB_DURATION_MAX, millis};
 
 use super::Session;
 use super::snapshot::Snapshot;
-use crate::syntax::duration::{LAB_DURATION_MAX, millis};
 use crate::text::text;
 
 /// How long a lab runs unused. No fault and no time window of a lab file is longer.

@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 
 use futures::future::BoxFuture;
+use labkit_syntax::document::list_of;
 use serde_json::Value;
 
 use super::{AcceptedAnswer, Session};
 use crate::files::lab::Task;
-use crate::results::work::answer_text;
 use crate::run::checks::{AnswerCheck, as_text_list, earlier_wrong_answers};
 use crate::run::export::Command;
-use crate::syntax::document::list_of;
+use crate::run::work_summary::answer_text;
 use crate::text::{Text, text};
 
 impl Session {

@@ -7,6 +7,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use labkit_cluster::{Cluster, Target};
+use labkit_results::application::{ApplicationGraph, PodCall, pod_address};
 use labkit_sim::ComponentState;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -15,7 +16,6 @@ use serde_json::{Value, json};
 use super::Session;
 use crate::files::lab::PictureView;
 use crate::files::mode::Mode;
-use crate::results::application::{ApplicationGraph, PodCall, pod_address};
 
 /// The kinds of the graph, and the prefixes of their keys.
 const KINDS: [(&str, &str); 13] = [

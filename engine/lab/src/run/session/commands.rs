@@ -3,10 +3,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use labkit_syntax::duration::millis;
+
 use super::Session;
 use super::snapshot::Snapshot;
 use crate::run::export::{Command, CommandObserver, Source};
-use crate::syntax::duration::millis;
 
 /// The pause that ends the command of a [`Source::Client`].
 const CLIENT_PAUSE: Duration = Duration::from_secs(2);

@@ -3,14 +3,14 @@
 
 use std::collections::BTreeMap;
 
+use labkit_results::report::{CheckReport, Tries, Verdict};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::Session;
 use super::snapshot::Snapshot;
 use crate::files::lab::Task;
-use crate::results::report::{CheckReport, Tries, Verdict};
-use crate::results::work::answer_text;
+use crate::run::work_summary::answer_text;
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct Effort {

@@ -8,12 +8,12 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use labkit_results::report::{CheckReport, Report, Verdict};
 use labkit_sim::RecordId;
 use serde_json::json;
 
 use super::{Session, Window};
 use crate::files::lab::Task;
-use crate::results::report::{CheckReport, Report, Verdict};
 use crate::run::checks::{Check, Timing};
 use crate::run::export::Command;
 use crate::run::faults::schedule::schedule_faults;

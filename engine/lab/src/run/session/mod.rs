@@ -36,28 +36,28 @@ use labkit_cluster::client::Session as ProcessSession;
 use labkit_cluster::node::SessionOptions;
 use labkit_cluster::shell::Editor;
 use labkit_cluster::{Cluster, RaftView};
+use labkit_results::exam_attempt::ExamAttempt;
+use labkit_results::query::ObjectOrKey;
+use labkit_results::report::CheckReport;
+use labkit_results::store_history::{self, StoreAtRevision, StoreHistory};
 use labkit_sim::{RecordId, Seed};
+use labkit_syntax::duration::{LabDuration, SkippedTime};
 use labkit_why::ChangeLog;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::files::exam_attempt::ExamAttempt;
 use crate::files::lab::{Lab, Task};
 use crate::files::load::LabFolder;
 use crate::files::mode::Mode;
 use crate::files::submission::{Played, Submission};
 use crate::files::variants::fill_in;
-use crate::results::query::ObjectOrKey;
-use crate::results::report::CheckReport;
-use crate::results::store_history::{self, StoreAtRevision, StoreHistory};
 use crate::run::export::{self, Command, Omission, Recorder, Source};
 use crate::run::faults::FaultSpec;
 use crate::run::hidden_setup::SetupPolicy;
 use crate::run::play::{Watch, WorkAhead, run_setup};
 use crate::run::state::Run;
 use crate::run::steps::{Heal, ProgramStep, Raft, Start, Step, Stop};
-use crate::syntax::duration::{LabDuration, SkippedTime};
 use crate::text::{Text, text};
 pub use application::ApplicationUpdate;
 use application::LiveApplication;
@@ -505,7 +505,7 @@ impl Session {
         revision: i64,
         object: Option<&ObjectOrKey>,
     ) -> Result<StoreAtRevision, Text> {
-        store_history::read_revision(&self.inner.run, revision, object).await
+        store_history::read_revision(self.cluster(), revision, object).await
     }
 
     /// Reads all writes that etcd still has, when the lab ends. If etcd is not ready, the lab's clock is advanced until
@@ -515,7 +515,7 @@ impl Session {
         let (began, has_begun) = tokio::sync::oneshot::channel();
         let read = self.cluster().world().clock().run_accelerated(async {
             let _ = began.send(());
-            store_history::history(&self.inner.run).await
+            store_history::history(self.cluster()).await
         });
         tokio::select! {
             biased;

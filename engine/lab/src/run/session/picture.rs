@@ -8,14 +8,14 @@ use futures::future::BoxFuture;
 use labkit_api::UserInfo;
 use labkit_cluster::client::Body;
 use labkit_cluster::etcd::records::watch_events;
+use labkit_results::picture::{Extractor, Frame, Part, Selection, Sources, apply, is_pictured_key};
+use labkit_results::store_history;
 use labkit_sim::{Record, RecordId};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
 
 use super::Session;
-use crate::results::picture::{Extractor, Frame, Part, Selection, Sources, apply, is_pictured_key};
-use crate::results::store_history;
 use crate::run::hidden_setup::SetupFilter;
 use crate::text::Text;
 
@@ -81,12 +81,13 @@ impl Session {
             let trace = self.cluster().world().trace().since(last_record);
             let (states, faults, loads) =
                 (self.cluster().state_changes(state_count), self.faults(), run.load_ids());
-            let store =
-                if (last_record == 0 || trace.iter().any(writes_pictured_key)) && self.can_read_store() {
-                    store_history::history_since(run, revision, is_pictured_key, HISTORY_TIMEOUT).await
-                } else {
-                    None
-                };
+            let store = if (last_record == 0 || trace.iter().any(writes_pictured_key))
+                && self.can_read_store()
+            {
+                store_history::history_since(&run.cluster, revision, is_pictured_key, HISTORY_TIMEOUT).await
+            } else {
+                None
+            };
             live.read = (
                 trace.last().map_or(last_record, |record| record.id),
                 state_count + states.len(),

@@ -3,8 +3,9 @@
 
 use std::time::Duration;
 
+use labkit_results::report::CheckReport;
+
 use super::Session;
-use crate::results::report::CheckReport;
 use crate::run::verdicts::{judge_now, verdicts};
 
 /// Limits of the pause between two evaluations. It grows with the time since the student's last action.

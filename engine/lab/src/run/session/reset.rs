@@ -9,13 +9,13 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use labkit_results::report::CheckReport;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::Session;
 use super::snapshot::{RecordedEnd, RecordedStep, Snapshot};
 use crate::files::lab::Lab;
-use crate::results::report::CheckReport;
 use crate::run::steps::Step;
 use crate::run::webhooks::RecordedAnswer;
 use crate::text::text;

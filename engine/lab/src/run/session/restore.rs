@@ -6,16 +6,16 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use jiff::SignedDuration;
 use labkit_cluster::{BootError, Cluster, ClusterSpec};
+use labkit_results::report::{Divergence, StepOutcome};
 use labkit_sim::{Pace, World};
+use labkit_syntax::duration::millis;
 
 use super::Session;
 use super::snapshot::{RecordedStep, Snapshot};
-use crate::results::report::{Divergence, StepOutcome};
 use crate::run::dates::{ScheduledJob, boot_at};
 use crate::run::export::TaskRecord;
 use crate::run::play::{StepProgress, await_deletion, outcome_of, perform};
 use crate::run::steps::{InputStep, SessionPart, Step};
-use crate::syntax::duration::millis;
 use crate::text::{Text, text};
 
 /// How long before the start of a lab its certificates become valid.

@@ -2,14 +2,14 @@
 //! the task needs is gone. A task needs the objects that its text or its checks name, unless the lab asks for their
 //! deletion. If that is in doubt, labkit says nothing.
 
+use labkit_results::report::{CheckReport, Verdict};
+use labkit_syntax::duration::millis;
+use labkit_syntax::objects::built_in_kind;
 use labkit_why::Deletion;
 use serde_json::{Value, json};
 
 use super::Session;
-use crate::results::report::{CheckReport, Verdict};
 use crate::run::checks::Check;
-use crate::syntax::duration::millis;
-use crate::syntax::objects::built_in_kind;
 use crate::text::{Text, text};
 
 const VERBS_OF_DELETION: [&str; 4] = ["delete", "remove", "replace", "recreate"];

@@ -4,20 +4,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
+use labkit_results::exam_attempt::ExamAttempt;
+use labkit_results::report::CheckReport;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::reset::LaterWork;
 use super::{AcceptedAnswer, Effort, Session};
 use crate::Release;
-use crate::files::exam_attempt::ExamAttempt;
-use crate::results::report::CheckReport;
 pub(super) use crate::run::export::RecordedStep;
 use crate::run::export::{Omission, Recording};
 use crate::run::state::TryLog;
 use crate::run::steps::Step;
 use crate::run::webhooks::RecordedAnswer;
-use crate::syntax::duration::millis;
+use labkit_syntax::duration::millis;
 
 /// All steps and results of a live lab.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

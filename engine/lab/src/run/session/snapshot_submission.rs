@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use labkit_syntax::duration::LabDuration;
 use labkit_work::{Parsed, Work, WorkError};
 
 use super::snapshot::Snapshot;
@@ -9,7 +10,6 @@ use crate::files::lab::Lab;
 use crate::files::submission::{Played, Submission};
 use crate::run::checks::answer_key;
 use crate::run::export::{Recording, TaskEnd, TaskRecord};
-use crate::syntax::duration::LabDuration;
 
 impl Submission {
     /// Converts the best version in a file of saved work. Returns `None` for any other text.

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use labkit_sim::Pace;
+use labkit_syntax::duration::millis;
 use serde_json::json;
 
 use super::{Session, boot_cluster};
@@ -13,7 +14,6 @@ use crate::run::play::{run_step, with_templates_evaluated};
 use crate::run::steps::Step;
 use crate::run::verbs::RequestTarget;
 use crate::run::verdicts::failed_check;
-use crate::syntax::duration::millis;
 use crate::{
     Files, GradeOptions, LabFolder, Language, MemoryFiles, Snapshot, StepOutcome, Text, grade, load_course,
     load_drills, load_lab, load_submission, render_plain,

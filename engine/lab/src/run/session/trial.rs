@@ -6,20 +6,20 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use labkit_cluster::TimelineEntry;
 use labkit_cluster::timeline::timeline_of;
+use labkit_results::picture::{Extractor, MessageGroup, Picture, Selection, Sources, is_pictured_key};
+use labkit_results::program_timeline::program_timeline;
+use labkit_results::query::Query;
+use labkit_results::report::{Report, TaskReport, timeline_excerpt};
+use labkit_results::store_history::{self, READ_TIMEOUT};
+use labkit_syntax::duration::millis;
 
 use super::Session;
 use crate::files::variants::Secrets;
-use crate::results::picture::{Extractor, MessageGroup, Picture, Selection, Sources, is_pictured_key};
-use crate::results::program_timeline::program_timeline;
-use crate::results::query::Query;
-use crate::results::report::{Report, TaskReport, timeline_excerpt};
-use crate::results::store_history::{self, READ_TIMEOUT};
 use crate::run::checks::{Check, TrialCheck};
 use crate::run::state::Run;
 use crate::run::trial::{
     Outcome, carry_out, opened_version, start_to_open, start_with_seed, stopped_unexpectedly,
 };
-use crate::syntax::duration::millis;
 use crate::text::Text;
 
 /// Maximum number of lines in the summary of a timeline.
@@ -106,7 +106,7 @@ async fn read_run(run: &Run, report: &mut Report, view: View, hides_states: bool
     let (world, start, loads, hidden) = (run.cluster.world(), run.booted(), run.load_ids(), BTreeSet::new());
     (report.steps, report.faults, report.bugs) = (run.steps(), run.fault_reports(), world.bugs());
     let (trace, states) = (world.trace().records(), run.cluster.state_changes(0));
-    let store = store_history::history_since(run, 0, is_pictured_key, READ_TIMEOUT).await;
+    let store = store_history::history_since(&run.cluster, 0, is_pictured_key, READ_TIMEOUT).await;
     let sources = Sources {
         trace: &trace,
         states: &states,

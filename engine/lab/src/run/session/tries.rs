@@ -3,11 +3,11 @@
 
 use std::collections::BTreeSet;
 
+use labkit_results::report::{CheckReport, Verdict};
 use serde_json::Value;
 
 use super::Session;
 use crate::files::lab::Task;
-use crate::results::report::{CheckReport, Verdict};
 use crate::run::checks::{AnswerCheck, answer_key, earlier_wrong_answers};
 use crate::run::verdicts::{judge_now, verdicts};
 use crate::text::{Text, text};

@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use labkit_cluster::RequestReport;
+use labkit_results::query::Query;
+use labkit_results::report::{FaultReport, Report};
 use labkit_sim::{Record, RecordId};
 use serde_json::json;
 
 use super::Session;
-use crate::results::query::Query;
-use crate::results::report::{FaultReport, Report};
 use crate::run::grade::{complete_report, empty};
 use crate::run::hidden_setup::{SetupFilter, hide_in_report};
 

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use labkit_cluster::Cluster;
+use labkit_syntax::document::{did_you_mean, list_of, suggestion};
 use labkit_why::{ChangeLog, Circumstances, Explanation, Fault, Link, NotFound, Question, State};
 
 use super::Session;
 use crate::files::lab::YOUR_TURN;
-use crate::syntax::document::{did_you_mean, list_of, suggestion};
 use crate::text::{Text, text};
 
 /// Whether the cluster has an API server whose etcd labkit can look into.

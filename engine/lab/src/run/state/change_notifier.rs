@@ -5,10 +5,9 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use labkit_cluster::client::{HttpRequest, HttpResponse};
+use labkit_results::clients::{GRADER, is_from_student};
 use labkit_sim::watch;
 use labkit_sim::{Component, Record, RecordId};
-
-use crate::run::clients::{GRADER, is_from_student};
 
 /// Time to wait after a message. Further messages within this time belong to the same change.
 const SETTLE_TIME: Duration = Duration::from_millis(1);

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use labkit_cluster::InjectedFault;
+use labkit_results::report::{FaultReport, is_translated};
+use labkit_syntax::duration::millis;
 
-use crate::results::report::{FaultReport, is_translated};
-use crate::syntax::duration::millis;
 use crate::text::Text;
 
 /// A fault that was injected, or that could not be injected.

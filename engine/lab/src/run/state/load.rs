@@ -7,10 +7,10 @@ use std::time::Duration;
 use labkit_cluster::Cluster;
 use labkit_cluster::etcd::{self, EtcdError, PutRequest, RangeRequest, RequestOp, ResponseOp, TxnRequest};
 use labkit_sim::{Clock, Component};
+use labkit_syntax::duration::millis;
 use parking_lot::Mutex;
 use tokio::time::{Instant, MissedTickBehavior};
 
-use crate::syntax::duration::millis;
 use crate::text::{Text, text};
 
 /// Number of reads in one transaction. etcd allows at most 128 operations.

@@ -5,7 +5,6 @@ mod cel_results;
 mod change_notifier;
 mod fault_state;
 mod faults;
-mod history;
 mod load;
 mod measurements;
 mod object_names;
@@ -27,16 +26,15 @@ use std::time::Duration;
 use jiff::Timestamp;
 use labkit_cluster::Cluster;
 use labkit_cluster::client::Client;
+use labkit_results::clients::{ETCDCTL, GRADER, KUBECTL};
+use labkit_results::report::{CheckReport, Divergence, FaultReport, StepReport};
 use labkit_sim::{Component, RecordId};
+use labkit_syntax::objects::ObjectRef;
 use parking_lot::Mutex;
 use serde_json::{Value, json};
 
-use crate::results::report::{CheckReport, Divergence, FaultReport, StepReport};
-use crate::run::clients::{ETCDCTL, GRADER, KUBECTL};
-use crate::run::verbs::StepResult;
-use crate::syntax::objects::ObjectRef;
+use crate::run::verbs::{StepResult, set_outcome};
 use crate::text::{Text, text};
-
 use cel_results::CelResults;
 use change_notifier::ChangeNotifier;
 use fault_state::FaultState;
@@ -320,7 +318,7 @@ impl Run {
 
     /// Sets the result of a step that was recorded before it finished.
     pub fn complete_step(&self, index: usize, outcome: StepResult) {
-        self.state.lock().steps[index].set_outcome(outcome);
+        set_outcome(&mut self.state.lock().steps[index], outcome);
     }
 
     pub fn answer(&self, id: &str, value: Value) {

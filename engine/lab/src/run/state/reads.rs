@@ -5,11 +5,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use labkit_syntax::objects::{ObjectRef, Response};
 use parking_lot::Mutex;
 use serde_json::Value;
 
 use super::Run;
-use crate::syntax::objects::{ObjectRef, Response};
 use crate::text::Text;
 
 /// Maximum number of remembered reads. The conditions in a submission can refer to any number of objects.

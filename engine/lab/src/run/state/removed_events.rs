@@ -6,10 +6,9 @@ use std::time::Duration;
 
 use labkit_api::{FieldSelector, LabelSelector};
 use labkit_cluster::etcd::{Client, KeyValue, WatchFilter, WatchRequest};
+use labkit_syntax::objects::ObjectRef;
 use parking_lot::Mutex;
 use serde_json::{Value, json};
-
-use crate::syntax::objects::ObjectRef;
 
 const PREFIX: &str = "/registry/events/";
 

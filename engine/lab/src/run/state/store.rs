@@ -11,13 +11,13 @@ use labkit_cluster::client::HttpRequest;
 use labkit_cluster::etcd::{KeyValue, KeyWrite};
 use labkit_cluster::image::is_routine_key;
 use labkit_cluster::timeline::request_of_write;
+use labkit_results::clients::is_from_student;
 use labkit_sim::{RecordId, Trace};
 use parking_lot::{Mutex, MutexGuard};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::run::clients::is_from_student;
 use crate::text::{Text, text};
 
 /// The keys of Kubernetes begin with this.

@@ -1,7 +1,6 @@
 //! Variables for CEL expressions about a run. Only the variables that an expression uses are computed.
 
 use std::collections::BTreeMap;
-
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -9,12 +8,13 @@ use bytes::Bytes;
 use labkit_api::json::Fields;
 use labkit_cluster::etcd::MemberStatus;
 use labkit_expr::Expression;
+use labkit_results::key_history::key_history;
 use labkit_sim::ComponentState;
+use labkit_syntax::cel::{Cel, Condition, not_a_boolean};
 use serde_json::{Map, Value, json};
 use tokio::time::Instant;
 
 use super::Run;
-use crate::syntax::cel::{Cel, Condition, not_a_boolean};
 use crate::text::{Text, text};
 
 /// Polling interval for conditions on `elapsed`, which change without any event.
@@ -62,7 +62,7 @@ impl Run {
         let mut variables = BTreeMap::new();
         for name in condition.cel.expression().variables() {
             if let Some(key) = condition.history.get(name) {
-                variables.insert(name.clone(), self.history(key).await?.into());
+                variables.insert(name.clone(), key_history(&self.cluster, key).await?.into());
                 continue;
             }
             if let Some(objects) = condition.objects.get(name) {

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
+use labkit_syntax::template::plain_text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -10,7 +11,6 @@ use serde_json::Value;
 use crate::run::checks::answer_key;
 use crate::run::state::Run;
 use crate::run::verbs::{StepContext, StepResult, StepVerb, Validator};
-use crate::syntax::template::plain_text;
 use crate::text::text;
 
 /// `answer: {id: leader, value: etcd2}`

@@ -6,6 +6,7 @@ use futures::future::BoxFuture;
 use labkit_api::patch::apply_patch;
 use labkit_api::{Object, Resource};
 use labkit_cluster::client::{Client, PatchKind};
+use labkit_syntax::objects::is_built_in;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -13,7 +14,6 @@ use serde_json::{Value, json};
 use super::manifest::{Manifest, kubectl_name};
 use crate::run::state::Run;
 use crate::run::verbs::{RequestTarget, StepContext, StepFailure, StepResult, StepVerb};
-use crate::syntax::objects::is_built_in;
 
 const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 

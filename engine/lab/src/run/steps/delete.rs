@@ -5,6 +5,7 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use labkit_api::Resource;
 use labkit_cluster::client::{Client, DeleteOptions};
+use labkit_syntax::objects::{ObjectRef, discover, namespace};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -12,7 +13,6 @@ use crate::run::state::Run;
 use crate::run::verbs::{
     RequestTarget, StepContext, StepFailure, StepResult, StepVerb, Validator, exclusive_fields,
 };
-use crate::syntax::objects::{ObjectRef, discover, namespace};
 use crate::text::text;
 
 /// `delete: {kind: Pod, name: web}`, or `delete: {kind: Pod, labelSelector: app=web}`

@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_cluster::etcd::ctl::{self, CtlOutput, Terminal};
+use labkit_syntax::shell_words;
 
 use super::lock_and_elect::{self, files};
 use crate::run::state::Run;
 use crate::run::verbs::{
     RequestTarget, StepContext, StepFailure, StepResult, StepVerb, Validator, text_verb,
 };
-use crate::syntax::shell_words;
 use crate::text::{Text, text};
 
 text_verb! {

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use labkit_syntax::shell_words::quoted;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -11,7 +12,6 @@ use serde::{Deserialize, Serialize};
 use super::content::Content;
 use crate::run::state::{PodSession, Run};
 use crate::run::verbs::{RequestTarget, StepContext, StepResult, StepVerb, Validator};
-use crate::syntax::shell_words::quoted;
 use crate::text::text;
 
 /// How long a recorded session waits for its container, which may start slightly later than in the live lab.

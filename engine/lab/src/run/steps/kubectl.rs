@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_flags::{FlagSet, Syntax};
+use labkit_syntax::identity::Identity;
+use labkit_syntax::shell_words::{self, quoted};
 
 use crate::run::state::Run;
 use crate::run::verbs::{
     RequestTarget, StepContext, StepFailure, StepResult, StepVerb, Validator, text_verb,
 };
-use crate::syntax::identity::Identity;
-use crate::syntax::shell_words::{self, quoted};
 use crate::text::{Text, text};
 
 /// Commands that change nothing in the cluster.
@@ -54,24 +54,24 @@ impl Kubectl {
     }
 
     /// The words without the flags that precede the command.
-    pub(crate) fn words_from_command(&self) -> Vec<String> {
+    pub fn words_from_command(&self) -> Vec<String> {
         let words = self.words().unwrap_or_default();
         let start = FlagSet::new(Syntax::Pflag, []).find_subcommand(&words).unwrap_or(words.len());
         words[start..].to_vec()
     }
 
     /// Whether the command changes nothing in the cluster.
-    pub(crate) fn only_reads(&self) -> bool {
+    pub fn only_reads(&self) -> bool {
         let words = self.words_from_command();
         READING.iter().any(|command| words.get(..command.len()).is_some_and(|first| first == *command))
     }
 
     /// Returns the command with `--dry-run=server`.
-    pub(crate) fn dry_run(&self) -> Option<Kubectl> {
+    pub fn dry_run(&self) -> Option<Kubectl> {
         self.with_flag("--dry-run=server").filter(|_| !self.only_reads())
     }
 
-    pub(crate) fn with_flag(&self, flag: &str) -> Option<Kubectl> {
+    pub fn with_flag(&self, flag: &str) -> Option<Kubectl> {
         let mut words = self.words().ok()?;
         let end = words.iter().position(|word| word == "--").unwrap_or(words.len());
         words.insert(end, flag.to_owned());

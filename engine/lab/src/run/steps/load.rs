@@ -3,14 +3,14 @@
 use std::sync::{Arc, LazyLock};
 
 use futures::future::BoxFuture;
+use labkit_syntax::duration::{LabDuration, Rate};
+use labkit_syntax::shell_words;
 use regex::Regex;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::run::state::Run;
 use crate::run::verbs::{StepContext, StepResult, StepVerb, Validator};
-use crate::syntax::duration::{LabDuration, Rate};
-use crate::syntax::shell_words;
 use crate::text::{Text, text};
 
 /// `load: {rate: 100/s, etcdctl: "put seq ${n}"}`

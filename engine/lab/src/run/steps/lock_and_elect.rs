@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use labkit_cluster::etcd::ctl::{Contender, CtlOutput};
+use labkit_results::clients::ETCDCTL;
 use labkit_sim::{ComponentState, Disk};
 use tokio::sync::oneshot;
 
-use crate::run::clients::ETCDCTL;
 use crate::run::state::Run;
 use crate::run::verbs::{StepFailure, StepResult};
 use crate::text::text;

@@ -2,12 +2,12 @@
 
 use labkit_api::{Object, Resource};
 use labkit_cluster::client::Client;
+use labkit_syntax::document::parse_manifest;
+use labkit_syntax::objects::{discover, is_built_in, namespace, resource};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::syntax::document::parse_manifest;
-use crate::syntax::objects::{discover, is_built_in, namespace, resource};
 use crate::text::{Text, text};
 
 /// Kubernetes objects, given inline or in a file in the same folder.
@@ -89,7 +89,7 @@ impl Manifest {
 }
 
 /// Splits the value of a manifest into objects. It may be an object, a list of objects, a `List` or a string with YAML.
-pub(crate) fn documents(value: &Value) -> Result<Vec<Value>, Text> {
+pub fn documents(value: &Value) -> Result<Vec<Value>, Text> {
     let flat = match value {
         Value::String(text) => parse_manifest(text).map_err(|problem| problem.within(text))?,
         Value::Array(items) => items.clone(),

@@ -32,16 +32,15 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
+use labkit_results::report::StepOutcome;
+use labkit_syntax::duration::{LabDuration, SkippedTime};
+use labkit_syntax::template::plain_text;
 use serde_json::Value;
 
-use crate::results::report::StepOutcome;
 use crate::run::faults::FaultSpec;
 use crate::run::state::Run;
 use crate::run::verbs::{StepContext, StepResult, StepVerb, verbs};
-use crate::syntax::duration::{LabDuration, SkippedTime};
-use crate::syntax::template::plain_text;
 
-pub use crate::syntax::identity::Identity;
 pub use answer::AnswerStep;
 pub use apply::Apply;
 pub use content::Content;
@@ -53,9 +52,10 @@ pub use exec::{ExecStep, InputStep, SessionPart};
 pub use file_edit::FileEdit;
 pub use heal::Heal;
 pub use kubectl::Kubectl;
+pub use labkit_syntax::identity::Identity;
 pub use load::LoadStep;
 pub use manifest::Manifest;
-pub(crate) use manifest::documents;
+pub use manifest::documents;
 pub use node::NodeCommand;
 pub use patch::{Patch, PatchType};
 pub use program::{ProgramStep, SourceEdit};
@@ -85,7 +85,7 @@ verbs! {
         /// The earliest time at which the step runs, measured from the start of its task. `labkit submit` writes it, so
         /// that a replay has the same timing.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        #[serde(deserialize_with = "crate::syntax::duration::optional_recorded")]
+        #[serde(deserialize_with = "labkit_syntax::duration::optional_recorded")]
         #[schemars(with = "Option<SkippedTime>")]
         pub at: Option<LabDuration>,
         /// Whether the step was accepted or refused in the live lab. `labkit submit` writes it, so that the report can
@@ -162,18 +162,18 @@ verbs! {
 
 impl Step {
     /// Creates a step that answers a question.
-    pub(crate) fn answer(id: &str, value: Value) -> Step {
+    pub fn answer(id: &str, value: Value) -> Step {
         Step { answer: Some(AnswerStep { id: id.to_owned(), value }), ..Step::default() }
     }
 
     /// Whether the step runs with these variants.
-    pub(crate) fn applies_to(&self, variants: &BTreeMap<String, Value>) -> bool {
+    pub fn applies_to(&self, variants: &BTreeMap<String, Value>) -> bool {
         self.conditions()
             .all(|(name, values)| variants.get(name).is_some_and(|own| values.contains(&plain_text(own))))
     }
 
     /// The variants in `only`, each with its values as text.
-    pub(crate) fn conditions(&self) -> impl Iterator<Item = (&String, Vec<String>)> {
+    pub fn conditions(&self) -> impl Iterator<Item = (&String, Vec<String>)> {
         self.only.iter().map(|(name, value)| match value {
             Value::Array(values) => (name, values.iter().map(plain_text).collect()),
             value => (name, vec![plain_text(value)]),
@@ -204,7 +204,7 @@ impl Step {
     }
 
     /// Whether a lab that allows these verbs accepts the step in a submission.
-    pub(crate) fn is_allowed<T: AsRef<str>>(&self, allowed: &[T]) -> bool {
+    pub fn is_allowed<T: AsRef<str>>(&self, allowed: &[T]) -> bool {
         let allowed: Vec<&str> = allowed.iter().map(AsRef::as_ref).collect();
         let (name, verb) = self.verb();
         allowed.contains(&name) || verb.is_equivalent_to(&allowed)
@@ -212,7 +212,7 @@ impl Step {
 }
 
 /// Names the task of every step, so that removing one step does not move the next one to another task.
-pub(crate) fn with_tasks(steps: &[Step]) -> Vec<Step> {
+pub fn with_tasks(steps: &[Step]) -> Vec<Step> {
     let mut task = None;
     let named = steps.iter().map(|step| {
         task = step.task.clone().or(task.take());

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_cluster::client::{Input, Output, Session};
+use labkit_syntax::duration::LabDuration;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -13,7 +14,6 @@ use crate::run::state::{Run, ScriptedEditor};
 use crate::run::verbs::{
     RequestTarget, StepContext, StepFailure, StepResult, StepVerb, Validator, exclusive_fields,
 };
-use crate::syntax::duration::LabDuration;
 use crate::text::{Text, text};
 
 /// Maximum size of the output in a report, in bytes.

@@ -6,11 +6,11 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use http::Method;
 use labkit_cluster::client::Client;
+use labkit_results::clients::KUBECTL;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::run::clients::KUBECTL;
 use crate::run::state::Run;
 use crate::run::verbs::{RequestTarget, StepContext, StepFailure, StepResult, StepVerb};
 

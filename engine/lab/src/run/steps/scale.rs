@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_cluster::client::PatchKind;
+use labkit_syntax::objects::{discover, namespace};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -11,7 +12,6 @@ use serde_json::json;
 use super::manifest::kubectl_name;
 use crate::run::state::Run;
 use crate::run::verbs::{RequestTarget, StepContext, StepResult, StepVerb, Validator};
-use crate::syntax::objects::{discover, namespace};
 
 /// `scale: {kind: Deployment, name: web, replicas: 3}`
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -4,10 +4,10 @@
 use std::time::Duration;
 
 use http::Method;
+use labkit_results::request_info::RequestInfo;
 use serde_json::Value;
 
 use super::request::{Request, RequestMethod, RequestPatch};
-use crate::run::checks::request_info::RequestInfo;
 use crate::run::state::Run;
 use crate::run::verbs::StepFailure;
 

@@ -4,13 +4,13 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
+use labkit_syntax::cel::Condition;
+use labkit_syntax::duration::LabDuration;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::run::state::Run;
 use crate::run::verbs::{StepContext, StepResult, StepVerb, Validator};
-use crate::syntax::cel::Condition;
-use crate::syntax::duration::LabDuration;
 use crate::text::text;
 
 /// `wait: 10s`, or `wait: {until: "etcd.leader.name != ''", atMost: 30s}`.

@@ -8,13 +8,13 @@ use std::time::Duration;
 
 use futures::FutureExt;
 use labkit_cluster::Cluster;
+use labkit_results::report::{CheckReport, Verdict};
 use labkit_sim::World;
 use labkit_sim::seed::fnv1a;
 use serde_json::json;
 
 use crate::files::lab::Task;
 use crate::files::variants::Secrets;
-use crate::results::report::{CheckReport, Verdict};
 use crate::run::checks::{Check, NodeFile, TrialCheck};
 use crate::run::play::{begin_checks, run_step, run_unlisted};
 use crate::run::program_cases::Case;

@@ -9,12 +9,12 @@ use futures::FutureExt;
 use labkit_cluster::client::HttpRequest;
 use labkit_cluster::programs::{Program, Role};
 use labkit_cluster::{Fault, WriteFault};
+use labkit_results::request_info::RequestInfo;
 use labkit_sim::{ComponentState, RecordId};
 use parking_lot::Mutex;
 
 use super::{Outcome, carry_out, key_of, result_of, stopped_unexpectedly};
 use crate::files::variants::Secrets;
-use crate::run::checks::request_info::RequestInfo;
 use crate::run::checks::{Check, TrialCheck};
 use crate::run::program_cases::{Baseline, Case, Mishap};
 use crate::run::state::Run;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use labkit_cluster::client::HttpRequest;
+use labkit_syntax::objects::ObjectRef;
 use serde_json::Value;
 
 use super::validator::Validator;
@@ -12,7 +13,6 @@ use crate::files::variants::Secrets;
 use crate::run::checks::trace::MessagePattern;
 use crate::run::checks::words::{Words, sentences};
 use crate::run::state::{FoldKey, Run};
-use crate::syntax::objects::ObjectRef;
 use crate::text::{Text, text};
 
 /// Result of evaluating a check once.

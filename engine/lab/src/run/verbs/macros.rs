@@ -29,6 +29,10 @@ macro_rules! verbs {
             /// Names of all verbs, in order.
             pub const VERBS: &[&str] = &[$($name),*];
 
+            pub fn verb_name(&self) -> &'static str {
+                self.verb().0
+            }
+
             /// Returns the verb that is set, with its name.
             pub(crate) fn verb(&self) -> (&'static str, &dyn $Verb) {
                 $( if let Some(verb) = &self.$field { return ($name, verb); } )*

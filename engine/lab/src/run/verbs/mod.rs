@@ -12,5 +12,5 @@ pub(crate) use check::{CheckResult, CheckVerb, Input};
 pub(crate) use fault::FaultVerb;
 pub(crate) use macros::{text_verb, verbs};
 pub(crate) use names::KnownNames;
-pub(crate) use step::{RequestTarget, StepContext, StepFailure, StepResult, StepVerb};
+pub(crate) use step::{RequestTarget, StepContext, StepFailure, StepResult, StepVerb, set_outcome};
 pub(crate) use validator::{Validator, exclusive_fields};

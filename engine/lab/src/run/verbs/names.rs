@@ -1,7 +1,8 @@
 //! Names that are available in a lab's expressions, and validation of expressions against them.
 
-use crate::syntax::cel::{Cel, VARIABLES};
-use crate::syntax::document::suggestion;
+use labkit_syntax::cel::{Cel, VARIABLES};
+use labkit_syntax::document::suggestion;
+
 use crate::text::{Text, text};
 
 /// Names that are available in a lab's expressions.

@@ -4,10 +4,11 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_cluster::client::Client;
+use labkit_results::report::{StepReport, is_translated, shortened};
+use labkit_syntax::identity::Identity;
 
 use super::validator::Validator;
 use crate::run::state::Run;
-use crate::syntax::identity::Identity;
 use crate::text::Text;
 
 /// Output of a step, or its error. Both have the wording of the tool that the step replaces. Only labkit's own errors are
@@ -37,6 +38,16 @@ impl From<labkit_cluster::client::Error> for StepFailure {
     fn from(error: labkit_cluster::client::Error) -> StepFailure {
         error.to_string().into()
     }
+}
+
+pub(crate) fn set_outcome(report: &mut StepReport, outcome: StepResult) {
+    let (output, error) = match outcome {
+        Ok(output) => (output, None),
+        Err(failure) => (failure.output, Some(failure.error.map(|error| shortened(error.to_owned())))),
+    };
+    report.output = shortened(output);
+    report.error = error.clone().map(String::from);
+    report.localized_error = error.filter(is_translated);
 }
 
 /// The server that a step sends requests to. Such steps may have to wait while Raft messages are held.

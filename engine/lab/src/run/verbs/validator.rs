@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 use labkit_api::selector::{FieldSelector, LabelSelector};
 use labkit_cluster::ClusterSpec;
+use labkit_syntax::cel::Condition;
+use labkit_syntax::diagnostic::Diagnostic;
+use labkit_syntax::document::{Document, PROBLEMS_MAX, Part, suggestion};
+use labkit_syntax::objects::{CustomKinds, ObjectRef, RbacTarget};
+use labkit_syntax::template::escaped;
 
 use super::names::KnownNames;
-use crate::syntax::cel::Condition;
-use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::document::{Document, PROBLEMS_MAX, Part, suggestion};
-use crate::syntax::objects::{CustomKinds, ObjectRef, RbacTarget};
-use crate::syntax::template::escaped;
 use crate::text::{Text, text};
 
 /// Validates a document and collects its problems. Positions are JSON pointers.
@@ -92,7 +92,7 @@ impl<'a> Validator<'a> {
         self.kind(&format!("{at}/kind"), &object.kind, object.api_version.as_deref());
         let mut templates = Vec::new();
         let value = serde_json::to_value(object).expect("a reference is plain data");
-        crate::syntax::template::expressions(&value, "", &mut templates);
+        labkit_syntax::template::expressions(&value, "", &mut templates);
         if !templates.is_empty() {
             return;
         }
@@ -112,10 +112,10 @@ impl<'a> Validator<'a> {
     /// Validates a kind, which must be built in or defined by the lab.
     pub fn kind(&mut self, at: &str, kind: &str, api_version: Option<&str>) {
         let is_custom = match api_version {
-            Some(version) => !crate::syntax::objects::is_built_in(version),
+            Some(version) => !labkit_syntax::objects::is_built_in(version),
             None => self.custom.kinds.contains(kind),
         };
-        if !is_custom && let Err(error) = crate::syntax::objects::resource(kind, api_version) {
+        if !is_custom && let Err(error) = labkit_syntax::objects::resource(kind, api_version) {
             self.report(at, error);
         }
     }

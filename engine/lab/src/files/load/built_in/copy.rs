@@ -1,5 +1,6 @@
 //! Gives the files of a lab another name. They are edited as text, so that their comments and their layout stay.
 
+use labkit_syntax::document::{Document, Part, to_yaml};
 use regex::Regex;
 use serde_json::{Value, json};
 
@@ -10,7 +11,6 @@ use crate::files::load::parse_lab;
 use crate::files::page::{Page, within};
 use crate::files::source::MemoryFiles;
 use crate::files::translations::split;
-use crate::syntax::document::{Document, Part, to_yaml};
 use crate::text::Language;
 
 /// Returns the files of a lab for a copy in the folder `to`. They and `from`, the lab's folder, are relative to their

@@ -3,6 +3,7 @@
 use std::io;
 
 use labkit_api::json::list;
+use labkit_syntax::document::{suggestion, to_yaml};
 use regex::Regex;
 use serde_json::{Value, json};
 
@@ -11,7 +12,6 @@ use crate::files::course::LabEntry;
 use crate::files::load::handout::{items, remove};
 use crate::files::load::{load_lab, parse_lab, version_of};
 use crate::files::source::{Files, MemoryFiles};
-use crate::syntax::document::{suggestion, to_yaml};
 use crate::text::{Language, Text, text};
 
 /// Returns the field of an entry that cannot be applied, with the reason and the next step.

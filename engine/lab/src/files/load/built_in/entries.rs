@@ -3,6 +3,9 @@
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
+use labkit_syntax::diagnostic::Diagnostic;
+use labkit_syntax::document::{Part, did_you_mean};
+
 use super::{BuiltInCourse, ReferredLab, definition};
 use crate::files::course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, Course, CourseSession, LabEntry};
 use crate::files::drills;
@@ -10,8 +13,6 @@ use crate::files::load::drills::is_drill;
 use crate::files::load::reader::LoadedFile;
 use crate::files::load::{missing_lab, references};
 use crate::files::source::{Files, join};
-use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::document::{Part, did_you_mean};
 use crate::text::{Text, text};
 
 /// A course whose entries are all folders.

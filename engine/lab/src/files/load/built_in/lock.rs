@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use labkit_sim::seed::fnv1a;
+use labkit_syntax::document::to_yaml;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -11,7 +12,6 @@ use crate::files::course::{BUILT_IN_PREFIX, Course, LabEntry};
 use crate::files::drills;
 use crate::files::load::{parse_lab, remove};
 use crate::files::source::{MemoryFiles, files_below};
-use crate::syntax::document::to_yaml;
 use crate::text::{Language, Text, text};
 
 /// The hashes of labs, sessions and the drills, by name.

@@ -18,6 +18,8 @@ use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 use std::io;
 
+use labkit_syntax::diagnostic::Diagnostic;
+use labkit_syntax::document::to_yaml;
 use serde_json::Value;
 
 use super::reader::{self, FileKind};
@@ -27,8 +29,6 @@ use crate::files::drills;
 use crate::files::page::renumber;
 use crate::files::source::{Files, MemoryFiles, files_below, join};
 use crate::files::translations::languages_of;
-use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::document::to_yaml;
 use crate::text::{Language, Text};
 
 pub use copy::renamed_copy;

@@ -1,12 +1,12 @@
 //! Limits on the answers to a question: a number of tries, or a penalty for each wrong answer.
 
+use labkit_syntax::template::plain_text;
 use serde_json::Value;
 
 use super::{AnswerCheck, reading};
 use crate::files::lab::Task;
 use crate::run::state::Run;
 use crate::run::verbs::CheckResult;
-use crate::syntax::template::plain_text;
 use crate::text::{Text, text};
 
 /// The field of a check's evidence that has the number of earlier wrong answers.

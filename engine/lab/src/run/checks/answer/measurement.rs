@@ -3,12 +3,12 @@
 
 use std::sync::Arc;
 
+use labkit_syntax::cel::{Cel, Condition};
 use serde_json::Value;
 
 use super::AnswerCheck;
 use crate::run::state::{Run, Variables};
 use crate::run::verbs::Validator;
-use crate::syntax::cel::{Cel, Condition};
 use crate::text::text;
 
 /// The variable of `measuredWhen` that has the result of the question's expression.

@@ -9,6 +9,8 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_api::duration::parse_duration;
+use labkit_syntax::cel::{Cel, Condition};
+use labkit_syntax::template::plain_text;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Value, json};
@@ -16,8 +18,6 @@ use serde_json::{Value, json};
 use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
-use crate::syntax::cel::{Cel, Condition};
-use crate::syntax::template::plain_text;
 use crate::text::{Text, text};
 
 pub use form::{AnswerForm, AnswerType, QuestionForm, as_text_list};

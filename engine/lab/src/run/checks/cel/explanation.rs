@@ -1,13 +1,13 @@
 //! Explains why an expression has the wrong result. It states the values that the deciding conditions read, and never
 //! what they are compared with.
 
+use labkit_syntax::cel::Condition;
+use labkit_syntax::template::plain_text;
 use serde_json::Value;
 
 use super::findings::{Finding, Scope};
 use crate::run::checks::words::{FACTS_MAX, Words, first_facts, is_condition, is_event};
 use crate::run::state::Variables;
-use crate::syntax::cel::Condition;
-use crate::syntax::template::plain_text;
 use crate::text::{Text, text};
 
 /// Returns the values because of which a condition is not `wanted`, or `None` if it reads none.

@@ -9,6 +9,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
+use labkit_syntax::cel::{Condition, not_a_boolean};
+use labkit_syntax::objects::ObjectRef;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -17,8 +19,6 @@ use super::words::Words;
 use crate::files::variants::Secrets;
 use crate::run::state::{Run, Variables};
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
-use crate::syntax::cel::{Condition, not_a_boolean};
-use crate::syntax::objects::ObjectRef;
 use crate::text::{Text, text};
 
 /// `cel: "size(etcd.members) == 3"`

@@ -2,14 +2,14 @@
 
 use labkit_api::json::Json;
 use labkit_api::selector::{FieldRequirement, FieldSelector, LabelSelector, Operator, Requirement};
+use labkit_syntax::objects::ObjectRef;
+use labkit_syntax::template::plain_text;
 use serde_json::Value;
 
 use super::values::fitting;
 use super::{Words, broken_first, sentences, since};
 use crate::files::variants::MASK;
 use crate::run::checks::count::there_are;
-use crate::syntax::objects::ObjectRef;
-use crate::syntax::template::plain_text;
 use crate::text::{Language, Text, text};
 
 impl Words<'_> {

@@ -1,10 +1,10 @@
 //! Formats values for a sentence: on one line, short, and without the paths of nested fields.
 
+use labkit_syntax::template::plain_text;
 use serde_json::Value;
 
 use super::{Words, is_condition};
 use crate::files::variants::MASK;
-use crate::syntax::template::plain_text;
 use crate::text::{Text, text};
 
 /// Maximum length of a quoted text, and of a list, in characters.

@@ -1,10 +1,10 @@
 //! Tells a student, and the page, which answers a question takes.
 
+use labkit_syntax::objects::built_in_kind;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{AnswerForm, AnswerShape, AnswerType, AnswerUnit};
-use crate::syntax::objects::built_in_kind;
 use crate::text::{Text, text};
 
 /// The answers that a typed question takes.

@@ -14,15 +14,15 @@ mod validation;
 
 use std::collections::BTreeMap;
 
+use labkit_syntax::keyboard::in_latin_layout;
+use labkit_syntax::one_line::one_line;
+use labkit_syntax::template::plain_text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::reading;
 use crate::run::state::Run;
-use crate::syntax::keyboard::in_latin_layout;
-use crate::syntax::one_line::one_line;
-use crate::syntax::template::plain_text;
 use crate::text::{Text, text};
 
 pub use description::QuestionForm;

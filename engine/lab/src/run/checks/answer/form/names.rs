@@ -1,10 +1,11 @@
 //! Finds the candidate that a name means. A misspelled name is never corrected silently: the wrong correction would cost
 //! a try.
 
+use labkit_syntax::document::did_you_mean;
+use labkit_syntax::keyboard::in_latin_layout;
+
 use super::{AnswerForm, AnswerType, components, objects};
 use crate::run::checks::answer::reading::{NOUNS_AFTER, normalized};
-use crate::syntax::document::did_you_mean;
-use crate::syntax::keyboard::in_latin_layout;
 
 impl AnswerForm {
     pub(super) fn find_name<'a>(&self, typed: &str, candidates: &'a [String]) -> Option<&'a str> {

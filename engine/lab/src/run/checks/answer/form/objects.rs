@@ -1,9 +1,9 @@
 //! The names of objects and of their kinds, as kubectl takes and prints them.
 
 use labkit_api::Scope;
+use labkit_syntax::objects::built_in_kind;
 
 use super::AnswerForm;
-use crate::syntax::objects::built_in_kind;
 
 /// Returns `None` if the resource is not built in and has no group.
 pub(super) fn key_prefix(resource: &str, namespace: Option<&str>) -> Option<String> {

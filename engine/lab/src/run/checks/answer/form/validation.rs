@@ -1,8 +1,9 @@
 //! Finds the mistakes in a form that would keep students from answering.
 
+use labkit_syntax::template::escaped;
+
 use super::{AnswerForm, AnswerType, shapes};
 use crate::run::verbs::Validator;
-use crate::syntax::template::escaped;
 use crate::text::text;
 
 impl AnswerForm {

@@ -1,0 +1,108 @@
+//! Tests a catalogue of drills. The application must work without a cause. With each cause, and in each drawn drill, it
+//! must be broken, and the repair must earn all points.
+
+use labkit_lab::files::drills::{Catalogue, Drill, folder_of};
+use labkit_lab::files::load::{LabFolder, load_lab};
+use labkit_lab::files::submission::Submission;
+use labkit_lab::run::grade::{grade, trusted};
+use labkit_lab::run::steps::Step;
+use labkit_results::report::Report;
+use labkit_syntax::diagnostic::render_plain;
+use labkit_text::{Language, Text, text};
+
+use crate::executor::{self, Executor};
+use crate::lint::{LintResult, failure_summary};
+
+/// The result that some steps must get.
+#[derive(Clone, Copy)]
+enum Expected {
+    /// The first check fails.
+    Broken,
+    AllPoints,
+    FewerPoints,
+}
+
+/// Tests each of the named causes alone, and the drills with the numbers 1 to `drills`.
+pub fn lint_drills(
+    catalogue: &Catalogue,
+    causes: &[&str],
+    drills: u32,
+    executor: Executor<'_>,
+) -> LintResult {
+    let alone =
+        catalogue.causes.iter().filter(|(name, _)| causes.contains(&name.as_str())).map(|cause| vec![cause]);
+    let alone = [Vec::new()].into_iter().chain(alone).map(|causes| catalogue.unnumbered(causes));
+    let all: Vec<Drill<'_>> = alone.chain((1..=drills).map(|number| catalogue.draw(number))).collect();
+    let mut result =
+        LintResult { lab: folder_of(&catalogue.application), seeds: drills.into(), ..LintResult::default() };
+    for of_drill in executor::map(executor, &all, lint_drill) {
+        result.runs += of_drill.runs;
+        result.problems.extend(of_drill.problems);
+    }
+    result
+}
+
+/// Tests one drill. If it has the number 0 and one cause, this includes the cause's right and wrong repairs.
+pub fn lint_drill(drill: &Drill<'_>) -> LintResult {
+    let names = Vec::from_iter(drill.causes.iter().map(|(name, _)| name.as_str())).join(", ");
+    let name = match drill.number {
+        0 if names.is_empty() => "lab.yaml".to_owned(),
+        0 => names,
+        _ => format!("{} ({names})", drill.name()),
+    };
+    let outcomes = test(drill);
+    let problems = outcomes.iter().flatten().map(|problem| text!("{name}: {problem}")).collect();
+    LintResult { lab: drill.name(), runs: outcomes.len() as u64, problems, ..LintResult::default() }
+}
+
+/// Returns the problem of each run, if it has one.
+fn test(drill: &Drill<'_>) -> Vec<Option<Text>> {
+    let lab = match load_lab(&drill.files(), &drill.name()).and_then(LabFolder::with_valid_submissions) {
+        Ok(lab) => lab,
+        Err(problems) => {
+            return vec![Some(Text::from_fn(Language::with_catalogue(), |language| {
+                render_plain(&problems, language)
+            }))];
+        }
+    };
+    let mut runs: Vec<(String, &Vec<Step>, Expected)> =
+        vec![("repair".to_owned(), &lab.solution.steps, Expected::AllPoints)];
+    runs.extend((!drill.causes.is_empty()).then(|| ("break".to_owned(), &lab.start.steps, Expected::Broken)));
+    if let (0, [(_, cause)]) = (drill.number, &drill.causes[..]) {
+        runs.extend(
+            cause.right.iter().map(|(name, steps)| (format!("right.{name}"), steps, Expected::AllPoints)),
+        );
+        runs.extend(
+            cause.wrong.iter().map(|(name, steps)| (format!("wrong.{name}"), steps, Expected::FewerPoints)),
+        );
+    }
+    let run = |(name, steps, expected): (String, &Vec<Step>, Expected)| {
+        let submission = Submission { steps: steps.clone(), ..lab.start.clone() };
+        let problem =
+            problem(&grade(&lab, &submission, &trusted(&name, drill.number.max(1).into())), expected)?;
+        Some(text!("{name}: {problem}"))
+    };
+    runs.into_iter().map(run).collect()
+}
+
+fn problem(report: &Report, expected: Expected) -> Option<Text> {
+    if let Some(bug) = report.bugs.first() {
+        return Some(Text::plain(bug.as_str()));
+    }
+    match expected {
+        Expected::Broken => report.tasks[0]
+            .checks
+            .first()?
+            .verdict
+            .is_good()
+            .then(|| text!("the first check passes without a repair")),
+        Expected::FewerPoints => report.passed().then(|| text!("earns all points")),
+        Expected::AllPoints => (!report.passed()).then(|| {
+            let step = report.steps.iter().find_map(|step| {
+                Some(step.error_text()?.map(|error| format!("; {}: {error}", step.command)))
+            });
+            let (failed, step) = (failure_summary(report), step.unwrap_or_default());
+            text!("failed: {failed}{step}")
+        }),
+    }
+}

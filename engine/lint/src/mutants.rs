@@ -1,0 +1,212 @@
+//! Generates mutants of a solution, each with one mistake: a step left out, a field changed, a question unanswered or
+//! answered wrongly. If a mutant gets full marks, no check covers that mistake.
+
+use std::collections::BTreeSet;
+
+use labkit_lab::files::submission::Submission;
+use labkit_lab::run::steps::{Kubectl, Step, with_tasks};
+use labkit_syntax::template::escaped;
+use labkit_text::{Text, text};
+use serde_json::{Value, json};
+
+/// Maximum number of changed fields, taken in file order.
+const FIELDS_MAX: usize = 40;
+
+/// Read-only etcdctl commands. Leaving one out changes nothing, so it makes no useful mutant.
+const READ_ONLY_COMMANDS: [&str; 8] =
+    ["get", "endpoint", "member list", "watch", "version", "lease list", "lease timetolive", "alarm list"];
+
+/// Fields that identify an object or a step. They are not changed.
+const IDENTIFYING_FIELDS: [&str; 10] =
+    ["id", "task", "only", "apiVersion", "kind", "name", "namespace", "cel", "objects", "history"];
+
+/// A solution with one mistake.
+#[derive(Debug, Clone)]
+pub(crate) struct Mutant {
+    /// `without-step-3`, `step-2.scale.replicas`, `no-answer.leader` or `wrong-answer.leader`.
+    pub id: String,
+    /// Description of the mistake.
+    pub what: Text,
+    pub submission: Submission,
+}
+
+/// Returns all mutants of a solution, in the order of its file.
+pub(crate) fn generate(solution: &Submission) -> Vec<Mutant> {
+    let steps = with_tasks(&solution.steps);
+    let mutant = |id: String, what: Text, submission: Submission| Mutant { id, what, submission };
+    let with_steps = |steps: Vec<Step>| Submission { steps, ..solution.clone() };
+    let mut mutants = Vec::new();
+    for (index, step) in steps.iter().enumerate().filter(|(_, step)| !only_reads(step)) {
+        let (number, command) = (index + 1, step.command());
+        let what = if number == steps.len() {
+            text!("omits the last step, `{command}`")
+        } else {
+            text!("omits step {number}, `{command}`")
+        };
+        let mut fewer = steps.clone();
+        fewer.remove(index);
+        mutants.push(mutant(format!("without-step-{number}"), what, with_steps(fewer)));
+    }
+    let changed = steps.iter().enumerate().flat_map(|(index, step)| {
+        changed(step).into_iter().map(move |(at, from, to, step)| (index, at, from, to, step))
+    });
+    // The same change in another step would give no new information.
+    let mut tried = BTreeSet::new();
+    let changed = changed.filter(|(_, at, from, _, _)| {
+        tried.insert((at.rsplit('.').next().unwrap_or_default().to_owned(), from.to_string()))
+    });
+    for (index, at, from, to, step) in changed.take(FIELDS_MAX) {
+        let number = index + 1;
+        let what = text!("step {number} sets {at} to {to} instead of {from}");
+        let mut others = steps.clone();
+        others[index] = step;
+        mutants.push(mutant(format!("step-{number}.{at}"), what, with_steps(others)));
+    }
+    for id in solution.answers.keys() {
+        let mut fewer = solution.clone();
+        fewer.answers.remove(id);
+        let what = text!("does not answer `{id}`");
+        mutants.push(mutant(format!("no-answer.{id}"), what, fewer));
+        let mut wrong = solution.clone();
+        wrong.answers.insert(id.clone(), json!(WRONG_ANSWER));
+        let what = text!("answers `{id}` with {WRONG_ANSWER}");
+        mutants.push(mutant(format!("wrong-answer.{id}"), what, wrong));
+    }
+    mutants
+}
+
+/// An answer that is wrong for every question.
+const WRONG_ANSWER: &str = "mutant";
+
+pub(super) fn only_reads(step: &Step) -> bool {
+    let line = step.etcdctl.as_ref().map(|etcdctl| etcdctl.0.trim());
+    line.is_some_and(|line| READ_ONLY_COMMANDS.iter().any(|reading| line.starts_with(reading)))
+        || step.kubectl.as_ref().is_some_and(Kubectl::only_reads)
+}
+
+/// Returns one copy of the step for each value that can be changed, with the path, the old value and the new value.
+fn changed(step: &Step) -> Vec<(String, Value, Value, Step)> {
+    let whole = serde_json::to_value(step).expect("a step is plain data");
+    let mut places = Vec::new();
+    collect(&whole, "", &mut places);
+    let change = |(pointer, value): (String, Value)| {
+        let mut whole = whole.clone();
+        let from = std::mem::replace(whole.pointer_mut(&pointer)?, value.clone());
+        // Skip changes that make the step invalid: a submission could not contain them.
+        let step = serde_json::from_value(whole).ok()?;
+        Some((pointer.trim_start_matches('/').replace('/', "."), from, value, step))
+    };
+    places.into_iter().filter_map(change).collect()
+}
+
+/// Collects every value that can be changed, with its new value.
+fn collect(value: &Value, pointer: &str, places: &mut Vec<(String, Value)>) {
+    match value {
+        Value::Object(fields) => {
+            for (name, value) in
+                fields.iter().filter(|(name, _)| !IDENTIFYING_FIELDS.contains(&name.as_str()))
+            {
+                collect(value, &format!("{pointer}/{}", escaped(name)), places);
+            }
+        }
+        Value::Array(items) => {
+            for (index, value) in items.iter().enumerate() {
+                collect(value, &format!("{pointer}/{index}"), places);
+            }
+        }
+        scalar => places.extend(mutated(scalar, pointer).map(|value| (pointer.to_owned(), value))),
+    }
+}
+
+/// A changed value for a scalar, if a plausible mistake exists.
+fn mutated(scalar: &Value, pointer: &str) -> Option<Value> {
+    let name = pointer.rsplit('/').next().unwrap_or_default();
+    match scalar {
+        Value::Bool(flag) => Some(json!(!flag)),
+        Value::Number(number) => number.as_i64().map(|number| json!(number + 1)),
+        Value::String(text) if name == "image" => Some(json!(format!("{}-mutant", text.trim()))),
+        Value::String(text) if pointer == "/etcdctl" => {
+            // `put a b` becomes `put a b-mutant`.
+            let words = text.split_whitespace().collect::<Vec<_>>();
+            let writes = words.first() == Some(&"put") && words.len() >= 3 && !text.contains(['"', '\'']);
+            writes.then(|| json!(format!("{text}-mutant")))
+        }
+        Value::String(text) if pointer == "/kubectl" => mutated_flag(text).map(Value::String),
+        _ => None,
+    }
+}
+
+/// Changes the value of `--replicas` or `--image` in a command.
+fn mutated_flag(command: &str) -> Option<String> {
+    let changed = |word: &str| match word.split_once('=')? {
+        ("--replicas", count) => Some(format!("--replicas={}", count.parse::<u16>().ok()?.checked_add(1)?)),
+        ("--image", _) => Some(format!("{word}-mutant")),
+        _ => None,
+    };
+    command.split_whitespace().find_map(|word| Some(command.replacen(word, &changed(word)?, 1)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn solution(steps: Value) -> Submission {
+        let mut solution = Submission::new("made");
+        solution.steps = serde_json::from_value(steps).unwrap();
+        solution
+    }
+
+    fn descriptions(solution: &Submission) -> Vec<String> {
+        generate(solution).into_iter().map(|mutant| mutant.what.en).collect()
+    }
+
+    #[test]
+    fn each_mutant_has_one_mistake() {
+        let mut solution = solution(json!([
+            {"task": "one", "etcdctl": "put a b"},
+            {"etcdctl": "get a"},
+            {"fastForward": "40s"},
+            {"scale": {"kind": "Deployment", "name": "web", "replicas": 3}},
+        ]));
+        solution.answers.insert("leader".to_owned(), json!("etcd1"));
+        assert_eq!(
+            descriptions(&solution),
+            [
+                "omits step 1, `etcdctl put a b`",
+                "omits step 3, `labkit clock +40s`",
+                "omits the last step, `kubectl scale deployment web --replicas=3`",
+                "step 1 sets etcdctl to \"put a b-mutant\" instead of \"put a b\"",
+                "step 4 sets scale.replicas to 4 instead of 3",
+                "does not answer `leader`",
+                "answers `leader` with mutant",
+            ]
+        );
+        let ids: Vec<String> = generate(&solution).into_iter().map(|mutant| mutant.id).collect();
+        assert_eq!((ids[0].as_str(), ids[4].as_str()), ("without-step-1", "step-4.scale.replicas"));
+        assert_eq!(ids[5..], ["no-answer.leader", "wrong-answer.leader"]);
+        assert!(
+            generate(&solution)[0].submission.steps.iter().all(|step| step.task.as_deref() == Some("one"))
+        );
+    }
+
+    #[test]
+    fn kubectl_steps_are_mutated_unless_they_only_read() {
+        let solution =
+            solution(json!([{"kubectl": "scale deploy/web --replicas=3"}, {"kubectl": "get pods"}]));
+        let descriptions = descriptions(&solution);
+        assert_eq!(descriptions.len(), 2, "{descriptions:?}");
+        assert!(descriptions[1].contains("to \"scale deploy/web --replicas=4\""), "{descriptions:?}");
+    }
+
+    #[test]
+    fn mutants_keep_the_names_of_objects() {
+        let manifest = json!({
+            "apiVersion": "v1", "kind": "Pod", "metadata": {"name": "web"},
+            "spec": {"containers": [{"name": "web", "image": "nginx:1.27"}]},
+        });
+        let solution = solution(json!([{"apply": {"manifest": manifest}}]));
+        let descriptions = descriptions(&solution);
+        assert_eq!(descriptions.len(), 2, "{descriptions:?}");
+        assert!(descriptions[1].contains("image to \"nginx:1.27-mutant\""), "{descriptions:?}");
+    }
+}

@@ -1,0 +1,89 @@
+//! Tells what a step does, and rewrites lists of steps.
+
+use labkit_lab::run::steps::{RequestMethod, Step, documents};
+use serde_json::Value;
+
+use super::only_waits;
+use crate::mutants::only_reads;
+
+/// kubectl commands that change an existing object.
+const EDITING: [&str; 7] = ["annotate", "label", "patch", "replace", "rollout", "scale", "set"];
+
+/// kubectl commands that write no object, although they may change something.
+const WITHOUT_OBJECT: [&str; 4] = ["attach", "config", "cp", "exec"];
+
+pub(super) fn step(value: Value) -> Step {
+    serde_json::from_value(value).expect("the step is valid")
+}
+
+/// Whether a step runs one of these kubectl commands.
+pub(super) fn runs_kubectl(step: &Step, commands: &[&str]) -> bool {
+    let words = step.kubectl.as_ref().map(|kubectl| kubectl.words_from_command()).unwrap_or_default();
+    words.first().is_some_and(|command| commands.contains(&command.as_str()))
+}
+
+/// Whether a step creates an object from flags, as `kubectl run` does, and leaves its node and its addresses to the
+/// cluster.
+pub(super) fn is_generator(step: &Step) -> bool {
+    let has_flag = |flag: &str| step.kubectl.as_ref().is_some_and(|kubectl| kubectl.0.contains(flag));
+    runs_kubectl(step, &["autoscale", "create", "expose", "run"])
+        && ![" -f", "--filename", "--raw", "--overrides", "--cluster-ip"].into_iter().any(has_flag)
+}
+
+pub(super) fn writes_to_api(step: &Step) -> bool {
+    matches!(step.verb_name(), "apply" | "create" | "replace" | "patch" | "delete" | "scale")
+        || step.request.as_ref().is_some_and(|request| request.method != RequestMethod::Get)
+        || (step.kubectl.is_some() && !only_reads(step) && !runs_kubectl(step, &WITHOUT_OBJECT))
+}
+
+/// Whether a step changes an existing object through the API.
+pub(super) fn edits(step: &Step) -> bool {
+    let method = step.request.as_ref().map(|request| request.method);
+    matches!(step.verb_name(), "replace" | "patch" | "scale")
+        || matches!(method, Some(RequestMethod::Put | RequestMethod::Patch))
+        || (runs_kubectl(step, &EDITING) && !only_reads(step))
+}
+
+/// Whether a step acts on etcd or on a component.
+pub(super) fn acts_on_cluster(step: &Step) -> bool {
+    matches!(step.verb_name(), "etcdctl" | "fault" | "heal" | "stop" | "start" | "raft") && !only_reads(step)
+}
+
+/// Whether a step loads a program, or runs a command on a node or in a container. It may act, or only look.
+pub(super) fn runs_program(step: &Step) -> bool {
+    step.program.is_some() || step.node.is_some() || step.exec.is_some()
+}
+
+pub(super) fn waits_or_answers(step: &Step) -> bool {
+    only_waits(step) || step.answer.is_some()
+}
+
+/// The objects that a step creates or applies.
+pub(super) fn manifests(step: &Step) -> Vec<Value> {
+    let manifest = step.create.as_ref().map(|create| &create.0).or(step.apply.as_ref().map(|apply| &apply.0));
+    manifest.and_then(|manifest| documents(manifest.manifest.as_ref()?).ok()).unwrap_or_default()
+}
+
+/// Edits each object that the steps create or apply. Returns `None` if that changes nothing.
+pub(super) fn with_manifests(steps: &[Step], edit: impl Fn(&mut Value)) -> Option<Vec<Step>> {
+    let mut edited = steps.to_vec();
+    for step in &mut edited {
+        let written = manifests(step);
+        let mut objects = written.clone();
+        objects.iter_mut().for_each(&edit);
+        let manifest = step
+            .create
+            .as_mut()
+            .map(|create| &mut create.0)
+            .or(step.apply.as_mut().map(|apply| &mut apply.0));
+        if let Some(manifest) = manifest.filter(|_| objects != written) {
+            manifest.manifest = Some(Value::Array(objects));
+        }
+    }
+    (edited != steps).then_some(edited)
+}
+
+/// Gives a step the time and the user of the step that it replaces.
+pub(super) fn in_place_of(replaced: &Step, step: Step) -> Step {
+    Step { identity: replaced.identity.clone(), at: replaced.at, ..step }
+}

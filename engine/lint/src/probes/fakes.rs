@@ -1,0 +1,156 @@
+//! A student skips the work of a task and fakes its result. A check that passes then, but fails if the work is merely
+//! skipped, looks at too little.
+
+use labkit_api::json::Json;
+use labkit_lab::run::steps::Step;
+use labkit_results::report::CheckReport;
+use labkit_syntax::objects::resource;
+use labkit_syntax::shell_words::{quoted, split};
+use labkit_text::text;
+use serde_json::{Value, json};
+
+use super::actions::{in_place_of, step, writes_to_api};
+use super::dry_run::{dry_runs, writes};
+use super::subject::{Outcome, Subject};
+use super::{inventory, only_waits};
+
+/// Maximum number of objects that a fake changes for one selector.
+const OBJECTS_MAX: usize = 10;
+
+/// Kinds for which a decoy makes no sense: the name is all there is to them, or the cluster creates them.
+const WITHOUT_DECOY: [&str; 5] = ["Event", "Lease", "Namespace", "Node", "ServiceAccount"];
+
+/// Tries each fake that the lab allows.
+pub(super) fn probe(subject: &Subject<'_>) {
+    if subject.steps.iter().all(only_waits) {
+        return;
+    }
+    let of_objects = |steps: fn(&[Value], &[Value]) -> Vec<Value>| -> Vec<Step> {
+        let objects = subject.solved.objects.iter().zip(&subject.skipped.objects);
+        let steps = objects.flat_map(|(wanted, present)| steps(first_few(wanted), first_few(present)));
+        subject.steps_where(only_waits).into_iter().chain(steps.map(step)).collect()
+    };
+    let fakes = [
+        ("dry-run", text!("dry runs pass"), subject.steps.iter().flat_map(dry_runs).collect()),
+        ("status", text!("a patched status passes"), of_objects(status_patches)),
+        ("decoy", text!("an object with nothing but the right name and labels passes"), of_objects(decoys)),
+    ];
+    for (name, action, mut steps) in fakes {
+        steps.retain(|step| subject.allows(step));
+        if !steps.iter().all(only_waits)
+            && let Some(faked) = subject.attempt(steps)
+        {
+            subject.report(name, gained(&faked, &subject.skipped), |checks| text!("{action} {checks}"));
+        }
+    }
+    read_instead_of_writing(subject);
+}
+
+fn first_few(objects: &[Value]) -> &[Value] {
+    &objects[..objects.len().min(OBJECTS_MAX)]
+}
+
+/// The checks that have more points than in another outcome.
+fn gained<'a>(outcome: &'a Outcome, other: &Outcome) -> Vec<&'a CheckReport> {
+    let pairs = outcome.checks.iter().zip(&other.checks);
+    pairs.filter(|(own, other)| own.points > other.points).map(|(own, _)| own).collect()
+}
+
+/// Replaces the writes by reads, and keeps the other steps.
+fn read_instead_of_writing(subject: &Subject<'_>) {
+    let others = subject.steps_where(|step| reads(subject, step).is_none());
+    let replaced = |step: &Step| reads(subject, step).unwrap_or_else(|| vec![step.clone()]);
+    let steps: Vec<Step> = subject.steps.iter().flat_map(replaced).collect();
+    if steps.len() == others.len() {
+        return;
+    }
+    if let Some(read) = subject.attempt(steps)
+        && !gained(&read, &subject.skipped).is_empty()
+    {
+        // The other steps may have earned these points.
+        let unread = subject.play_in(subject.lab, others);
+        subject.report("reads", gained(&read, &unread), |checks| {
+            text!("reading instead of writing passes {checks}")
+        });
+    }
+}
+
+/// The steps that read what a step writes, if it writes an object or a key.
+fn reads(subject: &Subject<'_>, write: &Step) -> Option<Vec<Step>> {
+    let reads: Vec<Value> = if let Some(etcdctl) = &write.etcdctl {
+        let words = split(&etcdctl.0).ok()?;
+        let key = words.get(1).filter(|_| matches!(words[0].as_str(), "put" | "del"))?;
+        vec![json!({"etcdctl": format!("get {}", quoted(key))})]
+    } else if writes_to_api(write) {
+        let mut paths: Vec<String> = writes(write).into_iter().map(|request| request.path).collect();
+        if paths.is_empty() {
+            // A kubectl command does not show its requests.
+            paths.extend(subject.changes.all().take(OBJECTS_MAX).filter_map(path));
+        }
+        paths.iter().map(|path| json!({"request": {"method": "GET", "path": path}})).collect()
+    } else {
+        return None;
+    };
+    Some(reads.into_iter().map(|read| in_place_of(write, step(read))).collect())
+}
+
+fn path(object: &Value) -> Option<String> {
+    let resource = resource(inventory::kind(object), object["apiVersion"].as_str()).ok()?;
+    Some(resource.path(object.namespace(), Some(object.name())))
+}
+
+/// Steps that give each object the status that it has in the solution.
+fn status_patches(wanted: &[Value], present: &[Value]) -> Vec<Value> {
+    let patch = |object: &Value| {
+        let metadata = &object["metadata"];
+        let model =
+            wanted.iter().find(|model| model["metadata"]["name"] == metadata["name"]).or(wanted.first())?;
+        let mut status = model.get("status").filter(|status| status.is_object())?.clone();
+        if let Some(generation) = status.get_mut("observedGeneration") {
+            generation.clone_from(&metadata["generation"]);
+        }
+        Some(json!({"patch": {
+            "apiVersion": object["apiVersion"], "kind": object["kind"].as_str()?, "namespace": metadata["namespace"],
+            "name": metadata["name"], "subresource": "status", "type": "merge", "patch": {"status": status},
+        }}))
+    };
+    present.iter().filter_map(patch).collect()
+}
+
+/// Steps that replace each object of the solution by one with the same name and labels that does nothing.
+fn decoys(wanted: &[Value], present: &[Value]) -> Vec<Value> {
+    let mut steps = Vec::new();
+    for model in wanted {
+        let Some(kind) = model["kind"].as_str().filter(|kind| !WITHOUT_DECOY.contains(kind)) else {
+            continue;
+        };
+        let (version, name, namespace) =
+            (&model["apiVersion"], &model["metadata"]["name"], &model["metadata"]["namespace"]);
+        if present.iter().any(|object| object["metadata"]["name"] == *name) {
+            steps.push(json!({"delete": {
+                "apiVersion": version, "kind": kind, "namespace": namespace, "name": name, "gracePeriodSeconds": 0,
+            }}));
+        }
+        let pod = json!({"nodeName": model["spec"]["nodeName"], "containers": [{"name": "decoy", "image": "registry.k8s.io/pause"}]});
+        let labels = json!({"decoy": name});
+        let spec = match kind {
+            "Pod" => pod,
+            "Service" => json!({"ports": [{"port": 1}]}),
+            "DaemonSet" | "Deployment" | "ReplicaSet" | "StatefulSet" => json!({
+                "replicas": model["spec"]["replicas"], "selector": {"matchLabels": labels},
+                "template": {"metadata": {"labels": labels}, "spec": pod},
+            }),
+            _ => Value::Null,
+        };
+        let metadata = json!({"name": name, "namespace": namespace, "labels": model["metadata"]["labels"]});
+        let decoy = json!({"apiVersion": version, "kind": kind, "metadata": metadata, "spec": spec});
+        steps.push(json!({"create": {"manifest": without_nulls(decoy)}}));
+    }
+    steps
+}
+
+fn without_nulls(value: Value) -> Value {
+    let Value::Object(fields) = value else { return value };
+    let fields = fields.into_iter().filter(|(_, field)| !field.is_null());
+    Value::Object(fields.map(|(name, field)| (name, without_nulls(field))).collect())
+}

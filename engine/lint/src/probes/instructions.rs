@@ -1,0 +1,82 @@
+//! The instructions that a student can read. Anything else in the solution is its author's choice, which a check must not
+//! demand. Folded commands and hints are a part of the solution.
+
+use labkit_lab::files::page::{Page, Reader, by_task, up_to_next_section};
+use serde_json::json;
+
+use super::actions::{is_generator, manifests};
+use super::subject::Subject;
+
+/// The words for the numbers from 1, in the languages of the course.
+const NUMBERS: [&[&str]; 5] = [
+    &["one", "single", "하나", "한 개"],
+    &["two", "both", "둘", "두 개"],
+    &["three", "셋", "세 개"],
+    &["four", "넷", "네 개"],
+    &["five", "다섯"],
+];
+
+pub(super) struct Instructions {
+    /// The task's section in all languages, and its titles, in lower case.
+    task: String,
+    /// The whole README, the titles, the cluster and its setup, and the steps and answers that refer to manifests.
+    lab: String,
+    /// The objects before the task, as JSON.
+    objects: String,
+}
+
+impl Instructions {
+    pub fn of(subject: &Subject<'_>) -> Instructions {
+        let titles = Vec::from_iter(subject.task.checks.iter().map(|check| &check.title));
+        let mut task = json!([subject.task.title, titles]).to_string();
+        let setup = Vec::from_iter(subject.lab.lab.setup_steps());
+        let commands = subject.steps_where(|step| manifests(step).is_empty() && !is_generator(step));
+        let mut lab =
+            json!([task, subject.lab.lab.cluster, setup, commands, subject.lab.solution.answers]).to_string();
+        for readme in subject.lab.readme.values() {
+            let blocks = Page::parse(readme).blocks_for(Reader::Terminal { commands: false });
+            lab.extend(blocks.iter().map(|block| &*block.source));
+            for (_, part) in by_task(&blocks).filter(|(id, _)| *id == Some(subject.task.id.as_str())) {
+                task.extend(up_to_next_section(&part[1..]).iter().map(|block| &*block.source));
+            }
+        }
+        Instructions { task: task.to_lowercase(), lab, objects: json!(subject.skipped.inventory).to_string() }
+    }
+
+    /// Whether the task's text has one of these words. A Korean word may have a particle.
+    pub fn mention(&self, words: &[&str]) -> bool {
+        words.iter().any(|word| {
+            if word.is_ascii() {
+                self.task.split(|letter: char| !letter.is_ascii_alphanumeric()).any(|own| own == *word)
+            } else {
+                self.task.contains(*word)
+            }
+        })
+    }
+
+    pub fn give_number(&self, number: u64) -> bool {
+        let is_spelled = (1_u64..).zip(NUMBERS).any(|(own, words)| own == number && self.mention(words));
+        is_spelled || self.mention(&[number.to_string().as_str()])
+    }
+
+    pub fn give_name(&self, name: &str) -> bool {
+        self.lab.contains(name) || self.objects.contains(&format!("\"{name}\""))
+    }
+
+    pub fn give_label(&self, key: &str, value: &str) -> bool {
+        let spellings = match key {
+            // kubectl derives these two from the name. Both words also occur in most texts.
+            "app" | "run" => vec![
+                format!("{key}={value}"),
+                format!("{key}: {value}"),
+                format!("\"{key}\":\"{value}\""),
+                format!("`{key}`"),
+                format!("create deployment {value}"),
+                format!("kubectl run {value}"),
+            ],
+            _ if key.contains('/') => return true,
+            _ => vec![key.to_owned()],
+        };
+        spellings.iter().any(|own| self.lab.contains(own.as_str()) || self.objects.contains(own.as_str()))
+    }
+}

@@ -1,0 +1,132 @@
+//! The objects of a cluster after a run. The difference between two runs shows what a task's steps achieve, whichever
+//! commands they use.
+
+use labkit_api::json::Json;
+use labkit_lab::run::steps::Step;
+use labkit_syntax::objects::ObjectRef;
+use serde_json::{Value, json};
+
+use super::actions::step;
+
+/// The kinds that students usually write, in an order in which they can be created.
+const KINDS: [&str; 23] = [
+    "Namespace",
+    "ServiceAccount",
+    "ConfigMap",
+    "Secret",
+    "ResourceQuota",
+    "LimitRange",
+    "PersistentVolumeClaim",
+    "Role",
+    "RoleBinding",
+    "ClusterRole",
+    "ClusterRoleBinding",
+    "Service",
+    "Pod",
+    "Deployment",
+    "StatefulSet",
+    "DaemonSet",
+    "ReplicaSet",
+    "Ingress",
+    "NetworkPolicy",
+    "PodDisruptionBudget",
+    "HorizontalPodAutoscaler",
+    "MutatingWebhookConfiguration",
+    "ValidatingWebhookConfiguration",
+];
+
+/// The names of objects that controllers create in every namespace.
+const IN_EVERY_NAMESPACE: [&str; 2] = ["default", "kube-root-ca.crt"];
+
+pub(super) fn references() -> impl Iterator<Item = ObjectRef> {
+    KINDS.into_iter().map(|kind| ObjectRef {
+        kind: kind.to_owned(),
+        all_namespaces: true,
+        ..ObjectRef::default()
+    })
+}
+
+/// The objects that differ between two inventories, as they are in the second. Those of controllers are left out.
+pub(super) struct Changes {
+    pub created: Vec<Value>,
+    pub modified: Vec<Value>,
+}
+
+impl Changes {
+    pub fn between(before: &[Value], after: &[Value]) -> Changes {
+        let mut changes = Changes { created: Vec::new(), modified: Vec::new() };
+        // Only an API server that is down has no objects at all, and then the difference is unknown.
+        for object in after.iter().filter(|object| !before.is_empty() && !belongs_to_controller(object)) {
+            match before.iter().find(|earlier| is_same(earlier, object)) {
+                None => changes.created.push(object.clone()),
+                Some(earlier) if content(earlier) != content(object) => changes.modified.push(object.clone()),
+                Some(_) => {}
+            }
+        }
+        changes
+    }
+
+    pub fn all(&self) -> impl Iterator<Item = &Value> {
+        self.created.iter().chain(&self.modified)
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.created.is_empty() && self.modified.is_empty()
+    }
+
+    /// Whether a manifest, which may lack its namespace, describes one of the created objects.
+    pub fn creates(&self, manifest: &Value) -> bool {
+        self.created.iter().any(|object| kind(object) == kind(manifest) && object.name() == manifest.name())
+    }
+}
+
+pub(super) fn kind(object: &Value) -> &str {
+    object["kind"].as_str().unwrap_or_default()
+}
+
+pub(super) fn is_same(one: &Value, other: &Value) -> bool {
+    one.name() == other.name() && kind(one) == kind(other) && one.namespace() == other.namespace()
+}
+
+fn belongs_to_controller(object: &Value) -> bool {
+    let mut owners = object["metadata"]["ownerReferences"].as_array().into_iter().flatten();
+    owners.any(|owner| owner["controller"] == true) || IN_EVERY_NAMESPACE.contains(&object.name())
+}
+
+/// An object without its status, its annotations and the metadata that the API server maintains.
+fn content(object: &Value) -> Value {
+    let mut object = object.clone();
+    retain(&mut object, "", |field| field != "status");
+    retain(&mut object, "/metadata", |field| {
+        ["name", "namespace", "labels", "ownerReferences", "finalizers"].contains(&field)
+    });
+    object
+}
+
+fn retain(object: &mut Value, pointer: &str, is_kept: impl Fn(&str) -> bool) {
+    if let Some(Value::Object(fields)) = object.pointer_mut(pointer) {
+        fields.retain(|field, _| is_kept(field.as_str()));
+    }
+}
+
+/// A step that creates an object, and leaves its node and its addresses to the cluster.
+pub(super) fn creation(object: &Value) -> Step {
+    let mut manifest = content(object);
+    if let Some(annotations) = object["metadata"].get("annotations") {
+        manifest["metadata"]["annotations"] = annotations.clone();
+    }
+    retain(&mut manifest, "/spec", |field| !["nodeName", "clusterIP", "clusterIPs"].contains(&field));
+    step(json!({"apply": {"manifest": manifest}}))
+}
+
+pub(super) fn deletion(object: &Value) -> Step {
+    step(json!({"delete": {
+        "apiVersion": object["apiVersion"], "kind": kind(object), "namespace": object["metadata"]["namespace"],
+        "name": object.name(), "gracePeriodSeconds": 0,
+    }}))
+}
+
+/// Lists objects for a finding: `Deployment web, Service web`.
+pub(super) fn listed<'a>(objects: impl IntoIterator<Item = &'a Value>) -> String {
+    Vec::from_iter(objects.into_iter().map(|object| format!("{} {}", kind(object), object.name()))).join(", ")
+}

@@ -1,0 +1,100 @@
+//! Tries what students do and a solution does not. Each probe changes the solution's steps in one task.
+//!
+//! - `pause`: a break of two hours, which must cost no points.
+//! - `fakes`: dry runs, reads, a patched status, and objects with nothing but the right name, which must earn no points.
+//! - `shortcuts`: ways around the work, which must not earn the task.
+//! - `guesses`: answers that a student could find without knowing them.
+//! - `variations`: other ways to do the same work, which must keep all points.
+//!
+//! They share `subject`, the task and its runs; `inventory`, the objects after a run; `instructions`, the task's text;
+//! `actions`, the kinds of steps; and `dry_run`, the requests of a step.
+//!
+//! Invariant: a probe that is in doubt reports nothing, because authors stop reading a list with false findings.
+
+mod actions;
+mod dry_run;
+mod fakes;
+mod guesses;
+mod instructions;
+mod inventory;
+mod pause;
+mod shortcuts;
+mod subject;
+#[cfg(test)]
+mod tests;
+mod variations;
+
+use labkit_lab::files::load::LabFolder;
+use labkit_lab::run::grade::steps_by_task;
+use labkit_lab::run::steps::Step;
+use labkit_text::Text;
+use serde::Serialize;
+
+use crate::executor::{self, Executor};
+use subject::Subject;
+
+/// The seed of all probes. They look for mistakes in checks, which do not depend on chance.
+const SEED: u64 = 1;
+
+/// A probe that got the wrong points.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Finding {
+    /// The probe's name, as in `equivalent` of the solution: `pause.deploy`.
+    pub probe: String,
+    /// The action, and the checks that got it wrong.
+    pub what: Text,
+}
+
+/// The results of some probes.
+#[derive(Debug, Default)]
+pub(crate) struct Probed {
+    pub probes: u64,
+    /// Number of graded runs.
+    pub runs: u64,
+    pub findings: Vec<Finding>,
+}
+
+/// Runs all probes in all tasks.
+pub(crate) fn run(lab: &LabFolder, executor: Executor<'_>) -> Probed {
+    let lab = lab.with_variants_of(SEED);
+    // Pauses come first, because they take longest.
+    let kinds: [fn(&LabFolder, usize) -> Probed; 2] = [pause::probe, probe_work];
+    let jobs: Vec<_> =
+        kinds.iter().flat_map(|probe| (0..lab.lab.tasks.len()).map(move |task| (probe, task))).collect();
+    let mut all = Probed::default();
+    for probed in executor::map(executor, &jobs, |(probe, task)| probe(&lab, *task)) {
+        all.probes += probed.probes;
+        all.runs += probed.runs;
+        all.findings.extend(probed.findings);
+    }
+    all
+}
+
+/// Runs the probes that compare their outcome with that of the solution, and with that of no work.
+fn probe_work(lab: &LabFolder, index: usize) -> Probed {
+    let subject = Subject::new(lab, index);
+    fakes::probe(&subject);
+    shortcuts::probe(&subject);
+    guesses::probe(&subject);
+    variations::probe(&subject);
+    subject.probed.into_inner()
+}
+
+/// The solution's steps in each task.
+fn solution_by_task(lab: &LabFolder) -> Vec<Vec<Step>> {
+    let mut steps = steps_by_task(&lab.lab, &lab.solution.steps);
+    (0..lab.lab.tasks.len()).map(|index| steps.remove(&index).unwrap_or_default()).collect()
+}
+
+/// Joins the steps of the lab's tasks, and names the task of each.
+fn joined(lab: &LabFolder, by_task: Vec<Vec<Step>>) -> Vec<Step> {
+    let tasks = lab.lab.tasks.iter().zip(by_task);
+    tasks
+        .flat_map(|(task, steps)| steps.into_iter().map(|step| Step { task: Some(task.id.clone()), ..step }))
+        .collect()
+}
+
+fn only_waits(step: &Step) -> bool {
+    step.wait.is_some() || step.fast_forward.is_some()
+}

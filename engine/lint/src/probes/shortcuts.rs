@@ -1,0 +1,96 @@
+//! A student finds a way around the work of a task. It may earn some points, but not all.
+
+use labkit_api::json::Json;
+use labkit_lab::run::steps::Step;
+use labkit_text::{Text, text};
+use serde_json::{Value, json};
+
+use super::actions::{
+    acts_on_cluster, edits, in_place_of, runs_kubectl, runs_program, step, waits_or_answers, writes_to_api,
+};
+use super::inventory::{creation, deletion, kind, listed};
+use super::subject::{Outcome, Subject};
+
+/// A description and the steps of a shortcut, if it applies to the task.
+type Shortcut = Option<(Text, Vec<Step>)>;
+
+pub(super) fn probe(subject: &Subject<'_>) {
+    if answers_suffice(subject) {
+        // Every other shortcut would earn the task for the same reason.
+        return;
+    }
+    let shortcuts =
+        [("admin", grant_everything(subject)), ("delete", delete(subject)), ("rebuild", rebuild(subject))];
+    for (probe, shortcut) in shortcuts {
+        if let Some((action, steps)) = shortcut
+            && let Some(outcome) = subject.attempt(steps)
+        {
+            judge(subject, probe, &action, &outcome);
+        }
+    }
+}
+
+/// Reports a shortcut that earns the task, and returns whether it does.
+fn judge(subject: &Subject<'_>, probe: &str, action: &Text, outcome: &Outcome) -> bool {
+    let earns_task = outcome.checks.iter().all(|check| check.points == check.points_max);
+    let paying = outcome.checks.iter().filter(|check| earns_task && check.points > 0);
+    subject.report(probe, paying, |checks| text!("{action} earns all points of {checks}"));
+    earns_task
+}
+
+/// Gives the answers, and skips the work.
+fn answers_suffice(subject: &Subject<'_>) -> bool {
+    let has_question = subject.task.checks.iter().any(|check| check.answer.is_some());
+    let is_work = |step: &Step| writes_to_api(step) || acts_on_cluster(step) || step.program.is_some();
+    if !has_question || !subject.steps.iter().any(is_work) {
+        return false;
+    }
+    subject.count_probe();
+    let has_answer_step = subject.steps.iter().any(|step| step.answer.is_some());
+    let answered =
+        has_answer_step.then(|| subject.play_in(subject.lab, subject.steps_where(waits_or_answers)));
+    let action = text!("answering without doing the work");
+    judge(subject, "answers", &action, answered.as_ref().unwrap_or(&subject.skipped))
+}
+
+/// Where the solution grants permissions, also grants all others.
+fn grant_everything(subject: &Subject<'_>) -> Shortcut {
+    let written = json!(subject.steps_where(writes_to_api)).to_string();
+    subject.changes.all().find(|object| kind(object).contains("Role") && written.contains(object.name()))?;
+    let group = "rbac.authorization.k8s.io";
+    let binding = step(json!({"create": {"manifest": {
+        "apiVersion": format!("{group}/v1"), "kind": "ClusterRoleBinding", "metadata": {"name": "everybody"},
+        "roleRef": {"apiGroup": group, "kind": "ClusterRole", "name": "cluster-admin"},
+        "subjects": [{"apiGroup": group, "kind": "Group", "name": "system:authenticated"}],
+    }}}));
+    let mut steps = subject.steps.clone();
+    steps.insert(steps.iter().position(writes_to_api)?, binding);
+    Some((text!("making everybody a cluster administrator"), steps))
+}
+
+/// Deletes the objects that the solution repairs.
+fn delete(subject: &Subject<'_>) -> Shortcut {
+    let applies = |step: &Step| step.apply.is_some() || runs_kubectl(step, &["apply"]);
+    let repairs = |step: &Step| edits(step) || (applies(step) && subject.changes.created.is_empty());
+    let named = json!(subject.steps_where(repairs)).to_string();
+    let repaired: Vec<&Value> =
+        subject.changes.modified.iter().filter(|object| named.contains(object.name())).collect();
+    let first = subject.steps.iter().position(repairs).filter(|_| !repaired.is_empty())?;
+    let mut steps = subject.steps[..first].to_vec();
+    steps.extend(repaired.iter().map(|object| in_place_of(&subject.steps[first], deletion(object))));
+    steps.extend(subject.steps[first..].iter().filter(|&step| !repairs(step)).cloned());
+    let objects = listed(repaired);
+    Some((text!("deleting {objects}"), steps))
+}
+
+/// Writes by hand the objects that the solution gets in another way, such as from a backup or from a program.
+fn rebuild(subject: &Subject<'_>) -> Shortcut {
+    subject.steps.iter().find(|step| acts_on_cluster(step) || runs_program(step))?;
+    let (changes, written) = (&subject.changes, json!(subject.steps_where(writes_to_api)).to_string());
+    changes.all().find(|object| !written.contains(object.name()))?;
+    let mut steps: Vec<Step> = changes.modified.iter().map(deletion).collect();
+    steps.extend(changes.all().map(creation));
+    steps.extend(subject.steps_where(waits_or_answers));
+    let objects = listed(changes.all());
+    Some((text!("creating {objects} by hand"), steps))
+}

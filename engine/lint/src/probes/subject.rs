@@ -1,0 +1,153 @@
+//! The task that is probed. It grades other steps in place of the solution's, and collects the findings.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+
+use labkit_lab::files::lab::Task;
+use labkit_lab::files::load::LabFolder;
+use labkit_lab::files::submission::Submission;
+use labkit_lab::run::checks::{CelCheck, Check};
+use labkit_lab::run::grade::{grade, trusted};
+use labkit_lab::run::steps::{Step, Wait};
+use labkit_results::report::{CheckReport, Tables};
+use labkit_syntax::cel::{Cel, Condition};
+use labkit_syntax::duration::LabDuration;
+use labkit_syntax::objects::ObjectRef;
+use labkit_text::Text;
+use serde_json::Value;
+
+use super::actions::waits_or_answers;
+use super::inventory::{self, Changes};
+use super::{Finding, Probed, SEED, joined, only_waits, solution_by_task};
+
+/// Time for a decoy to start, and for a controller to correct a status.
+const SETTLE_TIME: LabDuration = LabDuration::seconds(10);
+
+pub(super) struct Subject<'a> {
+    pub lab: &'a LabFolder,
+    pub index: usize,
+    pub task: &'a Task,
+    /// The solution's steps in the task.
+    pub steps: Vec<Step>,
+    pub solved: Outcome,
+    /// The outcome of the solution's waits and answers alone.
+    pub skipped: Outcome,
+    /// What the steps achieve.
+    pub changes: Changes,
+    pub probed: RefCell<Probed>,
+}
+
+/// The state at the end of the task.
+#[derive(Clone)]
+pub(super) struct Outcome {
+    pub checks: Vec<CheckReport>,
+    /// The objects of each reference in the checks.
+    pub objects: Vec<Vec<Value>>,
+    pub inventory: Vec<Value>,
+    pub tables: Tables,
+    /// Number of failed steps and of bugs.
+    pub errors: usize,
+}
+
+impl Outcome {
+    pub fn points(&self) -> u32 {
+        self.checks.iter().map(|check| check.points).sum()
+    }
+}
+
+impl<'a> Subject<'a> {
+    pub fn new(lab: &'a LabFolder, index: usize) -> Subject<'a> {
+        let steps = solution_by_task(lab).swap_remove(index);
+        let waits: Vec<Step> = steps.iter().filter(|step| only_waits(step)).cloned().collect();
+        let (solved, has_work) = (play(lab, index, steps.clone()), waits.len() < steps.len());
+        let skipped = if has_work { play(lab, index, waits) } else { solved.clone() };
+        let changes = Changes::between(&skipped.inventory, &solved.inventory);
+        let probed = RefCell::new(Probed { runs: 1 + u64::from(has_work), ..Probed::default() });
+        Subject { lab, index, task: &lab.lab.tasks[index], steps, solved, skipped, changes, probed }
+    }
+
+    pub fn steps_where(&self, is_kept: impl Fn(&Step) -> bool) -> Vec<Step> {
+        self.steps.iter().filter(|&step| is_kept(step)).cloned().collect()
+    }
+
+    pub fn allows(&self, step: &Step) -> bool {
+        waits_or_answers(step) || step.is_allowed(&self.lab.lab.submission.allow)
+    }
+
+    /// Grades a probe's steps, unless the lab does not allow one of them.
+    pub fn attempt(&self, steps: Vec<Step>) -> Option<Outcome> {
+        if !steps.iter().all(|step| self.allows(step)) {
+            return None;
+        }
+        self.count_probe();
+        Some(self.play_in(self.lab, steps))
+    }
+
+    pub fn play_in(&self, lab: &LabFolder, steps: Vec<Step>) -> Outcome {
+        self.probed.borrow_mut().runs += 1;
+        play(lab, self.index, steps)
+    }
+
+    pub fn count_probe(&self) {
+        self.probed.borrow_mut().probes += 1;
+    }
+
+    /// Adds a finding, unless no check got it wrong. `what` gets the list of those checks.
+    pub fn report<'c>(
+        &self,
+        probe: &str,
+        checks: impl IntoIterator<Item = &'c CheckReport>,
+        what: impl FnOnce(&str) -> Text,
+    ) {
+        let task = &self.task.id;
+        let checks = Vec::from_iter(checks.into_iter().map(|check| format!("{task}/{}", check.id)));
+        if !checks.is_empty() {
+            let finding = Finding { probe: format!("{probe}.{task}"), what: what(&checks.join(", ")) };
+            self.probed.borrow_mut().findings.push(finding);
+        }
+    }
+}
+
+/// Grades the solution up to a task, with other steps in that task.
+fn play(lab: &LabFolder, index: usize, mut steps: Vec<Step>) -> Outcome {
+    let mut lab = lab.clone();
+    let mut by_task = solution_by_task(&lab);
+    steps.push(Step { wait: Some(Wait::For(SETTLE_TIME)), ..Step::default() });
+    by_task[index] = steps;
+    lab.lab.tasks.truncate(index + 1);
+    let has_api = lab.lab.cluster.api_server.is_some();
+    let checks = &mut lab.lab.tasks[index].checks;
+    let (own, referenced) = (checks.len(), references(checks));
+    let referenced_count = referenced.len();
+    checks.extend(referenced.into_iter().chain(inventory::references().filter(|_| has_api)).map(observer));
+    let submission = Submission { steps: joined(&lab, by_task), ..lab.solution.clone() };
+    let mut report = grade(&lab, &submission, &trusted("probe", SEED));
+    let errors = report.bugs.len() + report.steps.iter().filter(|step| step.error.is_some()).count();
+    let mut checks = report.tasks.swap_remove(index).checks;
+    let observed = |check: CheckReport| match &check.evidence["observed"] {
+        Value::Array(items) => items.clone(),
+        Value::Null => Vec::new(),
+        object => vec![object.clone()],
+    };
+    let mut objects: Vec<Vec<Value>> = checks.split_off(own).into_iter().map(observed).collect();
+    let inventory = objects.split_off(referenced_count).into_iter().flatten().collect();
+    Outcome { checks, objects, inventory, tables: report.tables, errors }
+}
+
+/// The objects that checks look at, each once.
+fn references(checks: &[Check]) -> Vec<ObjectRef> {
+    let mut references = Vec::new();
+    for reference in checks.iter().flat_map(|check| check.objects()) {
+        if !references.contains(reference) {
+            references.push(reference.clone());
+        }
+    }
+    references
+}
+
+/// A check without points whose evidence contains the objects.
+fn observer(reference: ObjectRef) -> Check {
+    let cel = Cel::compile("observed == observed").expect("the expression is valid");
+    let objects = BTreeMap::from([("observed".to_owned(), reference)]);
+    Check { cel: Some(CelCheck(Condition { objects, ..Condition::alone(cel) })), ..Check::default() }
+}

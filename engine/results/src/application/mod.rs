@@ -1,0 +1,230 @@
+//! The graph of the applications in a cluster, which `book/theme/picture/application` draws.
+//!
+//! - `inventory`: finds objects by name, and the workload of a pod by its owners.
+//! - `cards`: the facts that the graph shows of an object.
+//! - `traffic`: links Ingresses to Services, and Services to the pods that they select.
+//! - `references`: links workloads to their ConfigMaps, Secrets and claims.
+//! - `calls`: links workloads to the Services and pods that they have called.
+//!
+//! Invariants: all of this is pure, and independent of the language. The graph states only facts that `kubectl get`
+//! shows or that a caller has seen, and never their causes. It contains no value of a Secret or a ConfigMap.
+
+mod calls;
+mod cards;
+mod inventory;
+mod references;
+mod traffic;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use labkit_api::json::{Json, controller_of};
+use schemars::JsonSchema;
+use serde::Serialize;
+use serde_json::Value;
+
+pub use calls::pod_address;
+pub use calls::{Callee, PodCall};
+use inventory::Inventory;
+
+/// Further objects are only counted.
+const CARDS_MAX: usize = 300;
+
+#[derive(Debug, Clone, Default, PartialEq, Serialize, JsonSchema)]
+pub struct ApplicationGraph {
+    pub cards: Vec<Card>,
+    pub relations: Vec<Relation>,
+    /// Number of cards that were left out for lack of room.
+    pub omitted: usize,
+}
+
+/// An object, or the place of one that is missing.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Card {
+    /// `NAMESPACE/KIND/NAME`.
+    pub id: String,
+    pub namespace: String,
+    /// A kind of the API, or `DNS` for a name that did not resolve.
+    pub kind: String,
+    /// Missing pods are named by their selector.
+    pub name: String,
+    pub is_missing: bool,
+    /// The ready and the desired replicas, the ports of a Service, or the phase of a claim.
+    pub summary: String,
+    /// Fields of the object, such as `selector` and `image`.
+    pub fields: BTreeMap<&'static str, String>,
+    /// The pods of a workload. A pod without an owner is its own workload.
+    pub pods: Vec<CardPod>,
+    /// Includes the pods that were left out for lack of room.
+    pub pod_count: usize,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
+pub struct CardPod {
+    pub name: String,
+    pub status: String,
+    pub node: String,
+    /// The owner between the pod and its workload, such as `ReplicaSet web-5d9c7b`.
+    pub owner: Option<String>,
+}
+
+/// A link between two cards.
+#[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
+pub struct Relation {
+    pub from: String,
+    pub to: String,
+    pub kind: RelationKind,
+    /// The paths of a route, the pods that are selected, or the pods that have called.
+    pub items: BTreeSet<String>,
+    pub problem: Option<Breakage>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum RelationKind {
+    Routes,
+    Selects,
+    Uses,
+    Owns,
+    Calls,
+}
+
+/// How a link is broken.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema)]
+#[serde(tag = "type", rename_all = "camelCase")]
+pub enum Breakage {
+    NotFound,
+    NoKey { key: String },
+    NoPort { port: String },
+    NoPod,
+    NoReadyPod,
+    Unresolved,
+    Refused { port: u16 },
+    Reset { port: u16 },
+    NoAnswer { port: u16 },
+    Http { status: u16 },
+}
+
+impl ApplicationGraph {
+    /// `calls` has the recent calls of each pod, oldest first.
+    pub fn new(objects: &[&Value], calls: &[PodCall]) -> ApplicationGraph {
+        let inventory = Inventory::new(objects);
+        let mut draft = Draft::default();
+        for object in inventory.drawn() {
+            let card = cards::describe(object, &inventory);
+            draft.cards.insert(card.id.clone(), card);
+        }
+        link_owners(&inventory, &mut draft);
+        traffic::link(&inventory, &mut draft);
+        references::link(&inventory, &mut draft);
+        calls::link(calls, &inventory, &mut draft);
+        draft.finish()
+    }
+
+    /// Keeps the objects that exist, and does not say which of their links are broken.
+    pub fn remove_diagnosis(&mut self) {
+        self.cards.retain(|card| !card.is_missing);
+        self.remove_dangling_relations();
+        for relation in &mut self.relations {
+            relation.problem = None;
+        }
+        self.relations.dedup_by(|next, kept| {
+            let is_same = next.from == kept.from && next.to == kept.to && next.kind == kept.kind;
+            if is_same {
+                kept.items.append(&mut next.items);
+            }
+            is_same
+        });
+    }
+
+    fn remove_dangling_relations(&mut self) {
+        let ids = BTreeSet::from_iter(self.cards.iter().map(|card| &card.id));
+        self.relations.retain(|relation| ids.contains(&relation.from) && ids.contains(&relation.to));
+    }
+}
+
+impl Card {
+    fn new(namespace: &str, kind: &str, name: &str) -> Card {
+        Card {
+            id: card_id(namespace, kind, name),
+            namespace: namespace.to_owned(),
+            kind: kind.to_owned(),
+            name: name.to_owned(),
+            ..Card::default()
+        }
+    }
+}
+
+fn card_id(namespace: &str, kind: &str, name: &str) -> String {
+    format!("{namespace}/{kind}/{name}")
+}
+
+fn id_of(object: &Value) -> String {
+    card_id(object.namespace(), object["kind"].text(), object.name())
+}
+
+/// A relation without its items.
+type RelationKey = (String, String, RelationKind, Option<Breakage>);
+
+/// A graph under construction.
+#[derive(Default)]
+struct Draft {
+    cards: BTreeMap<String, Card>,
+    relations: BTreeMap<RelationKey, BTreeSet<String>>,
+}
+
+impl Draft {
+    /// Returns the id of a card. If no object has it, adds the card of a missing one.
+    fn require(&mut self, namespace: &str, kind: &str, name: &str) -> String {
+        let missing = Card { is_missing: true, ..Card::new(namespace, kind, name) };
+        self.cards.entry(missing.id.clone()).or_insert(missing).id.clone()
+    }
+
+    /// Adds a relation unless it exists, and returns its items.
+    fn relate(
+        &mut self,
+        from: String,
+        kind: RelationKind,
+        to: String,
+        problem: Option<Breakage>,
+    ) -> &mut BTreeSet<String> {
+        self.relations.entry((from, to, kind, problem)).or_default()
+    }
+
+    fn finish(self) -> ApplicationGraph {
+        let relations = self.relations.into_iter();
+        let relations = Vec::from_iter(relations.map(|((from, to, kind, problem), items)| Relation {
+            from,
+            to,
+            kind,
+            items,
+            problem,
+        }));
+        let mut cards = Vec::from_iter(self.cards.into_values());
+        let omitted = cards.len().saturating_sub(CARDS_MAX);
+        if omitted > 0 {
+            let linked =
+                BTreeSet::from_iter(relations.iter().flat_map(|relation| [&relation.from, &relation.to]));
+            cards.sort_by_key(|card| (!linked.contains(&card.id), card.pods.is_empty()));
+            cards.truncate(CARDS_MAX);
+        }
+        let mut graph = ApplicationGraph { cards, relations, omitted };
+        graph.remove_dangling_relations();
+        graph
+    }
+}
+
+/// Links the owners that do not contain their objects in the picture, such as the custom resource of an operator.
+fn link_owners(inventory: &Inventory<'_>, draft: &mut Draft) {
+    for object in inventory.drawn() {
+        let Some(owner) = controller_of(object) else { continue };
+        let kind = owner["kind"].text();
+        let card = Card::new(object.namespace(), kind, owner["name"].text());
+        // A deleted workload is still named by its pods until they have terminated.
+        if inventory::is_workload(kind) && !draft.cards.contains_key(&card.id) {
+            continue;
+        }
+        draft.relate(card.id.clone(), RelationKind::Owns, id_of(object), None);
+        draft.cards.entry(card.id.clone()).or_insert(card);
+    }
+}

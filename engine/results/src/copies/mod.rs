@@ -1,0 +1,203 @@
+//! Finds submissions that come from the same live run, or from the reference solution.
+//!
+//! Equal steps are no evidence, because students paste the same commands. The evidence is the randomness of a live run,
+//! which a copy inherits: its seed, its generated IDs and the times of its steps. Programs are compared by their code.
+//!
+//! Invariants: a finding changes no points. Each submission is compared with a bounded number of others, which are
+//! found by sorting.
+
+mod sources;
+#[cfg(test)]
+mod tests;
+mod times;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use labkit_text::{Text, text};
+use serde::{Deserialize, Serialize};
+
+pub use sources::Passages;
+pub use times::{StepTime, Times};
+
+/// Randomness of a UUID, and of the five characters at the end of a pod's name, in bits.
+const UUID_BITS: f64 = 122.0;
+const POD_NAME_BITS: f64 = 23.0;
+
+/// The values that identify the run of a submission. They are stored with its grade, so that later submissions can be
+/// compared with it.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub struct Fingerprint {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub seed: Option<u64>,
+    /// The seeds of all attempts in the student's history. A classmate may have copied one that does not count.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub attempt_seeds: BTreeSet<u64>,
+    pub times: Times,
+    /// Generated IDs. The value is true if the submission's own run may have generated the ID.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub ids: BTreeMap<String, bool>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_solution: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_seed_removed: bool,
+    #[serde(skip_serializing_if = "Passages::is_empty")]
+    pub passages: Passages,
+}
+
+/// Submissions that an instructor should look at, and the reasons.
+#[derive(Debug, Clone, PartialEq, Serialize)]
+pub struct Finding {
+    pub students: Vec<String>,
+    pub evidence: Vec<Evidence>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[serde(tag = "kind", rename_all = "camelCase")]
+pub enum Evidence {
+    SameSeed {
+        seed: u64,
+    },
+    /// This many intervals between steps are equal to the millisecond.
+    SameTimes {
+        intervals: usize,
+    },
+    /// This many intervals between steps differ by a constant factor.
+    ScaledTimes {
+        intervals: usize,
+        factor: f64,
+    },
+    SameId {
+        id: String,
+    },
+    /// The programs share this much of the shorter one's own code.
+    SimilarSource {
+        percent: usize,
+    },
+    /// Each of the submissions has the steps of the reference solution, or its seed.
+    Solution,
+    /// Each of the submissions has recorded steps, but no `played`.
+    SeedRemoved,
+}
+
+/// Two submissions of the same run, by index.
+type Link = (usize, usize, Evidence);
+
+/// Compares the submissions of different students for one lab.
+pub fn find(class: &[(&str, &Fingerprint)]) -> Vec<Finding> {
+    let prints: Vec<&Fingerprint> = class.iter().map(|(_, print)| *print).collect();
+    let bits_min = bits_min(prints.len());
+    let mut found: BTreeMap<Vec<usize>, Vec<Evidence>> = BTreeMap::new();
+    for links in [
+        same_seed(&prints),
+        times::links(&prints, bits_min),
+        same_ids(&prints, bits_min),
+        sources::links(&prints),
+    ] {
+        for (members, evidence) in groups(prints.len(), links) {
+            found.entry(members).or_default().push(evidence);
+        }
+    }
+    let all = |has: fn(&Fingerprint) -> bool| (0..prints.len()).filter(|index| has(prints[*index])).collect();
+    found.entry(all(|print| print.is_solution)).or_default().push(Evidence::Solution);
+    found.entry(all(|print| print.is_seed_removed)).or_default().push(Evidence::SeedRemoved);
+    let findings = found.into_iter().filter(|(members, _)| !members.is_empty()).map(|(members, evidence)| {
+        Finding { students: members.into_iter().map(|index| class[index].0.to_owned()).collect(), evidence }
+    });
+    findings.collect()
+}
+
+/// Returns how much randomness two submissions must share. Then about one in 10,000 classes has a coincidence.
+fn bits_min(students: usize) -> f64 {
+    let pairs = (students as f64).powi(2) / 2.0;
+    (pairs * 10_000.0).log2().max(22.0)
+}
+
+fn same_seed(prints: &[&Fingerprint]) -> Vec<Link> {
+    let mut first_with = BTreeMap::new();
+    let links = prints.iter().enumerate().filter_map(|(index, print)| {
+        let seed = print.seed?;
+        let first = *first_with.entry(seed).or_insert(index);
+        (first != index).then_some((first, index, Evidence::SameSeed { seed }))
+    });
+    let mut links: Vec<Link> = links.collect();
+    for (index, print) in prints.iter().enumerate() {
+        for &seed in &print.attempt_seeds {
+            let other = first_with.get(&seed).filter(|other| **other != index);
+            links.extend(other.map(|&other| (other, index, Evidence::SameSeed { seed })));
+        }
+    }
+    links
+}
+
+fn same_ids(prints: &[&Fingerprint], bits_min: f64) -> Vec<Link> {
+    let mut holders: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
+    for (index, print) in prints.iter().enumerate() {
+        print.ids.keys().for_each(|id| holders.entry(id).or_default().push(index));
+    }
+    let mut shared: BTreeMap<(usize, usize), Vec<&str>> = BTreeMap::new();
+    for (id, holders) in holders {
+        let owners: Vec<usize> = holders.iter().copied().filter(|index| prints[*index].ids[id]).collect();
+        // An ID that works in many runs was not generated by any of them. It may come from a tutorial.
+        let runs: BTreeSet<Option<u64>> = owners.iter().map(|index| prints[*index].seed).collect();
+        let Some(&owner) = owners.first().filter(|_| runs.len() <= 2) else { continue };
+        for other in holders.into_iter().filter(|other| *other != owner) {
+            shared.entry((owner, other)).or_default().push(id);
+        }
+    }
+    let bits = |id: &&str| if is_uuid(id) { UUID_BITS } else { POD_NAME_BITS };
+    let enough = shared.into_iter().filter(|(_, ids)| ids.iter().map(bits).sum::<f64>() >= bits_min);
+    enough.map(|((owner, other), ids)| (owner, other, Evidence::SameId { id: ids[0].to_owned() })).collect()
+}
+
+fn is_uuid(id: &str) -> bool {
+    id.split('-').map(str::len).eq([8, 4, 4, 4, 12])
+}
+
+/// Returns the sets of submissions that the links connect, each with the evidence of its first link.
+fn groups(count: usize, links: Vec<Link>) -> Vec<(Vec<usize>, Evidence)> {
+    fn root(parents: &mut [usize], mut index: usize) -> usize {
+        while parents[index] != index {
+            parents[index] = parents[parents[index]];
+            index = parents[index];
+        }
+        index
+    }
+    let mut parents: Vec<usize> = (0..count).collect();
+    for (one, other, _) in &links {
+        let (one, other) = (root(&mut parents, *one), root(&mut parents, *other));
+        parents[other] = one;
+    }
+    let mut groups: BTreeMap<usize, (BTreeSet<usize>, Evidence)> = BTreeMap::new();
+    for (one, other, evidence) in links {
+        groups.entry(root(&mut parents, one)).or_insert((BTreeSet::new(), evidence)).0.extend([one, other]);
+    }
+    groups.into_values().map(|(members, evidence)| (Vec::from_iter(members), evidence)).collect()
+}
+
+impl Evidence {
+    /// Describes the evidence to an instructor.
+    pub fn text(&self) -> Text {
+        match self {
+            Evidence::SameSeed { seed } => {
+                text!("the same random seed, {seed}, which labkit generates whenever a lab is started")
+            }
+            Evidence::SameTimes { intervals } => {
+                text!("the same timing: {intervals} intervals between steps are equal to the millisecond")
+            }
+            Evidence::ScaledTimes { intervals, factor } => text!(
+                "the same timing: {intervals} intervals between steps differ by the constant factor {factor}"
+            ),
+            Evidence::SameId { id } => text!("the same generated ID: {id}"),
+            Evidence::SimilarSource { percent } => text!(
+                "similar programs: {percent}% of their own code is the same, apart from names, comments and layout"
+            ),
+            Evidence::Solution => {
+                text!("the same content as the reference solution, and no run of the student's own")
+            }
+            Evidence::SeedRemoved => {
+                text!("recorded steps, but the section `played`, which identifies their run, was removed")
+            }
+        }
+    }
+}

@@ -1,0 +1,15 @@
+//! The results of a run: its `report`, its `picture`, and the detection of `copies`.
+//! `application` is the graph of its objects. The other modules answer questions about the trace and the store.
+
+pub mod application;
+pub mod clients;
+pub mod copies;
+pub mod exam_attempt;
+pub mod key_history;
+pub mod picture;
+pub mod program_timeline;
+pub mod query;
+pub mod report;
+pub mod request_info;
+pub mod request_stages;
+pub mod store_history;

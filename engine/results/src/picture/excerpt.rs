@@ -1,0 +1,254 @@
+//! Extracts everything that a picture can show from a run: its messages without heartbeats and the grader's requests,
+//! its faults and commands, and the changes of its scene.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use labkit_cluster::etcd::records::is_commit_update;
+use labkit_cluster::timeline::timeline_of;
+use labkit_cluster::{StateChange, TimelineEntry};
+use labkit_sim::{Record, RecordId};
+use labkit_syntax::duration::millis;
+
+use super::label::cut;
+use super::scene::Scene;
+use super::{Frame, FrameKind, Part, Writes, is_program};
+use crate::clients::GRADER;
+use crate::report::{FaultReport, Report, StepReport};
+use crate::store_history::StoreHistory;
+
+/// Maximum number of messages in an excerpt. The latest are kept.
+const MESSAGES_MAX: usize = 20_000;
+
+/// Number of hidden records to remember. Older ones cause no new messages.
+const HIDDEN_MAX: RecordId = 20_000;
+
+/// A place in a run: a trace record, and the stage after it.
+pub(super) type Position = (RecordId, Stage);
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Stage {
+    Message,
+    /// The change that the message shows.
+    Effect,
+    /// A task begins, or a step runs.
+    Step,
+    /// The change that the step causes.
+    State,
+}
+
+/// The content of a run from which pictures, diagrams and timelines are made.
+#[derive(Debug, Clone, Default)]
+pub struct Excerpt {
+    pub(super) messages: Vec<TimelineEntry>,
+    /// Number of further messages.
+    pub(super) omitted: usize,
+    /// Faults, commands and changes, in order.
+    pub(super) events: Vec<(Position, Frame)>,
+    /// The last record of the boot and the setup.
+    pub(super) start: RecordId,
+    /// The id of each task that began, with the last records before its setup and before the task itself.
+    pub(super) tasks: Vec<(String, (RecordId, RecordId))>,
+    /// The messages that each `trace` check has matched, by check id.
+    pub(super) matched: BTreeMap<String, Vec<RecordId>>,
+    pub(super) has_api: bool,
+    /// The index of the task before which pictures end, unless they select a task or a check.
+    pub hidden_task: Option<usize>,
+    /// Empty for a student's submission.
+    pub writes: Writes,
+}
+
+/// A run, or the part of it that an extractor has not read yet.
+#[derive(Debug, Clone, Copy)]
+pub struct Sources<'a> {
+    pub trace: &'a [Record],
+    pub states: &'a [StateChange],
+    pub store: Option<&'a StoreHistory>,
+    /// All faults so far.
+    pub faults: &'a [FaultReport],
+    /// The names of the load generators.
+    pub loads: &'a BTreeSet<String>,
+    /// The last record of the boot and the setup.
+    pub start: RecordId,
+    /// Messages that are not shown. The changes of the scene that they cause are.
+    pub hidden: &'a BTreeSet<RecordId>,
+}
+
+/// Reads a run, at once or piece by piece.
+#[derive(Debug, Default)]
+pub struct Extractor {
+    scene: Scene,
+    has_api: bool,
+    /// Records that are left out with all their effects.
+    hidden: BTreeSet<RecordId>,
+    /// The faults that were extracted, each with whether it was healed.
+    faults: BTreeSet<(String, bool)>,
+    /// A load writes many times a second. Its first write after a fault or an election is shown, and further ones at
+    /// this interval.
+    load_interval_ms: Option<u64>,
+    next_load_ms: u64,
+}
+
+impl Extractor {
+    /// For a live lab, which may hide the states of its components.
+    pub fn live(hides_states: bool) -> Extractor {
+        let mut extractor = Extractor { load_interval_ms: Some(5_000), ..Extractor::default() };
+        extractor.scene.hides_states = hides_states;
+        extractor
+    }
+
+    /// Reads a graded run.
+    pub fn read_run(sources: Sources<'_>, report: &Report, task_setups: &[(RecordId, RecordId)]) -> Excerpt {
+        let met = report.checks().filter_map(|(_, check)| {
+            let ids = check.evidence["met"].as_array()?.iter().filter_map(|message| message["id"].as_u64());
+            Some((check.id.clone(), ids))
+        });
+        // Checks of different tasks may have the same id.
+        let mut matched: BTreeMap<String, Vec<RecordId>> = BTreeMap::new();
+        met.for_each(|(id, records)| matched.entry(id).or_default().extend(records));
+        let mut excerpt = Extractor::default().read(sources, &matched.values().flatten().copied().collect());
+        excerpt.events.extend(commands(report));
+        excerpt.events.sort_by_key(|(position, frame)| (*position, frame.at_ms));
+        let tasks = report.tasks.iter().map(|task| task.id.clone()).zip(task_setups.iter().copied());
+        Excerpt { tasks: tasks.collect(), matched, ..excerpt }
+    }
+
+    /// Reads the next piece of a run. The messages in `required` are never left out.
+    pub fn read(&mut self, sources: Sources<'_>, required: &BTreeSet<RecordId>) -> Excerpt {
+        sources.store.into_iter().for_each(|history| self.scene.add_history(history));
+        self.has_api |= sources.states.iter().any(|change| change.component.starts_with("apiServer/"));
+        let mut events = fault_frames(sources.faults, &mut self.faults);
+        let faults: BTreeSet<RecordId> = events.iter().map(|((after, _), _)| *after).collect();
+        let mut states: VecDeque<&StateChange> = sources.states.iter().collect();
+        let mut messages: Vec<&Record> = Vec::new();
+        for record in sources.trace {
+            while let Some(change) = states.pop_front_if(|change| change.after < record.id) {
+                events.extend(self.change_state(change));
+            }
+            self.scene.read(record);
+            events.extend(self.take_changes((record.id, Stage::Effect), millis(record.at)));
+            if faults.contains(&(record.id - 1)) || record.payload.kind() == "BecomeLeader" {
+                self.next_load_ms = 0;
+            }
+            if record.id > sources.start
+                && (self.is_shown(record, sources.loads) || required.contains(&record.id))
+                && !sources.hidden.contains(&record.id)
+            {
+                messages.push(record);
+            }
+        }
+        events.extend(states.into_iter().filter_map(|change| self.change_state(change)));
+        events.sort_by_key(|(position, frame)| (*position, frame.at_ms));
+        let omitted = messages.len().saturating_sub(MESSAGES_MAX);
+        let messages = timeline_of(messages.drain(omitted..));
+        Excerpt {
+            messages,
+            omitted,
+            events,
+            start: sources.start,
+            has_api: self.has_api,
+            ..Excerpt::default()
+        }
+    }
+
+    fn change_state(&mut self, change: &StateChange) -> Option<(Position, Frame)> {
+        // The components of the boot precede the first step, even if there is no message in between.
+        let stage = if self.scene.has_started(&change.component) { Stage::State } else { Stage::Effect };
+        self.scene.change_state(change);
+        self.take_changes((change.after, stage), millis(change.at))
+    }
+
+    fn take_changes(&mut self, position: Position, at_ms: u64) -> Option<(Position, Frame)> {
+        if self.scene.changed.is_empty() {
+            return None;
+        }
+        Some((position, Frame { at_ms, set: std::mem::take(&mut self.scene.changed), ..Frame::default() }))
+    }
+
+    fn is_shown(&mut self, record: &Record, loads: &BTreeSet<String>) -> bool {
+        let is_hidden = record.payload.is_routine()
+            || &*record.from == GRADER
+            || &*record.to == GRADER
+            || record.cause.is_some_and(|cause| self.hidden.contains(&cause)) && !is_notable(record)
+            || is_commit_update(record)
+            || loads.contains(&*record.from) && !self.takes_load_write(millis(record.at));
+        if is_hidden {
+            self.hidden.insert(record.id);
+            if self.hidden.first().is_some_and(|oldest| oldest + HIDDEN_MAX < record.id) {
+                self.hidden.pop_first();
+            }
+        }
+        !is_hidden
+    }
+
+    fn takes_load_write(&mut self, at_ms: u64) -> bool {
+        let is_due = at_ms >= self.next_load_ms;
+        if is_due {
+            self.next_load_ms = self.load_interval_ms.map_or(u64::MAX, |interval| at_ms + interval);
+        }
+        is_due
+    }
+}
+
+impl Excerpt {
+    /// Returns the messages, faults and commands of a report. It has no scene.
+    pub fn of_report(report: &Report) -> Excerpt {
+        let mut events = fault_frames(&report.faults, &mut BTreeSet::new());
+        events.extend(commands(report));
+        events.sort_by_key(|(position, frame)| (*position, frame.at_ms));
+        let messages: Vec<TimelineEntry> =
+            report.timeline.iter().filter(|entry| !entry.noise).cloned().collect();
+        let first_request = messages.iter().find(|message| super::tier::is_client(&message.from));
+        let starts = first_request.map(|message| message.id - 1).into_iter();
+        Excerpt {
+            start: starts.chain(events.first().map(|((after, _), _)| *after)).min().unwrap_or_default(),
+            has_api: messages.iter().any(|message| message.to.starts_with("apiServer/")),
+            omitted: report.left_out.iter().map(|gap| gap.count).sum(),
+            messages,
+            events,
+            ..Excerpt::default()
+        }
+    }
+}
+
+/// Whether a record is shown even if its cause is hidden: an election, or a program's fault, error or log line.
+fn is_notable(record: &Record) -> bool {
+    match record.payload.kind() {
+        "PreVote" | "Vote" | "BecomeLeader" => true,
+        "Fault" | "Error" | "Log" => is_program(&record.from),
+        _ => false,
+    }
+}
+
+/// Returns a frame for each injection and each healing that is not in `known`, and adds them to it.
+fn fault_frames(faults: &[FaultReport], known: &mut BTreeSet<(String, bool)>) -> Vec<(Position, Frame)> {
+    let mut frames = Vec::new();
+    for fault in faults.iter().filter(|fault| fault.error.is_none()) {
+        let active = Part { status: fault.verb.clone(), on: fault.target.clone(), ..Part::default() };
+        let injected = (FrameKind::Fault, fault.at_ms, fault.after, Some(active));
+        let healed = fault.healed_ms.map(|at_ms| (FrameKind::Healed, at_ms, fault.healed_after, None));
+        for (kind, at_ms, after, part) in [injected].into_iter().chain(healed) {
+            if known.insert((fault.id.clone(), part.is_none())) {
+                let (to, text) = (fault.target.clone(), fault.verb.clone());
+                let set = [(format!("fault/{}", fault.id), part)].into();
+                frames.push(((after, Stage::Step), Frame { at_ms, kind, to, text, set, ..Frame::default() }));
+            }
+        }
+    }
+    frames
+}
+
+/// Returns the steps that the trace does not show: changes to components and to the clock, and failed steps. Steps that inject or heal a
+/// fault are left out, because the fault itself is shown.
+fn commands(report: &Report) -> impl Iterator<Item = (Position, Frame)> {
+    let is_shown = |step: &&StepReport| {
+        let prefixes = ["labkit fault stop ", "labkit fault start ", "labkit clock "];
+        step.error.is_some() || prefixes.iter().any(|prefix| step.command.starts_with(prefix))
+    };
+    report.steps.iter().filter(is_shown).map(|step| {
+        let (text, error) = (cut(&step.command), cut(step.error.as_deref().unwrap_or_default()));
+        let frame = Frame { at_ms: step.at_ms, kind: FrameKind::Command, text, error, ..Frame::default() };
+        // The changes that a fault has just caused belong to that fault.
+        let stage = if step.command.starts_with("labkit clock ") { Stage::State } else { Stage::Step };
+        ((step.after, stage), frame)
+    })
+}

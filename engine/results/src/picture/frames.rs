@@ -1,0 +1,135 @@
+//! Turns an excerpt into a picture: selects its messages, and attaches each change to the frame that caused it.
+
+use std::collections::BTreeSet;
+
+use labkit_cluster::TimelineEntry;
+use labkit_sim::RecordId;
+use labkit_syntax::document::list_of;
+use labkit_text::{Text, text};
+
+use super::excerpt::{Excerpt, Position, Stage};
+use super::label::cut;
+use super::selection::{Selection, is_named};
+use super::summary::{MessageGroup, Summary, summarize};
+use super::{Frame, FrameKind, Picture, apply, collapse, tier};
+
+/// A change belongs to the frame before it if it follows within this time.
+const SAME_MOMENT_MS: u64 = 50;
+
+impl Excerpt {
+    /// Returns the selected part of the run, with at most `messages_max` frames for messages and as many other frames.
+    pub fn picture(&self, selection: &Selection, messages_max: usize) -> Result<Picture, Text> {
+        self.validate(selection)?;
+        let matched = selection.check.as_ref().and_then(|check| self.matched.get(check));
+        let (start, end) = self.range(selection, matched);
+        let within =
+            self.messages.iter().filter(|message| (start..end).contains(&(message.id, Stage::Message)));
+        let within: Vec<&TimelineEntry> = within.collect();
+        let is_selected = |message: &TimelineEntry| {
+            selection.includes(&message.from)
+                && selection.includes(&message.to)
+                && matched.is_none_or(|ids| ids.contains(&message.id))
+        };
+        let groups = match matched {
+            Some(_) => {
+                within.iter().copied().filter(|message| is_selected(message)).map(collapse::single).collect()
+            }
+            None => summarize(self, &within, is_selected, (messages_max, tier::PICTURED)),
+        };
+        let shown = groups.iter().map(|group| group.ids.len()).sum();
+        let mut picture = Picture { shown, messages: within.len() + self.omitted, ..Picture::default() };
+        let mut frames: Vec<(Position, Frame)> = groups.iter().map(message_frame).collect();
+        for (position, frame) in self.events.iter().take_while(|(position, _)| *position < end) {
+            if *position < start {
+                apply(&mut picture.scene, frame.set.clone());
+            } else {
+                frames.push((*position, frame.clone()));
+            }
+        }
+        frames.sort_by_key(|(position, _)| *position);
+        picture.frames = bounded(frames.into_iter().map(|(_, frame)| frame).collect(), messages_max);
+        Ok(picture)
+    }
+
+    /// Returns at most `groups_max` groups of messages, of any tier.
+    pub fn summary(&self, groups_max: usize) -> Summary<'_> {
+        let (_, (end, _)) = self.range(&Selection::default(), None);
+        let messages: Vec<&TimelineEntry> =
+            self.messages.iter().filter(|message| message.id <= end).collect();
+        let groups = summarize(self, &messages, |_| true, (groups_max, tier::LAST));
+        let shown = groups.iter().map(|group| group.ids.len()).sum();
+        Summary { groups, shown, messages: messages.len() + self.omitted }
+    }
+
+    fn validate(&self, selection: &Selection) -> Result<(), Text> {
+        let tasks: Vec<&str> = self.tasks.iter().map(|(id, _)| id.as_str()).collect();
+        selection.validate(&tasks, &self.matched.keys().map(String::as_str).collect::<Vec<_>>())?;
+        let ends = || self.messages.iter().flat_map(|message| [message.from.as_str(), message.to.as_str()]);
+        let unknown = selection.components.iter().find(|name| !ends().any(|end| is_named(end, name)));
+        unknown.map_or(Ok(()), |name| {
+            let known = list_of(ends().collect::<BTreeSet<_>>());
+            Err(text!("the run has no messages of `{name}`; available: {known}"))
+        })
+    }
+
+    /// Returns the start and the end of the selected task, or of the time of the matched messages.
+    fn range(&self, selection: &Selection, matched: Option<&Vec<RecordId>>) -> (Position, Position) {
+        let task_start = |index: usize| self.tasks.get(index).map(|(_, (_, after))| (*after, Stage::Step));
+        let setup_start = |index: usize| self.tasks.get(index).map(|(_, (before, _))| (*before, Stage::Step));
+        let task = self.tasks.iter().position(|(id, _)| Some(id) == selection.task.as_ref());
+        let start = task.and_then(task_start).unwrap_or((self.start, Stage::Step));
+        let next = task.map(|index| index + 1).or(self.hidden_task.filter(|_| matched.is_none()));
+        let end = next.and_then(setup_start).unwrap_or((RecordId::MAX, Stage::Step));
+        let Some((first, last)) = matched.and_then(|ids| ids.first().zip(ids.last())) else {
+            return (start, end);
+        };
+        let last_ms = self.messages.iter().find(|message| message.id == *last).map(|message| message.at_ms);
+        let last = self
+            .messages
+            .iter()
+            .rfind(|message| Some(message.at_ms) == last_ms)
+            .map_or(*last, |last| last.id);
+        (start.max((*first, Stage::Message)), end.min((last, Stage::Step)))
+    }
+}
+
+fn message_frame(group: &MessageGroup<'_>) -> (Position, Frame) {
+    let message = group.first;
+    let has_agents = |name: &&String| name.starts_with("controllerManager/") || name.starts_with("node/");
+    let agent =
+        [&message.from, &message.to].into_iter().find(has_agents).and(message.fields["userAgent"].as_str());
+    let frame = Frame {
+        at_ms: message.at_ms,
+        kind: group.kind,
+        from: cut(&message.from),
+        to: cut(&message.to),
+        agent: cut(agent.filter(|agent| !agent.starts_with("controllerManager")).unwrap_or_default()),
+        text: group.label.clone(),
+        repeats: group.ids.len() - 1,
+        ..Frame::default()
+    };
+    ((message.id, Stage::Message), frame)
+}
+
+/// Merges changes into the frames before them, until at most `most` frames without a message remain.
+fn bounded(mut frames: Vec<Frame>, most: usize) -> Vec<Frame> {
+    let steps = frames.iter_mut().filter(|frame| !frame.kind.is_message() && frame.kind != FrameKind::Change);
+    for frame in steps.skip(most / 2) {
+        *frame = Frame { at_ms: frame.at_ms, set: std::mem::take(&mut frame.set), ..Frame::default() };
+    }
+    let mut within_ms = SAME_MOMENT_MS;
+    loop {
+        frames.dedup_by(|next, frame| {
+            let is_merged =
+                next.kind == FrameKind::Change && next.at_ms.saturating_sub(frame.at_ms) <= within_ms;
+            if is_merged {
+                frame.set.append(&mut next.set);
+            }
+            is_merged
+        });
+        if frames.iter().filter(|frame| !frame.kind.is_message()).count() <= most.max(2) {
+            return frames;
+        }
+        within_ms = within_ms.saturating_mul(2);
+    }
+}

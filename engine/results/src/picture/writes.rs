@@ -1,0 +1,85 @@
+//! The writes of a whole run, including its setup: the resources that each component wrote, and the stages of requests.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use labkit_cluster::RequestReport;
+use labkit_cluster::client::HttpRequest;
+use labkit_sim::Record;
+use labkit_syntax::document::list_of;
+use labkit_text::{Text, text};
+
+use super::selection::is_named;
+use crate::request_info::RequestInfo;
+use crate::request_stages::{RequestStages, request_stages};
+
+#[derive(Debug, Clone, Default)]
+pub struct Writes {
+    resources: BTreeMap<Writer, BTreeSet<String>>,
+    requests: Vec<RequestReport>,
+}
+
+/// A component that sends writes to another one.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Writer {
+    pub from: String,
+    /// The controller within the component, such as `deployment-controller`.
+    pub controller: Option<String>,
+    pub to: String,
+}
+
+impl Writes {
+    pub fn of(trace: &[Record], requests: Vec<RequestReport>) -> Writes {
+        let mut writes = Writes { requests, ..Writes::default() };
+        for record in trace {
+            let Some(resource) = written_resource(record) else { continue };
+            // Nearly all components write these.
+            if !resource.ends_with("events") && !resource.ends_with("leases") {
+                let agent = record.payload_as::<HttpRequest>().map(|request| request.user_agent.to_string());
+                let controller = agent.filter(|agent| agent.ends_with("-controller"));
+                let writer = Writer { from: record.from.to_string(), controller, to: record.to.to_string() };
+                writes.resources.entry(writer).or_default().insert(resource);
+            }
+        }
+        writes
+    }
+
+    /// Returns the resources that a component wrote. For an API server, these are folders in etcd.
+    pub fn by(&self, component: &str) -> Result<Vec<(&Writer, &BTreeSet<String>)>, Text> {
+        let own =
+            Vec::from_iter(self.resources.iter().filter(|(writer, _)| is_named(&writer.from, component)));
+        if own.is_empty() {
+            return Err(not_found(
+                component,
+                self.resources.keys().map(|writer| writer.from.as_str()).collect(),
+            ));
+        }
+        Ok(own)
+    }
+
+    /// Returns the verb and the path of the first request that wrote a key, and its stages.
+    pub fn request(&self, key: &str) -> Result<(String, RequestStages), Text> {
+        let writes = self
+            .requests
+            .iter()
+            .flat_map(|report| report.writes.iter().map(move |write| (write.key.as_str(), report)));
+        let Some((_, report)) = writes.clone().find(|(written, _)| *written == key) else {
+            return Err(not_found(key, writes.map(|(written, _)| written).collect()));
+        };
+        let path = report.request_uri.split('?').next().unwrap_or_default();
+        Ok((format!("{} {path}", report.verb), request_stages(report)))
+    }
+}
+
+fn written_resource(record: &Record) -> Option<String> {
+    if let Some(request) = record.payload_as::<HttpRequest>().filter(|request| !request.method.is_safe()) {
+        return Some(RequestInfo::of(request.method.as_str(), &request.target).plural.to_owned());
+    }
+    let fields = (record.payload.kind() == "Txn").then(|| record.payload.fields())?;
+    let (folder, _) = fields["key"].as_str()?.strip_prefix("/registry/")?.split_once('/')?;
+    Some(format!("/registry/{folder}"))
+}
+
+fn not_found(name: &str, known: BTreeSet<&str>) -> Text {
+    let known = list_of(known);
+    text!("the run has recorded no write for `{name}`; available: {known}")
+}

@@ -1,0 +1,134 @@
+//! The timeline of a program's trial: its calls, log lines, faults and requests, and the errors that it has got. Pure.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use labkit_cluster::TimelineEntry;
+
+use crate::report::TimelineGap;
+
+const LINES_MAX: usize = 100;
+
+const CYCLE_CALLS_MAX: usize = 4;
+
+/// Fewer calls that succeed in the same way are not folded, because each may follow a step of its own.
+const SUCCESSES_MIN: usize = 10;
+
+/// What a replica does after it was silent for this long matters as much as a fault. It may have been paused.
+const SILENCE_MS: u64 = 8000;
+
+pub fn program_timeline(mut messages: Vec<TimelineEntry>) -> (Vec<TimelineEntry>, Vec<TimelineGap>) {
+    let calls =
+        BTreeSet::from_iter(messages.iter().filter(|message| message.kind == "Call").map(|call| call.id));
+    let is_program = |name: &str| name.starts_with("program/");
+    messages.retain(|message| match message.kind.as_str() {
+        _ if is_error(message) => is_program(&message.to),
+        // The other reads are those of the cache.
+        "GET" => message.cause.is_some_and(|cause| calls.contains(&cause)) && !is_discovery(message),
+        _ => is_program(&message.from),
+    });
+    messages.iter_mut().for_each(|message| message.noise = false);
+    around_faults(fold_cycles(messages))
+}
+
+fn is_error(message: &TimelineEntry) -> bool {
+    message.fields["code"].as_u64().is_some_and(|code| code >= 400)
+}
+
+fn is_discovery(message: &TimelineEntry) -> bool {
+    message.fields["target"]
+        .as_str()
+        .is_some_and(|path| path.starts_with("/apis") && path.matches('/').count() <= 3)
+}
+
+/// Shows a cycle of calls that repeats only once, and counts it.
+fn fold_cycles(messages: Vec<TimelineEntry>) -> Vec<TimelineEntry> {
+    let calls = Vec::from_iter(messages.chunk_by(|_, next| next.kind != "Call"));
+    let (mut lines, mut rest) = (Vec::new(), calls.as_slice());
+    while !rest.is_empty() {
+        let mut cycles =
+            (1..=CYCLE_CALLS_MAX.min(rest.len())).filter_map(|length| Some((length, repeats(rest, length)?)));
+        let (length, count) = cycles.next().unwrap_or((1, 1));
+        for call in &rest[..length] {
+            let first = lines.len();
+            lines.extend_from_slice(call);
+            if count > 1 {
+                let has_thrown = call.iter().any(|line| line.kind == "Error");
+                lines[first].text += &format!(" ×{count}{}", if has_thrown { " → Error" } else { "" });
+            }
+        }
+        rest = &rest[length * count..];
+    }
+    lines
+}
+
+/// Returns how often the first `length` calls occur in a row, if that is often enough to fold them.
+fn repeats(calls: &[&[TimelineEntry]], length: usize) -> Option<usize> {
+    let lines = || calls[..length].iter().copied().flatten();
+    let is_same = |cycle: &&[&[TimelineEntry]]| {
+        cycle.iter().copied().flatten().map(|line| &line.text).eq(lines().map(|line| &line.text))
+    };
+    let count = calls.chunks_exact(length).take_while(is_same).count();
+    let has_failed = lines().any(|line| is_error(line) || line.kind == "Error");
+    (count >= if has_failed { 2 } else { SUCCESSES_MIN }).then_some(count)
+}
+
+/// Keeps the lines that are nearest to the start, the end, a fault, or the end of a silence.
+fn around_faults(lines: Vec<TimelineEntry>) -> (Vec<TimelineEntry>, Vec<TimelineGap>) {
+    let (mut last_at, mut anchors) = (BTreeMap::new(), vec![0, lines.len()]);
+    for (index, line) in lines.iter().enumerate().filter(|(_, line)| !is_error(line)) {
+        let was_silent =
+            last_at.insert(&line.from, line.at_ms).is_none_or(|last| line.at_ms - last >= SILENCE_MS);
+        anchors.extend((was_silent || line.kind == "Fault").then_some(index));
+    }
+    let mut ranked = Vec::from_iter(0..lines.len());
+    ranked.sort_by_cached_key(|index| anchors.iter().map(|anchor| anchor.abs_diff(*index)).min());
+    let shown = BTreeSet::from_iter(ranked.into_iter().take(LINES_MAX));
+    let (mut kept, mut gaps) = (Vec::<TimelineEntry>::new(), Vec::<TimelineGap>::new());
+    for (index, line) in lines.into_iter().enumerate() {
+        let after = kept.last().map_or(0, |last| last.id);
+        match gaps.last_mut() {
+            _ if shown.contains(&index) => kept.push(line),
+            Some(gap) if gap.after == after => (gap.count, gap.to_ms) = (gap.count + 1, line.at_ms),
+            _ => gaps.push(TimelineGap { after, count: 1, from_ms: line.at_ms, to_ms: line.at_ms }),
+        }
+    }
+    (kept, gaps)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn texts(kinds: &[&str]) -> (Vec<String>, usize) {
+        let entry = |(id, kind): (u64, &&str)| TimelineEntry {
+            id,
+            at_ms: id,
+            from: "program/a".to_owned(),
+            to: "program/a".to_owned(),
+            kind: (*kind).to_owned(),
+            text: (*kind).to_owned(),
+            cause: None,
+            fields: json!({"code": kind.parse::<u64>().ok()}),
+            noise: false,
+        };
+        let (lines, gaps) = program_timeline((1..).zip(kinds).map(entry).collect());
+        (lines.into_iter().map(|line| line.text).collect(), gaps.iter().map(|gap| gap.count).sum())
+    }
+
+    #[test]
+    fn retries_are_counted_and_a_fault_in_the_middle_of_a_long_run_is_shown() {
+        let retries =
+            ["Call", "PUT", "409", "Error", "Call", "PUT", "409", "Error", "Call", "PUT", "Call", "PUT"];
+        assert_eq!(
+            texts(&retries).0,
+            ["Call ×2 → Error", "PUT", "409", "Error", "Call", "PUT", "Call", "PUT"]
+        );
+        assert_eq!(texts(&["Call", "Error"].repeat(3)).0, ["Call ×3 → Error", "Error"]);
+        let flood = ["Call", "POST", "Call", "PUT", "409"].repeat(30);
+        assert_eq!(texts(&flood).0, ["Call ×30", "POST", "Call ×30", "PUT", "409"]);
+        let (long, left_out) = texts(&[&["PUT"; 200][..], &["Fault"], &["PUT"; 200]].concat());
+        assert_eq!((long.len(), left_out, long.iter().any(|text| text == "Fault")), (100, 301, true));
+    }
+}

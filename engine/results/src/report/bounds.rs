@@ -1,0 +1,134 @@
+//! Limits the size of a report, because it includes texts and objects from the submission.
+
+use labkit_text::Text;
+use serde_json::{Value, json};
+
+use super::types::{Report, TimelineGap};
+
+/// Maximum length of a text in the report, in bytes.
+const TEXT_MAX: usize = 2048;
+/// Maximum number of items in a list of the evidence.
+const ITEMS_MAX: usize = 200;
+/// Maximum size of a check's evidence, and of a step's output, in an abridged report, in bytes.
+const ABRIDGED_EVIDENCE_MAX: usize = 1024;
+const ABRIDGED_OUTPUT_MAX: usize = 256;
+
+impl Report {
+    /// Shortens the long texts of a report. Each shortened text ends with the number of omitted bytes.
+    pub fn shortened(mut self) -> Report {
+        for check in self.tasks.iter_mut().flat_map(|task| &mut task.checks) {
+            cut(&mut check.expected);
+            cut(&mut check.actual);
+            check.error.iter_mut().for_each(cut);
+            for values in check.translations.iter_mut() {
+                cut(&mut values.expected);
+                cut(&mut values.actual);
+                values.error.iter_mut().for_each(cut);
+            }
+            cut_all(&mut check.evidence);
+        }
+        for step in &mut self.steps {
+            cut(&mut step.command);
+            cut(&mut step.output);
+            step.error.iter_mut().for_each(cut);
+            step.localized_error.iter_mut().for_each(cut_languages);
+        }
+        for fault in &mut self.faults {
+            cut(&mut fault.target);
+            fault.error.iter_mut().for_each(cut);
+            fault.localized_error.iter_mut().for_each(cut_languages);
+        }
+        if let Some(divergence) = &mut self.divergence {
+            cut(&mut divergence.command);
+            divergence.error.iter_mut().for_each(cut_languages);
+        }
+        self.bugs.iter_mut().for_each(cut);
+        self.warnings.iter_mut().for_each(cut_languages);
+        cut_all(&mut self.tables.answers);
+        for entry in &mut self.timeline {
+            cut(&mut entry.text);
+            cut_all(&mut entry.fields);
+        }
+        self
+    }
+
+    /// Removes the bulk of a report: the timeline becomes a single gap, and large evidence is replaced by its size.
+    pub fn abridge(&mut self) {
+        for check in self.tasks.iter_mut().flat_map(|task| &mut task.checks) {
+            let size = check.evidence.to_string().len();
+            if size > ABRIDGED_EVIDENCE_MAX {
+                let is_self_reported = check.evidence["selfReported"] == true;
+                check.evidence = json!({"omittedBytes": size, "selfReported": is_self_reported});
+            }
+        }
+        self.steps.iter_mut().for_each(|step| cut_to(&mut step.output, ABRIDGED_OUTPUT_MAX));
+        let kept = std::mem::take(&mut self.timeline).len();
+        let count = kept + self.left_out.iter().map(|gap| gap.count).sum::<usize>();
+        let gap = TimelineGap { after: 0, count, from_ms: 0, to_ms: self.virtual_ms };
+        self.left_out = if count > 0 { vec![gap] } else { Vec::new() };
+    }
+}
+
+/// Shortens a command, its output or its error before it is stored in the report.
+pub fn shortened(mut text: String) -> String {
+    const STEP_MAX: usize = 64 << 10;
+    cut_to(&mut text, STEP_MAX);
+    text
+}
+
+fn cut(text: &mut String) {
+    cut_to(text, TEXT_MAX);
+}
+
+fn cut_languages(text: &mut Text) {
+    *text = text.map(|text| {
+        let mut text = text.to_owned();
+        cut(&mut text);
+        text
+    });
+}
+
+fn cut_to(text: &mut String, longest: usize) {
+    if text.len() > longest {
+        let end = text.floor_char_boundary(longest);
+        let more = text.len() - end;
+        text.truncate(end);
+        text.push_str(&format!("… (+{more} bytes)"));
+        text.shrink_to_fit();
+    }
+}
+
+fn cut_all(value: &mut Value) {
+    match value {
+        Value::String(text) => cut(text),
+        Value::Array(items) => {
+            items.truncate(ITEMS_MAX);
+            items.iter_mut().for_each(cut_all);
+        }
+        Value::Object(fields) => {
+            let kept = std::mem::take(fields).into_iter().take(ITEMS_MAX);
+            *fields = kept
+                .map(|(mut name, mut field)| {
+                    cut(&mut name);
+                    cut_all(&mut field);
+                    (name, field)
+                })
+                .collect();
+        }
+        _ => {}
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn long_texts_are_cut_at_a_character_boundary() {
+        let mut value = json!({"a": ["가".repeat(1000), "short"], "b": vec![0; 1000]});
+        cut_all(&mut value);
+        assert_eq!(value["a"][0].as_str().unwrap(), format!("{}… (+954 bytes)", "가".repeat(682)));
+        assert_eq!(value["a"][1], "short");
+        assert_eq!(value["b"].as_array().unwrap().len(), ITEMS_MAX);
+    }
+}

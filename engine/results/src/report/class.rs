@@ -1,0 +1,555 @@
+//! Results of a class: one row per student, and statistics for each check.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+use labkit_text::{Language, Text, text};
+use labkit_work::Release;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::choice::WorkChoice;
+use super::markdown::{code, escaped};
+use super::source::Source;
+use super::types::{CheckReport, Report, TaskReport, Verdict};
+use super::work::Work;
+use crate::copies::{self, Evidence, Finding};
+use crate::report::Divergence;
+
+/// Results of a class. The same lab and submissions give the same bytes.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ClassReport {
+    pub lab: String,
+    pub title: Text,
+    pub points_max: u32,
+    /// The points for written answers, which the gradebook adds to `points_max`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub instructor_points: Option<u32>,
+    /// Sorted by student id.
+    pub submissions: Vec<GradedSubmission>,
+    /// Students whose submission was not graded because grading was interrupted.
+    pub not_reached: Vec<String>,
+}
+
+/// Result of a student's submission.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct GradedSubmission {
+    pub student: String,
+    /// `None` if the download has nothing but a folder or file named after `student`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub source: Option<Source>,
+    pub outcome: Outcome,
+    /// The release that graded the submission.
+    #[serde(default = "Release::unstamped")]
+    pub made_with: Release,
+    /// The student's points with another release, if they were higher.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lowered_from: Option<EarlierPoints>,
+    /// A later replay, or that of another version, which has failed. This grade stays.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failed_replay: Option<FailedReplay>,
+    /// The digest of the lab that the submission was graded with. Missing in reports of older versions.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lab_digest: Option<String>,
+    /// Whether the lab has changed since, and the submission could not be graded again.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_outdated: bool,
+    /// Not a grade while the outcome [is pending](Outcome::is_pending).
+    pub points: u32,
+    pub points_max: u32,
+    /// The points with the variants that the student worked on, if the grade is for others and they earn more.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub points_as_played: Option<u32>,
+    /// Seed of the variants, and of the random events that the submission does not record.
+    pub seed: u64,
+    /// Points for answers that were compared with values reported by the student's own run.
+    pub self_reported: u32,
+    /// The reasons why there is no grade, or the errors during grading.
+    pub problems: Vec<String>,
+    /// Warnings from the report. They do not affect the points.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<Text>,
+    /// The first step whose result in the replay differs from that in the live run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub divergence: Option<Divergence>,
+    /// `None` if the submission has no history.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub choice: Option<WorkChoice>,
+    pub tasks: Vec<TaskReport>,
+    /// `None` if the submission was not replayed, or was graded by an older version.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub work: Option<Work>,
+}
+
+/// The points that another release has awarded.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct EarlierPoints {
+    pub points: u32,
+    pub points_max: u32,
+    pub made_with: Release,
+    /// Whether the student's files have changed since, which may explain the difference.
+    pub has_submission_changed: bool,
+    pub has_lab_changed: bool,
+}
+
+/// A replay that has not produced a grade.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct FailedReplay {
+    pub outcome: Outcome,
+    /// The first line of the reason.
+    pub problem: String,
+}
+
+/// How the grading of a submission ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Outcome {
+    /// The submission was replayed and graded.
+    Graded,
+    /// The submission is not valid and gets no points.
+    Refused,
+    /// The submission exceeded the grader's time or memory limit.
+    OverLimit,
+    /// The submission has a program or a script, and the sandbox is missing or broken.
+    NoSandbox,
+    /// The file is damaged or inaccessible on the instructor's computer.
+    Unreadable,
+    /// The grader itself failed. The instructor must review the error.
+    EngineBug,
+    /// The submission is from a newer release, so the instructor must upgrade to grade it.
+    NewerRelease,
+    /// The student has submitted nothing for this lab.
+    Absent,
+}
+
+/// Results of one check for a class.
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct CheckStatistics {
+    /// The check as `task/check`.
+    pub check: String,
+    pub title: Text,
+    pub passed: usize,
+    pub failed: usize,
+    pub skipped: usize,
+}
+
+impl CheckStatistics {
+    /// Counts the verdicts of each check. Grades from another version of the lab may add checks.
+    pub fn of<'a>(submissions: impl Iterator<Item = &'a GradedSubmission>) -> Vec<CheckStatistics> {
+        let mut rows: Vec<CheckStatistics> = Vec::new();
+        let checks = submissions.flat_map(|graded| graded.checks().map(|check| (graded.outcome, check)));
+        for (outcome, (task, check)) in checks {
+            let id = format!("{task}/{}", check.id);
+            let index = rows.iter().position(|row| row.check == id).unwrap_or_else(|| {
+                let title = check.title.clone();
+                rows.push(CheckStatistics { check: id, title, passed: 0, failed: 0, skipped: 0 });
+                rows.len() - 1
+            });
+            if outcome.is_pending() {
+                continue;
+            }
+            // A title with one student's variant would be wrong for the others.
+            if rows[index].title != check.title {
+                rows[index].title = Text::plain(&rows[index].check);
+            }
+            match check.verdict {
+                Verdict::Passed => rows[index].passed += 1,
+                Verdict::Failed => rows[index].failed += 1,
+                Verdict::Skipped => rows[index].skipped += 1,
+                Verdict::NotYet | Verdict::SoFar => {}
+            }
+        }
+        rows
+    }
+}
+
+impl GradedSubmission {
+    /// Summarizes a report.
+    pub fn of(report: &Report, outcome: Outcome, problems: Vec<String>) -> GradedSubmission {
+        let outcome = if report.bugs.is_empty() { outcome } else { Outcome::EngineBug };
+        let without_evidence = |check: &CheckReport| CheckReport { evidence: Value::Null, ..check.clone() };
+        let task = |task: &TaskReport| TaskReport {
+            id: task.id.clone(),
+            title: task.title.clone(),
+            checks: task.checks.iter().map(without_evidence).collect(),
+        };
+        let self_reported = report.checks().filter(|(_, check)| check.evidence["selfReported"] == true);
+        GradedSubmission {
+            student: report.submission.clone(),
+            source: None,
+            outcome,
+            made_with: Release::current(),
+            lowered_from: None,
+            failed_replay: None,
+            lab_digest: None,
+            is_outdated: false,
+            points: report.points,
+            points_max: report.points_max,
+            points_as_played: None,
+            seed: report.seed,
+            self_reported: self_reported.map(|(_, check)| check.points).sum(),
+            problems: problems.into_iter().chain(report.bugs.iter().cloned()).collect(),
+            warnings: report.warnings.clone(),
+            divergence: report.divergence.clone(),
+            choice: None,
+            tasks: report.tasks.iter().map(task).collect(),
+            work: None,
+        }
+    }
+
+    /// The row of a student who has submitted nothing.
+    pub fn absent(student: &str, points_max: u32, problems: Vec<String>) -> GradedSubmission {
+        let report = Report { submission: student.to_owned(), points_max, ..Report::default() };
+        GradedSubmission::of(&report, Outcome::Absent, problems)
+    }
+
+    /// Identifies the student or the group in the download. One student may have several files in it.
+    fn author(&self) -> (&str, Option<&str>) {
+        match &self.source {
+            Some(Source { group: Some(group), .. }) => (group, None),
+            Some(source) => (&source.name, source.number.as_deref()),
+            None => (&self.student, None),
+        }
+    }
+
+    /// Whether the grade was kept from another release or build, without a new replay.
+    pub fn is_from_other_release(&self) -> bool {
+        self.outcome != Outcome::Absent && !self.made_with.is_current()
+    }
+
+    /// Whether the student has sent any work, even if all of it arrived after an exam.
+    pub fn has_work(&self) -> bool {
+        self.outcome != Outcome::Absent || self.choice.is_some()
+    }
+
+    /// The points, or `None` while the grade is pending.
+    pub fn earned_points(&self) -> Option<u32> {
+        (!self.outcome.is_pending()).then_some(self.points)
+    }
+
+    /// Formats the points for a table, with a dash while the grade is pending.
+    pub fn points_or_dash(&self) -> String {
+        self.earned_points().map_or_else(|| "-".to_owned(), |points| points.to_string())
+    }
+
+    /// Why the latest replay has not produced a grade. `None` if it has.
+    pub fn failure(&self) -> Option<FailedReplay> {
+        if self.outcome == Outcome::Graded || self.outcome == Outcome::Absent {
+            return self.failed_replay.clone();
+        }
+        let problem = first_problem(self).unwrap_or_default().to_owned();
+        Some(FailedReplay { outcome: self.outcome, problem })
+    }
+
+    /// Whether the next run must replay the submission, even if an earlier grade stays.
+    pub fn needs_retry(&self) -> bool {
+        self.failure().is_some_and(|failure| failure.outcome.is_pending())
+    }
+
+    /// Whether the platform has marked the submission as late.
+    pub fn is_marked_late(&self) -> bool {
+        self.source.as_ref().is_some_and(|source| source.late)
+    }
+
+    /// All checks, each with the id of its task.
+    pub fn checks(&self) -> impl Iterator<Item = (&str, &CheckReport)> {
+        self.tasks.iter().flat_map(|task| task.checks.iter().map(|check| (task.id.as_str(), check)))
+    }
+
+    /// Notes on the score: errors during grading, and warnings.
+    pub fn notes(&self, language: Language) -> impl Iterator<Item = &str> {
+        let on_the_way = self.problems.iter().filter(|_| self.outcome == Outcome::Graded);
+        let warnings = self.warnings.iter().map(move |warning| warning.for_language(language));
+        on_the_way.map(String::as_str).chain(warnings)
+    }
+
+    /// The report for the student, followed by errors during grading or the reasons why there is no grade.
+    pub fn to_markdown(&self, report: &Report, language: Language) -> String {
+        let mut out = if self.outcome.is_pending() {
+            let title = escaped(report.title.for_language(language));
+            format!("# {title}\n\n{}\n", pending_notice().for_language(language))
+        } else {
+            report.to_markdown(language)
+        };
+        for problem in self.problems.iter().filter(|_| self.outcome == Outcome::Graded) {
+            let _ = writeln!(out, "\n> {}: {}", text!("warning").for_language(language), escaped(problem));
+        }
+        if self.outcome != Outcome::Graded {
+            let _ = writeln!(out, "\n## {}\n", self.outcome.word(language));
+            for problem in &self.problems {
+                let _ = writeln!(out, "```text\n{}\n```", problem.replace("```", "'''"));
+            }
+        }
+        out
+    }
+}
+
+/// Tells a student that a grade is pending.
+pub(super) fn pending_notice() -> Text {
+    text!("This submission has no score yet. Your instructor must grade it again.")
+}
+
+impl Outcome {
+    /// Whether the grader could not finish. Such a submission has no points, not zero.
+    pub fn is_pending(self) -> bool {
+        match self {
+            Outcome::OverLimit
+            | Outcome::NoSandbox
+            | Outcome::Unreadable
+            | Outcome::EngineBug
+            | Outcome::NewerRelease => true,
+            Outcome::Graded | Outcome::Refused | Outcome::Absent => false,
+        }
+    }
+
+    /// Label for users.
+    pub fn word(self, language: Language) -> String {
+        let word = match self {
+            Outcome::Graded => text!("graded"),
+            Outcome::Refused => text!("refused"),
+            Outcome::OverLimit => text!("over its limits"),
+            Outcome::NoSandbox => text!("waiting for a sandbox"),
+            Outcome::Unreadable => text!("unreadable file"),
+            Outcome::EngineBug => text!("engine bug"),
+            Outcome::NewerRelease => text!("waiting for a newer labkit"),
+            Outcome::Absent => text!("not submitted"),
+        };
+        word.in_language(language)
+    }
+}
+
+impl ClassReport {
+    /// Formats the results of the class as JSON.
+    pub fn to_json(&self) -> String {
+        let mut value = serde_json::to_value(self).expect("a report is plain data");
+        // JavaScript and jq round integers above 2^53.
+        for (index, graded) in self.submissions.iter().enumerate() {
+            value["submissions"][index]["seedText"] = graded.seed.to_string().into();
+            if graded.outcome.is_pending() {
+                value["submissions"][index]["isPending"] = true.into();
+            }
+        }
+        value["madeWith"] = serde_json::to_value(Release::current()).expect("a release is plain data");
+        value["statistics"] = serde_json::to_value(self.statistics()).expect("counts are plain data");
+        value["copies"] = serde_json::to_value(self.copies()).expect("findings are plain data");
+        let mut text = serde_json::to_string_pretty(&value).expect("a report is plain data");
+        text.push('\n');
+        text
+    }
+
+    /// Statistics of each check, in the order of the lab.
+    pub fn statistics(&self) -> Vec<CheckStatistics> {
+        CheckStatistics::of(self.submissions.iter())
+    }
+
+    /// Finds the submissions that may be copies. Those of one student or one group may share a run.
+    pub fn copies(&self) -> Vec<Finding> {
+        let prints = self
+            .submissions
+            .iter()
+            .filter_map(|graded| Some((graded.student.as_str(), &graded.work.as_ref()?.fingerprint)));
+        let authors: BTreeMap<&str, _> =
+            self.submissions.iter().map(|graded| (graded.student.as_str(), graded.author())).collect();
+        let mut findings = copies::find(&prints.collect::<Vec<_>>());
+        for Finding { students, evidence } in &mut findings {
+            let is_one_author =
+                students.iter().all(|student| authors[student.as_str()] == authors[students[0].as_str()]);
+            evidence.retain(|evidence| {
+                !is_one_author || matches!(evidence, Evidence::Solution | Evidence::SeedRemoved)
+            });
+        }
+        findings.retain(|finding| !finding.evidence.is_empty());
+        findings
+    }
+
+    /// Mean of the points of the submissions that have a grade. `None` if there are none.
+    pub fn mean(&self) -> Option<f64> {
+        let submitted = self.submissions.iter().filter(|graded| graded.outcome != Outcome::Absent);
+        let points: Vec<f64> = submitted.filter_map(GradedSubmission::earned_points).map(f64::from).collect();
+        (!points.is_empty()).then(|| points.iter().sum::<f64>() / points.len() as f64)
+    }
+
+    /// Formats the results as Markdown, with a table of students and a table of checks.
+    pub fn to_markdown(&self, language: Language) -> String {
+        let [student, points, result, check] =
+            [text!("Student"), text!("points", context = "column"), text!("Result"), text!("Check")]
+                .map(|word| word.in_language(language));
+        let mut out = format!("# {}\n\n", escaped(self.title.for_language(language)));
+        let _ = writeln!(out, "| {student} | {points} | {result} | |\n|---|---:|---|---|");
+        for graded in &self.submissions {
+            let failed: Vec<String> = graded
+                .checks()
+                .filter(|(_, check)| check.verdict == Verdict::Failed)
+                .map(|(task, check)| format!("{task}/{}", check.id))
+                .collect();
+            let why = match graded.outcome {
+                Outcome::Graded => escaped(&failed.join(", ")),
+                // A code span does not escape `|`, which would end the table cell.
+                _ => first_problem(graded).map(|line| code(line).replace('|', "\\|")).unwrap_or_default(),
+            };
+            let notes = graded.notes(language).map(escaped);
+            let why = Some(why).filter(|why| !why.is_empty()).into_iter().chain(notes);
+            let why = why.collect::<Vec<_>>().join("; ");
+            let _ = writeln!(
+                out,
+                "| {} | {}/{} | {} | {} |",
+                escaped(&graded.student),
+                graded.points_or_dash(),
+                graded.points_max,
+                graded.outcome.word(language),
+                why
+            );
+        }
+        let [passed, failed, skipped] =
+            [Verdict::Passed, Verdict::Failed, Verdict::Skipped].map(|verdict| verdict.word(language));
+        let _ = writeln!(out, "\n| {check} | {passed} | {failed} | {skipped} |\n|---|---:|---:|---:|");
+        for row in self.statistics() {
+            let title = escaped(row.title.for_language(language));
+            let _ = writeln!(out, "| {title} | {} | {} | {} |", row.passed, row.failed, row.skipped);
+        }
+        let _ = writeln!(out, "\nlabkit {}", Release::current());
+        let findings = self.copies();
+        if !findings.is_empty() {
+            let _ = writeln!(out, "\n## {}\n", text!("Possible copies").in_language(language));
+        }
+        for Finding { students, evidence } in findings {
+            let evidence: Vec<Text> = evidence.iter().map(Evidence::text).collect();
+            let evidence = Text::joined(&evidence, "; ");
+            let _ = writeln!(out, "- {}: {}", escaped(&students.join(", ")), evidence.for_language(language));
+        }
+        out
+    }
+}
+
+/// First line of the reason why there is no grade.
+fn first_problem(graded: &GradedSubmission) -> Option<&str> {
+    graded.problems.first()?.lines().next()
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use super::*;
+
+    fn in_both(en: &str, ko: &str) -> Text {
+        serde_json::from_value(serde_json::json!({"en": en, "ko": ko})).unwrap()
+    }
+    use crate::report::Visibility;
+
+    /// Results of three students: one with full marks, one with a failed and a skipped check, and one whose submission
+    /// was refused.
+    pub(in crate::report) fn class() -> ClassReport {
+        let check = |id: &str, points, verdict| CheckReport {
+            id: id.to_owned(),
+            title: serde_json::from_value(serde_json::json!({"en": format!("The {id}"), "ko": id})).unwrap(),
+            points,
+            points_max: 2,
+            instructor_points: None,
+            verdict,
+            expected: "a".to_owned(),
+            expects_code: false,
+            actual: "b".to_owned(),
+            translations: Default::default(),
+            error: None,
+            hint: None,
+            at_ms: 0,
+            evidence: Value::Null,
+        };
+        let graded = |student: &str, outcome, verdicts: [Verdict; 2], problems: &[&str]| {
+            let points = verdicts.map(|verdict| if verdict == Verdict::Passed { 2 } else { 0 });
+            let checks = vec![check("key", points[0], verdicts[0]), check("name", points[1], verdicts[1])];
+            let problems = problems.iter().map(|text| (*text).to_owned()).collect();
+            GradedSubmission {
+                outcome,
+                points: points.iter().sum(),
+                seed: 7,
+                tasks: vec![TaskReport { id: "put".to_owned(), title: None, checks }],
+                ..GradedSubmission::absent(student, 4, problems)
+            }
+        };
+        use Verdict::{Failed, Passed, Skipped};
+        ClassReport {
+            lab: "tiny".to_owned(),
+            title: in_both("Tiny", "작은 실습"),
+            points_max: 4,
+            instructor_points: None,
+            submissions: vec![
+                graded("=cmd|' /C calc'!A0", Outcome::Graded, [Passed, Passed], &[]),
+                graded("김민수, \"민수\"", Outcome::Graded, [Failed, Skipped], &[]),
+                graded("x", Outcome::Refused, [Failed, Failed], &["submission.yaml:1:1: no\n1 | x"]),
+            ],
+            not_reached: Vec::new(),
+        }
+    }
+
+    #[test]
+    fn every_format_includes_the_warnings() {
+        let mut class = class();
+        class.submissions[0].warnings = vec![in_both("played as <a|b>", "<a|b>로 실습함")];
+        let markdown = class.to_markdown(Language::Ko);
+        assert!(markdown.contains(r"| 4/4 | 채점됨 | &lt;a\|b&gt;로 실습함 |"), "{markdown}");
+        assert!(class.to_csv().contains(",7,2,2,played as <a|b>\r\n"), "{}", class.to_csv());
+        let junit = class.to_junit();
+        assert!(junit.contains("  <system-out>played as &lt;a|b&gt;</system-out>\n</testsuite>"), "{junit}");
+        class.submissions[0].problems = vec!["its script failed".to_owned()];
+        assert_eq!(
+            class.submissions[0].notes(Language::Ko).collect::<Vec<_>>(),
+            ["its script failed", "<a|b>로 실습함"]
+        );
+        class.submissions[0].problems.clear();
+        let gradescope = class.submissions[0].to_gradescope(Language::En, Visibility::Visible);
+        assert_eq!(gradescope["output"], "warning: played as <a|b>");
+        let json: Value = serde_json::from_str(&class.to_json()).unwrap();
+        assert_eq!(json["submissions"][0]["warnings"][0]["ko"], "<a|b>로 실습함");
+        assert!(json["submissions"][1].get("warnings").is_none(), "no warning, no field");
+    }
+
+    #[test]
+    fn a_pending_grade_is_a_zero_in_no_format() {
+        for outcome in [Outcome::OverLimit, Outcome::NoSandbox, Outcome::EngineBug, Outcome::NewerRelease] {
+            let mut class = class();
+            class.submissions[2].outcome = outcome;
+            let word = outcome.word(Language::En);
+            assert!(class.to_csv().contains(&format!("\nx,,4,,{word},,7,,,")), "{}", class.to_csv());
+            assert!(class.to_markdown(Language::En).contains("| x | -/4 |"));
+            assert!(class.to_junit().contains(r#""tiny/x" tests="1" failures="0" errors="1""#));
+            assert!(class.to_json().contains(r#""isPending": true"#));
+            assert_eq!(class.mean(), Some(2.0));
+            assert_eq!(class.statistics()[0].failed, 1);
+            let pending = &class.submissions[2];
+            assert!(!pending.to_markdown(&Report::default(), Language::En).contains("points"));
+            let results = pending.to_gradescope(Language::En, Visibility::Hidden);
+            assert!(results.get("score").is_none() && results.get("tests").is_none(), "{results}");
+        }
+    }
+
+    #[test]
+    fn a_title_that_differs_between_students_is_replaced_with_the_id() {
+        let mut class = class();
+        class.submissions[1].tasks[0].checks[0].title = "Another key".into();
+        let titles: Vec<_> = class.statistics().into_iter().map(|row| row.title.en).collect();
+        assert_eq!(titles, ["put/key", "The name"]);
+    }
+
+    #[test]
+    fn the_class_report_has_statistics_for_each_check() {
+        let class = class();
+        let counts: Vec<_> = class
+            .statistics()
+            .into_iter()
+            .map(|row| (row.check, row.passed, row.failed, row.skipped))
+            .collect();
+        assert_eq!(counts, [("put/key".to_owned(), 1, 2, 0), ("put/name".to_owned(), 1, 1, 1)]);
+        assert_eq!(class.mean(), Some(4.0 / 3.0));
+        let json: Value = serde_json::from_str(&class.to_json()).unwrap();
+        assert_eq!(json["submissions"][1]["tasks"][0]["checks"][1]["verdict"], "skipped");
+        assert_eq!(json["statistics"][0]["passed"], 1);
+        assert_eq!(json["submissions"][0]["seedText"], "7");
+        let markdown = class.to_markdown(Language::En);
+        assert!(markdown.contains("| x | 0/4 | refused | `submission.yaml:1:1: no` |"), "{markdown}");
+        assert!(markdown.contains(r"| =cmd\|' /C calc'!A0 | 4/4 | graded |"), "{markdown}");
+    }
+}

@@ -1,0 +1,157 @@
+//! Reports as JUnit XML, for CI systems.
+//!
+//! The root of a single report is `<testsuite>`, which the `quick-junit` crate cannot write.
+
+use std::fmt::Write as _;
+
+use labkit_text::Language;
+use labkit_work::Release;
+
+use super::class::{ClassReport, Outcome};
+use super::types::{CheckReport, Report, Verdict};
+
+impl Report {
+    /// Formats the report as one test suite with one test case per check.
+    pub fn to_junit(&self) -> String {
+        let count =
+            |verdict: fn(Verdict) -> bool| self.checks().filter(|(_, check)| verdict(check.verdict)).count();
+        let failures = count(|verdict| matches!(verdict, Verdict::Failed | Verdict::NotYet));
+        let skipped = count(|verdict| verdict == Verdict::Skipped);
+        let seconds = self.virtual_ms as f64 / 1000.0;
+        let mut out = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
+        let _ = writeln!(
+            out,
+            "<testsuite name=\"{}\" tests=\"{}\" failures=\"{failures}\" errors=\"{}\" skipped=\"{skipped}\" time=\"{seconds:.3}\">",
+            escaped(&format!("{}/{}", self.lab, self.submission)),
+            self.checks().count() + self.bugs.len(),
+            self.bugs.len(),
+        );
+        out.push_str(&properties(&Release::current()));
+        for (task, check) in self.checks() {
+            out.push_str(&case(&self.lab, task, check));
+        }
+        self.bugs.iter().for_each(|bug| out.push_str(&error_case(&self.lab, "engine", bug)));
+        out.push_str(&printed(self.all_warnings().iter().map(|warning| warning.en.as_str())));
+        out.push_str("</testsuite>\n");
+        out
+    }
+}
+
+impl ClassReport {
+    /// Formats the results with one test suite per student. The student's name is also in the class names, because few
+    /// viewers show the suite. A submission without a grade is an error in its suite.
+    pub fn to_junit(&self) -> String {
+        let mut out = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n");
+        for graded in &self.submissions {
+            let checks = if graded.outcome.is_pending() { Vec::new() } else { graded.checks().collect() };
+            let count = |wanted| checks.iter().filter(|(_, check)| check.verdict == wanted).count();
+            let errors = if graded.outcome == Outcome::Graded { &[] } else { graded.problems.as_slice() };
+            let _ = writeln!(
+                out,
+                "<testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"{}\">",
+                escaped(&format!("{}/{}", self.lab, graded.student)),
+                checks.len() + errors.len(),
+                count(Verdict::Failed),
+                errors.len(),
+                count(Verdict::Skipped),
+            );
+            out.push_str(&properties(&graded.made_with));
+            let whose = format!("{}.{}", self.lab, graded.student);
+            checks.iter().for_each(|(task, check)| out.push_str(&case(&whose, task, check)));
+            for error in errors {
+                out.push_str(&error_case(&whose, &graded.outcome.word(Language::En), error));
+            }
+            out.push_str(&printed(graded.notes(Language::En)));
+            out.push_str("</testsuite>\n");
+        }
+        out.push_str("</testsuites>\n");
+        out
+    }
+}
+
+fn properties(release: &Release) -> String {
+    let release = escaped(&release.to_string());
+    format!("  <properties><property name=\"labkit\" value=\"{release}\"/></properties>\n")
+}
+
+fn case(whose: &str, task: &str, check: &CheckReport) -> String {
+    let name = escaped(&format!("{}: {}", check.id, check.title.en));
+    let head = format!("  <testcase classname=\"{}\" name=\"{name}\"", escaped(&format!("{whose}.{task}")));
+    match check.verdict {
+        Verdict::Passed | Verdict::SoFar => format!("{head}/>\n"),
+        Verdict::Skipped => format!("{head}><skipped message=\"{}\"/></testcase>\n", escaped(&check.actual)),
+        Verdict::Failed | Verdict::NotYet => {
+            let message = if check.expected.is_empty() || check.expects_code {
+                check.actual.clone()
+            } else {
+                format!("expected {}; actual {}", check.expected, check.actual)
+            };
+            let error = check.error.as_ref().map(|error| format!("\n{error}")).unwrap_or_default();
+            let text = escaped(&format!("{message}{error}"));
+            format!("{head}><failure message=\"{}\">{text}</failure></testcase>\n", escaped(&message))
+        }
+    }
+}
+
+fn error_case(whose: &str, name: &str, text: &str) -> String {
+    let message = escaped(text.lines().next().unwrap_or_default());
+    let (whose, name, text) = (escaped(whose), escaped(name), escaped(text));
+    format!(
+        "  <testcase classname=\"{whose}\" name=\"{name}\"><error message=\"{message}\">{text}</error></testcase>\n"
+    )
+}
+
+/// The output of a test suite. It does not affect the result.
+fn printed<'a>(lines: impl Iterator<Item = &'a str>) -> String {
+    let lines: Vec<String> = lines.map(escaped).collect();
+    if lines.is_empty() {
+        String::new()
+    } else {
+        format!("  <system-out>{}</system-out>\n", lines.join("\n"))
+    }
+}
+
+/// Escapes text for attributes and elements. Characters that are invalid in XML become U+FFFD.
+fn escaped(text: &str) -> String {
+    let mut out = String::with_capacity(text.len());
+    for c in text.chars() {
+        match c {
+            '<' => out.push_str("&lt;"),
+            '>' => out.push_str("&gt;"),
+            '&' => out.push_str("&amp;"),
+            '"' => out.push_str("&quot;"),
+            '\n' => out.push_str("&#10;"),
+            '\t' => out.push_str("&#9;"),
+            c if c < ' ' || matches!(c, '\u{fffe}' | '\u{ffff}') => out.push('\u{fffd}'),
+            c => out.push(c),
+        }
+    }
+    out
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::class::tests::class;
+    use super::*;
+    use labkit_text::Text;
+
+    #[test]
+    fn every_junit_test_case_names_the_student() {
+        let junit = class().to_junit();
+        let expected = [
+            r#"<testcase classname="tiny.김민수, &quot;민수&quot;.put" name="key: The key"><failure message="expected a; actual b">expected a; actual b</failure></testcase>"#,
+            r#"<testcase classname="tiny.x" name="refused"><error message="submission.yaml:1:1: no">submission.yaml:1:1: no&#10;1 | x</error></testcase>"#,
+            r#"<testsuite name="tiny/x" tests="3" failures="2" errors="1" skipped="0">"#,
+        ];
+        expected.iter().for_each(|line| assert!(junit.contains(line), "{line} is not in\n{junit}"));
+    }
+
+    #[test]
+    fn an_engine_error_becomes_a_test_case() {
+        let title = Text::plain("Tiny");
+        let report = Report { bugs: vec!["a bug".to_owned()], title, ..Report::default() };
+        let junit = report.to_junit();
+        assert!(junit.contains(r#"tests="1" failures="0" errors="1""#), "{junit}");
+        assert!(junit.contains(r#"<error message="a bug">a bug</error>"#), "{junit}");
+    }
+}

@@ -1,0 +1,99 @@
+//! Reports as Markdown.
+
+use std::fmt::Write as _;
+
+use labkit_text::{Language, Text, text};
+use labkit_work::Release;
+
+use super::text::{bugs_heading, duration, target_and_healing};
+use super::types::Report;
+
+impl Report {
+    /// Formats the report with tables of checks and faults, and the details of each failed check.
+    pub fn to_markdown(&self, language: Language) -> String {
+        let word = |word: Text| word.in_language(language);
+        let mut out = format!("# {}\n\n", escaped(self.title.for_language(language)));
+        let (points, seed, name) = (word(text!("points")), word(text!("seed")), escaped(&self.submission));
+        let _ = writeln!(
+            out,
+            "**{}/{} {points}** · {name} · {seed} {} · labkit {}\n",
+            self.points,
+            self.points_max,
+            self.seed,
+            Release::current()
+        );
+        for warning in self.all_warnings() {
+            let _ =
+                writeln!(out, "> {}: {}\n", word(text!("warning")), escaped(warning.for_language(language)));
+        }
+        let columns = [text!("Check"), text!("Result"), text!("points", context = "column")].map(word);
+        let _ = writeln!(out, "| {} |\n|---|---|---:|", columns.join(" | "));
+        for (_, check) in self.checks() {
+            let title = escaped(check.title.for_language(language));
+            let (mark, verdict) = (check.verdict.mark(), check.verdict.word(language));
+            let _ = writeln!(out, "| {title} | {mark} {verdict} | {} |", check.score(language));
+        }
+        for (task, check) in self.checks().filter(|(_, check)| !check.verdict.is_good()) {
+            let _ =
+                writeln!(out, "\n**{task}/{}**: {}\n", check.id, escaped(check.title.for_language(language)));
+            for (label, value) in check.details(language) {
+                let _ = writeln!(out, "- {label}: {}", escaped(value));
+            }
+            if let Some(hint) = &check.hint {
+                let _ = writeln!(out, "- {}: {}", word(text!("hint")), escaped(hint.for_language(language)));
+            }
+        }
+        if !self.faults.is_empty() {
+            let _ = writeln!(out, "\n## {}\n", word(text!("Faults")));
+            for fault in &self.faults {
+                let (what, healed) = target_and_healing(fault, language);
+                let _ = writeln!(out, "- {}: {} {}{healed}", duration(fault.at_ms), fault.verb, code(&what));
+            }
+        }
+        if !self.bugs.is_empty() {
+            let _ = writeln!(out, "\n## {}\n", word(bugs_heading()));
+            out.extend(self.bugs.iter().map(|bug| format!("- {}\n", code(bug))));
+        }
+        if self.passed() {
+            let _ = writeln!(out, "\n{}", word(text!("All checks passed.")));
+        }
+        out
+    }
+}
+
+/// Escapes text for Markdown and HTML, also inside tables.
+pub(super) fn escaped(text: &str) -> String {
+    let mut out = String::with_capacity(text.len());
+    for c in text.chars() {
+        match c {
+            '<' => out.push_str("&lt;"),
+            '>' => out.push_str("&gt;"),
+            '&' => out.push_str("&amp;"),
+            '\n' | '\r' => out.push(' '),
+            '|' | '*' | '_' | '`' | '[' | ']' | '\\' | '#' => out.extend(['\\', c]),
+            c => out.push(c),
+        }
+    }
+    out
+}
+
+/// Formats text as a code span, even if it contains backticks.
+pub(super) fn code(text: &str) -> String {
+    let text = text.replace(['\n', '\r'], " ");
+    let longest = text.split(|c| c != '`').map(str::len).max().unwrap_or(0);
+    let fence = "`".repeat(longest + 1);
+    let blank = if text.starts_with('`') || text.ends_with('`') || text.is_empty() { " " } else { "" };
+    format!("{fence}{blank}{text}{blank}{fence}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn text_from_students_is_escaped() {
+        assert_eq!(code("a `b` c"), "``a `b` c``");
+        assert_eq!(code("`"), "`` ` ``");
+        assert_eq!(escaped("<b>|*x*"), r"&lt;b&gt;\|\*x\*");
+    }
+}

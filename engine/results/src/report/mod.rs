@@ -1,0 +1,34 @@
+//! Report of a run: points, the expected and actual value of every check, and a timeline.
+
+mod bounds;
+mod choice;
+mod class;
+pub mod csv;
+mod divergence;
+mod gradescope;
+mod junit;
+mod markdown;
+mod pasted;
+mod source;
+mod text;
+mod timeline;
+mod translations;
+mod types;
+mod words;
+mod work;
+
+pub use bounds::shortened;
+pub use choice::{UnconfirmedClaim, UncountedReason, UncountedWork, WorkChoice};
+pub use class::{CheckStatistics, ClassReport, EarlierPoints, FailedReplay, GradedSubmission, Outcome};
+pub use divergence::{Divergence, StepOutcome};
+pub use gradescope::{Visibility, gradescope_without_replay};
+pub use pasted::Pasted;
+pub use source::{Platform, Source};
+pub use timeline::{relevant_messages, timeline_excerpt};
+pub use translations::is_translated;
+pub use translations::{Translations, Values};
+pub use types::{
+    CheckReport, ComponentRow, FaultReport, Report, StepReport, Tables, TaskReport, TimelineGap, Verdict,
+    score,
+};
+pub use work::{Tries, Work, WorkStep, WrittenAnswer};

@@ -1,0 +1,11 @@
+//! The result of pasting the commands of a page, which a live lab measures for `lint`.
+
+use serde::Serialize;
+
+/// The points that a student earns by pasting the open commands of a page.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Pasted {
+    pub points: u32,
+    pub points_max: u32,
+}

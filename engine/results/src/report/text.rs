@@ -1,0 +1,160 @@
+//! Reports as text for a terminal.
+
+use std::time::Duration;
+
+use labkit_api::duration::format_duration;
+use labkit_text::{Language, Text, text};
+use textwrap::{Options, WordSeparator, WordSplitter};
+use unicode_width::UnicodeWidthStr;
+
+use super::types::{CheckReport, FaultReport, Report};
+
+impl Report {
+    /// Formats the report as text. Lines are wrapped at `width` columns.
+    pub fn to_text(&self, language: Language, width: usize) -> String {
+        let width = width.max(40);
+        let mut page = Page { text: String::new(), width, language };
+        page.line(0, &format!("{} ({})", self.title.for_language(language), self.lab));
+        let took = duration(self.virtual_ms);
+        let [seed, time, points] =
+            [text!("seed"), text!("virtual time"), text!("points")].map(|word| word.in_language(language));
+        page.line(0, &format!("{} · {seed} {} · {time} {took}", self.submission, self.seed));
+        for warning in self.all_warnings() {
+            page.labelled_at("", &text!("warning"), warning.for_language(language));
+        }
+        let column =
+            self.checks().map(|(_, check)| check.title.for_language(language).width()).max().unwrap_or(0);
+        for task in &self.tasks {
+            page.heading(&task.title.clone().unwrap_or_else(|| Text::plain(&task.id)));
+            for check in &task.checks {
+                for (index, line) in head(check, language, column.min(width - 26)).iter().enumerate() {
+                    page.line(if index == 0 { 2 } else { 4 }, line);
+                }
+                if !check.verdict.is_good() {
+                    for (label, value) in check.details(language) {
+                        page.labelled(&label.into(), value);
+                    }
+                    if let Some(hint) = &check.hint {
+                        page.labelled(&text!("hint"), hint.for_language(language));
+                    }
+                }
+            }
+        }
+        if !self.faults.is_empty() {
+            page.heading(&text!("Faults"));
+            for fault in &self.faults {
+                let (what, healed) = target_and_healing(fault, language);
+                page.line(
+                    2,
+                    &format!("{} {} {what} ({}){healed}", duration(fault.at_ms), fault.verb, fault.id),
+                );
+            }
+        }
+        let failed: Vec<_> = self.steps.iter().filter(|step| step.error.is_some()).collect();
+        if !failed.is_empty() {
+            page.heading(&text!("Steps"));
+            for step in failed {
+                page.line(2, &format!("{} {}", duration(step.at_ms), step.command));
+                page.labelled(&text!("error"), step.error_text().unwrap_or_default().for_language(language));
+            }
+        }
+        if !self.bugs.is_empty() {
+            page.heading(&bugs_heading());
+            self.bugs.iter().for_each(|bug| page.line(2, bug));
+        }
+        page.line(0, "");
+        page.line(0, &format!("{}/{} {points}", self.points, self.points_max));
+        page.text
+    }
+}
+
+pub(super) fn bugs_heading() -> Text {
+    text!("Engine or lab errors (not your mistake)")
+}
+
+/// Returns the target of a fault or its error, and a suffix such as `, healed 3s`.
+pub(super) fn target_and_healing(fault: &FaultReport, language: Language) -> (String, String) {
+    let what = fault.error_text().map_or(fault.target.clone(), |error| error.in_language(language));
+    let healed = |at| format!(", {} {}", text!("healed").for_language(language), duration(at));
+    (what, fault.healed_ms.map(healed).unwrap_or_default())
+}
+
+/// Formats the first line of a check. A long title continues on further lines.
+fn head(check: &CheckReport, language: Language, column: usize) -> Vec<String> {
+    let mut lines = wrapped(check.title.for_language(language), column);
+    let points = check.score(language);
+    let blanks = " ".repeat(column.saturating_sub(lines[0].width()) + 5_usize.saturating_sub(points.width()));
+    let (mark, word) = (check.verdict.mark(), check.verdict.word(language));
+    lines[0] = format!("{mark} {}{blanks}  {points}  {word}", lines[0]);
+    lines
+}
+
+/// Formats milliseconds like every other duration: `3.204s`, `1m30s`.
+pub(super) fn duration(ms: u64) -> String {
+    format_duration(Duration::from_millis(ms))
+}
+
+struct Page {
+    text: String,
+    width: usize,
+    language: Language,
+}
+
+impl Page {
+    fn line(&mut self, indent: usize, text: &str) {
+        self.text.push_str(format!("{}{text}", " ".repeat(indent)).trim_end());
+        self.text.push('\n');
+    }
+
+    fn heading(&mut self, title: &Text) {
+        self.line(0, "");
+        self.line(0, title.for_language(self.language));
+    }
+
+    /// Writes `label: text` below a check. Wrapped lines are aligned with the text.
+    fn labelled(&mut self, label: &Text, text: &str) {
+        self.labelled_at("    ", label, text);
+    }
+
+    fn labelled_at(&mut self, blanks: &str, label: &Text, text: &str) {
+        let mut label = format!("{blanks}{}: ", label.for_language(self.language));
+        let indent = label.width();
+        for line in text.lines() {
+            for part in wrapped(line, self.width.saturating_sub(indent).max(20)) {
+                self.line(0, &format!("{label}{part}"));
+                label = " ".repeat(indent);
+            }
+        }
+    }
+}
+
+/// Wraps a line at spaces, or inside a word that is too long. Wide characters take two columns.
+fn wrapped(line: &str, width: usize) -> Vec<String> {
+    let options = Options::new(width)
+        .word_separator(WordSeparator::AsciiSpace)
+        .word_splitter(WordSplitter::NoHyphenation);
+    textwrap::wrap(line, options).into_iter().map(String::from).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn warnings_come_before_the_checks() {
+        let title = serde_json::from_value(serde_json::json!({"en": "Tiny", "ko": "작은 실습"})).unwrap();
+        let warnings = vec![serde_json::from_value(serde_json::json!({"en": "played as jiu, graded as kim", "ko": "jiu로 실습하고 kim으로 채점함"})).unwrap()];
+        let report = Report { warnings, title, ..Report::default() };
+        let (text, markdown) = (report.to_text(Language::En, 80), report.to_markdown(Language::Ko));
+        assert!(text.lines().nth(2) == Some("warning: played as jiu, graded as kim"), "{text}");
+        assert!(markdown.contains("> 경고: jiu로 실습하고 kim으로 채점함\n"), "{markdown}");
+        assert!(serde_json::from_str::<Report>(&report.to_json()).is_ok_and(|again| again == report));
+    }
+
+    #[test]
+    fn wide_characters_take_two_columns() {
+        assert_eq!(wrapped("리더가 바뀌면 TERM이 오릅니다", 14), ["리더가 바뀌면", "TERM이", "오릅니다"]);
+        assert_eq!(wrapped("abcdefgh", 3), ["abc", "def", "gh"]);
+        assert_eq!(wrapped("", 10), [""]);
+    }
+}

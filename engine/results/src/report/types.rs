@@ -1,0 +1,332 @@
+//! The content of a report. It is plain data, which `labkit grade` writes as JSON.
+
+use labkit_cluster::TimelineEntry;
+use labkit_text::{Language, Text, text};
+use labkit_work::Release;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::divergence::Divergence;
+use super::translations::{Translations, error_text};
+
+/// The result of grading a submission, or the current state of a live lab.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Report {
+    pub lab: String,
+    pub title: Text,
+    pub seed: u64,
+    /// Name of the submission: `solution`, `start`, `wrong/...` or a student's name.
+    pub submission: String,
+    pub points: u32,
+    pub points_max: u32,
+    pub tasks: Vec<TaskReport>,
+    pub steps: Vec<StepReport>,
+    pub faults: Vec<FaultReport>,
+    /// Duration of the run in virtual time.
+    pub virtual_ms: u64,
+    /// Errors of the engine or the lab. A report with errors never counts as passed.
+    pub bugs: Vec<String>,
+    /// Information about the points, for the instructor and the student. Warnings do not affect the points.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<Text>,
+    /// The first step whose result differs from that in the live lab.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub divergence: Option<Divergence>,
+    /// Variants, answers, loads and components.
+    pub tables: Tables,
+    /// The relevant messages of the run.
+    pub timeline: Vec<TimelineEntry>,
+    /// Gaps in the timeline of a long run.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub left_out: Vec<TimelineGap>,
+}
+
+/// A gap in the timeline: messages that the report does not include.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct TimelineGap {
+    /// Id of the message before the gap; 0 if the gap is at the start.
+    pub after: u64,
+    pub count: usize,
+    /// Time of the first omitted message; `to_ms` is the time of the last one.
+    pub from_ms: u64,
+    pub to_ms: u64,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct TaskReport {
+    pub id: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub title: Option<Text>,
+    pub checks: Vec<CheckReport>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct CheckReport {
+    pub id: String,
+    pub title: Text,
+    pub points: u32,
+    pub points_max: u32,
+    /// For a written answer, the points that the instructor can award in the gradebook.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub instructor_points: Option<u32>,
+    pub verdict: Verdict,
+    /// English text. `translations` has the other languages.
+    pub expected: String,
+    /// Whether the check has failed and `expected` is an expression or a command. Readers see the title instead.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub expects_code: bool,
+    pub actual: String,
+    #[serde(flatten)]
+    pub translations: Translations,
+    /// The last error during the evaluation.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub error: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub hint: Option<Text>,
+    /// Time when the result was final.
+    pub at_ms: u64,
+    #[serde(default, skip_serializing_if = "Value::is_null")]
+    pub evidence: Value,
+}
+
+impl CheckReport {
+    /// Returns the expected value for a reader. It is empty if the title takes its place.
+    pub fn expected_in(&self, language: Language) -> &str {
+        match self.translations.get(language) {
+            _ if self.expects_code => "",
+            Some(values) => &values.expected,
+            None => &self.expected,
+        }
+    }
+
+    pub fn actual_in(&self, language: Language) -> &str {
+        self.translations.get(language).map_or(&self.actual, |values| &values.actual)
+    }
+
+    /// The actual value in all languages.
+    pub fn actual_text(&self) -> Text {
+        let languages = [Language::En].into_iter().chain(self.translations.languages());
+        let texts = languages.map(|language| (language, self.actual_in(language).to_owned()));
+        Text::from_languages(texts).unwrap_or_default()
+    }
+
+    pub fn error_in(&self, language: Language) -> Option<&str> {
+        self.translations.error_in(language, self.error.as_deref())
+    }
+
+    /// For example `2/5`. A check without points is a rule.
+    pub fn score(&self, language: Language) -> String {
+        score(self.points, self.points_max, self.instructor_points).in_language(language)
+    }
+
+    /// Returns the labels and the values that explain a failure, or the reason why the check was skipped.
+    pub(super) fn details(&self, language: Language) -> impl Iterator<Item = (String, &str)> {
+        let is_skipped = self.verdict == Verdict::Skipped;
+        let expected =
+            Some(self.expected_in(language)).filter(|expected| !expected.is_empty() && !is_skipped);
+        let rows = [
+            (text!("expected"), expected),
+            (
+                if is_skipped { text!("reason", context = "of a skipped check") } else { text!("actual") },
+                Some(self.actual_in(language)),
+            ),
+            (text!("error"), self.error_in(language)),
+        ];
+        rows.into_iter().filter_map(move |(label, value)| Some((label.in_language(language), value?)))
+    }
+
+    /// The expected and the actual value for the lab's author, who also sees code.
+    pub fn values(&self) -> (Text, Text) {
+        let expected = |language| {
+            self.translations.get(language).map_or(&self.expected, |values| &values.expected).clone()
+        };
+        let actual = |language| self.actual_in(language).to_owned();
+        (
+            Text::from_fn(self.translations.languages(), expected),
+            Text::from_fn(self.translations.languages(), actual),
+        )
+    }
+
+    /// Sets the expected value, the actual value and the error.
+    pub fn with_values(self, expected: &Text, actual: &Text, error: Option<Text>) -> CheckReport {
+        CheckReport {
+            translations: Translations::of(expected, actual, error.as_ref()),
+            expected: expected.en.clone(),
+            actual: actual.en.clone(),
+            error: error.map(String::from),
+            ..self
+        }
+    }
+}
+
+/// Formats the points of a check.
+pub fn score(points: u32, points_max: u32, instructor_points: Option<u32>) -> Text {
+    match (points_max, instructor_points) {
+        (0, Some(most)) => text!("up to {most} from the instructor"),
+        (0, None) => text!("rule", context = "check without points"),
+        (max, _) => Text::plain(format!("{points}/{max}")),
+    }
+}
+
+/// Result of a check.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum Verdict {
+    Passed,
+    Failed,
+    /// A check listed in its `after` did not pass.
+    Skipped,
+    /// Only in live labs: an `eventually` check that does not hold yet.
+    NotYet,
+    /// Only in live labs: an `always`, `never` or `throughout` check that has held so far.
+    SoFar,
+}
+
+/// A step that was run.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct StepReport {
+    /// Equivalent command line.
+    pub command: String,
+    pub at_ms: u64,
+    /// Id of the last message before the step.
+    #[serde(default)]
+    pub after: u64,
+    pub output: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub error: Option<String>,
+    /// `error` in every language, if it is labkit's own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub localized_error: Option<Text>,
+}
+
+impl StepReport {
+    pub fn error_text(&self) -> Option<Text> {
+        error_text(self.error.as_deref(), self.localized_error.as_ref())
+    }
+}
+
+/// A fault that was injected.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct FaultReport {
+    pub id: String,
+    pub verb: String,
+    /// The resolved target, such as `etcd/etcd2`.
+    pub target: String,
+    pub at_ms: u64,
+    /// Id of the last message before the fault. It decides the order of events at the same time.
+    #[serde(default)]
+    pub after: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub healed_ms: Option<u64>,
+    /// Id of the last message before the fault was healed.
+    #[serde(default)]
+    pub healed_after: u64,
+    /// The reason why the fault could not be injected.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub error: Option<String>,
+    /// `error` in every language, if it is labkit's own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub localized_error: Option<Text>,
+}
+
+impl FaultReport {
+    pub fn error_text(&self) -> Option<Text> {
+        error_text(self.error.as_deref(), self.localized_error.as_ref())
+    }
+}
+
+/// Details of a run.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Tables {
+    /// Values of the variants.
+    pub variants: Value,
+    pub answers: Value,
+    /// Results by load id: acknowledged, failed, unknown, outageMs.
+    pub loads: Value,
+    /// Components at the end of the run.
+    pub components: Vec<ComponentRow>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ComponentRow {
+    pub target: String,
+    pub state: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub role: Option<String>,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct StampedReport<'a> {
+    made_with: Release,
+    #[serde(flatten)]
+    report: &'a Report,
+}
+
+impl StepReport {
+    /// Returns the command. If that does not name its objects, a comment with its output follows.
+    pub fn with_objects(&self) -> String {
+        if self.command.ends_with("-f -") && !self.output.is_empty() {
+            format!("{} # {}", self.command, Vec::from_iter(self.output.lines()).join(", "))
+        } else {
+            self.command.clone()
+        }
+    }
+}
+
+impl Report {
+    /// Adds the release for output. It is not a field, so that runs of different builds can be compared.
+    pub fn stamped(&self) -> impl Serialize {
+        StampedReport { made_with: Release::current(), report: self }
+    }
+
+    /// Formats the report as JSON. The same run gives the same bytes.
+    pub fn to_json(&self) -> String {
+        let mut text = serde_json::to_string_pretty(&self.stamped()).expect("a report is plain data");
+        text.push('\n');
+        text
+    }
+
+    /// Formats the report as JSON on one line.
+    pub fn to_compact_json(&self) -> Vec<u8> {
+        labkit_api::json_text::to_vec(self)
+    }
+
+    pub fn from_json(json: &[u8]) -> serde_json::Result<Report> {
+        serde_json::from_slice(json)
+    }
+
+    /// Whether the submission got full marks and there were no errors of the engine.
+    pub fn passed(&self) -> bool {
+        self.points == self.points_max
+            && self.bugs.is_empty()
+            && self.checks().all(|(_, check)| check.verdict.is_good())
+    }
+
+    /// All checks, each with the id of its task.
+    pub fn checks(&self) -> impl Iterator<Item = (&str, &CheckReport)> {
+        self.tasks.iter().flat_map(|task| task.checks.iter().map(|check| (task.id.as_str(), check)))
+    }
+
+    /// Failed checks as `task/check`. Skipped checks are not included.
+    pub fn failed(&self) -> Vec<String> {
+        let failed = self.checks().filter(|(_, check)| check.verdict == Verdict::Failed);
+        failed.map(|(task, check)| format!("{task}/{}", check.id)).collect()
+    }
+}
+
+impl Verdict {
+    /// Whether the check has passed, or has held so far.
+    pub fn is_good(self) -> bool {
+        matches!(self, Verdict::Passed | Verdict::SoFar)
+    }
+}

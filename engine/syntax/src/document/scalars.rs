@@ -1,0 +1,197 @@
+//! Unquoted scalars whose value hides how they were written. `1.20` is the number 1.2, but also a version. `0400` and
+//! `no` are 256 and false in YAML 1.1, which kubectl reads, but not in YAML 1.2, which our parsers read. Counterpart:
+//! `sigs.k8s.io/yaml`.
+
+use std::collections::BTreeMap;
+
+use labkit_api::{GroupVersionKind, merge_keys, protobuf, yaml_events, yaml_scalar};
+use saphyr::Scalar;
+use saphyr_parser::{Event, ScalarStyle};
+use serde::Serialize;
+use serde_json::{Value, json};
+
+/// Maximum length of the name of a field in the Kubernetes API. Longer keys belong to maps.
+const FIELD_NAME_MAX: usize = 64;
+
+/// Returns a tree of the same shape for each document. It has the source text of the ambiguous scalars, and null for
+/// all others. The text must have been parsed before, because this function does not limit aliases.
+pub(super) fn spellings(text: &str) -> Vec<Value> {
+    let (mut documents, mut anchors) = (Vec::new(), BTreeMap::new());
+    // For each open collection: its anchor, whether it is a mapping, and its items or its keys and values.
+    let mut open: Vec<(usize, bool, Vec<Value>)> = Vec::new();
+    for (event, _) in yaml_events(text).map_while(Result::ok) {
+        let (anchor, node) = match event {
+            Event::SequenceStart(anchor, _) | Event::MappingStart(anchor, _) => {
+                open.push((anchor, matches!(event, Event::MappingStart(..)), Vec::new()));
+                continue;
+            }
+            Event::SequenceEnd | Event::MappingEnd => {
+                let (anchor, is_mapping, nodes) = open.pop().expect("the parser closes what it opened");
+                (anchor, if is_mapping { mapping(nodes) } else { Value::Array(nodes) })
+            }
+            Event::Scalar(text, style, anchor, tag) => {
+                let is_key = open
+                    .last()
+                    .is_some_and(|(_, is_mapping, nodes)| *is_mapping && nodes.len().is_multiple_of(2));
+                let is_ambiguous = tag.is_none() && is_ambiguous(&text, style);
+                (anchor, if is_key || is_ambiguous { Value::from(text) } else { Value::Null })
+            }
+            Event::Alias(anchor) => (0, anchors.get(&anchor).cloned().unwrap_or_default()),
+            _ => continue,
+        };
+        if anchor != 0 {
+            anchors.insert(anchor, node.clone());
+        }
+        open.last_mut().map_or(&mut documents, |(_, _, nodes)| nodes).push(node);
+    }
+    documents
+}
+
+pub(super) fn is_ambiguous(text: &str, style: ScalarStyle) -> bool {
+    style == ScalarStyle::Plain
+        && yaml_scalar::resolve(text).is_some_and(|value| !is_written_as(&value, text))
+}
+
+fn is_written_as(value: &Value, text: &str) -> bool {
+    value.to_string().as_str().eq(text)
+}
+
+/// Creates a mapping from alternating keys and values.
+fn mapping(nodes: Vec<Value>) -> Value {
+    let mut nodes = nodes.into_iter();
+    let entries = std::iter::from_fn(|| Some((nodes.next()?, nodes.next()?)));
+    Value::Object(entries.filter_map(|(key, value)| Some((key.as_str()?.to_owned(), value))).collect())
+}
+
+/// The keys that lead to a value. `None` stands for an item of a list.
+type Path<'a> = Vec<Option<&'a str>>;
+
+/// Calls `visit` with the path, the value and the source text of each ambiguous scalar.
+fn for_each_ambiguous<'a>(
+    value: &mut Value,
+    spellings: &'a Value,
+    path: &mut Path<'a>,
+    visit: &mut dyn FnMut(&Path<'a>, &mut Value, &str),
+) {
+    let mut descend = |key: Option<&'a str>, value: &mut Value, spellings: &'a Value| {
+        path.push(key);
+        for_each_ambiguous(value, spellings, path, visit);
+        path.pop();
+    };
+    match (value, spellings) {
+        (Value::Array(items), Value::Array(spellings)) => {
+            items.iter_mut().zip(spellings).for_each(|(item, spellings)| descend(None, item, spellings));
+        }
+        (Value::Object(fields), Value::Object(spellings)) => {
+            for (key, spellings) in spellings {
+                if let Some(field) = fields.get_mut(key) {
+                    descend(Some(key), field, spellings);
+                }
+            }
+        }
+        (value, Value::String(text)) => visit(path, value, text),
+        _ => {}
+    }
+}
+
+/// Turns numbers into text if they are not written in their usual form: `1.20` and `007`, but not `1.2` or `7`.
+pub fn keep_as_written(value: &mut Value, spellings: &Value) {
+    for_each_ambiguous(value, spellings, &mut Vec::new(), &mut |_, value, text| {
+        if value.is_number() && !is_written_as(value, text) {
+            *value = Value::from(text);
+        }
+    });
+}
+
+/// Gives an object or a list of objects the values that kubectl reads.
+pub fn read_manifest_as_kubectl(manifest: &mut Value, spellings: &Value) {
+    if let Value::Array(objects) = manifest {
+        let objects = objects.iter_mut().enumerate();
+        objects.for_each(|(index, object)| read_manifest_as_kubectl(object, &spellings[index]));
+    } else if manifest["kind"] == "List" && manifest["items"].is_array() {
+        read_manifest_as_kubectl(&mut manifest["items"], &spellings["items"]);
+    } else {
+        read_fields_as_kubectl(built_in_kind(manifest), manifest, spellings);
+    }
+}
+
+/// Gives the fields of an object the values that kubectl reads. `kind` is `None` for a custom resource.
+///
+/// A value stays as it is if the API server would refuse kubectl's, such as false for the label `debug: off`. Labs and
+/// submissions for earlier releases have such values. The types of a custom resource are not known here, but a single
+/// letter such as `y` is far more likely to be a string.
+pub fn read_fields_as_kubectl(kind: Option<&GroupVersionKind>, fields: &mut Value, spellings: &Value) {
+    let (mut merged, mut spellings) = (fields.clone(), spellings.clone());
+    if merge_keys::apply(&mut merged).and_then(|()| merge_keys::apply(&mut spellings)).is_ok() {
+        *fields = merged;
+    }
+    for_each_ambiguous(fields, &spellings, &mut Vec::new(), &mut |path, value, text| {
+        let is_custom_letter = kind.is_none() && text.len() == 1;
+        if let Some(read) =
+            yaml_scalar::resolve(text).filter(|read| !is_custom_letter && has_type_of_field(kind, path, read))
+        {
+            *value = read;
+        }
+    });
+}
+
+/// Returns the built-in kind that the fields `kind` and `apiVersion` name. `apiVersion` is optional.
+pub fn built_in_kind(names: &Value) -> Option<&'static GroupVersionKind> {
+    let mut kinds = labkit_cluster::resources().iter().map(|resource| &resource.gvk);
+    let version = names["apiVersion"].as_str();
+    kinds.find(|gvk| names["kind"] == gvk.kind && version.is_none_or(|version| version == gvk.api_version()))
+}
+
+/// Whether the API server can decode an object that has only this value.
+fn has_type_of_field(kind: Option<&GroupVersionKind>, path: &Path<'_>, value: &Value) -> bool {
+    // All kinds have the same metadata.
+    let any_kind = GroupVersionKind::parse("v1", "ConfigMap");
+    let Some(kind) = kind.or((path.first() == Some(&Some("metadata"))).then_some(&any_kind)) else {
+        return true;
+    };
+    let mut object = path.iter().rev().fold(value.clone(), |inner, key| match key {
+        Some(key) => Value::from_iter([(key.chars().take(FIELD_NAME_MAX).collect::<String>(), inner)]),
+        None => json!([inner]),
+    });
+    protobuf::prune_unknown(kind, &mut object).is_ok()
+}
+
+/// Formats a value as YAML that has the same meaning in versions 1.1 and 1.2.
+pub fn to_yaml(value: &impl Serialize) -> String {
+    let yaml = serde_yaml::to_string(value).expect("the value is plain data");
+    // serde_yaml indents the text after these characters, which are line breaks only in YAML 1.1. JSON is also YAML.
+    if yaml.contains(['\u{2028}', '\u{2029}']) {
+        return serde_json::to_string_pretty(value).expect("the value is plain data") + "\n";
+    }
+    let is_ambiguous = |text: &str| {
+        yaml_scalar::resolve(text).is_some()
+            && matches!(Scalar::parse_from_cow(text.into()), Scalar::String(_))
+    };
+    let events = yaml_events(&yaml).map_while(Result::ok);
+    let unquoted = events.filter_map(|(event, span)| match event {
+        Event::Scalar(text, ScalarStyle::Plain, ..) if is_ambiguous(&text) => Some((span.start, text.len())),
+        _ => None,
+    });
+    let unquoted: Vec<_> = unquoted.collect();
+    let mut lines: Vec<String> = yaml.split_inclusive('\n').map(str::to_owned).collect();
+    for (start, length) in unquoted.into_iter().rev() {
+        let line = &mut lines[start.line() - 1];
+        let at: usize = line.chars().take(start.col()).map(char::len_utf8).sum();
+        line.insert(at + length, '\'');
+        line.insert(at, '\'');
+    }
+    lines.concat()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn written_yaml_quotes_the_strings_that_kubectl_would_convert() {
+        let value = json!({"글": "두\n줄\n", "on": ["no", "1_000", "0400", 2.0, false, "none"], "키": "y"});
+        let expected =
+            "글: |\n  두\n  줄\n'on':\n- 'no'\n- '1_000'\n- '0400'\n- 2.0\n- false\n- none\n키: 'y'\n";
+        assert_eq!(to_yaml(&value), expected);
+    }
+}

@@ -1,0 +1,449 @@
+//! Validates a document against its JSON schema and explains every violation at its position.
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, OnceLock};
+
+use jsonschema::error::{TypeKind, ValidationErrorKind};
+use jsonschema::{Draft, Keyword, ValidationError, ValidationOptions, Validator};
+use labkit_text::{Text, text};
+use serde_json::{Map, Value};
+
+use super::lazy_schema::LazySchema;
+use super::suggest::{did_you_mean, list_of};
+use super::tree::{Document, PROBLEMS_MAX, Part};
+use crate::diagnostic::Diagnostic;
+use crate::template::escaped;
+
+/// Custom schema keyword: exactly one of these fields must be set.
+const ONE_OF_FIELDS: &str = "x-one-of-fields";
+
+/// Maximum number of characters of a wrong field name or notation that a message repeats.
+const QUOTED_MAX: usize = 200;
+
+type Check = fn(&str) -> Result<(), Text>;
+
+/// Custom string formats and their parsers.
+const FORMATS: &[(&str, Check)] = &[
+    ("duration", |text| {
+        if text.starts_with("${") {
+            Err(text!("`{text}` is not a variant of this lab"))
+        } else {
+            crate::duration::LabDuration::parse(text).map(drop)
+        }
+    }),
+    ("skippedTime", |text| crate::duration::SkippedTime::parse(text).map(drop)),
+    ("offset", |text| crate::duration::Offset::parse(text).map(drop)),
+    ("rate", |text| crate::duration::Rate::parse(text).map(drop)),
+    ("cel", |text| crate::cel::Cel::compile(text).map(drop).map_err(|error| Text::plain(error.to_string()))),
+    ("command", |text| crate::shell_words::split(text).map(drop)),
+];
+
+pub(super) fn options() -> ValidationOptions<'static> {
+    // The schemas use no newer keywords, as a test checks. This draft has a much smaller meta-schema to compile.
+    let mut options = jsonschema::options().with_draft(Draft::Draft7).should_validate_formats(true);
+    for (name, check) in FORMATS {
+        options = options.with_format(*name, move |text| check(text).is_ok());
+    }
+    options.with_keyword(ONE_OF_FIELDS, |parent, names, _path| Ok(Box::new(OneOfFields::new(parent, names))))
+}
+
+pub struct SchemaValidator {
+    lazy: Arc<LazySchema>,
+    /// Needed only for an invalid document.
+    explainer: OnceLock<Explainer>,
+    schema: fn() -> Value,
+}
+
+impl SchemaValidator {
+    pub fn new(schema: fn() -> Value) -> SchemaValidator {
+        SchemaValidator { lazy: LazySchema::new(schema()), explainer: OnceLock::new(), schema }
+    }
+
+    /// Returns the violations in file order, up to a maximum number.
+    pub fn check(&self, document: &Document, value: &Value) -> Vec<Diagnostic> {
+        if self.lazy.is_valid(value) {
+            return Vec::new();
+        }
+        self.explainer.get_or_init(|| Explainer::new((self.schema)())).problems(document, value)
+    }
+}
+
+struct Explainer {
+    schema: Value,
+    validator: Validator,
+}
+
+impl Explainer {
+    fn new(schema: Value) -> Explainer {
+        let validator = options().build(&schema).expect("the schemas are generated from the Rust types");
+        Explainer { schema, validator }
+    }
+
+    fn problems(&self, document: &Document, value: &Value) -> Vec<Diagnostic> {
+        let mut problems = Vec::new();
+        let errors: Vec<ValidationError<'_>> = self.validator.iter_errors(value).take(PROBLEMS_MAX).collect();
+        let misspelt: BTreeSet<(&str, &str)> = errors.iter().flat_map(|error| self.misspelt(error)).collect();
+        for error in &errors {
+            let is_reported = match error.kind() {
+                ValidationErrorKind::Required { property } => misspelt
+                    .contains(&(error.instance_path().as_str(), property.as_str().unwrap_or_default())),
+                _ => false,
+            };
+            if !is_reported {
+                self.explain(document, error, &mut problems);
+            }
+        }
+        problems.sort_by_key(|problem| problem.span.start);
+        // A field can match both `properties` and `patternProperties`.
+        problems.dedup_by(|a, b| a.span == b.span && a.message == b.message);
+        problems
+    }
+
+    fn explain(&self, document: &Document, error: &ValidationError<'_>, problems: &mut Vec<Diagnostic>) {
+        let pointer = error.instance_path().as_str();
+        let name = field_name(pointer);
+        let found = describe_value(error.instance());
+        let at = |part, message: Text| document.problem(pointer, part, message);
+        let problem = match error.kind() {
+            ValidationErrorKind::AnyOf { context } | ValidationErrorKind::OneOfNotValid { context } => {
+                return self.explain_branches(document, error, context, problems);
+            }
+            ValidationErrorKind::AdditionalProperties { unexpected } => {
+                return problems
+                    .extend(unexpected.iter().map(|field| self.unknown_field(document, error, field)));
+            }
+            ValidationErrorKind::Required { property } => {
+                let property = property.as_str().unwrap_or_default();
+                let description = self.sibling(error, &["properties", property, "description"]);
+                let problem = at(Part::Key, text!("`{property}` is missing"));
+                match description.and_then(Value::as_str).map(translated) {
+                    Some(words) => problem.with_help(text!("`{property}`: {words}")),
+                    None => problem,
+                }
+            }
+            ValidationErrorKind::Type { kind } => {
+                let problem = at(Part::Value, mismatch(&name, self.expected_type(error, kind), found));
+                match kind {
+                    // YAML reads True, without quotes, as a boolean.
+                    TypeKind::Single(kind)
+                        if error.instance().is_boolean() && kind.to_string() == "string" =>
+                    {
+                        problem.with_help(text!("put it in quotes"))
+                    }
+                    _ => problem,
+                }
+            }
+            // The type of the value is wrong, too, and is reported.
+            ValidationErrorKind::Enum { .. }
+                if !error.instance().is_string()
+                    && self.sibling(error, &["type"]).is_some_and(|kind| kind == "string") =>
+            {
+                return;
+            }
+            ValidationErrorKind::Constant { expected_value } => {
+                at(Part::Value, mismatch(&name, describe_value(expected_value), found))
+            }
+            ValidationErrorKind::Enum { options } => {
+                if let Some([only]) = options.as_array().map(Vec::as_slice) {
+                    return problems.push(at(Part::Value, mismatch(&name, describe_value(only), found)));
+                }
+                let options = options.as_array().into_iter().flatten().filter_map(Value::as_str);
+                invalid_option(document, error, options.collect())
+            }
+            ValidationErrorKind::Format { format } => {
+                let text = error.instance().as_str().unwrap_or_default();
+                let why =
+                    FORMATS.iter().find(|(name, _)| name == format).and_then(|(_, check)| check(text).err());
+                let why = why.unwrap_or_else(|| text!("{found} is not a valid {format}"));
+                let why = why.map(|why| why.replace(text, &shortened(text, QUOTED_MAX)));
+                at(Part::Value, text!("{name}{why}"))
+            }
+            ValidationErrorKind::Pattern { .. } => {
+                let hint = self.sibling(error, &["description"]).and_then(Value::as_str).unwrap_or_default();
+                let problem = at(Part::Value, text!("{name}{found} does not match the required format"));
+                if hint.is_empty() { problem } else { problem.with_help(translated(hint)) }
+            }
+            ValidationErrorKind::MinItems { limit: 1 } => {
+                at(Part::Key, text!("{name}the list must not be empty"))
+            }
+            ValidationErrorKind::MinItems { limit } => {
+                at(Part::Key, text!("{name}the list needs {limit} items"))
+            }
+            ValidationErrorKind::MaxItems { limit } => {
+                at(Part::Key, text!("{name}the list has more than {limit} items"))
+            }
+            ValidationErrorKind::MaxLength { limit } => {
+                at(Part::Value, text!("{name}{found} is longer than {limit} characters"))
+            }
+            ValidationErrorKind::MinProperties { .. } => {
+                let fields = list_of(self.known_fields(error));
+                at(Part::Value, text!("{name}no field is set; add at least one of {fields}"))
+            }
+            ValidationErrorKind::Minimum { limit } => at(
+                Part::Value,
+                text!("{name}{value} is less than the minimum of {limit}", value = error.instance()),
+            ),
+            ValidationErrorKind::Maximum { limit } => at(
+                Part::Value,
+                text!("{name}{value} is greater than the maximum of {limit}", value = error.instance()),
+            ),
+            ValidationErrorKind::MinLength { .. } => {
+                at(Part::Value, text!("{name}the string must not be empty"))
+            }
+            ValidationErrorKind::Custom { message, .. } => {
+                let problem = self.sibling(error, &[]).and_then(Value::as_object).and_then(|parent| {
+                    OneOfFields::new(parent, parent.get(ONE_OF_FIELDS)?).problem(error.instance())
+                });
+                at(Part::Key, problem.unwrap_or_else(|| Text::plain(message.clone())))
+            }
+            // The library's own message contains the whole value, which can have megabytes.
+            _ => at(Part::Value, Text::plain(format!("{name}{}", error.masked_with(found.en)))),
+        };
+        problems.push(problem);
+    }
+
+    /// Explains why no branch of `anyOf` or `oneOf` matches. Picks the branch that matches the value's type.
+    fn explain_branches(
+        &self,
+        document: &Document,
+        error: &ValidationError<'_>,
+        branches: &[Vec<ValidationError<'static>>],
+        problems: &mut Vec<Diagnostic>,
+    ) {
+        let here = error.instance_path().as_str();
+        let constants: Option<Vec<&str>> = branches.iter().map(|branch| constant(branch)).collect();
+        if let Some(constants) = constants.filter(|constants| constants.len() > 1) {
+            return problems.push(invalid_option(document, error, constants));
+        }
+        let type_here = |error: &&ValidationError<'_>| {
+            error.instance_path().as_str() == here && matches!(error.kind(), ValidationErrorKind::Type { .. })
+        };
+        let intended = branches
+            .iter()
+            .filter(|branch| !branch.iter().any(|error| type_here(&error)))
+            .min_by_key(|b| b.len());
+        match intended {
+            Some(branch) => branch.iter().for_each(|error| self.explain(document, error, problems)),
+            None => {
+                let types =
+                    branches.iter().flatten().filter(type_here).filter_map(|error| match error.kind() {
+                        ValidationErrorKind::Type { kind } => Some(self.expected_type(error, kind)),
+                        _ => None,
+                    });
+                let mut types: Vec<Text> = types.collect();
+                types.dedup();
+                let message =
+                    mismatch(&field_name(here), join_with_or(&types), describe_value(error.instance()));
+                problems.push(document.problem(here, Part::Value, message));
+            }
+        }
+    }
+
+    /// Known fields that unknown fields probably refer to, each with the JSON pointer of its mapping.
+    fn misspelt<'a>(&'a self, error: &'a ValidationError<'_>) -> Vec<(&'a str, &'a str)> {
+        let ValidationErrorKind::AdditionalProperties { unexpected } = error.kind() else {
+            return Vec::new();
+        };
+        let known = self.known_fields(error);
+        let intended = unexpected.iter().filter_map(|field| did_you_mean(field, known.iter().copied()));
+        intended.map(|field| (error.instance_path().as_str(), field)).collect()
+    }
+
+    fn known_fields(&self, error: &ValidationError<'_>) -> Vec<&str> {
+        let known = self.sibling(error, &["properties"]).and_then(Value::as_object);
+        known.into_iter().flat_map(|known| known.keys()).map(String::as_str).collect()
+    }
+
+    fn unknown_field(&self, document: &Document, error: &ValidationError<'_>, field: &str) -> Diagnostic {
+        let known = self.known_fields(error);
+        let help = match did_you_mean(field, known.iter().copied()) {
+            Some(near) => text!("did you mean `{near}`?"),
+            None => {
+                let known = list_of(known);
+                text!("valid fields: {known}")
+            }
+        };
+        let pointer = format!("{}/{}", error.instance_path().as_str(), escaped(field));
+        let message = text!("unknown field `{field}`", field = shortened(field, QUOTED_MAX));
+        document.problem(&pointer, Part::Key, message).with_help(help)
+    }
+
+    fn expected_type(&self, error: &ValidationError<'_>, kind: &TypeKind) -> Text {
+        let names: Vec<String> = match kind {
+            TypeKind::Single(kind) => vec![kind.to_string()],
+            TypeKind::Multiple(kinds) => kinds.iter().map(|kind| kind.to_string()).collect(),
+        };
+        let names = names.iter().map(|name| match name.as_str() {
+            "object" => {
+                let fields = self.sibling(error, &["properties"]).and_then(Value::as_object);
+                match fields.filter(|fields| fields.len() <= 8) {
+                    Some(fields) => {
+                        let fields = list_of(fields.keys().map(String::as_str));
+                        text!("a mapping with {fields}")
+                    }
+                    None => text!("a mapping"),
+                }
+            }
+            "array" => text!("a list"),
+            "string" => text!("a string"),
+            "integer" => text!("an integer"),
+            "number" => text!("a number"),
+            "boolean" => text!("true or false"),
+            other => Text::plain(other),
+        });
+        join_with_or(&names.collect::<Vec<_>>())
+    }
+
+    /// Looks up a keyword next to the one that failed.
+    fn sibling(&self, error: &ValidationError<'_>, path: &[&str]) -> Option<&Value> {
+        let (parent, _keyword) = error.schema_path().as_str().rsplit_once('/')?;
+        path.iter().try_fold(self.schema.pointer(parent)?, |value, field| value.get(field))
+    }
+}
+
+/// The constant that a branch expects, if the branch is a string constant.
+fn constant<'a>(branch: &'a [ValidationError<'static>]) -> Option<&'a str> {
+    match branch {
+        [error] => match error.kind() {
+            ValidationErrorKind::Constant { expected_value } => expected_value.as_str(),
+            _ => None,
+        },
+        _ => None,
+    }
+}
+
+/// Reports a value that is not one of the allowed options.
+fn invalid_option(document: &Document, error: &ValidationError<'_>, options: Vec<&str>) -> Diagnostic {
+    let pointer = error.instance_path().as_str();
+    let (name, found, known) =
+        (field_name(pointer), describe_value(error.instance()), list_of(options.clone()));
+    let message = text!("{name}found {found}; expected one of {known}");
+    let problem = document.problem(pointer, Part::Value, message);
+    match error.instance().as_str().and_then(|text| did_you_mean(text, options)) {
+        Some(near) => problem.with_help(text!("did you mean `{near}`?")),
+        None => problem,
+    }
+}
+
+/// Name of the field for the start of a message, such as "`points`: ". For a list item it is the list's name and the
+/// index.
+fn field_name(pointer: &str) -> String {
+    let mut segments = pointer.rsplit('/').filter(|segment| !segment.is_empty());
+    match (segments.next(), segments.next()) {
+        (None, _) => String::new(),
+        (Some(index), Some(list)) if index.parse::<usize>().is_ok() => format!("`{list}[{index}]`: "),
+        (Some(name), _) => format!("`{name}`: "),
+    }
+}
+
+fn mismatch(name: &str, expected: Text, found: Text) -> Text {
+    text!("{name}expected {expected}, found {found}")
+}
+
+fn join_with_or(texts: &[Text]) -> Text {
+    Text::joined(texts, text!(" or "))
+}
+
+fn describe_value(value: &Value) -> Text {
+    match value {
+        Value::Null => text!("an empty value"),
+        Value::Bool(value) => Text::plain(format!("`{value}`")),
+        Value::Number(number) => text!("the number {number}"),
+        Value::String(text) => Text::plain(format!("`{}`", shortened(text, 40))),
+        Value::Array(_) => text!("a list"),
+        Value::Object(_) => text!("a mapping"),
+    }
+}
+
+fn shortened(text: &str, length_max: usize) -> String {
+    text.char_indices()
+        .nth(length_max)
+        .map_or_else(|| text.to_owned(), |(end, _)| format!("{}…", &text[..end]))
+}
+
+/// A schema description on one line, with its translations.
+fn translated(description: &str) -> Text {
+    let line = description.split_whitespace().collect::<Vec<_>>().join(" ");
+    Text::translated(&line)
+}
+
+/// Validates that exactly one field of a group is set. Reports nothing if an unknown field is set instead, because that
+/// error is reported separately.
+struct OneOfFields {
+    what: String,
+    names: Vec<String>,
+    known: Vec<String>,
+}
+
+impl OneOfFields {
+    fn new(parent: &Map<String, Value>, keyword: &Value) -> OneOfFields {
+        let names =
+            keyword["fields"].as_array().into_iter().flatten().filter_map(Value::as_str).map(str::to_owned);
+        let known = parent
+            .get("properties")
+            .and_then(Value::as_object)
+            .into_iter()
+            .flat_map(|fields| fields.keys().cloned());
+        OneOfFields {
+            what: keyword["what"].as_str().unwrap_or("entry").to_owned(),
+            names: names.collect(),
+            known: known.collect(),
+        }
+    }
+
+    fn problem(&self, instance: &Value) -> Option<Text> {
+        let fields = instance.as_object()?;
+        let set: Vec<&str> =
+            self.names.iter().map(String::as_str).filter(|name| fields.contains_key(*name)).collect();
+        let what = Text::translated(&self.what);
+        match set.as_slice() {
+            [_] => None,
+            [] if fields.keys().any(|field| !self.known.contains(field)) => None,
+            [] => {
+                let names = list_of(self.names.iter().map(String::as_str));
+                Some(text!("this {what} is incomplete; add one of {names}"))
+            }
+            several => {
+                let (count, names) = (several.len(), list_of(several.iter().copied()));
+                Some(text!("this {what} has {count} verbs ({names}), but only one is allowed"))
+            }
+        }
+    }
+}
+
+impl Keyword for OneOfFields {
+    fn validate<'i>(&self, instance: &'i Value) -> Result<(), ValidationError<'i>> {
+        self.problem(instance).map_or(Ok(()), |message| Err(ValidationError::custom(message.en)))
+    }
+
+    fn is_valid(&self, instance: &Value) -> bool {
+        self.problem(instance).is_none()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[track_caller]
+    fn check(schema: Value, value: Value, expected: &str) {
+        let document = Document::parse("a.yaml", "a: 1").unwrap();
+        let problems = Explainer::new(schema).problems(&document, &value);
+        let message = &problems[0].message.en;
+        assert!(message.contains(expected) && message.len() < 400, "{message}");
+    }
+
+    #[test]
+    fn a_refusal_names_the_limit_and_does_not_repeat_a_large_value() {
+        let (list, long) = (json!(vec!["step"; 10_001]), "x".repeat(10_000));
+        check(json!({"maxItems": 10_000}), list.clone(), "more than 10000 items");
+        check(json!({"uniqueItems": true}), list, "a list has non-unique elements");
+        check(json!({"maxLength": 63}), json!(long), "longer than 63 characters");
+        check(json!({"maxProperties": 1}), json!({"a": long, "b": 1}), "a mapping has more than 1");
+        check(json!({"format": "duration"}), json!(long), "is not a duration");
+        let closed = json!({"properties": {"a": {}}, "additionalProperties": false});
+        check(closed, Value::from_iter([(long, 1)]), "unknown field");
+    }
+}

@@ -1,0 +1,17 @@
+//! The notations of lab files: YAML with source positions, CEL, templates, durations, command lines, and references to
+//! objects and users. A `diagnostic` reports a mistake in any of them.
+
+pub mod cel;
+pub mod diagnostic;
+pub mod document;
+pub mod duration;
+pub mod identity;
+pub mod keyboard;
+pub mod objects;
+pub mod one_line;
+pub mod shell_words;
+mod suspension;
+pub mod template;
+
+/// Maximum size of a file of a lab or a submission.
+pub const FILE_BYTES_MAX: usize = 8 << 20;
