@@ -45,6 +45,9 @@ export function verdictMark(verdict) {
   return mark;
 }
 
+/** @param {CheckView} check */
+export const labelOfFinding = ({ question }) => (question ? t("Your answer", { context: "field" }) : t("Found"));
+
 /** Returns what labkit found instead of the expected state. @param {CheckView} check */
 export function findingOf(check) {
   if (!isMissing(check) || check.shows?.actual === false) return "";
@@ -76,7 +79,7 @@ function details(check) {
   if (!isMissing(check)) return [];
   const rows = [
     [t("Expected"), check.shows?.expected && !check.question ? expected : ""],
-    [t("Found"), findingOf(check)],
+    [labelOfFinding(check), findingOf(check)],
     [t("Error"), error ?? check.error ?? ""],
   ];
   return rows

@@ -3,7 +3,7 @@
 
 import { localized, t } from "../book/messages.js";
 import { element } from "../book/page.js";
-import { checkButton, findingOf, verdictMark } from "./check-list.js";
+import { checkButton, findingOf, labelOfFinding, verdictMark } from "./check-list.js";
 import { prose, redraw } from "./controls.js";
 import { passes, verdictOf } from "./step.js";
 import { doneTitle, mainAction, undoButton } from "./task-actions.js";
@@ -97,7 +97,7 @@ function summaryOf(check) {
   return [
     verdictMark(verdictOf(check)),
     element("span", { class: "title" }, ...prose(localized(check.title))),
-    finding ? element("span", { class: "found" }, ...prose(`${t("Found")}: ${finding}`)) : "",
+    finding ? element("span", { class: "found" }, ...prose(`${labelOfFinding(check)}: ${finding}`)) : "",
   ];
 }
 

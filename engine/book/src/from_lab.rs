@@ -209,7 +209,7 @@ fn components(lab: &Lab, language: Language) -> Vec<String> {
 }
 
 fn task_page(number: usize, task: &Task, language: Language) -> TaskPage {
-    let checks: Vec<CheckPage> = task
+    let mut checks: Vec<CheckPage> = task
         .checks
         .iter()
         .map(|check| CheckPage {
@@ -218,6 +218,10 @@ fn task_page(number: usize, task: &Task, language: Language) -> TaskPage {
             points: check.points.into(),
         })
         .collect();
+    // An exam has no checks, but its students must know the rule.
+    if let Some(rule) = task.rule.as_ref().filter(|_| checks.is_empty()) {
+        checks.push(CheckPage { id: String::new(), title: rule.in_language(language), points: 0 });
+    }
     let hints = (1..).zip(&task.hints).map(|(number, hint)| HintPage {
         number,
         text: plain::to_markdown(hint.text().for_language(language)),

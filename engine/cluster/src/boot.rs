@@ -322,7 +322,9 @@ fn etcd_config(spec: &ClusterSpec) -> EtcdConfig {
 }
 
 fn machines(world: &World, spec: &ClusterSpec) -> BTreeMap<String, Machine> {
-    let registry = LazyCell::new(|| Arc::new(Registry::new(&spec.images)));
+    let registry = LazyCell::new(|| {
+        Arc::new(Registry::new(&spec.images).with_unknown_images(spec.unknown_images.unwrap_or_default()))
+    });
     let machine = |config: NodeConfig| (config.name.clone(), Machine::new(world, config, registry.clone()));
     node_configs(spec).map(machine).collect()
 }

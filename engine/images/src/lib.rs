@@ -34,5 +34,5 @@ pub use catalogue::{Catalogue, GRPC_HEALTH_PATH, Image};
 pub use entrypoint::{Caller, Entrypoint, ImageProgram};
 pub use image_name::ImageName;
 pub use launch::Launch;
-pub use registry::Registry;
+pub use registry::{Registry, UnknownImages};
 pub use uses::Uses;

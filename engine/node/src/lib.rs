@@ -29,7 +29,7 @@ pub use cluster_access::{ClusterAccess, ComponentLocation, ContainerInfo};
 pub use config::{CLIENT_CA_FILE, NodeConfig};
 pub use kubelet::run_kubelet;
 pub use kubelet_call::KUBELET_PORT;
-pub use labkit_images::{Catalogue, Image, Registry};
+pub use labkit_images::{Catalogue, Image, ImageName, Registry, UnknownImages};
 pub use machine::host::session::relay;
 pub use machine::host::workstation::{HOME, WORKSTATION, Workstation, WorkstationDisk};
 pub use machine::{

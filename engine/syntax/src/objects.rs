@@ -15,13 +15,15 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::document::{list_of, parse_manifest, suggestion};
+use crate::object_name::{ObjectName, or_name};
 
 const DEFINITION: &str = "CustomResourceDefinition";
 const EVENT: &str = "Event";
 
-/// An object, or a list of objects if selectors are given instead of a name.
+/// Objects as kubectl names them, such as `deployment/web -n shop` or `pods -l app=web`, or as a mapping.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[serde(remote = "Self", deny_unknown_fields, rename_all = "camelCase")]
+#[schemars(rename = "ObjectRef", transform = or_name("objects"))]
 pub struct ObjectRef {
     /// The kind, such as Pod. It may be a custom kind.
     #[schemars(length(min = 1))]
@@ -51,7 +53,18 @@ pub struct ObjectRef {
     pub managed_fields: bool,
 }
 
+crate::string_or_mapping!(ObjectRef);
+
 impl ObjectRef {
+    pub fn parse(name: &str) -> Result<ObjectRef, Text> {
+        Ok(ObjectName::of_objects(name)?.objects)
+    }
+
+    /// Whether the file has left the objects out.
+    pub fn is_missing(&self) -> bool {
+        self.kind.is_empty()
+    }
+
     fn reader<'a>(&self, client: &'a Client) -> Cow<'a, Client> {
         if self.managed_fields { Cow::Owned(client.with_managed_fields()) } else { Cow::Borrowed(client) }
     }

@@ -18,6 +18,10 @@ const SMALL_NODES_MAX: u16 = 100;
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase", default)]
 pub struct ClusterSpec {
+    /// The usual components, in addition to those that are listed. `basic` is etcd, the API server, the controller
+    /// manager, the scheduler and two nodes. `standard` also has `network`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub preset: Option<Preset>,
     /// The text of a kubeadm file with a `ClusterConfiguration`. It adds `etcd`, `apiServer`, `controllerManager`,
     /// `scheduler` and `controlPlane`, with the file's `extraArgs`, `serviceSubnet` and `certSANs`. Values that the lab
     /// sets in these fields take precedence. A lab cannot reach an external etcd, so the same number of simulated
@@ -59,6 +63,10 @@ pub struct ClusterSpec {
     /// Container images in addition to the built-in ones.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub images: BTreeMap<String, labkit_images::Image>,
+    /// What happens to an image that neither labkit nor the lab declares. It is `refused` in labkit.dev/v1, and runs a
+    /// `standIn` in v1alpha1.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unknown_images: Option<labkit_images::UnknownImages>,
     /// The programs that students write in JavaScript, by name. A program runs once it is loaded.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub programs: BTreeMap<String, labkit_programs::ProgramSpec>,
@@ -263,7 +271,27 @@ impl Default for NodesSpec {
     }
 }
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum Preset {
+    Basic,
+    Standard,
+}
+
 impl ClusterSpec {
+    /// Adds the components of the preset that the spec lacks.
+    pub fn apply_preset(&mut self) {
+        let Some(preset) = self.preset else { return };
+        self.etcd.get_or_insert_default();
+        self.api_server.get_or_insert_default();
+        self.controller_manager.get_or_insert_default();
+        self.scheduler.get_or_insert_default();
+        self.nodes.get_or_insert_with(|| NodesSpec { count: 2, ..NodesSpec::default() });
+        if preset == Preset::Standard {
+            self.network.get_or_insert_default();
+        }
+    }
+
     /// Returns the spec of a small cluster with all components, for `labkit tour`, benchmarks and tests.
     pub fn whole(etcd_members: u8, nodes: u16) -> ClusterSpec {
         ClusterSpec {

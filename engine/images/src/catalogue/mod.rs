@@ -142,6 +142,9 @@ pub enum PullFailure {
     NotFound,
     /// The repository does not exist, or it is private.
     AccessDenied,
+    /// Neither labkit nor the lab declares the image. A real registry may have it.
+    #[serde(skip)]
+    NotInLab,
 }
 
 /// `exits: {after: 5s, code: 1}`
@@ -354,6 +357,10 @@ impl PullFailure {
     pub fn message(self, name: &ImageName) -> String {
         let (code, why) = match self {
             PullFailure::NotFound => ("NotFound", format!("{name}: not found")),
+            PullFailure::NotInLab => (
+                "NotFound",
+                format!("{name}: not found. labkit: this lab has only its own images, and common ones such as nginx and busybox"),
+            ),
             PullFailure::AccessDenied => (
                 "Unknown",
                 "pull access denied, repository does not exist or may require authorization: server message: \

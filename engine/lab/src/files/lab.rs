@@ -12,10 +12,10 @@ use serde_json::json;
 use crate::files::exam::{Exam, ExamQuestion};
 use crate::files::mode::Mode;
 use crate::files::variants::Variant;
-use crate::run::checks::{AnswerForm, Check};
+use crate::run::checks::{AnswerForm, Check, Selection};
 use crate::run::faults::FaultSpec;
 use crate::run::steps::Step;
-use crate::text::{Language, Text, from_string_or_mapping, with_languages};
+use crate::text::{Language, Text, from_string_or_mapping, text, with_languages};
 
 /// A lab defines a small cluster, the tasks to perform on it, and the checks that grade them.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -35,6 +35,7 @@ pub struct Lab {
     pub objectives: Vec<Text>,
     /// The control plane to boot. Only the components listed here are started.
     #[serde(deserialize_with = "crate::files::kubeadm::in_lab::deserialize")]
+    #[schemars(schema_with = "crate::files::kubeadm::in_lab::schema")]
     pub cluster: ClusterSpec,
     /// Values that differ from student to student, used as `${name}`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -77,7 +78,8 @@ pub struct Lab {
 fn require_checks_or_exam(schema: &mut Schema) {
     let fields = schema.ensure_object();
     fields.insert("if".to_owned(), json!({"required": ["exam"]}));
-    let task = json!({"required": ["checks"], "properties": {"checks": {"items": {"required": ["points"]}}}});
+    let task =
+        json!({"required": ["checks"], "properties": {"checks": {"items": {"required": ["id", "points"]}}}});
     fields.insert("else".to_owned(), json!({"properties": {"tasks": {"items": task}}}));
 }
 
@@ -91,6 +93,8 @@ pub enum PictureView {
 /// The version of the file format.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum ApiVersion {
+    #[serde(rename = "labkit.dev/v1")]
+    V1,
     #[default]
     #[serde(rename = "labkit.dev/v1alpha1")]
     V1Alpha1,
@@ -122,7 +126,11 @@ pub struct Metadata {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct SubmissionRules {
-    /// The verbs that a submission's steps may use. Answers are always allowed.
+    /// The commands of labkit that students must not use: fault, heal, stop, start, fastForward, node or raft. labkit
+    /// refuses them at once. To restrict requests to the cluster, use `mayChange`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub forbid: Vec<String>,
+    /// Only in v1alpha1: the verbs that a submission's steps may use. Answers are always allowed.
     #[serde(default)]
     pub allow: Vec<String>,
     /// Steps that an earlier version of the lab ran automatically and that the student now performs. They are prepended
@@ -133,6 +141,24 @@ pub struct SubmissionRules {
     /// keeps its results without that. `any` stands for every version.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub continues: Vec<String>,
+}
+
+impl SubmissionRules {
+    /// The verbs that a running lab can refuse.
+    pub(crate) const FORBIDDABLE: [&str; 7] =
+        ["fault", "heal", "stop", "start", "fastForward", "node", "raft"];
+
+    pub(crate) fn forbids(&self, verb: &str) -> bool {
+        self.forbid.iter().any(|forbidden| forbidden == verb || (forbidden == "fault" && verb == "loseNode"))
+    }
+
+    pub fn permit(&self, verb: &str) -> Result<(), Text> {
+        if self.forbids(verb) {
+            Err(text!("this lab does not allow that command, so nothing has changed"))
+        } else {
+            Ok(())
+        }
+    }
 }
 
 /// A task. Its instructions are in the lab's README, at `{{task ID}}`.
@@ -159,6 +185,14 @@ pub struct Task {
     /// Hints, in the order in which they are shown.
     #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "hints")]
     pub hints: Vec<Hint>,
+    /// The objects of the lab that the student may change or delete, such as `deployment/web`, `deployment/web .spec.replicas`
+    /// or `all -n shop`. While any other one differs from the start of the task, only answers earn points. Objects that
+    /// the student has created, and those that a controller manages, are always free.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub may_change: Option<Vec<Selection>>,
+    /// The sentence that states `may_change`.
+    #[serde(skip)]
+    pub rule: Option<Text>,
     /// The checks that decide whether the task is done. Only an exam handout has none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(min = 1))]

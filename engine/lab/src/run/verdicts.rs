@@ -67,9 +67,15 @@ pub(crate) async fn judge_at_end(
             // Only work that was done ahead gives such a check a watch.
             && !watches.contains_key(&check.id)
     };
-    let timed =
-        task.checks.iter().filter(has_window).map(async |check| (check.id.clone(), judge(run, check).await));
-    judge_rest(run, task, watches, join_all(timed).await.into_iter().collect()).await
+    let timed = task.checks.iter().filter(has_window).map(async |check| {
+        if !check.has_trial() {
+            return Some((check.id.clone(), judge(run, check).await));
+        }
+        // A trial is too expensive to be repeated after each change.
+        judge(run, &check.without_trials()?).await;
+        None
+    });
+    judge_rest(run, task, watches, join_all(timed).await.into_iter().flatten().collect()).await
 }
 
 /// Adds the author's sentences to the failed checks. They come last, so that their requests delay no check. A violation
@@ -98,7 +104,7 @@ async fn judge_rest(
         let is_skipped = !check.after_in_task().all(|id| good.contains(id));
         let judged = match foregone(run, check).or_else(|| known.remove(&check.id)) {
             Some(judged) => judged,
-            None if is_skipped && check.trial.is_some() => judgement(run, CheckResult::one(false, "", "")),
+            None if is_skipped && check.has_trial() => judgement(run, CheckResult::one(false, "", "")),
             None => judge_once(run, check, watches).await,
         };
         good.extend((judged.passed && !is_skipped).then_some(&check.id));
@@ -128,7 +134,7 @@ pub(crate) fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> 
             CheckReport {
                 verdict: Verdict::Skipped,
                 points: 0,
-                expects_code: !check.is_revealed && (check.expects_code() || !check.says.is_empty()),
+                expects_code: !check.is_revealed && (check.hides_expected() || !check.says.is_empty()),
                 hint: None,
                 evidence: Value::Null,
                 ..report_of(task, check, judged)
@@ -154,7 +160,7 @@ fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
     let sentence = sentence.filter(|sentence| check.answer.is_none() || *sentence != result.actual);
     let (sentence, advice) = if check.answer.is_some() { (None, sentence) } else { (sentence, None) };
     // The title states the goal in the author's words, as the sentence states the result.
-    let hides_expected = check.expects_code() || !check.says.is_empty() && check.answer.is_none();
+    let hides_expected = check.hides_expected() || !check.says.is_empty() && check.answer.is_none();
     let found = sentence.or(explanation).unwrap_or(result.actual);
     let actual = match violated_after.filter(|_| !passed) {
         Some(after) => violated(after, check.is_in_trial, &found),

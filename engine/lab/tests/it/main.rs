@@ -10,6 +10,7 @@ mod course;
 mod deeds;
 mod drills;
 mod exact_replay;
+mod goals;
 mod identities;
 mod kubectl;
 mod lint;

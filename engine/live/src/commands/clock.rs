@@ -16,10 +16,31 @@ use crate::screen::Screen;
 /// Default length of a step.
 const STEP_MS: u64 = 1_000;
 
+/// The words that people type for a unit. Each comes before those that it contains.
+const UNITS: [(&str, &str); 14] = [
+    ("seconds", "s"),
+    ("second", "s"),
+    ("sec", "s"),
+    ("초", "s"),
+    ("minutes", "m"),
+    ("minute", "m"),
+    ("min", "m"),
+    ("분", "m"),
+    ("hours", "h"),
+    ("hour", "h"),
+    ("시간", "h"),
+    ("days", "d"),
+    ("day", "d"),
+    ("일", "d"),
+];
+
 #[derive(Debug, Args)]
 pub struct ClockArguments {
     /// How far to advance the clock, for example +40s, +5m, +1h30m or +366d.
     pub by: Option<String>,
+    /// A unit that was typed as a word of its own.
+    #[arg(hide = true)]
+    pub unit: Option<String>,
     #[command(flatten)]
     pub selector: LabSelector,
 }
@@ -53,7 +74,8 @@ pub async fn run(screen: &Screen, lab: &dyn Client, by: Option<&str>) -> Outcome
 
 /// Parses `+5m`, `5m` or `+366d` into milliseconds.
 fn forward(text: &str) -> Result<u64, Failure> {
-    let span = SkippedTime::parse(text.strip_prefix('+').unwrap_or(text));
+    let typed = text.strip_prefix('+').unwrap_or(text).to_owned();
+    let span = SkippedTime::parse(&UNITS.iter().fold(typed, |span, (word, unit)| span.replace(word, unit)));
     let span = span.map_err(|message| {
         Failure::usage(message).next(text!(
             "specify a duration of up to 3650d, as in labkit clock +5m; the clock only moves forward"

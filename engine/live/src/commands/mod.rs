@@ -341,7 +341,8 @@ async fn dispatch(screen: &Screen, command: LabCommand, host: &dyn CommandHost) 
             }
         }
         LabCommand::Clock(arguments) => {
-            clock::run(screen, &*host.cluster(&arguments.selector), arguments.by.as_deref()).await
+            let by = arguments.by.map(|by| by + &arguments.unit.unwrap_or_default());
+            clock::run(screen, &*host.cluster(&arguments.selector), by.as_deref()).await
         }
         LabCommand::Pause(selector) => clock::pause(screen, &*host.cluster(&selector)).await,
         LabCommand::Step(arguments) => {

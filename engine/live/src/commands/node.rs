@@ -43,6 +43,7 @@ pub fn open(
             known => failure.next(text!("the nodes are {known}")),
         });
     }
+    lab.lab().submission.permit("node").map_err(Failure::usage)?;
     lab.open_on_node(node.clone(), command, tty, editor).ok_or_else(|| {
         Failure::failed(text!("the node {node} is powered off"))
             .next(format!("labkit fault start node/{node}"))

@@ -15,6 +15,11 @@ pub(super) fn explain(screen: &Screen, arguments: &[OsString], error: &clap::Err
     if error.kind() == ErrorKind::MissingRequiredArgument && arguments.iter().any(|word| word == "fault") {
         return missing_target(error);
     }
+    if error.kind() == ErrorKind::UnknownArgument && arguments.get(1).is_some_and(|word| word == "node") {
+        let argument = format!("'{}'", error.get(ContextKind::InvalidArg)?);
+        let next = text!("put -- before the node's command: labkit node NODE -- COMMAND");
+        return Some(Failure::usage(text!("unexpected argument {argument}")).next(next));
+    }
     if error.kind() != ErrorKind::InvalidSubcommand {
         return None;
     }

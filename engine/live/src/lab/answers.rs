@@ -63,6 +63,9 @@ pub(super) async fn answer(live: &LiveLab, id: &str, value: Value) -> Result<Opt
         // The answer is recorded, although the time is paused or its task is over.
         _ if live.session.has_answer(id, &value) => Ok(None),
         Err(timeout) => Err(timeout),
+        Ok(Err(error)) if let Some(number) = earlier_task(live, id) => {
+            Err(Failure::usage(error).next(text!("to retry that task, run labkit reset --task {number}")))
+        }
         Ok(Err(error)) if live.session.is_waiting() => {
             Err(Failure::usage(error).next(text!("run labkit next to open the next task")))
         }
@@ -75,6 +78,13 @@ pub(super) async fn answer(live: &LiveLab, id: &str, value: Value) -> Result<Opt
         }
         Ok(Err(error)) => Err(Failure::usage(error).next(text!("labkit answer lists the questions"))),
     }
+}
+
+/// Returns the number of the question's task, if the student has left it.
+fn earlier_task(live: &LiveLab, id: &str) -> Option<usize> {
+    let lab = live.session.lab();
+    let earlier = &lab.tasks[..live.session.task_index()];
+    earlier.iter().position(|task| lab.asks(task, id)).map(|index| index + 1)
 }
 
 /// Whether the question belongs to a task that has not begun.

@@ -230,7 +230,7 @@ pub(super) fn check_view(check: &Check, report: &CheckReport, has_open_question:
         hint: report.hint.clone(),
         question: check.answer.as_ref().map(|answer| answer.id.clone()),
         shows: Some(shows),
-        is_trial: check.trial.is_some(),
+        is_trial: check.has_trial(),
     }
 }
 

@@ -108,7 +108,7 @@ impl LiveLab {
         if !self.session.mode().shows_results() || self.session.cluster().holds_messages() {
             return;
         }
-        let has_trial = self.session.task().checks.iter().any(|check| check.trial.is_some());
+        let has_trial = self.session.task().checks.iter().any(|check| check.has_trial());
         let timeout = if has_trial { TRIAL_TIMEOUT } else { CHECK_TIMEOUT };
         // Without a result, the work keeps the points of the last evaluation.
         let _ = self.with_host_timeout(tokio::time::timeout(timeout, checks::check(self, false))).await;

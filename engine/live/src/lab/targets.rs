@@ -98,6 +98,11 @@ fn look_up(name: &str, known: &[Known]) -> Result<Vec<String>, Failure> {
         return Ok(found);
     }
     let next = match did_you_mean(&typed, keys).map(with_key) {
+        _ if name.rsplit_once("etcd").is_some_and(|(_, number)| number.parse::<u8>().is_ok()) => {
+            text!(
+                "labkit fault lists the members of etcd. A new or removed one needs etcdctl member add first"
+            )
+        }
         Some(similar) if similar.len() <= LISTED_MAX => {
             text!("did you mean {similar}? labkit fault lists all targets", similar = alternatives(&similar))
         }

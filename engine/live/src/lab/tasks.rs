@@ -90,7 +90,7 @@ pub(super) fn from_page(live: &LiveLab, unfolds: bool, part: Part<'_>) -> Text {
     let text =
         Text::from_fn(Language::built_in().chain(live.options.lab.readme.keys().copied()), in_language);
     match lab.tasks.iter().find(|task| Part::Task(&task.id) == part) {
-        Some(task) => task.with_answer_limits(text, |question| live.session.wrong_answers(question)),
+        Some(task) => task.with_limits(text, |question| live.session.wrong_answers(question)),
         None => text,
     }
 }

@@ -20,7 +20,7 @@ struct Found<'a> {
 
 pub(super) async fn open(live: &LiveLab, request: &requests::Trial) -> Result<Trials, Failure> {
     let lab = live.session.lab();
-    if lab.tasks.iter().flat_map(|task| &task.checks).all(|check| check.trial.is_none()) {
+    if lab.tasks.iter().flat_map(|task| &task.checks).all(|check| !check.has_trial()) {
         return Err(
             Failure::usage(text!("this lab has no trials")).next(text!("labkit check shows your progress"))
         );
@@ -29,7 +29,7 @@ pub(super) async fn open(live: &LiveLab, request: &requests::Trial) -> Result<Tr
     let mut all: Vec<Found<'_>> = Vec::new();
     for (written, task) in lab.tasks.iter().zip(&checked.tasks).filter(|(_, task)| task.begun) {
         for (check, view) in written.checks.iter().zip(&task.checks) {
-            all.extend(check.trial.as_ref().map(|trial| Found { task, view, check, trial }));
+            all.extend(live.session.trial_of(check).map(|trial| Found { task, view, check, trial }));
         }
     }
     let current = checked.current_task.map(|index| &checked.tasks[index].id);

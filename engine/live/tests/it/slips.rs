@@ -32,6 +32,16 @@ fn an_incomplete_command_is_completed() {
 }
 
 #[test]
+fn a_unit_can_be_a_word() {
+    check("labkit clock +1 min; labkit clock 20초", &["1m2"]);
+}
+
+#[test]
+fn an_answer_for_a_skipped_task_leads_back_to_it() {
+    check("labkit next; labkit answer key /shop/menu", &["to retry that task, run labkit reset --task 1"]);
+}
+
+#[test]
 fn a_key_that_does_not_exist_costs_no_try() {
     check("labkit answer key /shop/menus", &["etcd has no key `/shop/menus`", "did not count as a try"]);
 }

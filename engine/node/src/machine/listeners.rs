@@ -21,6 +21,8 @@ use crate::kubelet_call::KUBELET_PORT;
 
 /// TTL of a packet that has passed no router.
 const TTL: u8 = 64;
+/// How long a client without a timeout of its own waits for a program that hangs.
+const HUNG_CONNECTION: Duration = Duration::from_secs(120);
 const PROBE_AGENT: &str = "kube-probe/1.36";
 const INVALID_IN_URI: &AsciiSet = &CONTROLS.add(b' ').add(b'"').add(b'<').add(b'>').add(b'`');
 
@@ -122,6 +124,10 @@ impl Server {
             None => self.container.context(),
         };
         let context = context.ok_or(ConnectError::Refused)?;
+        if self.container.with(|container| container.is_hung) == Some(true) {
+            tokio::time::sleep(HUNG_CONNECTION).await;
+            return Err(ConnectError::Reset);
+        }
         if client.is_some() && self.preview.is_none() && matches!(message, Message::Http { .. }) {
             self.compute().await;
         }

@@ -26,6 +26,7 @@ mod kubelet_port;
 mod listeners;
 mod log;
 mod log_files;
+mod malfunctions;
 mod namespaces;
 mod payload;
 mod plugins;

@@ -101,6 +101,8 @@ pub(super) struct Container {
     pub request_cpu: Duration,
     /// Whether the kernel has killed the container because of its memory limit.
     pub is_out_of_memory: bool,
+    /// Whether its program no longer answers.
+    pub is_hung: bool,
     pub console: Console,
     /// Volumes in the file system.
     pub mounts: Vec<Mount>,
@@ -328,6 +330,7 @@ impl Machine {
             serves_since: None,
             request_cpu: Duration::ZERO,
             is_out_of_memory: false,
+            is_hung: false,
             cluster_program: None,
             mounts,
             files: OnceLock::new(),

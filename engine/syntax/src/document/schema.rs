@@ -35,6 +35,9 @@ const FORMATS: &[(&str, Check)] = &[
     ("offset", |text| crate::duration::Offset::parse(text).map(drop)),
     ("rate", |text| crate::duration::Rate::parse(text).map(drop)),
     ("cel", |text| crate::cel::Cel::compile(text).map(drop).map_err(|error| Text::plain(error.to_string()))),
+    ("objects", |text| crate::object_name::ObjectName::of_objects(text).map(drop)),
+    ("container", |text| crate::object_name::ObjectName::of_container(text).map(drop)),
+    ("objectFields", |text| crate::object_name::ObjectName::of_fields(text).map(drop)),
     ("command", |text| crate::shell_words::split(text).map(drop)),
 ];
 

@@ -63,7 +63,7 @@ impl Started {
             let instructions = match start.resumed() {
                 Some(_) => instructions,
                 None => {
-                    let whole = task.with_answer_limits(instructions, |_| 0);
+                    let whole = task.with_limits(instructions, |_| 0);
                     Text::plain(labkit_live::commands::quiz::until_open_quiz(
                         screen,
                         whole.for_language(language),

@@ -1,18 +1,31 @@
-//! The field `kubeadm` of a lab's cluster.
+//! The short forms of a lab's cluster: a kubeadm file and a preset.
 
 use labkit_cluster::ClusterSpec;
+use labkit_cluster::spec::Preset;
+use schemars::{Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer};
+use serde_json::{Value, json};
 
 use super::{Kubeadm, parse};
 use crate::text::Text;
 
-/// Reads a lab's cluster, and completes it from its kubeadm file. The loader reports the [`problems`] of that file.
+/// Reads a lab's cluster, and completes it from its kubeadm file and its preset. The loader reports the
+/// [`problems`] of that file.
 pub(crate) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<ClusterSpec, D::Error> {
-    let mut spec = ClusterSpec::deserialize(deserializer)?;
+    let fields = match Value::deserialize(deserializer)? {
+        Value::String(preset) => json!({"preset": preset}),
+        fields => fields,
+    };
+    let mut spec = ClusterSpec::deserialize(fields).map_err(serde::de::Error::custom)?;
     if let Some(read) = read(&spec) {
         complete(&mut spec, read.unwrap_or_default());
     }
+    spec.apply_preset();
     Ok(spec)
+}
+
+pub(crate) fn schema(generator: &mut SchemaGenerator) -> Schema {
+    json_schema!({"anyOf": [generator.subschema_for::<Preset>(), generator.subschema_for::<ClusterSpec>()]})
 }
 
 pub(crate) fn problems(spec: &ClusterSpec) -> Vec<Text> {

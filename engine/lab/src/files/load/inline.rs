@@ -7,7 +7,7 @@ use serde_json::Value;
 use super::program_edits::{self, Originals};
 use super::programs::read_source;
 use super::reader::LoadedFile;
-use super::scalars::step_lists;
+use super::scalars::{check_pointers, step_lists};
 use crate::files::source::{Files, join, read_within};
 use crate::run::steps::{Manifest, Step};
 use crate::text::{Text, text};
@@ -27,6 +27,11 @@ pub(super) fn embed_files<T>(
     let mut value = loaded.value.clone();
     let mut problems = Vec::new();
     let mut objects = 0;
+    for pointer in check_pointers(&value).iter().map(|check| format!("{check}/matches")) {
+        if let Some(manifest) = value.pointer_mut(&pointer) {
+            objects += embed_file(files, folder, document, &pointer, manifest, &mut problems);
+        }
+    }
     for list in step_lists(&value) {
         let steps = value.pointer_mut(&list).and_then(Value::as_array_mut);
         for (index, step) in steps.into_iter().flatten().enumerate() {
@@ -68,6 +73,13 @@ pub(super) fn embed_files<T>(
 
 /// A step whose file is embedded has both `file` and `manifest`. Removes one of them, so that the document is valid again.
 pub(super) fn remove_from_embedded(document: &mut Value, field: &str) {
+    for check in check_pointers(document) {
+        if let Some(Value::Object(verb)) = document.pointer_mut(&format!("{check}/matches"))
+            && verb.contains_key("file")
+        {
+            verb.shift_remove(field);
+        }
+    }
     for list in step_lists(document) {
         let steps = document.pointer_mut(&list).and_then(Value::as_array_mut).into_iter().flatten();
         let verbs = steps.filter_map(Value::as_object_mut).flat_map(|step| step.values_mut());

@@ -2,6 +2,7 @@
 
 mod built_in;
 mod course_file;
+mod defaults;
 mod drills;
 mod handout;
 mod images;
@@ -17,6 +18,7 @@ mod readme;
 mod references;
 mod scalars;
 mod submissions;
+mod task_references;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -33,7 +35,7 @@ use crate::files::lab::{Lab, Metadata};
 use crate::files::source::{Files, join};
 use crate::files::submission::Submission;
 use crate::files::translations::choose;
-use crate::files::variants::{self, Secrets, Variant};
+use crate::files::variants::{self, Variant};
 use crate::text::{Language, Text, text};
 
 pub use built_in::{BuiltInCourse, Lock, renamed_copy, with_built_in};
@@ -211,19 +213,8 @@ impl LabFolder {
         }
         let lab = with_variants(&self.document, &values);
         let mut lab: Lab = serde_json::from_value(lab).expect("the loader has validated every variant");
-        lab.setup.retain(|step| step.applies_to(&values));
-        for (index, task) in lab.tasks.iter_mut().enumerate() {
-            task.setup.retain(|step| step.applies_to(&values));
-            let written = &self.document["tasks"][index];
-            for (index, check) in task.checks.iter_mut().enumerate() {
-                let own = &written["checks"][index];
-                let titles = [&self.document["title"], &written["title"], &own["title"]];
-                for steps in check.trial.iter_mut().flat_map(|trial| [&mut trial.setup, &mut trial.steps]) {
-                    steps.retain(|step| step.applies_to(&values));
-                }
-                check.secrets = Secrets::of(own, &titles, &values);
-            }
-        }
+        lab.keep_steps_for(&values);
+        let lab = lab.completed(&self.document, &values);
         (instructions::with_folded_advice(lab, &readme), values)
     }
 
@@ -434,6 +425,7 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
     if !problems.is_empty() {
         return Err(problems);
     }
+    let lab = lab.completed(&document, &low);
     let CourseSubmissions { start, solution, is_students_copy, right, wrong, invalid } =
         submissions::load_own(files, folder, &lab);
     document["metadata"]["name"] = Value::from(loaded.typed.metadata.name.clone());
@@ -454,9 +446,10 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
 }
 
 fn read_first_sample(files: &dyn Files, path: &str) -> Result<LoadedFile<Lab>, Vec<Diagnostic>> {
-    reader::read_with(files, path, FileKind::Lab, |value| {
+    let loaded: LoadedFile<Lab> = reader::read_with(files, path, FileKind::Lab, |value| {
         variants::samples(&variants::parse_valid(value)).remove(0)
-    })
+    })?;
+    Ok(LoadedFile { typed: loaded.typed.with_defaults(), ..loaded })
 }
 
 /// Reads lab.yaml with every sample of its variants, so that a later draw cannot fail.

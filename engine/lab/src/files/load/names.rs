@@ -7,7 +7,7 @@ use crate::run::verbs::KnownNames;
 pub(super) fn known_names(lab: &Lab) -> KnownNames {
     let owned = |names: Vec<&str>| names.into_iter().map(str::to_owned).collect();
     let earlier_faults = lab.submission.earlier.iter().filter_map(|step| step.fault.as_ref());
-    let of_trials = || lab.checks().filter_map(|check| check.trial.as_ref()).flat_map(|trial| &trial.steps);
+    let of_trials = || lab.checks().flat_map(|check| check.trials()).flat_map(|trial| &trial.steps);
     let faults = lab.faults().chain(of_trials().filter_map(|step| step.fault.as_ref()));
     let loads = lab.setup_steps().chain(of_trials()).filter(|step| step.load.is_some());
     KnownNames {

@@ -83,8 +83,8 @@ fn read_text<T: DeserializeOwned>(
     variants: &impl Fn(&Value) -> BTreeMap<String, Value>,
 ) -> Result<LoadedFile<T>, Vec<Diagnostic>> {
     let mut document = Document::parse(path, text)?;
-    for checks in [&["tasks", "checks"][..], &["tasks", "checks", "trial", "checks"][..]] {
-        document.nest(checks, "cel", &schema::BESIDE_CEL);
+    for inner in [&[][..], &["trial", "checks"], &["all"], &["any"]] {
+        document.nest(&[&["tasks", "checks"], inner].concat(), "cel", &schema::BESIDE_CEL);
     }
     let value = scalars::content(&document);
     let typed = deserialize(&document, &value, schema, &variants(&value))?;

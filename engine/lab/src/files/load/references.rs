@@ -15,9 +15,8 @@ use super::reader::LoadedFile;
 use crate::files::course::Course;
 use crate::files::drills::Cause;
 use crate::files::kubeadm;
-use crate::files::lab::{Lab, Task};
+use crate::files::lab::{ApiVersion, Lab, SubmissionRules};
 use crate::files::submission::Submission;
-use crate::run::checks::{Check, Ground, Timing, TrialCheck};
 use crate::run::steps::Step;
 use crate::run::verbs::{RequestTarget, Validator};
 use crate::text::{Text, text};
@@ -131,7 +130,7 @@ fn custom_kinds(lab: &Lab, document: &Value) -> CustomKinds {
 }
 
 impl Validator<'_> {
-    fn unique<'a>(&mut self, what: &Text, ids: impl Iterator<Item = (String, &'a str)>) {
+    pub(super) fn unique<'a>(&mut self, what: &Text, ids: impl Iterator<Item = (String, &'a str)>) {
         let mut seen: BTreeMap<&str, String> = BTreeMap::new();
         for (pointer, id) in ids {
             if let Some(earlier) = seen.get(id) {
@@ -163,9 +162,7 @@ impl Validator<'_> {
                 self.kind(&format!("/cluster/programs/{}", escaped(name)), kind, None);
             }
         }
-        for (index, verb) in lab.submission.allow.iter().enumerate() {
-            self.one_of(&format!("/submission/allow/{index}"), &text!("verb"), verb, Step::VERBS);
-        }
+        self.submission_rules(lab, value);
         self.variants(lab);
         self.templates(value);
         self.steps("/setup", &lab.setup, lab, false);
@@ -193,6 +190,33 @@ impl Validator<'_> {
         }
     }
 
+    fn submission_rules(&mut self, lab: &Lab, value: &Value) {
+        let rules = &lab.submission;
+        match lab.api_version {
+            ApiVersion::V1 if !value["submission"]["allow"].is_null() => {
+                self.report(
+                    "/submission/allow",
+                    text!("labkit.dev/v1 allows every action; remove `allow`, or use `forbid`"),
+                );
+            }
+            ApiVersion::V1Alpha1 if !rules.forbid.is_empty() => {
+                self.report("/submission/forbid", text!("`forbid` needs `apiVersion: labkit.dev/v1`"));
+            }
+            _ => {}
+        }
+        for (index, verb) in rules.allow.iter().enumerate() {
+            self.one_of(&format!("/submission/allow/{index}"), &text!("verb"), verb, Step::VERBS);
+        }
+        for (index, verb) in rules.forbid.iter().enumerate() {
+            self.one_of(
+                &format!("/submission/forbid/{index}"),
+                &text!("verb"),
+                verb,
+                &SubmissionRules::FORBIDDABLE,
+            );
+        }
+    }
+
     fn variants(&mut self, lab: &Lab) {
         for (name, variant) in &lab.variants {
             let pointer = format!("/variants/{}", escaped(name));
@@ -213,8 +237,8 @@ impl Validator<'_> {
         labkit_syntax::template::expressions(value, "", &mut found);
         // A check validates the expressions in its sentences.
         found.retain(|(pointer, _)| match Vec::from_iter(pointer.split('/'))[..] {
-            [.., "checks", _, "says", _] | [.., "program", "source"] => false,
-            [.., "checks", _, "says", _, field] => field == "when",
+            [.., "checks" | "all" | "any", _, "says", _] | [.., "program", "source"] => false,
+            [.., "checks" | "all" | "any", _, "says", _, field] => field == "when",
             _ => true,
         });
         for (pointer, expression) in found {
@@ -223,6 +247,8 @@ impl Validator<'_> {
                 [_, "setup", ..]
                     | [_, "tasks", _, "setup", ..]
                     | [_, "tasks", _, "checks", _, "trial", "setup" | "steps", ..]
+                    | [_, "tasks", _, "checks", _, "when", ..]
+                    | [_, "tasks", _, "checks", _, "all" | "any", _, "when", ..]
             );
             if self.names.variants.contains(&expression) || (expression == "n" && in_setup) {
                 continue;
@@ -241,7 +267,7 @@ impl Validator<'_> {
         }
     }
 
-    fn steps(&mut self, pointer: &str, steps: &[Step], lab: &Lab, is_submitted: bool) {
+    pub(super) fn steps(&mut self, pointer: &str, steps: &[Step], lab: &Lab, is_submitted: bool) {
         for (index, step) in steps.iter().enumerate() {
             let at = format!("{pointer}/{index}");
             let (name, verb) = step.verb();
@@ -290,131 +316,6 @@ impl Validator<'_> {
         if let Some(task) = step.task.as_ref().filter(|task| lab.task(task).is_none()) {
             let tasks: Vec<&str> = lab.tasks.iter().map(|task| task.id.as_str()).collect();
             self.report_unknown(&format!("{at}/task"), Part::Value, &text!("task"), task, &tasks);
-        }
-    }
-
-    fn task(&mut self, at: &str, task: &Task, lab: &Lab) {
-        self.unique(
-            &text!("check"),
-            task.checks
-                .iter()
-                .enumerate()
-                .map(|(i, check)| (format!("{at}/checks/{i}/id"), check.id.as_str())),
-        );
-        for (index, fault) in task.faults.iter().enumerate() {
-            let at = format!("{at}/faults/{index}");
-            if fault.at.is_none() && fault.when.is_none() {
-                let message = text!(
-                    "the fault has no trigger; add a time such as `at: 3s`, or a condition with `when:`"
-                );
-                self.report(&at, message);
-            }
-            if let Some(when) = &fault.when {
-                self.condition(&format!("{at}/when"), when);
-            }
-            fault.validate_times(&at, self);
-        }
-        let checks: Vec<&str> = task.checks.iter().map(|check| check.id.as_str()).collect();
-        for (index, hint) in task.hints.iter().enumerate() {
-            for (field, id) in [("afterFailed", &hint.after_failed), ("untilPassed", &hint.until_passed)] {
-                if let Some(id) = id {
-                    self.one_of(&format!("{at}/hints/{index}/{field}"), &text!("check"), id, &checks);
-                }
-            }
-        }
-        for (index, check) in task.checks.iter().enumerate() {
-            let at = format!("{at}/checks/{index}");
-            for (number, id) in check.after.iter().enumerate() {
-                if id.contains('/') {
-                    let earlier = lab.tasks.iter().take_while(|other| other.id != task.id);
-                    let names = earlier
-                        .flat_map(|task| task.checks.iter().map(|check| format!("{}/{}", task.id, check.id)));
-                    self.one_of(&format!("{at}/after/{number}"), &text!("check"), id, &Vec::from_iter(names));
-                } else if !checks[..index].contains(&id.as_str()) {
-                    let pointer = format!("{at}/after/{number}");
-                    if checks.contains(&id.as_str()) {
-                        self.report(
-                            &pointer,
-                            text!("`{id}` is defined later; `after` can only refer to earlier checks"),
-                        )
-                    } else {
-                        self.report_unknown(&pointer, Part::Value, &text!("check"), id, &checks)
-                    }
-                }
-            }
-            self.check(&at, check);
-            if let Some(trial) = &check.trial {
-                self.trial(&at, check, trial, lab);
-            }
-        }
-    }
-
-    fn trial(&mut self, at: &str, check: &Check, trial: &TrialCheck, lab: &Lab) {
-        if check.timing() != Timing::AtTheEnd {
-            self.report(at, text!("a trial is evaluated once; give the time window to its own checks"));
-        }
-        let at = format!("{at}/trial");
-        for (index, inner) in trial.checks.iter().enumerate() {
-            if let name @ ("trial" | "answer") = inner.verb().0 {
-                self.report(&format!("{at}/checks/{index}/{name}"), text!("a trial cannot contain `{name}`"));
-            }
-        }
-        for (index, file) in trial.files.iter().enumerate() {
-            if trial.on != Some(Ground::Fresh) {
-                self.report(&format!("{at}/files"), text!("a copy has all files; `files` needs `on: fresh`"));
-            }
-            self.one_of(&format!("{at}/files/{index}/node"), &text!("node"), &file.node, &self.node_names());
-        }
-        if let Some(name) = &trial.program {
-            self.one_of(&format!("{at}/program"), &text!("program"), name, &self.programs.clone());
-            if trial.on == Some(Ground::Copy) || !trial.files.is_empty() {
-                self.report(
-                    &format!("{at}/program"),
-                    text!("the trial of a program gets only its source; remove `on` and `files`"),
-                );
-            }
-            if !lab.submission.allow.iter().any(|verb| verb == "program") {
-                self.report(
-                    &format!("{at}/program"),
-                    text!("students cannot submit a program; add `program` to `submission.allow`"),
-                );
-            }
-        } else if trial.quiet || !trial.faults.is_empty() {
-            self.report(&at, text!("`faults` and `quiet` need `program`"));
-        }
-        self.steps(&format!("{at}/setup"), &trial.setup, lab, false);
-        self.steps(&format!("{at}/steps"), &trial.steps, lab, false);
-        self.task(&at, &Task { checks: trial.checks.clone(), ..Task::default() }, lab);
-    }
-
-    fn check(&mut self, at: &str, check: &Check) {
-        let timings = [
-            ("eventually", check.eventually.is_some()),
-            ("always", check.always.is_some()),
-            ("never", check.never.is_some()),
-            ("throughout", check.throughout.is_some()),
-            ("sometime", check.sometime.is_some()),
-        ];
-        let set: Vec<&str> = timings.iter().filter(|(_, set)| *set).map(|(name, _)| *name).collect();
-        if set.len() > 1 {
-            let set = list_of(set);
-            self.report(at, text!("{set} are mutually exclusive"));
-        }
-        if let Some(during) = &check.during {
-            during.validate(&format!("{at}/while"), self);
-            if !matches!(check.timing(), Timing::Throughout | Timing::Sometime) {
-                self.report(
-                    &format!("{at}/while"),
-                    text!("`while` needs `sometime: task` or `throughout: task`"),
-                );
-            }
-        }
-        let (name, verb) = check.verb();
-        verb.validate(&format!("{at}/{name}"), self);
-        check.validate_says(at, self);
-        if check.live && check.answer.is_none() {
-            let message = text!("`live` can only be used with an `answer` check");
-            self.report(&format!("{at}/live"), message);
         }
     }
 }

@@ -23,10 +23,7 @@ pub(super) fn content(document: &Document) -> Value {
             if let Some(answers) = check.pointer_mut("/answer/oneOf").filter(|answers| answers.is_array()) {
                 keep_as_written(answers, &spellings["answer"]["oneOf"]);
             }
-            let kind = built_in_kind(&check["resource"]["of"]);
-            if let Some(fields) = check.pointer_mut("/resource/object") {
-                read_fields_as_kubectl(kind, fields, &spellings["resource"]["object"]);
-            }
+            read_patterns(check, spellings);
         }
     }
     if let Some(answers) = value.get_mut("answers") {
@@ -36,6 +33,36 @@ pub(super) fn content(document: &Document) -> Value {
     value
 }
 
+fn read_patterns(check: &mut Value, spellings: &Value) {
+    for (verb, field) in [("resource", "object"), ("has", "fields")] {
+        let kind = built_in_kind(check[verb].get("of").unwrap_or(&check["of"]));
+        if let Some(fields) = check.pointer_mut(&format!("/{verb}/{field}")) {
+            read_fields_as_kubectl(kind, fields, &spellings[verb][field]);
+        }
+    }
+    for list in ["/all", "/any"] {
+        items(check, spellings, list).for_each(|(part, spellings)| read_patterns(part, spellings));
+    }
+}
+
+/// The JSON pointers of all checks of a lab, including those in other checks.
+pub(super) fn check_pointers(file: &Value) -> Vec<String> {
+    let within = |list: String| {
+        let length = file.pointer(&list).and_then(Value::as_array).map_or(0, Vec::len);
+        (0..length).map(move |index| format!("{list}/{index}"))
+    };
+    let mut checks =
+        Vec::from_iter(within("/tasks".to_owned()).flat_map(|task| within(format!("{task}/checks"))));
+    let mut next = 0;
+    while let Some(check) = checks.get(next).cloned() {
+        checks.extend(
+            ["all", "any", "trial/checks"].into_iter().flat_map(|list| within(format!("{check}/{list}"))),
+        );
+        next += 1;
+    }
+    checks
+}
+
 /// The JSON pointers at which a lab, a submission or a cause of drills can have a list of steps.
 pub(super) fn step_lists(file: &Value) -> Vec<String> {
     let mut lists =
@@ -43,10 +70,9 @@ pub(super) fn step_lists(file: &Value) -> Vec<String> {
     let indexes = |list: &Value| 0..list.as_array().map_or(0, Vec::len);
     for task in indexes(&file["tasks"]) {
         lists.push(format!("/tasks/{task}/setup"));
-        let checks = indexes(&file["tasks"][task]["checks"]);
-        for check in checks {
-            lists.extend(["setup", "steps"].map(|list| format!("/tasks/{task}/checks/{check}/trial/{list}")));
-        }
+    }
+    for check in check_pointers(file) {
+        lists.extend(["when", "trial/setup", "trial/steps"].map(|list| format!("{check}/{list}")));
     }
     for field in ["right", "wrong"] {
         let named = file[field].as_object().into_iter().flatten();

@@ -10,6 +10,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use super::words::Words;
 use crate::files::variants::Secrets;
 use crate::run::state::{Run, objects_of};
 use crate::run::steps::Identity;
@@ -85,6 +86,10 @@ const REVIEWS: &str = "/apis/authorization.k8s.io/v1/subjectaccessreviews";
 impl CheckVerb for CanCheck {
     fn input(&self) -> Input {
         Input::State
+    }
+
+    fn goal(&self, words: Words<'_>) -> Option<Text> {
+        Some(self.statement(&self.verb, self.name.as_deref(), self.is, words.secrets))
     }
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {

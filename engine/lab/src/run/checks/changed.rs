@@ -10,9 +10,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::compare::compare;
 use super::count::within;
 use super::during::During;
+use super::pattern::compare;
 use super::selection::{Selection, covers, differences};
 use super::words::{Words, sentences};
 use crate::files::variants::Secrets;
@@ -90,6 +90,8 @@ struct Seen {
     last: Option<Sighting>,
     /// The last write that would count, but for its way or its moment.
     near: Option<Sighting>,
+    /// The student's last write that would count, but for its content.
+    other: Option<Sighting>,
 }
 
 #[derive(Debug, Clone)]
@@ -109,6 +111,21 @@ impl CheckVerb for ChangedCheck {
 
     fn deed(&self) -> Option<FoldKey> {
         (self.is.is_none() && self.at_most.is_none()).then(|| FoldKey::of(self))
+    }
+
+    fn goal(&self, words: Words<'_>) -> Option<Text> {
+        let is_plain = ChangedCheck {
+            of: self.of.clone(),
+            how: self.how,
+            through: Some(Through::Api),
+            ..ChangedCheck::default()
+        } == *self;
+        let name = words.selection(&self.of.as_ref().filter(|_| is_plain)?.reference(), true);
+        Some(match self.how? {
+            How::Created => text!("You created {name}"),
+            How::Updated => text!("You changed {name}"),
+            How::Deleted => text!("You deleted {name}"),
+        })
     }
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
@@ -140,6 +157,9 @@ impl CheckVerb for ChangedCheck {
                     text!("only a student's changes of Leases and Events are counted; add `through: api`"),
                 );
             }
+        }
+        for (field, pattern) in [("from", &self.from), ("to", &self.to)] {
+            pattern.iter().for_each(|pattern| validator.pattern(&format!("{at}/{field}"), pattern));
         }
         if let Some(during) = &self.during {
             during.validate(&format!("{at}/while"), validator);
@@ -180,6 +200,8 @@ impl ChangedCheck {
         if self.how.is_some_and(|own| own != how) || !self.matches(&before, &after) {
             return;
         }
+        let has_content =
+            self.to.as_ref().is_none_or(|to| !after.is_null() && compare(to, &after).0.is_empty());
         let object = if after.is_null() { before } else { after };
         let sighting = Some(Sighting {
             key: key.into_owned(),
@@ -189,7 +211,11 @@ impl ChangedCheck {
             client: write.client.clone(),
             at: write.at,
         });
-        if self.through.is_none_or(|own| own == write.through)
+        if !has_content {
+            if write.through != Through::Component && how != How::Deleted {
+                seen.other = sighting;
+            }
+        } else if self.through.is_none_or(|own| own == write.through)
             && self
                 .client
                 .as_ref()
@@ -209,7 +235,6 @@ impl ChangedCheck {
         let mut fields = self.field.iter().chain(self.of.iter().flat_map(|of| &of.fields)).peekable();
         self.of.as_ref().is_none_or(|of| of.matches(before) || of.matches(after))
             && has(&self.from, before)
-            && has(&self.to, after)
             && (fields.peek().is_none() || {
                 let paths = differences(before, after);
                 fields.any(|field| paths.keys().any(|path| covers(field, path) || covers(path, field)))
@@ -231,7 +256,26 @@ impl ChangedCheck {
                 sentences([sentence(near), during.limit(text!("however, that was not"))])
             }
             (None, Some(near), _) => sentence(near),
-            (None, None, _) => self.absence(words),
+            (None, None, _) => {
+                sentences([self.absence(words)].into_iter().chain(self.other_content(seen, words)))
+            }
+        }
+    }
+
+    /// States what the student has written instead.
+    fn other_content(&self, seen: &Seen, words: Words<'_>) -> Option<Text> {
+        let other = seen.other.as_ref()?;
+        let (mut differences, _) = compare(self.to.as_ref()?, &other.object);
+        // The components write the status later.
+        differences.retain(|difference| !covers("status", &difference.path));
+        let found = words.differences(&self.name(other, words), &other.object, &differences);
+        (!differences.is_empty()).then(|| text!("in your last write, {found}"))
+    }
+
+    fn name(&self, sighting: &Sighting, words: Words<'_>) -> Text {
+        match self.of {
+            Some(_) => words.object(&sighting.object),
+            None => text!("the key {key}", key = words.found(&sighting.key)),
         }
     }
 
@@ -258,10 +302,7 @@ impl ChangedCheck {
     }
 
     fn sentence(&self, sighting: &Sighting, task_start: Duration, words: Words<'_>) -> Text {
-        let name = match self.of {
-            Some(_) => words.object(&sighting.object),
-            None => text!("the key {key}", key = words.found(&sighting.key)),
-        };
+        let name = self.name(sighting, words);
         let time = format_duration(Duration::from_secs(sighting.at.saturating_sub(task_start).as_secs()));
         let way = match sighting.through {
             Through::Api => match sighting.client.as_ref().filter(|_| self.client.is_some()) {

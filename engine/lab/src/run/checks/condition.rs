@@ -65,6 +65,13 @@ impl CheckVerb for ConditionCheck {
         vec![&self.of]
     }
 
+    fn goal(&self, words: Words<'_>) -> Option<Text> {
+        self.of.name.as_ref()?;
+        let condition =
+            serde_json::json!({"type": self.condition_type, "status": self.status, "reason": self.reason});
+        Some(words.condition(&words.selection(&self.of, false), &condition))
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let words = Words::new(run, secrets);

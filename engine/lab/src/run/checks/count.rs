@@ -54,8 +54,12 @@ impl CheckVerb for Count {
                     let names =
                         objects.iter().map(|object| object["metadata"]["name"].clone()).collect::<Vec<_>>();
                     let holds = within(count, self.is, self.at_least, self.at_most);
-                    CheckResult::one(holds, expected, words.census(&self.of, objects))
-                        .with_evidence(json!({"names": names}))
+                    let actual = if self.is.or(self.at_most).is_some_and(|most| count > most) {
+                        words.roll(&self.of, objects)
+                    } else {
+                        words.census(&self.of, objects)
+                    };
+                    CheckResult::one(holds, expected, actual).with_evidence(json!({"names": names}))
                 }
             }
         })

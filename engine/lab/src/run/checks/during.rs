@@ -125,7 +125,7 @@ impl During {
     }
 }
 
-fn in_words(component: &str) -> Text {
+pub(super) fn in_words(component: &str) -> Text {
     match component.split_once('/').unwrap_or((component, "")) {
         ("apiServer", _) => text!("the API server"),
         ("controllerManager", _) => text!("the controller manager"),

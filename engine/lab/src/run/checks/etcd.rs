@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
-use labkit_cluster::etcd::RangeRequest;
+use labkit_cluster::etcd::{MemberStatus, RangeRequest};
 use labkit_results::clients::GRADER;
 use labkit_sim::ComponentState;
 use schemars::JsonSchema;
@@ -25,6 +25,9 @@ pub struct EtcdCheck {
     /// The number of running members.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub members: Option<u64>,
+    /// Every member is running, votes, and has the latest revision.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub in_sync: bool,
     /// Whether there is a leader that a majority follows.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub leader: Option<bool>,
@@ -87,6 +90,7 @@ impl CheckVerb for EtcdCheck {
                 let actual = sentences(down.chain([members_text(running)]));
                 conditions.push(CheckResult::one(running == expected, members_text(expected), actual));
             }
+            conditions.extend(self.in_sync.then(|| in_sync(&members)));
             if let Some(expected) = self.leader {
                 let description = if expected { text!("etcd has a leader") } else { leader_text(None) };
                 conditions.push(CheckResult::one(
@@ -128,6 +132,21 @@ impl CheckVerb for EtcdCheck {
             CheckResult::all(conditions).with_evidence(evidence)
         })
     }
+}
+
+fn in_sync(members: &[MemberStatus]) -> CheckResult {
+    let latest = members.iter().map(|member| member.revision).max();
+    let problem = members.iter().find_map(|member| {
+        let owner = text!("etcd member {name}", name = member.name);
+        match member.role {
+            _ if member.state != ComponentState::Running => Some(text!("{owner} is not running")),
+            "learner" => Some(text!("{owner} is still a learner")),
+            _ if member.leader.is_none() => Some(text!("{owner} knows no leader")),
+            _ => (Some(member.revision) < latest).then(|| text!("{owner} lacks the latest writes")),
+        }
+    });
+    let expected = text!("all etcd members vote and have the same data");
+    CheckResult::one(problem.is_none(), expected.clone(), problem.unwrap_or(expected))
 }
 
 fn members_text(count: u64) -> Text {

@@ -1,12 +1,13 @@
 //! Checks evaluate the result of a run. Each verb has its own file and one line in the list.
-//! `words` has the vocabulary of their results, and `says` the sentences of a lab's author.
+//! `outcomes` are the verbs that most labs need. `pattern` compares objects. `words` has the vocabulary of the results,
+//! and `says` the sentences of a lab's author. `completion`, `when` and `may_change` expand the short forms.
 
 mod answer;
 mod available;
 mod can;
 mod cel;
 mod changed;
-mod compare;
+mod completion;
 mod condition;
 mod count;
 mod during;
@@ -15,6 +16,9 @@ mod event;
 mod exec;
 mod load;
 mod logs;
+mod may_change;
+pub(crate) mod outcomes;
+mod pattern;
 mod pod_or_node;
 mod reach;
 mod requests;
@@ -25,6 +29,7 @@ mod text_match;
 pub(crate) mod trace;
 mod trial;
 mod unchanged;
+mod when;
 pub(crate) mod words;
 mod wrote;
 
@@ -43,6 +48,8 @@ pub use answer::{AnswerCheck, AnswerForm, AnswerLimit, AnswerType, QuestionForm,
 pub(crate) use answer::{WRITTEN_MAX, answer_key, earlier_wrong_answers};
 pub use cel::CelCheck;
 pub use during::During;
+pub(crate) use may_change::MAY_CHANGE;
+pub use selection::Selection;
 pub use trace::MessagePattern;
 pub use trial::{Ground, NodeFile, TrialCheck};
 
@@ -55,13 +62,23 @@ pub enum Period {
 
 verbs! {
     /// A check has exactly one verb, its points, and at most one of eventually, always, never, throughout and sometime.
-    /// If none of these is set, the check is evaluated once, at the end of the task.
+    /// If none of these is set, an outcome such as runs gets 60 seconds to settle, and other checks are evaluated once, at
+    /// the end of the task.
     pub struct Check ("check") does CheckVerb {
         /// A short name, unique in its task.
+        #[serde(default, skip_serializing_if = "String::is_empty")]
         #[schemars(regex(pattern = "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$"))]
         pub id: String,
-        /// A short description of the goal.
+        /// A short description of the goal. For most outcomes, labkit writes one.
+        #[serde(default, skip_serializing_if = "is_blank")]
         pub title: Text,
+        /// The object for `runs`, `pods`, `has` and `when`, in this check and its parts, if they name none.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub of: Option<ObjectRef>,
+        /// Steps that run in a copy of the cluster, in which the check is then evaluated. The words replacePods, hang,
+        /// leak and loseNode act on the check's object.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub when: Vec<when::WhenStep>,
         /// The points awarded if the check passes. A check with 0 points is a rule, which others name in `after`.
         #[serde(default)]
         #[schemars(range(min = 0, max = 1000))]
@@ -115,8 +132,31 @@ verbs! {
         pub is_revealed: bool,
         #[serde(skip)]
         pub is_in_trial: bool,
+        /// Whether a report would only repeat the title with what it expects.
+        #[serde(skip)]
+        pub title_states_goal: bool,
     }
     verbs {
+        /// A workload has finished its rollout, and all its pods are ready.
+        "runs" runs: outcomes::Runs,
+        /// All pods of a workload, or a number of them, are in a state.
+        "pods" pods: outcomes::Pods,
+        /// Objects exist, and match a pattern.
+        "has" has: outcomes::Has,
+        /// The objects of a partial manifest exist, and have its fields.
+        "matches" matches: outcomes::Matches,
+        /// Objects no longer exist.
+        "gone" gone: outcomes::Gone,
+        /// A user has no permissions beyond a list.
+        "canOnly" can_only: outcomes::CanOnly,
+        /// A component is stopped, killed, paused or without power. A name such as etcd stands for any of its replicas.
+        "down" down: outcomes::Down,
+        /// A component is running. A name such as etcd stands for all of its replicas.
+        "up" up: outcomes::Up,
+        /// All of these checks hold. They need no id, title or points.
+        "all" all: outcomes::All,
+        /// At least one of these checks holds.
+        "any" any: outcomes::Any,
         /// Checks the fields of an object, or that it does not exist.
         "resource" resource: resource::ResourceCheck,
         /// Checks a condition of an object, such as Ready or Available.
@@ -156,6 +196,10 @@ verbs! {
         /// Compares the student's answer with the result of the run.
         "answer" answer: answer::AnswerCheck,
     }
+}
+
+fn is_blank(text: &Text) -> bool {
+    *text == Text::default()
 }
 
 /// The time window in which a check is evaluated.
@@ -229,10 +273,16 @@ impl Check {
         self.verb().1.expects_code()
     }
 
+    /// Whether students see only the title, and not what a report expects.
+    pub(crate) fn hides_expected(&self) -> bool {
+        self.expects_code() || self.title_states_goal || self.verb().1.is_outcome()
+    }
+
     /// Returns references to all Events that the check looks at. Most verbs can refer to objects of this kind.
     pub(crate) fn events(&self) -> Vec<ObjectRef> {
         let mut events = Vec::from_iter(self.verb().1.events());
-        if self.trial.is_none() {
+        events.extend(self.parts().iter().flat_map(Check::events));
+        if self.trial.is_none() && self.parts().is_empty() {
             collect_events(&serde_json::json!(self), &mut events);
         }
         events

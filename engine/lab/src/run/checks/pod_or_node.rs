@@ -1,23 +1,32 @@
 //! The place that `logs`, `exec` and `reach` look at. Pods are found on their nodes instead of through the API, so the
 //! search sends no request, and a status that somebody has patched makes no difference.
 
+use std::collections::BTreeSet;
+
 use labkit_api::selector::LabelSelector;
 use labkit_cluster::node::PodContainer;
 use labkit_cluster::{PreviewError, PreviewHost};
+use labkit_syntax::object_name::{ObjectName, or_name};
 use labkit_syntax::objects::ObjectRef;
+use labkit_syntax::string_or_mapping;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::words::Words;
 use crate::run::state::Run;
+use crate::run::state::workloads::key_of;
 use crate::run::verbs::{CheckResult, Validator, exclusive_fields};
 use crate::text::{Text, text};
 
-/// `{pod: web}`, `{labelSelector: app=web, container: proxy}` or `{node: worker1}`
+/// `pod/web`, `deployment/web -c proxy`, `pods -l app=web` or `node/worker1`, or a mapping.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, rename_all = "camelCase")]
-#[schemars(extend("x-one-of-fields" = {"what": "location", "fields": ["pod", "labelSelector", "node"]}))]
+#[serde(remote = "Self", deny_unknown_fields, rename_all = "camelCase")]
+#[schemars(rename = "PodOrNode", transform = or_name("container"))]
+#[schemars(extend("x-one-of-fields" = {"what": "location", "fields": ["pod", "labelSelector", "node", "of"]}))]
 pub struct PodOrNode {
+    /// A workload, which stands for its pods.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub of: Option<ObjectRef>,
     /// The pod's name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pod: Option<String>,
@@ -35,10 +44,34 @@ pub struct PodOrNode {
     pub container: Option<String>,
 }
 
+string_or_mapping!(PodOrNode);
+
 impl PodOrNode {
+    fn parse(name: &str) -> Result<PodOrNode, Text> {
+        let ObjectName { objects, container, .. } = ObjectName::of_container(name)?;
+        let place = PodOrNode { namespace: objects.namespace.clone(), container, ..PodOrNode::default() };
+        Ok(match (objects.kind.as_str(), objects.name.clone()) {
+            ("Node", node @ Some(_)) => PodOrNode { node, ..place },
+            ("Pod", pod @ Some(_)) => PodOrNode { pod, ..place },
+            ("Pod", None) if objects.field_selector.is_none() && !objects.all_namespaces => {
+                PodOrNode { label_selector: objects.label_selector, ..place }
+            }
+            _ => PodOrNode { of: Some(objects), ..place },
+        })
+    }
+
+    /// For example `Pod web` or `pod of Deployment web`.
+    fn singular(&self, words: Words<'_>) -> Text {
+        match &self.of {
+            Some(of) if of.kind != "Pod" => text!("pod of {owner}", owner = words.selection(of, true)),
+            Some(of) => words.selection(of, false),
+            None => words.selection(&self.objects(), false),
+        }
+    }
+
     /// For example `container proxy in Pod web`.
     pub(super) fn description(&self, words: Words<'_>) -> Text {
-        let objects = words.selection(&self.objects(), false);
+        let objects = self.singular(words);
         let is_one = self.pod.is_some() || self.node.is_some();
         let owner = if is_one { objects } else { text!("each {owner}", owner = objects) };
         match &self.container {
@@ -59,6 +92,22 @@ impl PodOrNode {
 
     /// The selected container of each matching pod that is on a node.
     pub(super) fn containers(&self, run: &Run) -> Vec<PodContainer> {
+        if let Some(of) = &self.of {
+            let keys = Vec::from_iter(run.pods(of).iter().flatten().map(|pod| key_of(pod)));
+            let namespaces = BTreeSet::from_iter(keys.iter().map(|key| &key.namespace));
+            let in_namespace = |namespace: &String| {
+                run.cluster.find_containers(
+                    namespace,
+                    &LabelSelector::everything(),
+                    self.container.as_deref(),
+                )
+            };
+            return namespaces
+                .into_iter()
+                .flat_map(in_namespace)
+                .filter(|found| keys.contains(&found.pod))
+                .collect();
+        }
         let labels = LabelSelector::parse(self.label_selector.as_deref().unwrap_or_default());
         let labels = labels.unwrap_or_else(|_| LabelSelector::nothing());
         let namespace = self.namespace.as_deref().unwrap_or("default");
@@ -86,7 +135,7 @@ impl PodOrNode {
         for host in hosts {
             let place = match &host {
                 PreviewHost::Container(PodContainer { pod, .. }) if self.pod.is_none() => {
-                    PodOrNode { pod: Some(pod.name.clone()), label_selector: None, ..self.clone() }
+                    PodOrNode { pod: Some(pod.name.clone()), label_selector: None, of: None, ..self.clone() }
                         .description(words)
                 }
                 _ => self.description(words),
@@ -112,10 +161,11 @@ impl PodOrNode {
         if self.pod.is_some() || self.node.is_some() {
             return text!("{owner} is not running", owner = self.description(words));
         }
-        text!("no {pod} is running", pod = words.selection(&self.objects(), false))
+        text!("no {pod} is running", pod = self.singular(words))
     }
 
     pub(super) fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        self.of.iter().for_each(|of| validator.workload(at, of));
         validator.selectors(at, self.label_selector.as_deref(), None);
         let Some(node) = &self.node else {
             if validator.node_names().is_empty() {

@@ -44,6 +44,10 @@ impl CheckVerb for ReachCheck {
         Input::Containers
     }
 
+    fn goal(&self, words: Words<'_>) -> Option<Text> {
+        Some(self.expected(words).map(|goal| words.secrets.written(goal)))
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let words = Words::new(run, secrets);

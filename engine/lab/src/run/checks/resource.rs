@@ -8,7 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::compare::{Difference, compare};
+use super::pattern::{Difference, compare};
 use super::words::{Words, first_facts};
 use crate::files::variants::Secrets;
 use crate::run::state::Run;
@@ -72,6 +72,7 @@ impl CheckVerb for ResourceCheck {
             validator.report(at, exclusive_fields("absent", "object"));
         }
         validator.object(&of, &self.of);
+        self.object.iter().for_each(|pattern| validator.pattern(&format!("{at}/object"), pattern));
     }
 }
 
@@ -87,11 +88,6 @@ fn compare_object(
         Some(list) => vec![words.fact(owner, list, Some(&json!([difference.expected])))],
         None => words.facts(owner, &difference.path, &difference.expected),
     };
-    let found = |difference: &Difference| {
-        let path = difference.list_path().unwrap_or(&difference.path);
-        let trouble = if path == "status.phase" { words.trouble(actual) } else { None };
-        trouble.unwrap_or_else(|| words.fact(owner, path, difference.actual.as_ref()))
-    };
     let evidence = json!({"differences": differences.iter().map(|difference| {
         json!({"path": difference.path, "expected": difference.expected.to_string(), "actual": difference.actual_text()})
     }).collect::<Vec<_>>()});
@@ -100,7 +96,7 @@ fn compare_object(
     } else {
         (
             first_facts(differences.iter().flat_map(wanted).collect()),
-            first_facts(differences.iter().map(found).collect()),
+            words.differences(owner, actual, &differences),
         )
     };
     let total = leaves.max(1);

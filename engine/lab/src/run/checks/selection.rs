@@ -2,17 +2,24 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use labkit_api::selector::LabelSelector;
+use labkit_syntax::object_name::{ALL_KINDS, ObjectName, or_name};
 use labkit_syntax::objects::ObjectRef;
+use labkit_syntax::string_or_mapping;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
+use crate::run::state::workloads::selects;
 use crate::run::verbs::Validator;
+use crate::text::Text;
 
-/// Objects of one kind. Fields that are left out match everything.
+const DEFAULT: &str = "default";
+
+/// Objects as kubectl names them, and optionally their fields: `deployment/web .spec.replicas`. The kind `all` stands for
+/// every kind. In a mapping, fields that are left out match everything.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[serde(remote = "Self", deny_unknown_fields, rename_all = "camelCase")]
+#[schemars(rename = "Selection", transform = or_name("objectFields"))]
 pub struct Selection {
     /// The kind, such as Pod. It may be a custom kind.
     #[schemars(length(min = 1))]
@@ -29,22 +36,34 @@ pub struct Selection {
     /// A label selector, such as app=web.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub label_selector: Option<String>,
+    /// A field selector, such as spec.nodeName=worker1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub field_selector: Option<String>,
     /// Only these fields and those below them, such as spec.replicas. A path has no list indexes:
     /// spec.containers.image.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub fields: Vec<String>,
 }
 
+string_or_mapping!(Selection);
+
 impl Selection {
+    fn parse(name: &str) -> Result<Selection, Text> {
+        let ObjectName { objects, fields, .. } = ObjectName::of_fields(name)?;
+        let ObjectRef { kind, api_version, name, namespace, label_selector, field_selector, .. } = objects;
+        let namespace = namespace.or_else(|| (!objects.all_namespaces).then(|| DEFAULT.to_owned()));
+        Ok(Selection { kind, api_version, name, namespace, label_selector, field_selector, fields })
+    }
+
     pub(super) fn matches(&self, object: &Value) -> bool {
-        let metadata = &object["metadata"];
-        let has_labels = |selector: &String| {
-            LabelSelector::parse(selector).is_ok_and(|selector| selector.matches(&labels(object)))
+        let is_in = |namespace: &str| match object["metadata"]["namespace"].as_str() {
+            Some(own) => own == namespace,
+            // As for kubectl, `node/worker1` is not limited by the default namespace.
+            None => namespace == DEFAULT && self.kind != ALL_KINDS,
         };
-        object["kind"] == *self.kind
-            && self.name.as_ref().is_none_or(|name| metadata["name"] == **name)
-            && self.namespace.as_ref().is_none_or(|namespace| metadata["namespace"] == **namespace)
-            && self.label_selector.as_ref().is_none_or(has_labels)
+        (object["kind"] == *self.kind || self.kind == ALL_KINDS)
+            && self.namespace.as_deref().is_none_or(is_in)
+            && selects(&self.reference(), object)
     }
 
     pub(super) fn has_field(&self, path: &str) -> bool {
@@ -52,12 +71,23 @@ impl Selection {
     }
 
     pub(super) fn reference(&self) -> ObjectRef {
-        let Selection { kind, api_version, name, namespace, label_selector, .. } = self.clone();
-        ObjectRef { kind, api_version, name, namespace, label_selector, ..ObjectRef::default() }
+        let Selection { kind, api_version, name, namespace, label_selector, field_selector, .. } =
+            self.clone();
+        ObjectRef {
+            kind,
+            api_version,
+            name,
+            namespace,
+            label_selector,
+            field_selector,
+            ..ObjectRef::default()
+        }
     }
 
-    pub(super) fn validate(&self, at: &str, validator: &mut Validator<'_>) {
-        validator.object(at, &self.reference());
+    pub(crate) fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        if self.kind != ALL_KINDS {
+            validator.object(at, &self.reference());
+        }
     }
 }
 

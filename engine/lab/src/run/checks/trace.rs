@@ -16,8 +16,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::compare::compare;
 use super::during::During;
+use super::pattern::compare;
 use super::words::Words;
 use crate::files::variants::Secrets;
 use crate::run::state::{FoldKey, Run};

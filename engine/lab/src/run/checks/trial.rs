@@ -16,8 +16,8 @@ use crate::run::verbs::{CheckResult, CheckVerb, Input};
 use crate::text::Text;
 
 /// `trial: {does: We deleted a pod., steps: [...], checks: [...]}`. It runs in a second cluster, so it may destroy
-/// things. It runs only after the checks in `after` have passed, and may take 10 minutes of the lab's time.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+/// things. It runs only after the checks in `after` have passed, and may take 15 minutes of the lab's time.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct TrialCheck {
     /// A sentence that tells the student what the steps do.

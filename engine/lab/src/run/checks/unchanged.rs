@@ -31,6 +31,9 @@ pub struct UnchangedCheck {
     /// New objects count as changes, too.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub nothing_added: bool,
+    /// Set for `mayChange`, which leaves the objects from the student's earlier tasks free.
+    #[serde(skip)]
+    pub protects_given_only: bool,
 }
 
 const UID: &str = "metadata.uid";
@@ -84,6 +87,10 @@ impl UnchangedCheck {
     fn changes(&self, run: &Run, words: Words<'_>) -> Vec<Text> {
         let writes = run.store.writes();
         let counted = writes.net_changes().filter(|change| change.is_students || !self.of.is_empty());
+        let counted = counted.filter(|change| {
+            !self.protects_given_only
+                || change.before.as_ref().is_some_and(|before| run.store.is_given(before))
+        });
         let change = |NetChange { before, after, .. }: &NetChange| {
             let [before, after] = [before, after].map(|kv| kv.as_ref().map(|kv| run.store.decode(kv)));
             self.change(before.as_deref(), after.as_deref(), words)

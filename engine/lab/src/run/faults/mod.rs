@@ -81,6 +81,11 @@ verbs! {
 }
 
 impl FaultSpec {
+    pub(crate) fn loss_of_node(node: &str) -> FaultSpec {
+        let power_off = Some(kinds::PowerOff(format!("node/{node}")));
+        FaultSpec { id: format!("lost-{node}"), power_off, ..FaultSpec::default() }
+    }
+
     /// Reports conflicting times. `at` is the JSON pointer of the fault.
     pub(crate) fn validate_times(&self, at: &str, validator: &mut Validator<'_>) {
         if self.lasts.is_some() && self.heal_at.is_some() {

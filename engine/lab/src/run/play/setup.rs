@@ -39,6 +39,7 @@ pub(crate) async fn run_task_setup(run: &Arc<Run>, lab: &Lab, index: usize) -> O
         if index > 0 && !steps.is_empty() {
             run.recover().await;
         }
+        let first_revision = if index == 0 { 0 } else { run.etcd_revision() + 1 };
         let mut failure = None;
         for step in steps {
             if let (Err(error), None) = (run_unlisted(run, step).await, &failure) {
@@ -46,6 +47,7 @@ pub(crate) async fn run_task_setup(run: &Arc<Run>, lab: &Lab, index: usize) -> O
                 failure = Some(text!("the setup of task {id} failed: {verb}: {error}"));
             }
         }
+        run.store.note_setup(first_revision..=run.etcd_revision());
         failure
     })
     .await

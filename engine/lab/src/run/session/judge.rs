@@ -129,7 +129,7 @@ impl Session {
         let watches = self.inner.state.lock().watches.clone();
         // Trials are expensive, so they come last.
         let mut checks: Vec<(usize, &Check)> = task.checks.iter().enumerate().collect();
-        checks.sort_by_key(|(_, check)| check.trial.is_some());
+        checks.sort_by_key(|(_, check)| check.has_trial());
         let mut judged = BTreeMap::new();
         for (position, check) in checks {
             let found = judge_once(run, check, &watches).await;

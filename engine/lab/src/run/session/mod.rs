@@ -326,6 +326,7 @@ impl Session {
         if let [id] = ids {
             return self.heal(id).await.map(drop);
         }
+        self.lab().submission.permit("heal")?;
         self.wait_for_setup().await;
         let command = Command::new("labkit fault heal", Source::Invocation(ids.join(" ")));
         for id in ids {
@@ -371,6 +372,7 @@ impl Session {
     /// Runs a step, records it for the export, and returns its output.
     fn run_step(&self, step: Step) -> BoxFuture<'_, Result<String, Text>> {
         Box::pin(async move {
+            self.lab().submission.permit(step.verb().0)?;
             self.wait_for_setup().await;
             let (at, after) = self.moment();
             let printed = step.run(&self.inner.run).await.map_err(|failure| failure.error)?;
@@ -396,6 +398,7 @@ impl Session {
 
     /// Controls the delivery of Raft messages. The lab's clock is stopped while messages are held.
     pub async fn raft(&self, raft: Raft) -> Result<RaftView, Text> {
+        self.lab().submission.permit("raft")?;
         // Wait for a running evaluation: its requests must not be held.
         let _guard = if raft == Raft::Hold { Some(self.lock_judging().await) } else { None };
         if raft == Raft::Hold && !self.cluster().holds_messages() {

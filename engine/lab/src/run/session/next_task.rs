@@ -154,7 +154,9 @@ impl Session {
 
     pub(super) async fn set_up_and_begin(&self, index: usize) {
         let setup_began = (!self.lab().tasks[index].setup.is_empty()).then(|| self.inner.run.now());
-        if let Some(failure) = run_task_setup(&self.inner.run, self.lab(), index).await {
+        if let Some(failure) = run_task_setup(&self.inner.run, self.lab(), index).await
+            && !self.inner.state.lock().is_restoring
+        {
             self.warn(text!("{failure}. Your earlier work may have caused this. To go back, run labkit reset --task {index}"));
         }
         self.begin(index, setup_began);

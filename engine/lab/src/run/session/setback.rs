@@ -78,7 +78,7 @@ impl Session {
 
 /// Whether a check reads this object by its name.
 fn reads(check: &Check, object: &Value) -> bool {
-    let objects = check.verb().1.objects();
+    let objects = if check.gone.is_some() { Vec::new() } else { check.objects() };
     objects
         .iter()
         .any(|wanted| object["kind"] == wanted.kind && object["metadata"]["name"] == json!(wanted.name))

@@ -18,7 +18,7 @@ use crate::files::variants::Secrets;
 use crate::run::checks::{Check, TrialCheck};
 use crate::run::state::Run;
 use crate::run::trial::{
-    Outcome, carry_out, opened_version, start_to_open, start_with_seed, stopped_unexpectedly,
+    Outcome, carry_out, has_passed, opened_version, start_to_open, start_with_seed, stopped_unexpectedly,
 };
 use crate::text::Text;
 
@@ -41,6 +41,12 @@ pub struct OpenedTrial {
 }
 
 impl Session {
+    /// Returns the trial that explains a check: the first one that has not passed, or else the last one.
+    pub fn trial_of<'a>(&self, check: &'a Check) -> Option<&'a TrialCheck> {
+        let trials = check.trials();
+        trials.iter().find(|trial| !has_passed(&self.inner.run, trial)).or(trials.last()).copied()
+    }
+
     /// Repeats the last run of `trial`, which belongs to `check`. The report has the messages that match `query`, or a
     /// summary if there is none. `seed` selects another run of a program's trial.
     pub fn trial<'a>(

@@ -43,6 +43,10 @@ impl Session {
                 }
             }
             let before = run.try_log(id);
+            let has_only_penalty = task.answer_limit(id).is_some_and(|limit| limit.tries.is_none());
+            if passed.is_empty() && !has_failed && has_only_penalty {
+                run.change_try_log(id, |log| log.note_premature(answer_key(&answer)));
+            }
             run.change_try_log(id, |log| log.note(answer_key(&answer), passed, has_failed));
             if run.try_log(id) != before {
                 self.inner.recorder.changed();

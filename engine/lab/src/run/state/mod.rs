@@ -17,6 +17,7 @@ mod trace_folds;
 pub(crate) mod trials;
 mod try_log;
 mod variables;
+pub(crate) mod workloads;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Range, RangeInclusive};

@@ -2,6 +2,7 @@
 //! authors. It works while the API server is down.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -81,6 +82,8 @@ pub(crate) struct Store {
     /// Makes the checks of the task read its new writes.
     read: Mutex<Vec<Box<dyn Fn() + Send>>>,
     decoded: Mutex<Decoded>,
+    /// The revisions of the boot and of the setups.
+    given: Mutex<Vec<RangeInclusive<i64>>>,
 }
 
 impl Store {
@@ -101,6 +104,15 @@ impl Store {
             let (at, record) = (clock.elapsed(), trace.last_id());
             writes.lock().add(Write { at, record, through, client, before, after });
         });
+    }
+
+    pub fn note_setup(&self, revisions: RangeInclusive<i64>) {
+        self.given.lock().push(revisions);
+    }
+
+    /// Whether the lab has created a key, as opposed to the student.
+    pub fn is_given(&self, stored: &KeyValue) -> bool {
+        self.given.lock().iter().any(|revisions| revisions.contains(&stored.create_revision))
     }
 
     /// No write can be committed while the result is held.

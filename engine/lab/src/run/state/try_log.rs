@@ -15,6 +15,9 @@ pub(crate) struct TryLog {
     pub accepted: BTreeSet<String>,
     /// The checks that any answer has passed.
     passed: BTreeSet<String>,
+    /// An answer that was given before its question could be checked. It may have been true at that time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    premature: Option<String>,
     /// In a replay, the number of wrong answers that the submission records.
     #[serde(skip)]
     pub recorded: u32,
@@ -24,13 +27,21 @@ impl TryLog {
     /// Notes the checks that an answer has passed, and whether it has failed any. If a question has several checks, an
     /// answer that passes one more of them is accepted.
     pub fn note(&mut self, answer: String, passed: BTreeSet<String>, has_failed: bool) {
-        if !passed.is_subset(&self.passed) || !(has_failed || passed.is_empty()) {
+        let is_excused = has_failed && self.premature.as_ref() == Some(&answer);
+        if is_excused || !passed.is_subset(&self.passed) || !(has_failed || passed.is_empty()) {
             self.rejected.remove(&answer);
             self.accepted.insert(answer);
         } else if has_failed && !self.accepted.contains(&answer) {
             self.rejected.insert(answer);
         }
         self.passed.extend(passed);
+    }
+
+    /// Only the answer that gets the first verdict is excused, so guessing this way gains one try at most.
+    pub fn note_premature(&mut self, answer: String) {
+        if self.rejected.is_empty() && self.accepted.is_empty() {
+            self.premature = Some(answer);
+        }
     }
 
     pub fn has_verdict(&self, answer: &str) -> bool {
@@ -45,6 +56,7 @@ impl TryLog {
 
     /// Adds the verdicts from another run of the same lab.
     pub fn merge(&mut self, other: TryLog) {
+        self.premature = other.premature.or(self.premature.take());
         self.accepted.extend(other.accepted);
         self.passed.extend(other.passed);
         self.rejected.extend(other.rejected);
@@ -86,6 +98,16 @@ mod tests {
         check(&[("skipped", "", false)], 0);
         check(&[("early", "", true), ("early", "1", false)], 0);
         check(&[("outdated", "1", false), ("outdated", "", true)], 0);
+    }
+
+    #[test]
+    fn one_premature_answer_is_free() {
+        let mut log = TryLog::default();
+        for (answer, expected) in [("first", 0), ("second", 1)] {
+            log.note_premature(answer.to_owned());
+            log.note(answer.to_owned(), BTreeSet::new(), true);
+            assert_eq!(log.count(None), expected);
+        }
     }
 
     #[test]

@@ -5,6 +5,7 @@ mod apply;
 mod content;
 mod create;
 mod delete;
+mod disruptions;
 mod etcd_request;
 mod etcdctl;
 mod exec;
@@ -138,6 +139,14 @@ verbs! {
         "stop" stop: stop::Stop,
         /// Starts a stopped component.
         "start" start: start::Start,
+        /// Deletes the pods of a workload, and waits up to 90 seconds for new ones to become ready.
+        "replacePods" replace_pods: disruptions::ReplacePods,
+        /// Makes the containers of a workload hang until they restart. They accept connections, but answer no request.
+        "hang" hang: disruptions::Hang,
+        /// Makes the containers of a workload take memory until they reach their limit, or until their node is full.
+        "leak" leak: disruptions::Leak,
+        /// Powers off the node that has the most pods of a workload.
+        "loseNode" lose_node: disruptions::LoseNode,
         /// Waits for a duration or a condition.
         "wait" wait: Wait,
         /// Advances the clock by this duration immediately: 40s, 366d. If the duration exceeds one day, all machines

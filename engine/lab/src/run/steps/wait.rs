@@ -9,9 +9,10 @@ use labkit_syntax::duration::LabDuration;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use crate::run::checks::words::Words;
 use crate::run::state::Run;
 use crate::run::verbs::{StepContext, StepResult, StepVerb, Validator};
-use crate::text::text;
+use crate::text::{Text, text};
 
 /// `wait: 10s`, or `wait: {until: "etcd.leader.name != ''", atMost: 30s}`.
 #[derive(Debug, Clone, PartialEq)]
@@ -53,6 +54,13 @@ impl StepVerb for Wait {
         match self {
             Wait::For(span) => format!("sleep {span}"),
             Wait::Until { condition, .. } => format!("# wait until {}", condition.cel.source()),
+        }
+    }
+
+    fn account(&self, _: Words<'_>) -> Text {
+        match self {
+            Wait::For(time) => text!("We waited {time}."),
+            Wait::Until { .. } => text!("We waited for the cluster."),
         }
     }
 

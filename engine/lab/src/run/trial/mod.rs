@@ -27,7 +27,7 @@ use program::Tested;
 pub(crate) use program::{failed_version, start_with_seed};
 
 /// The longest time for the steps and checks of a trial, in its own world.
-const MINUTES_MAX: u64 = 10;
+const MINUTES_MAX: u64 = 15;
 
 /// How often a trial that has passed is repeated, if a live cluster has changed in the meantime.
 const RUNS_MAX: usize = 3;
@@ -157,6 +157,10 @@ pub(crate) fn stopped_unexpectedly() -> Text {
     text!("the trial stopped unexpectedly")
 }
 
+pub(crate) fn has_passed(run: &Run, trial: &TrialCheck) -> bool {
+    run.trials.last(&key_of(trial)).is_some_and(|last| last.result.holds())
+}
+
 fn key_of(trial: &TrialCheck) -> String {
     json!(trial).to_string()
 }
@@ -258,7 +262,12 @@ async fn steps_and_checks(
             }
             Err(error) => {
                 let step = step.command().lines().next().unwrap_or_default().to_owned();
-                return Err(text!("`{step}` did not work: {error}"));
+                // A step without a command line is written as a comment.
+                return Err(if step.starts_with('#') {
+                    error
+                } else {
+                    text!("`{step}` did not work: {error}")
+                });
             }
         }
     }

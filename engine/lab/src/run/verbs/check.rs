@@ -54,6 +54,15 @@ impl CheckResult {
         }
     }
 
+    /// Result for an outcome, from its first problem.
+    pub fn of_outcome(problem: Result<Option<Text>, Text>) -> CheckResult {
+        match problem {
+            Ok(None) => CheckResult::one(true, "", text!("as expected")),
+            Ok(Some(problem)) => CheckResult::one(false, "", problem),
+            Err(error) => CheckResult::failed("", error),
+        }
+    }
+
     /// Combines several results. Only the failed conditions are described, if there are any.
     pub fn all(conditions: Vec<CheckResult>) -> CheckResult {
         let wrong: Vec<&CheckResult> = conditions.iter().filter(|condition| !condition.holds()).collect();
@@ -97,6 +106,16 @@ pub(crate) trait CheckVerb: Send + Sync {
     /// `expected` and `actual` are sentences. Every name and value in `actual` must pass through `secrets`, which
     /// [`Words`] does. The caller hides the rest of the result.
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult>;
+
+    /// States what the check asks for. That is its title, unless the author has written one.
+    fn goal(&self, _words: Words<'_>) -> Option<Text> {
+        None
+    }
+
+    /// Whether the check is one of the [outcomes](crate::run::checks::outcomes).
+    fn is_outcome(&self) -> bool {
+        false
+    }
 
     /// Reads the new writes of the task, which a live lab then drops.
     fn read_writes(&self, _run: &Run) {}

@@ -8,8 +8,9 @@ use labkit_results::report::{StepReport, is_translated, shortened};
 use labkit_syntax::identity::Identity;
 
 use super::validator::Validator;
+use crate::run::checks::words::Words;
 use crate::run::state::Run;
-use crate::text::Text;
+use crate::text::{Text, text};
 
 /// Output of a step, or its error. Both have the wording of the tool that the step replaces. Only labkit's own errors are
 /// translated.
@@ -93,6 +94,14 @@ pub(crate) trait StepVerb: Send + Sync {
 
     /// Equivalent command line.
     fn command(&self) -> String;
+
+    /// Tells a student what a trial has done with this step.
+    fn account(&self, words: Words<'_>) -> Text {
+        text!(
+            "We ran `{command}`.",
+            command = words.written(self.command().lines().next().unwrap_or_default())
+        )
+    }
 
     /// Reports mistakes in the step that the JSON schema cannot detect. `at` is the JSON pointer of the verb's value.
     fn validate(&self, _at: &str, _step: StepContext<'_>, _validator: &mut Validator<'_>) {}

@@ -6,11 +6,12 @@ use labkit_api::selector::{FieldSelector, LabelSelector};
 use labkit_cluster::ClusterSpec;
 use labkit_syntax::cel::Condition;
 use labkit_syntax::diagnostic::Diagnostic;
-use labkit_syntax::document::{Document, PROBLEMS_MAX, Part, suggestion};
+use labkit_syntax::document::{Document, PROBLEMS_MAX, Part, did_you_mean, suggestion};
 use labkit_syntax::objects::{CustomKinds, ObjectRef, RbacTarget};
 use labkit_syntax::template::escaped;
 
 use super::names::KnownNames;
+use crate::run::state::workloads::KINDS_WITH_PODS;
 use crate::text::{Text, text};
 
 /// Validates a document and collects its problems. Positions are JSON pointers.
@@ -88,6 +89,9 @@ impl<'a> Validator<'a> {
 
     /// Validates an object reference: the lab must have an API server, and the kind and the selectors must be valid.
     pub fn object(&mut self, at: &str, object: &ObjectRef) {
+        if object.is_missing() {
+            return self.report(at, text!("the object is missing; add `of`, such as `of: deployment/web`"));
+        }
         self.api_server(at);
         self.kind(&format!("{at}/kind"), &object.kind, object.api_version.as_deref());
         let mut templates = Vec::new();
@@ -97,6 +101,14 @@ impl<'a> Validator<'a> {
             return;
         }
         self.selectors(at, object.label_selector.as_deref(), object.field_selector.as_deref());
+    }
+
+    /// Validates a reference to objects that stand for pods.
+    pub fn workload(&mut self, at: &str, object: &ObjectRef) {
+        if object.is_missing() || KINDS_WITH_PODS.contains(&object.kind.as_str()) {
+            return self.object(at, object);
+        }
+        self.report_unknown(at, Part::Value, &text!("workload"), &object.kind, &KINDS_WITH_PODS);
     }
 
     /// Validates `labelSelector` and `fieldSelector` of the value at `at`.
@@ -116,7 +128,9 @@ impl<'a> Validator<'a> {
             None => self.custom.kinds.contains(kind),
         };
         if !is_custom && let Err(error) = labkit_syntax::objects::resource(kind, api_version) {
-            self.report(at, error);
+            let near = did_you_mean(kind, self.custom.kinds.iter().map(String::as_str));
+            let help = near.map(|near| text!("did you mean `{near}`?"));
+            self.report(at, help.map_or(error, |help| text!("unknown kind `{kind}`; {help}")));
         }
     }
 

@@ -88,13 +88,14 @@ impl Task {
         questions
     }
 
-    /// Appends the limits of the questions to the task's instructions. `wrong` counts a question's wrong answers.
-    pub fn with_answer_limits(&self, instructions: Text, wrong: impl Fn(&str) -> u32) -> Text {
+    /// Appends the task's rule and the limits of its questions to its instructions. `wrong` counts a question's wrong answers.
+    pub fn with_limits(&self, instructions: Text, wrong: impl Fn(&str) -> u32) -> Text {
         let line = |id: &str| {
             let limit = self.answer_limit(id).map(|limit| limit.describe(wrong(id))).unwrap_or_default();
             text!("Question `{id}`: {limit}")
         };
-        let limits: Vec<Text> = self.limited_questions().into_iter().map(line).collect();
+        let rule = self.rule.iter().map(|rule| rule.map(|rule| format!("{rule}.")));
+        let limits: Vec<Text> = rule.chain(self.limited_questions().into_iter().map(line)).collect();
         if limits.is_empty() {
             return instructions;
         }

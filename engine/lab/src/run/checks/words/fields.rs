@@ -3,7 +3,8 @@
 
 use serde_json::Value;
 
-use super::{Words, duration};
+use super::{Words, duration, first_facts};
+use crate::run::checks::pattern::{Difference, Operator};
 use crate::text::{Text, text};
 
 /// Maps whose keys can contain dots.
@@ -137,10 +138,24 @@ impl Words<'_> {
         let Some(fields) = value.as_object().filter(|fields| !fields.is_empty()) else {
             return vec![self.fact(owner, path, Some(value))];
         };
-        let of_field = |(name, field): (&String, &Value)| {
-            self.facts(owner, format!("{path}.{name}").trim_start_matches('.'), field)
+        let of_field = |(name, field): (&String, &Value)| match Operator::named(name) {
+            Some(operator) => vec![operator.statement(&self.field(owner, path), field, &self.shown(field))],
+            None => self.facts(owner, format!("{path}.{name}").trim_start_matches('.'), field),
         };
         fields.iter().flat_map(of_field).collect()
+    }
+
+    /// States what an object has where it differs from a pattern.
+    pub fn differences(&self, owner: &Text, object: &Value, differences: &[Difference]) -> Text {
+        let found = |difference: &Difference| {
+            let path = difference.list_path().unwrap_or(&difference.path);
+            if path.is_empty() {
+                return text!("{owner} is not as the task describes");
+            }
+            let trouble = if path == "status.phase" { self.trouble(object) } else { None };
+            trouble.unwrap_or_else(|| self.fact(owner, path, difference.actual.as_ref()))
+        };
+        first_facts(differences.iter().map(found).collect())
     }
 }
 

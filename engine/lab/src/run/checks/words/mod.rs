@@ -1,13 +1,14 @@
 //! The words in which checks say what was wanted and what is there. A result is a sentence without a final period, in
 //! the present tense: its label tells the reader whether it is expected or found.
 //!
-//! - `objects`: names objects and selections, and states their health.
+//! - `objects`: names objects and selections, and states their health. `pods`: the symptoms of pods.
 //! - `fields`: names a field by its path, and states its value. `values`: formats values.
 //!
 //! Invariant: every method masks the variants in the names and values that it gets as strings or JSON.
 
 mod fields;
 mod objects;
+mod pods;
 mod values;
 
 use std::time::Duration;

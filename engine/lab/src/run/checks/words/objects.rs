@@ -83,18 +83,29 @@ impl Words<'_> {
         if of.name.is_some() {
             return self.fact(&self.selection(of, false), "", objects.first());
         }
-        let total =
-            there_are(Some(objects.len() as u64), None, None, |is_plural| self.selection(of, is_plural));
         let broken = Vec::from_iter(objects.iter().filter_map(|object| self.trouble(object)));
-        if objects.is_empty() {
-            total
-        } else if broken.is_empty() {
-            let names = Vec::from_iter(objects.iter().map(|object| self.secrets.found(&brief(object))));
-            text!("{total}: {names}", names = self.secrets.in_words(fitting(&names)))
-        } else {
-            let healthy = objects.len() - broken.len();
-            sentences([broken_first(broken, healthy), text!("in all, {total}")])
+        if broken.is_empty() {
+            return self.roll(of, objects);
         }
+        let healthy = objects.len() - broken.len();
+        sentences([
+            broken_first(broken, healthy),
+            text!("in all, {total}", total = self.total(of, objects.len())),
+        ])
+    }
+
+    /// Says how many objects a selection has, and names them.
+    pub fn roll(&self, of: &ObjectRef, objects: &[Value]) -> Text {
+        let total = self.total(of, objects.len());
+        if objects.is_empty() {
+            return total;
+        }
+        let names = Vec::from_iter(objects.iter().map(|object| self.secrets.found(&brief(object))));
+        text!("{total}: {names}", names = self.secrets.in_words(fitting(&names)))
+    }
+
+    pub(super) fn total(&self, of: &ObjectRef, count: usize) -> Text {
+        there_are(Some(count as u64), None, None, |is_plural| self.selection(of, is_plural))
     }
 
     /// States what is wrong with an object, and since when. Returns `None` if it is healthy or has completed.

@@ -20,6 +20,16 @@ impl Words<'_> {
         }
     }
 
+    /// Formats a part of a pattern.
+    pub(super) fn shown(&self, value: &Value) -> Text {
+        let items = match value {
+            Value::Array(items) => list(items),
+            Value::Object(_) => pairs("", value),
+            _ => vec![plain_text(value)],
+        };
+        self.written(&items.join(", "))
+    }
+
     /// States a value: `the image of container web is "nginx"`. `None` is a field that does not exist.
     pub fn statement(&self, subject: &Text, value: Option<&Value>) -> Text {
         let items = match value.unwrap_or(&Value::Null) {

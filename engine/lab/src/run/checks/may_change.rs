@@ -1,0 +1,52 @@
+//! `mayChange`: the one rule of a task, which protects the lab's other objects.
+
+use labkit_syntax::object_name::ALL_KINDS;
+
+use super::Check;
+use super::selection::Selection;
+use super::unchanged::UnchangedCheck;
+use super::words::Words;
+use crate::files::lab::Task;
+use crate::files::variants::Secrets;
+use crate::text::{Text, text};
+
+/// The id of the rule.
+pub(crate) const MAY_CHANGE: &str = "may-change";
+
+impl Task {
+    /// Returns the rule for `mayChange`. Its title is the sentence that students read.
+    pub(crate) fn rule_of_changes(&self, secrets: Secrets) -> Option<Check> {
+        let allowed = self.may_change.clone()?;
+        let rule = Check { id: MAY_CHANGE.to_owned(), secrets, title_states_goal: true, ..Check::default() };
+        let names = Vec::from_iter(allowed.iter().map(|selection| describe(selection, rule.title_words())));
+        let title = if names.is_empty() {
+            text!("Do not change or delete the lab's objects")
+        } else {
+            text!("Of the lab's objects, change only {names}", names = Text::joined(&names, ", "))
+        };
+        let unchanged =
+            UnchangedCheck { except: allowed, protects_given_only: true, ..UnchangedCheck::default() };
+        Some(Check { title, unchanged: Some(unchanged), ..rule })
+    }
+
+    /// Makes the points of the task depend on the rule, apart from those for answers.
+    pub(crate) fn add_rule(&mut self, rule: Check) {
+        for check in self.checks.iter_mut().filter(|check| check.points > 0 && check.answer.is_none()) {
+            check.after.push(rule.id.clone());
+        }
+        self.checks.insert(0, rule);
+    }
+}
+
+fn describe(selection: &Selection, words: Words<'_>) -> Text {
+    let kind = &selection.kind;
+    let owner = match (&selection.name, &selection.namespace) {
+        (Some(name), _) if words.secrets.written(name) != *name => text!("the {kind} that you have to find"),
+        (None, Some(name)) if kind == ALL_KINDS => {
+            text!("those in the namespace {name}", name = words.written(name))
+        }
+        _ => words.selection(&selection.reference(), true),
+    };
+    let fields = Vec::from_iter(selection.fields.iter().map(|path| words.field(&owner, path)));
+    if fields.is_empty() { owner } else { Text::joined(&fields, ", ") }
+}

@@ -1,0 +1,65 @@
+//! A number of things: `3`, or a range.
+
+use schemars::{JsonSchema, Schema};
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde_json::{Value, json};
+
+use crate::run::checks::count::within;
+use crate::text::{Text, text};
+
+/// A number such as 3, or a range such as `{atLeast: 2}`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(remote = "Self", deny_unknown_fields, rename_all = "camelCase")]
+#[schemars(rename = "Amount", transform = or_number, extend("minProperties" = 1))]
+pub struct Amount {
+    /// The minimum number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    at_least: Option<u64>,
+    /// The maximum number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    at_most: Option<u64>,
+}
+
+impl Amount {
+    pub(super) fn includes(self, count: usize) -> bool {
+        within(count as u64, None, self.at_least, self.at_most)
+    }
+
+    pub(super) fn exceeds(self, count: usize) -> bool {
+        self.at_least > Some(count as u64)
+    }
+
+    /// For example `at least 2 pods`.
+    pub(super) fn of_pods(self) -> Text {
+        match (self.at_least, self.at_most) {
+            (Some(least), Some(most)) if least != most => text!("{least} to {most} pods"),
+            (Some(count), Some(_)) => text!("{count} pod" | "{count} pods"),
+            (None, Some(count)) => text!("at most {count} pod" | "at most {count} pods"),
+            (least, None) => {
+                text!("at least {count} pod" | "at least {count} pods", count = least.unwrap_or(0))
+            }
+        }
+    }
+}
+
+fn or_number(schema: &mut Schema) {
+    schema.insert("type".to_owned(), json!(["integer", "object"]));
+    schema.insert("minimum".to_owned(), json!(0));
+}
+
+impl Serialize for Amount {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        Amount::serialize(self, serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for Amount {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Amount, D::Error> {
+        let value = Value::deserialize(deserializer)?;
+        match value.as_u64() {
+            Some(count) => Ok(Amount { at_least: Some(count), at_most: Some(count) }),
+            None => Amount::deserialize(value).map_err(D::Error::custom),
+        }
+    }
+}

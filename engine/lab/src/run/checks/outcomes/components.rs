@@ -1,0 +1,64 @@
+//! `down` and `up`: the state of a component.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+
+use crate::files::variants::Secrets;
+use crate::run::checks::During;
+use crate::run::checks::during::in_words;
+use crate::run::checks::words::Words;
+use crate::run::state::Run;
+use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator, text_verb};
+use crate::text::{Text, text};
+
+macro_rules! component_state {
+    ($Name:ident, $is_down:literal) => {
+        text_verb! { $Name, {"type": "string", "minLength": 1} }
+
+        impl CheckVerb for $Name {
+            fn input(&self) -> Input {
+                Input::State
+            }
+
+            fn is_outcome(&self) -> bool {
+                true
+            }
+
+            fn goal(&self, words: Words<'_>) -> Option<Text> {
+                Some(statement(&self.0, $is_down, words))
+            }
+
+            fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+                Box::pin(async move {
+                    let is_down = outage(&self.0).holds(run);
+                    CheckResult::one(
+                        is_down == $is_down,
+                        "",
+                        statement(&self.0, is_down, Words::new(run, secrets)),
+                    )
+                })
+            }
+
+            fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+                outage(&self.0).validate(at, validator);
+            }
+        }
+    };
+}
+
+component_state!(Down, true);
+component_state!(Up, false);
+
+fn outage(component: &str) -> During {
+    During { down: Some(component.to_owned()), ..During::default() }
+}
+
+fn statement(component: &str, is_down: bool, words: Words<'_>) -> Text {
+    let owner = words.secrets.in_words(in_words(&words.secrets.written(component)));
+    match component {
+        _ if is_down => text!("{owner} is not running"),
+        "etcd" | "kubelet" | "node" => text!("every {component} is running"),
+        _ => text!("{owner} is running"),
+    }
+}

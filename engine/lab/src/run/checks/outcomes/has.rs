@@ -1,0 +1,160 @@
+//! `has` and `matches`: objects match a pattern, or a partial manifest.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use labkit_api::json::Json;
+use labkit_syntax::object_name::or_name;
+use labkit_syntax::objects::ObjectRef;
+use labkit_syntax::string_or_mapping;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::amount::Amount;
+use crate::files::variants::Secrets;
+use crate::run::checks::pattern::{Difference, compare};
+use crate::run::checks::words::{Words, first_facts, sentences};
+use crate::run::state::{Run, objects_of};
+use crate::run::steps::{Manifest, documents};
+use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
+use crate::text::{Text, text};
+
+/// `has: configmap/prices`, or `has: {of: configmap/prices, fields: {data: {tea: "4"}}}`
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(remote = "Self", deny_unknown_fields, rename_all = "camelCase")]
+#[schemars(rename = "Has", transform = or_name("objects"))]
+pub struct Has {
+    /// The objects. The default is the check's `of`.
+    #[serde(default, skip_serializing_if = "ObjectRef::is_missing")]
+    pub of: ObjectRef,
+    /// A pattern for the objects. Without one, they only have to exist.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "std::collections::BTreeMap<String, Value>")]
+    pub fields: Option<Value>,
+    /// The number of objects that must match. By default, all must match, and there must be one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub count: Option<Amount>,
+}
+
+string_or_mapping!(Has);
+
+impl CheckVerb for Has {
+    fn input(&self) -> Input {
+        Input::State
+    }
+
+    fn is_outcome(&self) -> bool {
+        true
+    }
+
+    fn objects(&self) -> Vec<&ObjectRef> {
+        vec![&self.of]
+    }
+
+    fn goal(&self, words: Words<'_>) -> Option<Text> {
+        if self.of.name.is_none() || self.count.is_some() {
+            return None;
+        }
+        let owner = words.selection(&self.of, false);
+        Some(first_facts(words.facts(&owner, "", self.fields.as_ref().unwrap_or(&json!({})))))
+    }
+
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let found = run.read(&self.of).await;
+            CheckResult::of_outcome(
+                found.map(|found| self.problem(objects_of(&found), Words::new(run, secrets))),
+            )
+        })
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        validator.object(&format!("{at}/of"), &self.of);
+        self.fields.iter().for_each(|pattern| validator.pattern(&format!("{at}/fields"), pattern));
+    }
+}
+
+impl Has {
+    fn parse(name: &str) -> Result<Has, Text> {
+        Ok(Has { of: ObjectRef::parse(name)?, ..Has::default() })
+    }
+
+    fn problem(&self, objects: &[Value], words: Words<'_>) -> Option<Text> {
+        let differences = |object| -> Vec<Difference> {
+            self.fields.iter().flat_map(|fields| compare(fields, object).0).collect()
+        };
+        let compared = objects.iter().map(|object| (object, differences(object)));
+        let (matching, others): (Vec<_>, Vec<_>) =
+            compared.partition(|(_, differences)| differences.is_empty());
+        let count = matching.len();
+        if self.count.map_or(count > 0 && others.is_empty(), |amount| amount.includes(count)) {
+            return None;
+        }
+        if let Some(fields) = &self.fields
+            && self.count.is_some_and(|amount| !amount.exceeds(count))
+        {
+            return Some(first_facts(words.facts(&words.object(matching[0].0), "", fields)));
+        }
+        // The closest object is probably the student's attempt.
+        Some(match others.iter().min_by_key(|(_, differences)| differences.len()) {
+            Some((object, differences)) => words.differences(&words.object(object), object, differences),
+            None => words.census(&self.of, objects),
+        })
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(transparent)]
+pub struct Matches(pub Manifest);
+
+impl Matches {
+    /// Returns a check for each object. The loader has reported a manifest that cannot be read.
+    fn parts(&self) -> Vec<Has> {
+        let part = |mut fields: Value| {
+            let text = |value: &Value| value.as_str().map(str::to_owned);
+            let of = ObjectRef {
+                kind: fields["kind"].text().to_owned(),
+                api_version: text(&fields["apiVersion"]),
+                name: text(&fields["metadata"]["name"]),
+                namespace: text(&fields["metadata"]["namespace"]).or_else(|| self.0.namespace.clone()),
+                ..ObjectRef::default()
+            };
+            // `kubectl create --dry-run` writes it as null.
+            if let Some(Value::Object(metadata)) = fields.get_mut("metadata") {
+                metadata.shift_remove("creationTimestamp");
+            }
+            Has { of, fields: Some(fields), count: None }
+        };
+        self.0.manifest.iter().flat_map(documents).flatten().map(part).collect()
+    }
+}
+
+impl CheckVerb for Matches {
+    fn input(&self) -> Input {
+        Input::State
+    }
+
+    fn is_outcome(&self) -> bool {
+        true
+    }
+
+    fn goal(&self, words: Words<'_>) -> Option<Text> {
+        let owners = self.parts().into_iter().map(|part| words.selection(&part.of, false));
+        Some(sentences(owners.map(|owner| text!("{owner} is as the task describes"))))
+    }
+
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let mut results = Vec::new();
+            for part in self.parts() {
+                results.push(part.evaluate(run, secrets).await);
+            }
+            CheckResult::all(results)
+        })
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        self.parts().iter().for_each(|part| part.validate(at, validator));
+    }
+}

@@ -1,0 +1,217 @@
+//! What `runs` and `pods` can ask of a pod. Both have these fields.
+
+use std::collections::BTreeMap;
+
+use labkit_api::json::Json;
+use labkit_cluster::node::ImageName;
+use labkit_syntax::objects::ObjectRef;
+use serde_json::{Value, json};
+
+use crate::run::checks::pattern::compare;
+use crate::run::checks::words::{Words, sentences};
+use crate::run::verbs::Validator;
+use crate::text::{Text, text};
+
+/// For each kind that a pod can use, the fields that refer to it, each with the field that has the name.
+const REFERENCES: [(&str, &[(&str, &str)]); 3] = [
+    ("ConfigMap", &[("configMap", "name"), ("configMapRef", "name"), ("configMapKeyRef", "name")]),
+    (
+        "Secret",
+        &[("secret", "secretName"), ("secret", "name"), ("secretRef", "name"), ("secretKeyRef", "name")],
+    ),
+    ("PersistentVolumeClaim", &[("persistentVolumeClaim", "claimName")]),
+];
+
+/// Adds the fields of [`PodTraits`] to a struct. With `flatten`, serde could not refuse unknown fields.
+macro_rules! with_pod_traits {
+    ($(#[$attribute:meta])* pub struct $Name:ident { $($fields:tt)* }) => {
+        $(#[$attribute])*
+        pub struct $Name {
+            $($fields)*
+            /// The image of one of the pod's containers. Without a tag, any tag counts.
+            #[serde(default, skip_serializing_if = "Option::is_none")]
+            pub image: Option<String>,
+            /// The pod's node. Separate alternatives with commas.
+            #[serde(default, skip_serializing_if = "Option::is_none")]
+            pub on: Option<String>,
+            /// A ConfigMap, a Secret or a claim that a container uses, for its variables or as a volume.
+            #[serde(default, skip_serializing_if = "Option::is_none")]
+            pub uses: Option<ObjectRef>,
+            /// The objects that a container mounts, by path: {/data: pvc/orders}.
+            #[serde(default, skip_serializing_if = "std::collections::BTreeMap::is_empty")]
+            pub mounts: std::collections::BTreeMap<String, ObjectRef>,
+            /// A pattern for a container. If `image` is set, it is the container with that image.
+            #[serde(default, skip_serializing_if = "Option::is_none")]
+            #[schemars(with = "std::collections::BTreeMap<String, Value>")]
+            pub container: Option<Value>,
+            /// A pattern for the pod.
+            #[serde(default, skip_serializing_if = "Option::is_none")]
+            #[schemars(with = "std::collections::BTreeMap<String, Value>")]
+            pub fields: Option<Value>,
+        }
+
+        impl $Name {
+            fn traits(&self) -> super::pod_traits::PodTraits<'_> {
+                super::pod_traits::PodTraits {
+                    image: self.image.as_deref(),
+                    on: self.on.as_deref(),
+                    uses: self.uses.as_ref(),
+                    mounts: &self.mounts,
+                    container: self.container.as_ref(),
+                    fields: self.fields.as_ref(),
+                }
+            }
+        }
+    };
+}
+
+pub(super) use with_pod_traits;
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct PodTraits<'a> {
+    pub image: Option<&'a str>,
+    pub on: Option<&'a str>,
+    pub uses: Option<&'a ObjectRef>,
+    pub mounts: &'a BTreeMap<String, ObjectRef>,
+    pub container: Option<&'a Value>,
+    pub fields: Option<&'a Value>,
+}
+
+impl PodTraits<'_> {
+    /// Adds the traits to words for pods: `3 pods of nginx on worker1`. A pattern needs the author's title.
+    pub fn describe(&self, mut pods: Text, words: Words<'_>) -> Option<Text> {
+        if let Some(image) = self.image {
+            pods = text!("{pods} of {image}", image = words.written(image));
+        }
+        if let Some(object) = self.uses {
+            pods = text!("{pods} with {object}", object = words.selection(object, false));
+        }
+        for (path, object) in self.mounts {
+            pods = text!("{pods} with {object} at {path}", object = words.selection(object, false));
+        }
+        if let Some(node) =
+            self.nodes().map(|node| words.written(node)).reduce(|value, next| text!("{value} or {next}"))
+        {
+            pods = text!("{pods} on {node}");
+        }
+        (self.container.is_none() && self.fields.is_none()).then_some(pods)
+    }
+
+    /// States the first trait that a pod lacks.
+    pub fn difference(&self, pod: &Value, words: Words<'_>) -> Option<Text> {
+        let owner = || words.object(pod);
+        let spec = &pod["spec"];
+        if let Some(difference) = self.difference_in_spec(spec, &owner, words) {
+            return Some(difference);
+        }
+        if self.on.is_some() && !self.nodes().any(|node| spec["nodeName"] == node) {
+            return Some(words.fact(&owner(), "spec.nodeName", spec.get("nodeName")));
+        }
+        let containers = Vec::from_iter(self.containers(spec));
+        let listed = |containers: Value| json!({"spec": {"containers": containers}});
+        let of_container =
+            self.container.map(|pattern| compare(&listed(json!([pattern])), &listed(json!(containers))));
+        let of_pod = self.fields.map(|pattern| compare(pattern, pod));
+        let differences =
+            Vec::from_iter(of_container.into_iter().chain(of_pod).flat_map(|(differences, _)| differences));
+        (!differences.is_empty()).then(|| words.differences(&owner(), pod, &differences))
+    }
+
+    /// Like [`PodTraits::difference`], for the traits that a pod template already shows.
+    pub fn difference_in_spec(
+        &self,
+        spec: &Value,
+        owner: &dyn Fn() -> Text,
+        words: Words<'_>,
+    ) -> Option<Text> {
+        if self.containers(spec).next().is_none() {
+            let images = spec["containers"].items().iter().map(|container| container["image"].text());
+            let image = words.found(&Vec::from_iter(images).join(", "));
+            return Some(text!("{owner} has the image {image}", owner = owner()));
+        }
+        let unused = |object| {
+            text!("{owner} does not use {object}", owner = owner(), object = words.selection(object, false))
+        };
+        let in_variables = |object| self.containers(spec).any(|container| refers_to(container, object));
+        if let Some(object) =
+            self.uses.filter(|object| !in_variables(object) && self.paths_of(spec, object).is_empty())
+        {
+            return Some(unused(object));
+        }
+        self.mounts.iter().find_map(|(wanted, object)| {
+            let paths = self.paths_of(spec, object);
+            if paths.contains(&wanted.trim_end_matches('/')) {
+                return None;
+            }
+            let object = words.selection(object, false);
+            let mounted = |path: &&str| {
+                text!("{owner} mounts {object} at {path}", owner = owner(), path = words.found(path))
+            };
+            Some(if paths.is_empty() {
+                text!("{owner} does not mount {object}", owner = owner())
+            } else {
+                sentences(paths.iter().map(mounted))
+            })
+        })
+    }
+
+    pub fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        if let Some(Err(error)) = self.image.map(ImageName::parse) {
+            validator.report(&format!("{at}/image"), error);
+        }
+        for node in self.nodes() {
+            validator.one_of(&format!("{at}/on"), &text!("node"), node, &validator.node_names());
+        }
+        let used = self.uses.map(|object| ("uses", object));
+        for (field, object) in used.into_iter().chain(self.mounts.values().map(|object| ("mounts", object))) {
+            validator.one_of(
+                &format!("{at}/{field}"),
+                &text!("kind"),
+                &object.kind,
+                &REFERENCES.map(|(kind, _)| kind),
+            );
+        }
+        for (field, pattern) in [("container", self.container), ("fields", self.fields)] {
+            pattern.into_iter().for_each(|pattern| validator.pattern(&format!("{at}/{field}"), pattern));
+        }
+    }
+
+    fn nodes(&self) -> impl Iterator<Item = &str> {
+        self.on.into_iter().flat_map(|nodes| nodes.split(',')).map(str::trim)
+    }
+
+    /// The containers with the image.
+    fn containers<'a>(&self, spec: &'a Value) -> impl Iterator<Item = &'a Value> {
+        let containers = spec["containers"].items().iter();
+        containers
+            .filter(|container| self.image.is_none_or(|image| is_image(image, container["image"].text())))
+    }
+
+    /// The paths at which an object is mounted.
+    fn paths_of<'a>(&self, spec: &'a Value, object: &ObjectRef) -> Vec<&'a str> {
+        let is_of_object = |mount: &&Value| {
+            spec["volumes"]
+                .items()
+                .iter()
+                .any(|volume| volume["name"] == mount["name"] && refers_to(volume, object))
+        };
+        let mounts = self.containers(spec).flat_map(|container| container["volumeMounts"].items());
+        mounts.filter(is_of_object).map(|mount| mount["mountPath"].text().trim_end_matches('/')).collect()
+    }
+}
+
+fn is_image(wanted: &str, found: &str) -> bool {
+    let has_tag = wanted.rsplit('/').next().is_some_and(|name| name.contains([':', '@']));
+    let (Ok(wanted), Ok(found)) = (ImageName::parse(wanted), ImageName::parse(found)) else { return false };
+    if has_tag { wanted == found } else { wanted.repository == found.repository }
+}
+
+/// Whether a part of a pod's spec refers to an object, or to any object of a kind.
+fn refers_to(part: &Value, object: &ObjectRef) -> bool {
+    let mut fields =
+        REFERENCES.iter().filter(|(kind, _)| *kind == object.kind).flat_map(|(_, fields)| *fields);
+    let is_wanted = |name: &str| object.name.as_deref().is_none_or(|wanted| wanted == name);
+    fields.any(|(reference, name)| part[reference][name].as_str().is_some_and(is_wanted))
+        || part.items().iter().any(|item| refers_to(item, object))
+        || part.entries().iter().any(|(_, field)| refers_to(field, object))
+}

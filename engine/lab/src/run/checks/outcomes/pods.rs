@@ -1,0 +1,185 @@
+//! `pods`: all pods of a workload, or a number of them, are in a state.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use futures::future::BoxFuture;
+use labkit_api::json::Json;
+use labkit_syntax::objects::ObjectRef;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::amount::Amount;
+use super::pod_traits::with_pod_traits;
+use crate::files::variants::Secrets;
+use crate::run::checks::words::{Words, sentences};
+use crate::run::state::Run;
+use crate::run::state::workloads::{Workload, is_terminating};
+use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
+use crate::text::{Text, text};
+
+with_pod_traits! {
+    /// `pods: {of: deployment/web, are: Ready, count: {atLeast: 2}}`. Unlike `runs`, it does not ask for a finished
+    /// rollout. Pods that are being deleted count only as Terminating.
+    #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+    #[serde(deny_unknown_fields, rename_all = "camelCase")]
+    pub struct Pods {
+        /// Pods, or a workload, a Service or a node with its pods. The default is the check's `of`.
+        #[serde(default, skip_serializing_if = "ObjectRef::is_missing")]
+        pub of: ObjectRef,
+        /// The state of the pods.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub are: Option<PodState>,
+        /// The number of objects that must match. By default, all must match, and there must be one.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub count: Option<Amount>,
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum PodState {
+    Unscheduled,
+    Scheduled,
+    Pending,
+    Running,
+    Ready,
+    Restarted,
+    Succeeded,
+    Failed,
+    Terminating,
+}
+
+impl PodState {
+    fn applies_to(self, pod: &Value, run: &Run) -> bool {
+        let status = &pod["status"];
+        match self {
+            PodState::Unscheduled => pod["spec"]["nodeName"].is_null(),
+            PodState::Scheduled => !pod["spec"]["nodeName"].is_null(),
+            PodState::Pending => status["phase"] == "Pending",
+            PodState::Running => status["phase"] == "Running" && run.is_running(pod),
+            PodState::Ready => run.is_ready(pod),
+            PodState::Restarted => status["containerStatuses"]
+                .items()
+                .iter()
+                .any(|container| container["restartCount"].integer() > 0),
+            PodState::Succeeded => status["phase"] == "Succeeded",
+            PodState::Failed => status["phase"] == "Failed",
+            PodState::Terminating => is_terminating(pod),
+        }
+    }
+
+    fn describe(self, pods: &Text) -> Text {
+        match self {
+            PodState::Unscheduled => text!("{pods} without a node"),
+            PodState::Scheduled => text!("{pods} with a node"),
+            PodState::Restarted => text!("{pods} with a restarted container"),
+            _ => text!("{pods} in the state {state}", state = format!("{self:?}")),
+        }
+    }
+
+    /// Says why a pod is not in this state.
+    fn difference(self, pod: &Value, words: Words<'_>) -> Text {
+        let owner = words.object(pod);
+        match self {
+            PodState::Unscheduled | PodState::Scheduled => {
+                words.fact(&owner, "spec.nodeName", pod["spec"].get("nodeName"))
+            }
+            PodState::Running | PodState::Ready => words.unready(pod),
+            PodState::Restarted if pod["status"]["reason"] != "Evicted" => {
+                text!("no container of {owner} was restarted")
+            }
+            _ => words.pod_state(pod),
+        }
+    }
+}
+
+impl CheckVerb for Pods {
+    fn input(&self) -> Input {
+        Input::State
+    }
+
+    fn is_outcome(&self) -> bool {
+        true
+    }
+
+    fn objects(&self) -> Vec<&ObjectRef> {
+        vec![&self.of]
+    }
+
+    fn goal(&self, words: Words<'_>) -> Option<Text> {
+        self.of.name.as_ref()?;
+        let describe = |pods: Text| {
+            let pods = self.traits().describe(pods, words)?;
+            Some(self.are.map_or_else(|| pods.clone(), |state| state.describe(&pods)))
+        };
+        let owner = words.selection(&self.of, false);
+        Some(match (self.of.kind.as_str(), self.count) {
+            ("Pod", None) => text!("there is a {pod}", pod = describe(owner)?),
+            ("Pod", Some(_)) => return None,
+            (_, None) => {
+                text!("{owner} has only {pods}", pods = describe(text!("pods", context = "in a goal"))?)
+            }
+            (_, Some(amount)) => text!("{owner} has {pods}", pods = describe(amount.of_pods())?),
+        })
+    }
+
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let workloads = run.workloads(&self.of);
+            CheckResult::of_outcome(
+                workloads.map(|workloads| self.problem(&workloads, run, Words::new(run, secrets))),
+            )
+        })
+    }
+
+    fn deciding_state(&self, run: &Run) -> Option<Vec<Bytes>> {
+        run.workload_state(&self.of)
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        validator.workload(&format!("{at}/of"), &self.of);
+        self.traits().validate(at, validator);
+    }
+}
+
+impl Pods {
+    fn problem(&self, workloads: &[Workload], run: &Run, words: Words<'_>) -> Option<Text> {
+        let pods = workloads.iter().flat_map(|workload| &workload.pods);
+        let pods = pods.filter(|pod| self.are == Some(PodState::Terminating) || !is_terminating(pod));
+        let (matching, others): (Vec<_>, Vec<_>) = pods.partition(|pod| self.matches(pod, run, words));
+        let count = matching.len();
+        if self.count.map_or(count > 0 && others.is_empty(), |amount| amount.includes(count)) {
+            return None;
+        }
+        if self.count.is_some_and(|amount| !amount.exceeds(count)) {
+            return Some(sentences([self.tally(count, words), words.pod_state(matching[0])]));
+        }
+        let Some(first) = workloads.first() else { return Some(words.census(&self.of, &[])) };
+        let Some(other) = others.first() else {
+            return words
+                .creation_failure(&first.object)
+                .or_else(|| Some(words.number_of_pods(&self.of, count)));
+        };
+        let difference =
+            self.traits().difference(other, words).or_else(|| Some(self.are?.difference(other, words)));
+        Some(sentences(self.count.map(|_| self.tally(count, words)).into_iter().chain(difference)))
+    }
+
+    fn matches(&self, pod: &Value, run: &Run, words: Words<'_>) -> bool {
+        self.are.is_none_or(|state| state.applies_to(pod, run))
+            && self.traits().difference(pod, words).is_none()
+    }
+
+    /// Says how many pods match. It names only their state, because their traits can be the answer to a puzzle.
+    fn tally(&self, count: usize, words: Words<'_>) -> Text {
+        let pods = text!("{count} pod" | "{count} pods");
+        let has_traits = self.traits().describe(pods.clone(), words).as_ref() != Some(&pods);
+        let pods = if has_traits { text!("{count} such pod" | "{count} such pods") } else { pods };
+        let pods = self.are.map_or_else(|| pods.clone(), |state| state.describe(&pods));
+        if self.of.kind == "Pod" || self.of.name.is_none() {
+            return text!("labkit counts {pods}");
+        }
+        text!("{owner} has {pods}", owner = words.selection(&self.of, false))
+    }
+}

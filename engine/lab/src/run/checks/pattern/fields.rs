@@ -1,0 +1,103 @@
+//! What Kubernetes' fields mean for a comparison. A path is like `spec.containers[name=web].image`.
+
+use labkit_api::Quantity;
+use labkit_cluster::node::ImageName;
+use serde_json::Value;
+
+/// Fields whose value is a quantity, or a map from resources to quantities. Elsewhere, `1.20` is not the same as `1.2`.
+const QUANTITY_FIELDS: [&str; 18] = [
+    "allocatable",
+    "allocatedResources",
+    "averageValue",
+    "capacity",
+    "default",
+    "defaultRequest",
+    "divisor",
+    "hard",
+    "limits",
+    "max",
+    "maxLimitRequestRatio",
+    "min",
+    "overhead",
+    "podFixed",
+    "requests",
+    "sizeLimit",
+    "usage",
+    "used",
+];
+
+/// Maps of text, whose keys are chosen by the user.
+const TEXT_FIELDS: [&str; 6] = ["annotations", "data", "labels", "matchLabels", "nodeSelector", "selector"];
+
+/// Booleans that the API omits if they are false. Others, such as `allowPrivilegeEscalation`, default to true.
+const OFF_BY_DEFAULT: [&str; 9] = [
+    "hostIPC",
+    "hostNetwork",
+    "hostPID",
+    "optional",
+    "paused",
+    "privileged",
+    "readOnly",
+    "suspend",
+    "unschedulable",
+];
+
+/// Whether a value means the same as leaving the field out.
+pub(super) fn means_absent(path: &str, value: &Value) -> bool {
+    let (parent, name) = last_names(path);
+    match value {
+        Value::Null => true,
+        Value::Array(items) => items.is_empty(),
+        // An empty class turns the default class off, and a label can have an empty value.
+        Value::String(text) => {
+            text.is_empty()
+                && name != "storageClassName"
+                && !path.split('.').any(|part| TEXT_FIELDS.contains(&part))
+        }
+        Value::Bool(is_on) => !is_on && OFF_BY_DEFAULT.contains(&name),
+        Value::Number(_) => *value == 0 && parent == "status",
+        Value::Object(fields) => {
+            let is_plain_map = TEXT_FIELDS.contains(&name) || QUANTITY_FIELDS.contains(&name);
+            fields.is_empty()
+                && name != "selector"
+                && (is_plain_map || matches!(name, "resources" | "securityContext"))
+        }
+    }
+}
+
+/// Whether an empty mapping stands for everything here, so that any content would narrow it.
+pub(super) fn empty_selects_all(path: &str) -> bool {
+    let (parent, name) = last_names(path);
+    matches!(name, "podSelector" | "namespaceSelector" | "objectSelector")
+        || (parent == "spec" && (name.starts_with("ingress[") || name.starts_with("egress[")))
+}
+
+/// Whether the place of an item in its list has a meaning. That of a long flag has none.
+pub(super) fn has_place(list: &str, item: &Value) -> bool {
+    matches!(last_names(list).1, "args" | "command" | "initContainers" | "nameservers" | "searches")
+        && !item.as_str().is_some_and(|word| word.starts_with("--"))
+}
+
+pub(super) fn scalars_equal(path: &str, expected: &Value, actual: &Value) -> bool {
+    let image = |value: &Value| ImageName::parse(value.as_str()?).ok();
+    let amount = |value: &Value| Quantity::from_value(value).ok();
+    expected == actual
+        || (expected.is_number() && expected.as_f64() == actual.as_f64())
+        || (is_quantity(path) && amount(expected).is_some() && amount(expected) == amount(actual))
+        || (path.ends_with("].image") && image(expected).is_some() && image(expected) == image(actual))
+}
+
+/// The keys of a map of quantities can contain dots, as `requests.cpu` does.
+fn is_quantity(path: &str) -> bool {
+    let mut parts = path.split('.').take_while(|part| !TEXT_FIELDS.contains(part));
+    // `target.value` and `current.value` are those of a HorizontalPodAutoscaler's metric.
+    parts.any(|part| QUANTITY_FIELDS.contains(&part))
+        || matches!(last_names(path), ("target" | "current", "value"))
+}
+
+/// Returns the names of a field's parent and of the field.
+fn last_names(path: &str) -> (&str, &str) {
+    let mut names = path.rsplit('.');
+    let name = names.next().unwrap_or_default();
+    (names.next().unwrap_or_default(), name)
+}

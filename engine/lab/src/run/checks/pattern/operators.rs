@@ -1,0 +1,124 @@
+//! Conditions in place of a value, such as `{$atLeast: 500m}`. No field of Kubernetes begins with `$`.
+
+use labkit_api::Quantity;
+use labkit_api::json::Json;
+use labkit_syntax::document::Part;
+use labkit_syntax::template::{escaped, plain_text};
+use serde_json::Value;
+
+use super::fields::means_absent;
+use super::matches_at;
+use crate::run::verbs::Validator;
+use crate::text::{Text, text};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Operator {
+    Exactly,
+    Contains,
+    Each,
+    AtLeast,
+    AtMost,
+    OneOf,
+    Not,
+}
+
+const OPERATORS: [(&str, Operator); 7] = [
+    ("$exactly", Operator::Exactly),
+    ("$contains", Operator::Contains),
+    ("$each", Operator::Each),
+    ("$atLeast", Operator::AtLeast),
+    ("$atMost", Operator::AtMost),
+    ("$oneOf", Operator::OneOf),
+    ("$not", Operator::Not),
+];
+
+impl Operator {
+    pub fn named(name: &str) -> Option<Operator> {
+        OPERATORS.iter().find(|(known, _)| *known == name).map(|(_, operator)| *operator)
+    }
+
+    pub(super) fn holds(self, path: &str, operand: &Value, actual: Option<&Value>) -> bool {
+        let found = actual.unwrap_or(&Value::Null);
+        let fits = |pattern: &Value| matches_at(path, pattern, actual);
+        let zero = Value::from(0);
+        let number = if actual.is_none() && means_absent(path, &zero) { &zero } else { found };
+        let order = || Some(Quantity::from_value(number).ok()?.cmp(&Quantity::from_value(operand).ok()?));
+        match self {
+            Operator::Exactly => size(operand) == size(found) && (fits(operand) || is_empty(operand, found)),
+            Operator::Contains => {
+                let mut texts = [found].into_iter().chain(found.items()).filter_map(Value::as_str);
+                texts.any(|text| text.contains(&plain_text(operand)))
+            }
+            Operator::Each => {
+                found.items().iter().all(|item| matches_at(&format!("{path}[0]"), operand, Some(item)))
+            }
+            Operator::AtLeast => order().is_some_and(|order| order.is_ge()),
+            Operator::AtMost => order().is_some_and(|order| order.is_le()),
+            Operator::OneOf => operand.items().iter().any(fits),
+            Operator::Not => !fits(operand),
+        }
+    }
+
+    /// States the condition. `shown` is its operand in words.
+    pub fn statement(self, subject: &Text, operand: &Value, shown: &Text) -> Text {
+        match self {
+            Operator::Exactly => text!("{subject} is exactly {shown}"),
+            Operator::Contains => text!("{subject} contains {shown}"),
+            Operator::Each => text!("each entry in {subject} matches {shown}"),
+            Operator::AtLeast => text!("{subject} is at least {shown}"),
+            Operator::AtMost => text!("{subject} is at most {shown}"),
+            Operator::OneOf => text!("{subject} is one of {shown}"),
+            Operator::Not if operand.is_null() => text!("{subject} is set"),
+            Operator::Not => text!("{subject} does not match {shown}"),
+        }
+    }
+
+    fn mistake(self, operand: &Value) -> Option<Text> {
+        match self {
+            Operator::AtLeast | Operator::AtMost if Quantity::from_value(operand).is_err() => {
+                Some(text!("write a number or a quantity, such as 3 or 500m"))
+            }
+            Operator::OneOf if operand.items().is_empty() => Some(text!("write a list of alternatives")),
+            Operator::Contains if operand.is_array() || operand.is_object() => {
+                Some(text!("write a text; a plain list already means that it contains these items"))
+            }
+            _ => None,
+        }
+    }
+}
+
+fn size(value: &Value) -> usize {
+    value.as_object().map_or(value.items().len(), |fields| fields.len())
+}
+
+fn is_empty(operand: &Value, found: &Value) -> bool {
+    operand.is_object() && found.is_null()
+}
+
+impl Validator<'_> {
+    /// Reports unknown operators and wrong operands.
+    pub(crate) fn pattern(&mut self, at: &str, pattern: &Value) {
+        for (index, item) in pattern.items().iter().enumerate() {
+            self.pattern(&format!("{at}/{index}"), item);
+        }
+        for (name, value) in pattern.entries() {
+            let at = format!("{at}/{}", escaped(name));
+            match Operator::named(name) {
+                Some(operator) => {
+                    operator.mistake(value).into_iter().for_each(|mistake| self.report(&at, mistake))
+                }
+                None if name.starts_with('$') && !name.starts_with("${") => {
+                    self.report_unknown(
+                        &at,
+                        Part::Key,
+                        &text!("operator"),
+                        name,
+                        &OPERATORS.map(|(name, _)| name),
+                    );
+                }
+                None => {}
+            }
+            self.pattern(&at, value);
+        }
+    }
+}

@@ -1,0 +1,175 @@
+//! Tests the outcomes, `when`, `mayChange` and the defaults of labkit.dev/v1.
+
+use labkit_lab::{LabFolder, Language, MemoryFiles, Report, load_lab, render_plain};
+use labkit_sim::Pace;
+
+use crate::{graded, in_session, printed};
+
+const WEB: &str = "create deployment web --image=nginx:1.27 --replicas=2";
+
+const GOAL_FILE: &str = "{apiVersion: v1, kind: ConfigMap, metadata: {name: menu}, data: {tea: '4'}}";
+
+/// `fields` are further lines of the lab, and `task` further fields of its task. Each check is worth a point.
+fn load(fields: &str, task: &str, checks: &[&str], commands: &[&str]) -> Result<LabFolder, String> {
+    let checks: String = (0..).zip(checks).map(|(index, check)| format!("\n  {{id: c{index}, points: 1, {check}}},")).collect();
+    let lab = format!(
+        "apiVersion: labkit.dev/v1\nkind: Lab\nmetadata: {{name: goals}}\ntitle: Goals\nminutes: 1\n{fields}\n\
+         tasks: [{{id: one, {task} checks: [{checks}]}}]"
+    );
+    let steps = Vec::from_iter(commands.iter().map(|command| serde_json::json!({"kubectl": command})));
+    let solution = serde_json::json!({"apiVersion": "labkit.dev/v1", "kind": "Submission", "lab": "goals", "steps": steps});
+    let files = [
+        ("lab.yaml", lab),
+        ("README.md", "{{task one}}\n".to_owned()),
+        ("goal.yaml", GOAL_FILE.to_owned()),
+        ("solution/submission.yaml", solution.to_string()),
+    ];
+    let files = MemoryFiles(files.map(|(path, text)| (path.to_owned(), text.into_bytes())).into());
+    load_lab(&files, "").and_then(LabFolder::with_valid_submissions).map_err(|problems| render_plain(&problems, Language::En))
+}
+
+fn report(fields: &str, task: &str, checks: &[&str], commands: &[&str]) -> Report {
+    let lab = load(fields, task, checks, commands).unwrap_or_else(|problems| panic!("{problems}"));
+    let report = graded(&lab, &lab.solution, 1);
+    assert_eq!(report.bugs, [""; 0]);
+    assert!(report.steps.iter().all(|step| step.error.is_none()), "{:?}", printed(&report));
+    report
+}
+
+/// Each check comes with a part of its failure, which is empty if it has to pass.
+#[track_caller]
+fn check(fields: &str, commands: &[&str], cases: &[(&str, &str)]) {
+    let checks = Vec::from_iter(cases.iter().map(|(check, _)| format!("title: T, {check}")));
+    let report = report(fields, "", &Vec::from_iter(checks.iter().map(String::as_str)), commands);
+    for ((check, failure), (_, found)) in cases.iter().zip(report.checks()) {
+        assert_eq!(found.verdict.is_good(), failure.is_empty(), "{check}: {}", found.actual);
+        assert!(found.actual.contains(failure), "{check}: {}", found.actual);
+    }
+}
+
+#[test]
+fn runs_and_pods_follow_owners_and_state_what_they_find() {
+    check(
+        "cluster: basic",
+        &[WEB, "run stray --image=nginx -l app=web", "create deployment typo --image=caffe/menu"],
+        &[
+            ("runs: {of: deploy/web, image: nginx, pods: 2}", ""),
+            ("runs: {of: pods -l app=web, pods: {atLeast: 3}}", ""),
+            ("runs: {of: deployment/web, pods: 3}", "Deployment web asks for 2 replicas"),
+            ("runs: {of: deployment/web, image: 'nginx:1.28'}", "Deployment web has the image nginx:1.27"),
+            ("runs: {of: deployment/web, on: worker1}", "is assigned to the node worker2"),
+            ("runs: {of: deployment/web, uses: secret/key}", "does not use Secret key"),
+            ("runs: deployment/db", "Deployment db does not exist"),
+            ("runs: deployment/typo", "Pull"),
+            ("pods: {of: deployment/web, on: worker1, are: Ready, count: 1}", ""),
+            ("pods: {of: deployment/web, are: Running, count: 0}", "has 2 pods in the state Running"),
+            ("exec: {in: deployment/web, command: hostname, output: {contains: web-}}", ""),
+        ],
+    );
+}
+
+#[test]
+fn an_old_version_that_still_serves_is_not_enough() {
+    let commands = [WEB, "rollout status deployment/web", "rollout pause deployment/web", "set env deployment/web A=b"];
+    check("cluster: basic", &commands, &[("runs: deployment/web", "the rollout of Deployment web is paused")]);
+}
+
+#[test]
+fn a_forged_status_runs_nothing() {
+    let forge = r#"patch pod web --subresource=status -p '{"status":{"phase":"Running","conditions":[{"type":"Ready","status":"True"}]}}'"#;
+    let create = r#"run web --image=nginx --overrides '{"spec":{"schedulerName":"none"}}'"#;
+    check("cluster: basic", &[create, forge], &[("runs: pod/web", "no node runs it")]);
+}
+
+#[test]
+fn objects_are_compared_with_patterns_and_files() {
+    check(
+        "cluster: {etcd: {}, apiServer: {}}",
+        &["create configmap menu --from-literal tea=5"],
+        &[
+            ("has: {of: cm/menu, fields: {data: {tea: {$atLeast: 5}}}}", ""),
+            ("matches: {file: goal.yaml}", r#"the value of tea in ConfigMap menu is "5""#),
+            ("gone: cm/menu", "ConfigMap menu still exists"),
+            ("any: [{gone: cm/menu}, {up: etcd}]", ""),
+            ("all: [{has: cm/menu}, {down: apiServer}]", "the API server is running"),
+        ],
+    );
+}
+
+#[test]
+fn can_only_finds_a_permission_beyond_the_list() {
+    check(
+        "cluster: {etcd: {}, apiServer: {flags: {authorization-mode: RBAC}}}",
+        &["create role r --verb=get,delete --resource=pods", "create rolebinding r --role=r --group=dev"],
+        &[
+            ("canOnly: {as: jane}", ""),
+            ("canOnly: {as: jane, groups: [dev], rules: [{resource: pods, namespace: default}]}", ""),
+            ("canOnly: {as: jane, groups: [dev], rules: [{verb: 'get,list'}]}", "jane may delete pods"),
+            ("canOnly: {as: jane, groups: [dev], rules: [{name: web}]}", "jane may get pods"),
+        ],
+    );
+}
+
+#[test]
+fn when_tries_a_probe_a_limit_and_a_template() {
+    let guard = r#"patch deployment web -p '{"spec":{"template":{"spec":{"resources":{"limits":{"memory":"256Mi"}},"containers":[{"name":"nginx","livenessProbe":{"httpGet":{"port":80},"periodSeconds":2}}]}}}}'"#;
+    check(
+        "cluster: basic",
+        &[WEB, guard, "run bare --image=nginx"],
+        &[
+            ("of: deployment/web, all: [{runs: {}}, {when: [hang], pods: {are: Restarted}}]", ""),
+            ("when: [leak], pods: {of: deployment/web, are: Restarted}", ""),
+            ("when: [replacePods], runs: deployment/web", ""),
+            ("when: [hang], pods: {of: pod/bare, are: Restarted}", "no container of Pod bare was restarted"),
+            ("when: [replacePods], runs: pod/bare", "We deleted Pod bare. Result: Pod bare does not exist"),
+            ("when: [loseNode], runs: pod/bare", "We powered off a node with Pod bare."),
+        ],
+    );
+}
+
+#[test]
+fn may_change_judges_the_final_state_of_the_labs_objects() {
+    let fields = "cluster: {etcd: {}, apiServer: {}}\nsetup: [{kubectl: create cm free}, {kubectl: create cm kept}]";
+    let points = |commands: &[&str]| report(fields, "mayChange: [cm/free .metadata.labels],", &["up: etcd"], commands).points;
+    assert_eq!(points(&["label cm free a=b", "create cm own", "label cm kept a=b", "label cm kept a-"]), 1);
+    assert_eq!(points(&["label cm kept a=b"]), 0);
+    assert_eq!(points(&["delete cm free"]), 0);
+}
+
+#[test]
+fn titles_are_written_in_both_languages_and_keep_variants_secret() {
+    let fields = "cluster: basic\nvariants: {app: {choice: [kiosk]}}";
+    let checks = ["runs: {of: deployment/web, image: 'nginx:1.27', pods: 3}", "gone: 'deployment/${app}'"];
+    let lab = load(fields, "mayChange: ['deployment/${app}'],", &checks, &[]).unwrap().lab;
+    let titles = |language| Vec::from_iter(lab.checks().map(|check| check.title.for_language(language)));
+    let rule = "Of the lab's objects, change only the Deployment that you have to find";
+    assert_eq!(titles(Language::En), [rule, "Deployment web runs 3 pods of nginx:1.27", "Your Deployment is gone"]);
+    assert_eq!(titles(Language::Ko)[1], "Deployment web이 nginx:1.27 Pod 3개를 실행한다");
+}
+
+#[test]
+fn a_forbidden_command_is_refused_at_once() {
+    let lab = load("cluster: {etcd: {}}\nsubmission: {forbid: [stop]}", "", &["down: etcd"], &[]).unwrap();
+    in_session(&lab, Pace::Virtual, 1, async |session| {
+        assert!(session.stop("etcd/etcd1").await.unwrap_err().en.contains("does not allow"));
+        assert_eq!(session.check().await.points, 0);
+    });
+}
+
+#[test]
+fn a_mistake_gets_its_line_and_a_suggestion() {
+    for (check, expected) in [
+        ("runs: deploymnet/web", "did you mean `Deployment`?"),
+        ("runs: shop/deployment/web", "did you mean `deployment/web -n shop`?"),
+        ("runs: {of: pod/web, imgae: nginx}", "did you mean `image`?"),
+        ("runs: {image: nginx}", "add `of`"),
+        ("runs: pod/web, when: [replacePod]", "did you mean `replacePods`?"),
+        ("pods: {of: pod/web, are: ready}", "did you mean `Ready`?"),
+        ("has: {of: cm/a, fields: {data: {$exact: {}}}}", "`$exactly`"),
+        ("cel: 'true'", "add a `title`"),
+        ("title: T, all: [{changed: {of: pod/web}}]", "needs a check of its own"),
+    ] {
+        let problems = load("cluster: basic", "", &[check], &[]).unwrap_err();
+        assert!(problems.contains("lab.yaml:8:") && problems.contains(expected), "{check}: {problems}");
+    }
+}
