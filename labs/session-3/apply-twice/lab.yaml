@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: apply-twice, number: "3.2"}
 title: {en: Declarative and imperative, ko: 선언형과 명령형}
@@ -10,19 +10,14 @@ objectives:
   - en: You can remove a field from a manifest without changing the running application.
     ko: 실행 중인 애플리케이션을 건드리지 않고 매니페스트에서 필드를 뺄 수 있습니다.
 cluster:
-  etcd: {members: 1}
-  # The checks read the history of the Deployment, which compaction would discard after a few minutes.
+  preset: basic
   apiServer: {flags: {etcd-compaction-interval: "0"}}
-  controllerManager: {}
-  scheduler: {}
-  nodes: {count: 2}
 variants:
   # Whether the last applied configuration, the new file or both set the cart's replicas.
   replicasIn: {choice: [copy, file, both]}
   replicas: {integer: [3, 5]}
   leftover: {choice: [DEBUG, FREE_SHIPPING, SKIP_PAYMENT]}
 submission:
-  allow: [create, apply, replace, patch, delete, scale, request, node, kubectl, wait, fastForward, answer]
   continues: ["5146199274839641644", "7376166433559829581"]
 setup:
   - create:
@@ -68,34 +63,20 @@ tasks:
       - id: scaled
         title: {en: The Deployment had six replicas, ko: Deployment의 레플리카가 여섯 개였다}
         points: 1
-        cel:
-          cel: "web.exists(write, write.value.spec.replicas == 6)"
-          history: {web: /registry/deployments/default/web}
-        says:
-          - when: "web.size() == 0"
-            en: "There is no Deployment web."
-            ko: "Deployment web이 없습니다."
-          - en: "Deployment web is set to ${web[web.size() - 1].value.spec.replicas} replicas, and has never had six."
-            ko: "Deployment web의 레플리카는 ${web[web.size() - 1].value.spec.replicas}개이고, 여섯 개였던 적이 없습니다."
+        changed: {of: deployment/web, to: {spec: {replicas: 6}}}
       - id: removed
         title: {en: kubectl apply removed the replicas field, ko: kubectl apply가 replicas 필드를 지웠다}
         points: 3
         after: [scaled]
-        # One write took the line out of the copy and reset the replicas. Replacing the copy and scaling down takes two,
-        # and kubectl replace leaves no copy.
-        cel:
-          cel: >-
-            web.exists(write, write.value.spec.replicas == 1
-              && !write.value.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('replicas').contains('replicas')
-              && web.exists(before, before.version == write.version - 1 && before.value.spec.replicas > 1
-                && before.value.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('').contains('replicas')))
-          history: {web: /registry/deployments/default/web}
-        says:
-          - when: "web[web.size() - 1].value.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('').contains('replicas')"
-            en: "The last applied configuration of web still has the replicas line."
-            ko: "web에 마지막으로 적용한 내용에 아직 replicas 줄이 있습니다."
-          - en: "The line is gone from the last applied configuration of web, but no apply has removed the field from the Deployment itself."
-            ko: "web에 마지막으로 적용한 내용에서는 그 줄이 빠졌지만, apply가 Deployment의 필드를 지운 적은 없습니다."
+        changed:
+          of: deployment/web
+          from: &before
+            metadata: {annotations: {kubectl.kubernetes.io/last-applied-configuration: {$contains: replicas}}}
+            spec: {replicas: {$atLeast: 2}}
+          to:
+            metadata: &without-the-line
+              annotations: {kubectl.kubernetes.io/last-applied-configuration: {$contains: containers, $not: {$contains: replicas}}}
+            spec: {replicas: 1}
       - id: left
         title: {en: You know how many pods were left, ko: 남은 Pod의 수를 맞혔다}
         points: 4
@@ -117,38 +98,17 @@ tasks:
       - id: copy
         title: {en: "The Deployment has six replicas, and the copy no longer has the line", ko: "Deployment의 레플리카가 여섯 개이고 사본에는 그 줄이 없다"}
         points: 2
-        cel:
-          cel: >-
-            web.spec.replicas == 6 && [web.metadata.annotations['kubectl.kubernetes.io/last-applied-configuration']].all(copy,
-              copy.contains('containers') && !copy.contains('replicas'))
-          objects: {web: {kind: Deployment, name: web}}
-        says:
-          - when: "web == null"
-            en: "There is no Deployment web."
-            ko: "Deployment web이 없습니다."
-          - when: "web.spec.replicas != 6"
-            en: "The number of replicas of web is ${web.spec.replicas}."
-            ko: "Deployment web의 레플리카는 ${web.spec.replicas}개입니다."
-          - when: "!web.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('').contains('containers')"
-            en: "Deployment web has no copy of its manifest."
-            ko: "Deployment web에 매니페스트의 사본이 없습니다."
-          - en: "The copy still has the replicas line."
-            ko: "사본에 아직 replicas 줄이 있습니다."
+        has: {of: deployment/web, fields: {metadata: *without-the-line, spec: {replicas: 6}}}
       - id: kept
         title: {en: No replica was lost in the process, ko: 그동안 레플리카를 하나도 잃지 않았다}
         points: 5
         after: [copy]
-        # Since the last write whose copy had the line, the number has never been lower than it was then.
-        cel:
-          cel: >-
-            web.exists(last, last.value.spec.replicas > 1
-              && last.value.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('').contains('replicas')
-              && web.all(later, later.version <= last.version || (later.value.spec.replicas >= last.value.spec.replicas
-                && !later.value.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('').contains('replicas'))))
-          history: {web: /registry/deployments/default/web}
-        says:
-          - en: "Deployment web has lost replicas, or has been created again, since its copy last had the line."
-            ko: "사본에 그 줄이 마지막으로 있었던 뒤로 Deployment web의 레플리카가 줄었거나 Deployment를 다시 만들었습니다."
+        changed:
+          of: deployment/web
+          from: *before
+          to:
+            metadata: {annotations: {kubectl.kubernetes.io/last-applied-configuration: {$not: {$contains: replicas}}}}
+            spec: {replicas: {$atLeast: 2}}
   - id: your-turn
     title: {en: "Your turn: release during a sale", ko: "직접 해 보기: 할인 행사 중에 배포하기"}
     setup:
@@ -245,32 +205,28 @@ tasks:
       ko: "`kubectl apply`는 파일에 없는 필드를 사본에 있을 때만 지웁니다. 그래서 ${leftover} 변수도 수동으로 넣었거나 `set-last-applied`로 사본에서 빠졌다면 레플리카 수처럼 그대로 남습니다. `kubectl diff`에 아무것도 나오지 않아도 오브젝트에는 파일에 없는 내용이 있을 수 있습니다."
     checks:
       - id: released
-        title: {en: The cart rolls out the new image, ko: cart가 새 이미지로 롤아웃된다}
         points: 1
-        resource:
-          of: &cart {kind: Deployment, name: cart}
-          object: {spec: {paused: null, template: {spec: {containers: [{name: cart, image: "nginx:1.28"}]}}}}
+        runs: {of: deployment/cart, image: "nginx:1.28"}
       - id: applied
         title: {en: kubectl apply manages the cart with the new file, ko: kubectl apply가 새 파일로 cart를 관리한다}
         points: 0
         after: [released]
-        # Server-side apply keeps its record in managedFields instead of the copy.
-        cel:
-          cel: >-
-            cart.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('').contains('nginx:1.28')
-            || cart.metadata.managedFields.exists(m, m.operation == 'Apply' && m.fieldsV1[?'f:spec'][?'f:template'].hasValue())
-          objects: {cart: {kind: Deployment, name: cart, managedFields: true}}
+        has:
+          of: deployment/cart --show-managed-fields
+          fields:
+            metadata:
+              $oneOf:
+                - annotations: {kubectl.kubernetes.io/last-applied-configuration: {$contains: "nginx:1.28"}}
+                - managedFields: &server-side [{operation: Apply, fieldsV1: {"f:spec": {"f:template": {}}}}]
         says:
-          - en: "The configuration that was last applied to the cart is not the new release."
-            ko: "cart에 마지막으로 적용한 내용이 새 버전이 아닙니다."
+          - {en: The new release has not been applied to the cart., ko: cart에 새 버전을 apply하지 않았습니다.}
       - id: serving
-        title: {en: The cart always had a ready pod, ko: cart에 준비된 Pod가 늘 있었다}
         points: 0
         throughout: task
         hint:
           en: "A rolling update replaces the pods a few at a time. To try again, run `labkit reset --task`."
           ko: "롤링 업데이트는 Pod를 몇 개씩 나누어 교체합니다. `labkit reset --task`로 다시 해 보세요."
-        available: {of: *cart}
+        pods: {of: deployment/cart, are: Ready, count: {atLeast: 1}}
       - id: steady
         title: {en: The cart was never scaled down, ko: cart의 레플리카가 한 번도 줄지 않았다}
         points: 4
@@ -279,12 +235,7 @@ tasks:
         hint:
           en: "Scaling up again does not help the customers whose pods were missing. To try again, run `labkit reset --task`."
           ko: "다시 늘려도 그사이에 Pod가 모자랐던 일은 되돌릴 수 없습니다. `labkit reset --task`로 다시 해 보세요."
-        cel:
-          cel: cart != null && cart.spec.replicas >= ${replicas}
-          objects: {cart: *cart}
-        says:
-          - en: "The cart had fewer replicas than at the start of the task."
-            ko: "cart의 레플리카가 과제를 시작할 때보다 적었습니다."
+        has: {of: deployment/cart, fields: {spec: {replicas: {$atLeast: "${replicas}"}}}}
       - id: handed-over
         title: {en: kubectl apply manages the image but not the replicas, ko: kubectl apply가 이미지는 관리하고 레플리카 수는 관리하지 않는다}
         points: 2
@@ -292,26 +243,23 @@ tasks:
         hint:
           en: "Apply the new file, but without a number of replicas. Even today's number would undo the next scaling."
           ko: "새 파일을 레플리카 수 없이 적용하세요. 지금의 수를 적어 두어도 다음에 조정한 수를 되돌리게 됩니다."
-        cel:
-          cel: >-
-            [cart.metadata.?annotations[?'kubectl.kubernetes.io/last-applied-configuration'].orValue('')].exists(copy,
-              copy.contains('nginx:1.28') && !copy.matches('"spec":[{][^{]*"replicas"'))
-            || (cart.metadata.managedFields.exists(m, m.operation == 'Apply' && m.fieldsV1[?'f:spec'][?'f:template'].hasValue())
-              && !cart.metadata.managedFields.exists(m, m.operation == 'Apply' && m.fieldsV1[?'f:spec'][?'f:replicas'].hasValue()))
-          objects: {cart: {kind: Deployment, name: cart, managedFields: true}}
+        of: deployment/cart --show-managed-fields
+        any:
+          - cel:
+              cel: cart.metadata.annotations.exists(key, copy, copy.contains('nginx:1.28') && !copy.matches('"spec":[{][^{]*"replicas"'))
+              objects: {cart: deployment/cart}
+          - all:
+              - has: {fields: {metadata: {managedFields: *server-side}}}
+              - has: {fields: {metadata: {managedFields: {$not: [{operation: Apply, fieldsV1: {"f:spec": {"f:replicas": {}}}}]}}}}
         says:
-          - en: "The configuration that was last applied to the cart sets the number of replicas."
-            ko: "cart에 마지막으로 적용한 내용에 레플리카 수가 들어 있습니다."
+          - {en: The applied file sets the number of replicas., ko: 적용한 파일에 레플리카 수가 들어 있습니다.}
       - id: exact
         title: {en: The environment is that of the file, ko: 환경 변수가 파일과 같다}
         points: 3
         after: [steady, handed-over]
-        cel:
-          cel: "cart.spec.template.spec.containers.all(c, c.name == 'cart' && c.env == [{'name': 'CURRENCY', 'value': 'KRW'}] && !has(c.envFrom))"
-          objects: {cart: *cart}
-        says:
-          - when: "cart.spec.template.spec.containers.size() > 1"
-            en: "The cart has a container that the file does not have."
-            ko: "cart에 파일에 없는 컨테이너가 있습니다."
-          - en: "The environment variables of Deployment cart differ from those in cart.yaml."
-            ko: "Deployment cart의 환경 변수가 cart.yaml과 다릅니다."
+        runs:
+          of: deployment/cart
+          fields:
+            spec:
+              containers:
+                $each: {name: cart, env: {$exactly: [{name: CURRENCY, value: KRW}]}, envFrom: null}
