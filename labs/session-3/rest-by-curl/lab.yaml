@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: rest-by-curl, number: "3.1"}
 title: {en: REST by curl, ko: curl로 REST API 다루기}
@@ -18,7 +18,6 @@ variants:
   version: {choice: [v1alpha1, v1beta2, v2]}
   closes: {integer: [17, 23]}
 submission:
-  allow: [create, apply, replace, patch, delete, request, kubectl, wait, fastForward, answer]
   continues: ["7398046807836960177", "1725580858301323521"]
 setup:
   - create:
@@ -40,7 +39,7 @@ tasks:
       - afterFailed: taken
         en: "Send a pod that is named web and has a container, while the original web pod still exists. If you have already deleted it, send this pod twice."
         ko: "처음부터 있던 web을 지우지 않은 채로, 컨테이너가 있고 이름이 web인 Pod를 보내세요. 이미 지웠다면 그 Pod를 두 번 보내세요."
-      - afterFailed: sent
+      - afterFailed: created
         en: "A pod that kubectl creates does not count. If you have created shop with kubectl, delete it and send it with curl."
         ko: "kubectl로 만든 Pod는 인정되지 않습니다. shop을 kubectl로 만들었다면 지우고 curl로 다시 보내세요."
       - afterFailed: created
@@ -65,18 +64,10 @@ tasks:
         title: {en: A second pod with the same name was rejected, ko: 이름이 같은 두 번째 Pod가 거부되었다}
         points: 1
         requests: {client: curl, verb: create, resource: pods, code: 409}
-      - id: sent
-        title: {en: You created shop with curl, ko: curl로 shop을 만들었다}
-        points: 0
-        changed: {of: {kind: Pod, name: shop, namespace: default}, how: created, client: curl}
-        says:
-          - {en: No request from curl has created the pod shop., ko: curl로 보낸 요청이 Pod shop을 만든 적이 없습니다.}
       - id: created
-        title: {en: The shop pod exists, ko: Pod shop이 있다}
+        title: {en: You created shop with curl, ko: curl로 shop을 만들었다}
         points: 3
-        after: [sent]
-        sometime: task
-        resource: {of: {kind: Pod, name: shop}}
+        changed: {of: pod/shop, how: created, client: curl}
       - id: order
         title: {en: You know the order of the errors, ko: 거부되는 순서를 맞혔다}
         points: 4
@@ -91,25 +82,14 @@ tasks:
       - afterFailed: method
         en: "With -v=6, kubectl prints one line for each request. Reading the pod is a GET. Which method is on the next line?"
         ko: "-v=6을 주면 kubectl이 요청마다 한 줄씩 출력합니다. Pod를 읽는 요청은 GET입니다. 그다음 줄의 메서드는 무엇인가요?"
-      - afterFailed: sent
+      - afterFailed: deleted
         en: "The URL of a single pod is the URL of the pod collection followed by /web. curl's option `-X` sets the method. If web is already gone, create it again and delete it with curl."
         ko: "Pod 하나의 URL은 Pod 전체의 URL 뒤에 /web을 붙인 것입니다. 메서드는 curl의 `-X` 옵션으로 정합니다. web이 이미 없다면 다시 만든 뒤 curl로 지우세요."
     checks:
       - id: labelled
         title: {en: kubectl added the label tier=front to the shop pod, ko: kubectl로 Pod shop에 tier=front 레이블을 붙였다}
         points: 1
-        sometime: task
-        cel:
-          cel: >-
-            shop.metadata.labels.tier == 'front'
-            && shop.metadata.managedFields.exists(m, m.manager.startsWith('kubectl') && m.fieldsV1[?'f:metadata'][?'f:labels'][?'f:tier'].hasValue())
-          objects: {shop: {kind: Pod, name: shop, managedFields: true}}
-        says:
-          - {when: "shop == null", en: There is no pod shop., ko: Pod shop이 없습니다.}
-          - when: "shop.metadata.labels.tier == 'front'"
-            en: "The label did not come from kubectl. Remove it with `kubectl label pod shop tier-`, and add it with kubectl."
-            ko: "kubectl로 붙인 레이블이 아닙니다. `kubectl label pod shop tier-`로 지운 뒤 kubectl로 다시 붙이세요."
-          - {en: The pod shop does not have the label tier=front., ko: Pod shop에 tier=front 레이블이 없습니다.}
+        changed: {of: pod/shop .metadata.labels.tier, to: {metadata: {labels: {tier: front}}}, client: kubectl}
       - id: method
         title: {en: You know which method changed the pod, ko: 레이블을 바꾼 메서드를 맞혔다}
         points: 2
@@ -122,18 +102,11 @@ tasks:
             aliases: {POST: [HTTP POST, 포스트], PUT: [HTTP PUT, 풋], PATCH: [HTTP PATCH, 패치]}
           equals: "'PATCH'"
           penalty: 1
-      - id: sent
-        title: {en: You deleted web with curl, ko: curl로 web을 지웠다}
-        points: 0
-        changed: {of: {kind: Pod, name: web, namespace: default}, how: deleted, client: curl}
-        says:
-          - {en: No request from curl has deleted the pod web., ko: curl로 보낸 요청이 Pod web을 지운 적이 없습니다.}
       - id: deleted
-        title: {en: The web pod is gone, ko: Pod web이 없어졌다}
+        title: {en: You deleted web with curl, ko: curl로 web을 지웠다}
         points: 2
-        after: [labelled, sent]
-        sometime: task
-        resource: {of: {kind: Pod, name: web}, absent: true}
+        after: [labelled]
+        changed: {of: pod/web, how: deleted, client: curl}
   - id: your-turn
     title: {en: "Your turn: open the shop with curl", ko: "직접 해 보기: curl로 가게 열기"}
     setup:
@@ -178,12 +151,17 @@ tasks:
         title: {en: You changed the text to open with curl, ko: curl로 문구를 open으로 바꾸었다}
         points: 0
         hint:
-          en: "A change with kubectl does not count, nor does a new sign. If the text is already open, set it back to closed first."
-          ko: "kubectl로 바꾸거나 간판을 새로 만든 것은 인정되지 않습니다. 문구가 이미 open이라면 먼저 closed로 되돌리세요."
-        changed: {of: {kind: Sign, name: door}, how: updated, field: spec.text, to: {spec: {text: open}}, client: curl}
-        says:
-          - en: "No request from curl has changed the text of the sign door to open."
-            ko: "curl로 보낸 요청이 간판 door의 문구를 open으로 바꾼 적이 없습니다."
+          en: "A change with kubectl does not count. If the text is already open, set it back to closed first."
+          ko: "kubectl로 바꾼 것은 인정되지 않습니다. 문구가 이미 open이라면 먼저 closed로 되돌리세요."
+        of: Sign/door -n storefront --show-managed-fields
+        all:
+          - has: {fields: {spec: {text: open}}}
+          # curl can send any User-Agent, so every client but kubectl counts.
+          - has:
+              fields:
+                metadata: {managedFields: {$not: [{manager: {$contains: kubectl}, fieldsV1: {"f:spec": {"f:text": {}}}}]}}
+            says:
+              - {en: The text was set with kubectl., ko: 문구를 kubectl로 바꾸었습니다.}
       - id: kept
         title: {en: The rest of the sign is unchanged, ko: 간판의 나머지 내용은 그대로다}
         points: 3
@@ -191,14 +169,8 @@ tasks:
         hint:
           en: "A PUT removes the fields that you leave out. Restore `closesAt: ${closes}`."
           ko: "PUT에서 빠뜨린 필드는 지워집니다. `closesAt: ${closes}` 필드를 되살리세요."
-        resource:
-          of: &door {kind: Sign, apiVersion: "shop.example/${version}", name: door, namespace: storefront}
-          object: {spec: {closesAt: "${closes}"}}
-        says:
-          - en: "The sign no longer has its original closing time."
-            ko: "간판에 원래 있던 폐점 시각이 없어졌거나 바뀌었습니다."
+        has: {of: Sign/door -n storefront, fields: {spec: {closesAt: "${closes}"}}}
       - id: open
-        title: {en: The sign says open, ko: 간판의 문구가 open이다}
         points: 6
         after: [kept]
-        resource: {of: *door, object: {spec: {text: open}}}
+        has: {of: Sign/door -n storefront, fields: {spec: {text: open}}}
