@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: preemption, number: "5.4"}
 title: {en: "Three slots, four pods", ko: "자리는 셋, Pod는 넷"}
@@ -10,16 +10,12 @@ objectives:
   - en: You can introduce priorities without stopping anything.
     ko: 아무것도 멈추지 않고 우선순위를 도입할 수 있습니다.
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
+  preset: basic
   # Each node has room for one pod of this lab.
   nodes: {count: 3, cpu: "2"}
 variants:
   cause: {choice: [policy, stale, equal]}
 submission:
-  allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["2941273661332198347", "6689509616163289147"]
 setup:
   # The scheduler preempts the youngest pod first. So payments, the oldest, is the last victim.
@@ -93,26 +89,17 @@ tasks:
         title: {en: "The class normal is the default, with the value 1000", ko: 값이 1000인 클래스 normal이 기본값이다}
         points: 0
         sometime: task
-        resource: {of: {kind: PriorityClass, name: normal}, object: {value: 1000, globalDefault: true}}
+        has: {of: priorityclass/normal, fields: {value: 1000, globalDefault: true}}
       - id: stopped
         title: {en: You started test with the default priority, ko: 기본 우선순위로 test를 시작했다}
         points: 3
         after: [class]
-        eventually: 30s
-        cel:
-          cel: >-
-            preempted.exists(e, e.involvedObject.name.startsWith('payments-'))
-            && scheduled.exists(e, sets.exists(s, e.involvedObject.name.startsWith(s.metadata.name + '-')))
-          objects:
-            sets: {kind: ReplicaSet, labelSelector: app=test}
-            preempted: &preempted {kind: Event, fieldSelector: reason=Preempted}
-            scheduled: &scheduled {kind: Event, fieldSelector: reason=Scheduled}
-        says:
-          - when: "!scheduled.exists(e, sets.exists(s, e.involvedObject.name.startsWith(s.metadata.name + '-')))"
-            en: No pod of the Deployment test has been given a node.
-            ko: Deployment test의 Pod가 노드에 배정된 적이 없습니다.
-          - en: test has a node, but the pods have not settled as expected. If this lasts, run `labkit reset --task`.
-            ko: test는 배정되었지만 다른 Pod들이 아직 예상대로 바뀌지 않았습니다. 이 상태가 계속되면 `labkit reset --task`를 실행하세요.
+        all:
+          - event: {reason: Scheduled, messageContains: default/test-}
+          - has:
+              of: &preempted events --field-selector reason=Preempted
+              fields: {involvedObject: {name: {$contains: payments-}}}
+              count: {atLeast: 1}
       - id: victims
         title: {en: You counted the preempted pods, ko: 선점된 Pod의 수를 셌다}
         points: 2
@@ -144,7 +131,7 @@ tasks:
               preempted: *preempted
               pods: {kind: Pod}
               # These events identify the pods that no longer exist.
-              scheduled: *scheduled
+              scheduled: events --field-selector reason=Scheduled
           penalty: 2
   - id: patient
     title: {en: Let the test wait, ko: 테스트를 기다리게 하기}
@@ -163,47 +150,30 @@ tasks:
         ko: "test의 Pod가 실행 중이라면 payments보다 먼저 들어간 것입니다. test를 0으로 줄이고, payments가 실행되면 다시 1로 늘리세요."
     checks:
       - id: back
-        title: {en: "payments, search and mail are running again", ko: "payments, search, mail이 모두 다시 실행된다"}
+        title:
+          en: payments, search and mail are running again, with 2 CPUs each
+          ko: payments, search, mail이 모두 CPU 2개씩으로 다시 실행된다
         points: 3
-        eventually: 30s
-        cel:
-          # The pods from before the incident had priority 0.
-          cel: >-
-            ['payments', 'search', 'mail'].all(app, pods.exists(p, p.metadata.labels.app == app && has(p.metadata.ownerReferences)
-            && has(p.spec.nodeName) && p.status.phase == 'Running' && p.spec.priority >= 1000))
-            && (pods + deployments.map(d, d.spec.template)).all(p, p.spec.containers[0].resources.?requests.orValue({}) == {'cpu': '2'})
-          objects:
-            pods: {kind: Pod, labelSelector: &four "app in (payments, search, mail, test)"}
-            deployments: {kind: Deployment, labelSelector: *four}
-        says:
-          - when: "(pods + deployments.map(d, d.spec.template)).exists(p, p.spec.containers[0].resources.?requests.orValue({}) != {'cpu': '2'})"
-            en: The requests of an application have changed. Each pod must request 2 CPUs and nothing else.
-            ko: 요청량이 바뀐 애플리케이션이 있습니다. 각 Pod는 CPU 2개만 요청해야 합니다.
-          - when: "['payments', 'search', 'mail'].filter(app, !pods.exists(p, p.metadata.labels.app == app && p.status.phase == 'Running' && has(p.metadata.ownerReferences))).size() > 0"
-            en: "These applications are not running: ${['payments', 'search', 'mail'].filter(app, !pods.exists(p, p.metadata.labels.app == app && p.status.phase == 'Running' && has(p.metadata.ownerReferences))).join(', ')}."
-            ko: "실행되지 않는 애플리케이션: ${['payments', 'search', 'mail'].filter(app, !pods.exists(p, p.metadata.labels.app == app && p.status.phase == 'Running' && has(p.metadata.ownerReferences))).join(', ')}"
-          - en: The pods are still those from before the default class. Do the first task with `labkit reset --task 1`.
-            ko: 기본 클래스보다 먼저 만들어진 Pod가 그대로 있습니다. `labkit reset --task 1`로 첫 번째 과제부터 하세요.
+        all:
+          - of: deployment/payments
+            pods: &back
+              are: Running
+              count: {atLeast: 1}
+              container: {resources: {requests: {cpu: "2"}}}
+              # The pods from before the incident had priority 0.
+              fields: {spec: {priority: {$atLeast: 1000}}}
+          - {of: deployment/search, pods: *back}
+          - {of: deployment/mail, pods: *back}
       - id: waits
         title: {en: "The test pod has a higher priority than the others, but is waiting", ko: "test의 Pod가 우선순위가 더 높은데도 기다린다"}
         points: 4
         after: [back]
-        eventually: 30s
-        cel:
-          cel: >-
-            test.exists(p, p.spec.?priorityClassName.orValue('') == 'patient' && p.spec.priority == 2000 && p.spec.preemptionPolicy == 'Never'
-            && p.metadata.?generateName.orValue('').startsWith('test-') && has(p.metadata.ownerReferences)
-            && !has(p.spec.nodeName) && p.status.?conditions.orValue([]).exists(c, c.?reason.orValue('') == 'Unschedulable'))
-          objects: {test: {kind: Pod, labelSelector: app=test}}
-        says:
-          - {when: "!test.exists(p, p.metadata.name.startsWith('test-') && has(p.metadata.ownerReferences))", en: The Deployment test has no pod., ko: Deployment test에 Pod가 없습니다.}
-          - when: "!test.exists(p, p.spec.?priorityClassName.orValue('') == 'patient')"
-            en: The test pod does not have the class patient.
-            ko: test의 Pod에 클래스 patient가 지정되어 있지 않습니다.
-          - when: "!test.exists(p, p.spec.priority == 2000 && p.spec.preemptionPolicy == 'Never')"
-            en: "The test pod has the priority ${test[0].spec.priority} and the preemption policy ${test[0].spec.preemptionPolicy}. It needs the priority 2000, and a policy that preempts no pod."
-            ko: "test의 Pod는 우선순위가 ${test[0].spec.priority}, 선점 정책이 ${test[0].spec.preemptionPolicy}입니다. 우선순위는 2000이어야 하고, 다른 Pod를 선점하지 않는 정책이어야 합니다."
-          - {en: The test pod is not waiting for room on a node., ko: test의 Pod가 노드에 자리가 나기를 기다리고 있지 않습니다.}
+        pods:
+          of: deployment/test
+          count: {atLeast: 1}
+          fields:
+            spec: {priorityClassName: patient, priority: 2000, preemptionPolicy: Never}
+            status: {conditions: [{type: PodScheduled, reason: Unschedulable}]}
   - id: your-turn
     title: {en: "Your turn: the wrong pod is waiting", ko: "직접 해 보기: 엉뚱한 Pod가 기다린다"}
     setup:
@@ -325,90 +295,48 @@ tasks:
         title: {en: "login, accounts and transfers are running", ko: "login, accounts, transfers가 실행된다"}
         # Hiding the symptom passes this check, so the last one has the points.
         points: 0
-        eventually: 30s
-        cel:
-          cel: >-
-            ['login', 'accounts', 'transfers'].all(app, services.exists(p, p.metadata.labels.app == app
-            && has(p.spec.nodeName) && p.status.phase == 'Running' && !has(p.metadata.deletionTimestamp) && has(p.metadata.ownerReferences)))
-          objects:
-            services: &services {kind: Pod, namespace: bank, labelSelector: "app in (login, accounts, transfers)"}
-        says:
-          - when: "['login', 'accounts', 'transfers'].filter(app, !services.exists(p, p.metadata.labels.app == app && p.status.phase == 'Running' && !has(p.metadata.deletionTimestamp))).size() > 0"
-            en: "These services are not running: ${['login', 'accounts', 'transfers'].filter(app, !services.exists(p, p.metadata.labels.app == app && p.status.phase == 'Running' && !has(p.metadata.deletionTimestamp))).join(', ')}."
-            ko: "실행되지 않는 서비스: ${['login', 'accounts', 'transfers'].filter(app, !services.exists(p, p.metadata.labels.app == app && p.status.phase == 'Running' && !has(p.metadata.deletionTimestamp))).join(', ')}"
-          - {en: A service is running without its Deployment., ko: Deployment 없이 실행되는 서비스가 있습니다.}
+        all:
+          - runs: deployment/login -n bank
+          - runs: deployment/accounts -n bank
+          - runs: deployment/transfers -n bank
       - id: same-size
         title: {en: The replicas and the requests are unchanged, ko: 레플리카 수와 요청량이 그대로이다}
         points: 0
-        hint:
-          en: "Making room by hand helps only once. Undo your change, or run `labkit reset --task`."
-          ko: "손으로 자리를 비우면 이번 한 번만 해결됩니다. 바꾼 것을 되돌리거나 `labkit reset --task`를 실행하세요."
-        cel:
-          cel: >-
-            ['login', 'accounts', 'transfers', 'statistics'].all(name, deployments.exists(d, d.metadata.name == name && d.spec.replicas == 1
-            && d.spec.template.spec.containers.size() == 1 && d.spec.template.spec.containers[0].resources.?requests.orValue({}).size() == 1
-            && quantity(d.spec.template.spec.containers[0].resources.?requests.?memory.orValue('0')) == quantity('5Gi')))
-          objects: {deployments: {kind: Deployment, namespace: bank}}
-        says:
-          - when: "deployments.exists(d, d.spec.replicas != 1)"
-            en: "The Deployment ${deployments.filter(d, d.spec.replicas != 1)[0].metadata.name} no longer has exactly one replica."
-            ko: "Deployment ${deployments.filter(d, d.spec.replicas != 1)[0].metadata.name}의 레플리카가 하나가 아닙니다."
-          - en: One of the four Deployments is gone, or no longer requests 5Gi of memory and nothing else.
-            ko: Deployment 네 개 가운데 없어졌거나 요청량이 원래의 메모리 5Gi와 다른 것이 있습니다.
-      - id: outranked
-        title: {en: statistics has a pod that waits for room on any node, ko: statistics의 Pod가 어느 노드든 자리가 나기를 기다린다}
-        points: 0
-        after: [serving, same-size]
-        eventually: 30s
-        cel:
-          cel: >-
-            statistics.exists(s, !has(s.spec.nodeName) && !has(s.spec.nodeSelector)
-            && !s.spec.?affinity.?nodeAffinity.?requiredDuringSchedulingIgnoredDuringExecution.hasValue()
-            && s.spec.?affinity.?podAffinity.?requiredDuringSchedulingIgnoredDuringExecution.orValue([]).size() == 0)
-          objects:
-            statistics: &statistics {kind: Pod, namespace: bank, labelSelector: app=statistics}
-        says:
-          - &no-statistics {when: statistics.size() == 0, en: statistics has no pod., ko: statistics에 Pod가 없습니다.}
-          - when: "statistics.exists(s, !has(s.spec.nodeName))"
-            en: statistics has a node selector or a required node or pod affinity, so it may wait while another node has room.
-            ko: statistics에 노드 셀렉터, 필수 노드 어피니티 또는 필수 Pod 어피니티가 있어서, 다른 노드에 자리가 있어도 기다릴 수 있습니다.
-          - &not-waiting {en: statistics is not the pod that waits., ko: 기다리는 Pod가 statistics가 아닙니다.}
+        has:
+          of: deployments -n bank
+          count: {atLeast: 4}
+          fields:
+            spec:
+              replicas: 1
+              template: {spec: {containers: [{resources: {requests: {memory: 5Gi}}}]}}
       - id: yields
         title: {en: "statistics is waiting, and would give way to each of them", ko: "statistics는 기다리고 있고, 다음에도 세 서비스에 자리를 내준다"}
         points: 10
-        after: [outranked]
         hint:
           en: "New pods get their priority from the class that their template names. Would they get the same values as the present ones?"
           ko: "새 Pod는 템플릿에 적힌 클래스에서 우선순위를 받습니다. 새 Pod도 지금의 Pod와 같은 값을 받을까요?"
+        after: [serving, same-size]
         trial:
           does:
             en: We stopped the three services, replaced the pod of statistics, and started the services again.
             ko: 세 서비스를 멈추고 statistics의 Pod를 교체한 뒤, 서비스를 다시 시작했습니다.
           steps:
             - kubectl: -n bank scale deployment login accounts transfers --replicas=0
-            - kubectl: -n bank delete pods -l app=statistics
-            - wait: 15s
+            - replacePods: deployment/statistics -n bank
+            - wait: 5s
             - kubectl: -n bank scale deployment login accounts transfers --replicas=1
           checks:
-            - id: ran
-              title: {en: statistics runs while there is room, ko: 자리가 남는 동안 statistics가 실행된다}
-              sometime: task
-              available: {of: {kind: Deployment, namespace: bank, name: statistics}, atLeast: 1}
+            - {id: ran, sometime: task, runs: deployment/statistics -n bank}
             - id: gave-way
               title: {en: Each service can take the place of statistics, ko: 세 서비스 모두 statistics의 자리를 가져올 수 있다}
-              eventually: 60s
-              cel:
-                cel: >-
-                  services.size() >= 3 && statistics.exists(s, !has(s.spec.nodeName)
-                  && services.all(p, has(p.spec.nodeName) && p.spec.priority > s.spec.priority && p.spec.preemptionPolicy != 'Never'))
-                objects: {services: *services, statistics: *statistics}
-              says:
-                - *no-statistics
-                - when: "services.size() < 3"
-                  en: One of the three services has no pod.
-                  ko: 세 서비스 가운데 Pod가 없는 것이 있습니다.
-                - en: "The new pod of ${services.filter(p, p.spec.preemptionPolicy == 'Never')[0].metadata.labels.app} cannot preempt statistics, because its preemption policy is Never."
-                  ko: "${services.filter(p, p.spec.preemptionPolicy == 'Never')[0].metadata.labels.app}의 새 Pod는 선점 정책이 Never라서 statistics를 선점할 수 없습니다."
-                - en: "The new pod of ${services.filter(p, p.spec.priority <= statistics[0].spec.priority)[0].metadata.labels.app} cannot preempt statistics, because its priority is not higher than ${statistics[0].spec.priority}."
-                  ko: "${services.filter(p, p.spec.priority <= statistics[0].spec.priority)[0].metadata.labels.app}의 새 Pod는 우선순위가 ${statistics[0].spec.priority}보다 높지 않아서 statistics를 선점할 수 없습니다."
-                - *not-waiting
+              all:
+                - runs:
+                    of: &services pods -n bank -l app,app!=statistics
+                    pods: {atLeast: 3}
+                    fields: {spec: {preemptionPolicy: PreemptLowerPriority}}
+                # Only the last service to start has to preempt.
+                - cel:
+                    cel: services.all(p, statistics.exists(s, p.spec.priority > s.spec.priority))
+                    objects: {services: *services, statistics: pods -n bank -l app=statistics}
+                  says:
+                    - {en: A service has no higher priority than statistics., ko: 우선순위가 statistics보다 높지 않은 서비스가 있습니다.}
