@@ -22,4 +22,4 @@ steps:
   - kubectl: rollout restart deployment checkout -n pay
   - wait: 20s
   - kubectl: label pod ledger -n pay team=pay
-expect: {fails: [apart/ssd, zones/even, your-turn/repeatable]}
+expect: {fails: [apart/apart, zones/even, your-turn/repeatable]}

@@ -38,4 +38,4 @@ steps:
   - kubectl: scale deployment checkout -n pay --replicas=0
   - wait: 5s
   - kubectl: scale deployment checkout -n pay --replicas=3
-expect: {fails: [your-turn/not-worker4, your-turn/always-apart, your-turn/others]}
+expect: {fails: [your-turn/may-change]}

@@ -35,4 +35,4 @@ steps:
                 podAntiAffinity:
                   requiredDuringSchedulingIgnoredDuringExecution:
                     - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: checkout}}, namespaceSelector: {matchLabels: {team: pay}}}
-expect: {fails: [apart/ssd, zones/even, your-turn/anti-affinity, your-turn/spread]}
+expect: {fails: [zones/even, your-turn/released]}

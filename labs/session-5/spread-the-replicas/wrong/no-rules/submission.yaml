@@ -15,4 +15,4 @@ steps:
         spec:
           strategy: {type: Recreate, rollingUpdate: null}
           template: {spec: {affinity: null, topologySpreadConstraints: null}}
-expect: {fails: [apart/ssd, zones/even, your-turn/anti-affinity, your-turn/spread]}
+expect: {fails: [apart/apart, zones/even, your-turn/anti-affinity, your-turn/spread]}

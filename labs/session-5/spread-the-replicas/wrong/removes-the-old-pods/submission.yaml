@@ -23,4 +23,4 @@ steps:
                     - topologyKey: kubernetes.io/hostname
                       labelSelector: {matchExpressions: [{key: app, operator: In, values: [checkout]}]}
   - kubectl: delete replicasets --all -n pay
-expect: {fails: [apart/ssd, zones/even, your-turn/repeatable]}
+expect: {fails: [apart/apart, zones/even, your-turn/repeatable]}
