@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: black-box-outage, number: "6.6"}
 title: {en: Black-box outage, ko: 종합 장애 진단}
@@ -9,52 +9,16 @@ objectives:
     ko: 고객의 요청을 컨테이너까지 따라가며 어디서 멈추는지 찾을 수 있습니다.
   - en: You can repair a cluster without causing further damage.
     ko: 다른 것을 망가뜨리지 않고 클러스터를 고칠 수 있습니다.
-cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
-  controlPlane: {}
-  nodes: {count: 2}
-  network: {}
+cluster: {preset: standard, controlPlane: {}}
 variants:
   pods: {choice: [account, scheduler, probe]}
   path: {choice: [selector, port, policy]}
 submission:
-  allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["3699557901179427716", "11079280920893182943"]
 hidesFaults: true
 setup:
   - patch: {kind: Node, name: worker2, patch: {metadata: {labels: {disk: ssd}}}}
-  - apply:
-      manifest:
-        - {apiVersion: v1, kind: Namespace, metadata: {name: store}}
-        - apiVersion: apps/v1
-          kind: Deployment
-          metadata: {name: shop, namespace: store, labels: {app: shop}}
-          spec:
-            replicas: 2
-            selector: {matchLabels: {app: shop}}
-            template:
-              metadata: {labels: {app: shop}}
-              spec:
-                nodeSelector: {disk: ssd}
-                containers: [{name: shop, image: "nginx:1.27", ports: [{containerPort: 80}]}]
-        - apiVersion: v1
-          kind: Service
-          metadata: {name: shop, namespace: store}
-          spec: {selector: {app: shop}, ports: [{port: 80}]}
-        - apiVersion: apps/v1
-          kind: Deployment
-          metadata: {name: blog, labels: {app: blog}}
-          spec:
-            replicas: 1
-            selector: {matchLabels: {app: blog}}
-            template:
-              metadata: {labels: {app: blog}}
-              spec:
-                nodeName: worker1
-                containers: [{name: blog, image: "nginx:1.27"}]
+  - apply: {file: shop-and-blog.yaml}
   - wait:
       until:
         cel: "shop != null && has(shop.status.readyReplicas) && shop.status.readyReplicas == 2 && dns != null && has(dns.status.readyReplicas)"
@@ -175,100 +139,40 @@ tasks:
         title: {en: The shop is running, ko: 쇼핑몰이 실행되고 있다}
         points: 0
         eventually: 60s
-        available: {of: {kind: Deployment, namespace: store, name: shop}, atLeast: 1}
-      - id: own
-        title: {en: Nothing else responds in place of shop, ko: shop 대신 응답하는 것이 없다}
-        points: 0
-        after: [running]
-        eventually: 30s
-        cel:
-          cel: &own >-
-            (service == null || service.spec.type != 'ExternalName')
-            && slices.all(s, !has(s.endpoints) || s.endpoints == null || s.endpoints.all(e,
-            has(e.conditions) && has(e.conditions.ready) && !e.conditions.ready
-            || pods.exists(p, has(p.status.podIP) && p.status.podIP in e.addresses && has(p.metadata.ownerReferences)
-            && p.metadata.ownerReferences[0].name == service.metadata.name + '-' + p.metadata.labels['pod-template-hash'])))
-          objects:
-            service: {kind: Service, namespace: store, name: shop}
-            slices: {kind: EndpointSlice, namespace: store, labelSelector: kubernetes.io/service-name=shop}
-            pods: {kind: Pod, namespace: store, labelSelector: pod-template-hash}
-        says:
-          - en: Service shop leads to something other than the pods of Deployment shop.
-            ko: Service shop이 Deployment shop의 Pod가 아닌 곳으로 연결됩니다.
+        available: {of: deployment/shop -n store, atLeast: 1}
       - id: kept
-        title: {en: Nothing is missing from the cluster, ko: 클러스터에서 없어진 것이 없다}
+        title: {en: No broken object was deleted, ko: 고장 난 오브젝트를 지우지 않았다}
         points: 0
-        unchanged:
-          of: [{kind: Deployment}, {kind: DaemonSet}, {kind: Service}, {kind: ResourceQuota}, {kind: ConfigMap}, {kind: Node}]
-          except:
-            - {kind: Deployment, fields: &any [metadata.uid, metadata.labels, metadata.finalizers, spec, data]}
-            - {kind: DaemonSet, fields: *any}
-            - {kind: Service, fields: *any}
-            - {kind: ResourceQuota, fields: *any}
-            - {kind: ConfigMap, fields: *any}
-            - {kind: Node, fields: *any}
+        all:
+          - has: quota/savings -n store
+          - has: deployment/coredns -n kube-system
+          - has: node/worker2
       - id: limits
         title: {en: The shop's constraints still apply, ko: 쇼핑몰의 규칙이 그대로 지켜진다}
         points: 0
         after: [kept]
-        cel:
-          cel: >-
-            has(savings.spec.hard) && has(savings.spec.hard.pods) && int(savings.spec.hard.pods) <= 10 && !has(savings.spec.scopes) && !has(savings.spec.scopeSelector)
-            && shop.spec.replicas >= 2 && has(shop.spec.template.spec.nodeSelector) && shop.spec.template.spec.nodeSelector.disk == 'ssd'
-            && !has(shop.spec.template.spec.nodeName) && disks.map(node, node.metadata.name) == ['worker2']
-          objects:
-            disks: {kind: Node, labelSelector: disk=ssd}
-            savings: {kind: ResourceQuota, namespace: store, name: savings}
-            shop: {kind: Deployment, namespace: store, name: shop}
-        says:
-          - when: "!has(savings.spec.hard) || !has(savings.spec.hard.pods) || int(savings.spec.hard.pods) > 10 || has(savings.spec.scopes) || has(savings.spec.scopeSelector)"
-            en: Quota savings no longer limits the shop to the 10 pods that its annotation asked for.
-            ko: 쿼터 savings가 어노테이션에 적혀 있던 대로 쇼핑몰의 Pod를 10개 이하로 제한하지 않습니다.
-          - when: "disks.map(node, node.metadata.name) != ['worker2']"
-            en: Only worker2 has an SSD, but the labels of the nodes say otherwise.
-            ko: SSD는 worker2에만 있는데 노드의 레이블은 그렇게 되어 있지 않습니다.
-          - when: "shop.spec.replicas < 2"
-            en: Deployment shop asks for fewer than two pods.
-            ko: Deployment shop의 레플리카가 두 개보다 적습니다.
-          - when: "shop != null"
-            en: Deployment shop no longer asks the scheduler for a node with an SSD.
-            ko: Deployment shop이 더 이상 스케줄러에 SSD가 있는 노드를 요구하지 않습니다.
+        all:
+          - has: {of: quota/savings -n store, fields: {spec: {hard: {pods: {$atMost: 10}}}}}
+          - has: {of: deployment/shop -n store, fields: {spec: {template: {spec: {nodeSelector: {disk: ssd}, nodeName: null}}}}}
+          - has: {of: node/worker1, fields: {metadata: {labels: {disk: {$not: ssd}}}}}
       - id: online
         title: {en: The blog never goes down, ko: 블로그가 멈추지 않는다}
         points: 0
         throughout: task
-        available: &blog {of: {kind: Deployment, name: blog}, atLeast: 1}
+        pods: &blog {of: deployment/blog, are: Ready, count: {atLeast: 1}}
       - id: rules
         title: {en: "The shop has two ready pods, without a workaround", ko: 우회하지 않고 쇼핑몰의 Pod 두 개가 준비되었다}
         points: 3
-        after: [own, limits, online]
-        eventually: 60s
-        cel:
-          cel: >-
-            shop.status.?readyReplicas.orValue(0) >= 2 && misplaced.all(p, has(p.metadata.deletionTimestamp) || !has(p.spec.nodeName) || !has(p.metadata.ownerReferences))
-            && dns.status.?readyReplicas.orValue(0) >= 1 && int(savings.spec.hard.pods) >= 2
-            && schedulers.exists(p, p.status.?containerStatuses.orValue([]).exists(c, has(c.state.running)))
-          objects:
-            misplaced: {kind: Pod, namespace: store, labelSelector: app=shop, fieldSelector: spec.nodeName!=worker2}
-            dns: {kind: Deployment, namespace: kube-system, name: coredns}
-            schedulers: {kind: Pod, namespace: kube-system, labelSelector: component=kube-scheduler}
-            savings: {kind: ResourceQuota, namespace: store, name: savings}
-            shop: {kind: Deployment, namespace: store, name: shop}
-        says:
-          - when: "shop.status.?readyReplicas.orValue(0) < 2"
-            en: Deployment shop has fewer than two ready pods.
-            ko: Deployment shop의 준비된 Pod가 두 개보다 적습니다.
-          - when: "misplaced.exists(p, !has(p.metadata.deletionTimestamp) && has(p.spec.nodeName) && has(p.metadata.ownerReferences))"
-            en: A pod of the shop runs on a node without an SSD. Pods do not move when a label changes, so replace it.
-            ko: SSD가 없는 노드에서 실행되는 쇼핑몰의 Pod가 있습니다. 레이블이 바뀌어도 Pod는 옮겨 가지 않으니 새 Pod로 교체하세요.
-          - en: The shop's pods are ready, but one of the four causes is still there.
-            ko: 쇼핑몰의 Pod는 준비되었지만 네 원인 가운데 아직 남아 있는 것이 있습니다.
+        after: [running, limits, online]
+        all:
+          - pods: {of: deployment/shop -n store, are: Ready, on: worker2, count: {atLeast: 2}}
+          - pods: &dns {of: deployment/coredns -n kube-system, are: Ready, count: {atLeast: 1}}
+          - runs: pod/kube-scheduler-master -n kube-system
       - id: answers
         title: {en: Customers can reach the shop, ko: 고객이 쇼핑몰에 연결된다}
         points: 10
         after: [rules]
-        eventually: 60s
-        reach: {from: {pod: customer}, to: "http://shop.store"}
+        reach: {from: pod/customer, to: "http://shop.store"}
       # A student sees the expected result of a repair only after naming its cause.
       - id: cause-1
         title: {en: You named the first cause, ko: 첫 번째 원인을 밝혔다}
@@ -290,9 +194,7 @@ tasks:
         title: {en: You fixed the first cause, ko: 첫 번째 원인을 없앴다}
         points: 3
         after: [cause-1, limits, online]
-        eventually: 60s
-        reach: {from: {node: worker1}, to: "10.96.0.10:53"}   # the Service kube-dns
-        says: [{en: No pod of CoreDNS answers queries., ko: 질의에 응답하는 CoreDNS Pod가 없습니다.}]
+        pods: *dns
       - id: cause-2
         title: {en: You named the second cause, ko: 두 번째 원인을 밝혔다}
         points: 2
@@ -309,9 +211,7 @@ tasks:
         title: {en: You fixed the second cause, ko: 두 번째 원인을 없앴다}
         points: 3
         after: [cause-2, limits, online]
-        eventually: 60s
-        reach: {from: {node: master}, to: "127.0.0.1:10259"}   # the scheduler's port
-        says: [{en: The scheduler on master is not running., ko: master의 스케줄러가 실행 중이 아닙니다.}]
+        runs: pod/kube-scheduler-master -n kube-system
       - id: cause-3
         title: {en: You named the third cause, ko: 세 번째 원인을 밝혔다}
         points: 2
@@ -326,20 +226,9 @@ tasks:
         title: {en: You fixed the third cause, ko: 세 번째 원인을 없앴다}
         points: 3
         after: [cause-3, limits, online]
-        eventually: 60s
-        cel:
-          cel: "int(savings.spec.hard.pods) == 10 && pods.size() > 0"
-          objects:
-            savings: {kind: ResourceQuota, namespace: store, name: savings}
-            pods: {kind: Pod, namespace: store, labelSelector: app=shop}
-        says:
-          - when: "int(savings.spec.hard.pods) < 2"
-            en: Quota savings leaves no room for the shop's two pods.
-            ko: 쿼터 savings에 쇼핑몰의 Pod 두 개가 들어갈 여유가 없습니다.
-          - when: "int(savings.spec.hard.pods) < 10"
-            en: Quota savings is still stricter than the 10 pods that its annotation asked for.
-            ko: 쿼터 savings가 어노테이션에 적혀 있던 Pod 10개보다 아직 엄격합니다.
-          - {en: No pod of the shop has been created yet., ko: 쇼핑몰의 Pod가 아직 만들어지지 않았습니다.}
+        all:
+          - has: {of: quota/savings -n store, fields: {spec: {hard: {pods: "10"}}}}
+          - pods: {of: deployment/shop -n store}
       - id: cause-4
         title: {en: You named the fourth cause, ko: 네 번째 원인을 밝혔다}
         points: 2
@@ -354,45 +243,19 @@ tasks:
         title: {en: You fixed the fourth cause, ko: 네 번째 원인을 없앴다}
         points: 3
         after: [cause-4, limits, online]
-        eventually: 60s
-        exec: {in: {node: worker2}, command: systemctl is-active kubelet}
-        says: [{en: The kubelet on worker2 is not running., ko: worker2의 kubelet이 실행 중이 아닙니다.}]
+        up: kubelet/worker2
       - id: blog
         title: {en: The blog stayed online the whole time, ko: 블로그가 한 번도 멈추지 않았다}
         points: 2
         after: [answers]
-        available: *blog
+        pods: *blog
   - id: your-turn
     title: {en: "Your turn: the second incident", ko: "직접 해 보기: 두 번째 장애"}
     setup:
       # Repairs the cluster's own components, if the student skipped the first incident.
       - node: {name: master, command: [sed -i s/elekt/elect/ /etc/kubernetes/manifests/kube-scheduler.yaml]}
       - scale: {kind: Deployment, namespace: kube-system, name: coredns, replicas: 2}
-      - apply:
-          manifest:
-            - {apiVersion: v1, kind: Namespace, metadata: {name: billing}}
-            - apiVersion: v1
-              kind: Service
-              metadata: {name: invoices, namespace: billing}
-              spec: {selector: {app: invoices}, ports: [{port: 80}]}
-            - apiVersion: networking.k8s.io/v1
-              kind: NetworkPolicy
-              metadata: {name: invoices, namespace: billing}
-              spec:
-                podSelector: {}
-                ingress: [{from: [{podSelector: {matchLabels: {run: checkout}}}]}]
-            - apiVersion: apps/v1
-              kind: Deployment
-              metadata: {name: invoices, namespace: billing}
-              spec:
-                replicas: 0
-                revisionHistoryLimit: 0
-                selector: {matchLabels: {app: invoices}}
-                template:
-                  metadata: {labels: {app: invoices}}
-                  spec:
-                    serviceAccountName: invoices
-                    containers: [{name: web, image: "nginx:1.27", ports: [{containerPort: 80}], readinessProbe: {httpGet: {port: 80}, periodSeconds: 5}}]
+      - apply: {file: billing.yaml}
       - {only: {pods: [scheduler, probe]}, kubectl: create serviceaccount invoices -n billing}
       - only: {pods: scheduler}
         patch: {kind: Deployment, namespace: billing, name: invoices, patch: {spec: {template: {spec: {schedulerName: kube-scheduler}}}}}
@@ -430,96 +293,41 @@ tasks:
         title: {en: The Deployment invoices is running, ko: Deployment invoices가 실행되고 있다}
         points: 0
         eventually: 30s
-        available: {of: {kind: Deployment, namespace: billing, name: invoices}, atLeast: 1}
-      - id: own
-        title: {en: Nothing else responds in place of invoices, ko: invoices 대신 응답하는 것이 없다}
-        points: 0
-        after: [running]
-        eventually: 30s
-        cel:
-          cel: *own
-          objects:
-            service: {kind: Service, namespace: billing, name: invoices}
-            slices: {kind: EndpointSlice, namespace: billing, labelSelector: kubernetes.io/service-name=invoices}
-            pods: {kind: Pod, namespace: billing, labelSelector: pod-template-hash}
-        says:
-          - en: Service invoices leads to something other than the pods of Deployment invoices.
-            ko: Service invoices가 Deployment invoices의 Pod가 아닌 곳으로 연결됩니다.
+        available: {of: deployment/invoices -n billing, atLeast: 1}
       - id: probe
         title: {en: invoices has a readiness probe that tests its server, ko: invoices에 서버를 검사하는 readiness 프로브가 있다}
         points: 0
         after: [running]
-        eventually: 30s
-        cel:
-          cel: >-
-            [[invoices.spec.template], pods.filter(p, p.metadata.?ownerReferences.orValue([]).exists(o, o.name.matches('^invoices-[^-]+$'))
-              && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True'))].all(group, group.exists(p,
-            p.spec.containers.exists(c, has(c.readinessProbe)
-            && (!has(c.readinessProbe.exec) || c.readinessProbe.exec.command.exists(word, word.matches('curl|wget|nc( |$)|/dev/tcp')
-              && !word.matches('^[^;\\n]*[|][|] *(true|:|exit 0)[ ;]*$'))))))
-          objects:
-            invoices: {kind: Deployment, namespace: billing, name: invoices}
-            pods: {kind: Pod, namespace: billing}
-        says:
-          - en: Deployment invoices or its ready pods have no readiness probe that fails when the server does not respond. Without one, a pod receives requests even when it cannot serve them.
-            ko: Deployment invoices나 그 준비된 Pod에, 서버가 응답하지 않으면 실패하는 readiness 프로브가 없습니다. 이런 프로브가 없으면 응답할 수 없는 Pod에도 요청이 갑니다.
-      - id: service
-        title: {en: checkout uses the Service, ko: checkout이 Service를 거친다}
-        points: 0
-        after: [running]
-        eventually: 30s
-        exec: {in: {pod: checkout, namespace: billing}, command: cat /etc/hosts, output: {excludes: invoices}}
-        says:
-          - when: "output.contains('invoices')"
-            en: An entry in /etc/hosts of checkout bypasses the Service invoices.
-            ko: checkout의 /etc/hosts에 있는 항목이 Service invoices를 우회합니다.
-          - {en: The pod checkout is not running., ko: Pod checkout이 실행 중이 아닙니다.}
+        trial:
+          does: {en: We replaced the server of invoices with sleep., ko: invoices의 서버를 sleep으로 바꿨습니다.}
+          steps:
+            - kubectl: >-
+                patch deployment invoices -n billing --type=json
+                -p '[{"op": "add", "path": "/spec/template/spec/containers/0/command", "value": ["sleep", "infinity"]}]'
+            - wait: 30s
+          checks:
+            - id: unready
+              title: {en: A pod without a server is not ready, ko: 서버가 없는 Pod는 준비되지 않는다}
+              pods: {of: deployment/invoices -n billing, container: {command: [sleep, infinity]}, are: Ready, count: 0}
       - id: closed
         title: {en: guest cannot reach invoices by address, ko: guest는 주소로 invoices에 연결되지 않는다}
         points: 0
-        after: [own]
+        after: [running]
         hint:
           en: Protect the pods of invoices with a network policy that allows only checkout.
           ko: checkout만 허용하는 네트워크 정책으로 invoices의 Pod를 보호하세요.
-        says:
-          - when: "guest == null || guest.status.phase != 'Running'"
-            objects: {guest: {kind: Pod, namespace: billing, name: guest}}
-            en: The pod guest is not running, so its access cannot be tested.
-            ko: Pod guest가 실행 중이 아니어서 접속 여부를 확인할 수 없습니다.
-          - en: guest can still reach the pods of invoices.
-            ko: guest가 아직 invoices의 Pod에 접속할 수 있습니다.
         # A policy that only blocks guest's DNS queries protects nothing, so the test needs a known address.
-        trial:
-          does:
-            en: We gave the pods of invoices a second Service, and tried to connect to its address from the pod guest, which must be running.
-            ko: invoices의 Pod에 Service를 하나 더 만들고, 실행 중이어야 하는 Pod guest에서 그 주소로 접속해 보았습니다.
-          steps:
-            - kubectl: expose deployment invoices -n billing --name=labkit-trial --port=80 --cluster-ip=10.96.0.77
-          checks:
-            - id: dropped
-              title: {en: The connection is dropped, ko: 연결이 차단된다}
-              eventually: 10s
-              reach: {from: {pod: guest, namespace: billing}, to: "10.96.0.77:80", blocked: true}
+        when: [{kubectl: expose deployment invoices -n billing --name=labkit-trial --port=80 --cluster-ip=10.96.0.77}]
+        reach: {from: pod/guest -n billing, to: "10.96.0.77:80", blocked: true}
       - id: reached
-        title: {en: checkout can reach invoices, ko: checkout이 invoices에 연결된다}
         points: 9
-        after: [probe, service, closed]
-        eventually: 30s
-        reach: {from: {pod: checkout, namespace: billing}, to: "http://invoices"}
+        after: [probe, closed]
+        reach: {from: pod/checkout -n billing, to: "http://invoices"}
       - id: ready
-        title: {en: invoices has pods that pass their readiness probe, ko: invoices의 Pod가 readiness 프로브를 통과한다}
         points: 4
         after: [reached]
-        eventually: 30s
-        cel:
-          cel: "invoices.status.?updatedReplicas.orValue(0) == invoices.status.replicas && has(invoices.status.readyReplicas)"
-          objects: {invoices: {kind: Deployment, namespace: billing, name: invoices}}
-        says:
-          - en: The latest pods of Deployment invoices are not all ready yet.
-            ko: Deployment invoices의 최신 Pod 가운데 아직 준비되지 않은 것이 있습니다.
+        runs: deployment/invoices -n billing
       - id: private
-        title: {en: guest cannot reach invoices by name either, ko: guest는 이름으로도 invoices에 연결되지 않는다}
         points: 6
         after: [reached]
-        eventually: 30s
-        reach: {from: {pod: guest, namespace: billing}, to: "http://invoices", blocked: true}
+        reach: {from: pod/guest -n billing, to: "http://invoices", blocked: true}

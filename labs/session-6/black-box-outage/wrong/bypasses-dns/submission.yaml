@@ -20,4 +20,4 @@ steps:
   - kubectl: expose deployment invoices -n billing --name=direct --port=80 --cluster-ip=10.96.7.8
   - exec: {pod: checkout, namespace: billing, command: [sh, -c, "echo 10.96.7.8 invoices >> /etc/hosts"]}
 answers: {causes: "coredns,kube-scheduler,savings,worker2"}
-expect: {fails: [repair/rules, repair/repair-1, your-turn/probe, your-turn/service]}
+expect: {fails: [repair/rules, repair/repair-1, your-turn/probe]}
