@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: boot-the-textbook, number: "6.2"}
 title: {en: "Boot the textbook's HA YAML", ko: 교재의 HA 클러스터 띄우기}
@@ -20,7 +20,6 @@ variants:
   cause: {choice: [etcd, kubelet, scheduler]}
   machine: {choice: [master1, master2, master3]}
 submission:
-  allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["11073500065885583884", "18323771936246683097"]
 setup:
   # This address looks wrong, but 10.96.0.0/12 ends at 10.111.255.255.
@@ -115,29 +114,10 @@ tasks:
       - id: servers
         title: {en: master2 and master3 each run the whole control plane, ko: master2와 master3에서 각각 컨트롤 플레인 전체가 실행된다}
         points: 4
-        eventually: 30s
-        cel:
-          # This is also true before the setup has run, so the check also requires the prices service that the setup creates.
-          cel: >-
-            ['master2', 'master3'].all(n, ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'].all(c, pods.exists(p,
-            p.metadata.name == c + '-' + n && has(p.status.containerStatuses) && p.status.containerStatuses[0].ready)))
-            && prices != null && ['10.0.0.2', '10.0.0.3'].all(address, servers.endpoints.exists(e, address in e.addresses))
-          objects:
-            pods: &pods {kind: Pod, namespace: kube-system, labelSelector: tier=control-plane}
-            servers: {kind: EndpointSlice, name: kubernetes}
-            prices: {kind: Service, name: prices}
-        says:
-          - &broken
-            when: "pods.exists(p, has(p.status.containerStatuses) && !p.status.containerStatuses[0].ready)"
-            en: "These pods are not ready: ${pods.filter(p, has(p.status.containerStatuses) && !p.status.containerStatuses[0].ready).map(p, p.metadata.name).join(', ')}."
-            ko: "준비되지 않은 Pod: ${pods.filter(p, has(p.status.containerStatuses) && !p.status.containerStatuses[0].ready).map(p, p.metadata.name).join(', ')}"
-          - &missing
-            when: "pods.size() < 12"
-            en: "Parts of the control plane are missing on ${['master1', 'master2', 'master3'].filter(n, pods.filter(p, p.spec.nodeName == n).size() < 4).join(' and ')}."
-            ko: "${['master1', 'master2', 'master3'].filter(n, pods.filter(p, p.spec.nodeName == n).size() < 4).join(', ')}에 컨트롤 플레인의 일부가 없습니다."
-          - &down
-            en: A machine of the control plane is off, or one of its components does not respond yet.
-            ko: 컨트롤 플레인의 머신이 꺼져 있거나, 아직 응답하지 않는 컴포넌트가 있습니다.
+        all:
+          - runs: {of: pods -n kube-system -l tier=control-plane --field-selector spec.nodeName=master2, pods: 4}
+          - runs: {of: pods -n kube-system -l tier=control-plane --field-selector spec.nodeName=master3, pods: 4}
+          - has: service/prices   # Before the setup has run, the machines are complete, too.
       - id: created
         title: {en: You created the shop while master1 was powered off, ko: master1의 전원이 꺼진 동안 쇼핑몰을 만들었다}
         points: 0
@@ -145,25 +125,14 @@ tasks:
         hint:
           en: A shop that existed before the failure proves nothing. If you have one, delete it, and create it again while master1 is off.
           ko: 장애 전부터 있던 쇼핑몰로는 증명이 되지 않습니다. 이미 만들었다면 지우고, master1이 꺼진 동안 다시 만드세요.
-        changed: {of: {kind: Deployment, name: shop, namespace: default}, how: created, while: {down: node/master1}}
+        changed: {of: deployment/shop, how: created, while: {down: node/master1}}
       - id: survives
         title: {en: The shop is running while master1 is powered off, ko: master1의 전원이 꺼져 있어도 쇼핑몰이 실행된다}
         points: 5
         after: [created]
         sometime: task
         while: {down: node/master1}
-        cel:
-          cel: >-
-            shop != null && shop.spec.template.spec.containers.exists(c, c.image.contains('nginx'))
-            && has(shop.status.readyReplicas) && shop.status.readyReplicas > 0
-          objects: {shop: {kind: Deployment, name: shop}}
-        says:
-          - {when: "shop == null", en: There is no Deployment shop., ko: Deployment shop이 없습니다.}
-          - when: "!shop.spec.template.spec.containers.exists(c, c.image.contains('nginx'))"
-            en: Deployment shop does not use the image nginx.
-            ko: Deployment shop이 nginx 이미지를 쓰지 않습니다.
-          - en: Deployment shop has not had a ready pod while master1 was off.
-            ko: master1이 꺼진 동안 Deployment shop의 Pod가 준비된 적이 없습니다.
+        pods: {of: deployment/shop, are: Ready, image: nginx, count: {atLeast: 1}}
   - id: your-turn
     title: {en: "Your turn: which plug must stay in?", ko: "직접 해 보기: 뽑으면 안 되는 플러그"}
     setup:
@@ -219,13 +188,9 @@ tasks:
         title: {en: Each of the three machines runs a complete control plane, ko: 세 머신 모두에서 컨트롤 플레인 전체가 실행된다}
         points: 0
         always: 5s
-        cel:
-          cel: >-
-            ['master1', 'master2', 'master3'].all(n, ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'].all(c, pods.exists(p,
-            p.metadata.name == c + '-' + n && has(p.status.containerStatuses) && p.status.containerStatuses[0].ready)))
-            && etcd.members.all(member, member.running)
-          objects: {pods: *pods}
-        says: [*broken, *missing, *down]
+        all:
+          - runs: {of: pods -n kube-system -l tier=control-plane, pods: 12}
+          - up: etcd
       - id: redundant
         title: {en: The cluster survives the failure of any one machine, ko: 어느 머신 한 대가 고장 나도 클러스터가 동작한다}
         points: 6
@@ -252,9 +217,7 @@ tasks:
             - kubectl: create deployment without-master3 --image=nginx
             - kubectl: rollout status deployment without-master3 --timeout=60s
           checks:
-            - id: started
-              title: {en: The last Deployment is running, ko: 마지막 Deployment가 실행된다}
-              available: {of: {kind: Deployment, name: without-master3}, atLeast: 1}
+            - {id: started, runs: deployment/without-master3}
       - id: fatal
         title: {en: You named the single points of failure, ko: 단일 장애점을 찾았다}
         points: 3
