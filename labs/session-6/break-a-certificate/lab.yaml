@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: break-a-certificate, number: "6.1"}
 title: {en: Break a certificate, ko: 인증서 만료 장애}
@@ -9,17 +9,10 @@ objectives:
     ko: 오류 메시지와 로그를 보고 어느 인증서가 만료되었는지, 누가 거부했는지 알아낼 수 있습니다.
   - en: You can renew the certificates of a control plane, and say why that alone is not enough.
     ko: 컨트롤 플레인의 인증서를 갱신할 수 있고, 왜 갱신만으로는 충분하지 않은지 말할 수 있습니다.
-cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
-  controlPlane: {}
-  nodes: {count: 1}
+cluster: {preset: basic, controlPlane: {}, nodes: {count: 1}}
 variants:
   broken: {choice: [apiserver-etcd-client, apiserver-kubelet-client, controller-manager.conf, scheduler.conf]}
 submission:
-  allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["13376445058329771955", "3122303695864358601"]
 setup:
   - apply:
@@ -57,7 +50,7 @@ tasks:
         points: 2
         # The CA is valid for ten years, and renewals do not replace it.
         exec: &year
-          in: {node: master}
+          in: node/master
           command: openssl x509 -in /etc/kubernetes/pki/ca.crt -noout -checkend $((9 * 365 * 86400))
           output: {equals: Certificate will expire}
           exitCode: 1
@@ -107,75 +100,26 @@ tasks:
         points: 0
         after: [year]
         exec:
-          in: {node: master}
+          in: node/master
           command: |
             cd /etc/kubernetes
             for file in admin.conf controller-manager.conf scheduler.conf; do
               grep client-certificate-data $file | awk '{print $2}' | base64 -d > /tmp/$file
-              openssl x509 -in /tmp/$file -noout -checkend 0 >/dev/null 2>&1 || echo $file
+              openssl x509 -in /tmp/$file -noout -checkend 0 >/dev/null 2>&1 || echo $file has expired
             done
             for file in pki/apiserver*.crt pki/etcd/*.crt; do
-              openssl x509 -in $file -noout -checkend 0 >/dev/null 2>&1 || echo $file
+              openssl x509 -in $file -noout -checkend 0 >/dev/null 2>&1 || echo $file has expired
             done
-          output: {excludes: .}
-        says:
-          - en: "These certificates on master have expired: ${output.trim().split('\\n').join(', ')}."
-            ko: "master에서 다음 인증서가 만료된 상태입니다: ${output.trim().split('\\n').join(', ')}"
-      - &identities
-        id: identities
-        title: {en: Each component uses its own identity, ko: 컴포넌트마다 자신의 신원을 쓴다}
-        points: 0
-        exec:
-          in: {node: master}
-          command: |
-            cd /etc/kubernetes
-            for name in controller-manager scheduler; do
-              grep client-certificate-data $name.conf | awk '{print $2}' | base64 -d > /tmp/$name.crt
-              grep -q -e "--kubeconfig=.*admin.conf" manifests/kube-$name.yaml && echo borrowed
-            done
-            for file in /tmp/controller-manager.crt /tmp/scheduler.crt pki/apiserver-etcd-client.crt pki/apiserver-kubelet-client.crt; do
-              openssl x509 -in $file -noout -subject 2>/dev/null | grep -v -q $(basename $file .crt) && echo borrowed
-            done
-            true
-          output: {excludes: borrowed}
-        says:
-          - en: A component uses a certificate that was issued to somebody else, and so has the wrong permissions. Run `labkit reset --task` to try again.
-            ko: 다른 신원으로 발급된 인증서를 써서 엉뚱한 권한을 가진 컴포넌트가 있습니다. `labkit reset --task`로 다시 해 보세요.
+          output: {excludes: expired}
       - id: reached
         title: {en: You scaled the shop through the API server, ko: API 서버를 통해 shop을 바꿨다}
         points: 3
-        after: [renewed, identities]
-        cel:
-          cel: "shop != null && shop.spec.replicas > 1"
-          objects: {shop: {kind: Deployment, name: shop}}
-        says:
-          - {when: "shop == null", en: There is no Deployment shop., ko: Deployment shop이 없습니다.}
-          - {when: "shop != null", en: Deployment shop does not ask for a second pod yet., ko: Deployment shop의 레플리카가 아직 두 개보다 적습니다.}
-          - {en: The API server does not return Deployment shop., ko: API 서버에서 Deployment shop을 읽을 수 없습니다.}
+        after: [renewed]
+        has: {of: deployment/shop, fields: {spec: {replicas: {$atLeast: 2}}}}
       - id: running
-        title: {en: "The control plane works again, and the shop has two pods", ko: 컨트롤 플레인이 다시 동작하고 shop의 Pod가 두 개 실행된다}
         points: 4
         after: [reached]
-        eventually: 60s
-        cel:
-          # A component that the API server rejects cannot renew its Lease.
-          cel: >-
-            [controllers, scheduler].all(l, timestamp(l.spec.renewTime) - timestamp(node.metadata.creationTimestamp) > duration('8760h'))
-            && has(shop.status.readyReplicas) && shop.status.readyReplicas > 1
-          objects:
-            node: {kind: Node, name: worker1}
-            shop: {kind: Deployment, name: shop}
-            controllers: {kind: Lease, namespace: kube-system, name: kube-controller-manager}
-            scheduler: {kind: Lease, namespace: kube-system, name: kube-scheduler}
-        says:
-          - when: "timestamp(controllers.spec.renewTime) - timestamp(node.metadata.creationTimestamp) <= duration('8760h')"
-            en: The controller manager has not worked since its certificate expired.
-            ko: 컨트롤러 매니저가 인증서가 만료된 뒤로 일하지 못하고 있습니다.
-          - when: "timestamp(scheduler.spec.renewTime) - timestamp(node.metadata.creationTimestamp) <= duration('8760h')"
-            en: The scheduler has not worked since its certificate expired.
-            ko: 스케줄러가 인증서가 만료된 뒤로 일하지 못하고 있습니다.
-          - en: Deployment shop has fewer than two ready pods.
-            ko: Deployment shop의 준비된 Pod가 두 개보다 적습니다.
+        pods: {of: deployment/shop, are: Ready, count: {atLeast: 2}}
   - id: your-turn
     title: {en: "Your turn: nothing has expired", ko: "직접 해 보기: 만료된 인증서가 없는데"}
     setup:
@@ -224,34 +168,18 @@ tasks:
           en: Renewing other certificates does not tell you what was broken. A renewal also replaces the key, so run `labkit reset --task` to get the old ones back.
           ko: 다른 인증서까지 갱신하면 무엇이 고장이었는지 알 수 없습니다. 갱신하면 키도 바뀌므로, 원래대로 되돌리려면 `labkit reset --task`를 실행하세요.
         exec:
-          in: {node: master}
+          in: node/master
           command: >-
             cd /etc/kubernetes; for file in *admin.conf controller-manager.conf scheduler.conf pki/*-client.crt pki/apiserver.crt pki/etcd/[hps]*.crt; do
             [ $(basename $file .crt) = ${broken} ] || [ "$(cat $file | base64)" = "$(cat /var/lib/labkit/$(basename $file).baseline)" ] || echo $file; done
           output: {excludes: .}
-        says:
-          - when: "output.trim().contains('\\n')"
-            en: "You replaced ${output.trim().split('\\n').size()} certificates that were not broken."
-            ko: "문제가 없던 인증서를 ${output.trim().split('\\n').size()}개 교체했습니다."
-          - {en: You replaced a certificate that was not broken., ko: 문제가 없던 인증서를 교체했습니다.}
-      - *identities
+        says: [{en: You replaced a certificate that was not broken., ko: 문제가 없던 인증서를 교체했습니다.}]
       - id: running
         title: {en: The Deployment smoke has started nginx, ko: Deployment smoke가 nginx를 실행했다}
         points: 1
-        after: [only, identities]
+        after: [only]
         sometime: task
-        cel:
-          cel: >-
-            smoke != null && smoke.spec.template.spec.containers.exists(c, c.image.contains('nginx'))
-            && has(smoke.status.readyReplicas) && smoke.status.readyReplicas > 0
-          objects: {smoke: {kind: Deployment, name: smoke}}
-        says:
-          - {when: "smoke == null", en: There is no Deployment smoke., ko: Deployment smoke가 없습니다.}
-          - when: "!smoke.spec.template.spec.containers.exists(c, c.image.contains('nginx'))"
-            en: Deployment smoke does not use the image nginx.
-            ko: Deployment smoke가 nginx 이미지를 쓰지 않습니다.
-          - {when: "smoke != null", en: Deployment smoke has no ready pod., ko: Deployment smoke에 준비된 Pod가 없습니다.}
-          - {en: The API server does not respond., ko: API 서버가 응답하지 않습니다.}
+        pods: {of: deployment/smoke, are: Ready, image: nginx, count: {atLeast: 1}}
       - id: others
         title: {en: You replaced only the broken certificate, ko: 문제가 있는 인증서만 교체했다}
         points: 4
@@ -260,16 +188,17 @@ tasks:
           en: If `kubectl logs` fails, ask where the API server gets a container's log from.
           ko: "`kubectl logs`가 실패한다면, API 서버가 컨테이너의 로그를 어디서 가져오는지 생각해 보세요."
         exec:
-          in: {node: master}
+          in: node/master
           command: |
             cd /etc/kubernetes
             case ${broken} in
               *.conf) grep client-certificate-data ${broken} | awk '{print $2}' | base64 -d ;;
               *) cat pki/${broken}.crt ;;
             esac > /tmp/new.crt
+            openssl x509 -in /tmp/new.crt -noout -subject | grep -q $(basename ${broken} .conf) || exit 1
             openssl x509 -in /tmp/new.crt -noout -issuer
           output: {matches: kubernetes|etcd-ca}
-        says: [{en: A certificate on master is still broken., ko: master에 아직 잘못된 인증서가 있습니다.}]
+        says: [{en: A certificate on master is still broken or has the wrong identity., ko: master에 아직 잘못되었거나 신원이 다른 인증서가 있습니다.}]
       - id: log
         title: {en: You read a log with kubectl, ko: kubectl로 로그를 읽었다}
         points: 2

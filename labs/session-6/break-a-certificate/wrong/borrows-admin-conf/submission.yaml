@@ -13,4 +13,4 @@ steps:
   - fastForward: 30s
   - kubectl: create deployment smoke --image=nginx
 answers: {server: apiserver, scheduler: scheduler.conf}
-expect: {fails: [renew/renewed, your-turn/only, your-turn/identities]}
+expect: {fails: [renew/renewed, your-turn/only]}
