@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: a-node-dies, number: "5.7"}
 title: {en: A node dies, ko: 노드 장애 타임라인}
@@ -10,17 +10,14 @@ objectives:
   - en: You can explain why a pod on a dead node stays in Terminating.
     ko: 죽은 노드의 Pod가 왜 Terminating으로 남는지 설명할 수 있습니다.
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
+  preset: basic
   # This is the textbook's number. The default has been 50s since 1.32.
   controllerManager: {flags: {node-monitor-grace-period: 40s}}
-  scheduler: {}
   nodes: {count: 3}
 variants:
   cause: {choice: [stateful, pinned, tolerant]}
   deadline: {choice: [120, 180]}
 submission:
-  allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["15314012408894103763", "9052048892625283954", "15603168949926367624"]
 setup:
   - apply:
@@ -51,26 +48,12 @@ tasks:
         en: "Count from the last heartbeat, not from the power failure. `kubectl -n kube-node-lease get lease worker2 -o yaml` shows it as renewTime."
         ko: "전원이 꺼진 때가 아니라 마지막 하트비트부터 셉니다. kubectl -n kube-node-lease get lease worker2 -o yaml의 renewTime을 보세요."
     checks:
-      - id: noticed
-        title: {en: You have not edited the status of worker2, ko: worker2의 status를 직접 고치지 않았다}
-        points: 0
-        changed: {of: {kind: Node, name: worker2}, how: updated, field: status.conditions, through: api, is: 0}
-        says:
-          - en: The control plane must notice the failure by itself. Run `labkit reset --task` to try again.
-            ko: 장애는 컨트롤 플레인이 스스로 알아채야 합니다. `labkit reset --task`로 다시 시작하세요.
       - id: not-ready
         title: {en: worker2 is powered off and NotReady, ko: 전원이 꺼진 worker2가 NotReady가 된다}
         points: 2
-        after: [noticed]
         sometime: task
         while: {down: node/worker2}
-        condition: {of: {kind: Node, name: worker2}, type: Ready, status: Unknown, reason: NodeStatusUnknown}
-        says:
-          - when: "node.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')"
-            objects: {node: {kind: Node, name: worker2}}
-            en: The control plane still considers worker2 Ready.
-            ko: 컨트롤 플레인은 아직 worker2를 Ready로 알고 있습니다.
-          - {en: "worker2 is not Ready, but its power is on.", ko: worker2가 Ready는 아니지만 전원은 켜져 있습니다.}
+        condition: {of: node/worker2, type: Ready, status: Unknown, reason: NodeStatusUnknown}
       - id: not-ready-after
         title: {en: Seconds from the last heartbeat until the node was NotReady, ko: 소식이 끊긴 뒤 고장으로 판단하기까지의 시간(초)}
         points: 3
@@ -82,8 +65,8 @@ tasks:
           equals:
             cel: "(timestamp(node.status.conditions.filter(c, c.type == 'Ready')[0].lastTransitionTime) - timestamp(lease.spec.renewTime)).getSeconds()"
             objects:
-              node: {kind: Node, name: worker2}
-              lease: {kind: Lease, namespace: kube-node-lease, name: worker2}
+              node: node/worker2
+              lease: lease/worker2 -n kube-node-lease
           measuredWhen: "value > 0 && node.status.conditions.exists(c, c.type == 'Ready' && c.status == 'Unknown')"
           tolerance: 1
           # The tolerance covers half of the possible values.
@@ -108,21 +91,10 @@ tasks:
         title: {en: The pod on worker2 is marked for deletion but still exists, ko: worker2의 Pod가 삭제 표시된 채 남아 있다}
         points: 2
         sometime: task
-        cel:
-          # Deleting the pod, shortening its toleration or adding another taint marks it earlier.
-          cel: >-
-            pods.exists(p, has(p.metadata.deletionTimestamp) && p.status.conditions.exists(c, c.?reason.orValue('') == 'DeletionByTaintManager'
-            && node.spec.?taints.orValue([]).exists(t, t.key == 'node.kubernetes.io/unreachable' && t.effect == 'NoExecute'
-            && timestamp(c.lastTransitionTime) - timestamp(t.timeAdded) >= duration('295s'))))
-          objects:
-            node: {kind: Node, name: worker2}
-            pods: {kind: Pod, labelSelector: app=web, fieldSelector: spec.nodeName=worker2}
-        says:
-          - when: "pods.size() == 0 || pods.exists(p, has(p.metadata.deletionTimestamp))"
-            en: The pod on worker2 was deleted before its original toleration ran out. Run `labkit reset --task` to try again.
-            ko: 원래의 톨러레이션이 끝나기 전에 worker2의 Pod가 삭제되었습니다. `labkit reset --task`로 다시 시작하세요.
-          - {when: "!has(node.spec.taints)", en: "worker2 has no taint, so nothing evicts its pod.", ko: worker2에 테인트가 없어서 Pod가 축출되지 않습니다.}
-          - {en: The pod on worker2 has not been marked for deletion yet., ko: worker2의 Pod에 아직 삭제 표시가 붙지 않았습니다.}
+        of: pods -l app=web --field-selector spec.nodeName=worker2
+        all:
+          - pods: {are: Terminating, count: {atLeast: 1}}
+          - has: {fields: {status: {conditions: [{type: DisruptionTarget, reason: DeletionByTaintManager}]}}, count: {atLeast: 1}}
       - id: evicted-after
         title: {en: Seconds from the taint to the deletion, ko: 테인트부터 삭제 표시까지의 시간(초)}
         points: 3
@@ -134,8 +106,8 @@ tasks:
           equals:
             cel: "(timestamp(pods[0].status.conditions.filter(c, c.type == 'DisruptionTarget')[0].lastTransitionTime) - timestamp(node.spec.taints.filter(t, t.key == 'node.kubernetes.io/unreachable' && t.effect == 'NoExecute')[0].timeAdded)).getSeconds()"
             objects:
-              node: {kind: Node, name: worker2}
-              pods: {kind: Pod, labelSelector: app=web, fieldSelector: spec.nodeName=worker2}
+              node: node/worker2
+              pods: pods -l app=web --field-selector spec.nodeName=worker2
           measuredWhen: "value > 0"
           tolerance: 2
           penalty: 2
@@ -144,8 +116,7 @@ tasks:
         title: {en: A replacement is running on another node, ko: 대체 Pod가 다른 노드에서 실행된다}
         points: 3
         after: [terminating]
-        eventually: 60s
-        available: {of: {kind: Deployment, name: web}, atLeast: 3}
+        pods: {of: deployment/web, are: Ready, count: {atLeast: 3}}
   - id: come-back
     title: {en: Power the node back on, ko: 전원 다시 켜기}
     hints:
@@ -156,31 +127,17 @@ tasks:
       - id: ready
         title: {en: The kubelet of worker2 reports again, ko: worker2의 kubelet이 다시 보고한다}
         points: 0
-        eventually: 60s
-        cel:
-          # The Lease shows that the kubelet is back, even if somebody has edited the node's status.
-          cel: >-
-            node.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True'
-            && evictions.all(e, timestamp(lease.spec.renewTime) >= timestamp(e.firstTimestamp) || !e.message.startsWith('Marking')))
-          objects:
-            node: {kind: Node, name: worker2}
-            lease: {kind: Lease, namespace: kube-node-lease, name: worker2}
-            evictions: &evictions {kind: Event, fieldSelector: reason=TaintManagerEviction}
-        says:
-          - {en: The kubelet of worker2 has not reported that the node is Ready., ko: worker2의 kubelet이 아직 Ready라고 보고하지 않았습니다.}
+        all:
+          - up: node/worker2
+          - condition: {of: node/worker2, type: Ready}
       - id: gone
         title: {en: The old pod is gone and worker2 is Ready, ko: 예전 Pod가 사라지고 worker2가 Ready가 된다}
         points: 2
         after: [ready]
-        eventually: 60s
-        cel:
-          cel: "evictions.exists(e, e.message.startsWith('Marking') && !pods.exists(p, p.metadata.name == e.involvedObject.name))"
-          objects: {evictions: *evictions, pods: {kind: Pod}}
-        says:
-          - when: "!evictions.exists(e, e.message.startsWith('Marking'))"
-            en: The pod on worker2 was never evicted. Do the previous task with `labkit reset --task 2`.
-            ko: worker2의 Pod가 축출된 적이 없습니다. `labkit reset --task 2`로 앞의 과제부터 하세요.
-          - {en: The old pod is still Terminating., ko: 예전 Pod가 아직 Terminating입니다.}
+        all:
+          - has: {of: events --field-selector reason=TaintManagerEviction, fields: {message: {$contains: Marking}}, count: {atLeast: 1}}
+            says: [{en: No pod has been evicted from worker2., ko: worker2에서 축출된 Pod가 없습니다.}]
+          - pods: {of: node/worker2, are: Terminating, count: 0}
   - id: your-turn
     title: {en: "Your turn: the node does not come back", ko: "직접 해 보기: 돌아오지 않는 노드"}
     setup:
@@ -254,50 +211,35 @@ tasks:
       - id: left-off
         title: {en: worker2 has stayed off, ko: worker2를 켜지 않았다}
         points: 0
+        throughout: task
+        down: node/worker2
         hint:
           en: "This machine cannot be repaired, so healing the fault does not count. Run `labkit reset --task` to try again."
           ko: "이 머신은 고칠 수 없으므로 전원을 다시 켜는 것은 해결로 치지 않습니다. `labkit reset --task`로 다시 시작하세요."
-        cel: "faults['burnt-out'].healedAt == null"
-        says:
-          - {en: You powered worker2 on., ko: worker2의 전원을 켰습니다.}
       - id: recovered
         title: {en: "queue is running again, without worker2", ko: "worker2 없이 queue가 다시 실행된다"}
         points: 5
         after: [left-off]
-        eventually: 30s
-        cel:
-          # A second replica of the StatefulSet has another identity.
-          cel: >-
-            pods.exists(p, p.status.phase == 'Running' && !has(p.metadata.deletionTimestamp) && has(p.metadata.ownerReferences)
-            && p.metadata.name.matches('${cause}' == 'stateful' ? '^queue-0$' : '^queue-[a-z0-9]+-[a-z0-9]+$'))
-            && old.all(p, has(p.metadata.deletionTimestamp))
-          objects:
-            old: {kind: Pod, namespace: orders, labelSelector: app=queue, fieldSelector: spec.nodeName=worker2}
-            pods: &queue {kind: Pod, namespace: orders, labelSelector: app=queue, fieldSelector: "spec.nodeName!=worker2"}
-        says:
-          - when: "pods.exists(p, p.status.phase == 'Running' && !has(p.metadata.deletionTimestamp))"
-            en: A pod is running on another node, but it is not the replacement that the original controller creates for the old pod.
-            ko: 다른 노드에서 Pod가 실행되고 있지만, 원래 컨트롤러가 예전 Pod 대신 만든 Pod가 아닙니다.
-          - {en: No pod of queue is running on another node., ko: 다른 노드에서 실행 중인 queue의 Pod가 없습니다.}
+        of: pods -l app=queue -n orders
+        all:
+          - pods: {are: Ready, fields: {metadata: {ownerReferences: {$not: null}}}, count: {atLeast: 1}}
+          - pods: {on: worker2, count: 0}
+          - pods: {of: statefulsets -n orders, on: worker2, are: Terminating, count: 0}
       - id: in-time
         title: {en: "After the next failure, its pod would be evicted on time", ko: "다음 장애 때는 Pod가 제때 축출된다"}
         points: 5
         after: [recovered]
-        eventually: 30s
+        of: &queue pods -l app=queue -n orders --field-selector spec.nodeName!=worker2
+        when: [replacePods, loseNode, {wait: "${deadline}s"}]
+        all:
+          - pods: {are: Terminating, count: {atLeast: 1}}
+          # One trial is not the worst case: the taint follows the last heartbeat after 40 to 45 seconds.
+          - cel:
+              cel: >-
+                pods.exists(p, p.spec.tolerations.exists(t, has(t.tolerationSeconds)
+                && t.tolerationSeconds + 45 <= ${deadline} && t.tolerationSeconds + 40 >= ${deadline} - 20))
+              objects: {pods: *queue}
+            says: [{en: The pod could be marked too early or too late., ko: Pod에 삭제 표시가 너무 일찍 또는 너무 늦게 붙을 수 있습니다.}]
         hint:
           en: "The deadline counts from the last heartbeat, and must hold in the worst case of all three timers."
           ko: "기한은 마지막 하트비트부터 세며, 시계 세 개가 가장 오래 걸리는 경우에도 지켜야 합니다."
-        # The taint follows the last heartbeat after 40 to 45 seconds. The first toleration that matches it counts.
-        cel:
-          cel: >-
-            pods.exists(p, p.status.phase == 'Running')
-            && pods.filter(p, has(p.spec.nodeName) && has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp))
-            .all(p, [p.spec.tolerations.filter(t, t.?key.orValue('') in ['', 'node.kubernetes.io/unreachable']
-            && t.?effect.orValue('') in ['', 'NoExecute'] && t.?value.orValue('') == '')[0].?tolerationSeconds.orValue(0)]
-            .all(seconds, seconds + 45 <= ${deadline} && seconds + 40 >= ${deadline} - 20))
-          objects:
-            pods: *queue
-        says:
-          - en: "The pod tolerates an unreachable node for ${pods[0].spec.tolerations.filter(t, t.?key.orValue('') in ['', 'node.kubernetes.io/unreachable'])[0].tolerationSeconds} seconds, so it could be marked too early or too late."
-            ko: "Pod가 unreachable 테인트를 ${pods[0].spec.tolerations.filter(t, t.?key.orValue('') in ['', 'node.kubernetes.io/unreachable'])[0].tolerationSeconds}초 동안 견디므로, 삭제 표시가 너무 일찍 또는 너무 늦게 붙을 수 있습니다."
-          - {en: The pod tolerates an unreachable node without a time limit., ko: Pod가 unreachable 테인트를 시간제한 없이 견딥니다.}

@@ -11,4 +11,4 @@ steps:
   - {task: come-back, start: kubelet/worker2}
   - {task: your-turn, kubectl: -n orders run queue --image=nginx:1.27 --labels=app=queue}
 answers: {not-ready-after: 43, evicted-after: 300}
-expect: {fails: [power-off/noticed, eviction/terminating, come-back/gone, your-turn/recovered]}
+expect: {fails: [power-off/not-ready, eviction/terminating, come-back/gone, your-turn/recovered]}
