@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: the-pod-that-returns, number: "5.6"}
 title: {en: The pod that comes back, ko: 지워도 돌아오는 Pod}
@@ -9,45 +9,15 @@ objectives:
     ko: 정적 Pod를 알아보고, 누가 시작하고 재시작하고 멈추는지 말할 수 있습니다.
   - en: You can change a file on a node that you cannot log in to.
     ko: 로그인할 수 없는 노드의 파일을 고칠 수 있습니다.
-cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
-  nodes: {count: 2}
+cluster: basic
 variants:
   cause: {choice: [renamed, path, kubelet]}
   folder: {choice: [/etc/kubelet.d, /opt/outlet/pods, /srv/pods]}
 submission:
-  allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["13837180854614210859", "16183758700197413801"]
 setup:
   # A pod writes the manifest to the kubelet's directory on worker1, and then exits.
-  - create:
-      manifest:
-        apiVersion: v1
-        kind: Pod
-        metadata: {name: installer, namespace: kube-system}
-        spec:
-          nodeName: worker1
-          restartPolicy: Never
-          containers:
-            - name: installer
-              image: busybox
-              command: [sh, -c, 'echo "$MANIFEST" > /manifests/half-price.yaml']
-              env:
-                - name: MANIFEST
-                  value: |-
-                    apiVersion: v1
-                    kind: Pod
-                    metadata:
-                      name: sale
-                    spec:
-                      containers:
-                        - name: shop
-                          image: nginx:1.27
-              volumeMounts: [{name: manifests, mountPath: /manifests}]
-          volumes: [{name: manifests, hostPath: {path: /etc/kubernetes/manifests}}]
+  - create: {file: installer.yaml}
   - wait:
       until:
         cel: "sale != null && has(sale.status.phase) && sale.status.phase == 'Running'"
@@ -78,7 +48,7 @@ tasks:
       - id: deleted
         title: {en: You deleted the pod, ko: Pod를 지웠다}
         points: 2
-        changed: {of: {kind: Pod, namespace: default, name: sale-worker1}, how: deleted, through: api}
+        changed: {of: pod/sale-worker1, how: deleted, through: api}
       - id: restarted
         title: {en: The events or your answer show a restart of the container, ko: 이벤트나 답에 컨테이너의 재시작이 나타난다}
         points: 0
@@ -105,7 +75,7 @@ tasks:
           equals:
             cel: "sale != null && has(sale.status.containerStatuses) ? sale.status.containerStatuses[0].restartCount + 1 : started.size() > 0 ? started[0].count : 0"
             objects:
-              sale: {kind: Pod, name: sale-worker1}
+              sale: pod/sale-worker1
               started: *started
           measuredWhen: "value > 1"
           penalty: 2
@@ -131,34 +101,26 @@ tasks:
         title: {en: You started a pod on the node, ko: 노드에 Pod를 보냈다}
         points: 1
         sometime: task
-        cel:
-          cel: >-
-            pods.exists(p, p.status.phase != 'Pending' && p.spec.?volumes.orValue([]).exists(v, has(v.hostPath)
-            && '/etc/kubernetes/manifests/half-price.yaml'.startsWith(v.hostPath.path)
-            && (p.spec.containers + p.spec.?initContainers.orValue([])).exists(c, c.?volumeMounts.orValue([]).exists(m, m.name == v.name))))
-          objects: {pods: {kind: Pod, allNamespaces: true, fieldSelector: spec.nodeName=worker1}}
-        says:
-          - {en: No pod that mounts the kubelet's manifests has run on worker1., ko: kubelet의 매니페스트를 마운트한 Pod가 worker1에서 실행된 적이 없습니다.}
+        has:
+          of: pods -A --field-selector spec.nodeName=worker1,status.phase!=Pending
+          fields: {spec: {volumes: [{hostPath: {path: {$oneOf: [/, /etc, /etc/, {$contains: /etc/kubernetes}]}}}]}}
+          count: {atLeast: 1}
+        says: [{en: No pod that mounts the kubelet's manifests has run on worker1., ko: kubelet의 매니페스트를 마운트한 Pod가 worker1에서 실행된 적이 없습니다.}]
       - id: stopped
-        title: &stopped {en: worker1 does not run the sale, ko: worker1에서 할인 Pod가 실행되지 않는다}
+        title: {en: worker1 does not run the sale, ko: worker1에서 할인 Pod가 실행되지 않는다}
         points: 0
         after: [with-a-pod]
-        eventually: 30s
-        # The sandbox stays if only the container is stopped. The container keeps its name if the pod is renamed.
-        exec: &no-sale {in: {node: worker1}, command: "(crictl pods; crictl ps) | grep -e sale-worker1 -e ' shop '", exitCode: 1}
-        says: &still-selling
-          - {when: "output != ''", en: The container runtime of worker1 still has the sale pod., ko: worker1의 컨테이너 런타임에 할인 Pod가 아직 있습니다.}
+        # The sandbox stays if only the container is stopped.
+        exec: &no-sale {in: node/worker1, command: crictl pods, output: {excludes: sale-worker1}}
       - id: gone
         title: {en: The sale pod is gone and does not come back, ko: 할인이 끝났고 다시 시작되지 않는다}
         points: 4
         after: [stopped]
+        when: [{node: {name: worker1, command: [systemctl restart kubelet]}}, {wait: 25s}]
+        exec: *no-sale
         hint:
           en: "The kubelet starts the pod again as long as it finds the manifest."
           ko: "매니페스트가 있는 한 kubelet은 Pod를 다시 시작합니다."
-        trial:
-          does: {en: We restarted the kubelet of worker1., ko: worker1의 kubelet을 재시작했습니다.}
-          steps: [{node: {name: worker1, command: [systemctl restart kubelet]}}, {wait: 25s}]
-          checks: [{id: still-stopped, title: *stopped, exec: *no-sale, says: *still-selling}]
   - id: your-turn
     title: {en: "Your turn: the coupon that still works", ko: "직접 해 보기: 아직도 쓸 수 있는 쿠폰"}
     setup:
@@ -225,46 +187,30 @@ tasks:
       ko: "정적 Pod는 실행 중인 kubelet이 staticPodPath에서 그 Pod를 더는 찾지 못할 때 끝납니다. kubelet은 이름이 점으로 시작하지 않는 파일을 백업 파일까지 모두 읽습니다. kubelet을 멈춰도 컨테이너는 멈추지 않습니다."
     checks:
       - id: stopped
-        title: &coupon-stopped {en: "worker2 no longer has the coupon pod", ko: "worker2에 coupon Pod가 더는 없다"}
+        title: {en: "worker2 no longer has the coupon pod", ko: "worker2에 coupon Pod가 더는 없다"}
         points: 0
-        eventually: 30s
+        exec: &no-coupon {in: node/worker2, command: crictl pods, output: {excludes: coupon-worker2}}
         hint:
           en: "This check asks the container runtime. Deleting the mirror pod or stopping the container does not remove the pod from the node."
           ko: "이 검사는 컨테이너 런타임에 물어봅니다. 미러 Pod를 지우거나 컨테이너를 멈춰도 노드에서 Pod가 없어지지는 않습니다."
-        exec: &no-coupon {in: {node: worker2}, command: "(crictl pods; crictl ps) | grep -e coupon-worker2 -e ' coupon '", exitCode: 1}
-        says: &still-accepted
-          - {when: "output != ''", en: The container runtime of worker2 still has the coupon pod., ko: worker2의 컨테이너 런타임에 coupon Pod가 아직 있습니다.}
       - id: ended
         title: {en: Only the coupon pod is gone for good, ko: coupon Pod만 완전히 없어졌다}
         points: 2
         after: [stopped]
+        when: [{node: {name: worker2, command: [systemctl restart kubelet]}}, {wait: 25s}]
+        all:
+          - exec: *no-coupon
+          - exec: &receipts {in: node/worker2, command: crictl ps, output: {contains: receipts-worker2}}
         hint:
           en: "The kubelet must find a manifest of receipts, and none of coupon. If you have deleted too much, run `labkit reset --task`."
           ko: "kubelet이 읽는 곳에 receipts의 매니페스트는 있고 coupon의 매니페스트는 없어야 합니다. 다른 것까지 지웠다면 `labkit reset --task`를 실행하세요."
-        trial:
-          does: {en: We restarted the kubelet of worker2., ko: worker2의 kubelet을 재시작했습니다.}
-          steps: [{node: {name: worker2, command: [systemctl restart kubelet]}}, {wait: 25s}]
-          checks:
-            - {id: still-stopped, title: *coupon-stopped, exec: *no-coupon, says: *still-accepted}
-            - id: receipts
-              title: {en: receipts is running, ko: receipts가 실행된다}
-              eventually: 30s
-              exec: {in: {node: worker2}, command: crictl ps | grep receipts-worker2}
-              says: [{en: The container of receipts is not running., ko: receipts의 컨테이너가 실행되고 있지 않습니다.}]
       - id: unharmed
         title: {en: "The node works, and receipts is still running", ko: "노드가 정상이고 receipts는 계속 실행된다"}
         points: 6
         after: [ended]
-        eventually: 30s
+        all:
+          - exec: {in: node/worker2, command: systemctl is-active kubelet}
+          - exec: *receipts
         hint:
           en: "Only coupon may stop. If you have deleted too much, `labkit reset --task` brings it back."
           ko: "coupon만 멈춰야 합니다. 다른 것까지 지웠다면 `labkit reset --task`로 되돌릴 수 있습니다."
-        exec:
-          in: {node: worker2}
-          command: >-
-            systemctl is-active kubelet && crictl ps | grep receipts
-            && grep -r receipts $(sed -n 's/^staticPodPath://p' /var/lib/kubelet/config.yaml | cut -d'#' -f1 | tr -d "\"'")
-        says:
-          - {when: "!output.startsWith('active')", en: The kubelet of worker2 is not running., ko: worker2의 kubelet이 실행되고 있지 않습니다.}
-          - {when: "!output.contains('receipts')", en: The container of receipts is not running., ko: receipts의 컨테이너가 실행되고 있지 않습니다.}
-          - {en: The kubelet's directory no longer has the manifest of receipts., ko: kubelet이 읽는 디렉터리에 receipts의 매니페스트가 없습니다.}
