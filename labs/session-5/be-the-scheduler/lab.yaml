@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: be-the-scheduler, number: "5.3"}
 title: {en: Be the scheduler, ko: 스케줄러가 되어보기}
@@ -10,15 +10,11 @@ objectives:
   - en: You can say which pods kubectl cordon keeps off a node, and which it does not.
     ko: kubectl cordon이 누구를 막고 누구를 막지 못하는지 말할 수 있습니다.
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
+  preset: basic
   nodes: {count: 3}
 variants:
   tainted: {choice: [worker1, worker2, worker3]}
 submission:
-  allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["9492831543938441267", "3948073754124409814"]
 setup:
   - patch: {kind: Node, name: worker3, patch: {spec: {unschedulable: true}}}
@@ -38,8 +34,8 @@ tasks:
     title: {en: Assign one pod by hand, ko: Pod 하나를 직접 배정하기}
     hints:
       - afterFailed: on-worker3
-        en: "Fill in the Binding from the instructions, and send it with `kubectl create -f`. If you have bound a job to worker2, or several to other nodes, run `labkit reset --task`."
-        ko: "본문의 Binding에 이름을 채워 `kubectl create -f`로 보내세요. job을 worker2에 바인딩했거나 여러 개를 다른 노드에 바인딩했다면 `labkit reset --task`로 다시 시작하세요."
+        en: "Fill in the Binding from the instructions, and send it with `kubectl create -f`. If you have bound a job to worker2, or several to other nodes, go back with `labkit undo`."
+        ko: "본문의 Binding에 이름을 채워 `kubectl create -f`로 보내세요. job을 worker2에 바인딩했거나 여러 개를 다른 노드에 바인딩했다면 `labkit undo`로 되돌리세요."
       - afterFailed: on-worker3
         en: "If job-1 is already bound to worker1, send the first Binding from the instructions with the name of an unbound job."
         ko: "job-1이 이미 worker1에 배정되었다면, 본문의 첫 번째 Binding에 아직 노드가 없는 job의 이름을 넣어 보내세요."
@@ -51,24 +47,17 @@ tasks:
         title: {en: worker3 is cordoned when it gets the pod, ko: Pod를 배정할 때 worker3이 cordon되어 있다}
         points: 0
         throughout: task
-        cel:
+        any:
+          - has: {of: node/worker3, fields: {spec: {unschedulable: true}}}
           # A pod is Pending for a moment after its binding.
-          cel: "arriving.size() == 0 || node.spec.?unschedulable.orValue(false)"
-          objects:
-            node: {kind: Node, name: worker3}
-            arriving: {kind: Pod, labelSelector: app=job, fieldSelector: "spec.nodeName=worker3,status.phase=Pending"}
-        says:
-          - en: You bound a job to worker3 while it was not cordoned. Run `labkit reset --task` to try again.
-            ko: worker3의 cordon을 푼 상태에서 job을 바인딩했습니다. `labkit reset --task`로 다시 시작하세요.
+          - pods: {of: pods -l app=job, on: worker3, are: Pending, count: 0}
       - id: on-worker3
         title: {en: "You tried a Binding to worker3 while it is cordoned", ko: "cordon된 worker3에 Binding을 시도했다"}
         points: 6
         after: [cordoned]
         eventually: 30s
         # Only a Binding can set the node of an existing pod.
-        changed: {of: &jobs {kind: Pod, namespace: default, labelSelector: app=job}, how: updated, field: spec.nodeName, to: {spec: {nodeName: worker3}}, through: api}
-        says:
-          - {en: You have not bound a job to worker3 with a Binding., ko: Binding으로 worker3에 배정한 job이 없습니다.}
+        changed: {of: pods -l app=job, how: updated, field: spec.nodeName, to: {spec: {nodeName: worker3}}, through: api}
       - id: twice
         title: {en: You know the response to a second Binding, ko: 두 번째 Binding이 받는 응답을 안다}
         points: 3
@@ -94,48 +83,19 @@ tasks:
         en: "Each job without a node needs a Binding of its own. `kubectl get pods -o wide` shows which ones are left."
         ko: "노드가 없는 job마다 Binding이 하나씩 필요합니다. 남은 job은 `kubectl get pods -o wide`에 나옵니다."
       - afterFailed: all-run
-        en: "Is a job missing, or Pending even though it has a node? Then that node does not exist, or its kubelet is stopped. A binding cannot be corrected, so run `labkit reset --task`."
-        ko: "사라진 job이나, 노드가 정해졌는데도 Pending인 job이 있나요? 없는 노드를 골랐거나 그 노드의 kubelet이 멈춰 있는 것입니다. 바인딩은 고칠 수 없으니 `labkit reset --task`로 다시 시작하세요."
+        en: "Is a job missing, or Pending even though it has a node? Then that node does not exist, or its kubelet is stopped. A binding cannot be corrected, so go back with `labkit undo`."
+        ko: "사라진 job이나, 노드가 정해졌는데도 Pending인 job이 있나요? 없는 노드를 골랐거나 그 노드의 kubelet이 멈춰 있는 것입니다. 바인딩은 고칠 수 없으니 `labkit undo`로 되돌리세요."
     checks:
-      - id: same-jobs
-        title: {en: You have replaced no job, ko: job을 새로 만들지 않았다}
-        points: 0
-        hint: &again
-          en: "This cannot be undone. Run `labkit reset --task` to try again."
-          ko: "되돌릴 수 없는 변경입니다. `labkit reset --task`로 다시 시작하세요."
-        unchanged: {of: [*jobs], except: [{kind: Pod, fields: [spec, metadata.labels]}]}
-      - id: not-worker2
-        title: {en: No job is on worker2, ko: worker2에 job이 없다}
-        points: 0
-        count: {of: {kind: Pod, labelSelector: app=job, fieldSelector: spec.nodeName=worker2}, is: 0}
-        says:
-          - en: A job is bound to worker2. Run `labkit reset --task` for the task in which you bound it.
-            ko: worker2에 바인딩된 job이 있습니다. 그 job을 바인딩한 과제를 `labkit reset --task`로 다시 시작하세요.
-      - id: not-worker3
-        title: {en: You have bound no further job to worker3, ko: worker3에는 job을 더 바인딩하지 않았다}
-        points: 0
-        hint: *again
-        changed: {of: *jobs, how: updated, field: spec.nodeName, to: {spec: {nodeName: worker3}}, is: 0}
-        says:
-          - {en: You bound a job to worker3 instead of worker1., ko: job을 worker1이 아니라 worker3에 바인딩했습니다.}
       - id: all-run
-        title: {en: All four jobs are running, ko: job 네 개가 모두 실행된다}
+        title:
+          en: All four jobs are running, at least two on worker1 and none on worker2
+          ko: job 네 개가 모두 실행되고, worker1에는 두 개 이상 있으며 worker2에는 없다
         points: 6
-        after: [same-jobs, not-worker2, not-worker3]
-        eventually: 30s
-        cel:
-          # The node of a pod has a field manager only if the pod was created with it.
-          cel: >-
-            ['job-1', 'job-2', 'job-3', 'job-4'].all(name, running.exists(p, p.metadata.name == name && p.spec.schedulerName == 'mine'))
-            && running.filter(p, p.spec.nodeName == 'worker1').size() >= 2
-            && running.all(p, !p.metadata.managedFields.exists(m, 'f:nodeName' in m.fieldsV1[?'f:spec'].orValue({})))
-          objects: {running: {kind: Pod, labelSelector: app=job, fieldSelector: status.phase=Running, managedFields: true}}
-        says:
-          - when: "running.size() < 4"
-            en: "These jobs are not running: ${['job-1', 'job-2', 'job-3', 'job-4'].filter(name, !running.exists(p, p.metadata.name == name)).join(', ')}."
-            ko: "실행되지 않는 job: ${['job-1', 'job-2', 'job-3', 'job-4'].filter(name, !running.exists(p, p.metadata.name == name)).join(', ')}"
-          - en: Fewer than two jobs are on worker1, or a job got its node without a Binding. Run `labkit reset --task 1` to try again.
-            ko: worker1의 job이 두 개 미만이거나, Binding 없이 노드가 정해진 job이 있습니다. `labkit reset --task 1`로 다시 시작하세요.
+        of: pods -l app=job
+        all:
+          - pods: {are: Running, count: {atLeast: 4}, fields: {spec: {schedulerName: mine}}}
+          - pods: {on: worker1, count: {atLeast: 2}}
+          - pods: {on: worker2, count: 0}
   - id: your-turn
     title: {en: "Your turn: schedule the night shift", ko: "직접 해 보기: 야간 작업 배정하기"}
     setup:
@@ -184,50 +144,7 @@ tasks:
                     nodeName: worker1
                     containers: *monitor
       # A StatefulSet replaces a pod under the same name, so a wrong binding can be tried again.
-      - apply:
-          manifest:
-            - {apiVersion: v1, kind: Namespace, metadata: {name: night}}
-            - apiVersion: apps/v1
-              kind: StatefulSet
-              metadata: {name: index, namespace: night}
-              spec:
-                selector: {matchLabels: {app: index}}
-                template:
-                  metadata: {labels: {app: index}}
-                  spec:
-                    schedulerName: mine
-                    containers: [{name: index, image: "nginx:1.27", resources: {requests: {cpu: "2"}}}]
-            - apiVersion: apps/v1
-              kind: StatefulSet
-              metadata: {name: invoice, namespace: night}
-              spec:
-                selector: {matchLabels: {app: invoice}}
-                template:
-                  metadata: {labels: {app: invoice}}
-                  spec:
-                    schedulerName: mine
-                    tolerations: [{key: dedicated, value: finance, effect: NoSchedule}]
-                    containers: [{name: invoice, image: "nginx:1.27", resources: {requests: {cpu: "2"}}}]
-            - apiVersion: apps/v1
-              kind: StatefulSet
-              metadata: {name: render, namespace: night}
-              spec:
-                selector: {matchLabels: {app: render}}
-                template:
-                  metadata: {labels: {app: render}}
-                  spec:
-                    schedulerName: mine
-                    containers: [{name: render, image: "nginx:1.27", resources: {requests: {cpu: "3"}}}]
-            - apiVersion: apps/v1
-              kind: StatefulSet
-              metadata: {name: report, namespace: night}
-              spec:
-                selector: {matchLabels: {app: report}}
-                template:
-                  metadata: {labels: {app: report}}
-                  spec:
-                    schedulerName: mine
-                    containers: [{name: report, image: "nginx:1.27", resources: {requests: {cpu: "2"}}}]
+      - apply: {file: night-shift.yaml}
       - wait: 3s
     hints:
       - en: "Plan all four pods on paper before you bind one. What would the scheduler's filters check?"
@@ -239,53 +156,21 @@ tasks:
     explanation:
       en: "The API server does not check whether a node suits a pod. The kubelet rejects a pod that does not fit (OutOfcpu), but only schedulers enforce a NoSchedule taint. The default scheduler places one pod at a time: had it given render-0 the emptiest node, another pod would have stayed Pending."
       ko: "API 서버는 노드가 Pod에 맞는지 확인하지 않습니다. 자리가 모자라면 kubelet이 Pod를 거부하지만(OutOfcpu), NoSchedule 테인트는 스케줄러만 지킵니다. 기본 스케줄러는 Pod를 하나씩 배정하므로, render-0에 가장 빈 노드를 주었다면 다른 Pod 하나가 Pending으로 남았을 것입니다."
+    mayChange: [pods -A]
     checks:
       - id: placed
         title: {en: "All four pods are running on nodes that you chose", ko: "Pod 네 개가 모두 직접 고른 노드에서 실행된다"}
         # Hiding the symptom passes this check, so the last one has the points.
         points: 0
-        eventually: 30s
-        cel:
-          cel: "['index-0', 'invoice-0', 'render-0', 'report-0'].all(name, pods.exists(p, p.metadata.name == name && !has(p.metadata.deletionTimestamp)))"
-          objects:
-            pods: &night {kind: Pod, namespace: night, labelSelector: "app in (index, invoice, render, report)", fieldSelector: status.phase=Running}
-        says:
-          - en: "These pods are not running: ${['index-0', 'invoice-0', 'render-0', 'report-0'].filter(name, !pods.exists(p, p.metadata.name == name && !has(p.metadata.deletionTimestamp))).join(', ')}."
-            ko: "실행되지 않는 Pod: ${['index-0', 'invoice-0', 'render-0', 'report-0'].filter(name, !pods.exists(p, p.metadata.name == name && !has(p.metadata.deletionTimestamp))).join(', ')}"
-      - id: bound
-        title: {en: You have sent a Binding for each of them, ko: Pod마다 Binding을 보냈다}
-        points: 0
-        after: [placed]
-        changed: {of: {kind: Pod, namespace: night}, how: updated, field: spec.nodeName, through: api, atLeast: 4}
-        says:
-          - {en: Some of the pods got their node without a Binding from you., ko: 직접 보낸 Binding 없이 노드가 정해진 Pod가 있습니다.}
-      - id: nothing-else
-        title: {en: You have changed nothing else, ko: 다른 것은 바꾸지 않았다}
-        points: 0
-        hint:
-          en: "The four pods fit on the nodes as they are. Undo your change, or run `labkit reset --task`."
-          ko: "노드를 그대로 두어도 Pod 네 개가 모두 들어갑니다. 바꾼 것을 되돌리거나 `labkit reset --task`를 실행하세요."
-        # The jobs of the earlier tasks request nothing, so they are never in the way.
-        unchanged: {except: [*jobs]}
+        runs: statefulsets -n night
       - id: feasible
         title: {en: "The default scheduler's filters would accept each choice", ko: "모든 배정이 기본 스케줄러의 필터를 통과할 수 있다"}
         points: 10
-        after: [placed, bound, nothing-else]
         hint:
           en: "A running pod can still be on a node that is not meant for it, because the kubelet repeats only some of the filters. The original specs of the pods and nodes count."
           ko: "kubelet은 필터 가운데 일부만 다시 확인하므로, 실행 중인 Pod도 들어가면 안 되는 노드에 있을 수 있습니다. Pod와 노드의 원래 spec이 기준입니다."
-        cel:
-          # Only one placement fits: invoice-0 on the tainted node, render-0 beside the monitor, and the other two on the third node.
-          cel: >-
-            pods.size() == 4 && monitor != null && pods.all(p, (p.spec.nodeName == '${tainted}') == (p.metadata.name == 'invoice-0')
-            && (p.spec.nodeName == monitor.spec.template.spec.nodeName) == (p.metadata.name == 'render-0'))
-          objects:
-            pods: *night
-            monitor: {kind: Deployment, namespace: kube-system, name: monitor}
-        says:
-          - when: "pods.exists(p, p.metadata.name != 'invoice-0' && nodes.exists(n, n.metadata.name == p.spec.nodeName && has(n.spec.taints)))"
-            objects: {nodes: {kind: Node}}
-            en: A pod is on a node whose taint it does not tolerate.
-            ko: 테인트를 견디지 못하는 Pod가 그 테인트가 있는 노드에 있습니다.
-          - en: With the original requests, one of the nodes does not have enough CPU for its pods.
-            ko: 원래 요청량으로 계산하면 CPU가 모자란 노드가 있습니다.
+        after: [placed]
+        # The kubelets have checked the requests, but not the taint.
+        pods:
+          of: pods -n night -l app,app!=invoice
+          fields: {spec: {nodeName: {$not: "${tainted}"}}}

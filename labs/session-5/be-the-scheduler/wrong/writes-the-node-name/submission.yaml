@@ -17,4 +17,4 @@ steps:
   - request: {method: POST, path: /api/v1/namespaces/default/bindings, body: {apiVersion: v1, kind: Binding, metadata: {name: job-4}, target: {name: worker3}}}
   - {task: your-turn, kubectl: delete deployment monitor -n kube-system}
 answers: {twice: Conflict}
-expect: {fails: [one-pod/on-worker3, all-pods/not-worker2, all-pods/not-worker3, your-turn/placed, your-turn/nothing-else]}
+expect: {fails: [one-pod/on-worker3, all-pods/all-run, your-turn/placed, your-turn/may-change]}
