@@ -31,4 +31,4 @@ steps:
                 nodeAffinity:
                   preferredDuringSchedulingIgnoredDuringExecution:
                     - {weight: 100, preference: {matchExpressions: [{key: team, operator: Exists}]}}
-expect: {fails: [server/room, taint/backup, rest/shop, rest/orders, your-turn/reserved]}
+expect: {fails: [server/search, taint/backup, rest/shop, rest/orders, your-turn/reserved]}

@@ -22,4 +22,4 @@ steps:
       manifest: {apiVersion: v1, kind: Pod, metadata: {name: orders}, spec: {containers: [{name: orders, image: "nginx:1.27"}]}}
   - patch: {kind: Pod, name: newsletter, patch: {spec: {schedulingGates: null}}}
 answers: {}
-expect: {fails: [taint/kept, rest/kept, your-turn/runs]}
+expect: {fails: [taint/backup, rest/shop, rest/orders, your-turn/runs]}

@@ -25,4 +25,4 @@ steps:
                     nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: Exists}]}]
                   preferredDuringSchedulingIgnoredDuringExecution:
                     - {weight: 100, preference: {matchExpressions: [{key: team, operator: In, values: [finance]}]}}
-expect: {fails: [server/kept, taint/backup, rest/shop, rest/orders, rest/newsletter, your-turn/reserved]}
+expect: {fails: [taint/backup, rest/shop, rest/orders, rest/newsletter, your-turn/reserved]}

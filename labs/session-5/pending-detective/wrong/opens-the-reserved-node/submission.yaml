@@ -31,4 +31,4 @@ steps:
                 nodeSelector: {team: finance}
                 containers: [{name: ledger, image: "nginx:1.27", resources: {requests: {cpu: 250m}}}]
 answers: {}
-expect: {fails: [your-turn/nodes]}
+expect: {fails: [your-turn/may-change]}
