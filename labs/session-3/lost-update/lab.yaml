@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: lost-update, number: "3.5"}
 title: {en: The lost update, ko: 갱신 손실}
@@ -20,7 +20,6 @@ variants:
   lost: {integer: [400, 699]}
   refunded: {integer: [700, 899]}
 submission:
-  allow: [create, apply, replace, patch, delete, request, kubectl, wait, fastForward, answer]
   continues: ["14765873955171565489", "3696337497833321376"]
 setup:
   - create:
@@ -43,19 +42,10 @@ tasks:
       - id: sold-twice
         title: {en: Seat A1 was sold twice, ko: 좌석 A1이 두 번 팔렸다}
         points: 4
-        # The seat was not free between the two sales.
-        cel:
-          cel: >-
-            seats.exists(first, seats.exists(second, first.version < second.version
-              && [first.value.data.A1, second.value.data.A1] in [['ann', 'ben'], ['ben', 'ann']]
-              && !seats.exists(write, first.version < write.version && write.version < second.version && write.value.data.A1 == 'free')))
-          history: {seats: /registry/configmaps/default/seats}
-        says:
-          - when: "seats.size() == 0"
-            en: There is no ConfigMap seats. `labkit reset --task` brings it back.
-            ko: ConfigMap seats가 없습니다. `labkit reset --task`로 되살릴 수 있습니다.
-          - en: 'A1 is "${seats[seats.size() - 1].value.data.A1}". So far, neither of ann and ben has overwritten the other.'
-            ko: 'A1의 현재 값은 "${seats[seats.size() - 1].value.data.A1}"입니다. ann과 ben 중 한쪽이 다른 쪽을 덮어쓴 적은 아직 없습니다.'
+        changed:
+          of: configmap/seats .data.A1
+          from: {data: {A1: {$not: free}}}
+          to: {data: {A1: {$oneOf: [ann, ben]}}}
   - id: replace
     title: {en: Sell each seat once, ko: 좌석마다 한 번만 팔기}
     hints:
@@ -73,24 +63,10 @@ tasks:
         title: {en: A write with an outdated version was rejected, ko: 오래된 버전으로 보낸 쓰기가 거부되었다}
         points: 4
         requests: {verb: update, resource: configmaps, name: seats, code: 409}
-      - id: beaten
-        title: {en: Another write had changed the map before that, ko: 그보다 먼저 다른 쓰기가 좌석표를 바꾸었다}
-        points: 0
-        after: [refused]
-        hint:
-          en: "Set A2 to `free`, and make two new copies. Send Ann's, and then Ben's."
-          ko: "A2를 `free`로 되돌리고 사본 두 개를 새로 만드세요. Ann의 것과 Ben의 것을 차례로 보내세요."
-        trace:
-          order:
-            - {kind: Txn, fields: {writes: [Put /registry/configmaps/default/seats]}}
-            - {kind: 409 Conflict, fields: {method: PUT}}
-        says:
-          - en: "In this task, no sale came before the copy that was rejected."
-            ko: "이 과제에서 사본이 거부되기 전에 팔린 좌석이 없습니다."
       - id: event
         title: {en: You know the type of the change that Ben missed, ko: Ben이 놓친 변경의 type을 맞혔다}
         points: 3
-        after: [beaten]
+        after: [refused]
         answer:
           id: event
           form:
@@ -102,23 +78,17 @@ tasks:
       - id: seated
         title: {en: "The first buyer keeps A2, and the other one has A3", ko: A2는 먼저 산 사람의 자리이고 A3은 다른 사람의 자리다}
         points: 4
-        after: [beaten]
-        cel:
-          cel: >-
-            [seats.data.A2, seats.data.A3] in [['ann', 'ben'], ['ben', 'ann']]
-            && writes.exists(sale, sale.value.data.A2 == seats.data.A2
-              && !writes.exists(before, before.version == sale.version - 1 && before.value.data.A2 != 'free'))
-          objects: {seats: {kind: ConfigMap, name: seats}}
-          history: {writes: /registry/configmaps/default/seats}
-        says:
-          - when: "seats == null"
-            en: "There is no ConfigMap seats."
-            ko: "ConfigMap seats가 없습니다."
-          - when: "[seats.data.A2, seats.data.A3] in [['ann', 'ben'], ['ben', 'ann']]"
-            en: "${seats.data.A2} got A2 by overwriting the first buyer."
-            ko: "A2의 주인(${seats.data.A2})은 먼저 산 사람의 이름을 덮어쓰고 그 자리를 얻었습니다."
-          - en: "A2 is \"${seats.?data.?A2.orValue('')}\" and A3 is \"${seats.?data.?A3.orValue('')}\". One must be ann, and the other ben."
-            ko: "A2의 값은 \"${seats.?data.?A2.orValue('')}\", A3의 값은 \"${seats.?data.?A3.orValue('')}\"입니다. 하나는 ann, 다른 하나는 ben이어야 합니다."
+        after: [refused]
+        all:
+          - has: {of: configmap/seats, fields: {data: {$oneOf: [{A2: ann, A3: ben}, {A2: ben, A3: ann}]}}}
+          - cel:
+              cel: >-
+                writes.exists(sale, sale.value.data.A2 == seats.data.A2
+                  && !writes.exists(before, before.version == sale.version - 1 && before.value.data.A2 != 'free'))
+              objects: {seats: configmap/seats}
+              history: {writes: /registry/configmaps/default/seats}
+            says:
+              - {en: The first buyer of A2 was overwritten., ko: A2를 먼저 산 사람의 이름을 덮어썼습니다.}
   - id: your-turn
     title: {en: "Your turn: find the lost ticket", ko: "직접 해 보기: 사라진 표 찾기"}
     setup:
@@ -173,17 +143,7 @@ tasks:
         hint:
           en: "Use a seat that is free now. Restoring the old seat or an old map only loses somebody else's update."
           ko: "지금 비어 있는 좌석을 쓰세요. 예전 좌석이나 예전 좌석표를 되살리면 다른 사람의 갱신이 사라질 뿐입니다."
-        cel:
-          cel: >-
-            gala.data.B1 == 't106' && gala.data.B2 == 't275' && gala.data.B3 == 't942' && gala.data.B5 == 't318'
-            && [gala.data.B4, gala.data.B6] in [['t${lost}', 'free'], ['free', 't${lost}']]
-          objects: {gala: {kind: ConfigMap, name: gala}}
-        says:
-          - when: "gala == null"
-            en: "There is no ConfigMap gala."
-            ko: "ConfigMap gala가 없습니다."
-          - when: "[gala.data.B1, gala.data.B2, gala.data.B3, gala.data.B5] != ['t106', 't275', 't942', 't318']"
-            en: "A customer has lost a seat. B1, B2, B3 and B5 belonged to t106, t275, t942 and t318."
-            ko: "좌석을 잃은 손님이 있습니다. B1, B2, B3, B5는 원래 t106, t275, t942, t318의 자리였습니다."
-          - en: "Of the two seats that were free, B4 is \"${gala.?data.?B4.orValue('')}\" and B6 is \"${gala.?data.?B6.orValue('')}\"."
-            ko: "비어 있던 두 좌석 가운데 B4의 값은 \"${gala.?data.?B4.orValue('')}\", B6의 값은 \"${gala.?data.?B6.orValue('')}\"입니다."
+        of: configmap/gala
+        all:
+          - has: {fields: {data: {B1: t106, B2: t275, B3: t942, B5: t318}}}
+          - has: {fields: {data: {$oneOf: [{B4: "t${lost}", B6: free}, {B4: free, B6: "t${lost}"}]}}}

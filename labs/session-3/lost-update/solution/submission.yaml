@@ -35,3 +35,8 @@ steps:
         data: {A1: ben, A2: ann, A3: ben}
   - {task: your-turn, patch: {kind: ConfigMap, name: gala, patch: {data: {B4: "t${lost}"}}}}
 answers: {event: MODIFIED, ticket: "t${lost}"}
+equivalent:
+  - mutants: [without-step-3]
+    because:
+      en: The next copy is outdated anyway, and the last one has Ann's seat too.
+      ko: 다음 사본은 어차피 오래된 버전이고, 마지막 사본에도 Ann의 좌석이 들어 있습니다.
