@@ -1,5 +1,5 @@
 @@SCHEMA:course@@
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Course
 title: {en: "@@NAME@@", ko: "@@NAME@@"}
 sessions:

@@ -1,5 +1,5 @@
 @@SCHEMA:lab@@
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: @@NAME@@}
 title: {en: "@@NAME@@: one password for each app", ko: "@@NAME@@: 앱마다 비밀번호 하나"}
@@ -17,8 +17,6 @@ cluster:
       for: ConfigMap
       owns: [Secret]
       skeleton: passwords.js
-# What a student's submission may do.
-submission: {allow: [program, wait, fastForward]}
 setup:
   - kubectl: create configmap shop --from-literal=password=required
 tasks:
@@ -35,10 +33,10 @@ tasks:
       - id: one-secret
         title: {en: The app shop has one Secret, ko: 앱 shop에 Secret이 하나 있다}
         points: 4
-        eventually: 10s
-        cel:
-          cel: "secrets.size() == 1 && has(secrets[0].data.password)"
-          objects: {secrets: {kind: Secret, labelSelector: app=shop}}
+        of: secrets -l app=shop
+        all:
+          - has: {count: 1}
+          - has: {fields: {data: {password: {$not: null}}}}
       - id: survives
         title: {en: The controller survives faults, ko: 컨트롤러가 장애를 견딘다}
         points: 6
@@ -52,6 +50,4 @@ tasks:
           checks:
             - id: one-secret
               title: {en: The app blog has one Secret, ko: 앱 blog에 Secret이 하나 있다}
-              cel:
-                cel: "secrets.size() == 1"
-                objects: {secrets: {kind: Secret, labelSelector: app=blog}}
+              has: {of: secrets -l app=blog, count: 1}

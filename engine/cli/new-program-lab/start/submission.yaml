@@ -1,5 +1,5 @@
 @@SCHEMA:submission@@
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: @@NAME@@
 steps: []

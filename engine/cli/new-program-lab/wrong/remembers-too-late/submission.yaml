@@ -1,5 +1,5 @@
 @@SCHEMA:submission@@
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Submission
 lab: @@NAME@@
 # Notes a generated name in an annotation, so a crash between the two writes leads to a second Secret.
