@@ -22,4 +22,4 @@ steps:
                   image: busybox
                   command: [sh, -c, "echo tracking > /tmp/healthz; httpd -f -p 8080 -h /tmp"]
 answers: {exit-code: 0, sent: 11, longest-pause: 300}
-expect: {fails: [coffee/restarted, once/completed, your-turn/repaired]}
+expect: {fails: [coffee/restarted, once/completed, your-turn/answers]}

@@ -19,5 +19,5 @@ steps:
                 - name: tracker
                   env: [{name: DB_HOST, value: db.parcels}]
                   resources: {limits: {memory: 256Mi}}
-                  livenessProbe: {httpGet: null, exec: {command: [sh, -c, "wget -qO- localhost:8080/healthz || true"]}}
+                  livenessProbe: {httpGet: null, exec: {command: ["true"]}}
 expect: {fails: [coffee/restarted, once/completed, your-turn/guarded]}
