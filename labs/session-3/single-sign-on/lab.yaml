@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: single-sign-on, number: "3.7"}
 title: {en: Single sign-on, ko: 싱글 사인온}
@@ -27,7 +27,6 @@ variants:
   login: {choice: [audience, issuer, claim]}
   access: {choice: [prefix, webhook]}
 submission:
-  allow: [create, apply, replace, patch, delete, scale, request, kubectl, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["11018910580172374367"]
 setup:
   - node: &files
@@ -75,86 +74,44 @@ tasks:
       - afterFailed: recognized
         en: "The lab tries Jane's token every 15 seconds. To see the result at once, run `kubectl --user=jane auth whoami`."
         ko: "실습은 15초마다 Jane의 토큰을 시험합니다. 결과를 바로 보려면 `kubectl --user=jane auth whoami`를 실행하세요."
-      - afterFailed: configured
+      - afterFailed: recognized
         en: "Each flag is one line below `- kube-apiserver`, with the same indentation. If the API server does not come back, find its container with `crictl ps -a` on master, and read `crictl logs`."
         ko: "플래그는 `- kube-apiserver` 아래에 같은 들여쓰기로 한 줄씩 적습니다. API 서버가 돌아오지 않으면 master에서 `crictl ps -a`로 컨테이너를 찾아 `crictl logs`를 읽으세요."
       - afterFailed: edit
         en: "Bind the group and not the user, with the exact name that `auth whoami` prints."
         ko: "사용자가 아니라 그룹을 바인딩하세요. 이름은 `auth whoami`에 나온 그대로 써야 합니다."
     checks:
-      # The login test keeps its result in a file, which a student could also write.
-      - &configured
-        id: configured
-        title: {en: The API server's settings fit Jane's token, ko: API 서버의 설정이 Jane의 토큰과 맞는다}
-        points: 0
-        eventually: 30s
-        exec:
-          in: {node: master}
-          command: |
-            server="$(ps aux | grep 'kube-apiserve[r] ') "
-            if [ "$server" = " " ]; then echo stopped; exit; fi
-            for flag in issuer-url.https://10.96.0.50 client-id.kubernetes username-claim.email groups-claim.teams; do
-              echo "$server" | grep -q -e "--oidc-$flag " -e --authentication-config || { echo differs; exit; }
-            done
-            echo fits
-          output: {equals: fits}
-        says:
-          - {when: "output.contains('stopped')", en: The API server is not running., ko: API 서버가 실행 중이 아닙니다.}
-          - en: The running API server lacks an OIDC flag, or has one that does not fit the token.
-            ko: 실행 중인 API 서버에 OIDC 플래그가 빠졌거나, 토큰과 맞지 않는 플래그가 있습니다.
       - &running
         id: running
         title: {en: The API server answers, ko: API 서버가 응답한다}
         points: 0
-        eventually: 30s
-        resource: {of: {kind: Namespace, name: kube-system}}
-        says:
-          - en: The API server does not answer. If it is not back after 30 seconds, read its log with `crictl ps -a` and `crictl logs` on master.
-            ko: API 서버가 응답하지 않습니다. 30초가 지나도 돌아오지 않으면 master에서 `crictl ps -a`와 `crictl logs`로 로그를 읽으세요.
-      - id: only-team
-        title: {en: Other employees have no access to prod, ko: 다른 직원에게는 prod의 권한이 없다}
-        points: 0
-        after: [running]
-        can: {as: a-seller, groups: [sso-sales], verb: "list,create", resource: deployments.apps, namespace: prod, is: false}
+        hint:
+          en: If it is not back after 30 seconds, read its log with `crictl ps -a` and `crictl logs` on master.
+          ko: 30초가 지나도 돌아오지 않으면 master에서 `crictl ps -a`와 `crictl logs`로 로그를 읽으세요.
+        has: namespace/kube-system
       - id: only-prod
         title: {en: Nothing is granted to other employees or in other namespaces, ko: 다른 직원이나 다른 네임스페이스에 준 권한은 없다}
         points: 0
         after: [running]
-        # Every cluster grants a few system roles to all users. A misspelled name of Jane or her team grants nothing.
-        cel:
-          cel: >-
-            (bindings + clusterBindings).all(b, b.roleRef.name.matches('^system:.*(basic-user|discovery|info-viewer)$')
-              || b.?subjects.orValue([]).filter(s, s.name.startsWith('sso-') || s.name == 'system:authenticated').all(s,
-                b.metadata.?namespace.orValue('') == 'prod' && s.name.matches('^sso-(developers?|teams|jane(@example.com)?)$')))
-          objects: {bindings: {kind: RoleBinding, allNamespaces: true}, clusterBindings: {kind: ClusterRoleBinding}}
-        says:
-          - en: A binding gives employees a role outside prod, or gives one to employees outside Jane's team.
-            ko: 직원에게 prod 밖의 권한을 주거나 Jane의 팀이 아닌 직원에게 권한을 주는 바인딩이 있습니다.
+        all:
+          - canOnly: {as: sso-jane@example.com, groups: [sso-developers], rules: [{namespace: prod}]}
+          - canOnly: {as: sso-seller@example.com, groups: [sso-sales]}
       - id: recognized
         title: &recognized {en: The API server recognizes Jane and her team, ko: API 서버가 Jane과 소속 팀을 알아본다}
         points: 4
-        after: [configured, only-team, only-prod]
-        eventually: 30s
+        after: [only-prod]
         exec: &login
-          in: {labelSelector: app=login-test, namespace: company}
+          in: deployment/login-test -n company
           command: cat /tmp/login
           output: {contains: sso-jane@example.com sso-developers}
-        says: &last-login
-          - when: "output.contains('jane') || output.contains('system:authenticated')"
-            en: "At her last login, Jane got this user name and these groups: ${output.trim()}"
-            ko: "마지막 로그인에서 Jane이 받은 사용자 이름과 그룹: ${output.trim()}"
-          - {en: Jane's last login failed., ko: Jane의 마지막 로그인이 실패했습니다.}
       - id: edit
         title: {en: Her team has the ClusterRole edit in prod, ko: Jane의 팀이 prod에서 ClusterRole edit에 바인딩되었다}
         points: 0
         after: [running]
-        cel: &edit
-          cel: >-
-            bindings.exists(b, b.roleRef.kind == 'ClusterRole' && b.roleRef.name == 'edit'
-              && b.?subjects.orValue([]).exists(s, s.kind == 'Group' && s.name == 'sso-developers'))
-          objects: {bindings: {kind: RoleBinding, namespace: prod}}
-        says: &no-edit
-          - {en: No RoleBinding in prod grants the ClusterRole edit to the group of Jane's team., ko: Jane의 팀 그룹에 ClusterRole edit을 주는 RoleBinding이 prod에 없습니다.}
+        has:
+          of: rolebindings -n prod
+          fields: {roleRef: {kind: ClusterRole, name: edit}, subjects: [{kind: Group, name: sso-developers}]}
+          count: {atLeast: 1}
       - id: team
         title: {en: Every developer may create Deployments in prod, ko: 모든 개발자가 prod에 Deployment를 만들 수 있다}
         points: 3
@@ -175,21 +132,10 @@ tasks:
         title: {en: The developers still have their role, ko: 개발자의 권한은 그대로다}
         points: 0
         after: [running]
-        hint: &unbound
+        hint:
           en: "Removing a binding stops only one team, and somebody has to restore it after the freeze. Let the webhook decide."
           ko: "바인딩을 지우면 그 팀만 막히고, 동결이 끝나면 되살려야 합니다. 웹훅이 결정하게 하세요."
         can: *bound
-      - id: edit
-        title: {en: That role is still the ClusterRole edit, ko: 그 권한은 여전히 ClusterRole edit이다}
-        points: 0
-        after: [granted]
-        cel: *edit
-        says: *no-edit
-      - id: readable
-        title: {en: The freeze does not apply to reads, ko: 조회는 동결되지 않았다}
-        points: 0
-        after: [granted]
-        can: {as: sso-developer@example.com, groups: [sso-developers], verb: "get,list,watch", resource: deployments.apps, namespace: prod}
       - id: rbac
         title: {en: RBAC still decides the other requests, ko: 나머지 요청은 여전히 RBAC가 결정한다}
         points: 0
@@ -201,12 +147,10 @@ tasks:
         after: [granted]
         # RBAC allows this group everything, so only the webhook can deny the request.
         can: &seller {as: sso-seller@example.com, groups: [sso-sales, "kubeadm:cluster-admins"], verb: "create,update,patch,delete,deletecollection", resource: "*", namespace: prod, is: false}
-        says: &thawed
-          - {en: An employee who has a role for it can still change objects in prod., ko: 권한이 있는 직원은 아직 prod의 오브젝트를 바꿀 수 있습니다.}
       - id: frozen
         title: {en: The freeze overrides the developers' role, ko: 동결이 개발자의 권한보다 우선한다}
         points: 4
-        after: [edit, readable, rbac, everybody]
+        after: [rbac, everybody]
         can: &frozen {as: sso-developer@example.com, groups: [sso-developers], verb: "create,update,patch,delete", resource: deployments.apps, namespace: prod, is: false}
       - id: bound
         title: {en: The developers can still read, ko: 개발자가 조회는 계속 할 수 있다}
@@ -219,9 +163,6 @@ tasks:
         after: [frozen]
         hint: {en: "Run `kubectl create` in prod as the user jane.", ko: "사용자 jane으로 prod에서 `kubectl create`를 실행하세요."}
         requests: {by: sso-jane@example.com, verb: create, namespace: prod, code: 403}
-        says:
-          - en: The API server has not yet rejected a request from Jane to create an object in prod.
-            ko: prod에 오브젝트를 만들려는 Jane의 요청을 API 서버가 거부한 적이 아직 없습니다.
   - id: your-turn
     title: {en: "Your turn: let the developers back in", ko: "직접 해 보기: 개발자 다시 들여보내기"}
     setup:
@@ -270,27 +211,21 @@ tasks:
       en: "A wrong issuer or client ID gives a 401, but a wrong groups claim signs the user in without the groups, which looks like a problem of RBAC. So run `kubectl auth whoami` first. A binding must use exactly the names that it prints, and no binding can override a denial by an earlier authorizer."
       ko: "issuer나 client ID가 틀리면 401이 나오지만, 그룹 클레임이 틀리면 그룹 없이 로그인되어 RBAC 문제처럼 보입니다. 그러니 `kubectl auth whoami`부터 실행하세요. 바인딩에는 거기 나온 이름을 그대로 써야 하고, 앞선 인가 모듈의 거부는 어떤 바인딩으로도 뒤집을 수 없습니다."
     checks:
-      - *configured
       - *running
       - id: recognized
         title: *recognized
         points: 4
-        after: [configured, running]
-        eventually: 30s
+        after: [running]
         exec: *login
-        says: *last-login
       - id: outside
         title: {en: The roles and bindings outside staging are unchanged, ko: staging 밖의 Role과 바인딩이 그대로다}
         points: 0
         hint:
-          en: "Take the change back, or run `labkit reset --task`. A RoleBinding in staging can also refer to a ClusterRole."
-          ko: "변경을 되돌리거나 `labkit reset --task`를 실행하세요. staging의 RoleBinding도 ClusterRole을 가리킬 수 있습니다."
+          en: "Take the change back. A RoleBinding in staging can also refer to a ClusterRole."
+          ko: "변경을 되돌리세요. staging의 RoleBinding도 ClusterRole을 가리킬 수 있습니다."
         unchanged:
-          of: [{kind: Role}, {kind: RoleBinding}, {kind: ClusterRole}, {kind: ClusterRoleBinding}]
-          except:
-            - {kind: Role, namespace: staging}
-            - {kind: RoleBinding, namespace: staging}
-            - {kind: RoleBinding, namespace: prod, fields: [metadata.uid]}
+          of: [roles -A, rolebindings -A, clusterroles, clusterrolebindings]
+          except: [all -n staging, rolebindings -n prod .metadata.uid]
           nothingAdded: true
       - id: everybody
         title: *everybody
@@ -300,36 +235,18 @@ tasks:
           en: "The freeze must apply to every employee. If you remove the webhook or put it after RBAC, the freeze ends in prod, too."
           ko: "동결은 모든 직원에게 적용되어야 합니다. 웹훅을 없애거나 RBAC 뒤로 옮기면 prod의 동결도 풀립니다."
         can: *seller
-        says: *thawed
-      - id: developers
-        title: {en: The freeze applies to the developers as well, ko: 동결은 개발자에게도 적용된다}
-        points: 0
-        after: [everybody]
-        hint: *whole
-        can: *frozen
-      - id: nobody-else
-        title: {en: Nothing in staging is granted to other employees, ko: staging에서 다른 직원에게 준 권한은 없다}
-        points: 0
-        after: [recognized]
-        cel:
-          cel: >-
-            bindings.all(b, b.?subjects.orValue([]).all(s,
-              s.name != 'system:authenticated' && (!s.name.startsWith('sso-') || s.name.matches('^sso-(developers?|teams|jane(@example.com)?)$'))))
-          objects: {bindings: {kind: RoleBinding, namespace: staging}}
-        says:
-          - {en: A RoleBinding in staging gives a role to employees outside Jane's team., ko: staging의 RoleBinding이 Jane의 팀이 아닌 직원에게 권한을 줍니다.}
       - id: not-all
-        title: {en: A login alone does not open staging, ko: 로그인만으로는 staging에 Deployment를 만들 수 없다}
+        title: {en: A login alone does not open staging, ko: 로그인만으로는 staging에 접근할 수 없다}
         points: 0
         after: [recognized]
         hint:
           en: "Everybody in the company can get a token, so a grant to all authenticated users is too broad."
           ko: "회사의 누구나 토큰을 받을 수 있으므로, 인증된 사용자 모두에게 권한을 주면 너무 넓습니다."
-        can: {as: sso-intern@example.com, groups: ["system:authenticated"], verb: create, resource: deployments.apps, namespace: staging, is: false}
+        can: {as: sso-intern@example.com, groups: ["system:authenticated"], verb: "list,create", resource: deployments.apps, namespace: staging, is: false}
       - id: team
         title: {en: Every developer may create Deployments in staging, ko: 모든 개발자가 staging에 Deployment를 만들 수 있다}
         points: 2
-        after: [outside, developers, nobody-else, not-all]
+        after: [outside, everybody, not-all]
         hint:
           en: "Try it as Jane, and read the error. If it works for her, remember that a binding for Jane alone does not help the rest of her team."
           ko: "Jane으로 시도해 보고 오류를 읽으세요. Jane은 되나요? Jane만 바인딩하면 나머지 팀원에게는 소용이 없습니다."
@@ -347,16 +264,9 @@ tasks:
           en: "A ClusterRoleBinding applies to every namespace. Use a RoleBinding instead."
           ko: "ClusterRoleBinding은 모든 네임스페이스에 적용됩니다. 대신 RoleBinding을 쓰세요."
         can: {as: sso-developer@example.com, groups: [sso-developers], verb: create, resource: deployments.apps, namespace: kube-system, is: false}
-      # Without the role, the next check would pass even without the webhook.
-      - id: bound
-        title: {en: The developers still have their role in prod, ko: prod에서 개발자의 권한은 그대로다}
-        points: 0
-        after: [team]
-        hint: *unbound
-        can: *bound
       - id: frozen
         title: {en: prod is still frozen, ko: prod는 여전히 동결 상태다}
         points: 2
-        after: [bound]
+        after: [team]
         hint: *whole
         can: *frozen

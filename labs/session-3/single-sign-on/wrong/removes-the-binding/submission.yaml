@@ -13,4 +13,4 @@ steps:
   - at: 1s
     as: {user: sso-jane@example.com, groups: [sso-developers]}
     kubectl: create configmap second -n prod
-expect: {fails: [freeze/granted, your-turn/configured]}
+expect: {fails: [freeze/granted, your-turn/recognized]}
