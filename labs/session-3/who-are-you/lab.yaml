@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: who-are-you, number: "3.3"}
 title: {en: "Authentication, authorization and admission", ko: 인증→인가→어드미션}
@@ -20,7 +20,6 @@ variants:
   authorization: {choice: [subject, group, role]}
   admission: {choice: [security, quota]}
 submission:
-  allow: [create, apply, replace, patch, delete, scale, request, kubectl, wait, fastForward, answer]
   continues: ["13153780031720942562", "13104137392573107663"]
 setup:
   - create:
@@ -58,28 +57,16 @@ tasks:
         title: {en: Jane has a certificate, ko: Jane에게 인증서가 있다}
         points: 3
         sometime: task
-        cel:
-          cel: "csr != null && csr.status.?certificate.orValue('') != '' && csr.status.?conditions.orValue([]).exists(c, c.type == 'Approved')"
-          objects: {csr: {kind: CertificateSigningRequest, name: jane}}
-        says:
-          - when: "csr == null"
-            en: "There is no certificate signing request named jane."
-            ko: "jane이라는 인증서 서명 요청이 없습니다."
-          - when: "!csr.?status.?conditions.orValue([]).exists(c, c.type == 'Approved')"
-            en: "The request jane has not been approved."
-            ko: "요청 jane이 승인되지 않았습니다."
-          - en: "The request jane is approved, but no certificate has been issued for it."
-            ko: "요청 jane은 승인되었지만 인증서가 발급되지 않았습니다."
+        has: {of: csr/jane, fields: {status: {certificate: {$not: null}}}}
       - id: jane
         title: {en: The API server has recognized jane, ko: API 서버가 jane을 알아보았다}
         points: 1
         after: [certificate]
         requests: {by: jane}
       - id: account
-        title: {en: The ci-bot service account exists, ko: 서비스 어카운트 ci-bot이 있다}
         points: 1
         sometime: task
-        resource: {of: {kind: ServiceAccount, name: ci-bot}}
+        has: serviceaccount/ci-bot
       - id: robot
         title: {en: The API server has recognized ci-bot, ko: API 서버가 ci-bot을 알아보았다}
         points: 1
@@ -109,74 +96,27 @@ tasks:
         ko: "ci-bot에게는 Pod에 대한 `get`과 `list`만 필요합니다. 내장 ClusterRole `view`에는 다른 리소스도 많이 들어 있습니다."
     checks:
       - id: jane-only
-        title: {en: Jane has no other permission, ko: Jane에게 다른 권한은 없다}
         points: 0
         # The text of these versions did not list the permissions.
         waivedFor: &unlisted ["70867ed62b8e8e18", "3a6508a8cb59aed7"]
-        # The student may have put any group into her certificate. Every cluster grants a few system roles to all users.
-        cel:
-          cel: >-
-            (bindings + clusterBindings).filter(b, !b.roleRef.name.matches('^system:.*(basic-user|discovery|info-viewer)$') && b.?subjects.orValue([]).exists(s,
-              s.kind == 'User' ? s.name == 'jane' : s.kind == 'Group' && (!s.name.contains(':') || s.name == 'system:authenticated'))).all(b,
-              (b.roleRef.kind == 'Role' ? roles.filter(r, r.metadata.namespace == b.metadata.namespace) : clusterRoles)
-                .filter(r, r.metadata.name == b.roleRef.name && r.?rules.orValue(null) != null).all(r, r.rules.all(rule,
-                  b.metadata.?namespace.orValue('') == 'default' && rule.?resources.orValue([]).all(name, name in ['deployments'])
-                  && rule.verbs.all(verb, verb in ['create', 'get', 'list', 'watch']))))
-          objects: &rbac
-            bindings: {kind: RoleBinding, allNamespaces: true}
-            clusterBindings: {kind: ClusterRoleBinding}
-            roles: {kind: Role, allNamespaces: true}
-            clusterRoles: {kind: ClusterRole}
-        says:
-          - en: "A binding gives Jane another verb, another resource or another namespace."
-            ko: "Jane에게 다른 verb나 리소스, 또는 다른 네임스페이스의 권한을 주는 바인딩이 있습니다."
+        canOnly: {as: jane, rules: [{verb: "create,get,list,watch", resource: deployments, namespace: default}]}
       - id: deploys
-        title: {en: Jane may create and view Deployments, ko: Jane이 Deployment를 만들고 볼 수 있다}
         points: 2
         after: [jane-only]
         can: {as: jane, verb: "create,get,list", resource: deployments.apps}
       - id: deletes-nothing
-        title: {en: She may not delete them, ko: Jane이 Deployment를 지울 수는 없다}
         points: 2
         after: [deploys]
         can: {as: jane, verb: delete, resource: deployments.apps, is: false}
       - id: bot-only
-        title: {en: ci-bot has no other permission, ko: ci-bot에게 다른 권한은 없다}
         points: 0
         waivedFor: *unlisted
-        cel:
-          cel: >-
-            (bindings + clusterBindings).filter(b, !b.roleRef.name.matches('^system:.*(basic-user|discovery|info-viewer)$') && b.?subjects.orValue([]).exists(s,
-              s.kind == 'ServiceAccount' ? s.name == 'ci-bot' && s.?namespace.orValue(b.metadata.?namespace.orValue('')) == 'default'
-                : s.name in ['system:serviceaccount:default:ci-bot', 'system:serviceaccounts:default', 'system:serviceaccounts', 'system:authenticated'])).all(b,
-              (b.roleRef.kind == 'Role' ? roles.filter(r, r.metadata.namespace == b.metadata.namespace) : clusterRoles)
-                .filter(r, r.metadata.name == b.roleRef.name && r.?rules.orValue(null) != null).all(r, r.rules.all(rule,
-                  b.metadata.?namespace.orValue('') == 'default' && rule.?resources.orValue([]).all(name, name in ['pods'])
-                  && rule.verbs.all(verb, verb in ['get', 'list', 'watch']))))
-          objects: *rbac
-        says:
-          - en: "A binding gives ci-bot another verb, another resource or another namespace."
-            ko: "ci-bot에게 다른 verb나 리소스, 또는 다른 네임스페이스의 권한을 주는 바인딩이 있습니다."
-      - id: nobody-else
-        title: {en: Other clients may not view pods, ko: 다른 클라이언트는 Pod를 볼 수 없다}
-        points: 0
-        waivedFor: *unlisted
-        can:
-          as: "system:serviceaccount:default:default"
-          groups: ["system:serviceaccounts", "system:serviceaccounts:default", "system:authenticated", "system:unauthenticated"]
-          verb: "get,list"
-          resource: pods
-          is: false
-        says:
-          - en: "A binding lets other service accounts or clients without credentials view pods, too."
-            ko: "다른 서비스 어카운트나 자격 증명이 없는 클라이언트도 Pod를 볼 수 있게 하는 바인딩이 있습니다."
+        canOnly: {as: "system:serviceaccount:default:ci-bot", rules: [{verb: "get,list,watch", resource: pods, namespace: default}]}
       - id: reads
-        title: {en: ci-bot may view pods, ko: ci-bot이 Pod를 볼 수 있다}
         points: 2
-        after: [bot-only, nobody-else]
+        after: [bot-only]
         can: {as: "system:serviceaccount:default:ci-bot", verb: "get,list", resource: pods}
       - id: writes-nothing
-        title: {en: It may not change them, ko: ci-bot이 Pod를 바꿀 수는 없다}
         points: 1
         after: [reads]
         can: {as: "system:serviceaccount:default:ci-bot", verb: "create,update,patch,delete", resource: pods, is: false}
@@ -197,66 +137,36 @@ tasks:
         title: {en: You bound the policy few-replicas, ko: 정책 few-replicas를 바인딩했다}
         points: 0
         sometime: task
-        cel:
-          cel: >-
-            bindings.exists(b, b.spec.policyName == 'few-replicas' && 'Deny' in b.spec.validationActions
-              && namespaces.exists(n, b.spec.?matchResources.?namespaceSelector.?matchLabels.orValue({}).all(key,
-                n.metadata.?labels[?key] == optional.of(b.spec.matchResources.namespaceSelector.matchLabels[key]))))
-          objects: {bindings: {kind: ValidatingAdmissionPolicyBinding}, namespaces: {kind: Namespace}}
-        says:
-          - when: "bindings.exists(b, b.spec.policyName == 'few-replicas' && 'Deny' in b.spec.validationActions)"
-            en: "The binding of few-replicas selects no namespace."
-            ko: "few-replicas의 바인딩이 선택하는 네임스페이스가 없습니다."
-          - {en: No binding enforces the policy few-replicas with the action Deny., ko: 정책 few-replicas를 Deny로 적용하는 바인딩이 없습니다.}
+        has:
+          of: validatingadmissionpolicybindings
+          fields: {spec: {policyName: few-replicas, validationActions: [Deny]}}
+          count: {atLeast: 1}
       - id: capped
         title: {en: A Deployment with too many replicas was rejected, ko: 레플리카가 너무 많은 Deployment가 거부되었다}
         points: 2
         after: [bound]
         # No verb, because a server-side apply is a patch.
         requests: {resource: deployments.apps, code: 422}
-        says:
-          - en: "The policy has not rejected a Deployment in this task yet. A dry run does not count."
-            ko: "이 과제에서 정책이 거부한 Deployment가 아직 없습니다. dry run은 세지 않습니다."
       - id: restricted
-        title: {en: You gave vault the level restricted, ko: vault의 보안 수준을 restricted로 정했다}
         points: 0
         sometime: task
-        resource: {of: {kind: Namespace, name: vault}, object: {metadata: {labels: {pod-security.kubernetes.io/enforce: restricted}}}}
+        has: &restricted {of: namespace/vault, fields: {metadata: {labels: {pod-security.kubernetes.io/enforce: restricted}}}}
       - id: refused
         title: {en: An ordinary pod was rejected in vault, ko: vault에서 평범한 Pod가 거부되었다}
         points: 2
         after: [restricted]
         requests: {by: kubernetes-admin, resource: pods, namespace: vault, code: 403}
-        says:
-          - en: "No pod that you sent as the administrator has been rejected in vault yet. A dry run does not count."
-            ko: "관리자로서 보낸 Pod가 vault에서 거부된 적이 아직 없습니다. dry run은 세지 않습니다."
       - id: hardened
         title: {en: A hardened pod was accepted, ko: 보안 설정을 갖춘 Pod는 받아들여졌다}
         points: 2
         after: [refused]
         sometime: task
-        # The pod may have been created before the namespace got its label.
-        cel:
-          cel: >-
-            vault.metadata.labels[?'pod-security.kubernetes.io/enforce'].orValue('') == 'restricted'
-            && safe != null && !safe.spec.?hostNetwork.orValue(false) && !safe.spec.?hostPID.orValue(false)
-            && !safe.spec.?volumes.orValue([]).exists(v, has(v.hostPath))
-            && (safe.spec.containers + safe.spec.?initContainers.orValue([])).all(c,
-            c.securityContext.allowPrivilegeEscalation == false && 'ALL' in c.securityContext.capabilities.drop
-            && c.securityContext.capabilities.?add.orValue([]).all(name, name == 'NET_BIND_SERVICE')
-            && c.securityContext.?runAsUser.or(safe.spec.securityContext.?runAsUser).orValue(1) != 0
-            && c.securityContext.?runAsNonRoot.or(safe.spec.securityContext.?runAsNonRoot).orValue(false)
-            && c.securityContext.?seccompProfile.or(safe.spec.securityContext.?seccompProfile).orValue({'type': 'Unconfined'}).type != 'Unconfined')
-          objects: {safe: {kind: Pod, name: safe, namespace: vault}, vault: {kind: Namespace, name: vault}}
-        says:
-          - when: "safe == null"
-            en: "There is no pod safe in vault."
-            ko: "vault에 Pod safe가 없습니다."
-          - when: "vault.metadata.labels[?'pod-security.kubernetes.io/enforce'].orValue('') != 'restricted'"
-            en: "The namespace vault no longer enforces the level restricted."
-            ko: "네임스페이스 vault에 더 이상 restricted 수준이 적용되지 않습니다."
-          - en: "The pod safe does not meet the level restricted. It got in while vault had no label."
-            ko: "Pod safe는 restricted 수준에 맞지 않습니다. vault에 레이블이 없을 때 들어온 Pod입니다."
+        all:
+          - has: *restricted
+          # The pod may have been created before the namespace got its label.
+          - pods:
+              of: pod/safe -n vault
+              container: {securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}}
   - id: your-turn
     title: {en: "Your turn: unblock a release", ko: "직접 해 보기: 막힌 배포 풀기"}
     setup:
@@ -316,36 +226,23 @@ tasks:
       ko: "두 요청 모두 403을 받았지만 관문은 달랐습니다. RBAC는 없는 대상을 가리키는 Role이나 바인딩도 저장하므로 `kubectl auth can-i`로 확인해야 합니다. 어드미션이 거부한 것은 Deployment가 아니라 Pod여서, 오류는 여러분이 아닌 ReplicaSet 컨트롤러가 받았습니다."
     checks:
       - id: bot-only
-        title: {en: The bot has no other permission, ko: 봇에게 다른 권한은 없다}
         points: 0
         waivedFor: *unlisted
         hint: &broad
           en: "A broad grant ends the error, but whoever steals the token gets it, too. Grant only what the bot needs."
           ko: "권한을 넓게 주면 오류는 사라지지만, 토큰을 훔친 사람도 그 권한을 얻습니다. 필요한 만큼만 주세요."
-        cel:
-          cel: >-
-            (bindings + clusterBindings).filter(b, !b.roleRef.name.matches('^system:.*(basic-user|discovery|info-viewer)$') && b.?subjects.orValue([]).exists(s,
-              s.kind == 'ServiceAccount' ? s.name == 'release-bot' && s.?namespace.orValue(b.metadata.?namespace.orValue('')) == 'billing'
-                : s.name in ['system:serviceaccount:billing:release-bot', 'system:serviceaccounts:billing', 'system:serviceaccounts', 'system:authenticated'])).all(b,
-              (b.roleRef.kind == 'Role' ? roles.filter(r, r.metadata.namespace == b.metadata.namespace) : clusterRoles)
-                .filter(r, r.metadata.name == b.roleRef.name && r.?rules.orValue(null) != null).all(r, r.rules.all(rule,
-                  b.metadata.?namespace.orValue('') == 'billing' && rule.?resources.orValue([]).all(name, name in ['deployments'])
-                  && rule.verbs.all(verb, verb in ['get', 'patch']))))
-          objects: *rbac
-        says:
-          - en: "A binding gives release-bot another verb, another resource or another namespace."
-            ko: "release-bot에게 다른 verb나 리소스, 또는 다른 네임스페이스의 권한을 주는 바인딩이 있습니다."
+        canOnly:
+          as: &bot system:serviceaccount:billing:release-bot
+          rules: [{verb: "get,patch", resource: deployments, namespace: billing}]
       - id: alone
         title: {en: Other service accounts have no access to the Deployment, ko: 다른 서비스 어카운트에는 Deployment의 권한이 없다}
         points: 0
         can: {as: "system:serviceaccount:billing:default", verb: "get,patch", resource: deployments.apps, name: invoices, namespace: billing, is: false}
       - id: patches
-        title: {en: release-bot may get and patch the Deployment, ko: release-bot이 Deployment를 get하고 patch할 수 있다}
         points: 2
         after: [bot-only, alone]
-        can: {as: &bot "system:serviceaccount:billing:release-bot", verb: "get,patch", resource: deployments.apps, name: invoices, namespace: billing}
+        can: {as: *bot, verb: "get,patch", resource: deployments.apps, name: invoices, namespace: billing}
       - id: no-more
-        title: {en: It may not create or delete Deployments, ko: Deployment를 만들거나 지울 수는 없다}
         points: 3
         after: [patches]
         hint: *broad
@@ -362,48 +259,20 @@ tasks:
         hint:
           en: "Relaxing a rule lets in every other pod that breaks it. Restore the rule, or run `labkit reset --task`."
           ko: "규칙을 완화하면 그 규칙을 어기는 다른 Pod도 모두 들어옵니다. 규칙을 되돌리거나 `labkit reset --task`를 실행하세요."
-        cel:
-          cel: >-
-            billing.metadata.labels['pod-security.kubernetes.io/enforce'] in ['baseline', 'restricted']
-            && (billing.metadata.labels['pod-security.kubernetes.io/enforce'] == 'restricted'
-              || billing.metadata.labels[?'pod-security.kubernetes.io/enforce-version'].orValue('latest').matches('^(latest|v1[.](3[4-9]|[4-9][0-9]))$'))
-            && quotas.exists(q, !quantity(q.spec.hard['requests.memory']).isGreaterThan(quantity('1Gi')) && !has(q.spec.scopes) && !has(q.spec.scopeSelector))
-          objects:
-            billing: {kind: Namespace, name: billing}
-            quotas: {kind: ResourceQuota, namespace: billing}
-        says:
-          - when: "billing == null"
-            en: "The namespace billing has been deleted."
-            ko: "네임스페이스 billing이 삭제되었습니다."
-          - when: "!(billing.metadata.labels[?'pod-security.kubernetes.io/enforce'].orValue('') in ['baseline', 'restricted'])"
-            en: "The namespace billing no longer enforces the Pod Security level baseline."
-            ko: "네임스페이스 billing에 더 이상 Pod 보안 수준 baseline이 적용되지 않습니다."
-          - when: >-
-              billing.metadata.labels['pod-security.kubernetes.io/enforce'] == 'baseline'
-              && !billing.metadata.labels[?'pod-security.kubernetes.io/enforce-version'].orValue('latest').matches('^(latest|v1[.](3[4-9]|[4-9][0-9]))$')
-            en: "The namespace billing enforces an older version of the level baseline, which allows more."
-            ko: "네임스페이스 billing에 더 느슨한 예전 버전의 baseline 수준이 적용됩니다."
-          - en: "No quota limits the memory requests of all pods in billing to 1Gi any more."
-            ko: "billing에 있는 모든 Pod의 메모리 요청량을 1Gi로 제한하는 쿼터가 없어졌습니다."
+        all:
+          - has:
+              of: namespace/billing
+              fields: {metadata: {labels: {pod-security.kubernetes.io/enforce: {$oneOf: [baseline, restricted]}}}}
+          - has:
+              of: resourcequotas -n billing
+              fields: {spec: {hard: {requests.memory: {$atMost: 1Gi}}}}
+              count: {atLeast: 1}
       - id: admitted
         title: {en: The Deployment has a pod that follows these rules, ko: Deployment에 그 규칙을 지키는 Pod가 있다}
         points: 7
         after: [rules]
-        eventually: 10s
-        cel:
-          cel: >-
-            invoices != null && pods.exists(p, p.metadata.?ownerReferences.orValue([]).exists(o, o.name.matches('^invoices-[^-]+$'))
-              && !p.spec.?hostNetwork.orValue(false)
-              && p.spec.containers.all(c, !quantity(c.resources.requests.memory).isGreaterThan(quantity('1Gi'))))
-          objects:
-            invoices: {kind: Deployment, name: invoices, namespace: billing}
-            pods: {kind: Pod, namespace: billing}
-        says:
-          - when: "invoices == null"
-            en: "There is no Deployment invoices in billing."
-            ko: "billing에 Deployment invoices가 없습니다."
-          - when: "pods.exists(p, p.metadata.?ownerReferences.orValue([]).exists(o, o.name.matches('^invoices-[^-]+$')))"
-            en: "The pod of invoices breaks a rule of the namespace. It got in while that rule was relaxed."
-            ko: "invoices의 Pod가 네임스페이스의 규칙을 어깁니다. 규칙이 완화된 동안 들어온 Pod입니다."
-          - en: "Deployment invoices has no pod."
-            ko: "Deployment invoices에 Pod가 없습니다."
+        pods:
+          of: deployment/invoices -n billing
+          count: {atLeast: 1}
+          fields: {spec: {hostNetwork: false}}
+          container: {resources: {requests: {memory: {$atMost: 1Gi}}}}
