@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: filter-score-bind, number: "5.1"}
 title: {en: "Filter, score, bind", ko: "필터링, 점수, 바인딩"}
@@ -10,10 +10,7 @@ objectives:
   - en: You can correct requests that mislead the scheduler.
     ko: 스케줄러의 판단을 그르치는 요청량을 바로잡을 수 있습니다.
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
+  preset: basic
   # The kubelet reserves 100Mi of memory, which leaves 8Gi for pods.
   nodes: {count: 3, cpu: "4", memory: 8292Mi}
   metricsServer: {}
@@ -27,7 +24,6 @@ cluster:
 variants:
   short: {choice: [cpu, memory, both]}
 submission:
-  allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["3067679002001833921", "9034325133653858196"]
 setup:
   # The metrics server requests CPU, too. On worker3 it does not change the answers.
@@ -39,42 +35,7 @@ setup:
         spec:
           strategy: {type: Recreate, rollingUpdate: null}
           template: {spec: {nodeSelector: {kubernetes.io/hostname: worker3}}}
-  - apply:
-      manifest:
-        - apiVersion: apps/v1
-          kind: Deployment
-          metadata: {name: video, labels: {app: video}}
-          spec:
-            replicas: 1
-            strategy: {type: Recreate}
-            selector: {matchLabels: {app: video}}
-            template:
-              metadata: {labels: {app: video}}
-              spec:
-                nodeSelector: {kubernetes.io/hostname: worker1}
-                containers: [{name: video, image: video-encoder, resources: {requests: {cpu: "1", memory: 2Gi}}}]
-        - apiVersion: v1
-          kind: Pod
-          metadata: {name: report}
-          spec:
-            nodeName: worker2
-            containers: [{name: report, image: report, resources: {requests: {cpu: "2", memory: 4Gi}}}]
-        - apiVersion: v1
-          kind: Pod
-          metadata: {name: database}
-          spec:
-            nodeName: worker3
-            containers: [{name: database, image: database, resources: {requests: {cpu: 3500m, memory: 4Gi}}}]
-        - apiVersion: apps/v1
-          kind: Deployment
-          metadata: {name: web, labels: {app: web}}
-          spec:
-            replicas: 0
-            selector: {matchLabels: {app: web}}
-            template:
-              metadata: {labels: {app: web}}
-              spec:
-                containers: [{name: web, image: "nginx:1.27", resources: {requests: {cpu: "1", memory: 2Gi}}}]
+  - apply: {file: workloads.yaml}
   # kubectl top needs two measurements.
   - wait:
       until:
@@ -109,12 +70,8 @@ tasks:
         title: {en: The scheduler has placed the web pod, ko: 스케줄러가 web의 Pod를 배정했다}
         points: 2
         eventually: 30s
-        cel:
-          # The event outlives the pod.
-          cel: "scheduled.exists(e, sets.exists(s, e.involvedObject.name.startsWith(s.metadata.name + '-')))"
-          objects: {scheduled: {kind: Event, fieldSelector: reason=Scheduled}, sets: {kind: ReplicaSet, labelSelector: app=web}}
-        says:
-          - {en: The scheduler has not placed a pod of the Deployment web., ko: 스케줄러가 Deployment web의 Pod를 배정한 적이 없습니다.}
+        # The event outlives the pod.
+        event: {reason: Scheduled, messageContains: default/web-}
       - id: filtered
         title: {en: You know which worker is filtered out, ko: 필터링에서 탈락한 워커를 안다}
         points: 2
@@ -146,39 +103,22 @@ tasks:
       - id: honest
         title: {en: The video Deployment requests as much CPU as it uses, ko: Deployment video가 실제로 쓰는 만큼의 CPU를 요청한다}
         points: 2
-        cel:
-          cel: >-
-            video != null && [quantity(video.spec.template.spec.containers[0].resources.?requests.?cpu.orValue('0'))]
-            .all(cpu, !cpu.isLessThan(quantity('3900m')) && !cpu.isGreaterThan(quantity('4')))
-          objects: {video: {kind: Deployment, name: video}}
-        says:
-          - {when: video == null, en: There is no Deployment video., ko: Deployment video가 없습니다.}
-          - when: "quantity(video.spec.template.spec.containers[0].resources.requests.cpu).isGreaterThan(quantity('4'))"
-            en: The Deployment video requests more CPU than a worker has. Check the unit.
-            ko: Deployment video가 워커 한 대보다 많은 CPU를 요청합니다. 단위를 확인하세요.
-          - en: "The CPU request of video is ${video.spec.template.spec.containers[0].resources.?requests.?cpu.orValue('0')}, which is less than it uses."
-            ko: "video의 CPU 요청량(${video.spec.template.spec.containers[0].resources.?requests.?cpu.orValue('0')})이 사용량보다 적습니다."
+        has:
+          of: deployment/video
+          fields:
+            spec:
+              template:
+                spec:
+                  containers:
+                    - &honest {resources: {requests: {cpu: {$atLeast: 3900m, $atMost: 4}}}}
       - id: quiet-worker
         title: {en: "web is running on the idle worker2, and video is running, too", ko: "web은 한가한 worker2에서 실행되고, video도 worker1에서 실행된다"}
         points: 3
         after: [honest]
-        eventually: 60s
-        cel:
-          cel: >-
-            video.exists(p, has(p.metadata.ownerReferences)
-            && !quantity(p.spec.containers[0].resources.?requests.?cpu.orValue('0')).isLessThan(quantity('3900m')))
-            && web.exists(p, p.spec.nodeName == 'worker2' && has(p.metadata.ownerReferences)) && web.all(p, p.spec.nodeName != 'worker1')
-          objects:
-            video: {kind: Pod, labelSelector: app=video, fieldSelector: "status.phase=Running,spec.nodeName=worker1"}
-            web: {kind: Pod, labelSelector: app=web, fieldSelector: status.phase=Running}
-        says:
-          - when: "web.exists(p, p.spec.nodeName == 'worker1')"
-            en: A pod of web is still running on worker1.
-            ko: web의 Pod가 아직 worker1에서 실행되고 있습니다.
-          - when: "!web.exists(p, p.spec.nodeName == 'worker2' && has(p.metadata.ownerReferences))"
-            en: The Deployment web has no running pod on worker2.
-            ko: worker2에서 실행 중인 Deployment web의 Pod가 없습니다.
-          - {en: No pod of the Deployment video with the new request is running on worker1., ko: 새 요청량이 적용된 Deployment video의 Pod가 worker1에서 실행되고 있지 않습니다.}
+        all:
+          - pods: {of: deployment/web, on: worker2, are: Running, count: {atLeast: 1}}
+          - pods: {of: deployment/web, on: worker1, are: Running, count: 0}
+          - pods: {of: deployment/video, on: worker1, are: Running, count: {atLeast: 1}, container: *honest}
   - id: your-turn
     title: {en: "Your turn: make room without a new node", ko: "직접 해 보기: 노드를 늘리지 않고 자리 만들기"}
     setup:
@@ -187,42 +127,7 @@ tasks:
       - wait: 1s
       - kubectl: delete pod database --ignore-not-found --now
       - kubectl: uncordon worker3
-      - apply:
-          manifest:
-            - {apiVersion: v1, kind: Namespace, metadata: {name: shop}}
-            - apiVersion: apps/v1
-              kind: Deployment
-              metadata: {name: catalog, namespace: shop}
-              spec:
-                strategy: {type: Recreate}
-                selector: {matchLabels: {app: catalog}}
-                template:
-                  metadata: {labels: {app: catalog}}
-                  spec:
-                    nodeSelector: {kubernetes.io/hostname: worker3}
-                    containers: [{name: catalog, image: shop/catalog, resources: {requests: {cpu: 1400m, memory: 2800Mi}}}]
-            - apiVersion: apps/v1
-              kind: Deployment
-              metadata: {name: reviews, namespace: shop}
-              spec:
-                strategy: {type: Recreate}
-                selector: {matchLabels: {app: reviews}}
-                template:
-                  metadata: {labels: {app: reviews}}
-                  spec:
-                    nodeSelector: {kubernetes.io/hostname: worker3}
-                    containers: [{name: reviews, image: shop/reviews, resources: {requests: {cpu: 1100m, memory: 2200Mi}}}]
-            - apiVersion: apps/v1
-              kind: Deployment
-              metadata: {name: sessions, namespace: shop}
-              spec:
-                strategy: {type: Recreate}
-                selector: {matchLabels: {app: sessions}}
-                template:
-                  metadata: {labels: {app: sessions}}
-                  spec:
-                    nodeSelector: {kubernetes.io/hostname: worker3}
-                    containers: [{name: sessions, image: shop/sessions, resources: {requests: {cpu: 1100m, memory: 2200Mi}}}]
+      - apply: {file: shop.yaml}
       - wait: 2s
       - only: {short: cpu}
         apply:
@@ -283,20 +188,11 @@ tasks:
         title: {en: "All four applications are running on worker3", ko: "애플리케이션 네 개가 모두 worker3에서 실행된다"}
         # Hiding the symptom passes this check, so the next one has the points.
         points: 0
-        eventually: 30s
-        cel:
-          cel: >-
-            ['checkout', 'catalog', 'reviews', 'sessions'].all(app, pods.exists(p, p.metadata.labels.app == app
-            && has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp)))
-          objects:
-            pods: &shop {kind: Pod, namespace: shop, labelSelector: app, fieldSelector: "spec.nodeName=worker3,status.phase=Running"}
-        says:
-          - en: >-
-              These Deployments have no running pod on worker3: ${['checkout', 'catalog', 'reviews', 'sessions'].filter(app, !pods.exists(p,
-              p.metadata.labels.app == app && has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp))).join(', ')}.
-            ko: >-
-              worker3에서 실행 중인 Pod가 없는 Deployment: ${['checkout', 'catalog', 'reviews', 'sessions'].filter(app, !pods.exists(p,
-              p.metadata.labels.app == app && has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp))).join(', ')}
+        all:
+          - runs: {of: deployment/checkout -n shop, on: worker3}
+          - runs: {of: deployment/catalog -n shop, on: worker3}
+          - runs: {of: deployment/reviews -n shop, on: worker3}
+          - runs: {of: deployment/sessions -n shop, on: worker3}
       - id: covered
         title: {en: "Each of them requests as much as it needs", ko: "각 애플리케이션이 필요한 만큼 요청한다"}
         points: 10
@@ -304,29 +200,21 @@ tasks:
         hint:
           en: "A pod that requests too little fits only on paper. checkout needs its original requests, and the others need at least what they use. `kubectl rollout undo` reverts a change."
           ko: "요청량을 필요한 것보다 줄이면 장부에서만 자리가 생깁니다. checkout에는 원래 요청량이, 나머지에는 사용량 이상이 필요합니다. 변경은 `kubectl rollout undo`로 되돌릴 수 있습니다."
-        cel:
-          cel: >-
-            [['catalog', '1300m', '2600Mi'], ['reviews', '1000m', '500Mi'], ['sessions', '250m', '2000Mi'],
-            ['checkout', '${short}' == 'memory' ? '200m' : '900m', '${short}' == 'cpu' ? '256Mi' : '2Gi']].all(need,
-            pods.filter(p, p.metadata.labels.app == need[0] && !has(p.metadata.deletionTimestamp)).all(p,
-            !quantity(p.spec.containers[0].resources.?requests.?cpu.orValue('0')).isLessThan(quantity(need[1]))
-            && !quantity(p.spec.containers[0].resources.?requests.?memory.orValue('0')).isLessThan(quantity(need[2]))))
-          objects:
-            pods: *shop
-        says:
-          - when: >-
-              pods.filter(p, p.metadata.labels.app == 'catalog').map(p, p.spec.containers[0].resources).exists(r,
-              quantity(r.?requests.?cpu.orValue('0')).isLessThan(quantity('1300m')) || quantity(r.?requests.?memory.orValue('0')).isLessThan(quantity('2600Mi')))
-            en: catalog requests less than it uses.
-            ko: catalog의 요청량이 사용량보다 적습니다.
-          - when: >-
-              pods.filter(p, p.metadata.labels.app == 'reviews').map(p, p.spec.containers[0].resources).exists(r,
-              quantity(r.?requests.?cpu.orValue('0')).isLessThan(quantity('1000m')) || quantity(r.?requests.?memory.orValue('0')).isLessThan(quantity('500Mi')))
-            en: reviews requests less than it uses.
-            ko: reviews의 요청량이 사용량보다 적습니다.
-          - when: >-
-              pods.filter(p, p.metadata.labels.app == 'sessions').map(p, p.spec.containers[0].resources).exists(r,
-              quantity(r.?requests.?cpu.orValue('0')).isLessThan(quantity('250m')) || quantity(r.?requests.?memory.orValue('0')).isLessThan(quantity('2000Mi')))
-            en: sessions requests less than it uses.
-            ko: sessions의 요청량이 사용량보다 적습니다.
-          - {en: checkout requests less than the load test found., ko: checkout의 요청량이 부하 테스트로 정한 값보다 적습니다.}
+        all:
+          - runs:
+              of: deployment/catalog -n shop
+              container: {resources: {requests: {cpu: {$atLeast: 1300m}, memory: {$atLeast: 2600Mi}}}}
+          - runs:
+              of: deployment/reviews -n shop
+              container: {resources: {requests: {cpu: {$atLeast: 1000m}, memory: {$atLeast: 500Mi}}}}
+          - runs:
+              of: deployment/sessions -n shop
+              container: {resources: {requests: {cpu: {$atLeast: 250m}, memory: {$atLeast: 2000Mi}}}}
+          - cel:
+              cel: >-
+                checkout.spec.template.spec.containers.exists(c,
+                !quantity(c.resources.?requests.?cpu.orValue('0')).isLessThan(quantity('${short}' == 'memory' ? '200m' : '900m'))
+                && !quantity(c.resources.?requests.?memory.orValue('0')).isLessThan(quantity('${short}' == 'cpu' ? '256Mi' : '2Gi')))
+              objects: {checkout: deployment/checkout -n shop}
+            says:
+              - {en: checkout requests less than the load test found., ko: checkout의 요청량이 부하 테스트로 정한 값보다 적습니다.}
