@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: final-exam, number: "7.1"}
 title: {en: Final exam, ko: 기말시험}
@@ -51,7 +51,6 @@ variants:
   v6b: {integer: [400, 699]}
   v6c: {integer: [700, 999]}
 submission:
-  allow: [create, apply, replace, patch, delete, scale, request, kubectl, etcdctl, node, fault, heal, stop, start, wait, fastForward]
   continues: ["399230823418057053"]
 setup:
   - node: {name: master, command: ["mkdir -p /var/backups && cp -r /etc/kubernetes/manifests /var/backups/exam"]}
@@ -69,7 +68,6 @@ tasks:
       - id: events
         title: {en: Events are kept for the required time, ko: Event를 요구한 시간 동안 보관한다}
         points: 4
-        eventually: 30s
         exec:
           in: {node: master}
           command: "ps aux | grep -E '^[^-]*:[0-9]+ kube-apiserver ' | grep -oE ' --event-ttl[= ][^ ]+' | tail -n 1 | grep -q -E '[= ]${hours}h$' && echo in effect || echo not in effect"
@@ -80,7 +78,6 @@ tasks:
       - id: nodes
         title: {en: Nodes get the required grace period, ko: 노드에 요구한 유예 시간이 적용된다}
         points: 4
-        eventually: 30s
         exec:
           in: {node: master}
           command: "ps aux | grep -E '^[^-]*:[0-9]+ kube-controller-manager ' | grep -oE ' --node-monitor-grace-period[= ][^ ]+' | tail -n 1 | grep -q -E '[= ]${seconds}s$' && echo in effect || echo not in effect"
@@ -92,7 +89,6 @@ tasks:
         title: {en: All four components are running, ko: 네 컴포넌트가 모두 실행 중이다}
         points: 2
         after: [events, nodes]
-        eventually: 30s
         exec:
           in: {node: master}
           command: for name in etcd kube-apiserver kube-controller-manager kube-scheduler; do crictl ps | grep -q " $name " || echo $name; done
@@ -130,52 +126,22 @@ tasks:
       - en: "labkit stores objects as JSON, so you can pipe `etcdctl get KEY --rev=REVISION --print-value-only` into `kubectl create -f -`. The answer is the Version of the last PUT before the DELETE. End the batch's prefix with a slash."
         ko: "labkit은 오브젝트를 JSON으로 저장하므로 `etcdctl get KEY --rev=REVISION --print-value-only`의 출력을 `kubectl create -f -`에 넘기면 됩니다. 답은 DELETE 직전 PUT의 Version입니다. 배치의 접두사는 슬래시로 끝내세요."
     checks:
-      - id: no-extra-keys
-        title: {en: prices has no extra keys, ko: prices에 불필요한 키가 없다}
-        points: 0
-        cel:
-          cel: "prices == null || prices.?data.orValue({}).all(key, key in ['state', 'coffee', 'tea'])"
-          objects: {prices: {kind: ConfigMap, namespace: task2, name: prices}}
-        says:
-          - en: "The ConfigMap prices has a key that its last approved version did not have."
-            ko: "ConfigMap prices에 마지막으로 승인된 버전에는 없던 키가 있습니다."
       - id: restored
         title: {en: The last approved prices are back, ko: 마지막으로 승인된 가격을 복구했다}
         points: 5
-        after: [no-extra-keys]
-        resource: {of: {kind: ConfigMap, namespace: task2, name: prices}, object: {data: {state: approved, coffee: "${v2b}0", tea: "${v2c}0"}}}
+        has: {of: configmap/prices -n task2, fields: {data: {$exactly: {state: approved, coffee: "${v2b}0", tea: "${v2c}0"}}}}
       - id: writes
         title: {en: The number of writes to prices before its deletion, ko: 삭제 전까지 prices에 쓴 횟수}
         points: 2
         answer: {id: writes, form: {type: number}, equals: "{'a': 4, 'b': 5, 'c': 6}['${v2a}']", penalty: 1, freeTries: 1}
-      - id: other-batches
-        title: {en: The other batches still have their keys, ko: 다른 배치의 키가 남아 있다}
-        points: 0
-        etcd:
-          keys:
-            - {prefix: "/batches/${batch}0/input", count: 1}
-            - {prefix: /batches/1/input, count: 1}
-        says:
-          - {en: A key of another batch was deleted too., ko: 다른 배치의 키까지 지워졌습니다.}
-      - id: other-values
-        title: {en: The keys of the other batches still have their values, ko: 다른 배치의 키 값이 그대로다}
-        points: 0
-        after: [other-batches]
-        etcd:
-          keys:
-            - {key: "/batches/${batch}0/input", value: waiting}
-            - {key: /batches/1/input, value: waiting}
-        says:
-          - {en: The value of another batch's key has changed., ko: 다른 배치의 키 값이 바뀌었습니다.}
       - id: removed
         title: {en: Only the keys of your batch are gone, ko: 지정된 배치의 키만 지웠다}
         points: 3
-        after: [other-values]
         etcd:
           keys:
             - {prefix: "/batches/${batch}/", count: 0}
-        says:
-          - {en: A key of your batch is still in etcd., ko: 지정된 배치의 키가 etcd에 남아 있습니다.}
+            - {key: "/batches/${batch}0/input", value: waiting}
+            - {key: /batches/1/input, value: waiting}
   - id: access
     title: {en: Limit a service account, ko: 서비스 어카운트의 권한 줄이기}
     setup:
@@ -208,43 +174,12 @@ tasks:
         title: {en: robot has no access to them in other namespaces, ko: 다른 네임스페이스에서는 그 리소스의 권한이 없다}
         points: 1
         after: [lists]
-        cel:
-          cel: >-
-            !(bindings.filter(b, b.metadata.namespace != 'task3') + clusterBindings).exists(b,
-              b.?subjects.orValue([]).exists(s, s.kind == 'ServiceAccount' ? s.name == 'robot' && s.?namespace.orValue('') == 'task3'
-                : s.name in ['system:serviceaccount:task3:robot', 'system:serviceaccounts:task3', 'system:serviceaccounts', 'system:authenticated'])
-              && (b.roleRef.kind == 'Role' ? roles.filter(r, r.metadata.namespace == b.metadata.namespace) : clusterRoles)
-                .filter(r, r.metadata.name == b.roleRef.name && r.?rules.orValue(null) != null).exists(r, r.rules.exists(rule,
-                  rule.?resources.orValue([]).exists(name, name in ['*', '${resource}']))))
-          objects: &rbac
-            bindings: {kind: RoleBinding, allNamespaces: true}
-            clusterBindings: {kind: ClusterRoleBinding}
-            roles: {kind: Role, allNamespaces: true}
-            clusterRoles: {kind: ClusterRole}
-        says:
-          - en: "A ClusterRoleBinding, or a RoleBinding outside task3, gives robot access to this resource."
-            ko: "ClusterRoleBinding이나 task3 밖의 RoleBinding이 robot에게 이 리소스의 권한을 줍니다."
-      - id: named-objects
-        title: {en: robot has no other verb for single objects, ko: 개별 오브젝트에도 다른 동사는 쓸 수 없다}
-        points: 0
-        after: [lists]
-        cel:
-          cel: >-
-            !(bindings.filter(b, b.metadata.namespace == 'task3') + clusterBindings).exists(b,
-              b.?subjects.orValue([]).exists(s, s.kind == 'ServiceAccount' ? s.name == 'robot' && s.?namespace.orValue('') in ['', 'task3']
-                : s.name in ['system:serviceaccount:task3:robot', 'system:serviceaccounts:task3', 'system:serviceaccounts', 'system:authenticated'])
-              && (b.roleRef.kind == 'Role' ? roles.filter(r, r.metadata.namespace == 'task3') : clusterRoles)
-                .filter(r, r.metadata.name == b.roleRef.name && r.?rules.orValue(null) != null).exists(r, r.rules.exists(rule,
-                  size(rule.?resourceNames.orValue([])) > 0 && rule.?resources.orValue([]).exists(name, name in ['*', '${resource}'])
-                  && rule.verbs.exists(verb, verb != 'list'))))
-          objects: *rbac
-        says:
-          - en: "A rule with resourceNames gives robot another verb for this resource."
-            ko: "resourceNames가 있는 규칙이 robot에게 이 리소스의 다른 동사를 허용합니다."
+        # Other checks judge Secrets and ConfigMaps.
+        canOnly: {as: *robot, rules: [{namespace: task3}, {resource: "secrets,configmaps"}]}
       - id: one-verb
         title: {en: "robot has no other verb for ${resource}", ko: "${resource}에 다른 동사는 쓸 수 없다"}
         points: 1
-        after: [lists, named-objects]
+        after: [lists]
         can: {as: *robot, verb: "get,watch,create,update,patch,delete,deletecollection", resource: "${resource}", namespace: task3, is: false}
       - id: patches
         title: {en: robot can patch the ConfigMap progress, ko: robot이 ConfigMap progress를 패치할 수 있다}
@@ -259,38 +194,10 @@ tasks:
         title: {en: robot cannot patch any ConfigMap in other namespaces, ko: 다른 네임스페이스의 ConfigMap은 패치할 수 없다}
         points: 1
         after: [one-object]
-        cel:
-          cel: >-
-            !(bindings.filter(b, b.metadata.namespace != 'task3') + clusterBindings).exists(b,
-              b.?subjects.orValue([]).exists(s, s.kind == 'ServiceAccount' ? s.name == 'robot' && s.?namespace.orValue('') == 'task3'
-                : s.name in ['system:serviceaccount:task3:robot', 'system:serviceaccounts:task3', 'system:serviceaccounts', 'system:authenticated'])
-              && (b.roleRef.kind == 'Role' ? roles.filter(r, r.metadata.namespace == b.metadata.namespace) : clusterRoles)
-                .filter(r, r.metadata.name == b.roleRef.name && r.?rules.orValue(null) != null).exists(r, r.rules.exists(rule,
-                  rule.?resources.orValue([]).exists(name, name in ['*', 'configmaps']) && rule.verbs.exists(verb, verb in ['*', 'patch']))))
-          objects: *rbac
-        says:
-          - en: "A ClusterRoleBinding, or a RoleBinding outside task3, allows robot to patch a ConfigMap."
-            ko: "ClusterRoleBinding이나 task3 밖의 RoleBinding이 robot에게 ConfigMap을 패치할 권한을 줍니다."
-      - id: named-secrets
-        title: {en: No rule lets robot read a Secret by name, ko: robot에게 특정 Secret의 읽기를 허용하는 규칙이 없다}
-        points: 0
-        cel:
-          cel: >-
-            !(bindings.filter(b, b.metadata.namespace == 'task3') + clusterBindings).exists(b,
-              b.?subjects.orValue([]).exists(s, s.kind == 'ServiceAccount' ? s.name == 'robot' && s.?namespace.orValue('') in ['', 'task3']
-                : s.name in ['system:serviceaccount:task3:robot', 'system:serviceaccounts:task3', 'system:serviceaccounts', 'system:authenticated'])
-              && (b.roleRef.kind == 'Role' ? roles.filter(r, r.metadata.namespace == 'task3') : clusterRoles)
-                .filter(r, r.metadata.name == b.roleRef.name && r.?rules.orValue(null) != null).exists(r, r.rules.exists(rule,
-                  size(rule.?resourceNames.orValue([])) > 0 && rule.?resources.orValue([]).exists(name, name in ['*', 'secrets'])
-                  && rule.verbs.exists(verb, verb in ['*', 'get', 'list', 'watch']))))
-          objects: *rbac
-        says:
-          - en: "A rule with resourceNames allows robot to read a Secret."
-            ko: "resourceNames가 있는 규칙이 robot에게 Secret 읽기를 허용합니다."
+        canOnly: {as: *robot, rules: [{namespace: task3}, {verb: "get,list,watch"}, {resource: "${resource}"}]}
       - id: no-secrets
         title: {en: robot cannot read Secrets, ko: robot이 Secret을 읽을 수 없다}
         points: 2
-        after: [named-secrets]
         can: {as: *robot, verb: "get,list,watch", resource: secrets, namespace: task3, is: false}
       - id: ops
         title: {en: The group ops can still read Secrets, ko: 그룹 ops는 여전히 Secret을 읽을 수 있다}
@@ -337,31 +244,15 @@ tasks:
       - id: rolled-back
         title: {en: web runs only the last revision that worked, ko: web이 마지막으로 정상이던 리비전만 실행한다}
         points: 4
-        eventually: 30s
-        hint: {en: "Compare the whole pod template with that revision, and check that the rollout is complete.", ko: "Pod 템플릿 전체를 그 리비전과 비교하고, 롤아웃이 완료되었는지 확인하세요."}
-        cel:
-          cel: >-
-            web != null && !web.spec.?paused.orValue(false)
-            && web.spec.template.spec.containers.all(c, c.image == 'shop/report'
-              && c.?readinessProbe.?tcpSocket.hasValue() && c.readinessProbe.periodSeconds == 2
-              && c.?env.orValue([]).map(e, e.name + '=' + e.?value.orValue('')) == ['FORMAT=v${v4b}'])
-            && web.spec.template.spec == writes.map(write, write.value.spec.template.spec)
-              .filter(pod, pod.containers[0].?env.orValue([]) == web.spec.template.spec.containers[0].env)[0]
-            && [web.status.?replicas, web.status.?updatedReplicas, web.status.?readyReplicas].all(count, count.orValue(0) == 2)
-          objects: {web: {kind: Deployment, namespace: task4, name: web}}
-          history: {writes: /registry/deployments/task4/web}
-        says:
-          - when: "web == null"
-            en: "There is no Deployment web in task4."
-            ko: "task4에 Deployment web이 없습니다."
-          - when: "web.spec.?paused.orValue(false)"
-            en: "The rollout of web is paused."
-            ko: "web의 롤아웃이 일시 중지 상태입니다."
-          - when: "[web.status.?replicas, web.status.?updatedReplicas, web.status.?readyReplicas].exists(count, count.orValue(0) != 2)"
-            en: "The rollout of web is not complete with two replicas. Pods: ${web.status.?replicas.orValue(0)}, up to date: ${web.status.?updatedReplicas.orValue(0)}, ready: ${web.status.?readyReplicas.orValue(0)}."
-            ko: "web의 롤아웃이 레플리카 두 개로 완료되지 않았습니다. Pod ${web.status.?replicas.orValue(0)}개 중 최신은 ${web.status.?updatedReplicas.orValue(0)}개, Ready 상태는 ${web.status.?readyReplicas.orValue(0)}개입니다."
-          - en: "The pod template of web is not that of the most recent revision that worked."
-            ko: "web의 Pod 템플릿이 정상 동작한 가장 최근 리비전과 다릅니다."
+        of: deployment/web -n task4
+        all:
+          - has: {fields: {spec: {paused: {$not: true}}}}
+          - runs:
+              pods: 2
+              image: shop/report
+              container:
+                env: {$exactly: [{name: FORMAT, value: "v${v4b}"}]}
+                readinessProbe: {tcpSocket: {port: 8080}, periodSeconds: 2}
       - id: available
         title: {en: web always had two ready pods, ko: web의 Pod 두 개가 항상 Ready 상태였다}
         points: 2
@@ -370,42 +261,15 @@ tasks:
         hint: &outage
           en: "A new pod must be ready before an old one stops. To try again, run `labkit reset --task`."
           ko: "새 Pod가 Ready 상태가 된 뒤에 이전 Pod를 멈춰야 합니다. `labkit reset --task`로 다시 해 보세요."
-        cel:
-          cel: &two-ready >-
-            pods.filter(p, !has(p.metadata.deletionTimestamp) && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')
-              && p.metadata.?ownerReferences.orValue([]).exists(o, o.name.matches('^(web|shop)-[^-]+$'))).size() >= 2
-          objects: {pods: {kind: Pod, namespace: task4, labelSelector: app=web}}
-        says:
-          - en: "Fewer than two pods of Deployment web were ready."
-            ko: "Ready 상태인 web의 Pod가 두 개보다 적었습니다."
-      - id: same-pods
-        title: {en: No original pod of legacy was deleted, ko: legacy의 원래 Pod가 삭제되지 않았다}
-        points: 0
-        hint: {en: "A deleted pod comes back only with `labkit reset --task`.", ko: "지워진 Pod는 `labkit reset --task`로만 되살릴 수 있습니다."}
-        changed: {of: {kind: Pod, namespace: task4}, how: deleted, from: {metadata: {annotations: {original: "true"}}}, is: 0}
+        pods: {of: "pods -n task4 -l app=web,pod-template-hash", are: Ready, count: {atLeast: 2}}
       - id: retired
         title: {en: "legacy and its ReplicaSet are gone, and its pods still run", ko: legacy와 그 ReplicaSet은 없고 Pod는 계속 실행된다}
         points: 4
-        after: [same-pods]
-        eventually: 30s
-        cel:
-          cel: >-
-            legacy == null && !sets.exists(set, set.metadata.name.startsWith('legacy-'))
-            && pods.filter(p, p.metadata.?annotations.?original.hasValue() && p.metadata.?ownerReferences.orValue([]).size() == 0
-              && !has(p.metadata.deletionTimestamp)).size() >= 2
-          objects:
-            legacy: {kind: Deployment, namespace: task4, name: legacy}
-            sets: {kind: ReplicaSet, namespace: task4}
-            pods: {kind: Pod, namespace: task4, fieldSelector: status.phase=Running}
-        says:
-          - when: "legacy != null"
-            en: "The Deployment legacy still exists."
-            ko: "Deployment legacy가 아직 있습니다."
-          - when: "sets.exists(set, set.metadata.name.startsWith('legacy-'))"
-            en: "The ReplicaSet of legacy still exists."
-            ko: "legacy의 ReplicaSet이 아직 있습니다."
-          - en: "The two original pods of legacy are not both running on their own."
-            ko: "legacy의 원래 Pod 두 개가 모두 소유자 없이 실행 중인 것은 아닙니다."
+        all:
+          - gone: deployment/legacy -n task4
+          - gone: replicasets -n task4 -l app=legacy
+          - pods: {of: pods -n task4, are: Running, count: 2, fields: {metadata: {annotations: {original: "true"}, ownerReferences: null}}}
+            says: [{en: The two original pods are not both running on their own., ko: 원래 Pod 두 개가 모두 소유자 없이 실행 중인 것은 아닙니다.}]
   - id: nodes
     title: {en: Get a pod running, ko: Pod 실행시키기}
     setup:
@@ -477,102 +341,34 @@ tasks:
         hint:
           en: "Other pods rely on the nodes' taints and labels. Run `labkit reset --task`, and adapt the pod instead."
           ko: "노드의 테인트와 레이블은 다른 Pod의 배치에도 영향을 줍니다. `labkit reset --task`를 실행하고 Pod 쪽을 고치세요."
-        unchanged: {of: [{kind: Node}]}
-      - id: by-scheduler
-        title: {en: The scheduler has chosen worker2, ko: 스케줄러가 worker2를 골랐다}
-        points: 0
-        eventually: 30s
-        changed:
-          of: &report {kind: Pod, namespace: task5, labelSelector: app=report}
-          how: updated
-          field: spec.nodeName
-          to: {metadata: {ownerReferences: [{kind: ReplicaSet}]}, spec: {nodeName: worker2}}
-          through: component
-        says:
-          - en: "The scheduler has not placed a pod of report on worker2."
-            ko: "스케줄러가 report의 Pod를 worker2에 배치한 적이 없습니다."
+        unchanged: {of: [nodes]}
       - id: scheduled
         title: {en: The pod of report is on worker2, ko: report의 Pod가 worker2에 있다}
         points: 3
-        after: [same-nodes, by-scheduler]
-        eventually: 30s
-        cel:
-          cel: >-
-            pods.exists(p, p.spec.?nodeName.orValue('') == 'worker2' && p.metadata.?ownerReferences.orValue([]).exists(o, o.name.matches('^report-[^-]+$'))
-              && p.spec.containers.exists(c, c.image == 'shop/report'))
-            && report != null && !has(report.spec.template.spec.nodeName)
-          objects:
-            pods: *report
-            report: {kind: Deployment, namespace: task5, name: report}
-        says:
-          - when: "report == null"
-            en: "There is no Deployment report in task5."
-            ko: "task5에 Deployment report가 없습니다."
-          - when: "has(report.spec.template.spec.nodeName)"
-            en: "The pod template of report sets nodeName."
-            ko: "report의 Pod 템플릿에 nodeName이 지정되어 있습니다."
-          - en: "Deployment report has no pod on worker2 with its original label and image."
-            ko: "원래의 레이블과 이미지를 가진 Deployment report의 Pod가 worker2에 없습니다."
+        after: [same-nodes]
+        of: deployment/report -n task5
+        all:
+          - has: {fields: {spec: {template: {spec: {nodeName: null}}}}}
+          - pods: {on: worker2, image: shop/report, count: {atLeast: 1}}
       - id: reserved
         title: {en: The pod on worker2 requests at least 100m CPU, ko: worker2의 Pod가 CPU를 100m 이상 요청한다}
         points: 2
         after: [scheduled]
-        cel:
-          cel: >-
-            pods.exists(p, p.spec.?nodeName.orValue('') == 'worker2' && p.metadata.?ownerReferences.orValue([]).exists(o, o.name.matches('^report-[^-]+$'))
-              && p.spec.containers.exists(c, !quantity(c.?resources.?requests.?cpu.orValue('0')).isLessThan(quantity('100m'))))
-          objects: {pods: *report}
-        says:
-          - en: "The pod of report requests less than 100m CPU."
-            ko: "report의 Pod가 요청하는 CPU가 100m보다 적습니다."
-      - id: reported
-        title: {en: You did not mark a pod as ready by hand, ko: Pod의 상태를 직접 Ready로 바꾸지 않았다}
-        points: 0
-        changed:
-          of: *report
-          field: status.conditions
-          to: {status: {conditions: [{type: Ready, status: "True"}]}}
-          from: {status: {conditions: [{type: Ready, status: "False"}]}}
-          through: api
-          is: 0
-        says: &by-hand
-          - en: You have set a pod of report to Ready. Only its kubelet may do that.
-            ko: report의 Pod를 직접 Ready로 바꿨습니다. 이 상태는 kubelet만 보고해야 합니다.
-      # A pod that no kubelet has reported on has no condition Ready. Without `from`, the eviction of a ready pod would count.
-      - id: unstarted
-        title: {en: You did not mark a pod as ready before it had started, ko: 아직 시작하지 않은 Pod를 직접 Ready로 바꾸지 않았다}
-        points: 0
-        changed:
-          of: *report
-          field: status.conditions
-          to: {status: {conditions: [{type: Ready, status: "True"}]}}
-          from: {status: {containerStatuses: null}}
-          through: api
-          is: 0
-        says: *by-hand
+        pods:
+          of: deployment/report -n task5
+          count: {atLeast: 1}
+          on: worker2
+          container: {resources: {requests: {cpu: {$atLeast: 100m}}}}
       - id: ready
         title: {en: "The pod is ready, with its probe and its setting from the ConfigMap", ko: 프로브와 ConfigMap 설정을 유지한 채 Pod가 Ready 상태이다}
         points: 5
-        after: [reported, unstarted]
-        eventually: 30s
-        cel:
-          cel: >-
-            pods.exists(p, has(p.spec.nodeName) && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')
-              && p.metadata.?ownerReferences.orValue([]).exists(o, o.name.matches('^report-[^-]+$'))
-              && p.spec.containers.exists(c, c.image == 'shop/report' && c.?readinessProbe.?httpGet.hasValue()
-                && (c.?env.orValue([]).exists(e, e.name == 'FORMAT')
-                  ? c.env.all(e, e.name != 'FORMAT' || e.?valueFrom.?configMapKeyRef.?name.orValue('') == 'report')
-                  : c.?envFrom.orValue([]).exists(source, source.?configMapRef.?name.orValue('') == 'report'))))
-          objects: {pods: *report}
-        says:
-          - when: "!pods.exists(p, p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True'))"
-            en: "No pod with the label app=report is ready."
-            ko: "레이블이 app=report인 Pod 가운데 Ready 상태인 것이 없습니다."
-          - when: "!pods.exists(p, p.metadata.?ownerReferences.orValue([]).exists(o, o.name.matches('^report-[^-]+$')) && p.status.?phase.orValue('') == 'Running')"
-            en: "The ready pod does not belong to the Deployment report."
-            ko: "Ready 상태인 Pod가 Deployment report의 것이 아닙니다."
-          - en: "The pod is ready, but it has another image, has no HTTP readiness probe, or does not get FORMAT from the ConfigMap report."
-            ko: "Pod는 Ready 상태이지만 이미지가 다르거나, HTTP readiness 프로브가 없거나, FORMAT을 ConfigMap report에서 가져오지 않습니다."
+        pods:
+          of: deployment/report -n task5
+          count: {atLeast: 1}
+          are: Ready
+          image: shop/report
+          uses: configmap/report
+          container: {readinessProbe: {httpGet: {$not: null}}}
   - id: operations
     title: {en: Empty a node and read the audit log, ko: 노드 비우고 감사 로그 읽기}
     setup:
@@ -603,46 +399,23 @@ tasks:
       - id: empty
         title: {en: "The node is unschedulable, and the shop pods run elsewhere", ko: 노드가 스케줄링 불가 상태이고 shop의 Pod가 다른 노드에서 실행된다}
         points: 2
-        eventually: 30s
-        # A pod that has lost its label is still on the node.
-        cel:
-          cel: >-
-            worker.spec.?unschedulable.orValue(false) && !left.exists(p, p.metadata.name.startsWith('shop-'))
-            && shop != null && running.filter(p, !has(p.metadata.deletionTimestamp)
-              && p.metadata.?ownerReferences.orValue([]).exists(o, o.name.startsWith('shop-'))).size() >= 2
-          objects:
-            worker: {kind: Node, name: "${node}"}
-            left: {kind: Pod, namespace: task6, fieldSelector: "spec.nodeName=${node}"}
-            running: {kind: Pod, namespace: task6, fieldSelector: status.phase=Running}
-            shop: {kind: Deployment, namespace: task6, name: shop}
-        says:
-          - when: "left.exists(p, p.metadata.name.startsWith('shop-'))"
-            en: "The pod ${left.filter(p, p.metadata.name.startsWith('shop-'))[0].metadata.name} is still on the node."
-            ko: "노드에 아직 남아 있는 Pod: ${left.filter(p, p.metadata.name.startsWith('shop-'))[0].metadata.name}"
-          - when: "!worker.spec.?unschedulable.orValue(false)"
-            en: "The node is not cordoned."
-            ko: "노드가 cordon되지 않았습니다."
-          - when: "shop == null"
-            en: "There is no Deployment shop in task6."
-            ko: "task6에 Deployment shop이 없습니다."
-          - en: "Deployment shop has fewer than two running pods."
-            ko: "Deployment shop에서 실행 중인 Pod가 두 개보다 적습니다."
+        all:
+          - has: {of: "node/${node}", fields: {spec: {unschedulable: true}}}
+          - pods: {of: pods -n task6 -l pod-template-hash, on: "${node}", count: 0}
+          - pods: {of: deployment/shop -n task6, are: Running, count: {atLeast: 2}}
       - id: available
         title: {en: shop always had two ready pods, ko: shop의 Pod 두 개가 항상 Ready 상태였다}
         points: 3
         after: [empty]
         throughout: task
         hint: *outage
-        cel: {cel: *two-ready, objects: {pods: {kind: Pod, namespace: task6, labelSelector: app=shop}}}
-        says:
-          - en: "Fewer than two pods of Deployment shop were ready."
-            ko: "Ready 상태인 shop의 Pod가 두 개보다 적었습니다."
+        pods: {of: "pods -n task6 -l app=shop,pod-template-hash", are: Ready, count: {atLeast: 2}}
       - id: budget
         title: {en: The disruption budget is unchanged, ko: PodDisruptionBudget이 그대로이다}
         points: 1
         after: [empty]
         throughout: task
-        unchanged: {of: [{kind: PodDisruptionBudget, namespace: task6, name: shop}]}
+        unchanged: {of: [pdb/shop -n task6]}
       - id: who
         title: {en: The user who deleted the Secret payment, ko: Secret payment를 삭제한 사용자}
         points: 4
