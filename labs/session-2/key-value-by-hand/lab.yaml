@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: key-value-by-hand, number: "2.1"}
 title: {en: Key-value by hand, ko: 키-값 저장소 직접 다루기}
@@ -17,7 +17,6 @@ variants:
   points: {integer: [100, 499]}
   newPoints: {integer: [500, 999]}
 submission:
-  allow: [etcdctl, fault, heal, wait, fastForward, answer]
   continues: ["5991354144444519932", "4434439698711906847"]
 setup:
   - etcdctl: put /config/blog/theme dark
@@ -47,16 +46,10 @@ tasks:
         title: {en: You stored value1 under key1, ko: key1에 value1을 저장했다}
         points: 1
         changed: {key: key1, to: {value: value1}}
-        says:
-          - en: "Nobody has written value1 to the key key1 yet."
-            ko: "아직 키 key1에 value1을 쓴 적이 없습니다."
       - id: closed
         title: {en: The shop's settings are gone, ko: 쇼핑몰의 설정이 지워졌다}
         points: 0
         etcd: {keys: [{prefix: /config/shop/, count: 0}]}
-        says:
-          - en: "There are still keys under /config/shop/."
-            ko: "/config/shop/ 아래에 아직 키가 있습니다."
       - id: left
         title: {en: The blog and shop-admin have their original settings, ko: blog와 shop-admin의 설정은 처음 그대로다}
         points: 6
@@ -66,9 +59,9 @@ tasks:
             - {key: /config/blog/theme, value: dark}
             - {key: /config/shop-admin/theme, value: light}
             - {key: /config/shop-admin/users, value: "12"}
-        says:
-          - en: "A setting of the blog or of shop-admin is missing or has another value."
-            ko: "blog나 shop-admin의 설정이 없거나 값이 다릅니다."
+        hint: &spelling
+          en: If you have written a key again, compare its name and value with the old revision, letter by letter.
+          ko: 키를 다시 썼다면 이름과 값을 예전 리비전과 한 글자씩 비교하세요.
       - id: deleted
         title: {en: You know how many keys match the prefix /config/shop, ko: 접두사 /config/shop에 해당하는 키가 몇 개인지 안다}
         points: 3
@@ -113,9 +106,7 @@ tasks:
             - {key: "/customers/${customer}3/points"}
             - {key: "/customers/${customer}7", value: silver}
             - {key: "/customers/${customer}7/points", value: "${points}0"}
-        says:
-          - en: "A key of another customer is missing, or has the wrong value."
-            ko: "다른 고객의 키가 없거나 값이 잘못되었습니다."
+        hint: *spelling
       - id: latest
         title: {en: No later change was undone, ko: 그 뒤의 변경을 되돌리지 않았다}
         points: 2
@@ -124,14 +115,9 @@ tasks:
           en: One key was written again after the mistake, and you replaced that value. It is still in the history.
           ko: 실수 이후에 다시 쓰인 키가 하나 있는데, 그 값을 덮어썼습니다. 그 값은 아직 이력에 있습니다.
         etcd: {keys: [{key: "/customers/${customer}3/points", value: "${newPoints}0"}]}
-        says:
-          - en: "A key of another customer does not have its latest value."
-            ko: "다른 고객의 키 하나가 최신 값이 아닙니다."
       - id: erased
         title: {en: The customer in the ticket has no keys left, ko: 티켓에 적힌 고객의 키가 남아 있지 않다}
         points: 2
         after: [latest]
         etcd: {keys: [{key: "/customers/${customer}", count: 0}, {prefix: "/customers/${customer}/", count: 0}]}
-        says:
-          - en: "The customer's main key, or a key below it, still exists."
-            ko: "그 고객의 기본 키나 그 아래의 키가 아직 남아 있습니다."
+        says: [{en: "The customer's main key, or a key below it, still exists.", ko: "그 고객의 기본 키나 그 아래의 키가 아직 남아 있습니다."}]
