@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: kill-the-leader, number: "2.4"}
 title: {en: Kill the leader mid-write, ko: 쓰기 도중 리더 죽이기}
@@ -16,7 +16,6 @@ cluster:
 variants:
   trouble: {choice: [frozen, cut-off]}
 submission:
-  allow: [etcdctl, wait, fastForward, fault, heal, stop, start]
   continues: ["3333265684686311683", "12203531994427843098"]
   # In earlier versions of this lab, the leader died automatically a few seconds after the start.
   earlier: [{wait: 4s}, {fault: {id: crash, kill: etcd/leader}}, {wait: 5s}]
@@ -49,12 +48,7 @@ tasks:
         points: 0
         sometime: task
         cel: "etcd.members.exists(m, m.role == 'down') && !etcd.members.exists(m, m.role in ['leader', 'candidate'])"
-        says:
-          - when: "etcd.leader.name != ''"
-            en: "${etcd.leader.name} is the leader, and no leader has been killed so far."
-            ko: "지금 리더는 ${etcd.leader.name}이고, 아직 죽은 리더가 없습니다."
-          - en: "No leader has been killed so far."
-            ko: "아직 죽은 리더가 없습니다."
+        says: [{en: "No leader has been killed so far.", ko: "아직 죽은 리더가 없습니다."}]
       - id: majority
         title: {en: The other two members kept running, ko: 나머지 두 멤버는 계속 실행 중이었다}
         points: 0
