@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: leases-and-locks, number: "2.8"}
 title: {en: Leases and locks, ko: 리스와 락}
@@ -17,7 +17,6 @@ variants:
   holder: {integer: [1000, 7999]}
   waiter: {integer: [1000, 7999]}
 submission:
-  allow: [etcdctl, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["10925695104551086757", "14015497828503252093"]
 tasks:
   - id: hang
@@ -46,9 +45,6 @@ tasks:
         title: {en: Both machines requested the lock nightly, ko: 두 머신이 모두 nightly 락을 요청했다}
         points: 1
         changed: {prefix: nightly/, how: created, atLeast: 2}
-        says:
-          - en: "Fewer than two clients have requested the lock nightly."
-            ko: "nightly 락을 요청한 클라이언트가 아직 둘이 되지 않습니다."
       - id: ttl
         title: {en: You know the duration of the lock's lease, ko: 락의 리스가 몇 초짜리인지 안다}
         points: 2
@@ -62,9 +58,6 @@ tasks:
           en: Do not stop `a`, and do not delete its key. Start it again, and advance the clock while it holds the lock.
           ko: a를 끝내거나 그 키를 지우지 마세요. a를 다시 시작하고, 락을 잡고 있는 동안 시간을 앞으로 돌리세요.
         changed: {prefix: nightly/, how: deleted, through: component}
-        says:
-          - en: "No lease of the lock nightly has expired."
-            ko: "nightly 락의 리스가 만료된 적이 없습니다."
       - id: in-turn
         title: {en: Machine b wrote only after it had acquired the lock, ko: b는 락을 잡은 뒤에 보고서를 썼다}
         points: 0
@@ -79,11 +72,8 @@ tasks:
           cel: "report.exists(write, write.value == 'b' && write.revision - write.version >= 4)"
           history: {report: report}
         says:
-          - when: "report.exists(write, write.value == 'b')"
-            en: "The report was set to b before the lock had passed from a to b."
-            ko: "락이 a에서 b로 넘어가기 전에 보고서에 b를 썼습니다."
-          - en: "Machine b has not written the report yet."
-            ko: "b가 아직 보고서를 쓰지 않았습니다."
+          - en: "Machine b has not written the report since the lock passed to it."
+            ko: "락이 b로 넘어간 뒤에 b가 보고서를 쓴 적이 없습니다."
       - id: held
         title: {en: Machine b released the lock only after it had written, ko: b는 보고서를 쓴 뒤에 락을 풀었다}
         points: 0
@@ -105,15 +95,8 @@ tasks:
         title: {en: "Machine b has written the report, and ten seconds have passed", ko: b가 보고서를 썼고 10초가 지났다}
         points: 4
         after: [held]
-        sometime: task
-        cel:
-          cel: >-
-            report.exists(b, b.value == 'b' && b.revision - b.version >= 4
-            && report.exists(a, a.value == 'a' && a.revision > b.revision))
-          history: {report: report}
-        says:
-          - en: "Machine a has not resumed since b wrote the report."
-            ko: "b가 보고서를 쓴 뒤로 a가 다시 움직이지 않았습니다."
+        changed: {key: report, from: {value: b}, to: {value: a}}
+        says: [{en: "Machine a has not resumed since b wrote the report.", ko: "b가 보고서를 쓴 뒤로 a가 다시 움직이지 않았습니다."}]
       - id: free
         title: {en: The lock is no longer held, ko: 이제 아무도 락을 가지고 있지 않다}
         points: 1
@@ -171,28 +154,15 @@ tasks:
           keys:
             - {key: "invoices/${holder}d9b3c51e07a4", count: 0}
             - {key: "invoices/${waiter}c9b3c51e08f2", count: 0}
-        says:
-          - en: "The key of a dead client is still in the queue."
-            ko: "죽은 클라이언트의 키가 아직 대기열에 있습니다."
-      - id: report-kept
-        title: {en: The nightly report was not deleted, ko: 야간 보고서를 지우지 않았다}
-        points: 0
-        after: [dead]
-        hint:
-          en: "Delete only keys under invoices/. Try again: labkit reset --task"
-          ko: "invoices/ 아래의 키만 지우세요. 다시 해 보세요: labkit reset --task"
-        changed: {key: report, how: deleted, is: 0}
+        says: [{en: "The key of a dead client is still in the queue.", ko: "죽은 클라이언트의 키가 아직 대기열에 있습니다."}]
       - id: unharmed
         title: {en: No other data is lost, ko: 다른 데이터는 사라지지 않았다}
         points: 2
-        after: [report-kept]
+        after: [dead]
         hint:
           en: Revoking a lease deletes all keys that are attached to it. Write the lost key again.
           ko: 리스를 회수하면 그 리스에 붙은 키가 모두 지워집니다. 사라진 키를 다시 쓰세요.
         etcd: {keys: [{key: settings/currency, value: KRW}]}
-        says:
-          - en: "A key outside the queue is gone, or has a different value."
-            ko: "대기열 밖의 키 하나가 사라졌거나 값이 달라졌습니다."
       - id: queue
         title: {en: All living clients have kept their places, ko: 살아 있는 클라이언트는 모두 순서를 유지했다}
         points: 5
@@ -201,6 +171,3 @@ tasks:
           en: "Delete only the keys whose leases are not being renewed. Try again: labkit reset --task"
           ko: "리스가 갱신되지 않는 키만 지우세요. 다시 해 보세요: labkit reset --task"
         etcd: {keys: [{prefix: invoices/, count: 2}]}
-        says:
-          - en: "The key of a living client is missing."
-            ko: "살아 있는 클라이언트의 키가 없습니다."
