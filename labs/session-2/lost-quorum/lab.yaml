@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: lost-quorum, number: "2.5"}
 title: {en: Partition and lost quorum, ko: 네트워크 분할과 쿼럼 상실}
@@ -18,7 +18,6 @@ variants:
   second: {integer: [10, 99]}
   third: {integer: [10, 99]}
 submission:
-  allow: [etcdctl, raft, fault, heal, stop, start, wait, fastForward]
   continues: ["2129929936182756393", "11803309310970511490"]
 setup:
   # The leader is on the minority side.
@@ -46,16 +45,7 @@ tasks:
         points: 0
         sometime: task
         while: {fault: partition}
-        cel: "etcd.leader.name != '' && etcd.members[2].running && etcd.members[2].term < etcd.term"
-        says:
-          - when: "etcd.leader.name == 'etcd3'"
-            en: "etcd3 is still the leader."
-            ko: "아직 etcd3이 리더입니다."
-          - when: "etcd.leader.name == ''"
-            en: "No member is the leader yet."
-            ko: "아직 리더가 없습니다."
-          - en: "${etcd.leader.name} is the leader, but was not elected while etcd3 was cut off."
-            ko: "지금 리더는 ${etcd.leader.name}이지만, etcd3이 고립된 동안 뽑힌 것이 아닙니다."
+        etcd: {leaderChanged: true}
       - id: majority
         title: {en: The two members accepted green during the partition, ko: 분할된 동안 두 멤버가 green을 받아들였다}
         points: 2
@@ -80,13 +70,7 @@ tasks:
         points: 1
         after: [majority]
         eventually: 10s
-        cel: "etcd.members.all(member, member.running && member.revision == etcd.revision)"
-        says:
-          - when: "etcd.members.exists(m, !m.running)"
-            en: "Not running: ${etcd.members.filter(m, !m.running).map(m, m.name).join(', ')}."
-            ko: "실행 중이 아닌 멤버: ${etcd.members.filter(m, !m.running).map(m, m.name).join(', ')}."
-          - en: "Still without the latest write: ${etcd.members.filter(m, m.revision < etcd.revision).map(m, m.name).join(', ')}."
-            ko: "아직 최신 쓰기가 없는 멤버: ${etcd.members.filter(m, m.revision < etcd.revision).map(m, m.name).join(', ')}."
+        etcd: {inSync: true}
       - id: asked
         title: {en: You read color from the isolated member with --consistency=s, ko: 고립된 멤버에서 color를 --consistency=s로 읽었다}
         points: 0
@@ -127,9 +111,6 @@ tasks:
         title: {en: You wrote blue while the messages were held, ko: 메시지를 붙잡아 둔 동안 blue를 썼다}
         points: 0
         changed: {key: color, to: {value: blue}, while: {fault: hold}}
-        says:
-          - en: "No write of blue to color has been held and then released."
-            ko: "color에 blue를 쓰는 요청을 붙잡아 두었다가 푼 적이 없습니다."
       - id: stored
         title: {en: You sent the write over the slow network, ko: 느린 네트워크로 쓰기를 보냈다}
         points: 4
@@ -191,9 +172,6 @@ tasks:
             - {prefix: paid/, count: 6}
             - {key: "paid/${third}4", value: "8500"}
             - {key: "paid/${first}9", value: "12000"}
-        says:
-          - en: "An order is unpaid or has the wrong amount, or a key under paid/ belongs to no order."
-            ko: "결제되지 않았거나 금액이 다른 주문이 있거나, paid/ 아래에 주문에 없는 키가 있습니다."
       - id: once
         title: {en: "Each order was charged once, and nothing else", ko: "주문마다 한 번씩만 결제되었고, 그 밖의 결제는 없다"}
         points: 5
@@ -202,9 +180,6 @@ tasks:
           en: "Every write charges the card, and deleting the key does not refund it. Try again: labkit reset --task"
           ko: "쓸 때마다 카드에 청구되고, 키를 지워도 환불되지 않습니다. 다시 해 보세요: labkit reset --task"
         changed: {prefix: paid/, is: 2}
-        says:
-          - en: "There were more writes under paid/ than unpaid orders."
-            ko: "paid/ 아래에 쓴 횟수가 결제되지 않았던 주문의 수보다 많습니다."
       - id: twice
         title: {en: "You know which orders your colleague would have charged twice", ko: 동료의 방법으로는 어느 주문이 두 번 결제되는지 안다}
         points: 4
