@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: raft-in-slow-motion, number: "2.3"}
 title: {en: Raft in slow motion, ko: Raft 슬로모션}
@@ -16,7 +16,6 @@ variants:
   lastLeader: {choice: [etcd1, etcd2, etcd3]}
   badWrites: {integer: [4, 15]}
 submission:
-  allow: [etcdctl, raft, fault, heal, stop, start, wait, fastForward]
   continues: ["15910098642496005586", "16910772146752457466"]
 setup:
   # The README sends the write to the first address, which must be the leader's.
@@ -49,19 +48,13 @@ tasks:
         title: {en: You delivered the messages of the write yourself, ko: 쓰기의 메시지를 직접 전달했다}
         points: 0
         changed: {key: color, to: {value: blue}, while: {fault: hold}}
-        says:
-          - en: "The write of blue to color has not been committed while the messages were held."
-            ko: "메시지를 붙잡아 둔 동안 color에 blue를 쓰는 요청이 커밋되지 않았습니다."
       - id: killed
         title: {en: You killed etcd1 before you released the messages, ko: 메시지를 풀기 전에 etcd1을 죽였다}
         points: 0
         after: [held]
         sometime: task
         while: {fault: hold}
-        cel: "!etcd.members[0].running"
-        says:
-          - en: "etcd1 has not been down while the messages were held."
-            ko: "메시지를 붙잡아 둔 동안 etcd1이 내려간 적이 없습니다."
+        down: etcd/etcd1
       - id: behind
         title: {en: "etcd3 came back without the write while etcd1 was down", ko: "etcd1이 내려간 동안 etcd3이 쓰기 없이 돌아왔다"}
         points: 0
@@ -69,26 +62,15 @@ tasks:
         sometime: task
         cel: "!etcd.members[0].running && etcd.members[2].running && etcd.members[2].lastIndex < etcd.members[1].lastIndex"
         says:
-          - when: "etcd.members[0].running"
-            en: "etcd1 is running."
-            ko: "etcd1이 실행 중입니다."
-          - when: "!etcd.members[2].running"
-            en: "etcd3 is still down."
-            ko: "etcd3이 아직 내려가 있습니다."
-          - en: "etcd3 was started too early, so it received the write from etcd1."
-            ko: "etcd3을 너무 일찍 시작해서 etcd1에게서 쓰기를 받았습니다."
+          - en: "etcd3 has not run with a shorter log than etcd2 while etcd1 was down."
+            ko: "etcd1이 내려간 동안 etcd3이 etcd2보다 짧은 로그로 실행된 적이 없습니다."
       - id: confirmed
         title: {en: "etcd acknowledged the write, and then another member became the leader", ko: "etcd가 쓰기를 확인해 준 다음 다른 멤버가 리더가 되었다"}
         points: 2
         after: [behind]
         eventually: 2m
         trace: {order: [{to: etcdctl, kind: PutResponse, text: revision=}, {kind: BecomeLeader}]}
-        says:
-          - when: "etcd.leader.name == ''"
-            en: "The members have not elected a new leader yet."
-            ko: "멤버들이 아직 새 리더를 뽑지 않았습니다."
-          - en: "No election has followed an OK to etcdctl."
-            ko: "etcdctl이 OK를 받은 뒤에 열린 선거가 없습니다."
+        says: [{en: "No election has followed an OK to etcdctl yet.", ko: "etcdctl이 OK를 받은 뒤에 열린 선거가 아직 없습니다."}]
       - id: value
         title: {en: color is still blue, ko: color는 여전히 blue다}
         points: 4
@@ -157,51 +139,15 @@ tasks:
         title: {en: All three members are running and have the same log, ko: 세 멤버가 모두 실행 중이고 로그가 같다}
         points: 1
         eventually: 30s
-        cel: >-
-          etcd.leader.name != '' && size(etcd.members) == 3
-          && etcd.members.all(m, m.running && m.appliedIndex == etcd.members[0].lastIndex)
-        says:
-          - when: "etcd.members.exists(m, !m.running)"
-            en: "Not running: ${etcd.members.filter(m, !m.running).map(m, m.name).join(', ')}."
-            ko: "실행 중이 아닌 멤버: ${etcd.members.filter(m, !m.running).map(m, m.name).join(', ')}."
-          - when: "size(etcd.members) != 3"
-            en: "The cluster has ${size(etcd.members)} members."
-            ko: "클러스터의 멤버가 ${size(etcd.members)}개입니다."
-          - when: "etcd.leader.name == ''"
-            en: "The members have not elected a leader yet."
-            ko: "멤버들이 아직 리더를 뽑지 않았습니다."
-          - en: "A member has not caught up with the leader yet."
-            ko: "아직 리더를 따라잡지 못한 멤버가 있습니다."
-      - id: original
-        title: {en: The price of coffee was not deleted or lost and then written again, ko: 지워지거나 사라진 커피 가격을 다시 쓰지 않았다}
-        points: 0
-        after: [running]
-        hint: &rewritten
-          en: "Clients may have read the wrong price, or none, in the meantime. Try again: labkit reset --task"
-          ko: "그사이에 클라이언트가 잘못된 가격을 읽었거나 가격을 읽지 못했을 수 있습니다. 다시 해 보세요: labkit reset --task"
-        changed: {key: menu/coffee, how: created, is: 0}
-      - id: original-tea
-        title: {en: The price of tea was not deleted or lost and then written again, ko: 지워지거나 사라진 차 가격을 다시 쓰지 않았다}
-        points: 0
-        after: [original]
-        hint: *rewritten
-        changed: {key: menu/tea, how: created, is: 0}
+        etcd: {members: 3, leader: true, inSync: true, keys: [{prefix: menu/, atLeast: 2}]}
       - id: discarded
         title: {en: "The script's writes never took effect", ko: 스크립트의 쓰기가 한 번도 적용되지 않았다}
         points: 5
-        after: [original, original-tea]
+        after: [running]
         hint:
           en: "The price has changed. Writing the old one again does not count, because clients may have read the wrong one. Try again: labkit reset --task"
           ko: "가격이 바뀌었습니다. 클라이언트가 이미 잘못된 가격을 읽었을 수 있으므로 예전 가격을 다시 써도 인정되지 않습니다. 다시 해 보세요: labkit reset --task"
-        cel:
-          cel: "size(coffee) > 0 && size(tea) > 0 && coffee[0].revision < tea[0].revision && coffee.all(write, write.value == 4500)"
-          history: {coffee: menu/coffee, tea: menu/tea}
-        says:
-          - when: "size(coffee) == 0 || size(tea) == 0"
-            en: "An acknowledged price under menu/ is gone."
-            ko: "menu/ 아래의 확인된 가격이 사라졌습니다."
-          - en: "A wrong price was committed to menu/coffee."
-            ko: "menu/coffee에 잘못된 가격이 커밋되었습니다."
+        changed: {key: menu/coffee, to: {value: {$not: "4500"}}, is: 0}
       - id: entries
         title: {en: "You counted the script's entries", ko: 스크립트가 쓴 항목의 수를 맞혔다}
         points: 4

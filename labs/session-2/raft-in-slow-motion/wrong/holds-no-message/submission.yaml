@@ -16,4 +16,4 @@ steps:
   - etcdctl: put menu/coffee 4500
   - etcdctl: put menu/tea 4000
 answers: {message: AppendEntriesResponse, applied: 1, leader: etcd2, entries: "${badWrites}"}
-expect: {fails: [crash/held, your-turn/original]}
+expect: {fails: [crash/held, your-turn/discarded]}
