@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: drain-with-a-budget, number: "6.5"}
 title: {en: Drain with a budget, ko: PDB를 지키며 노드 비우기}
@@ -9,16 +9,10 @@ objectives:
     ko: kubectl drain이 왜 끝나지 않을 때가 있는지, 서비스를 끊지 않고 어떻게 풀 수 있는지 설명할 수 있습니다.
   - en: You can take a node out of service and put it back.
     ko: 노드를 서비스에서 뺐다가 다시 넣을 수 있습니다.
-cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
-  nodes: {count: 2}
+cluster: basic
 variants:
   cause: {choice: [taint, config, overlap]}
 submission:
-  allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["11519694179765998004", "11196024546557126715"]
 setup:
   - apply:
@@ -53,53 +47,37 @@ tasks:
         en: "Give the Deployment a third replica and drain again: run `kubectl scale deployment shop --replicas=3`, and then `kubectl drain worker1`."
         ko: "Deployment의 레플리카를 세 개로 늘리고 다시 드레인하세요: kubectl scale deployment shop --replicas=3 다음에 kubectl drain worker1"
       - afterFailed: untouched
-        en: "The budget belongs to the team that runs the shop. Do not change it. Run `labkit reset --task` to try again."
-        ko: "이 PDB는 쇼핑몰 팀의 것입니다. 그대로 두어야 합니다. `labkit reset --task`로 다시 해 보세요."
+        en: "The budget belongs to the team that runs the shop. Take back your change."
+        ko: "이 PDB는 쇼핑몰 팀의 것입니다. 바꾼 것을 되돌리세요."
       - afterFailed: up
         en: "For a moment, fewer than two pods were ready. This cannot be undone, so run `labkit reset --task` to try again. Add a pod before you remove one."
         ko: "준비된 Pod가 잠시 두 개보다 적었습니다. 이미 일어난 일은 되돌릴 수 없으니 `labkit reset --task`로 다시 해 보세요. Pod를 없애기 전에 먼저 하나를 늘리세요."
     checks:
       - id: untouched
-        title: {en: The budget was never changed, ko: PDB를 한 번도 바꾸지 않았다}
+        title: {en: The budget is unchanged, ko: PDB가 그대로다}
         points: 0
-        throughout: task
-        unchanged: &shop-budget
-          of: [{kind: PodDisruptionBudget, namespace: default, name: shop}]
-          except: [{kind: PodDisruptionBudget, fields: [metadata.labels]}]
+        unchanged: {of: [pdb/shop .spec]}
       - id: up
-        title: {en: At least two shop pods were ready at all times, ko: 쇼핑몰의 Pod가 늘 두 개 이상 준비되어 있었다}
         points: 0
         throughout: task
-        available: &available {of: {kind: Deployment, name: shop}, atLeast: 2}
+        pods: &available {of: deployment/shop, are: Ready, count: {atLeast: 2}}
       - id: empty
         title: {en: "worker1 is cordoned, and no pod is left on it", ko: "worker1이 cordon되었고 남은 Pod가 없다"}
         points: 4
         after: [untouched, up]
-        eventually: 60s
-        cel:
-          cel: "has(node.spec.unschedulable) && node.spec.unschedulable && pods.size() == 0"
-          objects:
-            node: {kind: Node, name: worker1}
-            pods: {kind: Pod, allNamespaces: true, fieldSelector: spec.nodeName=worker1}
-        says:
-          - when: "node == null"
-            en: Node worker1 was deleted.
-            ko: 노드 worker1이 삭제되었습니다.
-          - when: "pods.size() > 0"
-            en: "Node worker1 still has these pods: ${pods.map(p, p.metadata.name).join(', ')}."
-            ko: "노드 worker1에 남아 있는 Pod: ${pods.map(p, p.metadata.name).join(', ')}"
-          - en: Node worker1 is not cordoned, so new pods can be scheduled to it.
-            ko: 노드 worker1이 cordon되지 않아 새 Pod가 들어올 수 있습니다.
+        all:
+          - gone: pods -A --field-selector spec.nodeName=worker1
+          - has: {of: node/worker1, fields: {spec: {unschedulable: true}}}
       - id: budget
         title: {en: The budget still protects the shop after the drain, ko: 드레인한 뒤에도 PDB가 쇼핑몰을 보호한다}
         points: 1
         after: [empty]
-        unchanged: *shop-budget
+        has: {of: pdb/shop, fields: {status: {currentHealthy: {$atLeast: 2}}}}
       - id: available
         title: {en: The shop got through the drain without an outage, ko: 쇼핑몰이 중단 없이 드레인을 마쳤다}
         points: 5
         after: [empty]
-        available: *available
+        pods: *available
   - id: return
     title: {en: Put worker1 back into service, ko: worker1을 다시 서비스에 넣기}
     hints:
@@ -114,57 +92,27 @@ tasks:
         ko: "준비된 Pod가 잠시 두 개보다 적었습니다. 이미 일어난 일은 되돌릴 수 없으니 `labkit reset --task`로 다시 해 보세요."
     checks:
       - id: up
-        title: {en: At least two shop pods were ready at all times, ko: 쇼핑몰의 Pod가 늘 두 개 이상 준비되어 있었다}
         points: 0
         throughout: task
-        available: *available
-      - id: uncordoned
-        title: {en: You uncordoned worker1, ko: worker1의 cordon을 풀었다}
+        pods: *available
+      - id: emptied
+        title: {en: The shop had left worker1, ko: 쇼핑몰이 worker1에서 빠져 있었다}
         points: 0
-        changed: {of: {kind: Node, name: worker1}, field: spec.unschedulable, from: {spec: {unschedulable: true}}}
-        says:
-          - when: "has(node.spec.unschedulable) && node.spec.unschedulable"
-            objects: {node: {kind: Node, name: worker1}}
-            en: Node worker1 is still cordoned.
-            ko: 노드 worker1이 아직 cordon되어 있습니다.
-          - en: Node worker1 was not out of service when this task began. Drain it first.
-            ko: 이 과제를 시작할 때 노드 worker1은 서비스에서 빠져 있지 않았습니다. 먼저 드레인하세요.
+        sometime: task
+        pods: {of: deployment/shop, on: worker1, count: 0}
       - id: spread
         title: {en: "worker1 is back in service, and each worker runs one pod of the shop", ko: "worker1이 다시 Pod를 받고, 워커마다 쇼핑몰의 Pod가 하나씩 있다"}
         points: 3
-        after: [up, uncordoned]
-        eventually: 60s
-        cel:
-          # The lab also starts in this state. So the pod on worker1 has to be younger than the Deployment.
-          cel: >-
-            !(has(node.spec.unschedulable) && node.spec.unschedulable)
-            && shop != null && shop.spec.replicas == 2 && pods.size() == 2 && pods.all(p, p.status.phase == 'Running')
-            && pods.exists(p, p.spec.nodeName == 'worker2')
-            && pods.exists(p, p.spec.nodeName == 'worker1'
-              && timestamp(p.metadata.creationTimestamp) - timestamp(shop.metadata.creationTimestamp) > duration('5s'))
-          objects:
-            node: {kind: Node, name: worker1}
-            shop: {kind: Deployment, name: shop}
-            pods: {kind: Pod, labelSelector: app=shop}
-        says:
-          - {when: "has(node.spec.unschedulable) && node.spec.unschedulable", en: Node worker1 is cordoned., ko: 노드 worker1이 cordon되어 있습니다.}
-          - {when: "shop == null", en: There is no Deployment shop., ko: Deployment shop이 없습니다.}
-          - when: "shop.spec.replicas != 2"
-            en: "The number of replicas of Deployment shop is ${shop.spec.replicas}, not 2."
-            ko: "Deployment shop의 레플리카가 2개가 아니라 ${shop.spec.replicas}개입니다."
-          - when: "pods.size() != 2 || pods.exists(p, p.status.phase != 'Running')"
-            en: Some pods of the shop are still starting or stopping.
-            ko: 쇼핑몰의 Pod 가운데 아직 시작 중이거나 종료 중인 것이 있습니다.
-          - when: "pods[0].spec.nodeName == pods[1].spec.nodeName"
-            en: "Both pods of the shop run on ${pods[0].spec.nodeName}."
-            ko: "쇼핑몰의 Pod가 둘 다 ${pods[0].spec.nodeName}에서 실행 중입니다."
-          - en: Node worker1 was never emptied. It still runs its original pod.
-            ko: 노드 worker1을 비운 적이 없습니다. 처음의 Pod가 그대로 실행 중입니다.
+        after: [up, emptied]
+        all:
+          - has: {of: node/worker1, fields: {spec: {unschedulable: {$not: true}}}}
+          - runs: {of: deployment/shop, pods: 2}
+          - pods: {of: deployment/shop, on: worker1, count: 1}
       - id: available
         title: {en: The shop got through the move without an outage, ko: 쇼핑몰이 중단 없이 Pod를 옮겼다}
         points: 2
         after: [spread]
-        available: *available
+        pods: *available
   - id: your-turn
     title: {en: "Your turn: drain worker2", ko: "직접 해 보기: worker2 비우기"}
     setup:
@@ -209,60 +157,37 @@ tasks:
       ko: "ALLOWED DISRUPTIONS가 0이 아니어도 드레인이 끝난다는 보장은 없습니다. 새 Pod가 다른 노드에서 준비되어야 하고, 한 Pod에 PDB가 둘 걸려 있어도 안 됩니다. 멈춘 드레인을 강행하기 전에 이유부터 찾으세요. 실행할 수 있는 Pod가 기존 Pod뿐일 수도 있습니다."
     checks:
       - id: untouched
-        title: {en: The budget pay was never changed, ko: PDB pay를 한 번도 바꾸지 않았다}
+        title: {en: The budget pay is unchanged, ko: PDB pay가 그대로다}
         points: 0
-        throughout: task
-        hint:
-          en: The budget belongs to another team. Run `labkit reset --task` to try again.
-          ko: 이 PDB는 다른 팀의 것입니다. `labkit reset --task`로 다시 해 보세요.
-        unchanged: &pay-budget
-          of: [{kind: PodDisruptionBudget, namespace: payments, name: pay}]
-          except: [{kind: PodDisruptionBudget, fields: [metadata.labels]}]
+        unchanged: {of: [pdb/pay -n payments .spec]}
       - id: up
-        title: {en: At least two pods of pay were ready at all times, ko: pay의 Pod가 늘 두 개 이상 준비되어 있었다}
         points: 0
         throughout: task
         hint:
           en: Bypassing the budget empties the node, but causes the outage that the budget prevented. Run `labkit reset --task` to try again.
           ko: PDB를 우회하면 노드는 비지만, PDB가 막고 있던 장애가 일어납니다. `labkit reset --task`로 다시 해 보세요.
-        available: &pay {of: {kind: Deployment, namespace: payments, name: pay}, atLeast: 2}
+        pods: &pay {of: deployment/pay -n payments, are: Ready, count: {atLeast: 2}}
       - id: shop
         title: {en: The shop still runs and has its budget, ko: 쇼핑몰이 여전히 실행 중이고 PDB도 있다}
         points: 0
-        eventually: 30s
-        cel:
-          cel: "shop != null && budget != null && shop.status.?readyReplicas.orValue(0) > 0"
-          objects: {shop: {kind: Deployment, name: shop}, budget: {kind: PodDisruptionBudget, name: shop}}
-        says:
-          - {when: "shop == null", en: There is no Deployment shop., ko: Deployment shop이 없습니다.}
-          - {when: "budget == null", en: There is no budget shop., ko: PDB shop이 없습니다.}
-          - {en: Deployment shop has no ready pod., ko: Deployment shop에 준비된 Pod가 없습니다.}
+        all:
+          - pods: {of: deployment/shop, are: Ready, count: {atLeast: 1}}
+          - has: pdb/shop
       - id: empty
         title: {en: "worker2 is cordoned, and no pod is left on it", ko: "worker2가 cordon되었고 남은 Pod가 없다"}
         points: 2
         after: [untouched, up, shop]
-        eventually: 30s
-        cel:
-          cel: "has(node.spec.unschedulable) && node.spec.unschedulable && pods.size() == 0"
-          objects:
-            node: {kind: Node, name: worker2}
-            pods: {kind: Pod, allNamespaces: true, fieldSelector: spec.nodeName=worker2}
-        says:
-          - when: "node == null"
-            en: Node worker2 was deleted.
-            ko: 노드 worker2가 삭제되었습니다.
-          - when: "pods.size() > 0"
-            en: "Node worker2 still has these pods: ${pods.map(p, p.metadata.name).join(', ')}."
-            ko: "노드 worker2에 남아 있는 Pod: ${pods.map(p, p.metadata.name).join(', ')}"
-          - en: Node worker2 is not cordoned, so new pods can be scheduled to it.
-            ko: 노드 worker2가 cordon되지 않아 새 Pod가 들어올 수 있습니다.
+        all:
+          - gone: pods -A --field-selector spec.nodeName=worker2
+          - has: {of: node/worker2, fields: {spec: {unschedulable: true}}}
       - id: available
         title: {en: pay got through the drain without an outage, ko: pay가 중단 없이 드레인을 마쳤다}
         points: 5
         after: [empty]
-        available: *pay
+        pods: *pay
       - id: budget
-        title: {en: The budget still protects pay after the drain, ko: 드레인한 뒤에도 PDB가 pay를 보호한다}
+        title: {en: pay is ready for the next drain, ko: pay가 다음 드레인을 막지 않는다}
         points: 2
         after: [available]
-        unchanged: *pay-budget
+        has: {of: pdb -n payments, fields: {status: {currentHealthy: {$atLeast: 1}}}, count: 1}
+        says: [{en: "The pods of pay match two budgets, so they cannot be evicted.", ko: pay의 Pod에 PDB가 둘 걸려 있어 축출할 수 없습니다.}]

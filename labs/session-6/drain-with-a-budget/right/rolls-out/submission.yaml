@@ -16,6 +16,7 @@ steps:
   - scale: {kind: Deployment, name: shop, replicas: 2}
   - {task: your-turn, only: {cause: taint}, kubectl: taint node worker1 kernel-upgrade-}
   - {task: your-turn, only: {cause: config}, patch: {kind: ConfigMap, namespace: payments, name: settings, patch: {data: {currency: KRW}}}}
+  - {task: your-turn, only: {cause: overlap}, kubectl: delete poddisruptionbudget old-backend -n payments}
   - {task: your-turn, kubectl: cordon worker2}
   - kubectl: rollout restart deployment pay -n payments
   - kubectl: rollout restart deployment shop

@@ -9,4 +9,4 @@ steps:
   - wait: 10s
   - delete: {kind: Pod, fieldSelector: spec.nodeName=worker1}
 answers: {}
-expect: {fails: [drain/up, return/uncordoned, your-turn/empty]}
+expect: {fails: [drain/up, return/spread, your-turn/empty]}

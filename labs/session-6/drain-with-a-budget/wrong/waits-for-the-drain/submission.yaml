@@ -8,4 +8,4 @@ steps:
   - wait: 10m
   - {task: return, patch: {kind: Node, name: worker1, patch: {spec: {unschedulable: false}}}}
 answers: {}
-expect: {fails: [drain/empty, return/spread, your-turn/empty]}
+expect: {fails: [drain/empty, return/emptied, your-turn/empty]}
