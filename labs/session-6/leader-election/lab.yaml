@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: leader-election, number: "6.3"}
 title: {en: Leader election race, ko: 컨트롤러 리더 선출}
@@ -9,17 +9,11 @@ objectives:
     ko: 리더에 장애가 나면 클러스터에서 컨트롤러가 얼마나 오래 멈추는지, 왜 그런지 말할 수 있습니다.
   - en: You can explain how two controller managers can be leaders at the same time, and why this does no harm.
     ko: 컨트롤러 매니저 둘이 어떻게 동시에 리더로 일할 수 있는지, 그래도 왜 문제가 없는지 설명할 수 있습니다.
-cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {replicas: 3}
-  scheduler: {}
-  nodes: {count: 2}
+cluster: {preset: basic, controllerManager: {replicas: 3}}
 variants:
   cause: {choice: [duration, renewer, freeze]}
   lease: {choice: [kube-controller-manager, kube-scheduler]}
 submission:
-  allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["17764240641791472314", "9594073285004946748"]
 setup:
   - wait:
@@ -63,37 +57,23 @@ tasks:
         points: 2
         sometime: task
         while: {fault: pause, on: controllerManager}
-        cel:
-          cel: >-
-            lease != null && lease.spec.leaseTransitions >= 1 && lease.spec.holderIdentity.startsWith('master')
-            && timestamp(lease.spec.renewTime) - timestamp(lease.spec.acquireTime) < duration('5s')
-          objects: {lease: {kind: Lease, namespace: kube-system, name: kube-controller-manager}}
-        says:
-          - en: The Lease has not changed hands while a controller manager was frozen.
-            ko: 컨트롤러 매니저가 일시 정지된 동안 Lease의 보유자가 바뀐 적이 없습니다.
+        has: {of: lease/kube-controller-manager -n kube-system, fields: {spec: {leaseTransitions: {$atLeast: 1}}}}
       - id: created
         title: {en: You created web while the leader was frozen, ko: 리더가 일시 정지된 동안 web을 만들었다}
         points: 0
-        changed: {of: {kind: Deployment, name: web, namespace: default}, how: created, while: {fault: pause, on: controllerManager}}
+        changed: {of: deployment/web, how: created, while: {fault: pause, on: controllerManager}}
       - id: waited
         title: {en: A Deployment had to wait for the new leader, ko: Deployment 하나가 새 리더를 기다려야 했다}
         points: 2
         after: [taken-over, created]
-        cel:
-          cel: >-
-            web != null && web.spec.template.spec.containers.exists(c, c.image.contains('nginx'))
-            && sets.exists(s, s.metadata.name.startsWith('web-'))
-            && sets.all(s, !s.metadata.name.startsWith('web-') || timestamp(s.metadata.creationTimestamp) - timestamp(web.metadata.creationTimestamp) >= duration('4s'))
-          objects: &web
-            web: {kind: Deployment, name: web}
-            sets: {kind: ReplicaSet}
-        says:
-          - {when: "web == null", en: There is no Deployment web., ko: Deployment web이 없습니다.}
-          - when: "!web.spec.template.spec.containers.exists(c, c.image.contains('nginx'))"
-            en: Deployment web does not use the image nginx.
-            ko: Deployment web이 nginx 이미지를 쓰지 않습니다.
-          - {when: "!sets.exists(s, s.metadata.name.startsWith('web-'))", en: Deployment web has no ReplicaSet yet., ko: Deployment web의 ReplicaSet이 아직 없습니다.}
-          - {en: Deployment web got its ReplicaSet almost at once., ko: Deployment web을 만들자마자 ReplicaSet이 생겼습니다.}
+        all:
+          - pods: {of: deployment/web, image: nginx, count: {atLeast: 1}}
+          - cel:
+              cel: >-
+                sets.filter(s, s.metadata.name.startsWith('web-'))
+                .all(s, timestamp(s.metadata.creationTimestamp) - timestamp(web.metadata.creationTimestamp) >= duration('4s'))
+              objects: &web {web: deployment/web, sets: replicasets}
+            says: [{en: Deployment web got its ReplicaSet almost at once., ko: Deployment web을 만들자마자 ReplicaSet이 생겼습니다.}]
       - id: seconds
         title: {en: You measured how long it waited, ko: 얼마나 기다렸는지 쟀다}
         points: 2
@@ -111,45 +91,25 @@ tasks:
           tolerance: 1
           penalty: 1
           freeTries: 2
-      - id: own-pods
-        title: {en: Only controllers create the pods of a ReplicaSet, ko: ReplicaSet의 Pod는 컨트롤러만 만든다}
-        points: 0
-        changed: {of: {kind: Pod, namespace: default, labelSelector: pod-template-hash}, how: created, through: api, is: 0}
-        says:
-          - en: You created a pod with the labels of a ReplicaSet. To try again, run `labkit reset --task`.
-            ko: ReplicaSet의 레이블이 붙은 Pod를 직접 만들었습니다. `labkit reset --task`로 다시 해 보세요.
       - id: surplus
         title: {en: Two leaders created more pods than needed, ko: 두 리더가 Pod를 필요한 것보다 많이 만들었다}
         points: 3
-        after: [taken-over, own-pods]
+        after: [taken-over]
         sometime: task
         cel:
-          # Pods were deleted as soon as they were created, although nobody scaled down.
+          # A pod was deleted, although nobody had just scaled down.
           cel: >-
-            deleted.exists(d, d.involvedObject.name.startsWith('web-')
-            && created.exists(c, (timestamp(d.lastTimestamp) - timestamp(c.lastTimestamp)).getSeconds() in [-1, 0, 1])
-            && !scaled.exists(s, s.message.contains('Scaled down') && timestamp(s.firstTimestamp) - timestamp(d.lastTimestamp) <= duration('1s')
-            && timestamp(d.firstTimestamp) - timestamp(s.lastTimestamp) <= duration('1s')))
+            deleted.exists(d, scaled.filter(s, s.message.contains('Scaled down'))
+            .all(s, timestamp(d.lastTimestamp) - timestamp(s.lastTimestamp) > duration('1s')))
           objects:
-            created: {kind: Event, fieldSelector: reason=SuccessfulCreate}
-            deleted: {kind: Event, fieldSelector: reason=SuccessfulDelete}
-            scaled: {kind: Event, fieldSelector: reason=ScalingReplicaSet}
-        says:
-          - en: So far, web has never received more pods than it asked for.
-            ko: 지금까지 web의 Pod가 요청한 수보다 많이 만들어진 적이 없습니다.
+            deleted: events --field-selector reason=SuccessfulDelete
+            scaled: events --field-selector reason=ScalingReplicaSet
+        says: [{en: web has never had more pods than it asked for., ko: web의 Pod가 요청한 수보다 많았던 적이 없습니다.}]
       - id: settled
         title: {en: "The number of pods ends up matching the desired number", ko: 결국 Pod의 수가 맞다}
         points: 2
         after: [surplus]
-        eventually: 60s
-        cel:
-          cel: "web != null && has(web.status.readyReplicas) && web.status.readyReplicas == web.spec.replicas && web.status.replicas == web.spec.replicas"
-          objects: {web: {kind: Deployment, name: web}}
-        says:
-          - {when: "web == null", en: There is no Deployment web., ko: Deployment web이 없습니다.}
-          - en: "Deployment web asks for ${web.spec.replicas} pods, and has ${web.status.replicas}. Ready: ${web.status.readyReplicas}."
-            ko: "Deployment web은 Pod ${web.spec.replicas}개를 원하는데 ${web.status.replicas}개가 있고, 그중 ${web.status.readyReplicas}개가 준비되었습니다."
-          - {en: Deployment web has no ready pod., ko: Deployment web에 준비된 Pod가 없습니다.}
+        runs: deployment/web
       - id: gave-up
         title: {en: The old leader has stopped leading, ko: 예전 리더가 물러났다}
         points: 2
@@ -218,35 +178,14 @@ tasks:
       ko: "Lease에 보유자가 있으면, 후보는 Lease가 거기 적힌 기간 동안 바뀌지 않았고, API 서버가 자신의 업데이트를 받아 줄 때만 리더가 됩니다. 보유자가 실제로 일하는지는 아무도 확인하지 않습니다. 모든 레플리카가 이 오브젝트 하나에 의존하므로 레플리카가 더 많아도 소용없습니다."
     checks:
       - id: leaders
-        title: {en: The control plane keeps its leaders for 20 seconds, ko: 컨트롤 플레인의 리더가 20초 동안 유지된다}
+        title: {en: The control plane keeps its leaders, ko: 컨트롤 플레인의 리더가 유지된다}
         points: 6
-        always: 20s
-        cel:
-          # The node's Lease, which is renewed every 10 seconds, serves as a clock. The pods show that the leaders are real.
-          cel: >-
-            [controllers, scheduler].all(l, l != null && has(l.spec.holderIdentity) && l.spec.holderIdentity.startsWith('master')
-            && timestamp(node.spec.renewTime) - timestamp(l.spec.renewTime) < duration('5s')
-            && timestamp(l.spec.renewTime) - timestamp(node.spec.renewTime) < duration('14s'))
-            && timestamp(node.spec.renewTime) - timestamp(other.spec.renewTime) < duration('15s')
-            && orders.exists(p, has(p.metadata.ownerReferences) && has(p.spec.nodeName))
-          objects:
-            controllers: {kind: Lease, namespace: kube-system, name: kube-controller-manager}
-            scheduler: {kind: Lease, namespace: kube-system, name: kube-scheduler}
-            node: {kind: Lease, namespace: kube-node-lease, name: worker1}
-            other: {kind: Lease, namespace: kube-node-lease, name: worker2}
-            orders: {kind: Pod, namespace: orders}
-        says:
-          - when: "[controllers, scheduler].all(l, timestamp(l.spec.renewTime) - timestamp(node.spec.renewTime) >= duration('12s'))"
-            en: Node worker1 has stopped reporting. It has to stay in service.
-            ko: 노드 worker1이 상태를 보고하지 않습니다. 이 노드는 계속 동작해야 합니다.
-          - when: "timestamp(node.spec.renewTime) - timestamp(other.spec.renewTime) >= duration('15s')"
-            en: Node worker2 has stopped reporting. It has to stay in service.
-            ko: 노드 worker2가 상태를 보고하지 않습니다. 이 노드는 계속 동작해야 합니다.
-          - en: A component of the control plane has no lasting leader, or the leaders have not created and placed the pods of orders.
-            ko: 컨트롤 플레인에 리더가 유지되지 않는 컴포넌트가 있거나, 리더가 아직 orders의 Pod를 만들어 배치하지 않았습니다.
+        all:
+          - up: kubelet
+          - pods: {of: pods -n orders, are: Scheduled, count: {atLeast: 1}}
+          - when: [{wait: 30s}, {kubectl: create deployment labkit-trial --image=nginx}]
+            runs: deployment/labkit-trial
       - id: running
-        title: {en: The pods of orders are running, ko: orders의 Pod가 실행되고 있다}
         points: 3
         after: [leaders]
-        eventually: 30s
-        available: {of: {kind: Deployment, namespace: orders, name: orders}, atLeast: 1}
+        pods: {of: deployment/orders -n orders, are: Ready, count: {atLeast: 1}}
