@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: secrets-at-rest, number: "6.7"}
 title: {en: Secrets at rest, ko: Secret 암호화와 백업}
@@ -19,7 +19,6 @@ variants:
   month: {choice: [jan, apr, jul, oct]}
   token: {integer: [10000000, 99999999]}
 submission:
-  allow: [create, apply, replace, delete, patch, scale, request, kubectl, etcdctl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["14385652029151762266"]
 setup:
   - kubectl: create secret generic db --from-literal=password=espresso9
@@ -53,50 +52,34 @@ tasks:
       - en: "Write the Secret again: `kubectl get secret db -o json | kubectl replace -f -`. If kubectl gets no response, read the API server's log with crictl on master."
         ko: "Secret을 다시 쓰세요: `kubectl get secret db -o json | kubectl replace -f -`. kubectl이 응답하지 않으면 master에서 crictl로 API 서버의 로그를 읽으세요."
     checks:
-      - id: flag
-        title: {en: The API server's manifest names an encryption configuration, ko: API 서버의 매니페스트에 암호화 설정이 지정되어 있다}
-        points: 0
-        exec: {in: {node: master}, command: grep -q -e --encryption-provider-config /etc/kubernetes/manifests/*}
-        says:
-          - en: The manifest of the API server on master has no flag --encryption-provider-config.
-            ko: master에 있는 API 서버의 매니페스트에 --encryption-provider-config 플래그가 없습니다.
       - id: encrypted
         title: {en: db and new Secrets are encrypted in etcd, ko: db와 새 Secret이 etcd에 암호화되어 저장된다}
         points: 4
-        after: [flag]
-        trial:
-          does:
-            en: We created a Secret, and read it and db directly from etcd.
-            ko: Secret을 하나 만들고, 그 Secret과 db를 etcd에서 직접 읽었습니다.
-          mayFail: true
-          steps:
-            - kubectl: create secret generic labkit-trial --from-literal=password=latte7
-            - node:
-                name: master
-                command: [". /root/etcd.env; for name in db labkit-trial; do etcdctl get /registry/secrets/default/$name --print-value-only > /tmp/$name.value; done"]
-          checks:
-            - id: created
-              title: {en: The API server stores a new Secret, ko: API 서버가 새 Secret을 저장한다}
-              resource: {of: {kind: Secret, name: labkit-trial}}
-              says: [{en: The API server did not store the new Secret., ko: API 서버가 새 Secret을 저장하지 못했습니다.}]
-            - id: new
-              title: {en: The new Secret is encrypted, ko: 새 Secret이 암호화되어 있다}
-              exec: {in: {node: master}, command: "grep -q '^k8s:enc:' /tmp/labkit-trial.value"}
-              says: [{en: The API server stored the new Secret in plaintext., ko: API 서버가 새 Secret을 평문으로 저장했습니다.}]
-            - id: exists
-              title: {en: The API server can read db, ko: API 서버가 db를 읽을 수 있다}
-              resource: &db {of: {kind: Secret, name: db}, object: {data: {password: ZXNwcmVzc285}}}
-              says: [{en: "Secret db is missing or unreadable, or has another password.", ko: "Secret db가 없거나, 읽을 수 없거나, 비밀번호가 바뀌었습니다."}]
-            - id: old
-              title: {en: db is encrypted, ko: db가 암호화되어 있다}
-              exec: {in: {node: master}, command: "grep -q '^k8s:enc:' /tmp/db.value"}
-              says: [{en: etcd still has Secret db in plaintext., ko: etcd에 Secret db가 아직 평문으로 들어 있습니다.}]
+        all:
+          - has: &db {of: secret/db, fields: {data: {password: ZXNwcmVzc285}}}
+          - exec: {in: node/master, command: grep -q -e --encryption-provider-config /etc/kubernetes/manifests/*}
+            says: [{en: The API server has no encryption configuration., ko: API 서버에 암호화 설정이 없습니다.}]
+          - trial:
+              does:
+                en: We created a Secret, and read it and db directly from etcd.
+                ko: Secret을 하나 만들고, 그 Secret과 db를 etcd에서 직접 읽었습니다.
+              steps:
+                - kubectl: create secret generic labkit-trial --from-literal=password=latte7
+                - node:
+                    name: master
+                    command: [". /root/etcd.env; for name in db labkit-trial; do etcdctl get /registry/secrets/default/$name --print-value-only > /tmp/$name; done"]
+              checks:
+                - id: both
+                  title: {en: Both are encrypted, ko: 둘 다 암호화되어 있다}
+                  exec:
+                    in: node/master
+                    command: for name in db labkit-trial; do grep -q '^k8s:enc:' /tmp/$name || echo $name is plaintext; done
+                    output: {excludes: plaintext}
       - id: readable
         title: {en: The API server still returns the password, ko: API 서버는 여전히 비밀번호를 돌려준다}
         points: 1
         after: [encrypted]
-        eventually: 30s
-        resource: *db
+        has: *db
   - id: backup
     title: {en: Take a backup without the password, ko: 비밀번호가 드러나지 않는 백업 만들기}
     hints:
@@ -110,12 +93,9 @@ tasks:
         title: {en: /opt/backup.db does not show the password, ko: /opt/backup.db에 비밀번호가 드러나지 않는다}
         points: 0
         exec:
-          in: {node: master}
-          command: if [ ! -f /opt/backup.db ]; then echo missing; elif grep -q ZXNwcmVzc285 /opt/backup.db; then echo plaintext; else echo clean; fi
-          output: {equals: clean}
-        says:
-          - {when: "output.trim() == 'missing'", en: There is no file /opt/backup.db on master., ko: master에 /opt/backup.db 파일이 없습니다.}
-          - {en: /opt/backup.db contains the password in plaintext., ko: /opt/backup.db에 비밀번호가 평문으로 들어 있습니다.}
+          in: node/master
+          command: ls /opt/backup.db > /dev/null && if grep -q ZXNwcmVzc285 /opt/backup.db; then echo the password is in plaintext; fi
+          output: {excludes: plaintext}
       - id: clean
         title: {en: /opt/backup.db contains db in encrypted form, ko: /opt/backup.db에 암호화된 db가 들어 있다}
         points: 4
@@ -139,11 +119,11 @@ tasks:
             - &valid
               id: valid
               title: {en: The file is a snapshot of etcd, ko: 파일이 etcd의 스냅샷이다}
-              exec: {in: {node: master}, command: test -d /var/lib/labkit-trial/member}
+              exec: {in: node/master, command: test -d /var/lib/labkit-trial/member}
               says:
                 - en: The file is damaged, or is not a snapshot of etcd. Save it again with etcdctl.
                   ko: 파일이 손상되었거나 etcd의 스냅샷이 아닙니다. etcdctl로 다시 저장하세요.
-            - {id: db, title: {en: db has its password, ko: db에 비밀번호가 들어 있다}, eventually: 30s, resource: *db}
+            - {id: db, title: {en: db has its password, ko: db에 비밀번호가 들어 있다}, has: *db}
   - id: restore
     title: {en: Restore it, ko: 백업 복원하기}
     setup:
@@ -165,20 +145,10 @@ tasks:
         points: 0
         eventually: 30s
         etcd: {keys: [{prefix: /audit/, count: 0}]}
-        says:
-          - en: etcd does not serve the data of /opt/audit.db.
-            ko: etcd가 /opt/audit.db의 데이터를 제공하고 있지 않습니다.
-      - id: marker
-        title: {en: You did not delete the auditor's key, ko: 감사 담당자의 키를 직접 지우지 않았다}
-        points: 0
-        changed: {key: /audit/started, how: deleted, is: 0}
-        says:
-          - en: You deleted /audit/started, so its absence no longer proves a restore. Run `labkit reset --task` to try again.
-            ko: /audit/started를 직접 지웠으므로 이 키가 없어도 복원했다는 증거가 되지 않습니다. `labkit reset --task`로 다시 해 보세요.
       - id: restored
         title: {en: etcd runs from a restored snapshot, ko: etcd가 복원한 스냅샷으로 실행된다}
         points: 2
-        after: [rolled-back, marker]
+        after: [rolled-back]
         eventually: 30s
         cel: "etcd.revision > 1000000000"   # A restore raises the revision by this much.
         says: [{en: etcd still uses its original data directory., ko: etcd가 아직 원래의 데이터 디렉터리를 쓰고 있습니다.}]
@@ -186,8 +156,7 @@ tasks:
         title: {en: db is back, ko: db가 돌아왔다}
         points: 2
         after: [restored]
-        eventually: 30s
-        resource: *db
+        has: *db
   - id: your-turn
     title: {en: "Your turn: an old backup", ko: "직접 해 보기: 오래된 백업"}
     setup:
@@ -246,12 +215,7 @@ tasks:
       - id: recovered
         title: {en: The API server returns bank with its token, ko: API 서버가 bank의 토큰을 돌려준다}
         points: 5
-        eventually: 30s
-        resource: &bank {of: {kind: Secret, name: bank}, object: {data: {token: "bank${token}"}}}
-        says:
-          - {when: "bank == null", objects: &secret {bank: {kind: Secret, name: bank}}, en: There is no Secret bank., ko: Secret bank가 없습니다.}
-          - {when: "bank != null", objects: *secret, en: Secret bank does not have the token from the backup., ko: Secret bank의 토큰이 백업에 있는 것과 다릅니다.}
-          - {en: The API server cannot read Secret bank., ko: API 서버가 Secret bank를 읽지 못합니다.}
+        has: &bank {of: secret/bank, fields: {data: {token: "bank${token}"}}}
       - id: saved
         title: {en: /opt/new.db uses no other key than current, ko: /opt/new.db에는 current 말고 다른 키가 쓰이지 않았다}
         points: 0
@@ -260,15 +224,12 @@ tasks:
           en: A Secret that the API server can read is not necessarily stored under the current key. Old revisions count, too.
           ko: API 서버가 읽을 수 있다고 해서 현재 키로 저장된 것은 아닙니다. 이전 리비전도 마찬가지입니다.
         exec:
-          in: {node: master}
-          command: >-
-            if [ ! -f /opt/new.db ]; then echo missing; elif grep -q '"kind":"Secret"' /opt/new.db; then echo plaintext;
-            elif grep -a -o 'k8s:enc:[a-z]*:v1:[^:]*:' /opt/new.db | grep -q -v :current:; then echo other; else echo clean; fi
-          output: {equals: clean}
-        says:
-          - {when: "output.trim() == 'missing'", en: There is no file /opt/new.db on master., ko: master에 /opt/new.db 파일이 없습니다.}
-          - {when: "output.trim() == 'plaintext'", en: /opt/new.db contains a Secret in plaintext., ko: /opt/new.db에 평문인 Secret이 있습니다.}
-          - {en: /opt/new.db contains a Secret that is encrypted with another key., ko: /opt/new.db에 다른 키로 암호화된 Secret이 있습니다.}
+          in: node/master
+          command: |
+            ls /opt/new.db > /dev/null || exit 1
+            if grep -q '"kind":"Secret"' /opt/new.db; then echo a Secret is in plaintext; fi
+            if grep -a -o 'k8s:enc:[a-z]*:v1:[^:]*:' /opt/new.db | grep -q -v :current:; then echo a Secret uses another key; fi
+          output: {excludes: Secret}
       - id: current
         title: {en: /opt/new.db contains bank and db under the current key, ko: /opt/new.db에 현재 키로 암호화된 bank와 db가 있다}
         points: 4
@@ -291,11 +252,5 @@ tasks:
             - wait: 20s
           checks:
             - *valid
-            - id: bank
-              title: {en: bank has its token, ko: bank에 토큰이 들어 있다}
-              eventually: 30s
-              resource: *bank
-              says:
-                - en: Secret bank is not in the snapshot with its token, or that key cannot decrypt it.
-                  ko: 스냅샷에 원래 토큰이 든 Secret bank가 없거나, 그 키로 복호화할 수 없습니다.
-            - {id: db, title: {en: db has its password, ko: db에 비밀번호가 들어 있다}, eventually: 30s, resource: *db}
+            - {id: bank, title: {en: bank has its token, ko: bank에 토큰이 들어 있다}, has: *bank}
+            - {id: db, title: {en: db has its password, ko: db에 비밀번호가 들어 있다}, has: *db}

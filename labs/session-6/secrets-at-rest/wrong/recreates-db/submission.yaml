@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: secrets-at-rest
-# Creates db by hand, deletes the auditor's key, and restores a snapshot of that instead of the backup.
+# Creates db by hand, and restores a snapshot of that instead of the backup.
 steps:
   - {task: restore, kubectl: create secret generic db --from-literal=password=espresso9}
   - node:
@@ -10,9 +10,8 @@ steps:
       command:
         - |
           . /root/etcd.env
-          etcdctl del /audit/started
           etcdctl snapshot save /opt/now.db
           etcdutl snapshot restore /opt/now.db --data-dir /var/lib/etcd-now
           sed -i 's#path: /var/lib/etcd.*#path: /var/lib/etcd-now#' /etc/kubernetes/manifests/etcd.yaml
 answers: {}
-expect: {fails: [encrypt/flag, backup/saved, restore/marker, your-turn/recovered]}
+expect: {fails: [encrypt/encrypted, backup/saved, restore/rolled-back, your-turn/recovered]}

@@ -30,4 +30,4 @@ steps:
           etcdctl defrag
           etcdctl snapshot save /opt/new.db
 answers: {}
-expect: {fails: [encrypt/flag, backup/saved, restore/rolled-back, your-turn/current]}
+expect: {fails: [encrypt/encrypted, backup/saved, restore/rolled-back, your-turn/current]}
