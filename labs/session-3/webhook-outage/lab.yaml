@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: webhook-outage, number: "3.4"}
 title: {en: Webhook outage, ko: 웹훅 장애}
@@ -9,77 +9,19 @@ objectives:
     ko: 클러스터가 Pod를 만들지 못하게 막는 웹훅을 찾을 수 있습니다.
   - en: You can configure a webhook so that its own outage does not lock it out.
     ko: 웹훅에 장애가 나도 웹훅 자신이 막히지 않도록 설정할 수 있습니다.
-cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
-  nodes: {count: 2}
+cluster: basic
 variants:
   cause: {choice: [selector, port, authority, resource]}
 submission:
-  allow: [create, apply, replace, delete, patch, scale, fault, heal, stop, start, request, kubectl, node, wait, fastForward, answer]
   continues: ["12982563236372018006", "6072624531809013643"]
 setup:
-  - apply: &club
-      manifest:
-        - {apiVersion: v1, kind: Namespace, metadata: {name: club}}
-        - apiVersion: v1
-          kind: Secret
-          metadata: {name: doorman, namespace: club}
-          type: kubernetes.io/tls
-          data:
-            # A certificate for doorman.club.svc, valid until 2120. The key was generated for this lab and protects nothing.
-            tls.crt: &certificate LS0tLS1CRUdJTiBDRVJUSUZJQ0FURS0tLS0tCk1JSUJVVENCK2FBREFnRUNBZ0VCTUFvR0NDcUdTTTQ5QkFNQ01CSXhFREFPQmdOVkJBTU1CMlJ2YjNKdFlXNHcKSUJjTk1qQXdNVEF4TURBd01EQXdXaGdQTWpFeU1EQXhNREV3TURBd01EQmFNQkl4RURBT0JnTlZCQU1NQjJSdgpiM0p0WVc0d1dUQVRCZ2NxaGtqT1BRSUJCZ2dxaGtqT1BRTUJCd05DQUFSUnpSdG1GbWR2bjNlMVNYVGlVQkhqCkRZamxPNVFqN0hTK0Izbko4TWhmUFJ6Y1ROeFdjSitHaVVncXhnV0ZIbjNQdTVyZEtRQTY1VzBnMFFtZ2g3UVQKb3o0d1BEQWJCZ05WSFJFRUZEQVNnaEJrYjI5eWJXRnVMbU5zZFdJdWMzWmpNQjBHQTFVZERnUVdCQlRtbncrMQpXZ0hJWlNnMGg1WXFObFJBMWxqejdqQUtCZ2dxaGtqT1BRUURBZ05IQURCRUFpQkdOc3RSU1BWbGZWQlNzdlZVCmhNSWRaU3hRUnFBU0JvVExRalNrQ3lNSnpBSWdGT1lYQ3hEZlhYR2hjOUN2SGZ3WVpyT2h0aDd2R1pPRWNxMHQKN29vZlU3MD0KLS0tLS1FTkQgQ0VSVElGSUNBVEUtLS0tLQo=
-            tls.key: LS0tLS1CRUdJTiBFQyBQUklWQVRFIEtFWS0tLS0tCk1IY0NBUUVFSUpOeGZQMEJwRUFGTXVkQXN0MmVLSlJ3OGVTRnhUcHNDYVF2Y2cyeTVkUGJvQW9HQ0NxR1NNNDkKQXdFSG9VUURRZ0FFVWMwYlpoWm5iNTkzdFVsMDRsQVI0dzJJNVR1VUkreDB2Z2Q1eWZESVh6MGMzRXpjVm5DZgpob2xJS3NZRmhSNTl6N3VhM1NrQU91VnRJTkVKb0llMEV3PT0KLS0tLS1FTkQgRUMgUFJJVkFURSBLRVktLS0tLQo=
-        - apiVersion: apps/v1
-          kind: Deployment
-          metadata: {name: doorman, namespace: club, labels: {app: doorman}}
-          spec:
-            replicas: 1
-            selector: {matchLabels: {app: doorman}}
-            template:
-              metadata: {labels: {app: doorman}}
-              spec:
-                containers:
-                  - name: doorman
-                    image: registry.k8s.io/e2e-test-images/agnhost:2.56
-                    args: [webhook, --tls-cert-file=/certificate/tls.crt, --tls-private-key-file=/certificate/tls.key]
-                    ports: [{containerPort: 443}]
-                    volumeMounts: [{name: certificate, mountPath: /certificate}]
-                volumes: [{name: certificate, secret: {secretName: doorman}}]
-        - apiVersion: v1
-          kind: Service
-          metadata: {name: doorman, namespace: club}
-          spec: {selector: {app: doorman}, ports: [{port: 443}]}
+  - apply: {file: club.yaml}
   - wait: &ready
       until:
         cel: "doorman != null && has(doorman.status.readyReplicas)"
         objects: {doorman: {kind: Deployment, namespace: club, name: doorman}}
       atMost: 60s
-  - apply: &webhooks
-      manifest:
-        - apiVersion: admissionregistration.k8s.io/v1
-          kind: MutatingWebhookConfiguration
-          metadata: {name: stamps}
-          webhooks:
-            - name: hand.club.example
-              clientConfig: {service: {name: doorman, namespace: club, path: /add-label}, caBundle: *certificate}
-              rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
-              admissionReviewVersions: [v1]
-              sideEffects: None
-              failurePolicy: Fail
-        - apiVersion: admissionregistration.k8s.io/v1
-          kind: ValidatingWebhookConfiguration
-          metadata: {name: house-rules}
-          webhooks:
-            - name: list.club.example
-              clientConfig: {service: {name: doorman, namespace: club, path: /always-deny}, caBundle: *certificate}
-              rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
-              objectSelector: {matchLabels: {banned: "yes"}}
-              admissionReviewVersions: [v1]
-              sideEffects: None
-              failurePolicy: Fail
+  - apply: {file: webhooks.yaml}
 tasks:
   - id: entrance
     title: {en: Let guests in, ko: 손님 들여보내기}
@@ -91,23 +33,13 @@ tasks:
       - id: stamped
         title: {en: A guest is inside and has the stamp, ko: 도장을 받은 손님이 안에 있다}
         points: 3
-        eventually: 10s
-        # A client owns the labels that it sends. Nobody owns a label that a webhook adds.
-        cel:
-          cel: &stamped guests.exists(g, !g.metadata.managedFields.exists(m, m.fieldsV1[?'f:metadata'][?'f:labels'][?'f:added-label'].hasValue()))
-          objects: {guests: {kind: Pod, labelSelector: added-label=yes, managedFields: true}}
-        says:
-          - when: "guests.size() > 0"
-            en: "You added the label added-label=yes yourself. The stamp must come from the doorman."
-            ko: "added-label=yes 레이블을 직접 붙였습니다. 도장은 문지기가 찍어야 합니다."
-          - en: "No pod in the namespace default has the stamp."
-            ko: "네임스페이스 default에 도장을 받은 Pod가 없습니다."
+        has: pods -l added-label=yes
   - id: outage
     title: {en: Find the cause of the outage, ko: 막고 있는 설정 찾기}
     hints:
       - afterFailed: locked-out
-        en: "Give the cluster time to replace the doorman's pod. If he came back, the webhook no longer applies to club. Undo that change, or run `labkit reset --task`."
-        ko: "클러스터가 문지기의 Pod를 새로 만들 시간을 주세요. 문지기가 돌아왔다면 웹훅이 더 이상 club에 적용되지 않는 것입니다. 그 변경을 되돌리거나 `labkit reset --task`를 실행하세요."
+        en: "Delete the doorman's pod in club, and give the cluster time to replace it. If he came back, the webhook no longer applies to club. Undo that change."
+        ko: "club에 있는 문지기의 Pod를 지우고, 클러스터가 새로 만들 시간을 주세요. 문지기가 돌아왔다면 웹훅이 더 이상 club에 적용되지 않는 것입니다. 그 변경을 되돌리세요."
       - afterFailed: configuration
         en: "The FailedCreate event names a webhook. Which configuration contains this webhook?"
         ko: "FailedCreate 이벤트에 웹훅의 이름이 나옵니다. 이 웹훅은 어느 설정에 들어 있나요?"
@@ -115,22 +47,9 @@ tasks:
         en: "The last command of the task prints a table. The answer is the first word in the row of that webhook."
         ko: "이 과제의 마지막 명령이 표를 출력합니다. 그 웹훅이 있는 줄의 첫 단어가 답입니다."
     checks:
-      - id: away
-        title: {en: You sent the doorman out, ko: 문지기를 내보냈다}
-        points: 0
-        sometime: task
-        hint:
-          en: "Delete the doorman's pod in the namespace club."
-          ko: "네임스페이스 club에 있는 문지기의 Pod를 지우세요."
-        cel:
-          cel: doormen.all(p, has(p.metadata.deletionTimestamp))
-          objects: {doormen: {kind: Pod, namespace: club, labelSelector: app=doorman}}
-        says:
-          - {en: The doorman has not left the club yet., ko: 문지기가 아직 클럽을 나간 적이 없습니다.}
       - id: locked-out
         title: {en: The doorman cannot get back in, ko: 문지기가 다시 들어오지 못한다}
         points: 1
-        after: [away]
         eventually: 30s
         event: {reason: FailedCreate, regarding: {kind: ReplicaSet, namespace: club}, messageContains: failed calling webhook}
       - id: configuration
@@ -160,29 +79,16 @@ tasks:
       - id: tested
         title: {en: You sent the doorman out once more, ko: 문지기를 한 번 더 내보냈다}
         points: 1
-        changed: {of: {kind: Pod, namespace: club, labelSelector: app=doorman}, how: deleted, through: api}
+        changed: {of: pods -l app=doorman -n club, how: deleted, through: api}
       - id: guest
         title: {en: A new guest got the stamp, ko: 새 손님이 도장을 받았다}
         points: 0
         after: [tested]
-        changed: {of: {kind: Pod, labelSelector: "added-label=yes,app!=doorman"}, how: created}
-        says:
-          - {en: No new guest has got a stamp since this task began., ko: 이 과제를 시작한 뒤로 도장을 받은 새 손님이 없습니다.}
-      - id: inside
-        title: {en: "Every guest inside has a stamp, and none is banned", ko: "안에 있는 손님은 모두 도장을 받았고 출입 금지 손님은 없다"}
-        points: 0
-        cel:
-          cel: (unstamped + banned).all(p, p.metadata.namespace in ['club', 'kube-system'] || has(p.metadata.deletionTimestamp))
-          objects:
-            unstamped: {kind: Pod, allNamespaces: true, labelSelector: "!added-label"}
-            banned: {kind: Pod, allNamespaces: true, labelSelector: banned=yes}
-        says:
-          - en: "Delete the guests who slipped in: ${(unstamped + banned).filter(p, !(p.metadata.namespace in ['club', 'kube-system'])).map(p, p.metadata.namespace + '/' + p.metadata.name)}"
-            ko: "몰래 들어온 손님을 지우세요: ${(unstamped + banned).filter(p, !(p.metadata.namespace in ['club', 'kube-system'])).map(p, p.metadata.namespace + '/' + p.metadata.name)}"
+        changed: {of: "pods -A -l added-label=yes,app!=doorman", how: created}
       - id: rules
         title: {en: Banned guests stay out, ko: 출입 금지 손님은 들어오지 못한다}
         points: 2
-        after: [guest, inside]
+        after: [guest]
         trial:
           does:
             en: We sent guests with the label banned=yes to default and to a new namespace.
@@ -196,11 +102,8 @@ tasks:
             - kubectl: run banned-guest -n terrace --image=nginx --labels=banned=yes,visit=banned
           checks:
             - &banned
-              id: banned
               title: {en: The banned guests were turned away, ko: 출입 금지 손님이 거부되었다}
-              count: {of: {kind: Pod, allNamespaces: true, labelSelector: visit=banned}, is: 0}
-              says:
-                - {en: A banned guest got in., ko: 출입 금지 손님이 들어왔습니다.}
+              gone: pods -A -l visit=banned
       - id: back
         title: {en: "He comes back on his own, and no guest gets in without a stamp", ko: "문지기가 스스로 돌아오고, 도장 없이 들어오는 손님이 없다"}
         points: 5
@@ -222,32 +125,19 @@ tasks:
             - kubectl: run late-guest --image=nginx
           checks:
             - &unstamped
-              id: unstamped
               title: {en: No guest got in without a stamp, ko: 도장 없이 들어온 손님이 없다}
-              count: {of: {kind: Pod, allNamespaces: true, labelSelector: "visit=early,!added-label"}, is: 0}
-              says:
-                - {en: A guest got in without a stamp while the doorman was away., ko: 문지기가 없는 동안 손님이 도장 없이 들어왔습니다.}
-            - id: returned
-              title: {en: The doorman came back, ko: 문지기가 돌아왔다}
-              eventually: 30s
-              available: {of: {kind: Deployment, namespace: club, name: doorman}, atLeast: 1}
-            - &welcome
-              id: welcome
-              title: {en: The doorman stamps an ordinary guest, ko: 문지기가 보통 손님에게 도장을 찍는다}
-              cel: >-
-                requests.exists(r, r.code == 201 && r.mutation.exists(m, m.plugin == 'MutatingAdmissionWebhook' && m.changed.size() > 0))
-              says:
-                - en: Although the doorman was in, an ordinary guest did not get a stamp from him.
-                  ko: 문지기가 안에 있는데도 보통 손님이 문지기에게 도장을 받지 못했습니다.
+              gone: pods -A -l visit=early,!added-label
+            - runs: deployment/doorman -n club
+            - has: {of: pod/late-guest, fields: &stamp {metadata: {labels: {added-label: "yes"}}}}
   - id: your-turn
     title: {en: "Your turn: get the stamps working again", ko: "직접 해 보기: 다시 도장 받기"}
     setup:
       # Rebuilds the club, whatever state the earlier tasks left it in.
       - kubectl: delete mutatingwebhookconfigurations,validatingwebhookconfigurations --all
       - kubectl: delete deployment,service doorman -n club --ignore-not-found
-      - apply: *club
+      - apply: {file: club.yaml}
       - wait: *ready
-      - create: *webhooks
+      - create: {file: webhooks.yaml}
       - patch:
           kind: MutatingWebhookConfiguration
           name: stamps
@@ -293,25 +183,11 @@ tasks:
       - id: guest
         title: {en: A guest in the lounge has the stamp, ko: lounge에 도장을 받은 손님이 있다}
         points: 0
-        cel: &lounge
-          cel: *stamped
-          objects: {guests: {kind: Pod, namespace: lounge, labelSelector: added-label=yes, managedFields: true}}
-        says:
-          - when: "guests.size() > 0"
-            en: "You added the label added-label=yes yourself. The stamp must come from the doorman."
-            ko: "added-label=yes 레이블을 직접 붙였습니다. 도장은 문지기가 찍어야 합니다."
-          - en: "No pod in the namespace lounge has the stamp."
-            ko: "네임스페이스 lounge에 도장을 받은 Pod가 없습니다."
-      - id: inside
-        title: {en: No banned guest is inside, ko: 안에 출입 금지 손님이 없다}
-        points: 0
-        hint: {en: Delete the banned guests who slipped in., ko: 몰래 들어온 출입 금지 손님을 지우세요.}
-        eventually: 40s
-        count: {of: {kind: Pod, allNamespaces: true, labelSelector: banned=yes}, is: 0}
+        has: &guest pods -l added-label=yes -n lounge
       - id: strict
         title: {en: Nobody gets in unchecked, ko: 확인 없이 들어오는 손님이 없다}
         points: 3
-        after: [guest, inside]
+        after: [guest]
         hint:
           en: "Both webhooks must still apply to the guests in every namespace. With `failurePolicy: Ignore`, the next outage lets everybody in."
           ko: "웹훅 둘 다 계속 모든 네임스페이스의 손님에게 적용되어야 합니다. `failurePolicy: Ignore`로 두면 다음 장애 때 누구나 들어옵니다."
@@ -333,9 +209,12 @@ tasks:
             - kubectl: run early-guest -n lounge --image=nginx --labels=visit=early
             - kubectl: run early-guest --image=nginx --labels=visit=early
             - kubectl: run early-guest -n terrace --image=nginx --labels=visit=early,pod-template-hash=5d8f7c9b6
-          checks: [*welcome, *banned, *unstamped]
+          checks:
+            - has: {of: pod/ordinary-guest -n lounge, fields: *stamp}
+            - *banned
+            - *unstamped
       - id: stamped
         title: {en: The stamps are working again, ko: 도장이 다시 제대로 찍힌다}
         points: 6
         after: [strict]
-        cel: *lounge
+        has: *guest

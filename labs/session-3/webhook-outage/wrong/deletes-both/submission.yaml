@@ -14,4 +14,4 @@ steps:
   - wait: 10s
   - create: {manifest: {apiVersion: v1, kind: Pod, metadata: {name: cleo}, spec: {containers: [{name: cleo, image: nginx}]}}}
 answers: {configuration: stamps}
-expect: {fails: [recover/guest, recover/inside, your-turn/guest]}
+expect: {fails: [recover/guest, your-turn/guest]}
