@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: black-friday, number: "4.7"}
 title: {en: Black Friday, ko: 블랙 프라이데이}
@@ -11,23 +11,20 @@ objectives:
   - en: You can do a controller's work by hand in an emergency, and predict how the controller reacts.
     ko: 급할 때 컨트롤러가 할 일을 직접 하고, 컨트롤러가 어떻게 반응할지 예측할 수 있습니다.
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
+  preset: basic
   controllerManager: {flags: {concurrent-replicaset-syncs: "1"}}
-  scheduler: {}
   nodes: {count: 3}
 variants:
   workload: {choice: [statefulset, daemonset]}
   lost: {choice: [1, 2]}
 submission:
-  allow: [apply, create, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["1622457575035389496", "2452720126058276978"]
 setup:
   - apply: {file: shops.yaml}
   - wait:
       until:
         cel: "toys != null && has(toys.status.readyReplicas) && toys.status.readyReplicas == 1"
-        objects: {toys: {kind: Deployment, name: toys}}
+        objects: {toys: deployment/toys}
       atMost: 60s
   - wait: 5s
   - stop: controllerManager
@@ -48,10 +45,7 @@ tasks:
         title: {en: "The controller has created a pod for a shop again", ko: "컨트롤러가 쇼핑몰의 Pod를 다시 만들었다"}
         points: 2
         eventually: 60s
-        changed: {of: {kind: Pod, namespace: default}, how: created, through: component}
-        says:
-          - en: "The controller has not created a pod since this task began."
-            ko: "이 과제를 시작한 뒤로 컨트롤러가 만든 Pod가 없습니다."
+        changed: {of: pods, how: created, through: component}
       - id: seconds
         title: {en: You measured the time for one shop, ko: 쇼핑몰 하나에 걸리는 시간을 쟀다}
         points: 3
@@ -64,47 +58,24 @@ tasks:
         en: "`kubectl run` creates a pod, and `--labels` sets its labels. If the controller was faster than you, run `labkit reset --task queue`: you have more than four minutes after the first shop opens."
         ko: "Pod는 `kubectl run`으로 만들고 레이블은 `--labels`로 붙입니다. 컨트롤러가 더 빨랐다면 `labkit reset --task queue`를 실행하세요. 첫 쇼핑몰이 열린 뒤로 4분 넘게 여유가 있습니다."
     checks:
-      - id: working
-        title: {en: "The controller is working through its queue", ko: "컨트롤러가 큐를 처리하고 있다"}
-        points: 0
-        eventually: 20s
-        cel:
-          cel: "shops.exists(p, has(p.metadata.ownerReferences))"
-          objects: {shops: {kind: Pod, labelSelector: app!=toys}}
-        says:
-          - en: "The controller has not reached any shop yet. Start the controller manager, as in task 1."
-            ko: "컨트롤러가 아직 어느 쇼핑몰도 처리하지 않았습니다. 과제 1처럼 컨트롤러 매니저를 시작하세요."
       - id: served
         title: {en: "A matching pod of yours runs before the controller has reached toys", ko: "컨트롤러가 toys에 이르기 전에, 직접 만든 알맞은 Pod가 실행된다"}
         points: 4
-        after: [working]
         eventually: 20s
-        # The controller manager manages the spec of the pods that it has created, but not of those that it has adopted. The events
-        # also show a pod that was deleted since. The first of them is from before midnight.
-        cel:
-          cel: >-
-            created.size() <= 1
-            && !toys.exists(p, p.metadata.?managedFields.orValue([]).exists(m, m.manager == 'kube-controller-manager' && 'f:spec' in m.fieldsV1))
-            && toys.exists(p, p.status.phase == 'Running' && p.metadata.labels[?'pod-template-hash'].orValue('') == '5557bf46bc'
-            && p.spec.containers.exists(c, c.image.endsWith('nginx:1.27')))
-          objects:
-            toys: {kind: Pod, labelSelector: app=toys, managedFields: true}
-            created: &created {kind: Event, fieldSelector: "reason=SuccessfulCreate,involvedObject.name=toys-5557bf46bc"}
-        says:
-          - when: "created.size() > 1 || toys.exists(p, p.metadata.?managedFields.orValue([]).exists(m, m.manager == 'kube-controller-manager' && 'f:spec' in m.fieldsV1))"
-            en: "The controller has already created a pod for toys."
-            ko: "컨트롤러가 이미 toys의 Pod를 만들었습니다."
-          - when: "toys.size() == 0"
-            en: "No pod has the label app=toys."
-            ko: "app=toys 레이블이 붙은 Pod가 없습니다."
-          - when: "!toys.exists(p, p.metadata.labels[?'pod-template-hash'].orValue('') == '5557bf46bc')"
-            en: "Pod ${toys[0].metadata.name} has only a part of the labels in the ReplicaSet's selector."
-            ko: "Pod ${toys[0].metadata.name}에는 ReplicaSet의 셀렉터에 있는 레이블 중 일부만 있습니다."
-          - when: "!toys.exists(p, p.spec.containers.exists(c, c.image.endsWith('nginx:1.27')))"
-            en: "Pod ${toys[0].metadata.name} has the image ${toys[0].spec.containers[0].image}, which is not the ReplicaSet's."
-            ko: "Pod ${toys[0].metadata.name}의 이미지는 ${toys[0].spec.containers[0].image}인데, ReplicaSet의 이미지와 다릅니다."
-          - en: "Your pod is not running yet."
-            ko: "직접 만든 Pod가 아직 실행 중이 아닙니다."
+        of: pods -l app=toys --show-managed-fields
+        all:
+          # The controller manager manages the spec of the pods that it has created, but not of those that it has adopted.
+          - has:
+              fields: {metadata: {managedFields: [{manager: kube-controller-manager, fieldsV1: {"f:spec": {$not: null}}}]}}
+              count: 0
+            says:
+              - en: "The controller has already created a pod for toys."
+                ko: "컨트롤러가 이미 toys의 Pod를 만들었습니다."
+          - pods:
+              are: Running
+              count: {atLeast: 1}
+              image: nginx:1.27
+              fields: {metadata: {labels: {pod-template-hash: 5557bf46bc}}}
   - id: drain
     title: {en: Let the queue drain, ko: 큐 비우기}
     hints:
@@ -121,30 +92,14 @@ tasks:
       - id: drained
         title: {en: "The controller has reached shop-40, the last shop before toys", ko: 컨트롤러가 toys 바로 앞인 shop-40까지 처리했다}
         points: 1
-        eventually: 60s
-        cel:
-          cel: "pods.exists(p, p.status.phase == 'Running' && p.metadata.managedFields.exists(m, m.manager == 'kube-controller-manager'))"
-          objects: {pods: {kind: Pod, labelSelector: app=shop-40, managedFields: true}}
-        says:
-          - en: "The ReplicaSet of shop-40 has no running pod yet."
-            ko: "shop-40의 ReplicaSet에 실행 중인 Pod가 아직 없습니다."
+        pods: {of: deployment/shop-40, are: Running}
       - id: one-pod
         title: {en: "The pods of toys match its ReplicaSet", ko: "toys의 Pod가 ReplicaSet과 맞는다"}
         points: 2
         after: [drained]
-        eventually: 60s
-        cel:
-          cel: "toys.size() == 1 && toys.all(p, has(p.metadata.ownerReferences))"
-          objects: {toys: {kind: Pod, labelSelector: app=toys}}
-        says:
-          - when: "toys.size() == 0"
-            en: "toys has no pod."
-            ko: "toys에 Pod가 없습니다."
-          - when: "toys.exists(p, !has(p.metadata.ownerReferences))"
-            en: "Pod ${toys.filter(p, !has(p.metadata.ownerReferences))[0].metadata.name} does not belong to the ReplicaSet of toys."
-            ko: "${toys.filter(p, !has(p.metadata.ownerReferences))[0].metadata.name} Pod가 toys의 ReplicaSet에 속해 있지 않습니다."
-          - en: "toys has ${toys.size()} pods instead of one."
-            ko: "toys의 Pod가 하나가 아니라 ${toys.size()}개입니다."
+        all:
+          - pods: {of: deployment/toys, count: 1}
+          - pods: {of: pods -l app=toys, count: 1}
       - id: created
         title: {en: You know how much work the controller had left for toys, ko: 컨트롤러가 toys를 위해 할 일이 얼마나 남아 있었는지 안다}
         points: 3
@@ -155,7 +110,7 @@ tasks:
           # The first pod was created before midnight.
           equals:
             cel: "created.size() - 1"
-            objects: {created: *created}
+            objects: {created: "events --field-selector reason=SuccessfulCreate,involvedObject.name=toys-5557bf46bc"}
           measuredWhen: "value >= 0"
           penalty: 2
   - id: your-turn
@@ -190,7 +145,7 @@ tasks:
       - wait:
           until:
             cel: "pods.filter(p, p.status.phase == 'Running').size() >= 3"
-            objects: {pods: {kind: Pod, namespace: backend}}
+            objects: {pods: pods -n backend}
           atMost: 6m
       - wait: 2s
       - stop: controllerManager
@@ -211,58 +166,28 @@ tasks:
       en: "A ReplicaSet only counts pods. A StatefulSet also looks at their names, a DaemonSet at their nodes, and both read the template's version from the label controller-revision-hash. None of them asks who created a pod."
       ko: "ReplicaSet은 Pod의 수만 셉니다. StatefulSet은 이름도, DaemonSet은 노드도 보고, 둘 다 controller-revision-hash 레이블로 템플릿의 버전을 판단합니다. 누가 Pod를 만들었는지는 어느 쪽도 따지지 않습니다."
     checks:
-      - id: back
-        title: {en: "The controller manager is back, and has looked at cache", ko: "컨트롤러 매니저가 돌아와 cache를 확인했다"}
-        points: 0
-        eventually: 40s
-        requests: {by: "${workload}-controller", verb: update, resource: "${workload}s/status", namespace: backend, code: 200}
-        says:
-          - en: "No controller has looked at cache since it lost its pod."
-            ko: "cache가 Pod를 잃은 뒤로 cache를 확인한 컨트롤러가 없습니다."
-        hint:
-          en: "Start the controller manager last. It needs 20 seconds before it acts."
-          ko: "컨트롤러 매니저는 마지막에 시작하세요. 일을 시작하기까지 20초쯤 걸립니다."
       - id: others
         title: {en: "The other two pods of cache are still there", ko: "cache의 나머지 Pod 두 개가 남아 있다"}
         points: 0
-        unchanged: {of: [{kind: Pod, namespace: backend}], except: [{kind: Pod, fields: [spec, metadata.labels, metadata.ownerReferences]}]}
+        unchanged:
+          of: [pods -n backend]
+          except: [pods -n backend .spec, pods -n backend .metadata.labels, pods -n backend .metadata.ownerReferences]
         hint:
           en: "To get them back, run `labkit reset --task`."
           ko: "되돌리려면 `labkit reset --task`를 실행하세요."
       - id: complete
         title: {en: "cache has three up-to-date pods", ko: "cache에 최신 Pod가 세 개 있다"}
         points: 1
-        after: [back, others]
-        eventually: 40s
-        cel:
-          cel: >-
-            pods.size() == 3 && pods.all(p, p.status.phase == 'Running' && p.spec.containers[0].image.endsWith('redis:7.2'))
-            && ('${workload}' == 'statefulset' ? statefulSets : daemonSets).exists(w, w.status.observedGeneration == w.metadata.generation
-            && ['updatedReplicas', 'updatedNumberScheduled'].exists(field, field in w.status && w.status[field] == 3))
-          objects:
-            pods: {kind: Pod, namespace: backend, labelSelector: app=cache}
-            statefulSets: {kind: StatefulSet, namespace: backend}
-            daemonSets: {kind: DaemonSet, namespace: backend}
-        says:
-          - when: "pods.size() != 3"
-            en: "The number of pods with the label app=cache is ${pods.size()}, not 3."
-            ko: "app=cache 레이블이 붙은 Pod가 3개가 아니라 ${pods.size()}개입니다."
-          - when: "pods.exists(p, !p.spec.containers[0].image.endsWith('redis:7.2'))"
-            en: "A pod of cache does not have the image redis:7.2."
-            ko: "이미지가 redis:7.2가 아닌 cache의 Pod가 있습니다."
-          - when: "pods.exists(p, p.status.phase != 'Running')"
-            en: "A pod of cache is not running yet."
-            ko: "아직 실행 중이 아닌 cache의 Pod가 있습니다."
-          - en: "The controller does not count all three pods as up to date."
-            ko: "컨트롤러가 Pod 세 개를 모두 최신으로 보지는 않습니다."
+        after: [others]
+        runs: {of: "${workload}/cache -n backend", image: "redis:7.2", pods: 3}
+        hint:
+          en: "Start the controller manager last. It needs 20 seconds before it acts."
+          ko: "컨트롤러 매니저는 마지막에 시작하세요. 일을 시작하기까지 20초쯤 걸립니다."
       - id: no-surplus
         title: {en: "The controller has deleted no pod", ko: "컨트롤러가 지운 Pod가 없다"}
         points: 0
         after: [complete]
         requests: {by: "${workload}-controller", verb: delete, resource: pods, namespace: backend, code: 200, is: 0}
-        says:
-          - en: "The controller deleted a pod. Either you created too many pods, or yours did not match the missing one."
-            ko: "컨트롤러가 Pod를 지웠습니다. Pod를 너무 많이 만들었거나, 만든 Pod가 빠진 Pod와 달랐습니다."
         hint:
           en: "Create only the pod that is missing. Compare it with the others, and try again with `labkit reset --task`."
           ko: "빠진 Pod 하나만 만드세요. 다른 Pod와 비교해 본 뒤 `labkit reset --task`로 다시 해 보세요."
@@ -271,9 +196,6 @@ tasks:
         points: 9
         after: [no-surplus]
         requests: {by: "${workload}-controller", verb: create, resource: pods, namespace: backend, code: 201, is: 0}
-        says:
-          - en: "The controller had to create a pod, because yours was missing or was not the one that it expected."
-            ko: "직접 만든 Pod가 없었거나 기대와 달라서 컨트롤러가 Pod를 새로 만들었습니다."
         hint:
           en: "Look at the new pod, and try again with `labkit reset --task`."
           ko: "새 Pod를 살펴본 뒤 `labkit reset --task`로 다시 해 보세요."

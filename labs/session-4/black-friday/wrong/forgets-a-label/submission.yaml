@@ -16,4 +16,4 @@ steps:
         spec: {containers: [{name: nginx, image: "nginx:1.27"}]}
   - {task: drain, heal: slow-connection}
 answers: {seconds: 8, created: 0}
-expect: {fails: [jump/served, drain/one-pod, your-turn/back]}
+expect: {fails: [jump/served, drain/one-pod, your-turn/complete]}

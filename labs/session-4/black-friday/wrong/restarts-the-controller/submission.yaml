@@ -11,4 +11,4 @@ steps:
   - fastForward: 1m
   - {task: drain, heal: slow-connection}
 answers: {seconds: 8, created: 1}
-expect: {fails: [jump/served, your-turn/back]}
+expect: {fails: [jump/served, your-turn/complete]}
