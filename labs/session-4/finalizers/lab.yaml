@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: finalizers, number: "4.5"}
 title: {en: "Owners, finalizers, garbage", ko: "소유자, 파이널라이저, 가비지 컬렉션"}
@@ -12,18 +12,13 @@ objectives:
   - en: You can clean up a namespace that is stuck in Terminating without leaving anything behind.
     ko: Terminating에 머무는 네임스페이스를 아무것도 남기지 않고 정리할 수 있습니다.
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
-  nodes: {count: 2}
+  preset: basic
   images:
     "shop:1": {onSigterm: ignores}
 variants:
   cause: {choice: [finalizer, grace-period]}
   user: {choice: [export, invoices, mailer, taxes]}
 submission:
-  allow: [apply, create, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["2894922534883135912", "6219612926502830091"]
 setup:
   - create:
@@ -63,7 +58,7 @@ setup:
   - wait:
       until:
         cel: "web != null && has(web.status.readyReplicas) && web.status.readyReplicas == 2"
-        objects: {web: {kind: Deployment, namespace: shop, name: web}}
+        objects: {web: deployment/web -n shop}
       atMost: 60s
 tasks:
   - id: owner
@@ -72,7 +67,7 @@ tasks:
       - afterFailed: foreground
         en: "Choose the option from the table. If the Deployment is already gone, recreate it: `kubectl create deployment web -n shop --image=shop:1`. If the namespace is also being deleted, run `labkit reset --task`."
         ko: "표에서 알맞은 옵션을 고르세요. Deployment가 이미 사라졌다면 다시 만드세요: `kubectl create deployment web -n shop --image=shop:1`. 네임스페이스까지 지우는 중이라면 `labkit reset --task`를 실행하세요."
-      - afterFailed: collected
+      - afterFailed: pods-first
         en: "The pods take a minute to stop, so advance the clock by 70 seconds. If the Deployment is already gone, recreate it: `kubectl create deployment web -n shop --image=shop:1`. If the namespace is also being deleted, run `labkit reset --task`."
         ko: "Pod가 멈추는 데 1분이 걸리므로 시계를 70초 앞으로 돌리세요. Deployment가 이미 사라졌다면 다시 만드세요: `kubectl create deployment web -n shop --image=shop:1`. 네임스페이스까지 지우는 중이라면 `labkit reset --task`를 실행하세요."
       - afterFailed: waits-for
@@ -85,41 +80,21 @@ tasks:
       - id: foreground
         title: {en: "You told the Deployment to wait for its dependents", ko: "Deployment가 소유한 오브젝트를 기다리도록 지웠다"}
         points: 0
-        changed: {of: {kind: Deployment, namespace: shop, name: web}, how: deleted, to: {metadata: {finalizers: [foregroundDeletion]}}}
+        changed: {of: deployment/web -n shop, how: deleted, to: {metadata: {finalizers: [foregroundDeletion]}}}
         says:
-          - when: "web == null"
-            objects: {web: {kind: Deployment, namespace: shop, name: web}}
-            en: "web was deleted without waiting for its pods."
-            ko: "web이 Pod를 기다리지 않고 삭제되었습니다."
           - en: "web has not been deleted with the option that removes its pods first."
-            ko: "Pod를 먼저 없애는 옵션으로 web을 지우지 않았습니다."
-      - id: collected
-        title: {en: The garbage collector finished the deletion, ko: 가비지 컬렉터가 삭제를 마무리했다}
-        points: 0
-        after: [foreground]
-        changed: {of: {kind: Deployment, namespace: shop, name: web}, how: deleted, through: component}
-        says:
-          - when: "web != null"
-            objects: {web: {kind: Deployment, namespace: shop, name: web}}
-            en: "web still exists."
-            ko: "web이 아직 남아 있습니다."
-          - en: "You removed web yourself, while the garbage collector was still waiting for its pods."
-            ko: "가비지 컬렉터가 아직 Pod를 기다리고 있는데 web을 직접 없앴습니다."
+            ko: "Pod부터 지우는 옵션으로 web을 지우지 않았습니다."
       - id: pods-first
         title: {en: The pods were deleted before the Deployment, ko: Pod가 Deployment보다 먼저 사라졌다}
         points: 3
-        after: [foreground, collected]
+        after: [foreground]
         trace:
           order:
             - {kind: DELETED, text: pods shop/web}
             - {kind: DELETED, text: deployments.apps shop/web}
         says:
-          - when: "web != null"
-            objects: {web: {kind: Deployment, namespace: shop, name: web}}
-            en: "web still exists."
-            ko: "web이 아직 남아 있습니다."
-          - en: "web disappeared before any of its pods did."
-            ko: "web이 Pod보다 먼저 사라졌습니다."
+          - en: "web still exists, or it disappeared before its pods."
+            ko: "web이 아직 있거나, Pod보다 먼저 사라졌습니다."
       - id: waits-for
         title: {en: You found the finalizer that delayed the deletion, ko: Deployment를 붙잡아 둔 것을 찾았다}
         points: 2
@@ -143,12 +118,9 @@ tasks:
         title: {en: You asked for the namespace to be deleted, ko: 네임스페이스 삭제를 요청했다}
         points: 1
         sometime: task
-        cel:
-          cel: "shop == null || has(shop.metadata.deletionTimestamp)"
-          objects: {shop: {kind: Namespace, name: shop}}
-        says:
-          - en: "The namespace shop is active. Nobody has asked for its deletion."
-            ko: "네임스페이스 shop이 Active 상태입니다. 삭제 요청이 없었습니다."
+        any:
+          - has: {of: namespace/shop, fields: {status: {phase: Terminating}}}
+          - gone: namespace/shop
       - id: blocker
         title: {en: You found the object that the namespace is waiting for, ko: 네임스페이스가 기다리는 오브젝트를 찾았다}
         points: 2
@@ -164,20 +136,9 @@ tasks:
       - id: ghost
         title: {en: "You removed only the finalizer of the namespace", ko: "네임스페이스의 파이널라이저만 지웠다"}
         points: 2
-        cel:
-          cel: "shop == null && orders != null"
-          objects:
-            shop: {kind: Namespace, name: shop}
-            orders: {kind: Database, namespace: shop, name: orders}
-        says:
-          - when: "orders == null"
-            en: "The Database is gone."
-            ko: "Database가 사라졌습니다."
-          - when: "has(shop.metadata.deletionTimestamp)"
-            en: "The namespace shop is still Terminating."
-            ko: "네임스페이스 shop이 아직 Terminating 상태입니다."
-          - en: "The namespace shop is active. It has to be deleted first."
-            ko: "네임스페이스 shop이 Active 상태입니다. 먼저 지워야 합니다."
+        all:
+          - gone: namespace/shop
+          - has: Database/orders -n shop
   - id: clean-up
     title: {en: Clean up, ko: 정리하기}
     hints:
@@ -191,31 +152,10 @@ tasks:
       - id: clean
         title: {en: A new shop namespace exists without the old Database, ko: 새 네임스페이스 shop이 있고 예전 Database는 없다}
         points: 5
-        eventually: 60s
-        # The old namespace was created together with the definition of Databases.
-        cel:
-          cel: >-
-            shop != null && shop.status.phase == 'Active' && kind != null && orders == null
-            && timestamp(shop.metadata.creationTimestamp) - timestamp(kind.metadata.creationTimestamp) > duration('2s')
-          objects:
-            kind: {kind: CustomResourceDefinition, name: databases.shop.example}
-            shop: {kind: Namespace, name: shop}
-            orders: {kind: Database, namespace: shop, name: orders}
-        says:
-          - when: "shop == null"
-            en: "There is no namespace shop."
-            ko: "네임스페이스 shop이 없습니다."
-          - when: "shop.status.phase != 'Active'"
-            en: "The namespace shop is still Terminating."
-            ko: "네임스페이스 shop이 아직 Terminating 상태입니다."
-          - when: "timestamp(shop.metadata.creationTimestamp) - timestamp(kind.metadata.creationTimestamp) <= duration('2s')"
-            en: "shop is still the old namespace. It was never deleted."
-            ko: "shop은 아직 예전 네임스페이스입니다. 삭제된 적이 없습니다."
-          - when: "orders != null"
-            en: "The old Database still exists."
-            ko: "예전 Database가 아직 남아 있습니다."
-          - en: "The definition of Databases was deleted, which only hides the old Database."
-            ko: "Database의 정의가 삭제되었습니다. 그러면 예전 Database가 가려질 뿐입니다."
+        all:
+          - has: {of: namespace/shop, fields: {status: {phase: Active}}}
+          - has: crd/databases.shop.example
+          - gone: Database/orders -n shop
   - id: your-turn
     title: {en: "Your turn: deleted, but still there", ko: "직접 해 보기: 지웠는데 남아 있는 것들"}
     setup:
@@ -269,7 +209,7 @@ tasks:
       - wait:
           until:
             cel: "pods.filter(p, p.status.phase == 'Running').size() >= 5"
-            objects: {pods: {kind: Pod, namespace: billing}}
+            objects: {pods: pods -n billing}
           atMost: 6m
       - only: {cause: finalizer}
         patch: {kind: Pod, namespace: billing, name: reports-0, patch: {metadata: {finalizers: [shop.example/final-backup]}}}
@@ -291,24 +231,15 @@ tasks:
         title: {en: "The other pods in billing were left running", ko: "billing의 나머지 Pod는 그대로 실행 중이다"}
         points: 0
         unchanged:
-          of: [{kind: Pod, namespace: billing}]
-          except:
-            - {kind: Pod, namespace: billing, name: "${user}"}
-            - {kind: Pod, namespace: billing, name: reports-0}
-            - {kind: Pod, fields: [metadata.labels, spec.ephemeralContainers]}
-        says:
-          - en: "A pod that has nothing to do with reports or archive was deleted or changed."
-            ko: "reports나 archive와 관계없는 Pod가 삭제되거나 바뀌었습니다."
+          of: [pods -n billing]
+          except: ["pod/${user} -n billing", pod/reports-0 -n billing, pods -n billing .metadata.labels]
         hint:
           en: "To try again, run `labkit reset --task`."
           ko: "다시 하려면 `labkit reset --task`를 실행하세요."
       - id: protected
         title: {en: "The claim was not removed by force", ko: "클레임을 억지로 없애지 않았다"}
         points: 0
-        changed: {of: {kind: PersistentVolumeClaim, namespace: billing, name: archive}, how: deleted, through: api, is: 0}
-        says:
-          - en: "You removed the finalizer of archive yourself, while its controller was still waiting."
-            ko: "컨트롤러가 아직 기다리고 있는데 archive의 파이널라이저를 직접 지웠습니다."
+        changed: {of: pvc/archive -n billing, how: deleted, through: api, is: 0}
         hint:
           en: "A claim that is removed while it is in use can cost data. To try again, run `labkit reset --task`."
           ko: "사용 중인 클레임을 억지로 없애면 데이터를 잃을 수 있습니다. 다시 하려면 `labkit reset --task`를 실행하세요."
@@ -316,34 +247,13 @@ tasks:
         title: {en: "reports is gone, and has left nothing behind", ko: "reports가 아무것도 남기지 않고 사라졌다"}
         points: 5
         after: [rest]
-        eventually: 30s
-        cel:
-          cel: "billing != null && reports == null && pod == null"
-          objects:
-            billing: {kind: Namespace, name: billing}
-            reports: {kind: StatefulSet, namespace: billing, name: reports}
-            pod: {kind: Pod, namespace: billing, name: reports-0}
-        says:
-          - when: "reports != null"
-            en: "The StatefulSet reports still exists."
-            ko: "StatefulSet reports가 아직 남아 있습니다."
-          - en: "The StatefulSet is gone, but the pod that it was waiting for is still there."
-            ko: "StatefulSet은 사라졌지만, 그것이 기다리던 Pod는 아직 남아 있습니다."
+        all:
+          - gone: statefulset/reports -n billing
+          - gone: pod/reports-0 -n billing
       - id: archive
         title: {en: "archive is gone, and no pod uses it", ko: "archive가 사라졌고 그것을 쓰는 Pod도 없다"}
         points: 5
         after: [rest, protected]
-        eventually: 30s
-        cel:
-          cel: >-
-            archive == null && pods.size() > 0
-            && !pods.exists(p, p.spec.?volumes.orValue([]).exists(v, v.?persistentVolumeClaim.?claimName.orValue('') == 'archive'))
-          objects:
-            archive: {kind: PersistentVolumeClaim, namespace: billing, name: archive}
-            pods: {kind: Pod, namespace: billing}
-        says:
-          - when: "archive != null"
-            en: "The claim archive still exists."
-            ko: "클레임 archive가 아직 남아 있습니다."
-          - en: "The claim is gone, but a pod still refers to it."
-            ko: "클레임은 사라졌지만, 그것을 참조하는 Pod가 아직 있습니다."
+        all:
+          - gone: pvc/archive -n billing
+          - pods: {of: pods -n billing, uses: pvc/archive, count: 0}

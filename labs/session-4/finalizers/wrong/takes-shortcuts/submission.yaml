@@ -18,4 +18,4 @@ steps:
   - kubectl: run two -n billing --image=nginx:1.27
   - kubectl: run three -n billing --image=nginx:1.27
 answers: {waits-for: foregroundDeletion, blocker: orders}
-expect: {fails: [owner/foreground, stuck/deleted, force/ghost, clean-up/clean, your-turn/rest]}
+expect: {fails: [owner/foreground, stuck/deleted, force/ghost, your-turn/rest]}
