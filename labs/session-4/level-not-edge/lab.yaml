@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: level-not-edge, number: "4.2"}
 title: {en: "Level, not edge", ko: 이벤트가 아니라 상태}
@@ -10,10 +10,7 @@ objectives:
   - en: You can tell from metadata.generation how often the spec of an object has changed.
     ko: metadata.generation을 보고 오브젝트의 spec이 몇 번 바뀌었는지 알 수 있습니다.
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
+  preset: basic
   nodes: {count: 3}
 variants:
   scaled: {choice: [carts, prices, sessions]}
@@ -21,7 +18,6 @@ variants:
   changed: {choice: [carts, prices, sessions]}
   cause: {choice: [image, variable, restart]}
 submission:
-  allow: [apply, create, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["3841627973260424224", "10314101934582955"]
 setup:
   - apply:
@@ -39,7 +35,7 @@ setup:
   - wait:
       until:
         cel: "web != null && has(web.status.readyReplicas) && web.status.readyReplicas == 3"
-        objects: {web: {kind: Deployment, name: web}}
+        objects: {web: deployment/web}
       atMost: 60s
 tasks:
   - id: catch-up
@@ -61,52 +57,19 @@ tasks:
         en: A new object has generation 1. Each change to its spec adds one. Answer with a number.
         ko: 새 오브젝트의 generation은 1이고, spec이 바뀔 때마다 1씩 커집니다. 답은 숫자로 쓰세요.
     checks:
-      - id: spared
-        title: {en: "You left the pod on worker3 alone", ko: "worker3의 Pod는 지우지 않았다"}
-        points: 0
-        changed:
-          of: {kind: Pod, namespace: default, labelSelector: app=web}
-          how: deleted
-          from: {spec: {nodeName: worker3}}
-          through: api
-          while: {down: controllerManager}
-          is: 0
-        hint:
-          en: "To try again, run `labkit reset --task`."
-          ko: "다시 하려면 `labkit reset --task`를 실행하세요."
-      - id: seven
-        title: {en: "You scaled to 7 while the controller manager was stopped", ko: "컨트롤러 매니저가 멈춘 동안 레플리카를 7개로 바꾸었다"}
-        points: 0
-        changed: {of: {kind: Deployment, name: web}, field: spec.replicas, to: {spec: {replicas: 7}}, while: {down: controllerManager}}
-        says:
-          - en: "web has not been scaled to 7 replicas while the controller manager was stopped."
-            ko: "컨트롤러 매니저가 멈춰 있는 동안 web의 레플리카를 7개로 바꾼 적이 없습니다."
+      - id: three-changes
+        title: {en: "You scaled to 5 while the controller manager was stopped", ko: "컨트롤러 매니저가 멈춘 동안 레플리카를 5개로 바꾸었다"}
+        points: 1
+        changed: {of: deployment/web, field: spec.replicas, to: {spec: {replicas: 5}}, while: {down: controllerManager}}
         hint:
           en: "Only changes that you make while the controller manager is stopped count. You can stop it now, and repeat them."
           ko: "컨트롤러 매니저가 멈춰 있는 동안의 변경만 인정됩니다. 지금 멈추고 되풀이해도 됩니다."
-      - id: two
-        title: {en: "You scaled to 2 while it was stopped", ko: "멈춘 동안 레플리카를 2개로 바꾸었다"}
-        points: 0
-        after: [seven]
-        changed: {of: {kind: Deployment, name: web}, field: spec.replicas, to: {spec: {replicas: 2}}, while: {down: controllerManager}}
-        says:
-          - en: "web has not been scaled to 2 replicas while the controller manager was stopped."
-            ko: "컨트롤러 매니저가 멈춰 있는 동안 web의 레플리카를 2개로 바꾼 적이 없습니다."
-      - id: three-changes
-        title: {en: "You scaled to 5 while it was stopped", ko: "멈춘 동안 레플리카를 5개로 바꾸었다"}
-        points: 1
-        after: [two, spared]
-        changed: {of: {kind: Deployment, name: web}, field: spec.replicas, to: {spec: {replicas: 5}}, while: {down: controllerManager}}
-        says:
-          - en: "web has not been scaled to 5 replicas while the controller manager was stopped."
-            ko: "컨트롤러 매니저가 멈춰 있는 동안 web의 레플리카를 5개로 바꾼 적이 없습니다."
       - id: caught-up
         title: {en: The Deployment is available again, ko: Deployment가 다시 Available이 된다}
         points: 3
         after: [three-changes]
-        eventually: 60s
         # The status from before the changes also says Available, but it does not count.
-        condition: {of: {kind: Deployment, name: web}, type: Available}
+        condition: {of: deployment/web, type: Available}
       # The next two titles must not give away the answers to the questions.
       - id: one-reaction
         title: {en: "The controller manager missed all three changes, the last of them to 5", ko: "컨트롤러 매니저가 5개로 끝나는 세 번의 변경을 모두 놓쳤다"}
@@ -115,7 +78,7 @@ tasks:
         sometime: task
         cel:
           cel: "web != null && web.spec.replicas == 5 && web.metadata.generation - web.status.observedGeneration >= 3"
-          objects: {web: {kind: Deployment, name: web}}
+          objects: {web: deployment/web}
         says:
           - en: "The controller manager was running between your changes, or the last change was not to 5 replicas."
             ko: "변경하는 도중에 컨트롤러 매니저가 실행되었거나, 마지막으로 바꾼 값이 5가 아닙니다."
@@ -123,7 +86,7 @@ tasks:
         title: {en: "You deleted pods while it was stopped", ko: "멈춰 있는 동안 Pod를 지웠다"}
         points: 0
         after: [caught-up]
-        changed: {of: {kind: Pod, namespace: default, labelSelector: app=web}, how: deleted, through: api, while: {down: controllerManager}}
+        changed: {of: pods -l app=web, how: deleted, through: api, while: {down: controllerManager}}
         hint:
           en: "You can stop the controller manager again, and delete the pods then."
           ko: "컨트롤러 매니저를 다시 멈춘 뒤에 Pod를 지워도 됩니다."
@@ -132,18 +95,7 @@ tasks:
         points: 3
         after: [removed]
         sometime: task
-        cel:
-          # A ReplicaSet lacks pods that its status still counts, so its controller is not working. `while` would miss a
-          # submission that starts the controller manager at the instant of the deletion.
-          cel: >-
-            pods.all(p, !p.metadata.?generateName.orValue('').startsWith('web-')
-            || p.spec.?nodeName.orValue('') == 'worker3' || has(p.metadata.deletionTimestamp))
-            && sets.exists(s, [s.spec.replicas, s.status.?replicas.orValue(0)].all(n, n > pods.filter(p,
-            p.metadata.?generateName.orValue('') == s.metadata.name + '-' && !has(p.metadata.deletionTimestamp)).size()))
-          objects: {pods: {kind: Pod}, sets: {kind: ReplicaSet, labelSelector: app=web}}
-        says:
-          - en: "While the controller manager was stopped, web always had a pod on worker1 or worker2."
-            ko: "컨트롤러 매니저가 멈춰 있는 동안 worker1이나 worker2에 web의 Pod가 줄곧 남아 있었습니다."
+        pods: {of: deployment/web, on: "worker1,worker2", count: 0}
       - id: created
         title: {en: You counted the new pods, ko: 새 Pod의 수를 맞혔다}
         points: 3
@@ -155,8 +107,8 @@ tasks:
           oneOf:
             cel: "[4, pods.filter(p, timestamp(p.metadata.creationTimestamp) + duration('1s') > timestamp(lease.spec.acquireTime)).size()]"
             objects:
-              pods: {kind: Pod, labelSelector: app=web}
-              lease: {kind: Lease, namespace: kube-system, name: kube-controller-manager}
+              pods: pods -l app=web
+              lease: lease/kube-controller-manager -n kube-system
           penalty: 2
           freeTries: 1
       - id: resized
@@ -168,7 +120,7 @@ tasks:
           form: {type: number}
           oneOf:
             cel: "[1] + sets.map(s, s.metadata.generation - 1)"
-            objects: {sets: {kind: ReplicaSet, labelSelector: app=web}}
+            objects: {sets: replicasets -l app=web}
           penalty: 1
           freeTries: 1
   - id: your-turn
@@ -182,7 +134,7 @@ tasks:
       - wait:
           until:
             cel: "pods.filter(p, p.status.phase == 'Running').size() >= 2 + ${replicas}"
-            objects: {pods: {kind: Pod, namespace: caches}}
+            objects: {pods: pods -n caches}
           atMost: 6m
       - wait: 2s
       - stop: controllerManager
@@ -206,59 +158,27 @@ tasks:
       en: "The script had scaled all three Deployments to 9 and then to 1, and had changed the template of ${changed}. You only had to remove the differences that remained. For a level-triggered controller, a change that is taken back before it looks has never happened."
       ko: "스크립트는 세 Deployment의 레플리카를 9개로 늘렸다가 1개로 줄이고 ${changed}의 템플릿을 바꾸었습니다. 그래도 마지막에 남은 차이만 없애면 충분했습니다. 레벨 트리거 컨트롤러에게는, 보기 전에 되돌린 변경은 없었던 일과 같습니다."
     checks:
-      - id: back
-        title: {en: "The controller manager is back, and has looked at the Deployments", ko: "컨트롤러 매니저가 돌아와 Deployment들을 확인했다"}
-        points: 0
-        eventually: 40s
-        changed: {of: {kind: Deployment, namespace: caches}, field: status.observedGeneration, through: component, atLeast: 3}
-        says:
-          - en: "The Deployment controller has not yet seen the changes to all three Deployments."
-            ko: "Deployment 컨트롤러가 세 Deployment의 변경을 아직 다 보지 못했습니다."
-        hint:
-          en: "Start the controller manager last. It needs 20 seconds before it acts."
-          ko: "컨트롤러 매니저는 마지막에 시작하세요. 일을 시작하기까지 20초쯤 걸립니다."
-      - id: same
-        title: {en: "No pod was deleted or replaced", ko: "삭제되거나 교체된 Pod가 없다"}
-        points: 0
-        unchanged: &pods
-          of: [{kind: Pod, namespace: caches}]
-          except: [{kind: Pod, fields: [metadata.labels, metadata.ownerReferences, spec.ephemeralContainers]}]
-        hint:
-          en: "A new pod has none of the old data. To try again, run `labkit reset --task`."
-          ko: "새 Pod에는 예전 데이터가 없습니다. 다시 하려면 `labkit reset --task`를 실행하세요."
       - id: settled
         title: {en: "Each Deployment has as many pods as before, and no update is pending", ko: "Deployment마다 Pod의 수가 전과 같고, 밀린 업데이트가 없다"}
         points: 3
-        after: [back, same]
-        eventually: 40s
-        cel:
-          cel: >-
-            caches.filter(d, d.metadata.name in ['carts', 'prices', 'sessions']
-            && d.spec.replicas == (d.metadata.name == '${scaled}' ? ${replicas} : 1)
-            && d.status.?observedGeneration.orValue(0) == d.metadata.generation
-            && d.status.?updatedReplicas.orValue(0) == d.spec.replicas && d.status.replicas == d.spec.replicas).size() == 3
-            && pods.filter(p, p.metadata.?generateName.orValue('').matches('^(carts|prices|sessions)-[a-z0-9]+-$')
-            && !has(p.metadata.deletionTimestamp)).size() <= 2 + ${replicas}
-          objects: {caches: {kind: Deployment, namespace: caches}, pods: {kind: Pod, namespace: caches}}
-        says:
-          - when: "caches.filter(d, d.metadata.name in ['carts', 'prices', 'sessions']).size() < 3"
-            en: "A Deployment is gone: ${['carts', 'prices', 'sessions'].filter(name, !caches.exists(d, d.metadata.name == name))}."
-            ko: "없어진 Deployment가 있습니다: ${['carts', 'prices', 'sessions'].filter(name, !caches.exists(d, d.metadata.name == name))}"
-          - when: "caches.exists(d, d.status.?updatedReplicas.orValue(0) != d.spec.replicas || d.status.replicas != d.spec.replicas)"
-            en: "A Deployment has an update that is paused or unfinished: ${caches.filter(d, d.status.?updatedReplicas.orValue(0) != d.spec.replicas || d.status.?replicas.orValue(0) != d.spec.replicas).map(d, d.metadata.name)}."
-            ko: "업데이트가 일시 중지되었거나 아직 끝나지 않은 Deployment가 있습니다: ${caches.filter(d, d.status.?updatedReplicas.orValue(0) != d.spec.replicas || d.status.?replicas.orValue(0) != d.spec.replicas).map(d, d.metadata.name)}"
-          - when: "caches.exists(d, d.metadata.name in ['carts', 'prices', 'sessions'] && d.spec.replicas != (d.metadata.name == '${scaled}' ? ${replicas} : 1))"
-            en: "A Deployment does not have the number of pods that it had before the script ran: ${caches.filter(d, d.metadata.name in ['carts', 'prices', 'sessions'] && d.spec.replicas != (d.metadata.name == '${scaled}' ? ${replicas} : 1)).map(d, d.metadata.name)}."
-            ko: "Pod의 수가 스크립트가 실행되기 전과 다른 Deployment가 있습니다: ${caches.filter(d, d.metadata.name in ['carts', 'prices', 'sessions'] && d.spec.replicas != (d.metadata.name == '${scaled}' ? ${replicas} : 1)).map(d, d.metadata.name)}"
-          - when: "caches.exists(d, pods.filter(p, p.metadata.?generateName.orValue('').startsWith(d.metadata.name + '-') && !has(p.metadata.deletionTimestamp)).size() > d.spec.replicas)"
-            en: "A pod has left Deployment ${caches.filter(d, pods.filter(p, p.metadata.?generateName.orValue('').startsWith(d.metadata.name + '-') && !has(p.metadata.deletionTimestamp)).size() > d.spec.replicas).map(d, d.metadata.name)}, and a new pod has taken its place."
-            ko: "Deployment ${caches.filter(d, pods.filter(p, p.metadata.?generateName.orValue('').startsWith(d.metadata.name + '-') && !has(p.metadata.deletionTimestamp)).size() > d.spec.replicas).map(d, d.metadata.name)}에서 빠진 Pod가 있고, 새 Pod가 그 자리를 대신했습니다."
-          - {en: The controller manager has not yet seen your last change., ko: 컨트롤러 매니저가 마지막 변경을 아직 보지 못했습니다.}
+        all:
+          - up: controllerManager
+          - runs: deployment/carts -n caches
+          - runs: deployment/prices -n caches
+          - runs: deployment/sessions -n caches
+          - runs: {of: "deployment/${scaled} -n caches", pods: "${replicas}"}
+          - has: {of: deployments -n caches, fields: {spec: {replicas: 1}}, count: {atLeast: 2}}
+          - has: {of: pods -l pod-template-hash -n caches, fields: {metadata: {ownerReferences: {$not: null}}}}
         hint:
-          en: "Pausing a Deployment only postpones the damage. If a pod is already lost or replaced, run `labkit reset --task`."
-          ko: "Deployment를 일시 중지하면 사고가 미뤄질 뿐입니다. 이미 Pod를 잃었거나 Pod가 교체되었다면 `labkit reset --task`를 실행하세요."
+          en: "Start the controller manager last. It needs 20 seconds before it acts. If a pod is already lost, run `labkit reset --task`."
+          ko: "컨트롤러 매니저는 마지막에 시작하세요. 일을 시작하기까지 20초쯤 걸립니다. 이미 Pod를 잃었다면 `labkit reset --task`를 실행하세요."
       - id: kept
         title: {en: "The original pods have survived the controller manager's return", ko: "컨트롤러 매니저가 돌아온 뒤에도 원래의 Pod가 남아 있다"}
         points: 7
         after: [settled]
-        unchanged: *pods
+        unchanged:
+          of: [pods -n caches]
+          except: [pods -n caches .metadata.labels, pods -n caches .metadata.ownerReferences]
+        hint:
+          en: "A new pod has none of the old data. To try again, run `labkit reset --task`."
+          ko: "새 Pod에는 예전 데이터가 없습니다. 다시 하려면 `labkit reset --task`를 실행하세요."

@@ -12,4 +12,4 @@ steps:
   - delete: {kind: Pod, fieldSelector: "spec.nodeName!=worker3"}
   - start: controllerManager
 answers: {created: 9, resized: 3}
-expect: {fails: [catch-up/created, catch-up/resized, your-turn/back]}
+expect: {fails: [catch-up/created, catch-up/resized, your-turn/settled]}

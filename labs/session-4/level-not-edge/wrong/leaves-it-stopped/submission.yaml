@@ -11,4 +11,4 @@ steps:
   - scale: {kind: Deployment, name: web, replicas: 5}
   - delete: {kind: Pod, fieldSelector: "spec.nodeName!=worker3"}
 answers: {created: 4, resized: 1}
-expect: {fails: [catch-up/caught-up, your-turn/back]}
+expect: {fails: [catch-up/caught-up, your-turn/settled]}

@@ -13,4 +13,4 @@ steps:
   - delete: {kind: Pod, fieldSelector: "spec.nodeName!=worker3"}
   - wait: 30s
 answers: {created: 4, resized: 1}
-expect: {fails: [catch-up/seven, your-turn/back]}
+expect: {fails: [catch-up/three-changes, your-turn/settled]}

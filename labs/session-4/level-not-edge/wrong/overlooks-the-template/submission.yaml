@@ -15,4 +15,4 @@ steps:
     kubectl: scale deployment ${scaled} -n caches --replicas=${replicas}
   - start: controllerManager
 answers: {created: 4, resized: 1}
-expect: {fails: [your-turn/same]}
+expect: {fails: [your-turn/kept]}
