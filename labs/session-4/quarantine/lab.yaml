@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: quarantine, number: "4.3"}
 title: {en: A pod in quarantine, ko: Pod 격리하기}
@@ -11,10 +11,7 @@ objectives:
   - en: You can say which pods belong to a ReplicaSet, and which one it deletes when there are too many.
     ko: 어떤 Pod가 ReplicaSet에 속하는지, Pod가 원하는 수보다 많을 때 ReplicaSet이 어느 것을 지우는지 말할 수 있습니다.
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
+  preset: basic
   nodes: {count: 3}
   images:
     "shop:2019": {logs: [prices of 2019]}
@@ -25,7 +22,6 @@ variants:
   sick: {choice: [1, 2, 3, 4]}
   selectors: {choice: [a, b, c]}
 submission:
-  allow: [apply, create, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["9913819052663928083", "2816796029033945150"]
 setup:
   # The pods are older than their ReplicaSet, which adopts them. This gives them names that a student can type.
@@ -46,7 +42,7 @@ setup:
   - wait:
       until:
         cel: "pods.filter(p, p.status.phase == 'Running').size() == 3"
-        objects: {pods: {kind: Pod, labelSelector: app=web}}
+        objects: {pods: pods -l app=web}
       atMost: 60s
   - apply:
       manifest:
@@ -75,53 +71,22 @@ tasks:
       - id: alive
         title: {en: "web-2 was not deleted", ko: "web-2를 지우지 않았다"}
         points: 0
-        changed: {of: {kind: Pod, name: web-2}, how: deleted, is: 0}
-        says:
-          - en: "The original pod web-2 has been deleted."
-            ko: "원래의 Pod web-2가 삭제되었습니다."
+        changed: {of: pod/web-2, how: deleted, is: 0}
         hint:
           en: "Deleting the pod destroys the evidence. To try again, run `labkit reset --task`."
           ko: "Pod를 지우면 증거도 사라집니다. 다시 하려면 `labkit reset --task`를 실행하세요."
-      - id: intact
-        title: {en: "web-2 has kept its container", ko: "web-2의 컨테이너가 그대로다"}
-        points: 0
-        changed: {of: {kind: Pod, name: web-2}, how: updated, field: spec.containers, is: 0}
-        says:
-          - en: "Another image has replaced the container that you wanted to examine."
-            ko: "이미지가 바뀌면서 조사하려던 컨테이너가 교체되었습니다."
-        hint:
-          en: "To try again, run `labkit reset --task`."
-          ko: "다시 하려면 `labkit reset --task`를 실행하세요."
       - id: isolated
         title: {en: "web-2 is running and does not belong to the ReplicaSet", ko: "web-2가 실행 중이고 ReplicaSet에 속하지 않는다"}
         points: 3
-        after: [alive, intact]
-        eventually: 30s
-        cel:
-          cel: >-
-            sick != null && sick.spec.containers[0].image == 'shop:2019' && sick.status.phase == 'Running'
-            && sick.metadata.?labels.?app.orValue('') != 'web' && !has(sick.metadata.ownerReferences)
-          objects: {sick: {kind: Pod, name: web-2}}
-        says:
-          - when: "sick.metadata.?labels.?app.orValue('') == 'web'"
-            en: "web-2 still has the label app=web."
-            ko: "web-2에 아직 app=web 레이블이 있습니다."
-          - when: "has(sick.metadata.ownerReferences)"
-            en: "The ReplicaSet has not yet released web-2."
-            ko: "ReplicaSet이 아직 web-2를 놓아주지 않았습니다."
-          - en: "web-2 is not running."
-            ko: "web-2가 실행 중이 아닙니다."
+        after: [alive]
+        runs:
+          of: pod/web-2
+          image: shop:2019
+          fields: {metadata: {labels: {app: {$not: web}}, ownerReferences: null}}
       - id: replaced
-        title: {en: The ReplicaSet has three running pods without it, ko: ReplicaSet에 web-2 말고도 실행 중인 Pod가 세 개 있다}
         points: 2
         after: [isolated]
-        eventually: 30s
-        cel:
-          cel: "pods.filter(p, has(p.metadata.ownerReferences) && p.status.phase == 'Running').size() >= 3"
-          objects: {pods: {kind: Pod, labelSelector: app=web}}
-        says:
-          - en: "The ReplicaSet has ${pods.filter(p, has(p.metadata.ownerReferences) && p.status.phase == 'Running').size()} of 3 pods running."
-            ko: "ReplicaSet의 Pod 3개 중 ${pods.filter(p, has(p.metadata.ownerReferences) && p.status.phase == 'Running').size()}개가 실행 중입니다."
+        runs: {of: replicaset/web, pods: {atLeast: 3}}
   - id: return
     title: {en: A helpful colleague, ko: 친절한 동료}
     hints:
@@ -135,18 +100,7 @@ tasks:
       - id: relabeled
         title: {en: "You gave web-2 the label app=web again", ko: "web-2에 app=web 레이블을 다시 붙였다"}
         points: 0
-        changed: {of: {kind: Pod, name: web-2}, how: updated, field: metadata.labels.app, to: {metadata: {labels: {app: web}}}}
-        says:
-          - when: "sick == null"
-            objects: {sick: {kind: Pod, name: web-2}}
-            en: "web-2 no longer exists."
-            ko: "web-2가 더 이상 없습니다."
-          - when: "sick.metadata.?labels.?app.orValue('') == 'web'"
-            objects: {sick: {kind: Pod, name: web-2}}
-            en: "web-2 was not in quarantine during this task."
-            ko: "이 과제 중에 web-2는 격리된 상태가 아니었습니다."
-          - en: "web-2 does not have the label app=web."
-            ko: "web-2에 app=web 레이블이 없습니다."
+        changed: {of: pod/web-2, how: updated, field: metadata.labels.app, to: {metadata: {labels: {app: web}}}}
         hint:
           en: "The colleague gives web-2 the same label as the other pods. If you have deleted web-2, run `labkit reset --task`, or `labkit reset --task isolate` if that was in task 1."
           ko: "동료는 web-2에 다른 Pod와 같은 레이블을 붙입니다. web-2를 지웠다면 `labkit reset --task`를, 과제 1에서 지웠다면 `labkit reset --task isolate`를 실행하세요."
@@ -155,21 +109,7 @@ tasks:
         title: {en: "The ReplicaSet has the right number of pods again", ko: "ReplicaSet의 Pod 수가 다시 맞는다"}
         points: 2
         after: [relabeled]
-        eventually: 30s
-        cel:
-          cel: >-
-            web != null && pods.size() == web.spec.replicas && pods.all(p, has(p.metadata.ownerReferences) && !has(p.metadata.deletionTimestamp))
-            && (sick == null || has(sick.metadata.ownerReferences))
-          objects: {web: {kind: ReplicaSet, name: web}, pods: {kind: Pod, labelSelector: app=web}, sick: {kind: Pod, name: web-2}}
-        says:
-          - when: "web == null"
-            en: "There is no ReplicaSet web."
-            ko: "ReplicaSet web이 없습니다."
-          - when: "sick != null && !has(sick.metadata.ownerReferences)"
-            en: "web-2 does not belong to the ReplicaSet."
-            ko: "web-2가 ReplicaSet에 속해 있지 않습니다."
-          - en: "${pods.size()} pods have the label app=web, and the ReplicaSet has not yet finished adjusting them."
-            ko: "app=web 레이블이 붙은 Pod가 ${pods.size()}개이고, ReplicaSet이 아직 수를 맞추는 중입니다."
+        runs: replicaset/web
       - id: deleted
         title: {en: You know which pod was deleted, ko: 어느 Pod가 지워졌는지 안다}
         points: 5
@@ -197,48 +137,18 @@ tasks:
         title: {en: "web-2 had returned to the shop", ko: "web-2가 쇼핑몰로 돌아와 있었다"}
         points: 0
         sometime: task
-        # The event stands for the return if web-2 was deleted in the previous task.
-        cel:
-          cel: "pods.exists(p, p.metadata.name == 'web-2') || events.size() > 0"
-          objects: {pods: {kind: Pod, labelSelector: app=web}, events: {kind: Event, fieldSelector: reason=SuccessfulDelete}}
-        says:
-          - en: "web-2 was not put back into service, so there is nothing to correct."
-            ko: "web-2가 다시 서비스에 들어간 적이 없어서 바로잡을 것이 없습니다."
+        any:
+          - has: {of: pod/web-2, fields: {metadata: {labels: {app: web}}}}
+          # The event stands for the return if web-2 was deleted in the previous task.
+          - has: events --field-selector reason=SuccessfulDelete
         hint:
           en: "Give web-2 the label app=web, as in task 2. If you have deleted it, run `labkit reset --task isolate`."
           ko: "과제 2처럼 web-2에 app=web 레이블을 붙이세요. 이미 지웠다면 `labkit reset --task isolate`를 실행하세요."
-      - id: not-by-hand
-        title: {en: "The shop has no pod that you created yourself", ko: "쇼핑몰에 직접 만든 Pod가 없다"}
-        points: 0
-        eventually: 30s
-        # The original pods are nearly as old as the cluster.
-        cel:
-          cel: >-
-            pods.all(p, timestamp(p.metadata.creationTimestamp) - timestamp(home.metadata.creationTimestamp) < duration('10m')
-            || p.metadata.managedFields.exists(m, m.manager == 'kube-controller-manager' && m.fieldsV1[?'f:spec'].hasValue()))
-          objects: {pods: {kind: Pod, labelSelector: app=web, managedFields: true}, home: {kind: Namespace, name: default}}
-        says:
-          - when: "pods.size() > 0"
-            en: "A pod with the label app=web was created by hand."
-            ko: "app=web 레이블이 붙은 Pod 가운데 직접 만든 것이 있습니다."
-        hint:
-          en: "Delete your pod, and let the ReplicaSet replace it."
-          ko: "직접 만든 Pod를 지우고 ReplicaSet이 새로 만들게 하세요."
       - id: cured
         title: {en: "Three pods are running, all with the 2026 prices", ko: "Pod 세 개가 모두 2026년 가격으로 실행된다"}
         points: 3
-        after: [sick, not-by-hand]
-        eventually: 60s
-        cel:
-          cel: >-
-            pods.size() >= 3 && pods.all(p, p.status.phase == 'Running' && p.spec.containers[0].image == 'shop:2026')
-          objects: {pods: {kind: Pod, labelSelector: app=web}}
-        says:
-          - when: "pods.filter(p, p.spec.containers[0].image != 'shop:2026').size() > 0"
-            en: "Pod ${pods.filter(p, p.spec.containers[0].image != 'shop:2026')[0].metadata.name} has the image ${pods.filter(p, p.spec.containers[0].image != 'shop:2026')[0].spec.containers[0].image}."
-            ko: "Pod ${pods.filter(p, p.spec.containers[0].image != 'shop:2026')[0].metadata.name}의 이미지는 ${pods.filter(p, p.spec.containers[0].image != 'shop:2026')[0].spec.containers[0].image}입니다."
-          - en: "The shop has ${pods.filter(p, p.status.phase == 'Running').size()} of 3 pods running."
-            ko: "쇼핑몰의 Pod 3개 중 ${pods.filter(p, p.status.phase == 'Running').size()}개가 실행 중입니다."
+        after: [sick]
+        runs: {of: pods -l app=web, image: "shop:2026", pods: {atLeast: 3}}
   - id: your-turn
     title: {en: "Your turn: isolated, but still monitored", ko: "직접 해 보기: 격리하되 모니터링은 그대로"}
     setup:
@@ -252,7 +162,7 @@ tasks:
       - wait:
           until:
             cel: "pods.filter(p, p.status.phase == 'Running').size() >= 4"
-            objects: {pods: {kind: Pod, namespace: store}}
+            objects: {pods: pods -n store}
           atMost: 6m
       - only: {selectors: a}
         apply:
@@ -317,92 +227,40 @@ tasks:
       - id: alive
         title: {en: "The faulty pod was not deleted", ko: "문제의 Pod를 지우지 않았다"}
         points: 0
-        changed: {of: {kind: Pod, namespace: store, name: "checkout-${sick}"}, how: deleted, is: 0}
-        says:
-          - en: "The pod that charged twice has been deleted."
-            ko: "두 번씩 결제하던 Pod가 삭제되었습니다."
+        changed: {of: "pod/checkout-${sick} -n store", how: deleted, is: 0}
         hint:
           en: "Deleting the pod destroys the evidence. To try again, run `labkit reset --task`."
           ko: "Pod를 지우면 증거도 사라집니다. 다시 하려면 `labkit reset --task`를 실행하세요."
-      - id: intact
-        title: {en: "The faulty pod has kept its container", ko: "문제의 Pod의 컨테이너가 그대로다"}
-        points: 0
-        changed: {of: {kind: Pod, namespace: store, name: "checkout-${sick}"}, how: updated, field: spec.containers, is: 0}
-        says:
-          - en: "Another image has replaced the container that you wanted to examine."
-            ko: "이미지가 바뀌면서 조사하려던 컨테이너가 교체되었습니다."
-        hint:
-          en: "To try again, run `labkit reset --task`."
-          ko: "다시 하려면 `labkit reset --task`를 실행하세요."
-      - id: only-one
-        title: {en: "No healthy pod is in quarantine", ko: "격리된 정상 Pod가 없다"}
-        points: 0
-        cel:
-          cel: "pods.filter(p, (p.metadata.name.matches('^checkout-[1-4]$') || has(p.metadata.generateName)) && p.spec.containers[0].image == 'checkout:7' && !has(p.metadata.ownerReferences)).size() == 0"
-          objects: {pods: {kind: Pod, namespace: store}}
-        says:
-          - en: "A pod that does not charge twice has left the ReplicaSet."
-            ko: "두 번 결제하지 않는 Pod가 ReplicaSet에서 빠져 있습니다."
-        hint:
-          en: "Give the healthy pod its labels back, or delete it."
-          ko: "그 Pod의 레이블을 되돌리거나 그 Pod를 지우세요."
       - id: released
         title: {en: "The faulty pod is running, and the ReplicaSet has replaced it", ko: "문제의 Pod가 실행 중이고 ReplicaSet은 대신할 Pod를 만들었다"}
         points: 2
-        after: [alive, intact, only-one]
-        eventually: 30s
-        cel:
-          cel: >-
-            sick != null && !has(sick.metadata.ownerReferences) && sick.spec.containers[0].image == 'checkout:7-rc'
-            && sets.exists(s, has(s.status.readyReplicas) && s.status.readyReplicas >= 4)
-          objects:
-            sick: {kind: Pod, namespace: store, name: "checkout-${sick}"}
-            sets: {kind: ReplicaSet, namespace: store}
-        says:
-          - when: "has(sick.metadata.ownerReferences)"
-            en: "The faulty pod still belongs to the ReplicaSet."
-            ko: "문제의 Pod가 아직 ReplicaSet에 속해 있습니다."
-          - en: "The ReplicaSet has fewer than four ready pods."
-            ko: "ReplicaSet의 준비된 Pod가 네 개보다 적습니다."
+        after: [alive]
+        all:
+          - runs: {of: "pod/checkout-${sick} -n store", image: "checkout:7-rc", fields: {metadata: {ownerReferences: null}}}
+            says:
+              - en: "The faulty pod still belongs to the ReplicaSet, or no longer runs its image."
+                ko: "문제의 Pod가 아직 ReplicaSet에 속해 있거나, 원래 이미지로 실행되고 있지 않습니다."
+          - pods: {of: replicasets -n store, are: Ready, count: {atLeast: 4}}
+          - pods:
+              of: pods -n store
+              image: checkout:7
+              fields: {metadata: {name: {$oneOf: [checkout-1, checkout-2, checkout-3, checkout-4]}, ownerReferences: null}}
+              count: 0
+            says:
+              - en: "A healthy pod has left the ReplicaSet. Give it its labels back, or delete it."
+                ko: "정상 Pod가 ReplicaSet에서 빠졌습니다. 레이블을 되돌리거나 그 Pod를 지우세요."
       - id: no-customers
         title: {en: "web and mobile reach four healthy pods, and not the faulty one", ko: "web과 mobile이 정상 Pod 네 개로만 연결된다"}
         points: 3
         after: [released]
-        eventually: 30s
-        cel:
-          cel: >-
-            services.filter(s, s.metadata.name in ['web', 'mobile'] && has(s.subsets) && has(s.subsets[0].addresses)
-            && s.subsets[0].addresses.filter(a, pods.exists(p, p.metadata.name == a.targetRef.name && p.spec.containers[0].image == 'checkout:7')).size() >= 4
-            && s.subsets[0].addresses.all(a, a.targetRef.name != 'checkout-${sick}')).size() == 2
-          objects: {services: {kind: Endpoints, namespace: store}, pods: {kind: Pod, namespace: store}}
-        says:
-          - when: "services.exists(s, s.metadata.name == 'web' && s.subsets[0].addresses.exists(a, a.targetRef.name == sick.metadata.name))"
-            objects: {sick: {kind: Pod, namespace: store, name: "checkout-${sick}"}}
-            en: "The Service web still sends customers to the faulty pod."
-            ko: "web Service가 아직 손님을 문제의 Pod로 보냅니다."
-          - when: "services.exists(s, s.metadata.name == 'mobile' && s.subsets[0].addresses.exists(a, a.targetRef.name == sick.metadata.name))"
-            objects: {sick: {kind: Pod, namespace: store, name: "checkout-${sick}"}}
-            en: "The Service mobile still sends customers to the faulty pod."
-            ko: "mobile Service가 아직 손님을 문제의 Pod로 보냅니다."
-          - en: "The Service web or mobile reaches fewer than four healthy checkout pods."
-            ko: "web 또는 mobile Service가 연결하는 정상 checkout Pod가 네 개보다 적습니다."
+        all:
+          - runs: {of: service/web -n store, image: "checkout:7", pods: {atLeast: 4}}
+          - runs: {of: service/mobile -n store, image: "checkout:7", pods: {atLeast: 4}}
       - id: monitored
         title: {en: "metrics reaches all five pods", ko: "metrics가 Pod 다섯 개 모두로 연결된다"}
         points: 5
         after: [no-customers]
-        eventually: 30s
-        cel:
-          cel: >-
-            metrics != null && has(metrics.subsets) && metrics.subsets[0].addresses.size() >= 5
-            && metrics.subsets[0].addresses.exists(a, a.targetRef.name == 'checkout-${sick}')
-          objects: {metrics: {kind: Endpoints, namespace: store, name: metrics}}
-        says:
-          - when: "metrics == null"
-            en: "There is no Service metrics."
-            ko: "metrics Service가 없습니다."
-          - when: "!has(metrics.subsets) || !metrics.subsets[0].addresses.exists(a, a.targetRef.name == sick.metadata.name)"
-            objects: {sick: {kind: Pod, namespace: store, name: "checkout-${sick}"}}
-            en: "The Service metrics no longer reaches the faulty pod."
-            ko: "metrics Service가 더 이상 문제의 Pod로 연결되지 않습니다."
-          - en: "The Service metrics reaches only ${metrics.subsets[0].addresses.size()} of the 5 pods."
-            ko: "metrics Service가 Pod 5개 중 ${metrics.subsets[0].addresses.size()}개로만 연결됩니다."
+        of: service/metrics -n store
+        all:
+          - runs: {pods: {atLeast: 5}}
+          - pods: {image: "checkout:7-rc", count: {atLeast: 1}}
