@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: rollout-and-undo, number: "4.4"}
 title: {en: "Undo a stuck rolling update", ko: 롤링 업데이트와 롤백}
@@ -13,11 +13,7 @@ objectives:
   - en: You can undo an update, and explain where the old version comes from.
     ko: 업데이트를 되돌리고, 예전 버전이 어디에서 오는지 설명할 수 있습니다.
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
-  nodes: {count: 2}
+  preset: basic
   images:
     "nginx:1.72": {pull: {fails: notFound}}
     "api:v1": {logs: ["listening on :8080, health check at /healthz"], serves: [{port: 8080, paths: {/healthz: {code: 200}}}]}
@@ -30,7 +26,6 @@ variants:
   # Each release of the api image needs another change to the pod template.
   release: {choice: [v2, v3, v4]}
 submission:
-  allow: [apply, create, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["12271972476101648440", "676267536817126105"]
 setup:
   - apply:
@@ -48,7 +43,7 @@ setup:
   - wait:
       until:
         cel: "web != null && has(web.status.readyReplicas) && web.status.readyReplicas == 4"
-        objects: {web: {kind: Deployment, name: web}}
+        objects: {web: deployment/web}
       atMost: 60s
 tasks:
   - id: stuck
@@ -60,46 +55,25 @@ tasks:
       - afterFailed: deadline
         en: "A Deployment has ten minutes to make progress. Advance the clock past that deadline with `labkit clock`."
         ko: "Deployment가 진척을 보여야 하는 시간은 10분입니다. `labkit clock`으로 시계를 그 뒤까지 돌리세요."
-      - afterFailed: up
+      - afterFailed: available
         en: "The update alone does not cause this. Run `labkit reset --task`, and change only the image."
         ko: "업데이트만 해서는 이렇게 되지 않습니다. `labkit reset --task`를 실행하고 이미지만 바꾸세요."
     checks:
-      - id: up
-        title: {en: Enough pods were available at all times, ko: Available인 Pod가 줄곧 충분했다}
-        points: 0
-        throughout: task
-        available: &enough {of: {kind: Deployment, name: web}, atLeast: 3}
       - id: typo
         title: {en: "You set the image to nginx:1.72", ko: "이미지를 nginx:1.72로 바꾸었다"}
         points: 1
-        cel:
-          cel: "web != null && web.spec.template.spec.containers[0].image == 'nginx:1.72'"
-          objects: {web: {kind: Deployment, name: web}}
-        says:
-          - when: "web == null"
-            en: "There is no Deployment web."
-            ko: "web Deployment가 없습니다."
-          - en: "web has the image ${web.spec.template.spec.containers[0].image}."
-            ko: "web의 이미지는 ${web.spec.template.spec.containers[0].image}입니다."
+        has: {of: deployment/web, fields: {spec: {template: {spec: {containers: [{image: "nginx:1.72"}]}}}}}
       - id: deadline
         title: {en: The update has missed its deadline, ko: 업데이트가 기한을 넘겼다}
         points: 3
-        after: [typo, up]
-        changed:
-          of: {kind: Deployment, name: web}
-          from: {status: {conditions: [{type: Progressing, status: "True"}]}}
-          to:
-            spec: {template: {spec: {containers: [{image: "nginx:1.72"}]}}}
-            status: {conditions: [{type: Progressing, status: "False", reason: ProgressDeadlineExceeded}]}
-          through: component
-        says:
-          - en: "The Deployment controller has not yet reported that the update of web to nginx:1.72 is overdue."
-            ko: "Deployment 컨트롤러가 web의 nginx:1.72 업데이트가 기한을 넘겼다고 아직 보고하지 않았습니다."
+        after: [typo]
+        condition: {of: deployment/web, type: Progressing, status: "False", reason: ProgressDeadlineExceeded}
       - id: available
         title: {en: The stuck update has caused no outage, ko: 업데이트가 멈춰도 서비스는 끊기지 않았다}
         points: 2
         after: [deadline]
-        available: *enough
+        throughout: task
+        pods: {of: deployment/web, are: Ready, count: {atLeast: 3}}
   - id: undo
     title: {en: "Understand the update, and undo it", ko: 이해하고 되돌리기}
     hints:
@@ -112,7 +86,7 @@ tasks:
       - afterFailed: back
         en: "If there were other updates in between, find the revision with nginx:1.26 in the history, and select it with `--to-revision`. If you deleted the Deployment, its history is gone, too: run `labkit reset --task`."
         ko: "중간에 다른 업데이트도 했다면 이력에서 nginx:1.26인 리비전을 찾아 `--to-revision`으로 지정하세요. Deployment를 지웠다면 이력도 함께 사라졌으니 `labkit reset --task`를 실행하세요."
-      - afterFailed: up
+      - afterFailed: available
         en: "The undo alone does not cause this. Run `labkit reset --task`, and leave the pods alone."
         ko: "되돌리기만 해서는 이렇게 되지 않습니다. `labkit reset --task`를 실행하고 Pod는 그대로 두세요."
       - afterFailed: kept
@@ -123,12 +97,10 @@ tasks:
         title: {en: "There was an update to nginx:1.72", ko: "nginx:1.72로 업데이트한 적이 있다"}
         points: 0
         sometime: task
-        cel:
-          cel: "sets.exists(s, s.spec.template.spec.containers[0].image == 'nginx:1.72')"
-          objects: {sets: {kind: ReplicaSet, labelSelector: app=web}}
-        says:
-          - en: "web has no revision with the image nginx:1.72."
-            ko: "web에 이미지가 nginx:1.72인 리비전이 없습니다."
+        has:
+          of: replicasets -l app=web
+          fields: {spec: {template: {spec: {containers: [{image: "nginx:1.72"}]}}}}
+          count: {atLeast: 1}
         hint:
           en: "This task is about the update of task 1. You can still make that update now."
           ko: "이 과제는 과제 1의 업데이트에 대한 것입니다. 지금 업데이트해도 됩니다."
@@ -137,46 +109,20 @@ tasks:
         points: 2
         after: [mistyped]
         answer: {id: serving, form: {type: number}, equals: "3", penalty: 1}
-      - id: up
-        title: {en: Enough pods were available at all times, ko: Available인 Pod가 줄곧 충분했다}
-        points: 0
-        throughout: task
-        available: *enough
       - id: back
-        title: {en: "The Deployment has returned to nginx:1.26, with four available pods", ko: "Deployment가 nginx:1.26으로 돌아왔고 Pod 네 개가 Available이다"}
         points: 3
-        after: [mistyped, up]
-        eventually: 60s
-        # The mistake was revision 2, so the rollback is a later revision.
-        cel:
-          cel: >-
-            web != null && web.spec.template.spec.containers[0].image == 'nginx:1.26'
-            && int(web.metadata.annotations['deployment.kubernetes.io/revision']) > 2
-            && web.status.observedGeneration == web.metadata.generation
-            && has(web.status.availableReplicas) && web.status.availableReplicas >= 4
-            && web.status.replicas == web.spec.replicas && web.status.updatedReplicas == web.spec.replicas
-          objects: {web: {kind: Deployment, name: web}}
-        says:
-          - when: "web == null"
-            en: "There is no Deployment web."
-            ko: "web Deployment가 없습니다."
-          - when: "web.spec.template.spec.containers[0].image != 'nginx:1.26'"
-            en: "web has the image ${web.spec.template.spec.containers[0].image}."
-            ko: "web의 이미지는 ${web.spec.template.spec.containers[0].image}입니다."
-          - when: "int(web.metadata.annotations['deployment.kubernetes.io/revision']) == 1"
-            en: "web has only one revision, so it was not rolled back."
-            ko: "web의 리비전이 하나뿐이므로 롤백한 것이 아닙니다."
-          - en: "The rollback has not finished: ${web.status.?availableReplicas.orValue(0)} of 4 pods are available."
-            ko: "롤백이 끝나지 않았습니다. Pod 4개 중 ${web.status.?availableReplicas.orValue(0)}개가 Available입니다."
+        after: [mistyped]
+        runs: {of: deployment/web, image: "nginx:1.26", pods: {atLeast: 4}}
       - id: available
         title: {en: The rollback has caused no outage, ko: 롤백하는 동안 서비스가 끊기지 않았다}
         points: 2
         after: [back]
-        available: *enough
+        throughout: task
+        pods: {of: deployment/web, are: Ready, count: {atLeast: 3}}
       - id: kept
         title: {en: You counted the pods that were running the whole time, ko: 처음부터 계속 실행된 Pod의 수를 맞혔다}
         points: 2
-        after: [back]
+        after: [available]
         answer:
           id: kept
           form: {type: number}
@@ -188,8 +134,8 @@ tasks:
               && timestamp(p.metadata.creationTimestamp) <= timestamp(sets.filter(s,
               s.spec.template.spec.containers[0].image == 'nginx:1.72')[0].metadata.creationTimestamp)).size()
             objects:
-              pods: {kind: Pod, labelSelector: app=web}
-              sets: {kind: ReplicaSet, labelSelector: app=web}
+              pods: pods -l app=web
+              sets: replicasets -l app=web
           measuredWhen: "pods.all(p, p.spec.containers[0].image == 'nginx:1.26')"
           penalty: 1
   - id: your-turn
@@ -216,7 +162,7 @@ tasks:
       - wait:
           until:
             cel: "pods.filter(p, p.status.phase == 'Running').size() >= 4"
-            objects: {pods: {kind: Pod, namespace: store}}
+            objects: {pods: pods -n store}
           atMost: 6m
       - wait: 6s
       - kubectl: set image deployment api -n store api=api:${release}
@@ -232,60 +178,26 @@ tasks:
       en: "With maxUnavailable at 0, an update needs room for an extra pod. In a full cluster, the new pod and the old ones wait for each other. Allowing exactly one unavailable pod ended the deadlock, and also limited the damage when the new version did not become ready."
       ko: "maxUnavailable이 0이면 업데이트에 Pod 하나만큼의 여유가 필요합니다. 클러스터가 꽉 차 있으면 새 Pod와 예전 Pod가 서로를 기다립니다. 딱 하나만 빠지도록 허용하자 교착이 풀렸고, 새 버전이 준비되지 않았을 때의 피해도 하나로 그쳤습니다."
     checks:
-      - id: up
-        title: {en: "At most one pod was unavailable at any time", ko: "동시에 빠진 Pod는 많아야 하나였다"}
-        points: 0
-        throughout: task
-        # The pods are counted by their name and image, because they keep serving while their Deployment is orphaned and created again.
-        # A pod that was started by hand has no generateName.
-        cel:
-          cel: >-
-            pods.filter(p, p.metadata.?generateName.orValue('').matches('^api-[a-z0-9]+-$')
-            && p.spec.containers.exists(c, c.image.startsWith('api:')) && !has(p.metadata.deletionTimestamp)
-            && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')).size() >= 3
-          objects: {pods: {kind: Pod, namespace: store}}
-        says:
-          - en: "Fewer than three pods of api were ready."
-            ko: "api의 준비된 Pod가 세 개보다 적었습니다."
-        hint:
-          en: "To try again, run `labkit reset --task`."
-          ko: "다시 하려면 `labkit reset --task`를 실행하세요."
       - id: updated
         title: {en: "Four pods of the new version are available, with their safeguards", ko: "안전장치를 유지한 새 버전의 Pod 네 개가 Available이다"}
         points: 6
-        after: [up]
-        eventually: 60s
-        cel:
-          cel: >-
-            api != null && api.status.observedGeneration == api.metadata.generation
-            && api.status.?updatedReplicas.orValue(0) == api.status.replicas && api.status.?availableReplicas.orValue(0) >= 4
-            && api.spec.template.spec.containers.exists(c, c.image == 'api:${release}'
-            && has(c.readinessProbe) && has(c.readinessProbe.httpGet)
-            && !quantity(c.?resources.?requests.?cpu.orValue('0')).isLessThan(quantity('1500m')))
-            && pods.filter(p, p.spec.containers.exists(c, c.image == 'api:${release}')
-            && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')).size() >= 4
-            && pods.all(p, has(p.metadata.deletionTimestamp) || p.spec.containers.all(c, c.image != 'api:v1'))
-          objects: {api: {kind: Deployment, namespace: store, name: api}, pods: {kind: Pod, namespace: store}}
-        says:
-          - when: "api == null"
-            en: "There is no Deployment api."
-            ko: "api Deployment가 없습니다."
-          - when: "api.spec.template.spec.containers[0].image != 'api:${release}'"
-            en: "api has the image ${api.spec.template.spec.containers[0].image}, which is not the one of the update."
-            ko: "api의 이미지는 ${api.spec.template.spec.containers[0].image}인데, 업데이트하려던 이미지가 아닙니다."
-          - when: "!api.spec.template.spec.containers[0].?readinessProbe.?httpGet.hasValue()"
-            en: "The pods of api have no HTTP readiness probe."
-            ko: "api의 Pod에 HTTP readiness 프로브가 없습니다."
-          - when: "quantity(api.spec.template.spec.containers[0].?resources.?requests.?cpu.orValue('0')).isLessThan(quantity('1500m'))"
-            en: "The pods of api request less than their 1500m of CPU."
-            ko: "api의 Pod의 CPU 요청량이 원래의 1500m보다 적습니다."
-          - when: "api.status.updatedReplicas == api.status.replicas && api.status.availableReplicas >= 4"
-            en: "Pod ${pods.filter(p, !has(p.metadata.deletionTimestamp) && p.spec.containers.exists(c, c.image == 'api:v1'))[0].metadata.name} still has the old version."
-            ko: "${pods.filter(p, !has(p.metadata.deletionTimestamp) && p.spec.containers.exists(c, c.image == 'api:v1'))[0].metadata.name} Pod가 아직 예전 버전입니다."
-          - en: "The update has not finished: ${pods.filter(p, p.spec.containers[0].image == api.spec.template.spec.containers[0].image && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')).size()} of 4 pods are ready with the new version."
-            ko: "업데이트가 끝나지 않았습니다. Pod 4개 중 ${pods.filter(p, p.spec.containers[0].image == api.spec.template.spec.containers[0].image && p.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')).size()}개가 새 버전으로 준비되었습니다."
+        all:
+          - pods:
+              of: deployment/api -n store
+              are: Ready
+              count: {atLeast: 4}
+              image: api:${release}
+              container:
+                readinessProbe: {httpGet: {$not: null}}
+                resources: {requests: {cpu: {$atLeast: 1500m}}}
+          - pods: {of: pods -n store, image: "api:v1", count: 0}
       - id: no-outage
         title: {en: "The update has finished without an outage", ko: "서비스를 끊지 않고 업데이트를 마쳤다"}
         points: 4
         after: [updated]
-        available: {of: {kind: Deployment, namespace: store, name: api}, atLeast: 4}
+        throughout: task
+        # Not by owner, because the pods keep serving while their Deployment is orphaned and created again.
+        pods: {of: pods -l pod-template-hash -n store, image: api, are: Ready, count: {atLeast: 3}}
+        hint:
+          en: "To try again, run `labkit reset --task`."
+          ko: "다시 하려면 `labkit reset --task`를 실행하세요."

@@ -17,4 +17,4 @@ steps:
   - only: {release: v4}
     kubectl: set env deployment api -n store TLS_MODE=strict
 answers: {serving: 3, kept: 3}
-expect: {fails: [your-turn/up]}
+expect: {fails: [your-turn/no-outage]}

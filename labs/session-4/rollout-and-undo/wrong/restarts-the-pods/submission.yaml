@@ -10,4 +10,4 @@ steps:
   - {task: undo, patch: {kind: Deployment, name: web, patch: {spec: {template: {spec: {containers: [{name: web, image: "nginx:1.26"}]}}}}}}
   - delete: {kind: Pod, labelSelector: app=web}
 answers: {serving: 3, kept: 0}
-expect: {fails: [undo/up, your-turn/updated]}
+expect: {fails: [undo/available, your-turn/updated]}

@@ -20,4 +20,4 @@ steps:
             spec:
               containers: [{name: web, image: "nginx:1.26"}]
 answers: {serving: 3, kept: 0}
-expect: {fails: [undo/up, your-turn/updated]}
+expect: {fails: [undo/available, your-turn/updated]}
