@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: scale-on-metrics, number: "4.8"}
 title: {en: "Scale on metrics", ko: "메트릭으로 오토스케일링하기"}
@@ -13,10 +13,7 @@ objectives:
   - en: "You can read a component's /metrics to find a problem that no object shows."
     ko: "오브젝트에는 드러나지 않는 문제를 컴포넌트의 /metrics에서 찾을 수 있습니다."
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
+  preset: basic
   nodes: {count: 1, cpu: "16"}
   metricsServer: {}
   images:
@@ -26,7 +23,6 @@ variants:
   rejected: {integer: [7, 19]}
   cause: {choice: [request, target, server]}
 submission:
-  allow: [apply, create, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["13820175998849525244"]
 setup:
   - apply:
@@ -68,27 +64,22 @@ tasks:
       - id: specified
         title: {en: "web has an autoscaler with 2 to 10 replicas and a target of 60% CPU", ko: "web에 레플리카 2~10개, 목표 CPU 60%인 오토스케일러가 있다"}
         points: 0
-        cel:
-          cel: >-
-            autoscalers.exists(a, a.spec.scaleTargetRef.name == 'web' && a.spec.minReplicas == 2 && a.spec.maxReplicas == 10
-            && a.spec.metrics.exists(m, ['resource', 'containerResource'].exists(key,
-            key in m && m[key].name == 'cpu' && m[key].target.?averageUtilization.orValue(0) == 60)))
-          objects: {autoscalers: {kind: HorizontalPodAutoscaler, apiVersion: autoscaling/v2}}
-        says:
-          - when: "autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web').size() == 0"
-            en: "web has no autoscaler."
-            ko: "web에 오토스케일러가 없습니다."
-          - when: "autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web').all(a, a.spec.minReplicas != 2 || a.spec.maxReplicas != 10)"
-            en: "The autoscaler allows ${autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web')[0].spec.minReplicas} to ${autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web')[0].spec.maxReplicas} replicas."
-            ko: "오토스케일러의 레플리카 범위는 ${autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web')[0].spec.minReplicas}~${autoscalers.filter(a, a.spec.scaleTargetRef.name == 'web')[0].spec.maxReplicas}개입니다."
-          - en: "The target of the autoscaler is not a CPU utilization of 60%."
-            ko: "오토스케일러의 목표가 CPU 사용률 60%가 아닙니다."
+        has:
+          of: hpa
+          count: {atLeast: 1}
+          fields:
+            spec:
+              scaleTargetRef: {name: web}
+              minReplicas: 2
+              maxReplicas: 10
+              metrics: &target
+                - $oneOf:
+                    - resource: {name: cpu, target: {averageUtilization: 60}}
+                    - containerResource: {name: cpu, target: {averageUtilization: 60}}
       - id: same-request
         title: {en: "web requests as much CPU as before", ko: "web의 CPU 요청량이 처음과 같다"}
         points: 0
-        resource:
-          of: {kind: Deployment, name: web}
-          object: {spec: {template: {spec: {containers: [{resources: {requests: {cpu: 250m}}}]}}}}
+        has: {of: deployment/web, fields: {spec: {template: {spec: {containers: [{resources: {requests: {cpu: 250m}}}]}}}}}
       - id: chain
         title: {en: "The autoscaler has scaled web, and the other controllers have followed", ko: "오토스케일러가 web을 늘렸고 다른 컨트롤러들이 뒤따랐다"}
         points: 3
@@ -105,26 +96,25 @@ tasks:
             - {to: controllerManager/0, kind: MODIFIED, text: pods default/web}
             - {from: controllerManager/0, kind: PUT, text: /endpointslices/web}
         says:
-          - when: "web.spec.replicas > 2"
-            objects: {web: {kind: Deployment, name: web}}
-            en: "web has ${web.spec.replicas} replicas, but the autoscaler has not added any during this task. If they were there before, scale web back to 2."
-            ko: "web의 레플리카는 ${web.spec.replicas}개이지만, 이 과제 중에 오토스케일러가 늘린 것은 없습니다. 전부터 있던 것이라면 web을 2개로 되돌리세요."
-          - en: "The autoscaler has not added a pod to web yet."
-            ko: "오토스케일러가 아직 web의 Pod를 늘리지 않았습니다."
+          - en: "The autoscaler has not added a pod yet. If you have scaled web by hand, scale it back to 2."
+            ko: "오토스케일러가 아직 Pod를 늘리지 않았습니다. web을 직접 늘렸다면 2개로 되돌리세요."
       - id: on-target
         title: {en: "The utilization is near 60%", ko: "사용률이 60% 안팎이다"}
         points: 3
         after: [chain]
         eventually: 90s
-        cel:
-          cel: >-
-            autoscalers.exists(a, a.spec.scaleTargetRef.name == 'web'
-            && a.?status.?currentMetrics.orValue([]).exists(m, ['resource', 'containerResource'].exists(key,
-            key in m && m[key].name == 'cpu' && m[key].current.?averageUtilization.orValue(100) <= 66)))
-          objects: {autoscalers: {kind: HorizontalPodAutoscaler, apiVersion: autoscaling/v2}}
-        says:
-          - en: "The autoscaler has not yet measured a utilization near 60%. It needs about two minutes."
-            ko: "오토스케일러가 측정한 사용률이 아직 60% 안팎이 아닙니다. 2분쯤 걸립니다."
+        has:
+          of: hpa
+          count: {atLeast: 1}
+          fields: &on-target
+            status:
+              currentMetrics:
+                - $oneOf:
+                    - resource: {name: cpu, current: {averageUtilization: {$atMost: 66}}}
+                    - containerResource: {name: cpu, current: {averageUtilization: {$atMost: 66}}}
+        hint: &patience
+          en: "The autoscaler needs about two minutes, and never exceeds its maxReplicas."
+          ko: "오토스케일러는 2분쯤 걸리며, maxReplicas보다 많이 늘리지는 않습니다."
   - id: monitor
     title: {en: "Find what the dashboard does not show", ko: "대시보드에 나오지 않는 것 찾기"}
     setup:
@@ -195,93 +185,32 @@ tasks:
       en: "An autoscaler that cannot get its workload, any usage, or the requests that its metric needs leaves the replicas as they are. The cause can be as small as a wrong name, a metrics Service without endpoints, or one container without a CPU request. The pods look healthy, so nobody notices until the load rises. Alert on the conditions AbleToScale and ScalingActive."
       ko: "오토스케일러는 대상 워크로드나 사용량, 또는 메트릭 계산에 필요한 요청량을 얻지 못하면 레플리카 수를 그대로 둡니다. 잘못 적은 이름, 엔드포인트가 없는 메트릭 Service, CPU 요청량이 없는 컨테이너 하나처럼 작은 원인으로도 그렇게 됩니다. Pod는 멀쩡해 보이므로 부하가 늘 때까지 아무도 모릅니다. AbleToScale과 ScalingActive 컨디션에 알람을 걸어 두세요."
     checks:
-      - id: kept
-        title: {en: "checkout keeps its target and both containers", ko: "checkout의 목표와 컨테이너 두 개가 그대로이다"}
-        points: 0
-        cel:
-          cel: >-
-            checkout != null && ['shop:sale', 'log-agent:1'].all(image, checkout.spec.template.spec.containers.exists(c, c.image == image))
-            && autoscalers.all(a, a.spec.scaleTargetRef.name != 'checkout' || a.spec.metrics.exists(m, ['resource', 'containerResource'].exists(key,
-            key in m && m[key].name == 'cpu' && m[key].target.?averageUtilization.orValue(0) == 60)))
-          objects: &store
-            checkout: {kind: Deployment, namespace: store, name: checkout}
-            autoscalers: {kind: HorizontalPodAutoscaler, apiVersion: autoscaling/v2, namespace: store}
-        says:
-          - when: "checkout == null"
-            en: "There is no Deployment checkout."
-            ko: "checkout Deployment가 없습니다."
-          - when: "!['shop:sale', 'log-agent:1'].all(image, checkout.spec.template.spec.containers.exists(c, c.image == image))"
-            en: "A container of checkout was removed, or has another image."
-            ko: "checkout의 컨테이너가 없어졌거나 이미지가 바뀌었습니다."
-          - en: "The target of the autoscaler is not a CPU utilization of 60%."
-            ko: "오토스케일러의 목표가 CPU 사용률 60%가 아닙니다."
-      - id: modest
-        title: {en: "A checkout pod requests at most 500m of CPU", ko: "checkout의 Pod 하나가 요청하는 CPU가 500m 이하이다"}
-        points: 0
-        eventually: 30s
-        cel:
-          cel: >-
-            (pods + deployments.map(d, d.spec.template)).all(p,
-            p.spec.containers.map(c, int(quantity(c.resources.?requests.?cpu.orValue('0')).asApproximateFloat() * 1000.0)).sum() <= 500)
-          objects:
-            pods: {kind: Pod, namespace: store, labelSelector: app=checkout}
-            deployments: {kind: Deployment, namespace: store, fieldSelector: metadata.name=checkout}
-        says:
-          - en: "The containers of a checkout pod request more than 500m of CPU together."
-            ko: "컨테이너의 CPU 요청량을 합치면 500m를 넘는 checkout의 Pod가 있습니다."
-      - id: measures
-        title: {en: "An autoscaler in store has measured the load", ko: "store의 오토스케일러가 부하를 측정했다"}
-        points: 0
-        eventually: 60s
-        changed:
-          of: {kind: HorizontalPodAutoscaler, namespace: store}
-          to: {status: {conditions: [{type: ScalingActive, status: "True"}]}}
-          through: component
-        says:
-          - en: "No autoscaler in store has been able to work out a number of replicas yet."
-            ko: "store에 레플리카 수를 계산해 낸 오토스케일러가 아직 없습니다."
-        hint:
-          en: "After a repair, give the autoscaler a minute. Scaling by hand or raising the minimum only hides the problem."
-          ko: "고친 뒤에는 1분쯤 기다리세요. 직접 늘리거나 최솟값을 올리면 문제가 가려질 뿐입니다."
       - id: scaled
         title: {en: "checkout has several pods, and a working autoscaler", ko: "checkout의 Pod가 여러 개이고 오토스케일러가 동작한다"}
         points: 6
-        after: [kept, modest, measures]
-        eventually: 60s
-        cel:
-          cel: >-
-            checkout != null && checkout.status.?readyReplicas.orValue(0) > 1
-            && autoscalers.exists(a, a.spec.scaleTargetRef.kind == 'Deployment' && a.spec.scaleTargetRef.name == 'checkout'
-            && a.spec.minReplicas < a.spec.maxReplicas
-            && a.?status.?currentMetrics.orValue([]).exists(m, ['resource', 'containerResource'].exists(key, key in m && m[key].name == 'cpu'))
-            && a.?status.?conditions.orValue([]).exists(c, c.type == 'ScalingActive' && c.status == 'True'))
-          objects: *store
-        says:
-          - when: "!autoscalers.exists(a, a.spec.scaleTargetRef.kind == 'Deployment' && a.spec.scaleTargetRef.name == 'checkout')"
-            en: "No autoscaler manages the Deployment checkout."
-            ko: "Deployment checkout을 관리하는 오토스케일러가 없습니다."
-          - when: "autoscalers.all(a, a.spec.minReplicas == a.spec.maxReplicas)"
-            en: "The minimum and the maximum of the autoscaler are equal, so it cannot follow the load."
-            ko: "오토스케일러의 최솟값과 최댓값이 같아서 부하를 따라갈 수 없습니다."
-          - when: "checkout.status.?readyReplicas.orValue(0) < 2"
-            en: "checkout still has fewer than two ready pods."
-            ko: "checkout의 준비된 Pod가 아직 두 개보다 적습니다."
-          - en: "The autoscaler of checkout cannot work out a number of replicas at the moment."
-            ko: "checkout의 오토스케일러가 지금은 레플리카 수를 계산하지 못합니다."
+        eventually: 2m
+        all:
+          - pods: {of: deployment/checkout -n store, are: Ready, count: {atLeast: 2}}
+          - has:
+              of: hpa -n store
+              count: {atLeast: 1}
+              fields:
+                spec: {scaleTargetRef: {name: checkout}, metrics: *target}
+                status: {conditions: [{type: ScalingActive, status: "True"}]}
+          - pods:
+              of: deployment/checkout -n store
+              fields:
+                spec:
+                  containers:
+                    - {image: "shop:sale", resources: {requests: {cpu: {$atMost: 500m}}}}
+                    - {image: "log-agent:1"}
+        hint:
+          en: "After a repair, give the autoscaler a minute. Scaling by hand or raising the minimum only hides the problem."
+          ko: "고친 뒤에는 1분쯤 기다리세요. 직접 늘리거나 최솟값을 올리면 문제가 가려질 뿐입니다."
       - id: relieved
         title: {en: "The utilization is down to the target of 60%", ko: "사용률을 목표인 60%까지 낮췄다"}
         points: 4
         after: [scaled]
         eventually: 2m
-        cel:
-          cel: >-
-            autoscalers.exists(a, a.spec.scaleTargetRef.kind == 'Deployment' && a.spec.scaleTargetRef.name == 'checkout'
-            && a.?status.?currentMetrics.orValue([]).exists(m, ['resource', 'containerResource'].exists(key,
-            key in m && m[key].name == 'cpu' && m[key].current.?averageUtilization.orValue(100) <= 66)))
-          objects: *store
-        says:
-          - when: "autoscalers.exists(a, a.spec.scaleTargetRef.name == 'checkout' && a.status.desiredReplicas >= a.spec.maxReplicas)"
-            en: "The autoscaler has reached its maxReplicas, so it cannot add more pods. The utilization that it last measured is still too high."
-            ko: "오토스케일러가 maxReplicas에 이르러 Pod를 더 늘릴 수 없습니다. 마지막으로 측정한 사용률은 아직 너무 높습니다."
-          - en: "The autoscaler has not yet measured a utilization near 60%. It needs about two minutes."
-            ko: "오토스케일러가 측정한 사용률이 아직 60% 안팎이 아닙니다. 2분쯤 걸립니다."
+        has: {of: hpa -n store, count: {atLeast: 1}, fields: *on-target}
+        hint: *patience

@@ -11,4 +11,4 @@ steps:
     kubectl: patch hpa checkout -n store -p '{"spec":{"minReplicas":6}}'
   - kubectl: scale deployment checkout -n store --replicas=6
 answers: {utilization: 168, rejected: "${rejected}"}
-expect: {fails: [autoscale/specified, autoscale/same-request, your-turn/measures]}
+expect: {fails: [autoscale/specified, autoscale/same-request, your-turn/scaled]}

@@ -19,4 +19,4 @@ steps:
   - kubectl: set resources deployment checkout -n store -c checkout --requests=cpu=1
   - kubectl: scale deployment checkout -n store --replicas=6
 answers: {utilization: 168, rejected: "${rejected}"}
-expect: {fails: [your-turn/kept, your-turn/modest]}
+expect: {fails: [your-turn/scaled]}

@@ -7,4 +7,4 @@ steps:
   - task: autoscale
     kubectl: scale deployment web --replicas=6
 answers: {utilization: 5, rejected: 0}
-expect: {fails: [measure/utilization, autoscale/specified, monitor/rejected, your-turn/measures]}
+expect: {fails: [measure/utilization, autoscale/specified, monitor/rejected, your-turn/scaled]}
