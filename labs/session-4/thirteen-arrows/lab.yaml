@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: thirteen-arrows, number: "4.1"}
 title: {en: The 13 arrows of a Deployment, ko: Deployment 시퀀스 13단계}
@@ -11,18 +11,12 @@ objectives:
     ko: 컨트롤러에 어떤 연결이 필요한지 말하고, Deployment가 어느 단계에서 멈췄는지 찾을 수 있습니다.
   - en: You can tell from status.observedGeneration whether a status reflects the current spec.
     ko: status.observedGeneration을 보고 status가 현재 spec에 대한 것인지 판단할 수 있습니다.
-cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
-  nodes: {count: 2}
+cluster: basic
 variants:
   # The first change that is missing for each Deployment of the last task.
   cart: {choice: [3, 7]}
   mail: {choice: [5, 9]}
 submission:
-  allow: [apply, create, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["17196860246197551846", "9468846450112648038"]
 setup:
   # Wait until all components are active and watching.
@@ -47,50 +41,14 @@ tasks:
       - id: apart
         title: {en: "You created web while the connections were cut", ko: "연결이 끊긴 동안 web을 만들었다"}
         points: 0
-        changed: {of: {kind: Deployment, namespace: default, name: web}, how: created, while: {fault: partition, on: scheduler}}
-        says:
-          - en: "The Deployment web was not created while the components were cut off from each other."
-            ko: "컴포넌트 사이의 연결이 끊긴 동안 Deployment web을 만든 적이 없습니다."
+        changed: {of: deployment/web, how: created, while: {fault: partition, on: scheduler}}
         hint:
           en: "Cut the connections before you create the Deployment. If it already exists, delete it and create it again."
           ko: "연결을 먼저 끊고 Deployment를 만드세요. 이미 만들었다면 지우고 다시 만드세요."
-      - id: all-cut
-        title: {en: "All the connections were cut while web was starting", ko: "web이 시작되는 동안 연결이 모두 끊겨 있었다"}
-        points: 0
-        after: [apart]
-        sometime: task
-        # Two components are cut off from each other if a fault names both, on different sides.
-        cel:
-          cel: >-
-            web != null && web.?status.?readyReplicas.orValue(0) == 0
-            && ['controllerManager', 'scheduler'].all(a, ['scheduler', 'worker1|kubelet([^/]|$)', 'worker2|kubelet([^/]|$)'].all(b,
-            a == b || faults.exists(id, faults[id].healedAt == null && faults[id].target.matches(b)
-            && faults[id].target.split('|').exists(side, side.contains(a) && !side.matches(b)))))
-          objects: {web: {kind: Deployment, name: web}}
-        says:
-          - en: "While web was starting, the controller manager, the scheduler and the kubelets were not all cut off from each other."
-            ko: "web이 시작되는 동안 컨트롤러 매니저, 스케줄러, kubelet 사이에 끊기지 않은 연결이 있었습니다."
-        hint:
-          en: "Use the partition from the instructions. A `|` separates its sides. Then delete web, and create it again."
-          ko: "본문의 partition 명령을 쓰세요. 서로 끊을 쪽은 `|`로 나눕니다. 그런 다음 web을 지우고 다시 만드세요."
-      - id: nginx
-        title: {en: "The web Deployment runs nginx", ko: "Deployment web이 nginx를 실행한다"}
-        points: 0
-        cel:
-          cel: "web != null && web.spec.template.spec.containers.exists(c, c.image.matches('(^|/)nginx($|[:@])'))"
-          objects: {web: {kind: Deployment, name: web}}
-        says:
-          - when: "web == null"
-            en: "There is no Deployment web."
-            ko: "web Deployment가 없습니다."
-          - en: "web has the image ${web.spec.template.spec.containers[0].image}."
-            ko: "web의 이미지는 ${web.spec.template.spec.containers[0].image}입니다."
       - id: available
-        title: {en: The web Deployment is available, ko: Deployment web이 Available이 된다}
         points: 1
-        after: [all-cut, apart, nginx]
-        eventually: 60s
-        condition: {of: {kind: Deployment, name: web}, type: Available}
+        after: [apart]
+        runs: {of: deployment/web, image: nginx}
       - id: arrows
         title: {en: "All 13 arrows occurred in the right order", ko: "화살표 13개가 순서대로 모두 그려졌다"}
         points: 2
@@ -141,10 +99,9 @@ tasks:
       - id: deaf
         title: {en: "The controller manager is cut off from the API server", ko: "컨트롤러 매니저와 API 서버 사이의 연결이 끊겨 있다"}
         points: 0
-        cel: "faults.exists(id, faults[id].healedAt == null && faults[id].target.matches('apiServer.*[|].*controllerManager|controllerManager.*[|].*apiServer'))"
-        says:
-          - en: "No fault cuts the connection between apiServer and controllerManager."
-            ko: "apiServer와 controllerManager 사이의 연결을 끊는 장애가 없습니다."
+        sometime: task
+        while: {fault: partition, on: apiServer}
+        has: deployment/web
         hint:
           en: "Use a partition, as in the first task. Stopping the controller manager does not cut a connection."
           ko: "첫 번째 과제처럼 partition을 쓰세요. 컨트롤러 매니저를 멈추는 것은 연결을 끊는 것과 다릅니다."
@@ -153,18 +110,14 @@ tasks:
         points: 2
         after: [deaf]
         always: 2s
-        cel:
-          cel: "web != null && web.spec.replicas == 3 && web.status.observedGeneration < web.metadata.generation"
-          objects: {web: {kind: Deployment, name: web}}
-        says:
-          - when: "web == null"
-            en: "There is no Deployment web."
-            ko: "web Deployment가 없습니다."
-          - when: "web.spec.replicas != 3"
-            en: "The number of replicas of web is ${web.spec.replicas}, not 3."
-            ko: "web의 레플리카는 3개가 아니라 ${web.spec.replicas}개입니다."
-          - en: "The Deployment controller has already seen that web specifies 3 replicas."
-            ko: "Deployment 컨트롤러가 web의 레플리카가 3개라는 것을 이미 알고 있습니다."
+        all:
+          - has: {of: deployment/web, fields: {spec: {replicas: 3}}}
+          - cel:
+              cel: web.status.observedGeneration < web.metadata.generation
+              objects: {web: deployment/web}
+            says:
+              - en: "The Deployment controller has already seen the change."
+                ko: "Deployment 컨트롤러가 이미 변경을 보았습니다."
   - id: heal
     title: {en: Find the gap and close it, ko: 빠진 곳을 찾아 다시 연결하기}
     hints:
@@ -175,45 +128,15 @@ tasks:
         en: "After you heal the fault, advance the clock by one minute. The controller manager has lost its Lease, and has to acquire it again."
         ko: "장애를 복구한 뒤 시계를 1분 앞으로 돌리세요. 컨트롤러 매니저는 그동안 잃은 Lease를 다시 얻어야 합니다."
     checks:
-      - id: was-cut
-        title: {en: "You cut the connection, as task 2 asked", ko: "과제 2에서 요구한 대로 연결을 끊었다"}
-        points: 0
-        cel: "faults.exists(id, faults[id].target.matches('apiServer.*[|].*controllerManager|controllerManager.*[|].*apiServer'))"
-        says:
-          - en: "The connection between apiServer and controllerManager has never been cut."
-            ko: "apiServer와 controllerManager 사이의 연결이 끊긴 적이 없습니다."
-        hint:
-          en: "You can still cut it now, and heal it afterwards."
-          ko: "지금 끊었다가 복구해도 됩니다."
       - id: missing
         title: {en: You found the missing arrow, ko: 빠진 화살표를 찾았다}
         points: 1
-        after: [was-cut]
         answer: {id: missing, form: {type: number}, equals: "2", penalty: 1, freeTries: 1}
       - id: caught-up
-        title: {en: "The connection is back, and three pods are running", ko: "연결이 복구되었고 Pod 세 개가 실행된다"}
         points: 1
-        after: [was-cut]
         # If the cut also interrupts the watch on the nodes' leases, the nodes are NotReady until their next report.
         eventually: 6m
-        cel:
-          cel: >-
-            !faults.exists(id, faults[id].healedAt == null && faults[id].target.matches('apiServer.*[|].*controllerManager|controllerManager.*[|].*apiServer'))
-            && web != null && web.status.observedGeneration == web.metadata.generation
-            && web.status.?readyReplicas.orValue(0) >= 3 && pods.size() >= 3
-          objects: {web: {kind: Deployment, name: web}, pods: {kind: Pod}}
-        says:
-          - when: "web == null"
-            en: "There is no Deployment web."
-            ko: "web Deployment가 없습니다."
-          - when: "faults.exists(id, faults[id].healedAt == null && faults[id].target.matches('apiServer.*[|].*controllerManager|controllerManager.*[|].*apiServer'))"
-            en: "The connection between apiServer and controllerManager is still cut."
-            ko: "apiServer와 controllerManager 사이의 연결이 아직 끊겨 있습니다."
-          - when: "web.status.observedGeneration < web.metadata.generation"
-            en: "The Deployment controller has not yet seen the last change to web."
-            ko: "Deployment 컨트롤러가 web의 마지막 변경을 아직 보지 못했습니다."
-          - en: "web has ${web.status.?readyReplicas.orValue(0)} of 3 pods ready."
-            ko: "web의 Pod 3개 중 ${web.status.?readyReplicas.orValue(0)}개가 준비되었습니다."
+        runs: {of: deployment/web, pods: {atLeast: 3}}
   - id: your-turn
     title: {en: "Your turn: two Deployments that never start", ko: "직접 해 보기: 시작되지 않는 Deployment 두 개"}
     setup:
@@ -303,81 +226,22 @@ tasks:
       - id: cart
         title: {en: "cart has two ready nginx pods, and the components do all the work", ko: "cart에 준비된 nginx Pod가 두 개 있고, 모든 단계를 컴포넌트가 처리한다"}
         points: 3
-        eventually: 30s
-        cel:
-          cel: >-
-            cart != null && cart.status.?readyReplicas.orValue(0) >= 2 && cart.status.?updatedReplicas.orValue(0) >= 2
-            && cart.spec.template.spec.containers.exists(c, c.image.contains('nginx'))
-            && !cart.spec.?paused.orValue(false)
-            && cart.spec.template.spec.schedulerName == 'default-scheduler' && !has(cart.spec.template.spec.nodeName)
-          objects: {cart: {kind: Deployment, namespace: store, name: cart}}
-        says:
-          - when: "cart == null"
-            en: "There is no Deployment cart."
-            ko: "cart Deployment가 없습니다."
-          - when: "!cart.spec.template.spec.containers.exists(c, c.image.contains('nginx'))"
-            en: "cart no longer runs nginx."
-            ko: "cart Deployment가 더 이상 nginx를 실행하지 않습니다."
-          - when: "cart.status.?readyReplicas.orValue(0) < 2"
-            en: "cart has ${cart.status.?readyReplicas.orValue(0)} of 2 pods ready."
-            ko: "cart의 Pod 2개 중 ${cart.status.?readyReplicas.orValue(0)}개가 준비되었습니다."
-          - when: "cart.status.?updatedReplicas.orValue(0) < 2"
-            en: "The ready pods of cart are from an earlier version of its template."
-            ko: "cart의 준비된 Pod는 예전 템플릿으로 만든 것입니다."
-          - en: "cart has ready pods, but one of the components still does not make its change for this Deployment."
-            ko: "cart에 준비된 Pod는 있지만, 컴포넌트 하나가 여전히 이 Deployment에 대해 자기 일을 하지 않습니다."
-      - id: mail-ready
-        title: {en: "mail has two ready nginx pods, and the components do all the work", ko: "mail에 준비된 nginx Pod가 두 개 있고, 모든 단계를 컴포넌트가 처리한다"}
-        points: 0
-        eventually: 30s
-        cel:
-          cel: >-
-            mail != null && mail.status.?readyReplicas.orValue(0) >= 2 && mail.status.?updatedReplicas.orValue(0) >= 2
-            && mail.spec.template.spec.containers.exists(c, c.image.contains('nginx'))
-            && !mail.spec.?paused.orValue(false)
-            && mail.spec.template.spec.schedulerName == 'default-scheduler' && !has(mail.spec.template.spec.nodeName)
-          objects: {mail: {kind: Deployment, namespace: store, name: mail}}
-        says:
-          - when: "mail == null"
-            en: "There is no Deployment mail."
-            ko: "mail Deployment가 없습니다."
-          - when: "!mail.spec.template.spec.containers.exists(c, c.image.contains('nginx'))"
-            en: "mail no longer runs nginx."
-            ko: "mail Deployment가 더 이상 nginx를 실행하지 않습니다."
-          - when: "mail.status.?readyReplicas.orValue(0) < 2"
-            en: "mail has ${mail.status.?readyReplicas.orValue(0)} of 2 pods ready."
-            ko: "mail의 Pod 2개 중 ${mail.status.?readyReplicas.orValue(0)}개가 준비되었습니다."
-          - when: "mail.status.?updatedReplicas.orValue(0) < 2"
-            en: "The ready pods of mail are from an earlier version of its template."
-            ko: "mail의 준비된 Pod는 예전 템플릿으로 만든 것입니다."
-          - en: "mail has ready pods, but one of the components does not make its change for this Deployment."
-            ko: "mail에 준비된 Pod는 있지만, 컴포넌트 하나가 이 Deployment에 대해 자기 일을 하지 않습니다."
+        of: deployment/cart -n store
+        all:
+          - runs: {image: nginx, pods: {atLeast: 2}}
+          - has: &no-bypass
+              fields: {spec: {paused: {$not: true}, template: {spec: {schedulerName: default-scheduler, nodeName: null}}}}
       - id: mail
-        title: {en: "mail can replace its pods", ko: "mail이 Pod를 스스로 다시 만들 수 있다"}
+        title: {en: "mail has two ready nginx pods, and can replace them", ko: "mail에 준비된 nginx Pod가 두 개 있고, Pod를 스스로 다시 만들 수 있다"}
         points: 1
-        after: [mail-ready]
-        trial:
-          does: {en: "We deleted the pods in the namespace store.", ko: "네임스페이스 store의 Pod를 모두 지웠습니다."}
-          steps:
-            - delete: {kind: Pod, namespace: store, all: true}
-          checks:
-            - id: back
-              title: {en: "mail has two ready pods again", ko: "mail에 준비된 Pod가 다시 두 개 있다"}
-              eventually: 60s
-              available: {of: {kind: Deployment, namespace: store, name: mail}, atLeast: 2}
-        hint:
-          en: "Pods that you start by hand do not repair a Deployment."
-          ko: "Pod를 직접 띄워도 Deployment는 고쳐지지 않습니다."
+        of: deployment/mail -n store
+        all:
+          - runs: {image: nginx, pods: {atLeast: 2}}
+          - has: *no-bypass
+          - when: [replacePods]
+            runs: {pods: {atLeast: 2}}
       - id: configured
         title: {en: "The mail pods have their settings", ko: "mail의 Pod에 설정이 들어 있다"}
         points: 2
         after: [mail]
-        eventually: 30s
-        exec: {in: {labelSelector: app=mail, namespace: store}, command: echo $RELAY, output: {equals: smtp.example}}
-        says:
-          - when: "pods.size() == 0"
-            objects: {pods: {kind: Pod, namespace: store, labelSelector: app=mail}}
-            en: "No pod in store has the label app=mail."
-            ko: "store에 app=mail 레이블이 붙은 Pod가 없습니다."
-          - en: "In a pod of mail, the variable RELAY is missing, or differs from the value that was stored in the mail ConfigMap."
-            ko: "mail의 Pod에 RELAY 변수가 없거나, 그 값이 ConfigMap mail에 저장되어 있던 값과 다릅니다."
+        exec: {in: deployment/mail -n store, command: echo $RELAY, output: {equals: smtp.example}}

@@ -23,4 +23,4 @@ answers:
   actors: [deployment-controller, deployment-controller, scheduler, kubelet, deployment-controller, deployment-controller]
   direct: 6
   missing: 2
-expect: {fails: [follow/actors, follow/direct, your-turn/stopped, your-turn/cart, your-turn/mail-ready]}
+expect: {fails: [follow/actors, follow/direct, your-turn/stopped, your-turn/cart, your-turn/mail]}

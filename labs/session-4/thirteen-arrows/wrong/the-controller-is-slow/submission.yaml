@@ -23,4 +23,4 @@ answers:
   actors: [deployment-controller, replicaset-controller, scheduler, kubelet, replicaset-controller, deployment-controller]
   direct: 0
   missing: 3
-expect: {fails: [heal/missing, your-turn/stopped, your-turn/cart, your-turn/mail-ready]}
+expect: {fails: [heal/missing, your-turn/stopped, your-turn/cart, your-turn/mail]}
