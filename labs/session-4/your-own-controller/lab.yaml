@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: your-own-controller, number: "4.6"}
 title: {en: Your own controller, ko: 나만의 컨트롤러 만들기}
@@ -9,66 +9,14 @@ objectives:
     ko: 컨트롤러 없는 커스텀 리소스가 무엇을 하는지, 컨트롤러가 무엇을 더하는지 설명할 수 있습니다.
   - en: You can write a short loop that keeps objects in line with a custom resource.
     ko: 커스텀 리소스에 맞게 오브젝트를 유지하는 짧은 루프를 작성할 수 있습니다.
-cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
-  nodes: {count: 2}
+cluster: basic
 variants:
   field: {choice: [theme, host]}
   departed: {choice: [coffee, hats, pets]}
 submission:
-  allow: [apply, create, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["10933348101711270447", "3261051029081566845"]
 setup:
-  - apply:
-      manifest:
-        - apiVersion: apiextensions.k8s.io/v1
-          kind: CustomResourceDefinition
-          metadata: {name: websites.example.com}
-          spec:
-            group: example.com
-            scope: Namespaced
-            names: {kind: Website, plural: websites, singular: website}
-            versions:
-              - name: v1
-                served: true
-                storage: true
-                schema:
-                  openAPIV3Schema:
-                    type: object
-                    properties:
-                      spec: {type: object, required: [replicas], properties: {replicas: {type: integer, minimum: 0}}}
-                      status: {type: object, properties: {replicas: {type: integer}}}
-                subresources:
-                  status: {}
-                  scale: {specReplicasPath: .spec.replicas, statusReplicasPath: .status.replicas}
-                additionalPrinterColumns:
-                  - {name: Replicas, type: integer, jsonPath: .spec.replicas}
-        - apiVersion: v1
-          kind: ConfigMap
-          metadata: {name: controller}
-          data:
-            controller.sh: |
-              while true; do
-                kubectl get websites -o go-template='{{range .items}}
-              ---
-              apiVersion: apps/v1
-              kind: Deployment
-              metadata:
-                name: {{.metadata.name}}
-                ownerReferences:
-                  - {apiVersion: example.com/v1, kind: Website, name: {{.metadata.name}}, uid: {{.metadata.uid}}}
-              spec:
-                replicas: {{.spec.replicas}}
-                selector: {matchLabels: {website: {{.metadata.name}}}}
-                template:
-                  metadata: {labels: {website: {{.metadata.name}}}}
-                  spec: {containers: [{name: web, image: "nginx:1.27"}]}
-              {{end}}' | kubectl apply -f -
-                sleep 1
-              done
+  - apply: {file: websites.yaml}
 tasks:
   - id: run
     title: {en: Run the controller, ko: 컨트롤러 실행하기}
@@ -89,31 +37,18 @@ tasks:
       - id: scaled
         title: {en: The shop Website specifies four replicas, ko: Website shop이 레플리카 4개를 요구한다}
         points: 1
-        resource: {of: {kind: Website, name: shop}, object: {spec: {replicas: 4}}}
+        has: {of: Website/shop, fields: {spec: {replicas: 4}}}
       - id: deleted
-        title: {en: You deleted its Deployment, ko: 그 Deployment를 지웠다}
         points: 1
-        changed: {of: {kind: Deployment, namespace: default, name: shop}, how: deleted, through: api}
+        changed: {of: deployment/shop, how: deleted, through: api}
       - id: repaired
         title: {en: "The Website's Deployment exists again, with four ready replicas", ko: "레플리카 4개가 준비된 Website의 Deployment가 다시 있다"}
         points: 4
         after: [scaled, deleted]
-        eventually: 60s
-        cel:
-          cel: >-
-            site != null && web != null && !has(web.metadata.deletionTimestamp)
-            && web.metadata.?ownerReferences.orValue([]).exists(r, r.uid == site.metadata.uid)
-            && web.spec.replicas == 4 && web.status.?readyReplicas.orValue(0) == 4
-          objects: {site: {kind: Website, name: shop}, web: {kind: Deployment, name: shop}}
-        says:
-          - when: "web == null || has(web.metadata.deletionTimestamp)"
-            en: "Nothing has created the Deployment shop again."
-            ko: "Deployment shop이 다시 만들어지지 않았습니다."
-          - when: "!web.metadata.?ownerReferences.orValue([]).exists(r, r.uid == site.metadata.uid)"
-            en: "The Deployment shop is not the one that controller.sh creates: it does not belong to the Website."
-            ko: "Deployment shop은 controller.sh가 만드는 것과 다릅니다. Website에 속해 있지 않습니다."
-          - en: "The Deployment shop has ${web.status.?readyReplicas.orValue(0)} ready pods, and the Website asks for 4."
-            ko: "Website는 4개를 요구하는데, Deployment shop의 준비된 Pod는 ${web.status.?readyReplicas.orValue(0)}개입니다."
+        of: deployment/shop
+        all:
+          - runs: {pods: 4}
+          - has: {fields: {metadata: {ownerReferences: [{kind: Website, name: shop}]}}}
   - id: remove
     title: {en: Delete the Website, ko: Website 지우기}
     hints:
@@ -127,33 +62,17 @@ tasks:
         eventually: 60s
         trace: {order: [{from: controllerManager/0, kind: DELETE, text: /namespaces/default/deployments/shop}]}
         says:
-          - when: "site != null"
-            objects: {site: {kind: Website, name: shop}}
-            en: "The Website shop still exists."
-            ko: "Website shop이 아직 있습니다."
-          - when: "web != null"
-            objects: {web: {kind: Deployment, name: shop}}
-            en: "The Website is gone, but the Deployment shop still exists."
-            ko: "Website는 사라졌지만 Deployment shop은 남아 있습니다."
-          - en: "There was no Deployment shop left that could disappear with the Website."
-            ko: "Website와 함께 사라질 Deployment shop이 없었습니다."
+          - en: "No controller has deleted the Deployment shop."
+            ko: "Deployment shop을 지운 컨트롤러가 없습니다."
         hint:
           en: "Delete only the Website, while it has the Deployment that controller.sh creates. If the Website is already gone, create it again, and let the script run."
           ko: "controller.sh가 만든 Deployment가 있을 때 Website만 지우세요. Website가 이미 없다면 다시 만들고 스크립트를 실행하세요."
       - id: gone
-        title: {en: Neither the Website nor its Deployment exists, ko: Website도 Deployment도 없다}
         points: 2
         after: [by-itself]
-        eventually: 60s
-        cel:
-          cel: "site == null && web == null"
-          objects: {site: {kind: Website, name: shop}, web: {kind: Deployment, name: shop}}
-        says:
-          - when: "site != null"
-            en: "The Website shop exists."
-            ko: "Website shop이 있습니다."
-          - en: "The Deployment shop exists."
-            ko: "Deployment shop이 있습니다."
+        all:
+          - gone: Website/shop
+          - gone: deployment/shop
       - id: who
         title: {en: You know who deleted the Deployment, ko: 누가 Deployment를 지웠는지 안다}
         points: 2
@@ -230,12 +149,7 @@ tasks:
       - id: tenants
         title: {en: "At least four Tenants remain", ko: "Tenant가 네 개 이상 남아 있다"}
         points: 0
-        cel:
-          cel: "tenants.filter(t, t.?spec.?theme.hasValue() || t.?spec.?host.hasValue()).size() >= 4"
-          objects: {tenants: {kind: Tenant, apiVersion: example.com/v1, namespace: mall}}
-        says:
-          - en: "mall has fewer than four Tenants with a theme or a host."
-            ko: "mall에 theme이나 host가 있는 Tenant가 네 개보다 적습니다."
+        has: {of: Tenant -n mall, count: {atLeast: 4}}
         hint:
           en: "The Tenants are the desired state, so deleting them is no solution. Create them again, or run `labkit reset --task`."
           ko: "Tenant가 곧 원하는 상태이므로 Tenant를 지워서는 해결되지 않습니다. 다시 만들거나 `labkit reset --task`를 실행하세요."
@@ -245,39 +159,27 @@ tasks:
         after: [tenants]
         cel:
           cel: >-
-            tenants.size() > 0 && tenants.all(t,
-            (!t.?spec.?theme.hasValue() || configMaps.exists(c, c.metadata.name == t.metadata.name && c.?data.?theme.orValue('') == t.spec.theme))
-            && (!t.?spec.?host.hasValue()
-            || services.exists(s, s.metadata.name == t.metadata.name && s.spec.type == 'ExternalName' && s.spec.externalName == t.spec.host)))
-          objects:
-            tenants: {kind: Tenant, apiVersion: example.com/v1, namespace: mall}
-            configMaps: {kind: ConfigMap, namespace: mall}
-            services: {kind: Service, namespace: mall}
+            tenants.all(t,
+            (!t.?spec.?theme.hasValue() || configMaps.exists(c, c.metadata.name == t.metadata.name && c.?data.?theme == t.spec.?theme))
+            && (!t.?spec.?host.hasValue() || services.exists(s, s.metadata.name == t.metadata.name && s.spec.?externalName == t.spec.?host)))
+          objects: {tenants: Tenant -n mall, configMaps: configmaps -n mall, services: services -n mall}
         says:
-          - when: "tenants.exists(t, t.?spec.?theme.hasValue() && !configMaps.exists(c, c.metadata.name == t.metadata.name && c.?data.?theme.orValue('') == t.spec.theme))"
-            en: "The ConfigMap of the Tenant ${tenants.filter(t, t.?spec.?theme.hasValue() && !configMaps.exists(c, c.metadata.name == t.metadata.name && c.?data.?theme.orValue('') == t.spec.theme))[0].metadata.name} is missing, or has another theme."
-            ko: "Tenant ${tenants.filter(t, t.?spec.?theme.hasValue() && !configMaps.exists(c, c.metadata.name == t.metadata.name && c.?data.?theme.orValue('') == t.spec.theme))[0].metadata.name}의 ConfigMap이 없거나 theme이 다릅니다."
-          - en: "The Service of the Tenant ${tenants.filter(t, t.?spec.?host.hasValue() && !services.exists(s, s.metadata.name == t.metadata.name && s.spec.type == 'ExternalName' && s.spec.externalName == t.spec.host))[0].metadata.name} is missing, or does not lead to its host."
-            ko: "Tenant ${tenants.filter(t, t.?spec.?host.hasValue() && !services.exists(s, s.metadata.name == t.metadata.name && s.spec.type == 'ExternalName' && s.spec.externalName == t.spec.host))[0].metadata.name}의 Service가 없거나 다른 호스트를 가리킵니다."
+          - en: "A Tenant's object is missing, or has another value."
+            ko: "오브젝트가 없거나 그 값이 다른 Tenant가 있습니다."
       - id: owned
         title: {en: "Each object will disappear with its Tenant", ko: "Tenant를 지우면 그 오브젝트도 사라지게 되어 있다"}
         points: 3
         after: [served]
-        cel:
-          cel: >-
-            tenants.size() > 0 && tenants.all(t,
-            ((t.?spec.?theme.hasValue() ? configMaps : []) + (t.?spec.?host.hasValue() ? services : []))
-            .all(o, o.metadata.name != t.metadata.name || has(o.metadata.ownerReferences)
-            && o.metadata.ownerReferences.all(r, r.apiVersion == 'example.com/v1' && r.kind == 'Tenant' && r.uid == t.metadata.uid)))
-          objects:
-            tenants: {kind: Tenant, apiVersion: example.com/v1, namespace: mall}
-            configMaps: {kind: ConfigMap, namespace: mall}
-            services: {kind: Service, namespace: mall}
+        when: [{kubectl: delete tenants --all -n mall}]
+        all:
+          - has:
+              of: configmaps -n mall
+              fields: &of-a-tenant {metadata: {name: {$oneOf: [bakery, books, flowers, games, music, shoes]}}}
+              count: 0
+          - has: {of: services -n mall, fields: *of-a-tenant, count: 0}
         says:
-          - en: "If the Tenant ${(configMaps + services).filter(o, tenants.exists(t, t.metadata.name == o.metadata.name) && !has(o.metadata.ownerReferences))[0].metadata.name} were deleted, its object would stay."
-            ko: "${(configMaps + services).filter(o, tenants.exists(t, t.metadata.name == o.metadata.name) && !has(o.metadata.ownerReferences))[0].metadata.name} Tenant를 지워도 그 오브젝트는 남습니다."
-          - en: "An object has an owner other than its Tenant, or names it with a wrong API version, kind or uid."
-            ko: "소유자가 자기 Tenant가 아니거나, 소유자의 API 버전, 종류, uid가 잘못 적힌 오브젝트가 있습니다."
+          - en: "An object has outlived its Tenant."
+            ko: "Tenant를 지워도 그 오브젝트가 남아 있습니다."
         hint:
           en: "An equal name does not connect two objects. What connected the Deployment to its Website?"
           ko: "이름이 같다고 두 오브젝트가 연결되지는 않습니다. Deployment와 Website는 무엇으로 연결되어 있었나요?"
@@ -285,17 +187,6 @@ tasks:
         title: {en: "Nothing is left of former Tenants", ko: "떠난 Tenant의 오브젝트가 남아 있지 않다"}
         points: 1
         after: [served]
-        eventually: 10s
-        cel:
-          cel: >-
-            tenants.size() > 0 && !(configMaps + services).exists(o, o.metadata.name == '${departed}'
-            || (o.metadata.name in ['bakery', 'books', 'flowers', 'games', 'music', 'shoes']
-            || o.?data.?theme.hasValue() || o.?spec.?externalName.hasValue())
-            && !tenants.exists(t, t.metadata.name == o.metadata.name))
-          objects:
-            tenants: {kind: Tenant, apiVersion: example.com/v1, namespace: mall}
-            configMaps: {kind: ConfigMap, namespace: mall}
-            services: {kind: Service, namespace: mall}
-        says:
-          - en: "mall still has an object of a Tenant that has left."
-            ko: "mall에 이미 떠난 Tenant의 오브젝트가 남아 있습니다."
+        all:
+          - gone: configmap/${departed} -n mall
+          - gone: service/${departed} -n mall
