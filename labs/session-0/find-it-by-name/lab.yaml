@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: find-it-by-name, number: "0.3"}
 title: {en: Find it by name with a Service, ko: Service로 이름 붙여 찾기}
@@ -11,12 +11,8 @@ objectives:
   - en: You can find and call a Service in another namespace.
     ko: 다른 네임스페이스의 Service를 찾아서 호출할 수 있습니다.
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
+  preset: standard
   nodes: {count: 1}
-  network: {}
   images:
     cafe/menu:
       logs: [listening on port 8080]
@@ -24,8 +20,6 @@ cluster:
 variants:
   soup: {choice: [pumpkin, lentil, onion, tomato]}
   port: {choice: [3000, 5000, 9000]}
-submission:
-  allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
 setup:
   - kubectl: create deployment menu --image=cafe/menu:1.0 --replicas=2
   - kubectl: run client --image=curlimages/curl -- sleep infinity
@@ -41,25 +35,8 @@ tasks:
         ko: "`kubectl get services`에 Service 목록이 나옵니다. 잘못 입력했다면 `kubectl delete service 이름`을 실행하고 다시 만드세요."
     checks:
       - id: reached
-        title: {en: "client reaches the menu at http://menu", ko: "client가 http://menu로 메뉴에 접속한다"}
         points: 2
-        eventually: 20s
-        reach: {from: {pod: client}, to: "http://menu", body: {contains: Tea and coffee}}
-        says:
-          - &no-client
-            when: client == null
-            objects: {client: {kind: Pod, name: client}}
-            en: The pod client is gone. To get it back, run labkit reset --task.
-            ko: Pod client가 없어졌습니다. 되돌리려면 labkit reset --task를 실행하세요.
-          - &no-menu
-            when: menu == null
-            objects: {menu: &menu {kind: Service, name: menu}}
-            en: There is no Service named menu yet.
-            ko: 이름이 menu인 Service가 아직 없습니다.
-          - when: "!menu.spec.ports.exists(p, p.port == 80 && p.targetPort == 8080)"
-            objects: {menu: *menu}
-            en: "The Service forwards port ${menu.spec.ports[0].port} to port ${menu.spec.ports[0].targetPort}. It must forward port 80 to port 8080."
-            ko: "Service가 ${menu.spec.ports[0].port}번 포트를 ${menu.spec.ports[0].targetPort}번 포트로 전달합니다. 80번 포트를 8080번 포트로 전달해야 합니다."
+        reach: {from: pod/client, to: "http://menu", body: {contains: Tea and coffee}}
   - id: follow
     title: {en: Add a pod, ko: Pod 늘리기}
     hints:
@@ -67,14 +44,8 @@ tasks:
         ko: "실습 0.2에서처럼 `kubectl scale deployment 이름 --replicas=개수`를 쓰세요."
     checks:
       - id: three
-        title: {en: A third pod is behind the Service, ko: Service 뒤에 세 번째 Pod가 있다}
         points: 1
-        eventually: 30s
-        available: {of: *menu, atLeast: 3}
-        says:
-          - *no-menu
-          - en: Fewer than three pods of menu are ready. A new pod needs a few seconds to start.
-            ko: 준비된 menu Pod가 세 개보다 적습니다. 새 Pod는 시작하는 데 몇 초가 걸립니다.
+        pods: {of: service/menu, are: Ready, count: {atLeast: 3}}
   - id: namespaces
     title: {en: Call the kitchen, ko: 주방에 물어보기}
     hints:
@@ -113,30 +84,9 @@ tasks:
       ko: "이 Service는 80번 포트를 Pod의 ${port}번 포트로 전달합니다. 클라이언트는 그 포트도, Pod의 주소도 알 필요가 없습니다."
     checks:
       - id: service
-        title: {en: Both pods of orders are behind a Service, ko: orders의 두 Pod가 Service 뒤에 있다}
         points: 2
-        eventually: 20s
-        available: {of: &orders {kind: Service, name: orders, namespace: counter}, atLeast: 2}
-        says:
-          - when: orders == null
-            objects: {orders: *orders}
-            en: There is no Service named orders in the namespace counter yet.
-            ko: counter 네임스페이스에 이름이 orders인 Service가 아직 없습니다.
-          - en: The selector of the Service orders matches fewer than two ready pods.
-            ko: Service orders의 셀렉터에 맞는 준비된 Pod가 두 개보다 적습니다.
+        pods: {of: service/orders -n counter, are: Ready, count: {atLeast: 2}}
       - id: reached
-        title: {en: "client reaches them at http://orders.counter", ko: "client가 http://orders.counter로 접속한다"}
         points: 3
         after: [service]
-        eventually: 20s
-        reach: {from: {pod: client}, to: "http://orders.counter", body: {contains: Your order}}
-        says:
-          - *no-client
-          - when: "!orders.spec.ports.exists(p, p.port == 80)"
-            objects: {orders: *orders}
-            en: "The Service has port ${orders.spec.ports[0].port}, but a URL without a port uses port 80."
-            ko: "Service의 포트는 ${orders.spec.ports[0].port}번인데, 포트를 쓰지 않은 URL은 80번 포트로 접속합니다."
-          - when: "!orders.spec.ports.exists(p, p.port == 80 && p.targetPort == ${port})"
-            objects: {orders: *orders}
-            en: "The Service forwards to port ${orders.spec.ports[0].targetPort} of the pods, where nothing listens."
-            ko: "Service가 Pod의 ${orders.spec.ports[0].targetPort}번 포트로 전달하지만, 그 포트에서 기다리는 프로그램이 없습니다."
+        reach: {from: pod/client, to: "http://orders.counter", body: {contains: Your order}}
