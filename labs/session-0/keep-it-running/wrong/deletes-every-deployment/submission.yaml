@@ -7,4 +7,4 @@ steps:
   - {task: create, kubectl: "create deployment web --image=nginx:1.27"}
   - {task: your-turn, kubectl: delete deployments --all}
   - kubectl: create deployment summer --image=cafe/menu:2.0
-expect: {fails: [create/three, delete/deleted, change/four, change/updated, your-turn/others, your-turn/summer]}
+expect: {fails: [create/three, delete/deleted, change/four, change/updated, your-turn/may-change]}
