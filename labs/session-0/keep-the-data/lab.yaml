@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: keep-the-data, number: "0.5"}
 title: {en: Keep the data in a volume, ko: 볼륨에 데이터 보관하기}
@@ -11,16 +11,12 @@ objectives:
   - en: You can tell a claim, a volume and a StorageClass apart.
     ko: 클레임, 볼륨, StorageClass를 구별할 수 있습니다.
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
+  preset: basic
   controllerManager: {flags: {enable-hostpath-provisioner: "true"}}
-  scheduler: {}
   # One node, because the provisioner's volumes are directories on the node of their pod.
   nodes: {count: 1}
 variants:
   safe: {choice: [bronze, silver, gold]}
-submission:
-  allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
 setup:
   - apply:
       manifest: {apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: standard}, provisioner: kubernetes.io/host-path}
@@ -34,14 +30,7 @@ tasks:
       - id: bound
         title: {en: The claim notes has a volume, ko: 클레임 notes가 볼륨을 받았다}
         points: 1
-        eventually: 20s
-        cel:
-          cel: "claim.status.phase == 'Bound' && has(claim.spec.volumeName)"
-          objects: {claim: {kind: PersistentVolumeClaim, name: notes}}
-        says:
-          - {when: claim == null, en: There is no claim named notes yet., ko: 이름이 notes인 클레임이 아직 없습니다.}
-          - en: The claim notes has no volume. kubectl describe pvc notes gives the reason at the end.
-            ko: 클레임 notes가 볼륨을 받지 못했습니다. 이유는 kubectl describe pvc notes의 끝에 나옵니다.
+        has: {of: pvc/notes, fields: {status: {phase: Bound}}}
   - id: mount
     title: {en: Use it in a pod, ko: Pod에서 사용하기}
     hints:
@@ -51,20 +40,9 @@ tasks:
       - id: written
         title: {en: The pod notes has a file in /data, ko: Pod notes의 /data에 파일이 있다}
         points: 1
-        eventually: 20s
-        exec: &note {in: {pod: notes}, command: cat /data/todo}
-        says:
-          - &no-pod
-            when: pod == null
-            objects: {pod: &pod {kind: Pod, name: notes}}
-            en: There is no pod named notes.
-            ko: 이름이 notes인 Pod가 없습니다.
-          - &not-running
-            when: "pod.status.phase != 'Running'"
-            objects: {pod: *pod}
-            en: The pod notes is not running yet.
-            ko: Pod notes가 아직 실행되지 않았습니다.
-          - &no-file {en: The pod notes has no file /data/todo., ko: Pod notes에 /data/todo 파일이 없습니다.}
+        all: &has-the-file
+          - runs: {of: pod/notes, mounts: {/data: pvc/notes}}
+          - exec: {in: pod/notes, command: cat /data/todo}
   - id: replace
     title: {en: Replace the pod, ko: Pod 교체하기}
     hints:
@@ -74,17 +52,15 @@ tasks:
       - id: new
         title: {en: There is a new pod named notes, ko: 이름이 notes인 새 Pod가 있다}
         points: 1
-        changed: {of: *pod, how: created}
-        says:
-          - *no-pod
-          - {en: The pod notes is still the old one., ko: Pod notes가 아직 예전 Pod입니다.}
+        changed: {of: pod/notes, how: created}
       - id: kept
         title: {en: It has the file of the old pod, ko: 새 Pod에 예전 Pod의 파일이 있다}
         points: 2
         after: [new]
-        eventually: 20s
-        exec: *note
-        says: [*no-pod, *not-running, *no-file]
+        all: *has-the-file
+        hint:
+          en: If you deleted the claim, its files are gone. Apply both manifests, create the file again, and replace only the pod.
+          ko: 클레임을 삭제했다면 파일도 없어졌습니다. 두 매니페스트를 적용하고 파일을 다시 만든 다음 Pod만 교체하세요.
   - id: your-turn
     title: {en: "Your turn: protect the orders", ko: "직접 해 보기: 주문 기록 지키기"}
     setup:
@@ -113,38 +89,13 @@ tasks:
       - id: safe
         title: {en: The claim orders has 2Gi that would survive its deletion, ko: 클레임 orders에 클레임을 삭제해도 남는 2Gi가 있다}
         points: 3
-        eventually: 20s
-        cel:
-          cel: >-
-            quantity(claim.spec.resources.requests.storage) == quantity('2Gi')
-            && volumes.exists(v, v.metadata.name == claim.spec.volumeName && v.spec.persistentVolumeReclaimPolicy == 'Retain')
-          objects:
-            claim: {kind: PersistentVolumeClaim, name: orders}
-            volumes: {kind: PersistentVolume}
-        says:
-          - {when: claim == null, en: There is no claim named orders yet., ko: 이름이 orders인 클레임이 아직 없습니다.}
-          - when: "quantity(claim.spec.resources.requests.storage) != quantity('2Gi')"
-            en: "The claim orders asks for ${claim.spec.resources.requests.storage}, not 2Gi."
-            ko: "클레임 orders가 요청한 크기는 2Gi가 아니라 ${claim.spec.resources.requests.storage}입니다."
-          - when: "claim.status.phase != 'Bound'"
-            en: The claim orders has no volume. kubectl describe pvc orders gives the reason at the end.
-            ko: 클레임 orders가 볼륨을 받지 못했습니다. 이유는 kubectl describe pvc orders의 끝에 나옵니다.
-          - en: "The volume is of the class ${claim.spec.storageClassName}, and would be deleted together with the claim."
-            ko: "이 볼륨은 ${claim.spec.storageClassName} 클래스여서 클레임을 삭제하면 함께 삭제됩니다."
+        all:
+          - has: {of: pvc/orders, fields: {spec: {resources: {requests: {storage: 2Gi}}}, status: {phase: Bound}}}
+          - has:
+              of: pv
+              fields: {spec: {claimRef: {name: orders}, persistentVolumeReclaimPolicy: Retain}, status: {phase: Bound}}
+              count: {atLeast: 1}
       - id: mounted
-        title: {en: The pod orders runs with that volume at /data, ko: Pod orders가 그 볼륨을 /data에 마운트하고 실행된다}
         points: 2
         after: [safe]
-        eventually: 20s
-        cel:
-          cel: >-
-            pod.status.phase == 'Running' && pod.spec.volumes.exists(v, v.?persistentVolumeClaim.?claimName.orValue('') == 'orders'
-            && pod.spec.containers.exists(c, c.volumeMounts.exists(m, m.name == v.name && m.mountPath in ['/data', '/data/'])))
-          objects: {pod: {kind: Pod, name: orders}}
-        says:
-          - {when: pod == null, en: There is no pod named orders yet., ko: 이름이 orders인 Pod가 아직 없습니다.}
-          - when: "!pod.spec.volumes.exists(v, v.?persistentVolumeClaim.?claimName.orValue('') == 'orders')"
-            en: No volume of the pod orders has the claimName orders.
-            ko: Pod orders의 볼륨 가운데 claimName이 orders인 것이 없습니다.
-          - {when: "pod.status.phase != 'Running'", en: The pod orders is not running yet., ko: Pod orders가 아직 실행되지 않았습니다.}
-          - {en: The container does not mount the volume at /data., ko: 컨테이너가 볼륨을 /data에 마운트하지 않았습니다.}
+        runs: {of: pod/orders, mounts: {/data: pvc/orders}}

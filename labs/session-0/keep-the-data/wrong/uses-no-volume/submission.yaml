@@ -17,4 +17,4 @@ steps:
         metadata: {name: orders}
         spec: {storageClassName: "${safe}", accessModes: [ReadWriteOnce], resources: {requests: {storage: 2Gi}}}
   - kubectl: run orders --image=nginx
-expect: {fails: [claim/bound, replace/kept, your-turn/mounted]}
+expect: {fails: [claim/bound, mount/written, replace/kept, your-turn/mounted]}
