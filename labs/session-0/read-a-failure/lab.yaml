@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: read-a-failure, number: "0.6"}
 title: {en: Read a failure, ko: 장애 읽기}
@@ -10,10 +10,7 @@ objectives:
   - en: You can tell a container that never started from one that keeps crashing.
     ko: 시작조차 못 한 컨테이너와 계속 죽는 컨테이너를 구별할 수 있습니다.
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
+  preset: basic
   nodes: {count: 1}
   images:
     cafe/menu: {pull: {fails: notFound}}
@@ -24,8 +21,6 @@ cluster:
       needs: [{variables: [CURRENCY], error: "fatal: the variable CURRENCY is not set"}]
 variants:
   cause: {choice: [image, variable, configMap]}
-submission:
-  allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
 setup:
   - kubectl: create deployment menu --image=cafe/menu:20
   - kubectl: create deployment db --image=postgres:17
@@ -41,24 +36,8 @@ tasks:
         ko: "컨테이너의 이름도 menu입니다: `kubectl set image deployment menu menu=이미지`"
     checks:
       - id: runs
-        title: {en: The Deployment menu runs version 2.0, ko: Deployment menu가 버전 2.0을 실행한다}
         points: 2
-        eventually: 30s
-        cel:
-          cel: >-
-            menu.spec.template.spec.containers[0].image.endsWith('cafe/menu:2.0')
-            && menu.status.observedGeneration == menu.metadata.generation
-            && menu.status.readyReplicas > 0 && menu.status.updatedReplicas == menu.status.replicas
-          objects: {menu: {kind: Deployment, name: menu}}
-        says:
-          - when: menu == null
-            en: The Deployment menu is gone. To get it back, run labkit reset --task.
-            ko: Deployment menu가 없어졌습니다. 되돌리려면 labkit reset --task를 실행하세요.
-          - when: "!menu.spec.template.spec.containers[0].image.endsWith('cafe/menu:2.0')"
-            en: "The Deployment menu asks for the image ${menu.spec.template.spec.containers[0].image}."
-            ko: "Deployment menu가 요청한 이미지는 ${menu.spec.template.spec.containers[0].image}입니다."
-          - en: The image is right, but no new pod is ready yet.
-            ko: 이미지는 맞지만 새 Pod가 아직 준비되지 않았습니다.
+        runs: {of: deployment/menu, image: "cafe/menu:2.0"}
   - id: crash
     title: {en: A container that keeps crashing, ko: 계속 죽는 컨테이너}
     hints:
@@ -68,15 +47,7 @@ tasks:
       - id: runs
         title: {en: The database accepts connections, ko: 데이터베이스가 접속을 받는다}
         points: 3
-        eventually: 30s
-        exec: {in: {labelSelector: app=db}, command: pg_isready}
-        says:
-          - when: db == null
-            objects: {db: {kind: Deployment, name: db}}
-            en: The Deployment db is gone. To get it back, run labkit reset.
-            ko: Deployment db가 없어졌습니다. 되돌리려면 labkit reset을 실행하세요.
-          - en: PostgreSQL is not running in the pod of db. If it still is not after a few seconds, `kubectl logs` shows why.
-            ko: db의 Pod에서 PostgreSQL이 실행되고 있지 않습니다. 몇 초 뒤에도 그대로라면 `kubectl logs`로 이유를 확인하세요.
+        exec: {in: deployment/db, command: pg_isready}
   - id: your-turn
     title: {en: "Your turn: open the till", ko: "직접 해 보기: 계산대 열기"}
     setup:
@@ -109,32 +80,9 @@ tasks:
       - id: runs
         title: {en: "The Deployment till runs cafe/till:2.0", ko: "Deployment till이 cafe/till:2.0을 실행한다"}
         points: 3
-        eventually: 60s
-        cel:
-          cel: >-
-            till.spec.template.spec.containers[0].image.endsWith('cafe/till:2.0') && !has(till.spec.template.spec.containers[0].command)
-            && till.status.observedGeneration == till.metadata.generation
-            && till.status.readyReplicas > 0 && till.status.updatedReplicas == till.status.replicas
-          objects: {till: {kind: Deployment, name: till, namespace: counter}}
-        says:
-          - when: till == null
-            en: There is no Deployment till in the namespace counter. To get it back, run labkit reset --task.
-            ko: counter 네임스페이스에 Deployment till이 없습니다. 되돌리려면 labkit reset --task를 실행하세요.
-          - when: "till.status.?readyReplicas.orValue(0) == 0"
-            en: No pod of the Deployment till is ready.
-            ko: Deployment till에 준비된 Pod가 없습니다.
-          - when: "!till.spec.template.spec.containers[0].image.endsWith('cafe/till:2.0') || has(till.spec.template.spec.containers[0].command)"
-            en: The Deployment till asks for another image or another command.
-            ko: Deployment till이 다른 이미지나 다른 명령을 요청합니다.
-          - en: The rollout of till has not finished.
-            ko: till의 롤아웃이 아직 끝나지 않았습니다.
+        runs: {of: deployment/till -n counter, image: "cafe/till:2.0", container: {command: null, args: null}}
       - id: currency
         title: {en: Its currency is EUR, ko: 통화가 EUR이다}
         points: 2
         after: [runs]
-        eventually: 30s
-        exec: {in: {labelSelector: app=till, namespace: counter}, command: printenv CURRENCY, output: {equals: EUR}}
-        says:
-          - when: "output != ''"
-            en: "In the running till, CURRENCY is ${output}."
-            ko: "실행 중인 계산대의 CURRENCY 값: ${output}"
+        exec: {in: deployment/till -n counter, command: printenv CURRENCY, output: {equals: EUR}}
