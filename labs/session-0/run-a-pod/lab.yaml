@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: run-a-pod, number: "0.1"}
 title: {en: Run a pod, ko: Pod 실행하기}
@@ -10,19 +10,13 @@ objectives:
   - en: You can say what a cluster, a node and a pod are.
     ko: 클러스터, 노드, Pod가 무엇인지 말할 수 있습니다.
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
-  nodes: {count: 2}
+  preset: basic
   images:
     cafe/till: {pull: {fails: notFound}}
     cafe/till:1.0: {logs: [the till is open, "warning: this version adds up wrongly, please run the image cafe/till:2.0"]}
     cafe/till:2.0: {logs: [the till is open]}
 variants:
   faulty: {choice: [till-1, till-2, till-3]}
-submission:
-  allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
 tasks:
   - id: run
     title: {en: Start a web server, ko: 웹 서버 시작하기}
@@ -31,19 +25,8 @@ tasks:
         ko: "`kubectl get pods`에 Pod의 이름과 상태가 나옵니다. 잘못 입력했다면 `kubectl delete pod 이름`으로 Pod를 삭제하고 다시 실행하세요."
     checks:
       - id: running
-        title: {en: The pod web runs nginx, ko: Pod web이 nginx를 실행한다}
         points: 1
-        eventually: 30s
-        cel:
-          cel: "web.spec.containers[0].image.matches('(^|/)nginx(:.*)?$') && web.status.containerStatuses[0].ready"
-          objects: {web: &web {kind: Pod, name: web}}
-        says:
-          - {when: web == null, en: There is no pod named web yet., ko: 이름이 web인 Pod가 아직 없습니다.}
-          - when: "!web.spec.containers[0].image.matches('(^|/)nginx(:.*)?$')"
-            en: "The pod web has the image ${web.spec.containers[0].image}, not nginx."
-            ko: "Pod web의 이미지가 nginx가 아닙니다: ${web.spec.containers[0].image}"
-          - en: The container of the pod web is not running yet. It needs a few seconds to start.
-            ko: Pod web의 컨테이너가 아직 실행되지 않았습니다. 시작하는 데 몇 초가 걸립니다.
+        runs: {of: pod/web, image: nginx}
   - id: look
     title: {en: Look inside, ko: 안을 들여다보기}
     hints:
@@ -57,7 +40,7 @@ tasks:
         answer:
           id: address
           form: {type: text, shape: ip}
-          equals: {cel: "web == null ? 'no pod' : web.status.podIP", objects: {web: *web}}
+          equals: {cel: "web == null ? 'no pod' : web.status.podIP", objects: {web: pod/web}}
           measuredWhen: "web != null"
         says:
           - when: web == null
@@ -70,12 +53,9 @@ tasks:
         ko: "종류를 먼저 쓰고 그다음에 이름을 씁니다: `kubectl delete pod web`"
     checks:
       - id: gone
-        title: {en: The pod web is gone, ko: Pod web이 없어졌다}
         points: 1
         after: [run/running]
-        eventually: 40s
-        resource: {of: *web, absent: true}
-        says: [{en: The pod web still exists., ko: Pod web이 아직 있습니다.}]
+        gone: pod/web
   - id: your-turn
     title: {en: "Your turn: replace the faulty till", ko: "직접 해 보기: 고장 난 계산대 교체하기"}
     setup:
@@ -93,31 +73,9 @@ tasks:
     explanation:
       en: "${faulty} ran an old image. You replaced it without logging in to its node, and without having to know which node that was."
       ko: "옛 이미지를 실행하던 Pod는 ${faulty}입니다. 노드에 로그인하지 않고도, 어느 노드인지 몰라도 교체할 수 있었습니다."
+    mayChange: ["pod/${faulty}"]
     checks:
-      - id: others
-        title: {en: The two good tills are left alone, ko: 정상인 계산대 두 개는 건드리지 않는다}
-        points: 0
-        unchanged: {of: [{kind: Pod, labelSelector: app=till}], except: [{kind: Pod, name: "${faulty}"}]}
-        says:
-          - en: A good till was deleted or changed. To try this task again, run labkit reset --task.
-            ko: 정상인 계산대가 삭제되거나 바뀌었습니다. 이 과제를 다시 하려면 labkit reset --task를 실행하세요.
       - id: replaced
         title: {en: All three tills run the good image, ko: 계산대 세 개가 모두 정상 이미지를 실행한다}
         points: 6
-        after: [others]
-        eventually: 30s
-        cel:
-          cel: "till.spec.containers[0].image.endsWith('cafe/till:2.0') && till.status.containerStatuses[0].ready"
-          objects: {till: {kind: Pod, name: "${faulty}"}}
-        says:
-          - when: till == null
-            en: The faulty till is gone, but there is no new pod with its name yet.
-            ko: 고장 난 계산대는 없어졌지만, 같은 이름의 새 Pod가 아직 없습니다.
-          - when: "till.spec.containers[0].image.endsWith('cafe/till:1.0')"
-            en: One till still runs the faulty image.
-            ko: 계산대 하나가 아직 문제 있는 이미지를 실행합니다.
-          - when: "!till.spec.containers[0].image.endsWith('cafe/till:2.0')"
-            en: "The new till has the image ${till.spec.containers[0].image}, but the log asked for cafe/till:2.0. Delete the pod, and run it again."
-            ko: "로그에 적힌 이미지는 cafe/till:2.0인데, 새 계산대의 이미지는 ${till.spec.containers[0].image}입니다. Pod를 삭제하고 다시 실행하세요."
-          - en: The new till is not running yet. It needs a few seconds to start.
-            ko: 새 계산대가 아직 실행되지 않았습니다. 시작하는 데 몇 초가 걸립니다.
+        runs: {of: "pod/${faulty}", image: "cafe/till:2.0"}

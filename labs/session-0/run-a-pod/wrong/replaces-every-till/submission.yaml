@@ -11,4 +11,4 @@ steps:
   - kubectl: run till-2 --image=cafe/till:2.0
   - kubectl: run till-3 --image=cafe/till:2.0
 answers: {address: 10.0.0.11}
-expect: {fails: [look/address, your-turn/others]}
+expect: {fails: [look/address, your-turn/may-change]}
