@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: write-it-down, number: "0.4"}
 title: {en: Write the configuration down, ko: 설정을 파일에 적기}
@@ -11,18 +11,13 @@ objectives:
   - en: You can keep settings in a ConfigMap, and get a change into running pods.
     ko: 설정을 ConfigMap에 두고, 바뀐 설정을 실행 중인 Pod에 반영할 수 있습니다.
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
+  preset: basic
   nodes: {count: 1}
   images:
     cafe/menu: {logs: [showing the menu]}
     cafe/sign: {logs: [showing the opening hours]}
 variants:
   hours: {choice: [hours-harbor, hours-park, hours-station]}
-submission:
-  allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
 setup:
   - kubectl: create deployment menu --image=cafe/menu:2.3
   - kubectl: rollout status deployment menu
@@ -52,32 +47,17 @@ tasks:
         en: "Copy the echo command as a whole, up to settings.yaml. `cat settings.yaml` shows the file, and `kubectl apply -f settings.yaml` sends it to the cluster."
         ko: "echo 명령은 settings.yaml까지 통째로 복사하세요. `cat settings.yaml`로 파일을 확인하고, `kubectl apply -f settings.yaml`로 클러스터에 보냅니다."
       - afterFailed: used
-        en: "Pods do not read a ConfigMap by themselves. `kubectl set env` with `--from` connects the Deployment to it."
-        ko: "Pod는 ConfigMap을 알아서 읽지 않습니다. `kubectl set env`에 `--from`을 주어 Deployment와 연결하세요."
+        en: "Pods do not read a ConfigMap by themselves. `kubectl set env` with `--from` connects the Deployment to it. If the pod asks for a key that you have renamed, remove the old variable with `kubectl set env deployment menu NAME-`."
+        ko: "Pod는 ConfigMap을 알아서 읽지 않습니다. `kubectl set env`에 `--from`을 주어 Deployment와 연결하세요. 키의 이름을 바꿨는데 Pod가 예전 키를 찾는다면 `kubectl set env deployment menu 이름-`으로 예전 환경 변수를 지우세요."
     checks:
       - id: stored
         title: {en: The ConfigMap settings has the key SPECIAL, ko: ConfigMap settings에 SPECIAL 키가 있다}
         points: 1
-        cel: {cel: has(settings.data.SPECIAL), objects: {settings: &settings {kind: ConfigMap, name: settings}}}
-        says:
-          - {when: settings == null, en: There is no ConfigMap named settings yet., ko: 이름이 settings인 ConfigMap이 아직 없습니다.}
-          - {en: The ConfigMap settings has no key SPECIAL under data., ko: ConfigMap settings의 data 아래에 SPECIAL 키가 없습니다.}
+        has: {of: configmap/settings, fields: {data: {SPECIAL: {$not: null}}}}
       - id: used
-        title: {en: The Deployment menu takes its variables from it, ko: Deployment menu가 여기서 환경 변수를 가져온다}
         points: 1
         after: [stored]
-        cel: &uses-settings
-          cel: >-
-            menu.spec.template.spec.containers.exists(c,
-            c.?env.orValue([]).exists(e, e.?valueFrom.?configMapKeyRef.?name.orValue('') == 'settings')
-            || c.?envFrom.orValue([]).exists(e, e.?configMapRef.?name.orValue('') == 'settings'))
-          objects: {menu: {kind: Deployment, name: menu}}
-        says: &unused
-          - when: menu == null
-            en: The Deployment menu is gone. To get it back, run labkit reset --task.
-            ko: Deployment menu가 없어졌습니다. 되돌리려면 labkit reset --task를 실행하세요.
-          - en: The Deployment menu does not refer to the ConfigMap settings.
-            ko: Deployment menu가 ConfigMap settings를 참조하지 않습니다.
+        runs: {of: deployment/menu, uses: configmap/settings}
   - id: change
     title: {en: Change a setting, ko: 설정 바꾸기}
     hints:
@@ -85,26 +65,13 @@ tasks:
         en: "Two steps are needed: first apply the file with cocoa, and then replace the pods of menu."
         ko: "두 단계가 필요합니다. 먼저 cocoa가 적힌 파일을 적용하고, 그다음에 menu의 Pod를 교체하세요."
     checks:
-      - id: used
-        title: {en: The value still comes from the ConfigMap, ko: 값은 계속 ConfigMap에서 가져온다}
-        points: 0
-        cel: *uses-settings
-        says: *unused
       - id: served
         title: {en: "In the pod of menu, SPECIAL is cocoa", ko: menu의 Pod에서 SPECIAL이 cocoa다}
         points: 2
-        after: [used]
-        eventually: 30s
-        exec: {in: {labelSelector: app=menu}, command: printenv SPECIAL, output: {equals: cocoa}}
-        says:
-          - when: "settings.data.SPECIAL != 'cocoa'"
-            objects: {settings: *settings}
-            en: "In the ConfigMap, SPECIAL is ${settings.data.SPECIAL}."
-            ko: "ConfigMap의 SPECIAL 값: ${settings.data.SPECIAL}"
-          - when: "settings.data.SPECIAL == 'cocoa'"
-            objects: {settings: *settings}
-            en: The ConfigMap has the new value, but a pod that started before the change is still running.
-            ko: ConfigMap에는 새 값이 있지만, 바뀌기 전에 시작된 Pod가 아직 실행 중입니다.
+        all:
+          - has: {of: configmap/settings, fields: {data: {SPECIAL: cocoa}}}
+          - runs: {of: deployment/menu, uses: configmap/settings}
+          - exec: {in: deployment/menu, command: printenv SPECIAL, output: {equals: cocoa}}
   - id: your-turn
     title: {en: "Your turn: stay open longer", ko: "직접 해 보기: 영업 시간 늘리기"}
     setup:
@@ -135,32 +102,14 @@ tasks:
     explanation:
       en: "The sign reads ${hours}. You changed the setting, and a new pod picked it up. The image stayed the same."
       ko: "안내판이 읽는 ConfigMap은 ${hours}입니다. 설정을 바꾸자 새 Pod가 그 값을 읽었습니다. 이미지는 그대로입니다."
+    mayChange: ["configmap/${hours}"]
     checks:
-      - id: rest
-        title: {en: The other hours and the Deployment stay as they are, ko: 다른 영업 시간과 Deployment는 그대로 둔다}
-        points: 0
-        unchanged:
-          of: [{kind: ConfigMap, name: hours-harbor}, {kind: ConfigMap, name: hours-park}, {kind: ConfigMap, name: hours-station}, {kind: Deployment, name: sign}]
-          except: [{kind: ConfigMap, name: "${hours}", fields: [data.CLOSES, metadata.uid]}]
-        hint:
-          en: "Undo that change, or start the task again with `labkit reset --task`."
-          ko: "그 변경을 되돌리거나, `labkit reset --task`로 과제를 다시 시작하세요."
       - id: stored
         title: {en: "In the sign's ConfigMap, CLOSES is 9pm", ko: 안내판의 ConfigMap에서 CLOSES가 9pm이다}
         points: 2
-        after: [rest]
-        resource: {of: &own {kind: ConfigMap, name: "${hours}"}, object: {data: {CLOSES: 9pm}}}
-        says:
-          - objects: {own: *own}
-            en: "In the ConfigMap that the sign reads, CLOSES is ${own.data.CLOSES}."
-            ko: "안내판이 읽는 ConfigMap의 CLOSES 값: ${own.data.CLOSES}"
+        has: {of: "configmap/${hours}", fields: {data: {OPENS: 7am, CLOSES: 9pm}}}
       - id: shown
         title: {en: The running sign has the new value, ko: 실행 중인 안내판에 새 값이 반영되었다}
         points: 3
         after: [stored]
-        eventually: 30s
-        exec: {in: {labelSelector: app=sign}, command: printenv CLOSES, output: {equals: 9pm}}
-        says:
-          - when: "output != ''"
-            en: "In a running pod of sign, CLOSES is still ${output}."
-            ko: "실행 중인 sign Pod의 CLOSES 값이 아직 ${output}입니다."
+        exec: {in: deployment/sign, command: printenv CLOSES, output: {equals: 9pm}}

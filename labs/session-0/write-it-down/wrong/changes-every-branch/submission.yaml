@@ -8,4 +8,4 @@ steps:
   - patch: {kind: ConfigMap, name: hours-station, patch: {data: {CLOSES: 9pm}}}
   - kubectl: rollout restart deployment sign
 answers: {image: "cafe/menu:2.3"}
-expect: {fails: [write/stored, change/used, your-turn/rest]}
+expect: {fails: [write/stored, change/served, your-turn/may-change]}

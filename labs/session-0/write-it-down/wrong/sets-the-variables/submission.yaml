@@ -8,4 +8,4 @@ steps:
   - {task: change, kubectl: set env deployment menu SPECIAL=cocoa}
   - {task: your-turn, kubectl: set env deployment sign CLOSES=9pm}
 answers: {image: "cafe/menu:2.3"}
-expect: {fails: [write/used, change/used, your-turn/rest]}
+expect: {fails: [write/used, change/served, your-turn/may-change]}
