@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: ask-the-cloud, number: "1.6"}
 title: {en: Ask the cloud, ko: 클라우드에 요청하기}
@@ -10,11 +10,7 @@ objectives:
   - en: You can find out why a Service gets no external address.
     ko: Service가 외부 주소를 받지 못하는 이유를 찾을 수 있습니다.
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
-  network: {}
+  preset: standard
   cloud: {}
   # The chapter's picture of a whole cluster comes from this lab, and needs the runtime and the metrics server.
   nodes: {count: 2, plugins: [cri]}
@@ -23,7 +19,6 @@ variants:
   cause: {choice: [taken, class, type]}
   team: {choice: [marketing, events, outlet]}
 submission:
-  allow: [create, apply, replace, delete, patch, scale, kubectl, node, exec, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["15847634627407827400"]
 setup:
   - kubectl: create deployment shop --image=nginx --replicas=2
@@ -47,37 +42,17 @@ tasks:
         title: {en: You asked for a load balancer while the cloud controller manager was stopped, ko: 클라우드 컨트롤러 매니저가 멈춘 동안 로드 밸런서를 요청했다}
         points: 0
         changed:
-          of: &shop {kind: Service, name: shop, namespace: default}
+          of: service/shop
           to: {spec: {type: LoadBalancer}, status: {loadBalancer: {ingress: null}}}
           while: {down: cloudControllerManager}
-        says:
-          - {when: "shop == null", objects: {shop: *shop}, en: There is no Service shop., ko: Service shop이 없습니다.}
-          - when: "shop.spec.type != 'LoadBalancer'"
-            objects: {shop: *shop}
-            en: "Service shop has the type ${shop.spec.type}, not LoadBalancer."
-            ko: "Service shop의 타입이 LoadBalancer가 아니라 ${shop.spec.type}입니다."
-          - en: The cloud controller manager was running when you created Service shop.
-            ko: Service shop을 만들 때 클라우드 컨트롤러 매니저가 실행 중이었습니다.
-      - id: exposed
-        title: {en: The Service exposes port 80 of the shop, ko: Service가 shop의 80번 포트를 노출한다}
-        points: 0
-        after: [stopped]
-        changed: {of: *shop, to: {spec: {selector: {app: shop}, ports: [{targetPort: 80}]}}}
-        says:
-          - objects: {shop: *shop}
-            when: "shop.spec.ports.all(port, port.targetPort != 80)"
-            en: "Service shop forwards to port ${shop.spec.ports[0].targetPort}, not to port 80."
-            ko: "Service shop이 80번이 아니라 ${shop.spec.ports[0].targetPort}번 포트로 전달합니다."
-          - en: Service shop does not select the pods of the Deployment, which have the label app=shop.
-            ko: Service shop이 Deployment의 Pod(레이블 app=shop)를 선택하지 않습니다.
       - id: balanced
-        title: {en: The cloud has created a load balancer for the shop, ko: 클라우드가 shop의 로드 밸런서를 만들었다}
+        title: {en: The cloud has created a load balancer for port 80 of the shop, ko: 클라우드가 shop의 80번 포트로 가는 로드 밸런서를 만들었다}
         points: 4
-        after: [exposed]
+        after: [stopped]
         eventually: 30s
-        changed: {of: *shop, field: status.loadBalancer, to: {status: {loadBalancer: {ingress: [{}]}}}, through: component}
-        says:
-          - {en: The cloud has not given Service shop an address yet., ko: 클라우드가 아직 Service shop에 주소를 주지 않았습니다.}
+        changed:
+          of: service/shop
+          to: {spec: {selector: {app: shop}, ports: [{targetPort: 80}]}, status: {loadBalancer: {ingress: {$not: null}}}}
       - id: finalizer
         title: {en: You found the finalizer, ko: 파이널라이저를 찾았다}
         points: 3
@@ -90,8 +65,8 @@ tasks:
         en: "Delete the instance in the cloud, not the Node object. `labkit node worker1 -- cloud` lists the commands."
         ko: "Node 오브젝트가 아니라 클라우드의 인스턴스를 지우세요. `labkit node worker1 -- cloud`를 실행하면 명령 목록이 나옵니다."
       - afterFailed: noticed
-        en: "The cluster needs about a minute to notice. Advance the clock."
-        ko: "클러스터가 알아차리는 데 1분쯤 걸립니다. 시계를 앞으로 돌리세요."
+        en: "The cluster needs about a minute to notice. Advance the clock. If you deleted the Node yourself, take that back with `labkit undo`."
+        ko: "클러스터가 알아차리는 데 1분쯤 걸립니다. 시계를 앞으로 돌리세요. Node를 직접 지웠다면 `labkit undo`로 되돌리세요."
       - afterFailed: call
         en: "In the timeline, look for the first call from cloudControllerManager about worker2 after your DeleteInstance. Answer with the name of the call."
         ko: "타임라인에서 DeleteInstance 다음에 cloudControllerManager가 worker2에 대해 보낸 첫 호출을 찾아 그 이름을 답하세요."
@@ -103,19 +78,12 @@ tasks:
         says:
           - en: In this task, nobody has asked the cloud to delete the instance worker2.
             ko: 이 과제에서 클라우드에 인스턴스 worker2의 삭제를 요청한 적이 없습니다.
-      - id: left-alone
-        title: {en: You did not delete the Node object yourself, ko: Node 오브젝트를 직접 지우지 않았다}
-        points: 0
-        hint:
-          en: The cluster has nothing to find out about a Node that is already gone. To start over, run `labkit reset --task`.
-          ko: 이미 없어진 Node에 대해서는 클러스터가 알아낼 것이 없습니다. 다시 하려면 `labkit reset --task`를 실행하세요.
-        changed: {of: {kind: Node, name: worker2}, how: deleted, through: api, is: 0}
       - id: noticed
-        title: {en: The Node worker2 has disappeared, ko: Node worker2가 사라졌다}
+        title: {en: The cluster has removed the Node worker2 by itself, ko: 클러스터가 스스로 Node worker2를 지웠다}
         points: 0
-        after: [deleted, left-alone]
+        after: [deleted]
         eventually: 30s
-        resource: {of: {kind: Node, name: worker2}, absent: true}
+        changed: {of: node/worker2, how: deleted, through: component}
       - id: call
         title: {en: You know how the cluster found out, ko: 클러스터가 어떻게 알아냈는지 안다}
         points: 4
@@ -192,46 +160,13 @@ tasks:
         title: {en: The cloud has created a load balancer for tickets, ko: 클라우드가 tickets의 로드 밸런서를 만들었다}
         points: 3
         eventually: 30s
-        changed:
-          of: &tickets {kind: Service, name: tickets, namespace: default}
-          field: status.loadBalancer
-          to: {status: {loadBalancer: {ingress: [{}]}}}
-          through: component
-        says:
-          - {when: "tickets == null", objects: {tickets: *tickets}, en: There is no Service tickets., ko: Service tickets가 없습니다.}
-          - when: "has(tickets.spec.externalIPs) || has(tickets.status.loadBalancer.ingress)"
-            objects: {tickets: *tickets}
-            en: The address of Service tickets was entered by hand, which creates no load balancer.
-            ko: Service tickets의 주소는 직접 적은 것입니다. 그렇게 해도 로드 밸런서는 생기지 않습니다.
-          - {en: The cloud has not given Service tickets an address., ko: 클라우드가 Service tickets에 주소를 주지 않았습니다.}
-      - id: kept
-        title: {en: Service tickets is a LoadBalancer with the published address, ko: Service tickets가 공지한 주소를 가진 LoadBalancer이다}
-        points: 0
-        after: [balanced]
-        eventually: 30s
-        hint:
-          en: Customers know only 192.0.2.80, so another address does not help them.
-          ko: 고객이 아는 주소는 192.0.2.80뿐이므로 다른 주소는 소용없습니다.
-        resource: {of: *tickets, object: {spec: {type: LoadBalancer}, status: &published {loadBalancer: {ingress: [{ip: 192.0.2.80}]}}}}
-        says:
-          - {when: "tickets == null", objects: {tickets: *tickets}, en: There is no Service tickets., ko: Service tickets가 없습니다.}
-          - when: "tickets.status.loadBalancer.ingress[0].ip != '192.0.2.80'"
-            objects: {tickets: *tickets}
-            en: "Service tickets has the address ${tickets.status.loadBalancer.ingress[0].ip}."
-            ko: "Service tickets의 주소는 ${tickets.status.loadBalancer.ingress[0].ip}입니다."
-          - {en: Service tickets no longer has a load balancer., ko: Service tickets에 이제 로드 밸런서가 없습니다.}
+        changed: {of: service/tickets, to: {status: {loadBalancer: {ingress: {$not: null}}}}, through: component}
       - id: address
         title: {en: The load balancer has the published address, ko: 로드 밸런서의 주소가 공지한 주소와 같다}
         points: 4
-        after: [kept]
-        eventually: 30s
-        changed: {of: *tickets, field: status.loadBalancer, to: {status: *published}, through: component}
-        says:
-          - en: The cloud has not given Service tickets the address 192.0.2.80.
-            ko: 클라우드가 Service tickets에 192.0.2.80 주소를 주지 않았습니다.
+        after: [balanced]
+        has: {of: service/tickets, fields: {status: {loadBalancer: {ingress: [{ip: 192.0.2.80}]}}}}
       - id: serves
-        title: {en: The ticket shop responds at this address, ko: 이 주소에서 티켓 판매 사이트가 응답한다}
         points: 3
         after: [address]
-        eventually: 30s
-        reach: {from: {node: worker1}, to: "http://192.0.2.80", body: {contains: tickets}}
+        reach: {from: node/worker1, to: "http://192.0.2.80", body: {contains: tickets}}

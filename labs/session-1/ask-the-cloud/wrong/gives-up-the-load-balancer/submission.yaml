@@ -16,4 +16,4 @@ steps:
   - kubectl: delete service tickets
   - kubectl: expose deployment tickets --port=80 --external-ip=192.0.2.80
 answers: {finalizer: service.kubernetes.io/load-balancer-cleanup, call: InstanceExists}
-expect: {fails: [your-turn/kept]}
+expect: {fails: [your-turn/address]}

@@ -9,4 +9,4 @@ steps:
   - start: cloudControllerManager
   - {task: machine, node: {name: worker1, command: [cloud, delete-instance, worker2]}}
 answers: {finalizer: service.kubernetes.io/load-balancer-cleanup, call: InstanceExists}
-expect: {fails: [address/exposed, machine/noticed, your-turn/balanced]}
+expect: {fails: [address/balanced, machine/noticed, your-turn/balanced]}

@@ -2,16 +2,12 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: ask-the-cloud
-# Never stops the component, deletes the Node and an instance that does not exist, and writes the published address into the status.
+# Never stops the component, deletes the Node and an instance that does not exist, and takes any address.
 steps:
   - {task: address, kubectl: expose deployment shop --port=80 --type=LoadBalancer}
   - {task: machine, node: {name: worker1, command: ["cloud delete-instance worker22 || true"]}}
   - kubectl: delete node worker2
   - {task: your-turn, kubectl: delete service tickets}
   - kubectl: expose deployment tickets --port=80 --type=LoadBalancer
-  - wait: 5s
-  - stop: cloudControllerManager
-  - kubectl: >-
-      patch service tickets --subresource=status --type=merge -p '{"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.80"}]}}}'
 answers: {finalizer: service.kubernetes.io/load-balancer-cleanup, call: InstanceExists}
-expect: {fails: [address/stopped, machine/deleted, machine/left-alone, your-turn/address]}
+expect: {fails: [address/stopped, machine/deleted, your-turn/address]}

@@ -12,4 +12,4 @@ steps:
   - {task: your-turn, kubectl: delete service tickets}
   - kubectl: expose deployment tickets --port=80 --type=LoadBalancer
 answers: {finalizer: service.kubernetes.io/load-balancer-cleanup, call: InstanceExists}
-expect: {fails: [your-turn/kept]}
+expect: {fails: [your-turn/address]}
