@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: fact-check-the-textbook, number: "1.5"}
 title: {en: Fact-check the textbook, ko: 교재의 오류 찾기}
@@ -10,10 +10,7 @@ objectives:
   - en: You can fix a command from a book, a blog or a chatbot when it fails on your cluster.
     ko: 교재나 블로그, 챗봇에서 가져온 명령이 실패할 때 고쳐 쓸 수 있습니다.
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
+  preset: basic
   controlPlane: {}
   nodes: {count: 1}
 variants:
@@ -21,7 +18,6 @@ variants:
   replicas: {integer: [2, 4]}
   build: {integer: [10000, 99999]}
 submission:
-  allow: [create, apply, replace, delete, patch, scale, kubectl, node, exec, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["13708446031045341730", "1629018044362867412"]
 setup:
   # A network plugin keeps its settings in the same etcd.
@@ -87,8 +83,7 @@ tasks:
       - id: shop
         title: {en: The shop service exists, ko: Service shop이 있다}
         points: 4
-        eventually: 5s
-        resource: {of: {kind: Service, name: shop}, object: {spec: {ports: [{port: 80}]}}}
+        has: {of: service/shop, fields: {spec: {ports: [{port: 80}]}}}
   - id: moved
     title: {en: Find the leader, ko: 리더 찾기}
     hints:
@@ -106,7 +101,7 @@ tasks:
         answer:
           id: changes
           form: {type: number}
-          equals: {cel: lease.spec.leaseTransitions, objects: {lease: {kind: Lease, namespace: kube-system, name: kube-scheduler}}}
+          equals: {cel: lease.spec.leaseTransitions, objects: {lease: lease/kube-scheduler -n kube-system}}
           measuredWhen: "true"
           penalty: 2
   - id: silence
@@ -185,43 +180,13 @@ tasks:
       ko: "2단계에서 아무것도 나오지 않은 것은 의도와 다른 것을 조회했기 때문입니다. $변수는 kubectl보다 내 셸이 먼저 치환하고, etcd는 키 전체가 일치해야 하며, JSONPath는 이스케이프하지 않은 점마다 이름을 나눕니다. 결과가 비어 있으면 조회 범위를 넓혀 보세요."
     checks:
       - id: deployed
-        title: {en: The Deployment reports runs nginx, ko: Deployment reports가 nginx를 실행한다}
         points: 2
-        cel:
-          cel: >-
-            reports != null && reports.spec.template.spec.containers.exists(c, c.image.matches('(^|/)nginx([:@]|$)')
-              && (has(c.command) ? (c.command + c.?args.orValue([])).exists(word, word.contains('nginx'))
-                : !has(c.args) || c.args.exists(word, word.contains('nginx') || word == '-g')))
-          objects: {reports: {kind: Deployment, name: reports}}
-        says:
-          - when: "reports == null && pod != null"
-            objects: {pod: {kind: Pod, name: reports}}
-            en: There is a single Pod reports, but no Deployment with this name.
-            ko: Pod reports 하나만 있고, 이 이름의 Deployment는 없습니다.
-          - {when: "reports == null", en: There is no Deployment reports., ko: Deployment reports가 없습니다.}
-          - when: "has(reports.spec.template.spec.containers[0].command)"
-            en: "The pods of reports try to run the program `${reports.spec.template.spec.containers[0].command[0]}` instead of nginx."
-            ko: "reports의 Pod가 nginx 대신 다른 프로그램(`${reports.spec.template.spec.containers[0].command[0]}`)을 실행하려고 합니다."
-          - when: "has(reports.spec.template.spec.containers[0].args)"
-            en: "The pods of reports get the argument `${reports.spec.template.spec.containers[0].args[0]}`, which does not start nginx."
-            ko: "reports의 Pod에 전달된 인자(`${reports.spec.template.spec.containers[0].args[0]}`)로는 nginx가 시작되지 않습니다."
-          - en: "The pods of reports have the image ${reports.spec.template.spec.containers[0].image}."
-            ko: "reports의 Pod 이미지가 ${reports.spec.template.spec.containers[0].image}입니다."
+        runs: {of: deployment/reports, image: nginx}
       - id: ready
         title: {en: It has as many ready pods as the runbook asks for, ko: Pod가 런북에 적힌 수만큼 준비되었다}
         points: 4
         after: [deployed]
-        eventually: 30s
-        resource:
-          of: {kind: Deployment, name: reports}
-          object: {spec: {replicas: "${replicas}"}, status: {readyReplicas: "${replicas}"}}
-        says:
-          - when: "reports.spec.replicas != ${replicas}"
-            objects: {reports: {kind: Deployment, name: reports}}
-            en: "The number of replicas of reports is ${reports.spec.replicas}, but the runbook asks for ${replicas}."
-            ko: "reports의 레플리카는 ${reports.spec.replicas}개인데 런북에는 ${replicas}개로 적혀 있습니다."
-          - en: "Not all ${replicas} pods of reports are ready yet. `kubectl get pods` shows their state."
-            ko: "reports의 Pod ${replicas}개가 아직 모두 준비되지는 않았습니다. 상태는 `kubectl get pods`로 볼 수 있습니다."
+        runs: {of: deployment/reports, pods: "${replicas}"}
       - id: build
         title: {en: You found the build number, ko: 빌드 번호를 찾았다}
         points: 7
