@@ -28,8 +28,5 @@ expect:
     - no-kubelet/stopped
     - no-api-server/stopped
     - no-etcd/stopped
-    - whole-again/scheduled
     - whole-again/resumed
-    - your-turn/scaled-only
-    - your-turn/untouched
-    - your-turn/own-pods
+    - your-turn/running

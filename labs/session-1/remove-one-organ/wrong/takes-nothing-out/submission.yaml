@@ -95,4 +95,4 @@ answers:
   without-kubelet: assigned
   without-api-server: nothing
   without-etcd: nothing
-expect: {fails: [no-controller-manager/stopped, whole-again/resumed, your-turn/running]}
+expect: {fails: [no-controller-manager/stopped, your-turn/running]}
