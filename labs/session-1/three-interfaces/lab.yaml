@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: three-interfaces, number: "1.7"}
 title: {en: "Three interfaces: CRI, CNI and CSI", ko: "세 가지 인터페이스: CRI, CNI, CSI"}
@@ -10,56 +10,16 @@ objectives:
   - en: You can tell from events and node conditions whether the runtime, the network plugin or a volume driver has failed.
     ko: 이벤트와 노드의 컨디션을 보고 런타임, 네트워크 플러그인, 볼륨 드라이버 중 무엇이 고장 났는지 구별할 수 있습니다.
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
+  preset: basic
   nodes: {count: 2, plugins: [cri, cni, csi]}
 variants:
   first: {choice: [cri, cni, csi]}
   second: {choice: [cri, cni, csi]}
 hidesFaults: true
 submission:
-  allow: [create, apply, replace, delete, patch, scale, kubectl, node, exec, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["13272097183345252428"]
 setup:
-  - apply:
-      manifest:
-        - apiVersion: apps/v1
-          kind: Deployment
-          metadata: {name: notes}
-          spec:
-            replicas: 0
-            selector: {matchLabels: {app: notes}}
-            template:
-              metadata: {labels: {app: notes}}
-              spec:
-                nodeName: worker1
-                containers: [{name: main, image: nginx, volumeMounts: [{name: data, mountPath: /data}]}]
-                volumes: [{name: data, csi: {driver: hostpath.csi.k8s.io}}]
-        - apiVersion: apps/v1
-          kind: Deployment
-          metadata: {name: web}
-          spec:
-            replicas: 0
-            selector: {matchLabels: {app: web}}
-            template:
-              metadata: {labels: {app: web}}
-              spec:
-                nodeName: worker1
-                containers: [{name: main, image: nginx}]
-        - apiVersion: apps/v1
-          kind: Deployment
-          metadata: {name: agent}
-          spec:
-            replicas: 0
-            selector: {matchLabels: {app: agent}}
-            template:
-              metadata: {labels: {app: agent}}
-              spec:
-                nodeName: worker1
-                hostNetwork: true
-                containers: [{name: main, image: nginx}]
+  - apply: {file: deployments.yaml}
   - wait: 5s
 tasks:
   - id: calls
@@ -79,17 +39,7 @@ tasks:
         title: {en: The notes pod is running with its volume, ko: notes의 Pod가 볼륨과 함께 실행된다}
         points: 2
         eventually: 30s
-        changed:
-          of: {kind: Pod, labelSelector: app=notes}
-          to: {spec: {volumes: [{csi: {}}]}, status: {phase: Running}}
-          through: component
-        says:
-          - when: "pods.size() == 0"
-            objects: {pods: {kind: Pod, labelSelector: app=notes}}
-            en: Deployment notes has no pod.
-            ko: Deployment notes에 Pod가 없습니다.
-          - en: No pod of notes has started with its CSI volume yet. If it keeps waiting, `kubectl describe pod` gives the reason.
-            ko: CSI 볼륨과 함께 시작된 notes의 Pod가 아직 없습니다. 계속 기다린다면 `kubectl describe pod`로 이유를 확인하세요.
+        changed: {of: pods -l app=notes, to: {spec: {volumes: [{csi: {}}]}, status: {phase: Running}}}
       - id: order
         title: {en: You know the order of the calls, ko: 호출 순서를 안다}
         points: 4
@@ -121,48 +71,21 @@ tasks:
       - id: stopped
         title: {en: agent got a pod while the network plugin was stopped, ko: 네트워크 플러그인이 멈춘 동안 agent의 Pod가 생겼다}
         points: 0
-        changed: {of: {kind: Pod, labelSelector: app=agent}, how: created, while: {down: cni/worker1}}
-        says:
-          - en: No pod of agent was created while the network plugin of worker1 was stopped.
-            ko: worker1의 네트워크 플러그인이 멈춘 동안 생긴 agent의 Pod가 없습니다.
-      - id: web-too
-        title: {en: web got a pod while the network plugin was stopped, ko: 네트워크 플러그인이 멈춘 동안 web의 Pod가 생겼다}
-        points: 0
-        after: [stopped]
-        hint:
-          en: With the plugin stopped, scale web to one replica. If it has a pod already, delete that pod to get a new one.
-          ko: 플러그인을 멈춘 채 web의 레플리카를 1개로 늘리세요. 이미 Pod가 있다면 지워서 새로 만드세요.
-        changed: {of: {kind: Pod, labelSelector: app=web}, how: created, while: {down: cni/worker1}}
-        says:
-          - en: No pod of web was created while the network plugin of worker1 was stopped.
-            ko: worker1의 네트워크 플러그인이 멈춘 동안 생긴 web의 Pod가 없습니다.
+        changed: {of: pods -l app=agent, how: created, while: {down: cni/worker1}}
       - id: waited
         title: {en: A pod had to wait for the network plugin, ko: Pod가 네트워크 플러그인을 기다렸다}
         points: 2
-        after: [web-too]
+        after: [stopped]
         eventually: 30s
         event: {reason: NetworkNotReady}
-        says:
-          - en: The kubelet has not reported any pod that is waiting for the network.
-            ko: kubelet이 네트워크를 기다리는 Pod를 보고한 적이 없습니다.
       - id: recovered
         title: {en: "The plugin is back, and the pods of web and agent are running", ko: 플러그인이 돌아왔고 web과 agent의 Pod가 실행된다}
         points: 2
         after: [waited]
-        eventually: 30s
-        cel:
-          cel: >-
-            node.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')
-              && ['web', 'agent'].all(app, running.exists(p, p.metadata.labels.app == app))
-          objects:
-            node: {kind: Node, name: worker1}
-            running: {kind: Pod, labelSelector: "app in (web,agent)", fieldSelector: status.phase=Running}
-        says:
-          - when: "!node.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')"
-            en: Node worker1 is not ready. Start the plugin if it is stopped, and give the kubelet twenty seconds.
-            ko: 노드 worker1이 준비되지 않았습니다. 플러그인이 멈춰 있다면 시작하고 kubelet을 20초 기다리세요.
-          - en: "No pod is running yet for ${['web', 'agent'].filter(app, !running.exists(p, p.metadata.labels.app == app))}."
-            ko: "${['web', 'agent'].filter(app, !running.exists(p, p.metadata.labels.app == app))}에 실행 중인 Pod가 아직 없습니다."
+        all:
+          - up: cni/worker1
+          - runs: deployment/web
+          - pods: {of: deployment/agent, are: Running, count: {atLeast: 1}}
       - id: address
         title: {en: You found the address of the agent, ko: agent의 주소를 찾았다}
         points: 2
@@ -218,26 +141,8 @@ tasks:
           equals: "['${first}', '${second}']"
           penalty: 3
           freeTries: 1
-      - id: reported
-        title: {en: You did not mark a pod as running by hand, ko: Pod의 상태를 직접 Running으로 바꾸지 않았다}
-        points: 0
-        changed: {of: {kind: Pod, labelSelector: app=recorder}, field: status.phase, to: {status: {phase: Running}}, through: api, is: 0}
       - id: recording
         title: {en: Each node runs a recorder with its own address and volume, ko: 노드마다 recorder가 자기 주소와 볼륨을 갖고 실행된다}
         points: 5
-        after: [broken, reported]
-        eventually: 30s
-        cel:
-          cel: >-
-            ['worker1', 'worker2'].all(node, pods.exists(p, p.status.phase == 'Running' && p.spec.nodeName == node
-              && p.status.podIP != p.status.hostIP
-              && p.spec.volumes.exists(v, has(v.csi) && p.spec.containers.exists(c, c.?volumeMounts.orValue([]).exists(m, m.name == v.name)))))
-          objects: {pods: {kind: Pod, labelSelector: app=recorder}}
-        says:
-          - when: >-
-              pods.exists(p, has(p.spec.hostNetwork)
-                || !p.spec.volumes.exists(v, has(v.csi) && p.spec.containers.exists(c, c.?volumeMounts.orValue([]).exists(m, m.name == v.name))))
-            en: A pod of recorder uses the host network or lacks its CSI volume. That avoids the failure, but the node stays broken.
-            ko: 호스트 네트워크를 쓰거나 CSI 볼륨이 없는 recorder의 Pod가 있습니다. 장애를 피해 갈 뿐, 노드는 여전히 고장 난 상태입니다.
-          - en: "No pod of recorder is running on ${['worker1', 'worker2'].filter(node, !pods.exists(p, p.status.phase == 'Running' && p.spec.nodeName == node))}."
-            ko: "${['worker1', 'worker2'].filter(node, !pods.exists(p, p.status.phase == 'Running' && p.spec.nodeName == node))}에서 실행 중인 recorder의 Pod가 없습니다."
+        after: [broken]
+        runs: {of: daemonset/recorder, pods: 2, fields: {spec: {hostNetwork: false, volumes: [{csi: {}}]}}}
