@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: two-files-same-flags, number: "1.3"}
 title: {en: Two files with the same flags, ko: 플래그가 똑같은 파일 두 개}
@@ -10,49 +10,19 @@ objectives:
   - en: You can change a flag of the API server, and say what restarts it.
     ko: API 서버의 플래그를 바꾸고, 무엇이 API 서버를 재시작하는지 말할 수 있습니다.
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
+  preset: basic
   controlPlane: {}
   nodes: {count: 1}
 variants:
   cause: {choice: [backup, twice, typo]}
 submission:
-  allow: [create, apply, replace, delete, patch, scale, kubectl, node, exec, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["11774466181597816567", "4073124576922064713"]
 setup:
-  - apply:
-      manifest:
-        - apiVersion: v1
-          kind: Pod
-          metadata: {name: price-bot}
-          spec:
-            containers: &bot
-              - name: bot
-                image: curlimages/curl
-                # Without a token, the API server responds with 401.
-                command:
-                  - sh
-                  - -c
-                  - >-
-                    while true; do
-                    TOKEN=$(cat /var/run/secrets/kubernetes.io/serviceaccount/token 2>/dev/null);
-                    curl -sk -o /dev/null -A "$HOSTNAME" -H "Authorization: Bearer $TOKEN" https://10.0.0.1:6443/api/v1/namespaces/default/services;
-                    sleep 5;
-                    done
-        - apiVersion: v1
-          kind: Pod
-          metadata: {name: review-bot}
-          spec: {automountServiceAccountToken: false, containers: *bot}
-        - apiVersion: v1
-          kind: Pod
-          metadata: {name: stock-bot}
-          spec: {containers: *bot}
+  - apply: {file: bots.yaml}
   - wait:
       until:
         cel: "bots.filter(p, has(p.status.phase) && p.status.phase == 'Running').size() == 3"
-        objects: {bots: {kind: Pod}}
+        objects: {bots: pods}
       atMost: 60s
   - wait: 12s
 tasks:
@@ -121,32 +91,15 @@ tasks:
         title: {en: You created a pod that mounts the files of master, ko: master의 파일을 마운트하는 Pod를 만들었다}
         points: 1
         sometime: task
-        cel:
-          cel: >-
-            pods.exists(p, has(p.spec.volumes) && p.spec.volumes.exists(v, has(v.hostPath)
-              && '/etc/kubernetes/manifests/kube-apiserver.yaml'.startsWith(v.hostPath.path)))
-          objects: {pods: {kind: Pod, allNamespaces: true, fieldSelector: spec.nodeName=master, labelSelector: tier!=control-plane}}
-        says:
-          - when: "pods.size() == 0"
-            en: There is no pod of yours on master.
-            ko: master에 직접 만든 Pod가 없습니다.
-          - en: "The node's directory with the API server's file is not mounted in ${pods.map(p, p.metadata.name)}."
-            ko: "${pods.map(p, p.metadata.name)}에는 API 서버의 파일이 있는 노드의 디렉터리가 마운트되어 있지 않습니다."
-          - &down
-            en: The API server does not respond. If it is not back in twenty seconds, correct its file, or run `labkit reset --task`.
-            ko: API 서버가 응답하지 않습니다. 20초 뒤에도 그대로라면 파일을 바로잡거나 `labkit reset --task`를 실행하세요.
+        has:
+          of: pods -A -l tier!=control-plane --field-selector spec.nodeName=master
+          fields: {spec: {volumes: [{hostPath: {path: {$oneOf: [/, {$contains: /etc}]}}}]}}
+          count: {atLeast: 1}
       - id: detailed
         title: {en: The API server logs each request, ko: API 서버가 요청을 모두 로그에 남긴다}
         points: 5
         after: [with-a-pod]
-        eventually: 60s
-        logs: {of: {pod: kube-apiserver-master, namespace: kube-system}, output: {contains: resp=200}}
-        says:
-          - when: "server != null"
-            objects: {server: {kind: Pod, namespace: kube-system, name: kube-apiserver-master}}
-            en: The API server is running, but its log shows no requests.
-            ko: API 서버는 실행 중이지만 로그에 요청이 나오지 않습니다.
-          - *down
+        logs: {of: pod/kube-apiserver-master -n kube-system, output: {contains: resp=200}}
       - id: who
         title: {en: You found the program whose requests are rejected, ko: 거부당하는 프로그램을 찾았다}
         points: 3
@@ -185,9 +138,8 @@ tasks:
       - id: effective
         title: {en: The API server keeps events for 24 hours, ko: API 서버가 이벤트를 24시간 보관한다}
         points: 7
-        eventually: 30s
         exec:
-          in: {node: master}
+          in: node/master
           # If a flag is repeated, its last value counts.
           command: "ps -aux | grep -E '^[^-]*:[0-9]+ kube-apiserver ' | grep -oE ' kube-apiserver |event-ttl[= ][^ ]+' | tail -n 1"
           output: {matches: '^event-ttl[= ](24h(0m)?|1440m|86400s)(0s)?\s*$'}
@@ -203,7 +155,7 @@ tasks:
           en: Of several files or flags, only one takes effect. Keep that one, and put copies outside the manifest directory.
           ko: 파일이나 플래그가 여러 개이면 하나만 적용됩니다. 그것만 남기고, 사본은 매니페스트 디렉터리 밖에 두세요.
         exec:
-          in: {node: master}
+          in: node/master
           # The number of files, or `conflict` if the only file repeats the flag.
           command: >-
             cd /etc/kubernetes/manifests; files=$(grep -ls etcd-servers * | wc -l);
