@@ -162,6 +162,7 @@ tasks:
           ko: "maxSkew가 1이고 DoNotSchedule인 영역 단위의 제약 조건을 유지하세요. checkout의 Pod만 선택해야 합니다."
         has: {of: *checkout, fields: {spec: {template: *spread}}}
       - id: released
+        title: {en: "checkout runs three pods, all with nginx:1.28", ko: "checkout의 Pod 세 개가 모두 nginx:1.28로 실행된다"}
         points: 2
         after: [anti-affinity, spread]
         runs: {of: *checkout, pods: 3, image: "nginx:1.28", on: "worker1,worker2,worker3"}
