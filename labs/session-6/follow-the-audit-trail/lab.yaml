@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: follow-the-audit-trail, number: "6.4"}
 title: {en: Follow the packet and the audit trail, ko: 감사 로그 추적}
@@ -38,7 +38,6 @@ variants:
   batch: {integer: [500000, 999999]}
   oldBatch: {integer: [100000, 499999]}
 submission:
-  allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["15951040479187055374", "14663933057636502983"]
 setup:
   - create:
@@ -75,8 +74,7 @@ tasks:
       - id: deleted
         title: {en: You deleted the pod, ko: Pod를 지웠다}
         points: 1
-        cel: "requests.exists(r, r.verb == 'delete' && r.writes.exists(w, w.key == '/registry/pods/default/web') && !r.user.startsWith('system:'))"
-        says: [{en: No request of yours has deleted pod web. A dry run does not count., ko: Pod web을 지운 요청이 없습니다. dry run은 인정되지 않습니다.}]
+        requests: {verb: delete, resource: pods, namespace: default, name: web, code: 200}
       - id: request
         title: {en: You found your request in the audit log, ko: 감사 로그에서 자기 요청을 찾았다}
         points: 2
@@ -183,25 +181,9 @@ tasks:
               ko: 답은 job-01234 같은 사용자입니다.
           equals: "'job-${culprit}'"
           penalty: 2
-      - id: image
-        title: {en: ledger has the image of the deleted pod, ko: ledger의 이미지가 지워진 Pod와 같다}
-        points: 0
-        cel:
-          cel: "ledger == null || ledger.spec.containers.exists(c, c.image.matches('(^|/)nginx([:@]|$)'))"
-          objects: {ledger: {kind: Pod, name: ledger}}
-        says:
-          - en: "Pod ledger has the image ${ledger.spec.containers[0].image}, but the deleted pod had another one."
-            ko: "Pod ledger의 이미지(${ledger.spec.containers[0].image})가 지워진 Pod의 이미지와 다릅니다."
       - id: back
         title: {en: ledger is running with its last batch, ko: ledger가 마지막 BATCH 값으로 실행되고 있다}
         points: 4
-        after: [image]
-        eventually: 30s
-        exec: {in: {pod: ledger}, command: echo batch-$BATCH, output: {equals: "batch-${batch}"}}
-        says:
-          - {when: "ledger == null", objects: {ledger: {kind: Pod, name: ledger}}, en: There is no pod ledger., ko: Pod ledger가 없습니다.}
-          - {when: "output.trim() == 'batch-'", en: Pod ledger has no variable BATCH., ko: Pod ledger에 환경 변수 BATCH가 없습니다.}
-          - when: "output.startsWith('batch-')"
-            en: BATCH in pod ledger is not the value that the deleted pod last had.
-            ko: Pod ledger의 BATCH가 지워진 Pod의 마지막 값과 다릅니다.
-          - {en: Pod ledger is not running., ko: Pod ledger가 실행 중이 아닙니다.}
+        all:
+          - pods: {of: pod/ledger, image: nginx}
+          - exec: {in: pod/ledger, command: echo BATCH=$BATCH, output: {equals: "BATCH=${batch}"}}

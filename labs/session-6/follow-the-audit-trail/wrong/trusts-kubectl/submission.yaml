@@ -12,4 +12,4 @@ answers:
   revision: {cel: "requests.filter(r, r.verb == 'delete' && !r.user.startsWith('system:'))[0].writes[0].revision"}
   remover: kubernetes-admin
   operation: DELETE
-expect: {fails: [follow/remover, your-turn/culprit, your-turn/image]}
+expect: {fails: [follow/remover, your-turn/culprit, your-turn/back]}
