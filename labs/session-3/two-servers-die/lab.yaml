@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: two-servers-die, number: "3.6"}
 title: {en: Two of three API servers die, ko: API 서버 셋 중 둘이 죽는다면}
@@ -18,7 +18,6 @@ variants:
   changed: {choice: [12, 19, 31, 38, 53]}
   change: {choice: [edited, reordered]}
 submission:
-  allow: [create, apply, replace, delete, patch, fault, heal, stop, start, request, kubectl, wait, fastForward, answer]
   continues: ["10104622269539283485", "1778763163096462717"]
 tasks:
   - id: one-left
@@ -34,10 +33,7 @@ tasks:
       - id: ordered
         title: {en: You ordered the margherita with only one API server, ko: API 서버가 한 대뿐일 때 margherita를 주문했다}
         points: 5
-        changed: {of: {kind: ConfigMap, name: margherita, namespace: default}, how: created, while: {down: apiServer, atLeast: 2}}
-        says:
-          - en: "No ConfigMap margherita has been created while two API servers were down."
-            ko: "API 서버 두 대가 죽어 있는 동안 ConfigMap margherita를 만든 적이 없습니다."
+        changed: {of: configmap/margherita, how: created, while: {down: apiServer, atLeast: 2}}
   - id: continue
     title: {en: Bring the screen back, ko: 화면 다시 켜기}
     hints:
@@ -60,34 +56,19 @@ tasks:
         en: "If you got an ERROR, this API server started after that version and does not know the earlier changes. Order the margherita once more, save its resourceVersion in the `version` file, cancel it, and watch again."
         ko: "ERROR가 나왔나요? API 서버가 그 버전 뒤에 시작해서 이전 변경을 모르는 것입니다. margherita를 한 번 더 주문해 그 resourceVersion을 `version` 파일에 저장한 다음, 취소하고 다시 watch하세요."
     checks:
-      - id: second
-        title: {en: You started a second API server, ko: 두 번째 API 서버를 시작했다}
-        points: 0
-        # An API server opens this watch when it starts.
-        trace: {order: [{to: etcd1, kind: Watch, fields: {key: /registry/configmaps/}}]}
-        says:
-          - en: "No API server has been started in this task, so the screen has no other server to continue on."
-            ko: "이 과제에서 시작한 API 서버가 없어서, 화면이 이어서 받을 다른 서버가 없습니다."
       - id: funghi
-        title: {en: You ordered the funghi, ko: funghi를 주문했다}
         points: 0
         sometime: task
-        resource: {of: {kind: ConfigMap, name: funghi}}
+        has: configmap/funghi
       - id: salami
         title: {en: You ordered the salami while the screen was dark, ko: 화면이 꺼진 동안 salami를 주문했다}
         points: 0
-        changed: {of: {kind: ConfigMap, name: salami, namespace: default}, how: created, while: {down: apiServer/2}}
-        says:
-          - en: "No ConfigMap salami has been created while apiServer/2 was down."
-            ko: "apiServer/2가 죽어 있는 동안 ConfigMap salami를 만든 적이 없습니다."
+        changed: {of: configmap/salami, how: created, while: {down: apiServer/2}}
       - id: dark
         title: {en: You cancelled the margherita while the screen was dark, ko: 화면이 꺼진 동안 margherita를 취소했다}
         points: 3
-        after: [second, funghi, salami]
-        changed: {of: {kind: ConfigMap, name: margherita, namespace: default}, how: deleted, while: {down: apiServer/2}}
-        says:
-          - en: "No ConfigMap margherita has been deleted while apiServer/2 was down."
-            ko: "apiServer/2가 죽어 있는 동안 ConfigMap margherita를 지운 적이 없습니다."
+        after: [funghi, salami]
+        changed: {of: configmap/margherita, how: deleted, while: {down: apiServer/2}}
       - id: margherita
         title: {en: You know which event the kitchen receives for the margherita, ko: 주방이 받은 margherita의 변경을 맞혔다}
         points: 4
