@@ -33,4 +33,4 @@ steps:
           kind: NetworkPolicy
           metadata: {name: no-egress, namespace: guests}
           spec: {podSelector: {}, policyTypes: [Egress]}
-expect: {fails: [your-turn/guarded]}
+expect: {fails: [your-turn/open]}

@@ -24,4 +24,4 @@ steps:
   - wait: 2s
   - kubectl: delete networkpolicy tickets -n tickets
   - wait: 2s
-expect: {fails: [your-turn/backend, your-turn/guarded]}
+expect: {fails: [your-turn/open]}

@@ -16,4 +16,4 @@ steps:
           policyTypes: [Egress]
   - {task: your-turn, kubectl: delete service tickets -n tickets}
   - kubectl: expose pod tickets -n tickets --port=8080
-expect: {fails: [node-port/type, ingress/prefixes, policy/no-addresses, your-turn/port]}
+expect: {fails: [node-port/type, ingress/routed, policy/outsiders, your-turn/open]}

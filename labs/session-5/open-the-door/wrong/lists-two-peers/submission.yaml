@@ -26,4 +26,4 @@ steps:
   - kubectl: expose pod tickets -n tickets --port=80 --target-port=8080
   - kubectl: create ingress tickets -n tickets --rule='tickets.example/*=tickets:80'
   - patch: {kind: NetworkPolicy, namespace: tickets, name: tickets, patch: {spec: {ingress: [*either]}}}
-expect: {fails: [node-port/open, policy/no-addresses, your-turn/guarded]}
+expect: {fails: [node-port/open, policy/outsiders, your-turn/others]}

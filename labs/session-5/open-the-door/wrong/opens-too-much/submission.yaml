@@ -28,4 +28,4 @@ steps:
           podSelector: {}
           ingress:
             - from: [{namespaceSelector: {matchExpressions: [{key: kubernetes.io/metadata.name, operator: NotIn, values: [default, guests, tickets]}]}}]
-expect: {fails: [node-port/type, ingress/routed, policy/shop-closed, your-turn/guarded]}
+expect: {fails: [node-port/type, ingress/routed, policy/shop-closed, your-turn/others]}

@@ -27,4 +27,4 @@ steps:
       name: tickets
       patch: {spec: {ingress: [{from: [{namespaceSelector: {}, podSelector: {matchLabels: {app.kubernetes.io/name: ingress-nginx}}}]}]}}
   - wait: 2s
-expect: {fails: [your-turn/guarded]}
+expect: {fails: [your-turn/others]}
