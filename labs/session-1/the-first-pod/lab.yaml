@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: the-first-pod, number: "1.1"}
 title: {en: The first pod, ko: 첫 번째 Pod}
@@ -10,18 +10,12 @@ objectives:
   - en: You can explain how a control plane that runs in pods is started, and what restarts it.
     ko: Pod로 실행되는 컨트롤 플레인이 어떻게 시작되고 누가 재시작하는지 설명할 수 있습니다.
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
+  preset: standard
   controlPlane: {}
-  nodes: {count: 2}
-  network: {}
 variants:
   program: {choice: [kube-scheduler, kube-controller-manager]}
   folder: {choice: [old, backup, unused]}
 submission:
-  allow: [create, apply, replace, delete, patch, scale, kubectl, node, exec, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["13160434810710743939", "18173680603898123032"]
 tasks:
   - id: map
@@ -64,7 +58,7 @@ tasks:
         answer:
           id: range
           form: {type: text, shape: cidr}
-          equals: {cel: node.spec.podCIDR, objects: {node: {kind: Node, name: worker2}}}
+          equals: {cel: node.spec.podCIDR, objects: {node: node/worker2}}
           measuredWhen: "true"
           penalty: 1
           freeTries: 2
@@ -90,7 +84,7 @@ tasks:
           # The student may have added or removed a file.
           oneOf:
             cel: "[4, pods.filter(p, has(p.metadata.annotations) && 'kubernetes.io/config.mirror' in p.metadata.annotations).size()]"
-            objects: {pods: {kind: Pod, namespace: kube-system}}
+            objects: {pods: pods -n kube-system}
           measuredWhen: "value[1] > value[0]"
           penalty: 2
           freeTries: 1
@@ -99,16 +93,9 @@ tasks:
         points: 5
         eventually: 60s
         changed:
-          of: &server {kind: Pod, name: kube-apiserver-master, namespace: kube-system}
+          of: pod/kube-apiserver-master -n kube-system
           to: {status: {containerStatuses: [{lastState: {terminated: {}}, state: {running: {}}}]}}
           through: component
-        says:
-          - when: "server != null && server.status.containerStatuses[0].restartCount == 0"
-            objects: {server: *server}
-            en: The API server is running, but has never been restarted.
-            ko: API 서버가 실행 중이지만 한 번도 재시작되지 않았습니다.
-          - en: The kubelet has not yet reported a restarted API server. After each further crash, the restart takes longer.
-            ko: kubelet이 아직 API 서버의 재시작을 보고하지 않았습니다. 여러 번 죽을수록 재시작까지 오래 걸립니다.
   - id: your-turn
     title: {en: "Your turn: bring back a missing program", ko: "직접 해 보기: 사라진 프로그램 되살리기"}
     setup:
@@ -143,9 +130,8 @@ tasks:
       - id: complete
         title: {en: The control plane is complete again, ko: 컨트롤 플레인이 다시 모두 갖춰졌다}
         points: 5
-        eventually: 30s
         exec:
-          in: {node: master}
+          in: node/master
           # Any pod can have a container with such a name, so the program must have a manifest, too.
           command: >-
             running=$(crictl ps);
@@ -157,11 +143,9 @@ tasks:
           - en: "Only ${output} of the 4 control plane programs are running from their files on master."
             ko: "master의 파일로 실행 중인 컨트롤 플레인 프로그램이 4개 중 ${output}개뿐입니다."
       - id: serves
-        title: {en: The storefront is running, ko: storefront가 실행된다}
         points: 4
         after: [complete]
-        eventually: 30s
         hint:
           en: A program that has just returned can take half a minute to start working.
           ko: 방금 돌아온 프로그램은 일을 시작하기까지 30초쯤 걸릴 수 있습니다.
-        available: {of: {kind: Deployment, name: storefront}, atLeast: 1}
+        runs: deployment/storefront
