@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: follow-one-pod, number: "1.2"}
 title: {en: "From kubectl to container: follow one pod", ko: Pod 하나를 끝까지 추적하기}
@@ -10,12 +10,9 @@ objectives:
   - en: You can read an object's history in etcd and relate it to the object's resourceVersion.
     ko: etcd에서 오브젝트의 이력을 읽고 resourceVersion과 연결할 수 있습니다.
 cluster:
-  etcd: {members: 1}
+  preset: basic
   # Compaction would discard the history that this lab needs.
   apiServer: {flags: {etcd-compaction-interval: "0"}}
-  controllerManager: {}
-  scheduler: {}
-  nodes: {count: 2}
   images:
     shop/cart: {serves: [{port: 8080, paths: {/: {body: ok}}}]}
     shop/cart:1.40: {pull: {fails: notFound}}
@@ -28,7 +25,6 @@ variants:
   badTicket: {integer: [5000, 6999]}
   repairTicket: {integer: [7000, 8999]}
 submission:
-  allow: [create, apply, replace, delete, patch, scale, kubectl, node, exec, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["14244617659487011623", "7197169622660277357", "3378712372067164021"]
 tasks:
   - id: follow
@@ -53,22 +49,11 @@ tasks:
       - id: pod-runs
         title: {en: The web pod is running, ko: Pod web이 실행된다}
         points: 2
-        eventually: 60s
-        resource: {of: {kind: Pod, name: web}, object: {status: {phase: Running}}}
-      - id: unpinned
-        title: {en: The choice of the node is left to the cluster, ko: 노드는 클러스터가 정하게 두었다}
-        points: 0
-        after: [pod-runs]
-        cel:
-          cel: "!('kubernetes.io/hostname' in web.spec.?nodeSelector.orValue({}))"
-          objects: {web: {kind: Pod, name: web}}
-        says:
-          - en: The node selector of web names its node. Delete the pod, and create it again without the selector.
-            ko: web의 노드 셀렉터가 노드를 지정합니다. Pod를 지우고, 셀렉터 없이 다시 만드세요.
+        pods: {of: pod/web, are: Running}
       - id: flow
         title: {en: Three programs wrote to the pod, ko: 세 프로그램이 Pod를 기록했다}
         points: 3
-        after: [pod-runs, unpinned]
+        after: [pod-runs]
         trace:
           order:
             - {from: scheduler/0, kind: POST, text: /namespaces/default/pods/web/binding}
@@ -189,17 +174,9 @@ tasks:
       - id: restored
         title: {en: The pod has the image that last worked, ko: Pod의 이미지가 마지막으로 정상 동작한 이미지다}
         points: 4
-        cel:
-          # The status has the image with its registry.
-          cel: "cart != null && cart.spec.containers[0].image.matches('^(docker.io/)?shop/cart:1[.]${good}(@|$)')"
-          objects: {cart: {kind: Pod, name: cart}}
-        says:
-          - {when: "cart == null", en: There is no Pod cart., ko: Pod cart가 없습니다.}
-          - en: "Pod cart asks for the image ${cart.spec.containers[0].image}, which is not the one that it ran just before the failure."
-            ko: "Pod cart에 지정된 이미지(${cart.spec.containers[0].image})는 고장 나기 직전에 실행하던 이미지가 아닙니다."
+        pods: {of: pod/cart, image: "shop/cart:1.${good}"}
       - id: serves
         title: {en: The pod responds, ko: Pod가 응답한다}
         points: 3
         after: [restored]
-        eventually: 30s
-        reach: {from: {pod: cart}, to: "http://127.0.0.1:8080"}
+        reach: {from: pod/cart, to: "http://127.0.0.1:8080"}
