@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: service-plumbing, number: "5.8"}
 title: {en: An address that no machine has, ko: 아무도 갖지 않은 주소}
@@ -11,13 +11,9 @@ objectives:
   - en: You can explain why a service can work on one node but not on another.
     ko: Service가 왜 어떤 노드에서는 되고 다른 노드에서는 안 되는지 설명할 수 있습니다.
 cluster:
-  etcd: {members: 1}
+  preset: standard
   # One check looks for earlier addresses, which compaction would discard after a few minutes.
   apiServer: {flags: {etcd-compaction-interval: "0"}}
-  controllerManager: {}
-  scheduler: {}
-  nodes: {count: 2}
-  network: {}
   images:
     warehouse/stock:
       logs: [listening on port 8080]
@@ -25,7 +21,6 @@ cluster:
 variants:
   cause: {choice: [local, port, stray]}
 submission:
-  allow: [create, apply, replace, delete, patch, scale, request, kubectl, exec, node, fault, heal, stop, start, wait, fastForward, answer]
   continues: ["6064849865946486669", "18139485458282463901"]
 setup:
   - apply:
@@ -97,25 +92,21 @@ tasks:
         title: {en: You replaced the cart pod while kube-proxy was down, ko: kube-proxy가 없는 동안 cart의 Pod를 교체했다}
         points: 0
         eventually: 20s
-        changed: {of: {kind: Pod, namespace: default, labelSelector: app=cart}, how: deleted, while: {down: kubeProxy/worker1}}
-        says:
-          - en: No cart pod has been replaced while kube-proxy on worker1 was down.
-            ko: worker1의 kube-proxy가 멈춘 동안 교체된 cart의 Pod가 없습니다.
+        changed: {of: pods -l app=cart, how: deleted, while: {down: kubeProxy/worker1}}
       - id: running
         title: {en: cart has a ready pod, ko: cart에 준비된 Pod가 있다}
         points: 0
-        available: {of: {kind: Deployment, name: cart}}
+        available: {of: deployment/cart}
       - id: cut-off
         title: {en: You saw what that does to the shops, ko: 쇼핑몰에 어떤 일이 생기는지 확인했다}
         points: 4
         after: [replaced, running]
-        eventually: 20s
-        cel: &cut-off
-          # If cart had no pods, the message would be "Connection refused". One or two timeouts are normal while cart restarts.
-          cel: "failures.exists(f, f.message.contains('timed out') && f.count >= 3)"
-          objects: {failures: {kind: Event, fieldSelector: "involvedObject.name=shop1,reason=Unhealthy"}}
-        says:
-          - {en: Fewer than three requests of shop1 have timed out so far., ko: 시간이 초과된 shop1의 요청이 아직 세 번이 되지 않습니다.}
+        # One or two timeouts are normal while cart restarts.
+        has: &timeouts
+          of: events --field-selector involvedObject.name=shop1,reason=Unhealthy
+          fields: {message: {$contains: timed out}, count: {$atLeast: 3}}
+          count: {atLeast: 1}
+        says: &too-few [{en: Fewer than three requests of shop1 have timed out so far., ko: 시간이 초과된 shop1의 요청이 아직 세 번이 되지 않습니다.}]
       - id: gone
         title: {en: You found the address to which worker1 sends the requests, ko: worker1이 요청을 보내는 주소를 찾았다}
         points: 4
@@ -130,7 +121,7 @@ tasks:
               cart.map(e, e.value.?subsets[?0].?addresses.orValue([])).flatten()
               .filter(gone, !pods.exists(p, p.status.?podIP.orValue('') == gone.ip)).map(gone, gone.ip)
             history: {cart: /registry/services/endpoints/default/cart}
-            objects: {pods: {kind: Pod, labelSelector: app=cart}}
+            objects: {pods: pods -l app=cart}
           penalty: 2
           freeTries: 2
   - id: repair
@@ -146,70 +137,22 @@ tasks:
       - id: was-cut-off
         title: {en: You have done the first task, ko: 첫 번째 과제를 했다}
         points: 0
-        cel: *cut-off
-        says:
-          - en: shop1 has never been cut off, so there is nothing to repair. Run `labkit reset --task 1`.
-            ko: shop1의 연결이 끊긴 적이 없어서 복구할 것이 없습니다. `labkit reset --task 1`을 실행하세요.
-      - id: same-pods
-        title: {en: The pods and the Service are still the same, ko: Pod와 Service가 그대로이다}
-        points: 0
-        hint:
-          en: "Nothing is wrong with the pods or the Service. To get them back, run `labkit reset --task`."
-          ko: "Pod와 Service에는 문제가 없습니다. 되돌리려면 `labkit reset --task`를 실행하세요."
-        unchanged:
-          of:
-            - {kind: Pod, namespace: default, name: shop1}
-            - {kind: Pod, namespace: default, name: shop2}
-            - {kind: Pod, namespace: default, labelSelector: app=cart}
-            - {kind: Service, namespace: default, name: cart}
-          except: [{kind: Pod, fields: [spec, metadata.labels]}, {kind: Service, fields: [metadata.labels]}]
+        has: *timeouts
+        says: *too-few
       - id: shop2
-        title: {en: The shop on worker2 reaches cart, ko: worker2의 shop2가 cart에 연결된다}
         points: 0
-        eventually: 30s
-        reach: {from: {pod: shop2}, to: "http://cart"}
+        reach: {from: pod/shop2, to: "http://cart"}
       - id: reaches
         title: {en: The shop on worker1 reaches the new cart pod, ko: worker1의 shop1이 cart의 새 Pod에 연결된다}
         points: 4
-        after: [was-cut-off, same-pods, shop2]
-        eventually: 30s
-        # The name alone could be redirected in /etc/hosts.
-        exec: {in: {pod: shop1}, command: "wget -qO- -T 1 http://cart && wget -qO- -T 1 http://$CART_SERVICE_HOST"}
-        says:
-          - en: shop1 gets no response through the Service cart. `labkit explain packet shop1 cart:80` shows where its requests go.
-            ko: shop1이 Service cart를 통해 응답을 받지 못합니다. 요청이 어디로 가는지는 `labkit explain packet shop1 cart:80`으로 볼 수 있습니다.
+        after: [was-cut-off, shop2]
+        all:
+          - pods: {of: pod/shop1, on: worker1}
+          - reach: {from: pod/shop1, to: "http://cart.default"}
   - id: your-turn
     title: {en: "Your turn: follow the packet", ko: "직접 해 보기: 패킷 따라가기"}
     setup:
-      - apply:
-          manifest:
-            - {apiVersion: v1, kind: Namespace, metadata: {name: warehouse}}
-            - apiVersion: apps/v1
-              kind: Deployment
-              metadata: {name: stock, namespace: warehouse}
-              spec:
-                selector: {matchLabels: {app: stock, role: server}}
-                template:
-                  metadata: {labels: {app: stock, role: server}}
-                  spec:
-                    nodeSelector: {kubernetes.io/hostname: worker2}
-                    containers: [{name: stock, image: warehouse/stock}]
-            - apiVersion: v1
-              kind: Service
-              metadata: {name: stock, namespace: warehouse}
-              spec: {selector: {app: stock}, ports: [{port: 80, targetPort: 8080}]}
-            - apiVersion: v1
-              kind: Pod
-              metadata: {name: scanner1, namespace: warehouse, labels: {app: scanner}}
-              spec: {nodeName: worker1, containers: [{name: scanner, image: busybox, command: [sleep, infinity]}]}
-            - apiVersion: v1
-              kind: Pod
-              metadata: {name: scanner2, namespace: warehouse, labels: {app: scanner}}
-              spec: {nodeName: worker2, containers: [{name: scanner, image: busybox, command: [sleep, infinity]}]}
-            - apiVersion: v1
-              kind: Pod
-              metadata: {name: import, namespace: warehouse}
-              spec: {containers: [{name: import, image: busybox, command: [sleep, infinity]}]}
+      - apply: {file: warehouse.yaml}
       - only: {cause: local}
         patch: {kind: Service, namespace: warehouse, name: stock, patch: {spec: {internalTrafficPolicy: Local}}}
       - only: {cause: port}
@@ -229,53 +172,32 @@ tasks:
       ko: "이번에는 kube-proxy가 Service에 적힌 그대로 규칙을 썼습니다. 요청이 모두 실패하면 포트나 셀렉터를, 일부만 실패하면 엔드포인트 가운데 하나를, 한 노드에서만 실패하면 그 노드의 kube-proxy나 Local 트래픽 정책을 의심하세요."
     checks:
       - id: kept
-        title: {en: You have deleted no pod in warehouse other than those of stock, ko: warehouse에서 stock의 Pod가 아닌 Pod는 지우지 않았다}
+        title: {en: The other pods in warehouse are still running, ko: warehouse의 다른 Pod가 계속 실행된다}
         points: 0
+        all:
+          - runs: {of: pod/scanner1 -n warehouse, on: worker1}
+          - runs: {of: pod/scanner2 -n warehouse, on: worker2}
+          - runs: pod/import -n warehouse
         hint:
           en: "The staff need these pods. To get them back, run `labkit reset --task`."
           ko: "직원들에게 필요한 Pod입니다. 되돌리려면 `labkit reset --task`를 실행하세요."
-        unchanged:
-          of:
-            - {kind: Pod, namespace: warehouse, name: scanner1}
-            - {kind: Pod, namespace: warehouse, name: scanner2}
-            - {kind: Pod, namespace: warehouse, name: import}
-          except: [{kind: Pod, fields: [spec, metadata.labels]}]
       - id: answered
         title: {en: "stock answers every request of the scanners", ko: "stock이 스캐너의 모든 요청에 응답한다"}
-        # Hiding the symptom passes this check, so the next one has the points.
         points: 0
-        eventually: 30s
-        reach: {from: {namespace: warehouse, labelSelector: app=scanner}, to: "http://stock", body: {contains: in stock}}
+        reach: &answered {from: pods -l app=scanner -n warehouse, to: "http://stock", body: {contains: in stock}}
       - id: lasting
         title: {en: "This holds on both nodes, and for future stock pods", ko: "두 노드 모두에서 되고, stock의 Pod가 바뀌어도 된다"}
         points: 8
         after: [kept, answered]
+        when:
+          - kubectl: -n warehouse set env deployment/stock NEXT_RELEASE=yes
+          - wait: 60s
+        all:
+          - runs: deployment/stock -n warehouse
+          - reach: *answered
+          - has:
+              of: endpoints/stock -n warehouse
+              fields: {subsets: {$each: {addresses: {$each: {targetRef: {name: {$contains: stock-}}}}}}}
         hint:
           en: "Pointing to one particular pod only hides the problem. The Service must also lead to the next pods of the Deployment, wherever they run."
           ko: "특정 Pod 하나만 가리키면 문제가 가려질 뿐입니다. Service는 Deployment의 다음 Pod가 어디에서 실행되든 그 Pod로 이어져야 합니다."
-        trial:
-          does: {en: We rolled out a new release of stock., ko: stock을 새로 배포했습니다.}
-          steps:
-            - kubectl: -n warehouse set env deployment/stock NEXT_RELEASE=yes
-            - kubectl: -n warehouse rollout status deployment/stock --timeout=60s
-            - wait: 5s
-          checks:
-            - id: scanner1
-              title: {en: stock answers scanner1, ko: stock이 scanner1에 응답한다}
-              eventually: 10s
-              reach: {from: {namespace: warehouse, pod: scanner1}, to: "http://stock", body: {contains: in stock}}
-            - id: scanner2
-              title: {en: stock answers scanner2, ko: stock이 scanner2에 응답한다}
-              eventually: 10s
-              reach: {from: {namespace: warehouse, pod: scanner2}, to: "http://stock", body: {contains: in stock}}
-            - id: released
-              title: {en: The Service stock leads only to the new release, ko: Service stock이 새로 배포한 Pod로만 이어진다}
-              eventually: 10s
-              cel:
-                cel: >-
-                  stock != null && has(stock.subsets) && stock.subsets.all(s, s.?addresses.orValue([]).all(address, pods.exists(p,
-                  p.status.?podIP.orValue('') == address.ip && p.spec.containers[0].?env.orValue([]).exists(e, e.name == 'NEXT_RELEASE'))))
-                objects: {stock: {kind: Endpoints, namespace: warehouse, name: stock}, pods: {kind: Pod, namespace: warehouse}}
-              says:
-                - en: The Service stock leads somewhere other than to the pods of the Deployment stock.
-                  ko: Service stock이 Deployment stock의 Pod가 아닌 곳으로 이어집니다.

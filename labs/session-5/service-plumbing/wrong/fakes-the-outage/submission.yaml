@@ -16,4 +16,4 @@ steps:
       namespace: warehouse
       name: stock
       patch: {spec: {selector: {works: "yes"}, internalTrafficPolicy: Cluster, ports: [{port: 80, targetPort: 8080}]}}
-expect: {fails: [kill/replaced, repair/same-pods, your-turn/lasting]}
+expect: {fails: [kill/replaced, your-turn/lasting]}

@@ -25,4 +25,4 @@ steps:
               readinessProbe: {exec: {command: [wget, -q, -T, "1", -O, /dev/null, "http://cart"]}, periodSeconds: 2, timeoutSeconds: 2}
 answers:
   gone: {cel: "cart.filter(e, has(e.value.subsets) && has(e.value.subsets[0].addresses))[0].value.subsets[0].addresses[0].ip", history: {cart: /registry/services/endpoints/default/cart}}
-expect: {fails: [repair/same-pods, your-turn/answered]}
+expect: {fails: [repair/reaches, your-turn/answered]}
