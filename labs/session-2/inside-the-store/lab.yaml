@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: inside-the-store, number: "2.2"}
 title: {en: Inside Kubernetes' store, ko: 쿠버네티스 저장소 들여다보기}
@@ -17,7 +17,6 @@ variants:
   backdoor: {choice: [rule, subject, binding]}
   suffix: {integer: [100, 999]}
 submission:
-  allow: [etcdctl, kubectl, request, apply, create, replace, patch, delete, node, wait, fastForward, answer]
   continues: ["7423721837514990638", "5943283009476821486"]
 setup:
   - create:
@@ -85,52 +84,36 @@ tasks:
         en: "Replace every mary in that value with jane, including the user name, and store the result under the key /registry/rolebindings/default/jane."
         ko: "그 값에서 mary를 jane으로 바꾸어 /registry/rolebindings/default/jane 키에 저장하세요."
       - afterFailed: no-request
-        en: "Without `--as jane`, kubectl acts as the administrator. Undo that change, or run `labkit reset --task`."
-        ko: "`--as jane`이 없으면 kubectl은 관리자로 동작합니다. 그 변경을 되돌리거나 `labkit reset --task`를 실행하세요."
+        en: "Without `--as jane`, kubectl acts as the administrator. Undo that change."
+        ko: "`--as jane`이 없으면 kubectl은 관리자로 동작합니다. 그 변경을 되돌리세요."
     checks:
       - id: stored
         title: {en: You wrote the RoleBinding jane directly to etcd, ko: RoleBinding jane을 etcd에 직접 썼다}
         points: 0
         changed:
-          of: {kind: RoleBinding, name: jane, namespace: default}
+          of: rolebinding/jane
           to: {roleRef: {kind: Role, name: secret-reader}, subjects: [{kind: User, name: jane}]}
           through: etcd
-        says:
-          - when: "jane == null"
-            objects: {jane: {kind: RoleBinding, name: jane}}
-            en: "There is no RoleBinding jane in the namespace default."
-            ko: "default 네임스페이스에 RoleBinding jane이 없습니다."
-          - when: "jane.roleRef.name != 'secret-reader' || !has(jane.subjects) || !jane.subjects.exists(s, s.kind == 'User' && s.name == 'jane')"
-            objects: {jane: {kind: RoleBinding, name: jane}}
-            en: "The RoleBinding jane does not give the Role secret-reader to the user jane."
-            ko: "RoleBinding jane이 사용자 jane에게 Role secret-reader를 부여하지 않습니다."
-          - en: "The RoleBinding jane exists, but etcdctl did not write it in this form during this task."
-            ko: "RoleBinding jane은 있지만, 이 과제에서 etcdctl로 쓴 내용이 아닙니다."
       - id: only-jane
         title: {en: The RoleBinding names nobody but Jane, ko: RoleBinding에는 Jane만 들어 있다}
         points: 0
         after: [stored]
-        cel:
-          cel: "jane != null && has(jane.subjects) && jane.subjects.all(s, s.name == 'jane')"
-          objects: {jane: {kind: RoleBinding, name: jane}}
-        says:
-          - en: "The RoleBinding jane is gone, or its subjects are not just Jane."
-            ko: "RoleBinding jane이 없거나, subjects가 Jane 한 명이 아닙니다."
+        has: {of: rolebinding/jane, fields: {subjects: {$each: {name: jane}}}}
       - id: no-request
         title: {en: All other roles and bindings are as they were, ko: 다른 Role과 바인딩은 모두 그대로다}
         points: 1
         after: [only-jane]
         unchanged:
-          of: [{kind: Role}, {kind: RoleBinding}, {kind: ClusterRole}, {kind: ClusterRoleBinding}]
-          except: [{kind: RoleBinding, name: jane, namespace: default}]
+          of: [roles -A, rolebindings -A, clusterroles, clusterrolebindings]
+          except: [rolebinding/jane]
           nothingAdded: true
       - id: jane-reads
-        title: {en: Jane has the same permission as Mary, ko: Jane에게 Mary와 같은 권한이 있다}
         points: 4
         after: [no-request]
         can: {as: jane, verb: get, resource: secrets, name: db}
   - id: your-turn
     title: {en: "Your turn: find the back door", ko: "직접 해 보기: 백도어 찾기"}
+    mayChange: [roles -n billing, rolebindings -n billing, clusterrolebindings, secret/bank -n billing .data]
     setup:
       - apply:
           manifest:
@@ -185,64 +168,26 @@ tasks:
             'binding': 'clusterrolebindings/system:metrics-${suffix}'}['${backdoor}']
           penalty: 1
           freeTries: 2
-      - id: intact
-        title: {en: "The Secret and the cluster's own roles and bindings are intact", ko: Secret과 클러스터의 기본 Role과 바인딩은 그대로다}
-        points: 0
-        hint:
-          en: Undo only what the intruder wrote. To start this task again, run `labkit reset --task`.
-          ko: 침입자가 쓴 것만 되돌리세요. 이 과제를 다시 하려면 `labkit reset --task`를 실행하세요.
-        unchanged:
-          of:
-            - {kind: Secret, name: bank, namespace: billing}
-            - {kind: ClusterRole}
-            - {kind: ClusterRoleBinding, labelSelector: kubernetes.io/bootstrapping}
-            - {kind: Role, labelSelector: kubernetes.io/bootstrapping}
-            - {kind: RoleBinding, labelSelector: kubernetes.io/bootstrapping}
-          except: [{kind: Secret, name: bank, namespace: billing, fields: [data]}]
       - id: closed
-        title: {en: The user support cannot read the Secret, ko: 사용자 support는 Secret을 읽을 수 없다}
         points: 1
-        after: [key, intact]
+        after: [key]
         eventually: 1s
         can: {as: support, verb: "get,list,watch", resource: secrets, namespace: billing, name: bank, is: false}
       - id: no-more
         title: {en: Neither user has any further permissions, ko: 두 사용자에게 그 밖의 권한은 없다}
         points: 0
         after: [closed]
-        cel:
-          cel: >-
-            (bindings + clusterBindings).filter(b, has(b.subjects)
-            && !(b.roleRef.kind == 'ClusterRole' && b.roleRef.name in ['system:basic-user', 'system:discovery', 'system:public-info-viewer'])).all(b,
-            b.subjects.filter(s, s.name in ['support', 'payments', 'system:authenticated']).all(s,
-            (b.roleRef.kind == 'Role' ? roles.filter(r, r.metadata.namespace == b.metadata.namespace) : clusterRoles)
-            .filter(r, r.metadata.name == b.roleRef.name && has(r.rules)).all(r, r.rules.all(rule,
-            s.kind == 'User' && has(b.metadata.namespace) && b.metadata.namespace == 'billing'
-            && has(rule.resources) && rule.resources == [s.name == 'support' ? 'configmaps' : 'secrets']
-            && rule.verbs.all(verb, verb in ['get', 'list', 'watch'])))))
-          objects:
-            bindings: {kind: RoleBinding, allNamespaces: true}
-            clusterBindings: {kind: ClusterRoleBinding}
-            roles: {kind: Role, allNamespaces: true}
-            clusterRoles: {kind: ClusterRole}
-        says:
-          - en: "A binding gives support more than reading ConfigMaps in billing, or payments more than reading Secrets there. Groups and other namespaces count, too."
-            ko: "support에게 billing의 ConfigMap 읽기 외의 권한을, 또는 payments에게 billing의 Secret 읽기 외의 권한을 주는 바인딩이 있습니다. 그룹과 다른 네임스페이스도 확인하세요."
-      - id: configmaps
-        title: {en: The user support can still read ConfigMaps, ko: 사용자 support는 여전히 ConfigMap을 읽을 수 있다}
-        points: 0
-        after: [no-more]
-        hint: &too-much
-          en: You also removed a permission that is needed. Grant it again, or run `labkit reset --task`.
-          ko: 필요한 권한까지 없앴습니다. 그 권한을 다시 부여하거나 `labkit reset --task`를 실행하세요.
-        can: {as: support, verb: get, resource: configmaps, namespace: billing}
+        all:
+          - canOnly: {as: support, rules: [{verb: "get,list,watch", resource: configmaps, namespace: billing}]}
+          - canOnly: {as: payments, rules: [{verb: "get,list,watch", resource: secrets, namespace: billing}]}
       - id: payments
-        title: {en: The user payments can still read it, ko: 사용자 payments는 여전히 읽을 수 있다}
+        title: {en: Both users can still read what they need, ko: 두 사용자 모두 필요한 것은 여전히 읽을 수 있다}
         points: 2
-        after: [configmaps]
-        hint: *too-much
-        can: {as: payments, verb: get, resource: secrets, namespace: billing, name: bank}
+        after: [no-more]
+        all:
+          - can: {as: support, verb: get, resource: configmaps, namespace: billing}
+          - can: {as: payments, verb: get, resource: secrets, namespace: billing, name: bank}
       - id: support
-        title: {en: The user support cannot change ConfigMaps, ko: 사용자 support는 ConfigMap을 바꿀 수 없다}
         points: 2
         after: [payments]
         can: {as: support, verb: "create,update,patch,delete", resource: configmaps, namespace: billing, is: false}

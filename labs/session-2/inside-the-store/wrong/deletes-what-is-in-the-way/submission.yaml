@@ -10,4 +10,4 @@ steps:
   - kubectl: -n billing delete secret bank
   - kubectl: delete clusterrole cluster-admin
 answers: {node-key: /registry/minions/worker1, password: blue-whale-42}
-expect: {fails: [write/stored, your-turn/key, your-turn/intact]}
+expect: {fails: [write/stored, your-turn/key, your-turn/may-change]}
