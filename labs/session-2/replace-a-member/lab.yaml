@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: replace-a-member, number: "2.9"}
 title: {en: Replace a member, ko: 멤버 교체하기}
@@ -17,7 +17,6 @@ variants:
   leftover: {choice: [voter, typo, learner]}
   ticket: {integer: [1000, 9999]}
 submission:
-  allow: [etcdctl, raft, fault, heal, stop, start, wait, fastForward]
   continues: ["8382164047253984595"]
 setup:
   # The chapter's diagram shows a write that goes directly to the leader.
@@ -36,34 +35,30 @@ tasks:
         ko: "본문의 예제에서 시작하세요. 비교할 값은 무엇이고, put으로 쓸 값은 무엇이어야 할까요?"
     checks:
       - id: refused
-        title: {en: Your transaction fails during the upgrade, ko: 업그레이드 중에는 트랜잭션이 실패한다}
+        title: {en: Your transaction fails in two of the tests, ko: 두 시험에서 트랜잭션이 실패한다}
         points: 0
         waivedFor: &one-attempt ["8e94a36e130dd421"]
-        hint:
-          en: Set `maintenance` to `upgrade` with `etcdctl put`, send your transaction, and then `put` the value `free`.
-          ko: "`etcdctl put`으로 `maintenance`를 `upgrade`로 바꾸고 트랜잭션을 보낸 다음, `put`으로 `free`를 쓰세요."
         trace:
           order:
-            - &put {kind: Put, fields: {key: maintenance}}
             - &claim {kind: Txn, fields: {key: maintenance, compares: 1, writes: [Put maintenance]}}
             - &failure {kind: TxnResponse, fields: {succeeded: false}}
-            - *put
-        says:
-          - en: "Your transaction did not end with FAILURE while the value was upgrade, or you have not put free since."
-            ko: "값이 upgrade일 때 트랜잭션이 FAILURE로 끝나지 않았거나, 그 뒤에 아직 put으로 free를 쓰지 않았습니다."
+            - *claim
+            - *failure
+        says: [{en: "Fewer than two claims have ended with FAILURE.", ko: "FAILURE로 끝난 선점 시도가 아직 두 번이 되지 않습니다."}]
       - id: respected
-        title: {en: maintenance changed from upgrade to free, ko: maintenance의 값이 upgrade에서 free로 바뀌었다}
+        title: {en: Your transaction leaves the value upgrade alone, ko: 트랜잭션이 값 upgrade를 그대로 둔다}
         points: 0
-        after: [refused]
         waivedFor: *one-attempt
-        hint:
-          en: If your transaction has overwritten `upgrade`, correct the comparison, and start again with the first row of the table.
-          ko: 트랜잭션이 `upgrade`를 덮어썼다면 비교를 고치고 표의 첫 줄부터 다시 하세요.
-        changed: {key: maintenance, from: {value: upgrade}, to: {value: free}}
+        cel:
+          cel: "writes.exists(w, w.value == 'upgrade' && !writes.exists(next, next.version == w.version + 1 && next.value == 'etcd3'))"
+          history: {writes: maintenance}
+        says:
+          - en: "The value was never upgrade, or etcd3 has overwritten it. Run the test in the table's first row."
+            ko: "값이 upgrade인 적이 없거나 etcd3으로 덮어썼습니다. 표의 첫 줄대로 시험하세요."
       - id: claimed
         title: {en: A transaction with one comparison has succeeded, ko: 비교가 하나 있는 트랜잭션이 성공했다}
         points: 2
-        after: [respected]
+        after: [refused, respected]
         trace: {order: [*claim, &success {kind: TxnResponse, fields: {succeeded: true}}]}
         says:
           - en: "No transaction that compares and writes maintenance has ended with SUCCESS yet."
@@ -103,38 +98,16 @@ tasks:
         ko: "--learner 없이 etcd3을 추가했다면 제거하고 다시 추가하세요."
     checks:
       - id: promoted
-        title: {en: "You removed a member, added a learner, and promoted it", ko: "멤버를 제거하고, 러너를 추가하고, 승격했다"}
+        title: {en: You promoted a learner, ko: 러너를 승격했다}
         points: 2
-        trace: {order: [{kind: MemberRemove}, {kind: MemberAdd}, {kind: MemberPromoteResponse, text: members=}]}
-        says:
-          - when: "size(etcd.members) < 3"
-            en: "The cluster has only ${size(etcd.members)} members."
-            ko: "클러스터의 멤버가 ${size(etcd.members)}개뿐입니다."
-          - when: "etcd.members.exists(m, m.role == 'learner')"
-            en: "The new member is still a learner."
-            ko: "새 멤버가 아직 러너입니다."
-          - when: "etcd.members.exists(m, !m.running)"
-            en: "Not running: ${etcd.members.filter(m, !m.running).map(m, m.name).join(', ')}."
-            ko: "실행 중이 아닌 멤버: ${etcd.members.filter(m, !m.running).map(m, m.name).join(', ')}."
-          - en: "No learner has been added and promoted since a member was removed."
-            ko: "멤버를 제거한 뒤에 러너를 추가하고 승격한 적이 없습니다."
+        trace: {order: [{kind: MemberPromoteResponse, text: members=}]}
+        says: [{en: "No learner has been promoted in this task.", ko: "이 과제에서 승격된 러너가 없습니다."}]
       - id: voters
         title: {en: Three voting members have the same data, ko: 투표하는 멤버 셋이 같은 데이터를 가진다}
         points: 6
         after: [promoted]
         eventually: 5s
-        cel: >-
-          size(etcd.members) == 3 && etcd.leader.name != '' && etcd.members.all(m, m.name in ['etcd1', 'etcd2', 'etcd3']
-          && m.running && m.role in ['leader', 'follower'] && m.revision == etcd.revision)
-        says:
-          - when: "size(etcd.members) != 3 || etcd.members.exists(m, !(m.name in ['etcd1', 'etcd2', 'etcd3']))"
-            en: "The members are ${etcd.members.map(m, m.name).join(', ')}."
-            ko: "지금 멤버: ${etcd.members.map(m, m.name).join(', ')}."
-          - when: "etcd.members.exists(m, !m.running)"
-            en: "Not running: ${etcd.members.filter(m, !m.running).map(m, m.name).join(', ')}."
-            ko: "실행 중이 아닌 멤버: ${etcd.members.filter(m, !m.running).map(m, m.name).join(', ')}."
-          - en: "A member does not vote, or has not caught up yet."
-            ko: "투표하지 않거나 아직 따라잡지 못한 멤버가 있습니다."
+        etcd: {members: 3, inSync: true}
   - id: your-turn
     title: {en: "Your turn: finish a colleague's repair", ko: "직접 해 보기: 동료의 작업 마무리하기"}
     setup:
@@ -169,51 +142,16 @@ tasks:
         title: {en: "The cluster consists of etcd1, etcd2 and etcd3, and any one of them may fail", ko: "클러스터가 etcd1, etcd2, etcd3으로 이루어져 있고, 어느 하나가 고장 나도 된다"}
         points: 5
         eventually: 5s
-        cel: >-
-          [size(etcd.members), size(etcd.members.filter(m, m.name in ['etcd1', 'etcd2', 'etcd3']
-          && m.running && m.role in ['leader', 'follower'] && m.revision == etcd.revision))] == [3, 3]
-        says:
-          - en: "The member list has ${size(etcd.members)} entries. Members that run, vote and are up to date: ${size(etcd.members.filter(m, m.running && m.role in ['leader', 'follower'] && m.revision == etcd.revision))}. Both numbers must be 3."
-            ko: "멤버 목록에 ${size(etcd.members)}개가 있고, 그중 최신 데이터로 실행 중이면서 투표하는 멤버는 ${size(etcd.members.filter(m, m.running && m.role in ['leader', 'follower'] && m.revision == etcd.revision))}개입니다. 둘 다 3개여야 합니다."
-      # Deleting a key erases the history that the last check reads.
-      - id: status-kept
-        title: {en: The key maintenance was never deleted, ko: 키 maintenance를 지운 적이 없다}
-        points: 0
-        after: [healthy]
-        hint: &seen
-          en: "A reader may have seen only half of the change. Try again: labkit reset --task"
-          ko: "절반만 바뀐 상태를 누군가 읽었을 수 있습니다. 다시 해 보세요: labkit reset --task"
-        changed: {key: maintenance, how: deleted, is: 0}
-      - id: copy-kept
-        title: {en: The copy of the ticket was never deleted, ko: 복사한 티켓을 지운 적이 없다}
-        points: 0
-        after: [healthy]
-        hint: *seen
-        changed: {key: last-repair, how: deleted, from: {value: "ticket-${ticket}"}, is: 0}
+        all:
+          - etcd: {members: 3, inSync: true}
+          - up: etcd/etcd3
       - id: closed
         title: {en: The ticket moved to last-repair in one step, ko: 티켓을 last-repair로 한 번에 옮겼다}
         points: 3
-        after: [status-kept, copy-kept]
-        hint:
-          en: Both keys must get their values in the same revision. If you have already changed one of them alone, run `labkit reset --task`.
-          ko: 두 키는 같은 리비전에서 바뀌어야 합니다. 이미 하나만 따로 바꿨다면 `labkit reset --task`를 실행하세요.
-        # Since the ticket was opened, each write of `free` and each copy of the ticket must share its revision with a write of the other key,
-        # unless it keeps the value.
-        cel:
-          cel: >-
-            size(status) > 0 && status[size(status) - 1].value == 'free' && size(copy) > 0 && copy[size(copy) - 1].value == 'ticket-${ticket}'
-            && status.all(s, s.value != 'free' || copy.exists(c, c.revision == s.revision)
-            || !status.exists(opened, opened.value == 'ticket-${ticket}' && opened.revision < s.revision)
-            || status.exists(before, before.version == s.version - 1 && before.value == s.value))
-            && copy.all(c, c.value != 'ticket-${ticket}' || status.exists(s, s.value == 'free' && s.revision == c.revision)
-            || copy.exists(before, before.version == c.version - 1 && before.value == c.value))
-          history: {status: maintenance, copy: last-repair}
-        says:
-          - when: "size(status) == 0 || status[size(status) - 1].value != 'free'"
-            en: "The key maintenance is not free."
-            ko: "키 maintenance의 값이 free가 아닙니다."
-          - when: "size(copy) == 0 || copy[size(copy) - 1].value != 'ticket-${ticket}'"
-            en: "The key last-repair does not contain the ticket."
-            ko: "키 last-repair에 티켓이 없습니다."
-          - en: "One key changed without the other, so a reader could see half of the change."
-            ko: "키 하나만 따로 바뀐 적이 있어서, 절반만 바뀐 상태가 보일 수 있었습니다."
+        after: [healthy]
+        all:
+          - etcd: {keys: [{key: maintenance, value: free}, {key: last-repair, value: "ticket-${ticket}"}]}
+          - cel:
+              cel: "copy.exists(c, c.value == 'ticket-${ticket}' && status.exists(s, s.value == 'free' && s.revision == c.revision))"
+              history: {status: maintenance, copy: last-repair}
+            says: [{en: The two keys got their values in different revisions., ko: 두 키의 값이 서로 다른 리비전에서 바뀌었습니다.}]

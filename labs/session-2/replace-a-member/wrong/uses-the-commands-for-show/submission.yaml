@@ -29,5 +29,4 @@ steps:
       txn
 
       put last-repair ticket-${ticket}
-      put maintenance free
-expect: {fails: [claim/exclusive, replace/promoted, your-turn/closed]}
+expect: {fails: [claim/refused, replace/promoted, your-turn/closed]}
