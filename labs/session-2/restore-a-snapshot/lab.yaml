@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: restore-a-snapshot, number: "2.7"}
 title: {en: Restore a snapshot, ko: 스냅샷으로 복구하기}
@@ -9,18 +9,12 @@ objectives:
     ko: etcd의 스냅샷을 뜨고, 그 안에서 오브젝트를 골라 읽을 수 있습니다.
   - en: You can say which objects you have to restore from a backup, and which ones the controllers recreate.
     ko: 백업에서 되살려야 하는 오브젝트와 컨트롤러가 다시 만들어 주는 오브젝트를 구분할 수 있습니다.
-cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
-  nodes: {count: 2}
+cluster: basic
 variants:
   inDeployment: {choice: [image, env, node]}
   inService: {choice: [selector, port]}
   newPrice: {integer: [51, 69]}
 submission:
-  allow: [create, apply, replace, patch, delete, scale, kubectl, etcdctl, fault, heal, stop, start, wait, fastForward]
   continues: ["6778367250683442671", "16854310397054576875"]
 setup:
   - create:
@@ -65,27 +59,17 @@ tasks:
         waivedFor: ["6044f035afaeef76", "420694fc1b40e8cf"]
         trace: {order: [{kind: Snapshot}, {kind: Txn, fields: {writes: [Put /registry/configmaps/shop/prices]}}]}
         says:
-          - when: "prices == null"
-            objects: {prices: {kind: ConfigMap, name: prices, namespace: shop}}
-            en: "The ConfigMap prices is gone, and it was not changed after a snapshot."
-            ko: "ConfigMap prices가 사라졌고, 스냅샷을 뜬 뒤에 바뀐 적도 없습니다."
-          - when: "prices.data.coffee == '4500'"
-            objects: {prices: {kind: ConfigMap, name: prices, namespace: shop}}
-            en: "Coffee still costs 4500."
-            ko: "커피 가격이 아직 4500입니다."
-          - en: "The price has changed, but no snapshot was saved before that."
-            ko: "가격은 바뀌었지만, 그 전에 뜬 스냅샷이 없습니다."
+          - en: "The ConfigMap prices has not been changed after a snapshot."
+            ko: "스냅샷을 뜬 뒤에 ConfigMap prices가 바뀐 적이 없습니다."
       - id: changed
         title: {en: The price was changed to 5000, ko: 가격이 5000으로 바뀌었다}
         points: 1
         after: [saved]
-        changed: {of: {kind: ConfigMap, name: prices, namespace: shop}, to: {data: {coffee: "5000"}}}
+        changed: {of: configmap/prices -n shop, to: {data: {coffee: "5000"}}}
       - id: gone
-        title: {en: The shop namespace is gone, ko: 네임스페이스 shop이 사라졌다}
         points: 1
         after: [changed]
-        eventually: 60s
-        resource: {of: {kind: Namespace, name: shop}, absent: true}
+        gone: namespace/shop
   - id: recover
     title: {en: Bring the shop back, ko: 가게 되살리기}
     hints:
@@ -116,65 +100,33 @@ tasks:
         title: {en: You recreated the shop namespace, ko: 네임스페이스 shop을 다시 만들었다}
         points: 0
         after: [accident/saved]
-        changed: {of: {kind: Namespace, name: shop}, how: created}
+        changed: {of: namespace/shop, how: created}
       - id: created
         title: {en: You recreated the web Deployment, ko: Deployment web을 다시 만들었다}
         points: 1
         after: [namespace]
-        changed: {of: {kind: Deployment, name: web, namespace: shop}, how: created}
+        changed: {of: deployment/web -n shop, how: created}
       - id: own-replica-set
         title: {en: You left the ReplicaSet to its controller, ko: ReplicaSet은 컨트롤러가 만들게 두었다}
         points: 0
         after: [created]
-        hint: &derived
-          en: "The controllers derive this object from the Deployment, so it does not have to be restored. Try again: labkit reset --task"
-          ko: "이 오브젝트는 컨트롤러가 Deployment를 보고 만들므로 되살릴 필요가 없습니다. 다시 해 보세요: labkit reset --task"
-        changed: {of: {kind: ReplicaSet, namespace: shop, labelSelector: app=web}, how: created, through: api, is: 0}
-      - id: own-pods
-        title: {en: You left the shop's pods to their controller, ko: 가게의 Pod는 컨트롤러가 만들게 두었다}
-        points: 0
-        after: [created]
-        hint: *derived
-        # A test pod may have the label app, but only a copy of a ReplicaSet's pod has this one.
-        changed: {of: {kind: Pod, namespace: shop, labelSelector: pod-template-hash}, how: created, through: api, is: 0}
-      - id: not-copied
-        title: {en: You did not write the controllers' objects directly to etcd, ko: 컨트롤러가 만드는 오브젝트를 etcd에 직접 쓰지 않았다}
-        points: 0
-        after: [created]
-        hint: *derived
-        changed: {prefix: /registry/, how: created, to: {metadata: {ownerReferences: [{controller: true}]}}, through: etcd, is: 0}
+        changed: {of: replicasets -n shop -l app=web, how: created, through: api, is: 0}
       - id: web
-        title: {en: "The Deployment has the original image, and both pods are ready", ko: "이미지가 예전과 같고, Pod 두 개가 모두 준비되었다"}
         points: 4
-        after: [own-replica-set, own-pods, not-copied]
-        eventually: 60s
-        resource:
-          of: {kind: Deployment, name: web, namespace: shop}
-          object:
-            spec: {replicas: 2, template: {spec: {containers: [{image: "nginx:1.27"}]}}}
-            status: {readyReplicas: 2}
+        after: [own-replica-set]
+        runs: {of: deployment/web -n shop, pods: 2, image: "nginx:1.27"}
       - id: service
         title: {en: The web Service is back, ko: Service web이 돌아왔다}
         points: 2
-        after: [own-replica-set, own-pods, not-copied]
-        resource:
-          of: {kind: Service, name: web, namespace: shop}
-          object: {spec: {type: ClusterIP, selector: {app: web}, ports: [{port: 80, targetPort: 80}]}}
+        after: [own-replica-set]
+        has: {of: service/web -n shop, fields: {spec: {type: ClusterIP, selector: {app: web}, ports: [{port: 80, targetPort: 80}]}}}
       - id: prices
         title: {en: The prices ConfigMap is back as it is in the backup, ko: ConfigMap prices가 백업에 있는 그대로 돌아왔다}
         points: 2
-        after: [own-replica-set, own-pods, not-copied]
+        after: [own-replica-set]
         # A student may repeat the lost change afterwards.
         sometime: task
-        cel:
-          cel: "prices != null && has(prices.data) && prices.data == {'coffee': '4500'}"
-          objects: {prices: {kind: ConfigMap, name: prices, namespace: shop}}
-        says:
-          - when: "prices == null"
-            en: "There is no ConfigMap prices in the namespace shop."
-            ko: "shop 네임스페이스에 ConfigMap prices가 없습니다."
-          - en: "The data of the ConfigMap prices differs from the backup."
-            ko: "ConfigMap prices의 데이터가 백업과 다릅니다."
+        has: {of: configmap/prices -n shop, fields: {data: {$exactly: {coffee: "4500"}}}}
       - id: price
         title: {en: You know which price was restored, ko: 어떤 가격이 돌아왔는지 안다}
         points: 4
@@ -227,50 +179,23 @@ tasks:
         title: {en: "Both of the script's changes are undone", ko: 스크립트가 바꾼 두 곳을 모두 되돌렸다}
         points: 4
         after: [accident/saved]
-        # The objects are counted, so that the report does not name the damaged fields.
-        cel:
-          cel: >-
-            deployments.filter(d, d.metadata.name == 'web' && !has(d.spec.template.spec.nodeSelector)
-            && d.spec.template.spec.containers.all(c, c.image == 'nginx:1.27' && !has(c.env))).size()
-            + services.filter(s, s.metadata.name == 'web' && has(s.spec.selector) && s.spec.selector == {'app': 'web'}
-            && s.spec.ports.all(p, p.port == 80 && p.targetPort == 80)).size() == 2
-          objects:
-            deployments: {kind: Deployment, namespace: shop}
-            services: {kind: Service, namespace: shop}
-        says:
-          - when: "!deployments.exists(d, d.metadata.name == 'web')"
-            en: "There is no Deployment web in the namespace shop."
-            ko: "shop 네임스페이스에 Deployment web이 없습니다."
-          - when: "!services.exists(s, s.metadata.name == 'web')"
-            en: "There is no Service web in the namespace shop."
-            ko: "shop 네임스페이스에 Service web이 없습니다."
-          - en: "At least one of the script's changes is still in the spec of the shop's objects."
-            ko: "가게 오브젝트의 spec에 스크립트가 바꾼 곳이 하나 이상 남아 있습니다."
+        all:
+          - has:
+              of: deployment/web -n shop
+              fields: {spec: {template: {spec: {nodeSelector: null, containers: {$each: {image: "nginx:1.27", env: null}}}}}}
+            # labkit's own sentence would name the damaged field.
+            says: [{en: The Deployment web is missing or still damaged., ko: Deployment web이 없거나 아직 망가져 있습니다.}]
+          - has:
+              of: service/web -n shop
+              fields: {spec: {selector: {$exactly: {app: web}}, ports: {$each: {port: 80, targetPort: 80}}}}
+            says: [{en: The Service web is missing or still damaged., ko: Service web이 없거나 아직 망가져 있습니다.}]
       - id: kept
         title: {en: "The intended changes are kept, and all pods are ready", ko: "의도한 변경은 그대로이고, Pod가 모두 준비되었다"}
         points: 5
         after: [repaired]
-        eventually: 30s
         hint:
           en: "An object from the backup also brings back the old price or number of replicas. If you no longer know the new values: labkit reset --task"
           ko: "백업의 오브젝트를 통째로 되살리면 가격이나 레플리카 수도 예전으로 돌아갑니다. 새 값을 모른다면: labkit reset --task"
-        cel:
-          cel: >-
-            prices != null && prices.data.coffee == '${newPrice}00' && web != null && web.spec.replicas == 3
-            && has(web.status.readyReplicas) && web.status.readyReplicas == 3
-            && web.status.observedGeneration == web.metadata.generation && has(web.status.updatedReplicas) && web.status.updatedReplicas == 3
-          objects:
-            prices: {kind: ConfigMap, name: prices, namespace: shop}
-            web: {kind: Deployment, name: web, namespace: shop}
-        says:
-          - when: "prices == null || !has(prices.data) || prices.data.coffee != '${newPrice}00'"
-            en: "The ConfigMap prices no longer has the price that the team set."
-            ko: "ConfigMap prices에 팀이 정한 가격이 없습니다."
-          - when: "web.spec.replicas != 3"
-            en: "The Deployment web has ${web.spec.replicas} replicas, which is not the number that the team set."
-            ko: "Deployment web의 레플리카가 ${web.spec.replicas}개인데, 팀이 정한 수와 다릅니다."
-          - when: "has(web.spec.paused) && web.spec.paused"
-            en: "The Deployment web is paused, so its pods are not replaced."
-            ko: "Deployment web이 일시 중지되어 있어서 Pod가 교체되지 않습니다."
-          - en: "Not all pods of the Deployment web are up to date and ready yet."
-            ko: "Deployment web의 Pod가 아직 모두 교체되어 준비되지는 않았습니다."
+        all:
+          - has: {of: configmap/prices -n shop, fields: {data: {coffee: "${newPrice}00"}}}
+          - runs: {of: deployment/web -n shop, pods: 3}

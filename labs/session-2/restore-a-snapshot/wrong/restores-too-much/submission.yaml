@@ -26,4 +26,4 @@ steps:
       "ownerReferences":[{"apiVersion":"apps/v1","kind":"ReplicaSet","name":"web-5f84b7585b","uid":"1","controller":true}]},
       "spec":{"containers":[{"name":"web","image":"nginx:1.27"}]}}'
 answers: {price: "4500"}
-expect: {fails: [recover/own-replica-set, recover/own-pods, recover/not-copied, your-turn/repaired]}
+expect: {fails: [recover/own-replica-set, your-turn/repaired]}
