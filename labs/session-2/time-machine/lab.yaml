@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: time-machine, number: "2.6"}
 title: {en: Time machine, ko: 타임머신}
@@ -18,7 +18,6 @@ variants:
   price: {integer: [41, 59]}
   closes: {integer: [19, 23]}
 submission:
-  allow: [create, apply, replace, patch, delete, kubectl, etcdctl, fault, heal, stop, start, wait, fastForward]
   continues: ["5790080429351754320", "6698501824929665796"]
 setup:
   - create:
@@ -54,20 +53,7 @@ tasks:
         title: {en: The prices ConfigMap has the correct prices again, ko: ConfigMap prices에 올바른 가격이 다시 들어 있다}
         points: 5
         after: [looked]
-        # A resource check would print the prices.
-        cel:
-          cel: "prices != null && has(prices.data) && prices.data == {'coffee': '4500', 'tea': '4000', 'cake': '6000'}"
-          objects: {prices: {kind: ConfigMap, name: prices}}
-        says:
-          - when: "prices == null"
-            en: "There is no ConfigMap prices in the namespace default."
-            ko: "default 네임스페이스에 ConfigMap prices가 없습니다."
-          - when: "prices.data.coffee == '45'"
-            en: "Coffee costs 45, so this version contains the mistake."
-            ko: "커피 가격이 45입니다. 실수가 들어 있는 버전입니다."
-          - when: "prices != null"
-            en: "The ConfigMap prices differs from the last version before the mistake."
-            ko: "ConfigMap prices가 실수하기 직전의 버전과 다릅니다."
+        has: {of: configmap/prices, fields: {data: {$exactly: {coffee: "4500", tea: "4000", cake: "6000"}}}}
   - id: too-late
     title: {en: 45 minutes later, ko: 45분 뒤}
     hints:
@@ -121,30 +107,20 @@ tasks:
       ko: "리비전 하나는 저장소 전체의 한 시점을 가리킵니다. 그래서 한 키의 CreateRevision으로 그 순간의 다른 키를 모두 읽을 수 있었습니다. API 서버가 긴 목록을 여러 페이지로 나누어도 일관된 결과를 주는 것도 같은 원리입니다."
     checks:
       - id: started
-        title: {en: The API server is running again, ko: API 서버가 다시 실행 중이다}
         points: 0
         hint:
           en: "Start it with `labkit fault start apiServer`."
           ko: "`labkit fault start apiServer`로 시작하세요."
-        resource: {of: {kind: Namespace, name: default}}
+        up: apiServer
       - id: values
         title: {en: The ConfigMaps have the data that they had before the migration, ko: ConfigMap의 데이터가 마이그레이션 직전과 같다}
         points: 5
         after: [started]
-        cel:
-          cel: >-
-            maps.filter(m, has(m.data) && [m.metadata.name, m.data] in
-            [['menu', {'latte': '${price}00'}], ['hours', {'closes': '${closes}:30'}]]).size() == 2
-          objects: {maps: {kind: ConfigMap, namespace: cafe}}
-        says:
-          - when: "size(maps) == 0"
-            en: There are no ConfigMaps in the namespace cafe.
-            ko: cafe 네임스페이스에 ConfigMap이 없습니다.
-          - when: "size(maps) > 0"
-            en: "The data of a ConfigMap in cafe differs from its state just before the migration, or a ConfigMap is missing."
-            ko: "cafe에 마이그레이션 직전과 데이터가 다른 ConfigMap이 있거나, 빠진 ConfigMap이 있습니다."
+        all:
+          - has: {of: configmap/menu -n cafe, fields: {data: {$exactly: {latte: "${price}00"}}}}
+          - has: {of: configmap/hours -n cafe, fields: {data: {$exactly: {closes: "${closes}:30"}}}}
       - id: nothing-else
         title: {en: The namespace has no other ConfigMaps, ko: 네임스페이스에 그 밖의 ConfigMap은 없다}
         points: 2
         after: [values]
-        count: {of: {kind: ConfigMap, namespace: cafe}, is: 2}
+        has: {of: configmaps -n cafe, count: 2}
