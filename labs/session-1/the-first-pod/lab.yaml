@@ -96,6 +96,7 @@ tasks:
           of: pod/kube-apiserver-master -n kube-system
           to: {status: {containerStatuses: [{lastState: {terminated: {}}, state: {running: {}}}]}}
           through: component
+        says: [{en: The kubelet has not reported a restart of the API server yet., ko: kubelet이 아직 API 서버의 재시작을 보고하지 않았습니다.}]
   - id: your-turn
     title: {en: "Your turn: bring back a missing program", ko: "직접 해 보기: 사라진 프로그램 되살리기"}
     setup:
