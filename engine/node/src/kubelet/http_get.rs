@@ -10,6 +10,8 @@ use labkit_shell::Sockets;
 
 use crate::machine::Machine;
 
+const TIMED_OUT: &str = "context deadline exceeded (Client.Timeout exceeded while awaiting headers)";
+
 /// Sends the request of `get` to a port of the pod at `pod`, or of the host that the action names. Returns the status
 /// code. Errors have Go's text.
 pub(super) async fn http_get(
@@ -31,7 +33,8 @@ pub(super) async fn http_get(
         Some(Err(_)) => return Err(failed(&format!("dial tcp: lookup {shown}: no such host"))),
     };
     if address == pod || address == machine.config().internal_ip {
-        let answer = machine.http_get(address, port, path).await;
+        let answer = tokio::time::timeout(timeout, machine.http_get(address, port, path)).await;
+        let answer = answer.map_err(|_| failed(TIMED_OUT))?;
         return answer.map(|(code, _)| code).ok_or_else(|| failed(&refused(address, port)));
     }
     let request = http::Request::get(path).body(Bytes::new()).map_err(|error| failed(&error.to_string()))?;
@@ -44,7 +47,7 @@ pub(super) async fn http_get(
         Ok(Err(error)) => {
             Err(failed(&format!("dial tcp {address}:{port}: connect: {}", error.to_string().to_lowercase())))
         }
-        Err(_) => Err(failed("context deadline exceeded (Client.Timeout exceeded while awaiting headers)")),
+        Err(_) => Err(failed(TIMED_OUT)),
     }
 }
 

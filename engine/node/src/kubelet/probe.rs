@@ -165,7 +165,10 @@ impl ProbeWorker {
         }
         let port = probe.grpc.as_ref().and_then(|grpc| u16::try_from(grpc.port).ok()).unwrap_or_default();
         let target = format!("{address}:{port}");
-        match self.machine.http_get(address, port, GRPC_HEALTH_PATH).await {
+        let seconds = probe.timeout_seconds.unwrap_or(1);
+        let deadline = tokio::time::Instant::now() + Duration::from_secs(seconds.unsigned_abs().into());
+        let answer = self.machine.http_get(address, port, GRPC_HEALTH_PATH);
+        match tokio::time::timeout_at(deadline, answer).await.ok().flatten() {
             Some((200, _)) => ProbeResult::Success,
             Some((404, _)) => ProbeResult::Failure(
                 "error: this server does not implement the grpc health protocol (grpc.health.v1.Health): unknown \
@@ -174,8 +177,7 @@ impl ProbeWorker {
             ),
             Some(_) => ProbeResult::Failure("service unhealthy (responded with \"NOT_SERVING\")".to_owned()),
             None => {
-                let seconds = probe.timeout_seconds.unwrap_or(1);
-                tokio::time::sleep(Duration::from_secs(seconds.unsigned_abs().into())).await;
+tokio::time::sleep_until(deadline).await;
                 ProbeResult::Failure(format!(
                     "timeout: failed to connect service {target:?} within {seconds}s: context deadline exceeded"
                 ))
