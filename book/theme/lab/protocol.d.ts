@@ -145,8 +145,8 @@ export type Requests = {
   history: {};
   /** Adds lines from another copy of the work. The running lab stays where it is. */
   merge: { records: string };
-  /** Restarts the lab before the last command that changed something. */
-  undo: {};
+  /** Restarts the lab before the last command that changed something, or before the last `count` of them. */
+  undo: { count?: number | null };
   /** Takes back the last undo. */
   redo: {};
   /** Restarts the lab at an entry of the history, given by its ID or by a name such as `previous`. */
@@ -281,7 +281,7 @@ export type CheckResults = {
   /** Whether the current task is finished, and the student has yet to open the next one. */
   isWaiting?: boolean;
   /** Says that the student has broken a rule of the current task, or has deleted an object that it needs. */
-  setback?: Text | null;
+  setback?: SetbackView | null;
   /** Whether the student has given up the drill. */
   gaveUp?: boolean;
   /** Whether the student has done something in the current task. */
@@ -379,6 +379,12 @@ export type QuestionForm = {
 
 /** The type of a question. */
 export type AnswerType = "choice" | "component" | "object" | "number" | "list" | "text" | "written";
+
+export type SetbackView = {
+  text: Text;
+  /** The number of commands that undo has to take back, if the mistake's command is known. */
+  undoCount: number | null;
+};
 
 /** The time limit of an exam. A reply that includes it has no points and no checks. */
 export type ExamView = {
@@ -530,8 +536,10 @@ export type Hints = {
   isComplete: boolean;
   /** The current task is finished, and the student has yet to open the next one. */
   isWaiting?: boolean;
+  /** The number of a task that the student has left unfinished. */
+  taskToRetry?: number | null;
   /** A mistake that the hints do not allow for. */
-  setback?: Text | null;
+  setback?: SetbackView | null;
 };
 
 export type HintView = {

@@ -149,7 +149,7 @@ impl SubmissionRules {
         ["fault", "heal", "stop", "start", "fastForward", "node", "raft"];
 
     pub(crate) fn forbids(&self, verb: &str) -> bool {
-        self.forbid.iter().any(|forbidden| forbidden == verb || (forbidden == "fault" && verb == "loseNode"))
+        self.forbid.iter().any(|forbidden| forbidden == verb)
     }
 
     pub fn permit(&self, verb: &str) -> Result<(), Text> {

@@ -11,7 +11,10 @@ const GOAL_FILE: &str = "{apiVersion: v1, kind: ConfigMap, metadata: {name: menu
 
 /// `fields` are further lines of the lab, and `task` further fields of its task. Each check is worth a point.
 fn load(fields: &str, task: &str, checks: &[&str], commands: &[&str]) -> Result<LabFolder, String> {
-    let checks: String = (0..).zip(checks).map(|(index, check)| format!("\n  {{id: c{index}, points: 1, {check}}},")).collect();
+    let checks: String = (0..)
+        .zip(checks)
+        .map(|(index, check)| format!("\n  {{id: c{index}, points: 1, {check}}},"))
+        .collect();
     let lab = format!(
         "apiVersion: labkit.dev/v1\nkind: Lab\nmetadata: {{name: goals}}\ntitle: Goals\nminutes: 1\n{fields}\n\
          tasks: [{{id: one, {task} checks: [{checks}]}}]"
@@ -25,7 +28,9 @@ fn load(fields: &str, task: &str, checks: &[&str], commands: &[&str]) -> Result<
         ("solution/submission.yaml", solution.to_string()),
     ];
     let files = MemoryFiles(files.map(|(path, text)| (path.to_owned(), text.into_bytes())).into());
-    load_lab(&files, "").and_then(LabFolder::with_valid_submissions).map_err(|problems| render_plain(&problems, Language::En))
+    load_lab(&files, "")
+        .and_then(LabFolder::with_valid_submissions)
+        .map_err(|problems| render_plain(&problems, Language::En))
 }
 
 fn report(fields: &str, task: &str, checks: &[&str], commands: &[&str]) -> Report {
@@ -51,7 +56,12 @@ fn check(fields: &str, commands: &[&str], cases: &[(&str, &str)]) {
 fn runs_and_pods_follow_owners_and_state_what_they_find() {
     check(
         "cluster: basic",
-        &[WEB, "run stray --image=nginx -l app=web", "create deployment typo --image=caffe/menu"],
+        &[
+            WEB,
+            "rollout status deployment/web",
+            "run stray --image=nginx -l app=web",
+            "create deployment typo --image=caffe/menu",
+        ],
         &[
             ("runs: {of: deploy/web, image: nginx, pods: 2}", ""),
             ("runs: {of: pods -l app=web, pods: {atLeast: 3}}", ""),
@@ -70,8 +80,13 @@ fn runs_and_pods_follow_owners_and_state_what_they_find() {
 
 #[test]
 fn an_old_version_that_still_serves_is_not_enough() {
-    let commands = [WEB, "rollout status deployment/web", "rollout pause deployment/web", "set env deployment/web A=b"];
-    check("cluster: basic", &commands, &[("runs: deployment/web", "the rollout of Deployment web is paused")]);
+    let commands =
+        [WEB, "rollout status deployment/web", "rollout pause deployment/web", "set env deployment/web A=b"];
+    check(
+        "cluster: basic",
+        &commands,
+        &[("runs: deployment/web", "the rollout of Deployment web is paused")],
+    );
 }
 
 #[test]
@@ -129,8 +144,11 @@ fn when_tries_a_probe_a_limit_and_a_template() {
 
 #[test]
 fn may_change_judges_the_final_state_of_the_labs_objects() {
-    let fields = "cluster: {etcd: {}, apiServer: {}}\nsetup: [{kubectl: create cm free}, {kubectl: create cm kept}]";
-    let points = |commands: &[&str]| report(fields, "mayChange: [cm/free .metadata.labels],", &["up: etcd"], commands).points;
+    let fields =
+        "cluster: {etcd: {}, apiServer: {}}\nsetup: [{kubectl: create cm free}, {kubectl: create cm kept}]";
+    let points = |commands: &[&str]| {
+        report(fields, "mayChange: [cm/free .metadata.labels],", &["up: etcd"], commands).points
+    };
     assert_eq!(points(&["label cm free a=b", "create cm own", "label cm kept a=b", "label cm kept a-"]), 1);
     assert_eq!(points(&["label cm kept a=b"]), 0);
     assert_eq!(points(&["delete cm free"]), 0);
@@ -143,7 +161,10 @@ fn titles_are_written_in_both_languages_and_keep_variants_secret() {
     let lab = load(fields, "mayChange: ['deployment/${app}'],", &checks, &[]).unwrap().lab;
     let titles = |language| Vec::from_iter(lab.checks().map(|check| check.title.for_language(language)));
     let rule = "Of the lab's objects, change only the Deployment that you have to find";
-    assert_eq!(titles(Language::En), [rule, "Deployment web runs 3 pods of nginx:1.27", "Your Deployment is gone"]);
+    assert_eq!(
+        titles(Language::En),
+        [rule, "Deployment web runs 3 pods of nginx:1.27", "Your Deployment is gone"]
+    );
     assert_eq!(titles(Language::Ko)[1], "Deployment web이 nginx:1.27 Pod 3개를 실행한다");
 }
 
@@ -172,4 +193,14 @@ fn a_mistake_gets_its_line_and_a_suggestion() {
         let problems = load("cluster: basic", "", &[check], &[]).unwrap_err();
         assert!(problems.contains("lab.yaml:8:") && problems.contains(expected), "{check}: {problems}");
     }
+}
+
+#[test]
+fn a_handout_keeps_the_questions_of_a_task_with_may_change() {
+    let checks = ["has: cm/menu", "title: The price, answer: {id: price, equals: '4'}"];
+    let lab = load("cluster: basic", "mayChange: [cm/menu],", &checks, &["get pods"]).unwrap();
+    let handout: serde_json::Value = serde_json::from_str(&lab.exam_handout(10)).unwrap();
+    let question = &handout["exam"]["questions"][0];
+    assert_eq!(question["id"], "price");
+    assert!(question["title"].to_string().contains("The price"), "{question}");
 }

@@ -21,6 +21,9 @@ use crate::replay::{grade_file, open, put_if_unchanged, write};
 /// The quick run plays every sixteenth lab of the course, and the thorough run all.
 const SAMPLE_STEP: usize = 16;
 
+/// Few runs earn points by chance, so the quick run includes one that does.
+const EARNS_POINTS: u64 = 15;
+
 /// Every seventh run has a break, which is longer than Events are kept. The first of them, which is always run, is in a
 /// lab that is fast to simulate.
 const BREAK_STEP: u64 = 7;
@@ -35,7 +38,9 @@ fn a_submission_gets_the_same_points_as_the_live_lab() {
         (Some(play), _) => vec![play],
         (None, Some(count)) => (0..count).collect(),
         (None, None) if is_thorough() => (0..labs.len() as u64).collect(),
-        (None, None) => (0..labs.len() as u64).step_by(SAMPLE_STEP).chain([FIRST_BREAK]).collect(),
+        (None, None) => {
+            (0..labs.len() as u64).step_by(SAMPLE_STEP).chain([FIRST_BREAK, EARNS_POINTS]).collect()
+        }
     };
     let (mut differing, mut earned) = (Vec::new(), 0);
     for &play in &plays {

@@ -70,7 +70,7 @@ fn a_trial_that_cannot_end_or_begin_gives_its_reason() {
     };
     assert!(
         reason("{wait: 1h}", " []")
-            .ends_with("the trial had not ended after 10 minutes, so labkit stopped it")
+            .ends_with("the trial had not ended after 15 minutes, so labkit stopped it")
     );
     assert!(reason("{start: etcd1}", " []").contains("` did not work: "));
     assert!(reason("{wait: {until: 'false', atMost: 1s}}, {etcdctl: put a 1}", " []").ends_with(

@@ -30,7 +30,7 @@ fn faults_are_injected_listed_and_healed() {
         student
             .check(run(FaultVerb::Start { target: "etcd2".into() }), Passed, &["Started etcd/etcd2"])
             .await;
-        student.check(run(kill("etcd9")), Usage, &["did you mean etcd/etcd1?"]).await;
+        student.check(run(kill("etcd9")), Usage, &["labkit fault lists the members of etcd"]).await;
         student.check(heal("fault-9"), Usage, &["there is no fault fault-9"]).await;
         let partition = FaultVerb::Inject(Injection::Partition { link: "etcd1 | etcd2, etcd3".to_owned() });
         student.check(run(partition), Passed, &["labkit fault heal fault-2"]).await;

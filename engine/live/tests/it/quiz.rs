@@ -76,7 +76,11 @@ fn the_closing_section_appears_once_when_the_last_task_is_solved() {
         student.check(lesson::run(screen, lab, true), Passed, &["Light."]).await;
         student.check(student.answer("color", "blue"), Passed, &[]).await;
         student
-            .check(check::run(screen, lab), Failed, &["What happened", "Light.", "Next: labkit submit"])
+            .check(
+                check::run(screen, lab),
+                Failed,
+                &["What happened", "Light.", "Otherwise, run labkit submit"],
+            )
             .await;
         assert!(!student.check(check::run(screen, lab), Failed, &["labkit lesson"]).await.contains("Light."));
         student.check(lesson::run(screen, lab, false), Passed, &["Light."]).await;

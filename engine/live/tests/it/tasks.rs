@@ -40,7 +40,7 @@ fn a_lab_is_completed_submitted_and_continued_from_its_journal() {
         student.check(student.answer("quorum", "2"), Passed, &["correct, and the task is done"]).await;
         // Repeating an answer is harmless, but it cannot be changed any more.
         student.check(student.answer("quorum", "2"), Passed, &["quorum is 2."]).await;
-        student.check(student.answer("quorum", "1"), Usage, &["labkit answer lists"]).await;
+        student.check(student.answer("quorum", "1"), Usage, &["labkit reset --task 1"]).await;
         student.check(check::run(screen, lab), Failed, &["Next: task 2 of 3", "Do put."]).await;
 
         student.put("a", b"b").await;

@@ -8,13 +8,14 @@ use serde_json::Value;
 use crate::files::lab::{ApiVersion, Lab, Task};
 use crate::files::variants::Secrets;
 use crate::run::checks::Check;
-use crate::run::steps::Step;
+use crate::run::steps::{DISRUPTIONS, Step};
 
 impl Lab {
     /// Leaves the lab in the shape of its file, so that the loader can point at its mistakes.
     pub(super) fn with_defaults(mut self) -> Lab {
         if self.api_version == ApiVersion::V1 {
-            let allowed = Step::VERBS.iter().filter(|verb| !self.submission.forbids(verb));
+            let allowed = Step::VERBS.iter().filter(|verb| !DISRUPTIONS.contains(verb));
+            let allowed = allowed.filter(|verb| !self.submission.forbids(verb));
             self.submission.allow = allowed.map(|verb| (*verb).to_owned()).collect();
             if self.cluster.programs.is_empty() {
                 self.submission.allow.retain(|verb| verb != "program");

@@ -40,10 +40,12 @@ impl Validator<'_> {
                 text!("`{name}` is a reserved name; choose another one", name = MAY_CHANGE),
             );
         }
+        let with_rule =
+            Vec::from_iter(checks.iter().copied().chain(task.may_change.as_ref().map(|_| MAY_CHANGE)));
         for (index, hint) in task.hints.iter().enumerate() {
             for (field, id) in [("afterFailed", &hint.after_failed), ("untilPassed", &hint.until_passed)] {
                 if let Some(id) = id {
-                    self.one_of(&format!("{at}/hints/{index}/{field}"), &text!("check"), id, &checks);
+                    self.one_of(&format!("{at}/hints/{index}/{field}"), &text!("check"), id, &with_rule);
                 }
             }
         }

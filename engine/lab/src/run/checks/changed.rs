@@ -10,7 +10,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::count::within;
+use super::bounds::within;
 use super::during::During;
 use super::pattern::compare;
 use super::selection::{Selection, covers, differences};

@@ -10,7 +10,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::count::{there_are, within};
+use super::bounds::{there_are, within};
 use super::words::{Words, sentences};
 use crate::files::variants::Secrets;
 use crate::run::state::Run;

@@ -4,6 +4,7 @@
 
 mod answer;
 mod available;
+mod bounds;
 mod can;
 mod cel;
 mod changed;

@@ -14,7 +14,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::count::{there_are, within};
+use super::bounds::{there_are, within};
 use super::during::During;
 use super::words::Words;
 use crate::files::variants::Secrets;

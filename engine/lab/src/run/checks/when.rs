@@ -8,10 +8,7 @@ use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Value, json};
 
-use crate::run::steps::Step;
-
-/// The steps that can be written as a word. They then act on the check's object.
-const WORDS: [&str; 4] = ["replacePods", "hang", "leak", "loseNode"];
+use crate::run::steps::{DISRUPTIONS, Step};
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub struct WhenStep(pub Step);
@@ -44,6 +41,6 @@ impl JsonSchema for WhenStep {
     }
 
     fn json_schema(generator: &mut SchemaGenerator) -> Schema {
-        json_schema!({"anyOf": [{"type": "string", "enum": WORDS}, generator.subschema_for::<Step>()]})
+        json_schema!({"anyOf": [{"type": "string", "enum": DISRUPTIONS}, generator.subschema_for::<Step>()]})
     }
 }

@@ -12,7 +12,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::count::{missing_number, there_are, within};
+use super::bounds::{missing_number, there_are, within};
 use super::words::Words;
 use crate::files::variants::Secrets;
 use crate::run::state::Run;

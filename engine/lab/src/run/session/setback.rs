@@ -78,6 +78,9 @@ impl Session {
 
 /// Whether a check reads this object by its name.
 fn reads(check: &Check, object: &Value) -> bool {
+    if !check.parts().is_empty() {
+        return check.parts().iter().any(|part| reads(part, object));
+    }
     let objects = if check.gone.is_some() { Vec::new() } else { check.objects() };
     objects
         .iter()

@@ -220,6 +220,9 @@ impl Step {
     }
 }
 
+/// The steps for which students have no command. In `when`, each can be a word, and then acts on the check's object.
+pub(crate) const DISRUPTIONS: [&str; 4] = ["replacePods", "hang", "leak", "loseNode"];
+
 /// Names the task of every step, so that removing one step does not move the next one to another task.
 pub fn with_tasks(steps: &[Step]) -> Vec<Step> {
     let mut task = None;

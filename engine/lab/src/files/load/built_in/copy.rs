@@ -48,6 +48,10 @@ fn definition(text: &str, name: &str, built_in: Option<&BuiltInCourse>) -> Optio
     let fields = Regex::new(r#", number: "[0-9.]+"|(?m:^  (?:number|continues): .*\n)"#);
     let renamed = with_value(text, "/metadata/name", name)?;
     let mut edited = fields.expect("the pattern is valid").replace_all(&renamed, "").into_owned();
+    if lab["submission"] == json!({}) {
+        remove(Some(&mut lab), &["submission"]);
+        edited = edited.replace("\nsubmission:\n", "\n");
+    }
     if let Some(course) = built_in {
         replace_numbers(&mut lab, course);
         let language = |line: &str| if line.contains("실습") { Language::Ko } else { Language::En };

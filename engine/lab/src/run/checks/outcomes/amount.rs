@@ -5,7 +5,7 @@ use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::{Value, json};
 
-use crate::run::checks::count::within;
+use crate::run::checks::bounds::within;
 use crate::text::{Text, text};
 
 /// A number such as 3, or a range such as `{atLeast: 2}`.

@@ -171,5 +171,7 @@ impl CanOnly {
 
 /// On both sides, `None` stands for any value.
 fn lists(allowed: &Option<String>, granted: Option<&str>) -> bool {
-    allowed.as_ref().is_none_or(|allowed| allowed.split(',').any(|value| Some(value.trim()) == granted))
+    allowed.as_ref().is_none_or(|allowed| {
+        allowed.split(',').any(|value| value.trim() == "*" || Some(value.trim()) == granted)
+    })
 }

@@ -87,7 +87,11 @@ impl PodTraits<'_> {
             pods = text!("{pods} with {object}", object = words.selection(object, false));
         }
         for (path, object) in self.mounts {
-            pods = text!("{pods} with {object} at {path}", object = words.selection(object, false));
+            pods = text!(
+                "{pods} with {object} at {path}",
+                object = words.selection(object, false),
+                path = words.written(path)
+            );
         }
         if let Some(node) =
             self.nodes().map(|node| words.written(node)).reduce(|value, next| text!("{value} or {next}"))

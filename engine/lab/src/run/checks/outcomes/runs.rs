@@ -108,7 +108,13 @@ impl Runs {
             return Some(words.census(&self.of, &[]));
         }
         let pods: Vec<&Value> = workloads.iter().flat_map(active_pods).collect();
-        let unready = || pods.iter().find(|pod| !run.is_ready(pod)).map(|pod| words.unready(pod));
+        // During a rollout, the newest pod shows what the last change has done.
+        let unready = || {
+            let unready = pods.iter().rev().filter(|pod| !run.is_ready(pod));
+            unready
+                .max_by_key(|pod| pod["metadata"]["creationTimestamp"].text())
+                .map(|pod| words.unready(pod))
+        };
         (workloads.iter().find_map(|workload| self.problem_in_spec(&workload.object, words)))
             .or_else(unready)
             .or_else(|| workloads.iter().find_map(|workload| rollout_problem(workload, words)))
@@ -160,7 +166,10 @@ fn rollout_problem(workload: &Workload, words: Words<'_>) -> Option<Text> {
     let updated = updated.integer();
     let count = active_pods(workload).count();
     let is_observed = status["observedGeneration"].integer() >= object["metadata"]["generation"].integer();
-    if is_observed && updated == desired && usize::try_from(desired) == Ok(count) {
+    let strategy = &object["spec"]["updateStrategy"];
+    let is_updated = strategy["type"] == "OnDelete"
+        || updated >= desired - strategy["rollingUpdate"]["partition"].integer();
+    if is_observed && is_updated && usize::try_from(desired) == Ok(count) {
         return None;
     }
     let owner = words.object(object);

@@ -65,6 +65,12 @@ pub(super) fn means_absent(path: &str, value: &Value) -> bool {
     }
 }
 
+/// Whether a mapping says nothing by being there, unlike `emptyDir` or a probe.
+pub(super) fn only_groups_fields(path: &str) -> bool {
+    matches!(last_names(path).1, "metadata" | "spec" | "status" | "affinity")
+        || means_absent(path, &Value::Object(serde_json::Map::new()))
+}
+
 /// Whether an empty mapping stands for everything here, so that any content would narrow it.
 pub(super) fn empty_selects_all(path: &str) -> bool {
     let (parent, name) = last_names(path);

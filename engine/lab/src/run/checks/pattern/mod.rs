@@ -7,10 +7,11 @@ mod lists;
 mod operators;
 #[cfg(test)]
 mod tests;
+mod validation;
 
 use serde_json::{Map, Value};
 
-use fields::{empty_selects_all, means_absent, scalars_equal};
+use fields::{empty_selects_all, means_absent, only_groups_fields, scalars_equal};
 pub(crate) use operators::Operator;
 
 /// A field that differs.
@@ -73,7 +74,9 @@ impl Comparison {
                 found.iter().all(|(name, value)| means_absent(&below(path, name), value))
             }
             (Value::Object(fields), Some(Value::Object(found))) => return self.fields(path, fields, found),
-            (Value::Object(fields), None) if !fields.is_empty() => {
+            (Value::Object(fields), None)
+                if !fields.is_empty() && (only_groups_fields(path) || has_operator(expected)) =>
+            {
                 fields.iter().all(|(name, field)| matches_at(&below(path, name), field, None))
             }
             (Value::Array(items), Some(Value::Array(found))) => return self.list(path, items, found),
@@ -102,6 +105,11 @@ impl Comparison {
             actual: actual.cloned(),
         });
     }
+}
+
+fn has_operator(pattern: &Value) -> bool {
+    let mut fields = pattern.as_object().into_iter().flatten();
+    fields.any(|(name, field)| Operator::named(name).is_some() || has_operator(field))
 }
 
 fn below(path: &str, name: &str) -> String {

@@ -1,14 +1,12 @@
-//! Conditions in place of a value, such as `{$atLeast: 500m}`. No field of Kubernetes begins with `$`.
+//! Conditions in place of a value, such as `{$atLeast: 500m}`.
 
 use labkit_api::Quantity;
 use labkit_api::json::Json;
-use labkit_syntax::document::Part;
-use labkit_syntax::template::{escaped, plain_text};
+use labkit_syntax::template::plain_text;
 use serde_json::Value;
 
 use super::fields::means_absent;
 use super::matches_at;
-use crate::run::verbs::Validator;
 use crate::text::{Text, text};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -22,7 +20,7 @@ pub(crate) enum Operator {
     Not,
 }
 
-const OPERATORS: [(&str, Operator); 7] = [
+pub(super) const OPERATORS: [(&str, Operator); 7] = [
     ("$exactly", Operator::Exactly),
     ("$contains", Operator::Contains),
     ("$each", Operator::Each),
@@ -50,7 +48,8 @@ impl Operator {
                 texts.any(|text| text.contains(&plain_text(operand)))
             }
             Operator::Each => {
-                found.items().iter().all(|item| matches_at(&format!("{path}[0]"), operand, Some(item)))
+                (found.is_array() || found.is_null())
+                    && found.items().iter().all(|item| matches_at(&format!("{path}[0]"), operand, Some(item)))
             }
             Operator::AtLeast => order().is_some_and(|order| order.is_ge()),
             Operator::AtMost => order().is_some_and(|order| order.is_le()),
@@ -73,7 +72,7 @@ impl Operator {
         }
     }
 
-    fn mistake(self, operand: &Value) -> Option<Text> {
+    pub(super) fn mistake(self, operand: &Value) -> Option<Text> {
         match self {
             Operator::AtLeast | Operator::AtMost if Quantity::from_value(operand).is_err() => {
                 Some(text!("write a number or a quantity, such as 3 or 500m"))
@@ -93,32 +92,4 @@ fn size(value: &Value) -> usize {
 
 fn is_empty(operand: &Value, found: &Value) -> bool {
     operand.is_object() && found.is_null()
-}
-
-impl Validator<'_> {
-    /// Reports unknown operators and wrong operands.
-    pub(crate) fn pattern(&mut self, at: &str, pattern: &Value) {
-        for (index, item) in pattern.items().iter().enumerate() {
-            self.pattern(&format!("{at}/{index}"), item);
-        }
-        for (name, value) in pattern.entries() {
-            let at = format!("{at}/{}", escaped(name));
-            match Operator::named(name) {
-                Some(operator) => {
-                    operator.mistake(value).into_iter().for_each(|mistake| self.report(&at, mistake))
-                }
-                None if name.starts_with('$') && !name.starts_with("${") => {
-                    self.report_unknown(
-                        &at,
-                        Part::Key,
-                        &text!("operator"),
-                        name,
-                        &OPERATORS.map(|(name, _)| name),
-                    );
-                }
-                None => {}
-            }
-            self.pattern(&at, value);
-        }
-    }
 }

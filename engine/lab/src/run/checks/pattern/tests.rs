@@ -139,3 +139,11 @@ fn operators_state_other_conditions() {
     check_verdicts("a: {$contains: bc}", &["a: abcd", "a: [x, abc]"], &["a: b", "{}"]);
     check_verdicts("$each: {name: jane}", &["[{name: jane}]"], &["[{name: jane}, {name: eve}]"]);
 }
+
+#[test]
+fn a_mapping_that_has_a_meaning_must_exist() {
+    let holds = |pattern| super::compare(&pattern, &json!({"name": "data"})).0.is_empty();
+    assert!(!holds(json!({"emptyDir": {"medium": ""}})));
+    assert!(holds(json!({"resources": {"limits": null}})));
+    assert!(!holds(json!({"name": {"$each": "data"}})));
+}

@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::values::fitting;
 use super::{Words, broken_first, sentences, since};
 use crate::files::variants::MASK;
-use crate::run::checks::count::there_are;
+use crate::run::checks::bounds::there_are;
 use crate::text::{Language, Text, text};
 
 impl Words<'_> {
