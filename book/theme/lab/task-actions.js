@@ -75,5 +75,10 @@ export async function mayLeave({ results: { exam }, task, index }) {
         )
       : t("The current task ends, and is graded as it is now.");
   const title = t("Skip task {number}?", { number: index + 1 });
-  return askToChoose(title, [`${cost} ${t("You can retry it later.")}`], [{ value: true, label: t("Skip the task") }], stay);
+  return askToChoose(
+    title,
+    [`${cost} ${t("You can retry it later.")}`],
+    [{ value: true, label: t("Skip the task") }],
+    stay,
+  );
 }
