@@ -70,10 +70,8 @@ impl Machine {
 
     /// Runs the kubelet in the caller's component, as soon as it can start. Never returns.
     pub fn run_kubelet_service(&self, connect: Connect) -> BoxFuture<'static, ()> {
-        let (machine, boot_id) = (self.clone(), self.boot_id());
-        if self.kubelet_unit().boot_id != boot_id {
-            self.reload_units();
-        }
+        let machine = self.clone();
+        self.load_units();
         let start = move |machine: &Machine| {
             let started = machine.start_kubelet(&connect);
             let mut unit = machine.kubelet_unit();
@@ -177,6 +175,14 @@ impl Machine {
         let (files, boot_id) = (self.unit_on_disk(), self.boot_id());
         let mut unit = self.kubelet_unit();
         (unit.files, unit.boot_id) = (files, boot_id);
+    }
+
+    /// Reads the units once per boot, even if the kubelet has not run since then.
+    pub(super) fn load_units(&self) {
+        let boot_id = self.boot_id();
+        if self.kubelet_unit().boot_id != boot_id {
+            self.reload_units();
+        }
     }
 
     /// Whether the unit has changed since systemd read it.

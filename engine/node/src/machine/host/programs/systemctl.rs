@@ -79,6 +79,7 @@ async fn act(
     (verb, unit): (&str, &str),
     settings: Settings,
 ) -> ProgramResult {
+    machine.load_units();
     let (name, io) = (unit.trim_end_matches(".service"), &call.io);
     let unit = format!("{name}.service");
     let (is_runtime, is_kubelet) = (name == "containerd", name == "kubelet");
