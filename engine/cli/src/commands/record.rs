@@ -156,7 +156,7 @@ fn warnings(submitted: &ExportedSubmission, recorded: &Recorded) -> Vec<Text> {
         submitted.left_out.keys().map(String::as_str).filter(|verb| *verb != "fastForward").collect();
     let left_out = Some(left_out.join(", "))
         .filter(|verbs| !verbs.is_empty())
-        .map(|verbs| text!("Not recorded: {verbs}. Check `submission.allow` in lab.yaml."));
+        .map(|verbs| text!("Not recorded: {verbs}. Check `submission` in lab.yaml."));
     let variants = recorded.differs_on_seed.map(|seed| {
         text!("With the variants of seed {seed}, the recording gets a different score. Edit the recording and replace the values of variants with their variables.")
     });

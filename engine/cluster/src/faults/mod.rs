@@ -87,6 +87,7 @@ pub enum FaultError {
     UnknownCertificate { name: String, known: String },
     Restart(Target, BootError),
     EndedAtOnce(Target, String),
+    LostData(Target, String),
 }
 
 impl FaultError {
@@ -115,6 +116,9 @@ impl FaultError {
                 text!("there is no certificate {name} here; there are {known}")
             }
             Self::Restart(target, error) => text!("{target} did not start again: {error}"),
+            Self::LostData(target, error) => text!(
+                "{target} exited right after it started: {error}. A member that has lost its data must be removed and added again"
+            ),
             Self::EndedAtOnce(target, error) => text!("{target} exited right after it started: {error}"),
         }
     }
@@ -221,7 +225,7 @@ impl Cluster {
             if let Target::Etcd(member) = &target
                 && let Some(reason) = disk::already_bootstrapped_error(self, member)
             {
-                return Err(FaultError::EndedAtOnce(target, reason));
+                return Err(FaultError::LostData(target, reason));
             }
             process::start(self, &target)
                 .await

@@ -11,7 +11,7 @@ use tokio::time::Instant;
 
 use crate::files::lab::Task;
 use crate::run::faults::schedule::schedule_faults;
-use crate::run::play::{Watch, WorkAhead, await_deletion, begin_checks, run_step};
+use crate::run::play::{Watch, WorkAhead, await_deletion, await_reaction, begin_checks, run_step};
 use crate::run::state::Run;
 use crate::run::steps::Step;
 use crate::run::verdicts::{judge_at_end, judge_now, verdicts};
@@ -114,6 +114,9 @@ async fn judge(
 ) -> Vec<CheckReport> {
     let TaskReplay { tasks, answers, ended, .. } = *replay;
     let task = &tasks[0];
+    if let LiveEnd::Unknown = ended {
+        await_reaction(run, task).await;
+    }
     // Answers are given last, because they are about the run.
     for check in task.checks.iter().filter_map(|check| check.answer.as_ref()) {
         if let Some(answer) = answers.get(&check.id).filter(|_| run.answered(&check.id).is_none()) {

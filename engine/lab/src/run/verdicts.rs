@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use futures::future::join_all;
+use futures::FutureExt;
+use futures::future::{BoxFuture, Shared, join_all};
 use labkit_results::report::{CheckReport, Verdict};
 use labkit_syntax::duration::millis;
 use serde_json::Value;
@@ -56,26 +57,44 @@ pub(crate) async fn judge_now(
     judge_rest(run, task, watches, BTreeMap::new()).await
 }
 
-/// Evaluates a task at its end: first the checks with a time window, all at once, then the others.
+/// Evaluates a task at its end: first the checks with a time window, all at once, then the others. The window of an
+/// outcome begins when the checks in its `after` have settled, so that it does not pass on the pods of an old version.
 pub(crate) async fn judge_at_end(
     run: &Arc<Run>,
     task: &Task,
     watches: &BTreeMap<String, Watch>,
 ) -> Vec<Judgement> {
-    let has_window = |check: &&Check| {
+    let has_window = |check: &Check| {
         matches!(check.timing(), Timing::Eventually(_) | Timing::Always(_) | Timing::Never(_))
             // Only work that was done ahead gives such a check a watch.
             && !watches.contains_key(&check.id)
     };
-    let timed = task.checks.iter().filter(has_window).map(async |check| {
-        if !check.has_trial() {
-            return Some((check.id.clone(), judge(run, check).await));
+    let mut windows = Vec::new();
+    let mut settled: BTreeMap<&String, Shared<BoxFuture<'_, bool>>> = BTreeMap::new();
+    for check in &task.checks {
+        let earlier = join_all(check.after_in_task().filter_map(|id| settled.get(id).cloned()));
+        let earlier = earlier.map(|passed| !passed.contains(&false)).boxed().shared();
+        settled.insert(&check.id, earlier.clone());
+        if !has_window(check) {
+            continue;
         }
-        // A trial is too expensive to be repeated after each change.
-        judge(run, &check.without_trials()?).await;
-        None
-    });
-    judge_rest(run, task, watches, join_all(timed).await.into_iter().flatten().collect()).await
+        let window = async move {
+            // A trial is too expensive to be repeated after each change.
+            let untried = check.without_trials();
+            let is_in_vain = check.settles && check.eventually.is_some() && !earlier.await;
+            let judged =
+                if is_in_vain { evaluate_once(run, &untried).await } else { judge(run, &untried).await };
+            (check, judged)
+        };
+        let window = window.boxed().shared();
+        if check.eventually.is_some() && foregone(run, check).is_none() {
+            settled.insert(&check.id, window.clone().map(|(_, judged)| judged.passed).boxed().shared());
+        }
+        windows.push(window);
+    }
+    let known = join_all(windows).await.into_iter().filter(|(check, _)| !check.has_trial());
+    let known = known.map(|(check, judged)| (check.id.clone(), judged)).collect();
+    judge_rest(run, task, watches, known).await
 }
 
 /// Adds the author's sentences to the failed checks. They come last, so that their requests delay no check. A violation

@@ -72,7 +72,7 @@ fn runs_and_pods_follow_owners_and_state_what_they_find() {
             ("runs: deployment/db", "Deployment db does not exist"),
             ("runs: deployment/typo", "Pull"),
             ("pods: {of: deployment/web, on: worker1, are: Ready, count: 1}", ""),
-            ("pods: {of: deployment/web, are: Running, count: 0}", "has 2 pods in the state Running"),
+            ("pods: {of: deployment/web, are: Running, count: 0}", "has 2 pods running"),
             ("exec: {in: deployment/web, command: hostname, output: {contains: web-}}", ""),
         ],
     );
@@ -100,10 +100,17 @@ fn a_forged_status_runs_nothing() {
 fn objects_are_compared_with_patterns_and_files() {
     check(
         "cluster: {etcd: {}, apiServer: {}}",
-        &["create configmap menu --from-literal tea=5"],
+        &["create configmap menu --from-literal tea=5", "create secret generic key --from-literal a=b"],
         &[
+            (
+                "matches: {manifest: {apiVersion: v1, kind: Secret, metadata: {name: key}, stringData: {a: b}}}",
+                "",
+            ),
             ("has: {of: cm/menu, fields: {data: {tea: {$atLeast: 5}}}}", ""),
             ("matches: {file: goal.yaml}", r#"the value of tea in ConfigMap menu is "5""#),
+            ("changed: {of: cm/menu, exceptClient: curl}", ""),
+            ("changed: {of: cm/menu, exceptClient: kubectl}", "was created with kubectl"),
+            ("all: [{any: [{cel: menu != null, objects: {menu: cm/menu}}]}]", ""),
             ("gone: cm/menu", "ConfigMap menu still exists"),
             ("any: [{gone: cm/menu}, {up: etcd}]", ""),
             ("all: [{has: cm/menu}, {down: apiServer}]", "the API server is running"),
@@ -115,9 +122,16 @@ fn objects_are_compared_with_patterns_and_files() {
 fn can_only_finds_a_permission_beyond_the_list() {
     check(
         "cluster: {etcd: {}, apiServer: {flags: {authorization-mode: RBAC}}}",
-        &["create role r --verb=get,delete --resource=pods", "create rolebinding r --role=r --group=dev"],
+        &[
+            "create role r --verb=get,delete --resource=pods",
+            "create rolebinding r --role=r --group=dev",
+            "create role d --verb=get --resource=deployments",
+            "create rolebinding d --role=d --user=joe",
+        ],
         &[
             ("canOnly: {as: jane}", ""),
+            ("canOnly: {as: joe, rules: [{resource: deployments.apps}]}", ""),
+            ("canOnly: {as: joe, rules: [{resource: deployments.example.com}]}", "joe may get deployments"),
             ("canOnly: {as: jane, groups: [dev], rules: [{resource: pods, namespace: default}]}", ""),
             ("canOnly: {as: jane, groups: [dev], rules: [{verb: 'get,list'}]}", "jane may delete pods"),
             ("canOnly: {as: jane, groups: [dev], rules: [{name: web}]}", "jane may get pods"),
@@ -160,10 +174,10 @@ fn titles_are_written_in_both_languages_and_keep_variants_secret() {
     let checks = ["runs: {of: deployment/web, image: 'nginx:1.27', pods: 3}", "gone: 'deployment/${app}'"];
     let lab = load(fields, "mayChange: ['deployment/${app}'],", &checks, &[]).unwrap().lab;
     let titles = |language| Vec::from_iter(lab.checks().map(|check| check.title.for_language(language)));
-    let rule = "Of the lab's objects, change only the Deployment that you have to find";
+    let rule = "Of the lab's objects, change only the Deployment that this task is about";
     assert_eq!(
         titles(Language::En),
-        [rule, "Deployment web runs 3 pods of nginx:1.27", "Your Deployment is gone"]
+        [rule, "Deployment web runs 3 pods of nginx:1.27", "The task's Deployment is gone"]
     );
     assert_eq!(titles(Language::Ko)[1], "Deployment web이 nginx:1.27 Pod 3개를 실행한다");
 }
@@ -187,6 +201,8 @@ fn a_mistake_gets_its_line_and_a_suggestion() {
         ("runs: pod/web, when: [replacePod]", "did you mean `replacePods`?"),
         ("pods: {of: pod/web, are: ready}", "did you mean `Ready`?"),
         ("has: {of: cm/a, fields: {data: {$exact: {}}}}", "`$exactly`"),
+        ("has: {of: deploy/web, fields: {spec: {$not: {replica: 1}}}}", "did you mean `replicas`?"),
+        ("title: T, runs: {of: pod/web, container: {env: [{vaule: a}]}}", "did you mean `value`?"),
         ("cel: 'true'", "add a `title`"),
         ("title: T, all: [{changed: {of: pod/web}}]", "needs a check of its own"),
     ] {
@@ -197,10 +213,101 @@ fn a_mistake_gets_its_line_and_a_suggestion() {
 
 #[test]
 fn a_handout_keeps_the_questions_of_a_task_with_may_change() {
-    let checks = ["has: cm/menu", "title: The price, answer: {id: price, equals: '4'}"];
+    let checks = ["has: cm/menu", "title: The price, answer: {equals: '4'}"];
     let lab = load("cluster: basic", "mayChange: [cm/menu],", &checks, &["get pods"]).unwrap();
     let handout: serde_json::Value = serde_json::from_str(&lab.exam_handout(10)).unwrap();
     let question = &handout["exam"]["questions"][0];
-    assert_eq!(question["id"], "price");
+    assert_eq!(question["id"], "c1");
     assert!(question["title"].to_string().contains("The price"), "{question}");
+}
+
+#[test]
+fn an_outcome_waits_until_the_cluster_has_reacted_to_the_last_step() {
+    check(
+        "cluster: basic",
+        &[WEB, "rollout status deployment/web", "scale deployment web --replicas=0"],
+        &[("pods: {of: deployment/web, are: Ready, count: {atLeast: 1}}", "has 0 pods")],
+    );
+}
+
+#[test]
+fn a_restart_before_the_trial_proves_no_probe() {
+    check(
+        "cluster: basic\nsetup: [{kubectl: run web --image=nginx}, {wait: 5s}, {kubectl: set image pod/web web=nginx:1.28}, {wait: 40s}]",
+        &["get pods"],
+        &[
+            ("pods: {of: pod/web, fields: {status: {containerStatuses: [{restartCount: 1}]}}}", ""),
+            ("when: [hang], pods: {of: pod/web, are: Restarted}", "no container of Pod web was restarted"),
+        ],
+    );
+}
+
+#[test]
+fn reach_names_the_target_port_only_of_the_students_own_service() {
+    let fields = format!(
+        "cluster: standard\nsetup: [{{kubectl: {WEB}}}, {{kubectl: expose deploy/web --name=given --port=80 --target-port=81}}]"
+    );
+    let checks =
+        ["reach: {from: deploy/web, to: 'http://own'}", "reach: {from: deploy/web, to: 'http://given'}"];
+    let report = report(&fields, "", &checks, &["expose deploy/web --name=own --port=80 --target-port=81"]);
+    let found = Vec::from_iter(report.checks().map(|(_, check)| &check.actual));
+    assert!(found[0].contains("to port 81 of a pod") && !found[1].contains("port 81"), "{found:?}");
+}
+
+#[test]
+fn a_stopped_kubelet_can_be_started_in_a_trial() {
+    let restart = "{node: {name: worker1, command: [systemctl restart kubelet]}}";
+    check(
+        "cluster: basic\nsetup: [{stop: kubelet/worker1}]",
+        &["get pods"],
+        &[(&format!("when: [{restart}], up: kubelet/worker1"), "")],
+    );
+}
+
+#[test]
+fn a_title_states_the_deed_the_situation_and_the_trial() {
+    for (check, english, korean) in [
+        (
+            "changed: {of: deploy/web, to: {spec: {replicas: 5}}, while: {down: scheduler}}",
+            "You scaled Deployment web to 5 while the scheduler was down",
+            "스케줄러가 멈춰 있는 동안 Deployment web의 레플리카를 5개로 바꿨다",
+        ),
+        (
+            "when: [hang, {wait: 5s}], pods: {of: deploy/web, are: Restarted}",
+            "Each pod of Deployment web restarts after a hang",
+            "응답 중단 후 Deployment web의 모든 Pod가 재시작된다",
+        ),
+        (
+            "runs: {of: deploy/web, pods: '${n}'}",
+            "Deployment web runs <your value> pods",
+            "Deployment web이 Pod <내 값>개를 실행한다",
+        ),
+    ] {
+        let lab = load("cluster: basic\nvariants: {n: {integer: [3, 7]}}", "", &[check], &[]).unwrap().lab;
+        let title = &lab.tasks[0].checks[0].title;
+        assert_eq!([title.en.as_str(), title.for_language(Language::Ko)], [english, korean]);
+    }
+}
+
+#[test]
+fn a_mistyped_field_in_may_change_gets_a_suggestion() {
+    let problems =
+        load("cluster: basic", "mayChange: [deploy/web .spec.replica],", &["up: etcd"], &[]).unwrap_err();
+    assert!(problems.contains("did you mean `replicas`?"), "{problems}");
+}
+
+#[test]
+fn an_outcome_does_not_pass_before_the_checks_that_it_follows() {
+    let slow = r#"patch deployment web -p '{"spec":{"minReadySeconds":10}}'"#;
+    check(
+        "cluster: basic",
+        &[WEB, slow, "rollout status deployment/web", "set image deployment/web nginx=nginx:1.28"],
+        &[
+            ("runs: deployment/web", ""),
+            (
+                "after: [c0], pods: {of: deployment/web, image: 'nginx:1.27', count: {atLeast: 1}}",
+                "nginx:1.28",
+            ),
+        ],
+    );
 }

@@ -45,7 +45,7 @@ fn a_check_shows_the_value_that_it_found_but_not_the_variant() {
         r#"the value of code in ConfigMap m is "7""#,
         "the value of <your value> in ConfigMap m is not set",
         r#"the value of code in ConfigMap m is "7""#,
-        "your ConfigMap does not exist",
+        "the task's ConfigMap does not exist",
     ];
     assert_eq!(found, expected);
     let all = json!(checks).to_string();
@@ -69,13 +69,13 @@ fn checks_mask_the_values_that_they_read_but_not_their_own_words() {
         ),
         (
             "condition: {of: {kind: ConfigMap, name: '${v}'}, type: Ready}",
-            "your ConfigMap has no condition Ready",
+            "the task's ConfigMap has no condition Ready",
         ),
         (
             "resource: {of: {kind: ConfigMap, name: '${v}'}, object: {data: {a: x}}}",
-            "the value of <your value> in your ConfigMap is another value",
+            "the value of <your value> in the task's ConfigMap is another value",
         ),
-        ("logs: {of: {pod: '${v}'}, output: {contains: x}}", "your Pod is not running"),
+        ("logs: {of: {pod: '${v}'}, output: {contains: x}}", "the task's Pod is not running"),
         (
             "exec: {in: {node: worker1}, command: 'echo ${v}', exitCode: 1}",
             "labkit's test in Node worker1 ends with the exit code 0; its output is another value",
@@ -84,7 +84,7 @@ fn checks_mask_the_values_that_they_read_but_not_their_own_words() {
         ("can: {as: '${v}', verb: get, resource: pods}", "<your value> may not get pods"),
         (
             r#"cel: {cel: "all.all(m, m.metadata.name != '${v}' || !has(m.data))", objects: {all: {kind: ConfigMap}}}"#,
-            r#"the field data of your ConfigMap contains <your value>: "<your value>""#,
+            r#"the field data of the task's ConfigMap contains <your value>: "<your value>""#,
         ),
     ];
     let cluster =

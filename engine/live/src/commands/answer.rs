@@ -64,7 +64,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, first: &str, words: &[String
     let request = requests::Answer { id: id.to_owned(), value: value.clone() };
     let is_task_done = lab.ask(request).await?;
     // The lab notes a wrong answer when it is checked, so this is needed for JSON output, too.
-    let checked = if is_task_done.is_some() { results(lab).await } else { None };
+    let checked = results(lab).await;
     if screen.json {
         screen.print_json(&json!({ "id": id, "value": value }));
         return Ok(Exit::Passed);
@@ -112,6 +112,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, first: &str, words: &[String
         Some(false) => text!(
             "Recorded: {id} is {value}. The task is not done yet. Run labkit check to see what is missing."
         ),
+        None if is_right => text!("{id} is {value}: correct."),
         None => text!("Recorded: {id} is {value}. Run labkit check to see whether it is correct."),
     });
     Ok(Exit::Passed)

@@ -133,11 +133,6 @@ fn affected(live: &LiveLab, outcome: Result<String, Text>) -> Result<AffectedTar
 }
 
 fn fault_failure(live: &LiveLab, error: Text) -> Failure {
-    // This is etcd's own message.
-    if error.en.contains("already been bootstrapped") {
-        return Failure::usage(error)
-            .next(text!("a member that has lost its data must be removed and added again"));
-    }
     let next =
         how_to_heal(live).unwrap_or_else(|| text!("to list the targets and active faults, run labkit fault"));
     Failure::usage(error).next(next)

@@ -46,6 +46,12 @@ fn a_broken_rule_is_named() {
 }
 
 #[test]
+fn the_advised_undo_reaches_back_to_the_write_that_broke_a_rule() {
+    let script = "etcdctl put a 1; sleep 1; etcdctl put kept x; sleep 1; etcdctl put a 2; labkit check";
+    Laptop::new(LAB).check(script, &["run labkit undo 2"]);
+}
+
+#[test]
 fn the_advised_undo_reaches_back_to_the_deletion() {
     let mut laptop = Laptop::new(LAB);
     laptop.check(

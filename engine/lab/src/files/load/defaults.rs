@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use crate::files::lab::{ApiVersion, Lab, Task};
 use crate::files::variants::Secrets;
-use crate::run::checks::Check;
+use crate::run::checks::{Check, Settling};
 use crate::run::steps::{DISRUPTIONS, Step};
 
 impl Lab {
@@ -22,13 +22,20 @@ impl Lab {
             }
             self.cluster.unknown_images.get_or_insert(UnknownImages::Refused);
         }
-        self.tasks.iter_mut().flat_map(|task| &mut task.checks).for_each(|check| check.pass_on_object(None));
+        for check in self.tasks.iter_mut().flat_map(|task| &mut task.checks) {
+            check.pass_on_object(None);
+            if let Some(answer) = check.answer.as_mut().filter(|answer| answer.id.is_empty()) {
+                answer.id.clone_from(&check.id);
+            }
+        }
         self
     }
 
     /// `document` is the lab before its `variants` were filled in.
     pub(super) fn completed(self, document: &Value, variants: &BTreeMap<String, Value>) -> Lab {
         let mut lab = self.with_defaults();
+        let settling =
+            if lab.api_version == ApiVersion::V1 { Settling::OutcomesAndPods } else { Settling::Outcomes };
         for (index, task) in lab.tasks.iter_mut().enumerate() {
             let written = &document["tasks"][index];
             let secrets_of = |part: &Value| {
@@ -36,7 +43,7 @@ impl Lab {
             };
             for (index, check) in task.checks.iter_mut().enumerate() {
                 check.secrets = secrets_of(&written["checks"][index]);
-                check.complete(lab.api_version);
+                check.complete(settling);
             }
             if let Some(rule) = task.rule_of_changes(secrets_of(&written["mayChange"])) {
                 task.rule = Some(rule.title.clone());

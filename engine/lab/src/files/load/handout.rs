@@ -21,9 +21,8 @@ impl LabFolder {
         let mut forms = Vec::new();
         for (task, written) in self.lab.tasks.iter().zip(items(&mut lab, "tasks")) {
             // The titles and forms are read from the file, because they may contain variants.
-            let generated = usize::from(task.may_change.is_some());
-            for (check, written) in task.checks.iter().skip(generated).zip(items(written, "checks")) {
-                let Some(answer) = &check.answer else { continue };
+            let questions = items(written, "checks").filter(|check| check["answer"].is_object());
+            for (answer, written) in task.answer_checks().zip(questions) {
                 let title = serde_json::from_value(written["title"].take()).expect("the lab is valid");
                 if !exam.questions.iter().any(|asked| asked.task == task.id && asked.id == answer.id) {
                     exam.questions.push(ExamQuestion {

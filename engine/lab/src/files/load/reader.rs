@@ -1,7 +1,7 @@
 //! Reads a YAML file into its Rust type: decodes, parses, fills in variants, validates against the schema and
 //! deserializes.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 use labkit_syntax::diagnostic::Diagnostic;
@@ -83,12 +83,17 @@ fn read_text<T: DeserializeOwned>(
     variants: &impl Fn(&Value) -> BTreeMap<String, Value>,
 ) -> Result<LoadedFile<T>, Vec<Diagnostic>> {
     let mut document = Document::parse(path, text)?;
-    for inner in [&[][..], &["trial", "checks"], &["all"], &["any"]] {
-        document.nest(&[&["tasks", "checks"], inner].concat(), "cel", &schema::BESIDE_CEL);
+    let checks = scalars::check_pointers(&document.value());
+    for path in BTreeSet::from_iter(checks.iter().map(|pointer| without_indexes(pointer))) {
+        document.nest(&path, "cel", &schema::BESIDE_CEL);
     }
     let value = scalars::content(&document);
     let typed = deserialize(&document, &value, schema, &variants(&value))?;
     Ok(LoadedFile { document, value, typed })
+}
+
+fn without_indexes(pointer: &str) -> Vec<&str> {
+    pointer.split('/').skip(1).filter(|segment| segment.parse::<usize>().is_err()).collect()
 }
 
 /// Fills variant values into the content of a file, and validates the result.

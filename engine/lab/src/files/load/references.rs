@@ -308,7 +308,7 @@ impl Validator<'_> {
         let (verb, _) = step.verb();
         let allowed = lab.submission.allow.iter().map(String::as_str);
         let allowed: Vec<&str> = allowed.filter(|verb| *verb != ANSWER).chain([ANSWER]).collect();
-        if !step.is_allowed(&allowed) {
+        if lab.submission.forbids(verb) || !step.is_allowed(&allowed) {
             let allowed = list_of(allowed);
             let message = text!("this lab does not allow `{verb}` in a submission; it allows {allowed}");
             self.problems.push(self.document.problem(&format!("{at}/{verb}"), Part::Key, message));

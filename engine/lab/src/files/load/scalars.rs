@@ -2,11 +2,12 @@
 //! Kubernetes objects mean what they mean to kubectl, and all other fields are YAML 1.2. That includes the body of a
 //! `request`, in which earlier releases wrote strings such as `off` without quotes.
 
+use labkit_api::GroupVersionKind;
 use labkit_syntax::document::{
     Document, built_in_kind, keep_as_written, read_fields_as_kubectl, read_manifest_as_kubectl,
 };
 use labkit_syntax::template::{escaped, expressions};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// The fields of a lab that take a fraction.
 const FRACTIONS: [&str; 2] = ["/tolerance", "/probability"];
@@ -23,7 +24,7 @@ pub(super) fn content(document: &Document) -> Value {
             if let Some(answers) = check.pointer_mut("/answer/oneOf").filter(|answers| answers.is_array()) {
                 keep_as_written(answers, &spellings["answer"]["oneOf"]);
             }
-            read_patterns(check, spellings);
+            read_patterns(check, spellings, None);
         }
     }
     if let Some(answers) = value.get_mut("answers") {
@@ -33,15 +34,38 @@ pub(super) fn content(document: &Document) -> Value {
     value
 }
 
-fn read_patterns(check: &mut Value, spellings: &Value) {
+/// `outer` is the kind in the `of` of the enclosing check.
+fn read_patterns(check: &mut Value, spellings: &Value, outer: Option<&'static GroupVersionKind>) {
+    let inherited = check.get("of").map_or(outer, built_in_kind);
     for (verb, field) in [("resource", "object"), ("has", "fields")] {
-        let kind = built_in_kind(check[verb].get("of").unwrap_or(&check["of"]));
+        let kind = check[verb].get("of").map_or(inherited, built_in_kind);
         if let Some(fields) = check.pointer_mut(&format!("/{verb}/{field}")) {
             read_fields_as_kubectl(kind, fields, &spellings[verb][field]);
         }
     }
-    for list in ["/all", "/any"] {
-        items(check, spellings, list).for_each(|(part, spellings)| read_patterns(part, spellings));
+    for verb in ["runs", "pods"] {
+        if let Some(traits) = check.get_mut(verb) {
+            read_pod_traits(traits, &spellings[verb]);
+        }
+    }
+    if let Some(manifest) = check.pointer_mut("/matches/manifest") {
+        read_manifest_as_kubectl(manifest, &spellings["matches"]["manifest"]);
+    }
+    for list in ["/all", "/any", "/trial/checks"] {
+        items(check, spellings, list).for_each(|(part, spellings)| read_patterns(part, spellings, inherited));
+    }
+}
+
+fn read_pod_traits(traits: &mut Value, spellings: &Value) {
+    let kind = built_in_kind(&json!("pods"));
+    if let Some(fields) = traits.get_mut("fields") {
+        read_fields_as_kubectl(kind, fields, &spellings["fields"]);
+    }
+    if let Some(container) = traits.get_mut("container") {
+        let in_pod = |container: &Value| json!({"spec": {"containers": [container]}});
+        let mut pod = in_pod(container);
+        read_fields_as_kubectl(kind, &mut pod, &in_pod(&spellings["container"]));
+        *container = pod["spec"]["containers"][0].take();
     }
 }
 
@@ -144,8 +168,6 @@ fn read_choices(lab: &mut Value, spellings: &Value) {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
     use super::*;
     use labkit_syntax::document::to_yaml;
 
@@ -193,6 +215,8 @@ mod tests {
         let task =
             format!("tasks: [{{checks: [{{resource: {{of: {{kind: Pod}}, object: {{spec: {spec}}}}}}}]}}]");
         check(&task, "/tasks/0/checks/0/resource/object/spec", read);
+        let task = "tasks: [{checks: [{runs: {container: {name: no, stdin: no}}}]}]";
+        check(task, "/tasks/0/checks/0/runs/container", json!({"name": "no", "stdin": false}));
     }
 
     #[test]

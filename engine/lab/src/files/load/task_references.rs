@@ -32,7 +32,9 @@ impl Validator<'_> {
         }
         let checks: Vec<&str> = task.checks.iter().map(|check| check.id.as_str()).collect();
         for (index, selection) in task.may_change.iter().flatten().enumerate() {
-            selection.validate(&format!("{at}/mayChange/{index}"), self);
+            let at = format!("{at}/mayChange/{index}");
+            selection.validate(&at, self);
+            selection.fields.iter().for_each(|path| self.field_path(&at, path, &selection.reference()));
         }
         if task.may_change.is_some() && checks.contains(&MAY_CHANGE) {
             self.report(

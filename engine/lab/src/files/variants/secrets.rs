@@ -42,6 +42,13 @@ impl Secrets {
         self.words.iter().fold(text.to_owned(), |text, (word, masked)| replace_word(&text, word, masked))
     }
 
+    /// Masks the numbers in a generated title, which reach it as numbers and not as texts.
+    pub(crate) fn without_numbers(&self, title: &str) -> String {
+        let numbers =
+            self.words.iter().filter(|(word, _)| word.starts_with(|letter: char| letter.is_ascii_digit()));
+        numbers.fold(title.to_owned(), |title, (word, masked)| replace_word(&title, word, masked))
+    }
+
     /// Masks a text from the cluster, such as a value or a log. A number by itself stays, because masking it would show
     /// that it equals the variant. In `app=17` and `/orders/17`, it is a part of a name.
     pub(crate) fn found(&self, text: &str) -> String {

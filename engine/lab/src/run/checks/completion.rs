@@ -1,17 +1,28 @@
 //! Fills in what a check leaves to labkit: the object of its parts, its title, its time to settle, and the trial for
 //! its `when`. The loader validates a check after the first of these, while it still has the shape of its file.
 
+use std::borrow::Cow;
+
 use jiff::Timestamp;
 use labkit_syntax::objects::ObjectRef;
 
-use super::outcomes::SETTLING_TIME;
+use super::outcomes::{All, SETTLING_TIME};
 use super::words::Words;
 use super::{Check, Timing, TrialCheck};
-use crate::files::lab::ApiVersion;
 use crate::text::{Text, text};
 
 /// The words that labkit's sentences begin with. Any other one is a name, which keeps its case.
-const FIRST_WORDS: [&str; 8] = ["a", "an", "connections", "each", "every", "the", "there", "your"];
+const FIRST_WORDS: [&str; 8] = ["a", "all", "an", "connections", "each", "every", "the", "there"];
+
+/// The checks that get time to settle if they have no time window.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Settling {
+    /// The trial of a program waits until the program has settled.
+    None,
+    Outcomes,
+    /// Also the checks that look into pods or at conditions.
+    OutcomesAndPods,
+}
 
 impl Check {
     /// The checks in `all` or `any`.
@@ -43,10 +54,18 @@ impl Check {
     }
 
     /// Returns what has to settle before the check's trials run.
-    pub(crate) fn without_trials(&self) -> Option<Check> {
-        let mut check = self.clone();
-        check.all.as_mut()?.0.retain(|part| !part.has_trial());
-        Some(check)
+    pub(crate) fn without_trials(&self) -> Cow<'_, Check> {
+        if !self.has_trial() {
+            return Cow::Borrowed(self);
+        }
+        let parts = self.all.iter().flat_map(|all| &all.0).filter(|part| !part.has_trial());
+        let all = Some(All(parts.cloned().collect()));
+        Cow::Owned(Check {
+            all,
+            eventually: self.eventually,
+            secrets: self.secrets.clone(),
+            ..Check::default()
+        })
     }
 
     /// Passes `of` on to the verb, the parts and the steps that name no object.
@@ -72,22 +91,22 @@ impl Check {
         if self.title != Text::default() {
             return Some(self.title.clone());
         }
-        if self.during.is_some() {
-            return None;
-        }
         let goal = self.verb().1.goal(words)?;
-        let goal = match self.timing() {
-            Timing::AtTheEnd | Timing::Eventually(_) => goal,
-            Timing::Always(time) => text!("{goal}, for {time}"),
-            Timing::Throughout => text!("{goal}, all the time"),
-            Timing::Sometime => text!("{goal}, at some moment"),
-            Timing::Never(_) => return None,
+        let goal = match (self.timing(), &self.during) {
+            (_, Some(during)) => during.limit_goal(goal),
+            (Timing::AtTheEnd | Timing::Eventually(_), _) => goal,
+            (Timing::Always(time), _) => text!("{goal}, for {time}"),
+            (Timing::Throughout, _) => text!("{goal}, all the time"),
+            (Timing::Sometime, _) => text!("{goal}, at some moment"),
+            (Timing::Never(_), _) => return None,
         };
-        Some(if self.when.is_empty() {
-            goal
-        } else {
-            text!("{goal} (in a trial: {does})", does = self.account(words))
-        })
+        let objects = self.objects();
+        let occasions = self.when.iter().filter_map(|step| step.occasion(objects.first().copied(), words));
+        let goal = match occasions.reduce(|clause, next| text!("{clause} and {next}")) {
+            Some(occasion) => text!("{goal} after {occasion}"),
+            None => goal,
+        };
+        Some(goal.map(|goal| words.secrets.without_numbers(goal)))
     }
 
     /// The words for a title, which has no times.
@@ -96,21 +115,24 @@ impl Check {
     }
 
     /// The check must have its secrets, because the title must not show them.
-    pub(crate) fn complete(&mut self, version: ApiVersion) {
+    pub(crate) fn complete(&mut self, settling: Settling) {
         if self.title == Text::default() {
             self.title =
                 self.secrets.in_words(self.goal(self.title_words()).unwrap_or_default()).map(capitalized);
             self.title_states_goal = true;
         }
+        let tries_program = self.trial.as_ref().is_some_and(|trial| trial.program.is_some());
+        let inner_settling = if tries_program { Settling::None } else { settling };
         let secrets = self.secrets.clone();
         for (number, inner) in (1..).zip(self.inner_mut()) {
             inner.secrets = secrets.clone();
             if inner.id.is_empty() {
                 inner.id = format!("part-{number}");
             }
-            inner.complete(version);
+            inner.complete(inner_settling);
         }
-        if self.timing() == Timing::AtTheEnd && self.needs_time(version) {
+        self.settles = self.needs_time(settling);
+        if self.settles && self.timing() == Timing::AtTheEnd {
             self.eventually = Some(SETTLING_TIME);
         }
         if !self.when.is_empty() {
@@ -118,9 +140,15 @@ impl Check {
         }
     }
 
-    fn needs_time(&self, version: ApiVersion) -> bool {
-        let looks_at_pods = matches!(self.verb().0, "condition" | "exec" | "logs" | "reach");
-        self.verb().1.is_outcome() || (version == ApiVersion::V1 && looks_at_pods)
+    fn needs_time(&self, settling: Settling) -> bool {
+        let (name, verb) = self.verb();
+        match settling {
+            Settling::None => false,
+            Settling::Outcomes => verb.is_outcome(),
+            Settling::OutcomesAndPods => {
+                verb.is_outcome() || matches!(name, "condition" | "exec" | "logs" | "reach")
+            }
+        }
     }
 
     fn account(&self, words: Words<'_>) -> Text {

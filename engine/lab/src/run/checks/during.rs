@@ -94,6 +94,12 @@ impl During {
             (None, _) if self.fault.as_deref() == Some(HOLD) => {
                 text!("{sentence} while the Raft messages were held")
             }
+            (None, None) if self.fault.as_deref() == Some("partition") => {
+                text!("{sentence} during a partition")
+            }
+            (None, Some(component)) if self.fault.as_deref() == Some("partition") => {
+                text!("{sentence} while {component} was cut off", component = in_words(component))
+            }
             (Some(component), _) => {
                 text!("{sentence} while {component} was down", component = in_words(component))
             }
@@ -101,6 +107,16 @@ impl During {
                 text!("{sentence} while {component} had a fault", component = in_words(component))
             }
             (None, None) => text!("{sentence} while a fault was active"),
+        }
+    }
+
+    /// Like [`During::limit`], for a sentence in the present tense.
+    pub(super) fn limit_goal(&self, goal: Text) -> Text {
+        match &self.down {
+            Some(component) if self.at_least <= Some(1) => {
+                text!("{goal} while {component} is down", component = in_words(component))
+            }
+            _ => self.limit(goal),
         }
     }
 
@@ -130,6 +146,10 @@ pub(super) fn in_words(component: &str) -> Text {
         ("apiServer", _) => text!("the API server"),
         ("controllerManager", _) => text!("the controller manager"),
         ("scheduler", _) => text!("the scheduler"),
+        ("cloudControllerManager", _) => text!("the cloud controller manager"),
+        ("kubeProxy", "") => Text::plain("kube-proxy"),
+        ("kubeProxy", node) => text!("{part} of {owner}", part = "kube-proxy", owner = node),
+        ("cni", node) if !node.is_empty() => text!("the network plugin of {node}"),
         ("kubelet", "") => text!("a kubelet"),
         ("kubelet", node) => text!("the kubelet of {node}"),
         ("node", "") => text!("a node"),

@@ -14,6 +14,7 @@ use super::bounds::{there_are, within};
 use super::words::{Words, sentences};
 use crate::files::variants::Secrets;
 use crate::run::state::Run;
+use crate::run::state::store::REGISTRY;
 use crate::run::verbs::{CheckResult, CheckVerb, Input};
 use crate::text::{Text, text};
 
@@ -70,6 +71,18 @@ impl CheckVerb for EtcdCheck {
         Input::State
     }
 
+    fn goal(&self, words: Words<'_>) -> Option<Text> {
+        if self.leader_changed.or(self.term_grew).is_some() {
+            return None;
+        }
+        let goals = [
+            self.members.map(members_text),
+            self.in_sync.then(in_sync_text),
+            self.leader.map(has_leader_text),
+        ];
+        Some(sentences(goals.into_iter().flatten().chain(self.keys.iter().map(|keys| keys.goal(words)))))
+    }
+
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let words = Words::new(run, secrets);
@@ -92,7 +105,7 @@ impl CheckVerb for EtcdCheck {
             }
             conditions.extend(self.in_sync.then(|| in_sync(&members)));
             if let Some(expected) = self.leader {
-                let description = if expected { text!("etcd has a leader") } else { leader_text(None) };
+                let description = has_leader_text(expected);
                 conditions.push(CheckResult::one(
                     leader.is_some() == expected,
                     description,
@@ -145,8 +158,15 @@ fn in_sync(members: &[MemberStatus]) -> CheckResult {
             _ => (Some(member.revision) < latest).then(|| text!("{owner} lacks the latest writes")),
         }
     });
-    let expected = text!("all etcd members vote and have the same data");
-    CheckResult::one(problem.is_none(), expected.clone(), problem.unwrap_or(expected))
+    CheckResult::one(problem.is_none(), in_sync_text(), problem.unwrap_or_else(in_sync_text))
+}
+
+fn in_sync_text() -> Text {
+    text!("all etcd members vote and have the same data")
+}
+
+fn has_leader_text(has_leader: bool) -> Text {
+    if has_leader { text!("etcd has a leader") } else { leader_text(None) }
 }
 
 fn members_text(count: u64) -> Text {
@@ -164,36 +184,62 @@ fn leader_text(leader: Option<&str>) -> Text {
     }
 }
 
+/// Names the student's newest key, in which a typing mistake shows.
+fn newest_key(run: &Run, words: Words<'_>) -> Option<Text> {
+    let stored = run.cluster.etcd().peek("")?;
+    let own = stored.iter().filter(|kv| !run.store.is_given(kv) && !kv.key.starts_with(REGISTRY.as_bytes()));
+    let key = String::from_utf8_lossy(&own.max_by_key(|kv| kv.create_revision)?.key);
+    Some(text!("the newest key is {key}", key = words.quoted(&key)))
+}
+
 impl KeysCheck {
-    async fn evaluate(&self, run: &Arc<Run>, words: Words<'_>) -> CheckResult {
-        let name = self.key.clone().or_else(|| self.prefix.clone()).unwrap_or_default();
-        let key = words.written(&name);
-        let (request, subject) = match self.key {
-            Some(_) => (RangeRequest::key(name), text!("the value of the key {key}")),
-            None => (RangeRequest::prefix(name), text!("the value of the first key under {key}")),
+    fn name(&self) -> &str {
+        self.key.as_ref().or(self.prefix.as_ref()).expect("the schema requires one of them")
+    }
+
+    fn at_least(&self) -> Option<u64> {
+        self.at_least.or(self.count.is_none().then_some(1))
+    }
+
+    fn value_text(&self, value: &str, words: Words<'_>) -> Text {
+        let key = words.written(self.name());
+        let subject = match self.key {
+            Some(_) => text!("the value of the key {key}"),
+            None => text!("the value of the first key under {key}"),
         };
-        let at_least = self.at_least.or(self.count.is_none().then_some(1));
-        let description = match &self.value {
-            Some(value) => words.statement(&subject, Some(&json!(value))),
+        words.statement(&subject, Some(&json!(value)))
+    }
+
+    fn goal(&self, words: Words<'_>) -> Text {
+        let key = words.written(self.name());
+        match &self.value {
+            Some(value) => self.value_text(value, words),
             None if self.key.is_some() && self.count == Some(0) => text!("etcd has no key {key}"),
             None if self.key.is_some() => text!("etcd has the key {key}"),
-            None => there_are(self.count, at_least, None, |is_plural| {
+            None => there_are(self.count, self.at_least(), None, |is_plural| {
                 if is_plural { text!("keys under {key}") } else { text!("key under {key}") }
             }),
-        };
+        }
+    }
+
+    async fn evaluate(&self, run: &Arc<Run>, words: Words<'_>) -> CheckResult {
+        let name = self.name().to_owned();
+        let request = if self.key.is_some() { RangeRequest::key(name) } else { RangeRequest::prefix(name) };
+        let description = self.goal(words);
         match run.cluster.etcd_client(GRADER).range(request).await {
             Err(error) => CheckResult::failed(description, error.to_string()),
             Ok(found) => {
                 let count = u64::try_from(found.count).unwrap_or_default();
                 let first = found.kvs.first().map(|kv| String::from_utf8_lossy(&kv.value).into_owned());
-                let holds = within(count, self.count, at_least, None)
+                let holds = within(count, self.count, self.at_least(), None)
                     && (self.value.is_none() || self.value == first);
                 let actual = match first.filter(|_| self.value.is_some()) {
-                    Some(value) => words.statement(&subject, Some(&json!(value))),
+                    Some(value) => self.value_text(&value, words),
                     None if holds => description.clone(),
                     // No key is named: finding it may be the task, and the report then omits the expected value.
                     None if self.key.is_some() && count == 0 => {
-                        text!("a key that the task asks for is not in etcd")
+                        let missing = text!("a key that the task asks for is not in etcd");
+                        sentences([missing].into_iter().chain(newest_key(run, words)))
                     }
                     None if self.key.is_some() => text!("etcd has a key that must not exist"),
                     None => text!(

@@ -41,7 +41,9 @@ impl Task {
 fn describe(selection: &Selection, words: Words<'_>) -> Text {
     let kind = &selection.kind;
     let owner = match (&selection.name, &selection.namespace) {
-        (Some(name), _) if words.secrets.written(name) != *name => text!("the {kind} that you have to find"),
+        (Some(name), _) if words.secrets.written(name) != *name => {
+            text!("the {kind} that this task is about")
+        }
         (None, Some(name)) if kind == ALL_KINDS => {
             text!("those in the namespace {name}", name = words.written(name))
         }

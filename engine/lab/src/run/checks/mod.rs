@@ -48,6 +48,7 @@ use crate::text::Text;
 pub use answer::{AnswerCheck, AnswerForm, AnswerLimit, AnswerType, QuestionForm, as_text_list};
 pub(crate) use answer::{WRITTEN_MAX, answer_key, earlier_wrong_answers};
 pub use cel::CelCheck;
+pub(crate) use completion::Settling;
 pub use during::During;
 pub(crate) use may_change::MAY_CHANGE;
 pub use selection::Selection;
@@ -133,6 +134,9 @@ verbs! {
         pub is_revealed: bool,
         #[serde(skip)]
         pub is_in_trial: bool,
+        /// Whether the cluster gets time to react to the last step before the check's verdict.
+        #[serde(skip)]
+        pub settles: bool,
         /// Whether a report would only repeat the title with what it expects.
         #[serde(skip)]
         pub title_states_goal: bool,
@@ -235,7 +239,7 @@ impl Check {
         self.timing() == Timing::Sometime || (self.verb().1.deed().is_some() && !self.is_rule())
     }
 
-    /// The objects that the check reads.
+    /// The objects that the check reads in the student's cluster.
     pub fn objects(&self) -> Vec<&ObjectRef> {
         self.verb().1.objects()
     }

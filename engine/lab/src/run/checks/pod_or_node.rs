@@ -53,7 +53,11 @@ impl PodOrNode {
         Ok(match (objects.kind.as_str(), objects.name.clone()) {
             ("Node", node @ Some(_)) => PodOrNode { node, ..place },
             ("Pod", pod @ Some(_)) => PodOrNode { pod, ..place },
-            ("Pod", None) if objects.field_selector.is_none() && !objects.all_namespaces => {
+            ("Pod", None)
+                if objects.label_selector.is_some()
+                    && objects.field_selector.is_none()
+                    && !objects.all_namespaces =>
+            {
                 PodOrNode { label_selector: objects.label_selector, ..place }
             }
             _ => PodOrNode { of: Some(objects), ..place },

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use http::header::{HOST, HeaderValue};
 use labkit_cluster::network::{ConnectError, Message, Reply};
-use labkit_cluster::{PreviewHost, Probe, Unreachable};
+use labkit_cluster::{CallEnd, PreviewHost, Probe, Unreachable};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -58,7 +58,8 @@ impl CheckVerb for ReachCheck {
                 |host: &PreviewHost| run.cluster.preview_message(host, server.clone(), message.clone());
             let judge = |probe: Probe, from: &Text| {
                 let (holds, actual) = self.judge_endpoints(&probe.replies, from, words);
-                CheckResult::one(holds, Text::default(), actual)
+                let detail = if holds { None } else { closed_target_port(run, &probe) };
+                CheckResult::one(holds, Text::default(), sentences([actual].into_iter().chain(detail)))
             };
             self.from.judge_each(run, words, self.expected(words), preview, judge).await
         })
@@ -136,6 +137,26 @@ impl ReachCheck {
             }
         }
     }
+}
+
+/// Says where the student's own Service has sent a refused request. For one of the lab's, that would solve the puzzle.
+fn closed_target_port(run: &Run, probe: &Probe) -> Option<Text> {
+    let call = probe.calls.last().filter(|call| call.end == CallEnd::Failed(ConnectError::Refused))?;
+    let address = call.sent.destination.to_string();
+    let services = run.cluster.etcd().peek("/registry/services/specs/")?;
+    let service =
+        services.iter().find(|service| run.store.decode(service)["spec"]["clusterIP"] == address)?;
+    if run.store.is_given(service) {
+        return None;
+    }
+    Some(if call.route.packet.destination == call.sent.destination {
+        text!("the Service forwards port {port} to no pod", port = call.sent.port)
+    } else {
+        text!(
+            "the Service forwards it to port {port} of a pod, on which nothing listens",
+            port = call.route.packet.port
+        )
+    })
 }
 
 fn failure(why: Unreachable) -> Text {

@@ -70,7 +70,7 @@ impl Selection {
         self.fields.is_empty() || self.fields.iter().any(|field| covers(field, path))
     }
 
-    pub(super) fn reference(&self) -> ObjectRef {
+    pub(crate) fn reference(&self) -> ObjectRef {
         let Selection { kind, api_version, name, namespace, label_selector, field_selector, .. } =
             self.clone();
         ObjectRef {

@@ -1,6 +1,7 @@
 //! `unchanged`: checks that objects are as they were at the start of the task.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use futures::future::BoxFuture;
 use schemars::JsonSchema;
@@ -63,13 +64,21 @@ impl CheckVerb for UnchangedCheck {
             // The title says what must stay.
             match self.changes(run, Words::new(run, secrets)) {
                 changes if changes.is_empty() => CheckResult::one(true, "", text!("nothing has changed")),
-                changes => CheckResult::one(false, "", first_facts(changes)),
+                changes => CheckResult::one(
+                    false,
+                    "",
+                    first_facts(changes.into_iter().map(|(sentence, _)| sentence).collect()),
+                ),
             }
         })
     }
 
     fn is_prohibition(&self) -> bool {
         true
+    }
+
+    fn broken_at(&self, run: &Run) -> Option<Duration> {
+        self.changes(run, Words::new(run, &Secrets::default())).into_iter().filter_map(|(_, at)| at).min()
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
@@ -83,17 +92,18 @@ impl CheckVerb for UnchangedCheck {
 }
 
 impl UnchangedCheck {
-    /// Describes each forbidden change in a sentence.
-    fn changes(&self, run: &Run, words: Words<'_>) -> Vec<Text> {
+    /// Describes each forbidden change in a sentence, with the time of the student's first write to its object.
+    fn changes(&self, run: &Run, words: Words<'_>) -> Vec<(Text, Option<Duration>)> {
         let writes = run.store.writes();
-        let counted = writes.net_changes().filter(|change| change.is_students || !self.of.is_empty());
+        let counted =
+            writes.net_changes().filter(|change| change.students_write_at.is_some() || !self.of.is_empty());
         let counted = counted.filter(|change| {
             !self.protects_given_only
                 || change.before.as_ref().is_some_and(|before| run.store.is_given(before))
         });
-        let change = |NetChange { before, after, .. }: &NetChange| {
+        let change = |NetChange { before, after, students_write_at }: &NetChange| {
             let [before, after] = [before, after].map(|kv| kv.as_ref().map(|kv| run.store.decode(kv)));
-            self.change(before.as_deref(), after.as_deref(), words)
+            Some((self.change(before.as_deref(), after.as_deref(), words)?, *students_write_at))
         };
         counted.filter_map(change).collect()
     }
@@ -101,7 +111,10 @@ impl UnchangedCheck {
     fn change(&self, before: Option<&Value>, after: Option<&Value>, words: Words<'_>) -> Option<Text> {
         // An encrypted object cannot be compared.
         let is_readable = [before, after].into_iter().flatten().all(|object| object["kind"].is_string());
-        let known = before.or(after).filter(|_| is_readable)?;
+        if !is_readable {
+            return None;
+        }
+        let known = before.or(after)?;
         let is_protected = |path: &str| {
             let selects = |selection: &Selection| selection.matches(known) && selection.has_field(path);
             let is_selected =

@@ -8,12 +8,30 @@ use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Value, json};
 
+use super::words::Words;
 use crate::run::steps::{DISRUPTIONS, Step};
+use crate::text::{Text, text};
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub struct WhenStep(pub Step);
 
 impl WhenStep {
+    /// Names the step in a title about `subject`, after the word "after". A wait needs no mention.
+    pub(super) fn occasion(&self, subject: Option<&ObjectRef>, words: Words<'_>) -> Option<Text> {
+        let (occasion, object) = match &self.0 {
+            Step { replace_pods: Some(step), .. } => (text!("a replacement of the pods"), &step.0),
+            Step { hang: Some(step), .. } => (text!("a hang"), &step.0),
+            Step { leak: Some(step), .. } => (text!("a memory leak"), &step.0),
+            Step { lose_node: Some(step), .. } => (text!("the loss of a node"), &step.0),
+            Step { wait: Some(_), .. } => return None,
+            step => return Some(words.written(&format!("`{}`", step.command().lines().next()?))),
+        };
+        if subject == Some(object) {
+            return Some(occasion);
+        }
+        Some(text!("{part} of {owner}", part = occasion, owner = words.selection(object, true)))
+    }
+
     pub(super) fn object_mut(&mut self) -> Option<&mut ObjectRef> {
         match &mut self.0 {
             Step { replace_pods: Some(step), .. } => Some(&mut step.0),

@@ -1,12 +1,14 @@
 //! Drives a lab: runs its steps, and evaluates its checks over time. `grade` and `session` use it.
 
 mod outcome;
+mod reaction;
 mod setup;
 mod steps;
 mod timing;
 mod work_ahead;
 
 pub(crate) use outcome::outcome_of;
+pub(crate) use reaction::await_reaction;
 pub(crate) use setup::{run_setup, run_task_setup, run_unlisted};
 #[cfg(test)]
 pub(crate) use steps::with_templates_evaluated;

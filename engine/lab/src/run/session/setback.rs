@@ -2,6 +2,8 @@
 //! the task needs is gone. A task needs the objects that its text or its checks name, unless the lab asks for their
 //! deletion. If that is in doubt, labkit says nothing.
 
+use std::time::Duration;
+
 use labkit_results::report::{CheckReport, Verdict};
 use labkit_syntax::duration::millis;
 use labkit_syntax::objects::built_in_kind;
@@ -36,7 +38,12 @@ impl Session {
             check.is_rule() && report.verdict == Verdict::Failed && report.error.is_none()
         })?;
         let text = text!("A rule of this task is broken: “{title}”.", title = rule.title);
-        self.was_attempted().then_some(Setback { text, at_ms: None })
+        let broken_at = rule.verb().1.broken_at(&self.inner.run);
+        self.was_attempted().then(|| Setback { text, at_ms: broken_at.map(|at| self.snapshot_time_ms(at)) })
+    }
+
+    fn snapshot_time_ms(&self, at: Duration) -> u64 {
+        millis(at.saturating_sub(self.inner.recorder.start()))
     }
 
     /// Reports the earliest deletion, because undoing it brings the later ones back, too.
@@ -60,7 +67,7 @@ impl Session {
                 || open.iter().any(|check| reads(check, object));
             (is_named && !self.expects_deletion(kind, name)).then(|| Setback {
                 text: text!("You have deleted the {kind} {name}, which this task refers to."),
-                at_ms: Some(millis(at.saturating_sub(self.inner.recorder.start()))),
+                at_ms: Some(self.snapshot_time_ms(*at)),
             })
         })
     }

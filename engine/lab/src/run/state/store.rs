@@ -22,7 +22,7 @@ use serde_json::{Value, json};
 use crate::text::{Text, text};
 
 /// The keys of Kubernetes begin with this.
-const REGISTRY: &str = "/registry/";
+pub(crate) const REGISTRY: &str = "/registry/";
 
 const OBSERVER: &str = "checks";
 const DECODED_MAX: usize = 2000;
@@ -57,8 +57,8 @@ pub(crate) struct Write {
 pub(crate) struct NetChange {
     pub before: Option<KeyValue>,
     pub after: Option<KeyValue>,
-    /// Whether the student has made any of the writes.
-    pub is_students: bool,
+    /// The time of the student's first write, if there is one.
+    pub students_write_at: Option<Duration>,
 }
 
 /// The writes of the current task.
@@ -172,13 +172,14 @@ impl Writes {
     fn add(&mut self, write: Write) {
         let is_students = write.through != Through::Component;
         if !is_routine_key(write.key()) {
-            let (before, is_students) = match self.net.remove(write.key()) {
-                Some(earlier) => (earlier.before, earlier.is_students || is_students),
-                None => (write.before.clone(), is_students),
+            let own_at = is_students.then_some(write.at);
+            let (before, students_write_at) = match self.net.remove(write.key()) {
+                Some(earlier) => (earlier.before, earlier.students_write_at.or(own_at)),
+                None => (write.before.clone(), own_at),
             };
             // An object that components have created and deleted again leaves nothing behind.
-            if is_students || before.is_some() || write.after.is_some() {
-                let change = NetChange { before, after: write.after.clone(), is_students };
+            if students_write_at.is_some() || before.is_some() || write.after.is_some() {
+                let change = NetChange { before, after: write.after.clone(), students_write_at };
                 self.net.insert(write.key().clone(), change);
             }
         } else if !is_students {

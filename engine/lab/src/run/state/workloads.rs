@@ -131,6 +131,7 @@ fn has_pod(object: &Value, pod: &Value, between: &[Arc<Value>]) -> bool {
         "Service" => {
             let selector = object["spec"]["selector"].entries();
             !selector.is_empty()
+                && object["spec"]["type"] != "ExternalName"
                 && pod["metadata"]["namespace"] == object["metadata"]["namespace"]
                 && selector.iter().all(|(key, value)| pod["metadata"]["labels"][key] == **value)
         }

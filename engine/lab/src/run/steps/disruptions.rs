@@ -64,7 +64,9 @@ async fn replace_pods(run: &Arc<Run>, of: &ObjectRef) -> Result<(), Text> {
     let pods = resource("Pod", None)?;
     for key in old.iter().map(|pod| key_of(pod)) {
         let deleted = client.delete(&pods, &key.namespace, &key.name, &DeleteOptions::default()).await;
-        deleted.map_err(|error| error.to_string())?;
+        if let Some(error) = deleted.err().filter(|error| !error.is_not_found()) {
+            return Err(error.to_string().into());
+        }
     }
     wait_for_pods(run, of, |pods| pods.iter().filter(|pod| run.is_ready(pod)).count() >= old.len()).await?;
     Ok(())

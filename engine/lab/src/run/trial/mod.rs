@@ -16,7 +16,7 @@ use serde_json::json;
 use crate::files::lab::Task;
 use crate::files::variants::Secrets;
 use crate::run::checks::{Check, NodeFile, TrialCheck};
-use crate::run::play::{begin_checks, run_step, run_unlisted};
+use crate::run::play::{await_reaction, begin_checks, run_step, run_unlisted};
 use crate::run::program_cases::Case;
 use crate::run::state::Run;
 use crate::run::state::trials::{Origin, TrialRun, TrialStart};
@@ -271,8 +271,9 @@ async fn steps_and_checks(
             }
         }
     }
-    if let Some(tested) = tested {
-        tested.settle().await;
+    match tested {
+        Some(tested) => tested.settle().await,
+        None => await_reaction(run, &task).await,
     }
     let checks = verdicts(&task, judge_at_end(run, &task, &watches).await);
     let has_passed = checks.iter().all(|check| check.verdict.is_good());

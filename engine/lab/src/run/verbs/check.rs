@@ -1,6 +1,7 @@
 //! The interface of checks.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
@@ -143,6 +144,11 @@ pub(crate) trait CheckVerb: Send + Sync {
     /// Whether the check forbids something. A failure is then a mistake, not work that remains to be done.
     fn is_prohibition(&self) -> bool {
         false
+    }
+
+    /// Returns the time of the first write that breaks a prohibition. Undo has to go back before it.
+    fn broken_at(&self, _run: &Run) -> Option<Duration> {
+        None
     }
 
     /// If the check only asks that something has happened, returns the key of its value in the task's folds.

@@ -135,7 +135,11 @@ fn cut_submission(mut submission: Value, mut lab: Value, entry: &LabEntry) -> Va
     submission["steps"] = list(&submission, "steps").iter().take_while(is_kept).cloned().collect();
     let checks = || list(&lab, "tasks").iter().flat_map(|task| list(task, "checks"));
     if let Some(Value::Object(answers)) = submission.get_mut("answers") {
-        answers.retain(|id, _| checks().any(|check| check["answer"]["id"] == id.as_str()));
+        answers.retain(|id, _| {
+            checks()
+                .filter(|check| check["answer"].is_object())
+                .any(|check| check["answer"].get("id").unwrap_or(&check["id"]) == id)
+        });
     }
     remove(Some(&mut submission), &["equivalent"]);
     submission

@@ -31,7 +31,8 @@ pub(crate) use limit::{answer_key, earlier_wrong_answers};
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 #[schemars(extend("x-one-of-fields" = {"what": "answer", "fields": ["equals", "oneOf", "instructorPoints"]}))]
 pub struct AnswerCheck {
-    /// The question's id.
+    /// The question's id. The default is the id of its check.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
     #[schemars(length(min = 1))]
     pub id: String,
     /// The question's type and its candidates. Any other answer is refused, and costs no try.

@@ -1,10 +1,11 @@
 //! `changed`: counts the writes that etcd has committed since the start of the task.
 
+mod sentences;
+
 use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use labkit_api::duration::format_duration;
 use labkit_results::request_info::is_client;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -14,7 +15,7 @@ use super::bounds::within;
 use super::during::During;
 use super::pattern::compare;
 use super::selection::{Selection, covers, differences};
-use super::words::{Words, sentences};
+use super::words::Words;
 use crate::files::variants::Secrets;
 use crate::run::state::store::{Through, Write};
 use crate::run::state::{FoldKey, Run};
@@ -56,6 +57,9 @@ pub struct ChangedCheck {
     /// The beginning of the User-Agent of the request to the API server, in any letter case, such as curl.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client: Option<String>,
+    /// A client whose writes do not count, such as kubectl.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub except_client: Option<String>,
     /// Counts only the writes in this situation.
     #[serde(default, rename = "while", skip_serializing_if = "Option::is_none")]
     pub during: Option<During>,
@@ -86,6 +90,8 @@ struct Seen {
     /// The number of writes that were read.
     read: Option<usize>,
     count: u64,
+    /// The time of the first write that was one too many.
+    exceeded_at: Option<Duration>,
     /// The last write that counts.
     last: Option<Sighting>,
     /// The last write that would count, but for its way or its moment.
@@ -114,18 +120,7 @@ impl CheckVerb for ChangedCheck {
     }
 
     fn goal(&self, words: Words<'_>) -> Option<Text> {
-        let is_plain = ChangedCheck {
-            of: self.of.clone(),
-            how: self.how,
-            through: Some(Through::Api),
-            ..ChangedCheck::default()
-        } == *self;
-        let name = words.selection(&self.of.as_ref().filter(|_| is_plain)?.reference(), true);
-        Some(match self.how? {
-            How::Created => text!("You created {name}"),
-            How::Updated => text!("You changed {name}"),
-            How::Deleted => text!("You deleted {name}"),
-        })
+        self.title(words)
     }
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
@@ -144,6 +139,10 @@ impl CheckVerb for ChangedCheck {
 
     fn is_prohibition(&self) -> bool {
         self.is == Some(0) || self.at_most.is_some() && self.at_least.is_none()
+    }
+
+    fn broken_at(&self, run: &Run) -> Option<Duration> {
+        self.seen(run).exceeded_at
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
@@ -216,16 +215,22 @@ impl ChangedCheck {
                 seen.other = sighting;
             }
         } else if self.through.is_none_or(|own| own == write.through)
-            && self
-                .client
-                .as_ref()
-                .is_none_or(|own| write.client.as_ref().is_some_and(|used| is_client(used, own)))
+            && self.accepts_client(write.client.as_deref())
             && self.during.as_ref().is_none_or(|during| during.held_at(run, write.record + 1))
         {
-            (seen.count, seen.last) = (seen.count + 1, sighting);
+            if self.is.or(self.at_most) == Some(seen.count) {
+                seen.exceeded_at = Some(write.at);
+            }
+            seen.count += 1;
+            seen.last = sighting;
         } else if write.through != Through::Component || seen.near.is_none() {
             seen.near = sighting;
         }
+    }
+
+    fn accepts_client(&self, user_agent: Option<&str>) -> bool {
+        let is_used = |client: &str| user_agent.is_some_and(|user_agent| is_client(user_agent, client));
+        self.client.as_deref().is_none_or(is_used) && !self.except_client.as_deref().is_some_and(is_used)
     }
 
     fn matches(&self, before: &Value, after: &Value) -> bool {
@@ -239,83 +244,5 @@ impl ChangedCheck {
                 let paths = differences(before, after);
                 fields.any(|field| paths.keys().any(|path| covers(field, path) || covers(path, field)))
             })
-    }
-
-    fn describe(&self, run: &Run, seen: &Seen, words: Words<'_>) -> Text {
-        let sentence = |sighting: &Sighting| self.sentence(sighting, run.task_start().at, words);
-        match (&seen.last, &seen.near, &self.during) {
-            (Some(last), ..) if seen.count == 1 => sentence(last),
-            (Some(last), ..) => {
-                text!(
-                    "this has happened {count} times; last, {last}",
-                    count = seen.count,
-                    last = sentence(last)
-                )
-            }
-            (None, Some(near), Some(during)) if self.through.is_none_or(|own| own == near.through) => {
-                sentences([sentence(near), during.limit(text!("however, that was not"))])
-            }
-            (None, Some(near), _) => sentence(near),
-            (None, None, _) => {
-                sentences([self.absence(words)].into_iter().chain(self.other_content(seen, words)))
-            }
-        }
-    }
-
-    /// States what the student has written instead.
-    fn other_content(&self, seen: &Seen, words: Words<'_>) -> Option<Text> {
-        let other = seen.other.as_ref()?;
-        let (mut differences, _) = compare(self.to.as_ref()?, &other.object);
-        // The components write the status later.
-        differences.retain(|difference| !covers("status", &difference.path));
-        let found = words.differences(&self.name(other, words), &other.object, &differences);
-        (!differences.is_empty()).then(|| text!("in your last write, {found}"))
-    }
-
-    fn name(&self, sighting: &Sighting, words: Words<'_>) -> Text {
-        match self.of {
-            Some(_) => words.object(&sighting.object),
-            None => text!("the key {key}", key = words.found(&sighting.key)),
-        }
-    }
-
-    fn absence(&self, words: Words<'_>) -> Text {
-        let name = match (&self.of, &self.key, &self.prefix) {
-            (Some(of), ..) => words.selection(&of.reference(), true),
-            (_, Some(key), _) => text!("the key {key}", key = words.written(key)),
-            (.., prefix) => {
-                text!("a key below {prefix}", prefix = words.written(prefix.as_deref().unwrap_or_default()))
-            }
-        };
-        let is_special = self.from.is_some() || self.to.is_some();
-        match (self.how, &self.field) {
-            (Some(How::Created), _) if is_special => text!("nobody has created {name} as the task describes"),
-            (Some(How::Created), _) => text!("nobody has created {name} since the task began"),
-            (Some(How::Deleted), _) if is_special => text!("nobody has deleted {name} as the task describes"),
-            (Some(How::Deleted), _) => text!("nobody has deleted {name} since the task began"),
-            _ if is_special => text!("nobody has changed {name} as the task describes"),
-            (_, Some(field)) => {
-                text!("nobody has changed {name} since the task began", name = words.field(&name, field))
-            }
-            (_, None) => text!("nobody has changed {name} since the task began"),
-        }
-    }
-
-    fn sentence(&self, sighting: &Sighting, task_start: Duration, words: Words<'_>) -> Text {
-        let name = self.name(sighting, words);
-        let time = format_duration(Duration::from_secs(sighting.at.saturating_sub(task_start).as_secs()));
-        let way = match sighting.through {
-            Through::Api => match sighting.client.as_ref().filter(|_| self.client.is_some()) {
-                Some(client) => text!("with {client}", client = words.found(client)),
-                None => text!("through the API server"),
-            },
-            Through::Etcd => text!("directly in etcd"),
-            Through::Component => text!("by Kubernetes itself"),
-        };
-        match sighting.how {
-            How::Created => text!("{name} was created {way}, {time} into the task"),
-            How::Updated => text!("{name} was changed {way}, {time} into the task"),
-            How::Deleted => text!("{name} was deleted {way}, {time} into the task"),
-        }
     }
 }

@@ -59,7 +59,12 @@ impl<'de> Deserialize<'de> for Amount {
         let value = Value::deserialize(deserializer)?;
         match value.as_u64() {
             Some(count) => Ok(Amount { at_least: Some(count), at_most: Some(count) }),
-            None => Amount::deserialize(value).map_err(D::Error::custom),
+            None => match Amount::deserialize(value).map_err(D::Error::custom)? {
+                Amount { at_least: Some(least), at_most: Some(most) } if least > most => {
+                    Err(D::Error::custom("`atLeast` is greater than `atMost`"))
+                }
+                amount => Ok(amount),
+            },
         }
     }
 }

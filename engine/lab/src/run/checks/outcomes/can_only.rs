@@ -5,7 +5,7 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use labkit_api::json::Json;
 use labkit_syntax::identity::Identity;
-use labkit_syntax::objects::ObjectRef;
+use labkit_syntax::objects::{ObjectRef, RbacTarget};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -41,7 +41,7 @@ pub struct Permission {
     /// The verbs, such as get or list.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub verb: Option<String>,
-    /// The resources as in a Role, such as pods or pods/log.
+    /// The resources, such as pods, pods/log or deployments.apps. Without an API group, any group is accepted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<String>,
     /// The namespaces.
@@ -150,7 +150,7 @@ impl CanOnly {
         let (verb, resource, name) = grants.find(|(verb, resource, name)| {
             !self.rules.iter().any(|allowed| {
                 lists(&allowed.verb, Some(verb))
-                    && lists(&allowed.resource, Some(resource))
+                    && allowed.has_resource(resource, rule["apiGroups"].items())
                     && lists(&allowed.namespace, namespace)
                     && lists(&allowed.name, *name)
             })
@@ -166,6 +166,20 @@ impl CanOnly {
         } else {
             text!("{user} may {verb} {objects}")
         })
+    }
+}
+
+impl Permission {
+    /// `granted` and `groups` are as in a role's rule.
+    fn has_resource(&self, granted: &str, groups: &[Value]) -> bool {
+        let is_granted = |allowed: &str| match RbacTarget::of(allowed) {
+            RbacTarget::Resource { plural, group: Some(group), subresource } => {
+                RbacTarget::of(granted) == RbacTarget::Resource { plural, group: None, subresource }
+                    && groups.iter().all(|granted| granted == group)
+            }
+            _ => allowed == "*" || allowed == granted,
+        };
+        self.resource.as_ref().is_none_or(|allowed| allowed.split(',').map(str::trim).any(is_granted))
     }
 }
 

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 use futures::future::BoxFuture;
 use labkit_api::json::Json;
 use labkit_syntax::object_name::or_name;
@@ -13,7 +14,7 @@ use serde_json::{Value, json};
 
 use super::amount::Amount;
 use crate::files::variants::Secrets;
-use crate::run::checks::pattern::{Difference, compare};
+use crate::run::checks::pattern::{Difference, compare, shape_of};
 use crate::run::checks::words::{Words, first_facts, sentences};
 use crate::run::state::{Run, objects_of};
 use crate::run::steps::{Manifest, documents};
@@ -71,7 +72,11 @@ impl CheckVerb for Has {
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         validator.object(&format!("{at}/of"), &self.of);
-        self.fields.iter().for_each(|pattern| validator.pattern(&format!("{at}/fields"), pattern));
+        if let Some(pattern) = &self.fields {
+            let at = format!("{at}/fields");
+            validator.pattern(&at, pattern);
+            validator.pattern_fields(&at, pattern, shape_of(&self.of));
+        }
     }
 }
 
@@ -94,7 +99,9 @@ impl Has {
         if let Some(fields) = &self.fields
             && self.count.is_some_and(|amount| !amount.exceeds(count))
         {
-            return Some(first_facts(words.facts(&words.object(matching[0].0), "", fields)));
+            let facts =
+                matching.iter().flat_map(|(object, _)| words.facts(&words.object(object), "", fields));
+            return Some(first_facts(facts.collect()));
         }
         // The closest object is probably the student's attempt.
         Some(match others.iter().min_by_key(|(_, differences)| differences.len()) {
@@ -124,9 +131,23 @@ impl Matches {
             if let Some(Value::Object(metadata)) = fields.get_mut("metadata") {
                 metadata.shift_remove("creationTimestamp");
             }
+            if of.kind == "Secret" {
+                encode_string_data(&mut fields);
+            }
             Has { of, fields: Some(fields), count: None }
         };
         self.0.manifest.iter().flat_map(documents).flatten().map(part).collect()
+    }
+}
+
+/// Moves `stringData` into `data`, as the API server does.
+fn encode_string_data(secret: &mut Value) {
+    let Some(fields) = secret.as_object_mut() else { return };
+    let Some(plain) = fields.shift_remove("stringData") else { return };
+    if let Value::Object(data) = fields.entry("data").or_insert(json!({})) {
+        for (key, value) in plain.entries() {
+            data.insert(key.to_owned(), BASE64_STANDARD.encode(value.text()).into());
+        }
     }
 }
 

@@ -7,7 +7,7 @@ use labkit_cluster::node::ImageName;
 use labkit_syntax::objects::ObjectRef;
 use serde_json::{Value, json};
 
-use crate::run::checks::pattern::compare;
+use crate::run::checks::pattern::{compare, shape_of};
 use crate::run::checks::words::{Words, sentences};
 use crate::run::verbs::Validator;
 use crate::text::{Text, text};
@@ -136,10 +136,7 @@ impl PodTraits<'_> {
         let unused = |object| {
             text!("{owner} does not use {object}", owner = owner(), object = words.selection(object, false))
         };
-        let in_variables = |object| self.containers(spec).any(|container| refers_to(container, object));
-        if let Some(object) =
-            self.uses.filter(|object| !in_variables(object) && self.paths_of(spec, object).is_empty())
-        {
+        if let Some(object) = self.uses.filter(|object| !self.is_used(spec, object)) {
             return Some(unused(object));
         }
         self.mounts.iter().find_map(|(wanted, object)| {
@@ -175,20 +172,44 @@ impl PodTraits<'_> {
                 &REFERENCES.map(|(kind, _)| kind),
             );
         }
-        for (field, pattern) in [("container", self.container), ("fields", self.fields)] {
-            pattern.into_iter().for_each(|pattern| validator.pattern(&format!("{at}/{field}"), pattern));
+        let pod = shape_of(&ObjectRef { kind: "Pod".to_owned(), ..ObjectRef::default() });
+        let container =
+            pod.field("spec").and_then(|spec| spec.field("containers")).expect("a pod has containers");
+        for (field, pattern, shape) in
+            [("container", self.container, container), ("fields", self.fields, pod)]
+        {
+            let Some(pattern) = pattern else { continue };
+            let at = format!("{at}/{field}");
+            validator.pattern(&at, pattern);
+            validator.pattern_fields(&at, pattern, shape);
         }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.image.or(self.on).is_none()
+            && self.container.or(self.fields).is_none()
+            && self.uses.is_none()
+            && self.mounts.is_empty()
     }
 
     fn nodes(&self) -> impl Iterator<Item = &str> {
         self.on.into_iter().flat_map(|nodes| nodes.split(',')).map(str::trim)
     }
 
-    /// The containers with the image.
+    /// The containers and sidecars with the image.
     fn containers<'a>(&self, spec: &'a Value) -> impl Iterator<Item = &'a Value> {
-        let containers = spec["containers"].items().iter();
+        let sidecars =
+            spec["initContainers"].items().iter().filter(|container| container["restartPolicy"] == "Always");
+        let containers = spec["containers"].items().iter().chain(sidecars);
         containers
             .filter(|container| self.image.is_none_or(|image| is_image(image, container["image"].text())))
+    }
+
+    fn is_used(&self, spec: &Value, object: &ObjectRef) -> bool {
+        let mut pull_secrets = spec["imagePullSecrets"].items().iter();
+        self.containers(spec).any(|container| refers_to(container, object))
+            || !self.paths_of(spec, object).is_empty()
+            || pull_secrets.any(|secret| refers_to(&json!({"secretRef": secret}), object))
     }
 
     /// The paths at which an object is mounted.

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
+use jiff::Timestamp;
 use labkit_api::json::Json;
 use labkit_syntax::objects::ObjectRef;
 use schemars::JsonSchema;
@@ -28,7 +29,7 @@ with_pod_traits! {
         /// Pods, or a workload, a Service or a node with its pods. The default is the check's `of`.
         #[serde(default, skip_serializing_if = "ObjectRef::is_missing")]
         pub of: ObjectRef,
-        /// The state of the pods.
+        /// The state of the pods. Restarted means since the start of the task or the trial.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub are: Option<PodState>,
         /// The number of objects that must match. By default, all must match, and there must be one.
@@ -62,7 +63,7 @@ impl PodState {
             PodState::Restarted => status["containerStatuses"]
                 .items()
                 .iter()
-                .any(|container| container["restartCount"].integer() > 0),
+                .any(|container| has_restarted(container, run.task_start_date())),
             PodState::Succeeded => status["phase"] == "Succeeded",
             PodState::Failed => status["phase"] == "Failed",
             PodState::Terminating => is_terminating(pod),
@@ -74,7 +75,19 @@ impl PodState {
             PodState::Unscheduled => text!("{pods} without a node"),
             PodState::Scheduled => text!("{pods} with a node"),
             PodState::Restarted => text!("{pods} with a restarted container"),
+            PodState::Ready => text!("{pods} ready"),
+            PodState::Running => text!("{pods} running"),
             _ => text!("{pods} in the state {state}", state = format!("{self:?}")),
+        }
+    }
+
+    /// States that one pod is in this state.
+    fn goal(self, pod: &Text) -> Text {
+        match self {
+            PodState::Unscheduled => text!("{pod} has no node"),
+            PodState::Scheduled => text!("{pod} gets a node"),
+            PodState::Restarted => text!("{pod} restarts"),
+            _ => text!("{pod} is {state}", state = format!("{self:?}")),
         }
     }
 
@@ -94,6 +107,11 @@ impl PodState {
     }
 }
 
+fn has_restarted(container: &Value, since: Timestamp) -> bool {
+    let ended = container["lastState"]["terminated"]["finishedAt"].text().parse::<Timestamp>();
+    container["restartCount"].integer() > 0 && ended.is_ok_and(|ended| ended.as_second() >= since.as_second())
+}
+
 impl CheckVerb for Pods {
     fn input(&self) -> Input {
         Input::State
@@ -108,19 +126,27 @@ impl CheckVerb for Pods {
     }
 
     fn goal(&self, words: Words<'_>) -> Option<Text> {
-        self.of.name.as_ref()?;
-        let describe = |pods: Text| {
-            let pods = self.traits().describe(pods, words)?;
-            Some(self.are.map_or_else(|| pods.clone(), |state| state.describe(&pods)))
-        };
         let owner = words.selection(&self.of, false);
-        Some(match (self.of.kind.as_str(), self.count) {
-            ("Pod", None) => text!("there is a {pod}", pod = describe(owner)?),
-            ("Pod", Some(_)) => return None,
-            (_, None) => {
-                text!("{owner} has only {pods}", pods = describe(text!("pods", context = "in a goal"))?)
+        let is_pod = self.of.kind == "Pod";
+        let is_named = self.of.name.is_some();
+        let with_traits = |pods: Text| self.traits().describe(pods, words);
+        let in_state = |pods: Text| self.are.iter().fold(pods, |pods, state| state.describe(&pods));
+        Some(match (self.count, self.are) {
+            (None, Some(state)) if is_pod && is_named => state.goal(&with_traits(owner)?),
+            (None, None) if is_pod && is_named => text!("there is a {pod}", pod = with_traits(owner)?),
+            (None, Some(state)) if self.traits().is_empty() => state.goal(&words.each_pod_of(&self.of)),
+            _ if is_pod || !is_named => return None,
+            (None, _) => {
+                let pods = in_state(with_traits(text!("pods", context = "in a goal"))?);
+                text!("{owner} has only {pods}")
             }
-            (_, Some(amount)) => text!("{owner} has {pods}", pods = describe(amount.of_pods())?),
+            (Some(amount), _) => {
+                text!(
+                    "{owner} has {pods}",
+                    context = "in a goal",
+                    pods = in_state(with_traits(amount.of_pods())?)
+                )
+            }
         })
     }
 
@@ -173,9 +199,11 @@ impl Pods {
 
     /// Says how many pods match. It names only their state, because their traits can be the answer to a puzzle.
     fn tally(&self, count: usize, words: Words<'_>) -> Text {
-        let pods = text!("{count} pod" | "{count} pods");
-        let has_traits = self.traits().describe(pods.clone(), words).as_ref() != Some(&pods);
-        let pods = if has_traits { text!("{count} such pod" | "{count} such pods") } else { pods };
+        let pods = if self.traits().is_empty() {
+            text!("{count} pod" | "{count} pods")
+        } else {
+            text!("{count} such pod" | "{count} such pods")
+        };
         let pods = self.are.map_or_else(|| pods.clone(), |state| state.describe(&pods));
         if self.of.kind == "Pod" || self.of.name.is_none() {
             return text!("labkit counts {pods}");

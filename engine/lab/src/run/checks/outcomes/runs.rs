@@ -68,7 +68,11 @@ impl CheckVerb for Runs {
                 what = words.written(image)
             ));
         }
-        self.of.name.as_ref()?;
+        if self.of.name.is_none() {
+            let is_plain = self.pods.is_none() && self.traits().is_empty();
+            return is_plain
+                .then(|| text!("{owner} is running and ready", owner = words.each_pod_of(&self.of)));
+        }
         let what =
             self.traits().describe(self.pods.map_or_else(|| text!("ready pods"), Amount::of_pods), words)?;
         Some(if self.of.kind == "Service" {
@@ -139,8 +143,10 @@ impl Runs {
             return Some(difference);
         }
         let replicas = usize::try_from(spec["replicas"].as_u64()?).ok()?;
-        let is_right =
-            self.pods.filter(|_| is_named).map_or(replicas > 0, |amount| amount.includes(replicas));
+        let is_right = match self.pods {
+            Some(amount) if is_named => amount.includes(replicas),
+            _ => replicas > 0,
+        };
         (!is_right).then(|| words.fact(&owner(), "spec.replicas", spec.get("replicas")))
     }
 }

@@ -13,6 +13,7 @@ use serde_json::{Map, Value};
 
 use fields::{empty_selects_all, means_absent, only_groups_fields, scalars_equal};
 pub(crate) use operators::Operator;
+pub(crate) use validation::shape_of;
 
 /// A field that differs.
 #[derive(Debug, Clone, PartialEq, Eq)]

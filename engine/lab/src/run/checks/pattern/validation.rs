@@ -1,7 +1,9 @@
 //! Finds the mistakes in a pattern when its lab is loaded.
 
 use labkit_api::json::Json;
+use labkit_api::protobuf::Shape;
 use labkit_syntax::document::Part;
+use labkit_syntax::objects::{ObjectRef, resource};
 use labkit_syntax::template::escaped;
 use serde_json::Value;
 
@@ -12,7 +14,38 @@ use crate::text::text;
 /// The fields of schemas and patches that look like operators.
 const FIELDS: [&str; 7] = ["$ref", "$schema", "$id", "$defs", "$comment", "$patch", "$retainKeys"];
 
+pub(crate) fn shape_of(objects: &ObjectRef) -> Shape {
+    let resource = resource(&objects.kind, objects.api_version.as_deref());
+    resource.map_or(Shape::ANY, |resource| Shape::of_kind(&resource.gvk))
+}
+
 impl Validator<'_> {
+    /// Reports the fields of a pattern that no object of this shape can have.
+    pub(crate) fn pattern_fields(&mut self, at: &str, pattern: &Value, shape: Shape) {
+        for (index, item) in pattern.items().iter().enumerate() {
+            self.pattern_fields(&format!("{at}/{index}"), item, shape);
+        }
+        for (name, value) in pattern.entries() {
+            let at = format!("{at}/{}", escaped(name));
+            let inner = if name.starts_with('$') { Ok(shape) } else { shape.field(name) };
+            match inner {
+                Ok(inner) => self.pattern_fields(&at, value, inner),
+                Err(known) => self.report_unknown(&at, Part::Key, &text!("field"), name, &known),
+            }
+        }
+    }
+
+    /// Reports the first unknown name in a path such as `spec.replicas`.
+    pub(crate) fn field_path(&mut self, at: &str, path: &str, objects: &ObjectRef) {
+        let mut shape = shape_of(objects);
+        for name in path.split('.') {
+            match shape.field(name) {
+                Ok(inner) => shape = inner,
+                Err(known) => return self.report_unknown(at, Part::Value, &text!("field"), name, &known),
+            }
+        }
+    }
+
     /// Reports unknown operators and wrong operands.
     pub(crate) fn pattern(&mut self, at: &str, pattern: &Value) {
         for (index, item) in pattern.items().iter().enumerate() {

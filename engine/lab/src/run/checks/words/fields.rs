@@ -153,7 +153,13 @@ impl Words<'_> {
                 return text!("{owner} is not as the task describes");
             }
             let trouble = if path == "status.phase" { self.trouble(object) } else { None };
-            trouble.unwrap_or_else(|| self.fact(owner, path, difference.actual.as_ref()))
+            let fact = trouble.unwrap_or_else(|| self.fact(owner, path, difference.actual.as_ref()));
+            let has_items =
+                difference.actual.as_ref().and_then(Value::as_array).is_some_and(|items| !items.is_empty());
+            if has_items && difference.list_path().is_some() {
+                return text!("{fact}, but not the entry that the task asks for");
+            }
+            fact
         };
         first_facts(differences.iter().map(found).collect())
     }

@@ -13,7 +13,7 @@ use crate::run::checks::bounds::there_are;
 use crate::text::{Language, Text, text};
 
 impl Words<'_> {
-    /// Names an object of the cluster: `Pod web`, or `your Pod` if the name has a variant.
+    /// Names an object of the cluster: `Pod web`, or `the task's Pod` if the name has a variant.
     pub fn object(&self, object: &Value) -> Text {
         if is_event(object) {
             let (reason, about) = (self.found(&plain_text(&object["reason"])), &object["involvedObject"]);
@@ -43,7 +43,7 @@ impl Words<'_> {
         let fields = of.field_selector.as_deref().and_then(|fields| FieldSelector::parse(fields).ok());
         let labels = labels.iter().flat_map(LabelSelector::requirements).map(|one| self.label_clause(one));
         let fields = fields.iter().flat_map(FieldSelector::requirements).map(|one| self.field_clause(one));
-        let clauses = labels.chain(fields).reduce(|clause, next| text!("{clause} and {next}"));
+        let clauses = fields.chain(labels).reduce(|clause, next| text!("{clause} and {next}"));
         match clauses {
             Some(clauses) => text!("{objects} {clauses}"),
             None => objects,
@@ -150,7 +150,11 @@ impl Words<'_> {
 }
 
 fn named(kind: &str, masked_name: &str) -> Text {
-    if masked_name.contains(MASK) { text!("your {kind}") } else { format!("{kind} {masked_name}").into() }
+    if masked_name.contains(MASK) {
+        text!("the task's {kind}")
+    } else {
+        format!("{kind} {masked_name}").into()
+    }
 }
 
 /// Only English inflects the name of a kind.

@@ -17,6 +17,13 @@ impl Words<'_> {
         if of.kind == "Pod" { owner } else { text!("the pods of {owner}") }
     }
 
+    pub fn each_pod_of(&self, of: &ObjectRef) -> Text {
+        if of.kind == "Pod" {
+            return text!("each {pod}", pod = self.selection(of, false));
+        }
+        text!("each pod of {owner}", owner = self.selection(of, true))
+    }
+
     pub fn number_of_pods(&self, of: &ObjectRef, count: usize) -> Text {
         let owner = self.selection(of, true);
         let pods = text!("{count} pod" | "{count} pods");

@@ -99,8 +99,11 @@ fn list(items: &[Value]) -> Vec<String> {
     };
     let name = |item: &Value| {
         let name = item["name"].as_str()?;
+        let name = item["namespace"]
+            .as_str()
+            .map_or_else(|| name.to_owned(), |namespace| format!("{namespace}/{name}"));
         let detail = item["kind"].as_str().or(item["role"].as_str());
-        Some(detail.map_or_else(|| name.to_owned(), |detail| format!("{name} ({detail})")))
+        Some(detail.map_or_else(|| name.clone(), |detail| format!("{name} ({detail})")))
     };
     let all = Vec::from_iter(items.iter().map(whole));
     let is_too_long = all.join(", ").chars().count() > LIST_MAX;
