@@ -1,5 +1,5 @@
 # The practice exam of `labkit drill --exam`. The weights, the time and the pass mark are those of the CKA.
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: DrillExam
 drills: 10
 minutes: 120

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/cause.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Cause
 title:
   en: CoreDNS has no pods

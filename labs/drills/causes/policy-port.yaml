@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/cause.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Cause
 title:
   en: The network policy allows the Service's port, not the pod's

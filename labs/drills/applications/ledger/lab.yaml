@@ -3,7 +3,7 @@
 # The healthy ledger. The files in causes/ break it, in this `order`:
 #   -20  causes that need a whole rollout     -10  causes that need the pod ledger-1     0  all others
 # The StatefulSet starts its pods in order, so a cause in one member hides those in the members after it.
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: drills}
 title: {en: The books do not balance, ko: 맞지 않는 장부}
@@ -18,12 +18,8 @@ variants:
   wages: {integer: [400, 690]}
   sales: {integer: [100, 390]}
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
+  preset: standard
   nodes: {count: 3}
-  network: {}
   images:
     finance/ledger:
       entrypoint: [/app/start]
@@ -73,85 +69,15 @@ cluster:
               else print "The books balance."
             }'
 submission:
-  allow: [kubectl, request, create, apply, replace, patch, delete, scale, exec, node, etcdctl, fault, heal, stop, start, wait, fastForward]
   continues: [any]
 hidesFaults: true
 setup:
   - node: {name: worker1, command: ['mkdir -p /mnt/ledger && printf "1 rent -${rent}\n3 sales ${sales}\n" > /mnt/ledger/journal']}
   - node: {name: worker2, command: ['mkdir -p /mnt/ledger && printf "1 rent ${rent}\n2 wages -${wages}\n" > /mnt/ledger/journal']}
   - node: {name: worker3, command: ['mkdir -p /mnt/ledger && printf "2 wages ${wages}\n3 sales -${sales}\n" > /mnt/ledger/journal']}
-  - create:
-      manifest:
-        - {apiVersion: v1, kind: Namespace, metadata: {name: finance}}
-        - {apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: local}, provisioner: kubernetes.io/no-provisioner}
-        - apiVersion: v1
-          kind: PersistentVolume
-          metadata: {name: disk-worker1}
-          spec:
-            claimRef: {namespace: finance, name: data-ledger-0}
-            storageClassName: local
-            capacity: {storage: 1Gi}
-            accessModes: [ReadWriteOnce]
-            local: {path: /mnt/ledger}
-            nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [worker1]}]}]}}
-        - apiVersion: v1
-          kind: PersistentVolume
-          metadata: {name: disk-worker2}
-          spec:
-            claimRef: {namespace: finance, name: data-ledger-1}
-            storageClassName: local
-            capacity: {storage: 1Gi}
-            accessModes: [ReadWriteOnce]
-            local: {path: /mnt/ledger}
-            nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [worker2]}]}]}}
-        - apiVersion: v1
-          kind: PersistentVolume
-          metadata: {name: disk-worker3}
-          spec:
-            claimRef: {namespace: finance, name: data-ledger-2}
-            storageClassName: local
-            capacity: {storage: 1Gi}
-            accessModes: [ReadWriteOnce]
-            local: {path: /mnt/ledger}
-            nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [worker3]}]}]}}
+  - create: {file: disks.yaml}
   - wait: 100ms   # A claim that finds no available volume waits 15 seconds for the next attempt.
-  - create:
-      manifest:
-        - apiVersion: v1
-          kind: Service
-          metadata: {name: ledger, namespace: finance}
-          spec: {clusterIP: None, publishNotReadyAddresses: true, selector: {app: ledger}, ports: [{name: api, port: 7000}]}
-        # causes/claim-template-renamed.yaml repeats this manifest.
-        - apiVersion: apps/v1
-          kind: StatefulSet
-          metadata: {name: ledger, namespace: finance}
-          spec:
-            serviceName: ledger
-            replicas: 3
-            selector: {matchLabels: {app: ledger}}
-            template:
-              metadata: {labels: {app: ledger}}
-              spec:
-                terminationGracePeriodSeconds: 1
-                containers:
-                  - name: ledger
-                    image: finance/ledger:2.${release}
-                    ports: [{containerPort: 7000}]
-                    readinessProbe: {httpGet: {path: /healthz, port: 7000}, initialDelaySeconds: 1, periodSeconds: 3}
-                    volumeMounts: [{name: data, mountPath: /data}]
-            volumeClaimTemplates:
-              - metadata: {name: data}
-                spec: {storageClassName: local, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
-        - apiVersion: apps/v1
-          kind: Deployment
-          metadata: {name: accountant, labels: {app: accountant}}
-          spec:
-            selector: {matchLabels: {app: accountant}}
-            template:
-              metadata: {labels: {app: accountant}}
-              spec:
-                terminationGracePeriodSeconds: 1
-                containers: [{name: accountant, image: "finance/accountant:2.0"}]
+  - create: {file: ledger.yaml}
   - kubectl: rollout status statefulset/ledger -n finance --timeout=120s
 tasks:
   - id: repair
@@ -163,10 +89,7 @@ tasks:
         title: {en: The books balance, ko: 장부가 맞는다}
         points: 5
         eventually: 120s
-        exec: &balance {in: {labelSelector: app=accountant}, command: trial-balance | tail -n 1, output: {equals: The books balance.}}
-        says:
-          - {when: "output != ''", en: 'The trial balance ends with "${output}"', ko: '시산표의 마지막 줄: "${output}"'}
-          - {en: The accountant has no running pod., ko: 실행 중인 accountant Pod가 없습니다.}
+        exec: &balance {in: deployment/accountant, command: trial-balance | tail -n 1, output: {equals: The books balance.}}
         hint:
           en: Run the trial balance, and compare its lines with the pods in `finance`. Which member is missing, or has no entries?
           ko: 시산표를 뽑아 `finance`의 Pod와 비교해 보세요. 어느 멤버가 빠졌거나 거래 내역이 없나요?
@@ -174,13 +97,9 @@ tasks:
         title: {en: "Last night's release is kept: 2.${release}", ko: "어젯밤 릴리스가 그대로다: 2.${release}"}
         points: 0
         after: [balance]
-        cel:
-          cel: "ledger.spec.template.spec.containers.exists(c, c.image == 'finance/ledger:2.${release}')"
-          objects: &ledger {ledger: {kind: StatefulSet, namespace: finance, name: ledger}}
-        says:
-          - {when: ledger == null, en: The StatefulSet ledger is missing., ko: StatefulSet ledger가 없습니다.}
-          - en: The StatefulSet has the image ${ledger.spec.template.spec.containers[0].image}.
-            ko: StatefulSet의 이미지는 ${ledger.spec.template.spec.containers[0].image}입니다.
+        has:
+          of: statefulset/ledger -n finance
+          fields: {spec: {template: {spec: {containers: [{image: "finance/ledger:2.${release}"}]}}}}
         hint:
           en: A rollback or an old manifest also removes changes that were right. Restore the release, and change only what is broken.
           ko: 롤백하거나 예전 매니페스트를 적용하면 정상적인 변경까지 사라집니다. 릴리스를 복구하고, 고장 난 부분만 바꾸세요.
@@ -188,18 +107,11 @@ tasks:
         title: {en: All three members are ready and up to date, ko: 세 멤버가 모두 최신 상태로 준비되어 있다}
         points: 2
         after: [release]
+        of: statefulset/ledger -n finance
         eventually: 120s
-        cel:
-          cel: >-
-            ledger.spec.replicas == 3 && ledger.status.observedGeneration == ledger.metadata.generation
-            && ledger.status.readyReplicas == 3 && ledger.status.updatedReplicas == 3
-          objects: *ledger
-        says:
-          - when: ledger.spec.replicas != 3
-            en: The StatefulSet is set to ${ledger.spec.replicas} replicas.
-            ko: StatefulSet의 레플리카 수가 ${ledger.spec.replicas}개로 설정되어 있습니다.
-          - en: Of three members, ${ledger.status.?readyReplicas.orValue(0)} are ready and ${ledger.status.?updatedReplicas.orValue(0)} are up to date.
-            ko: 세 멤버 중 ${ledger.status.?readyReplicas.orValue(0)}개가 준비되었고 ${ledger.status.?updatedReplicas.orValue(0)}개가 최신 상태입니다.
+        all:
+          - runs: {pods: 3}
+          - has: {fields: {status: {updatedReplicas: 3}}}   # `runs` accepts a rollout that ends at a partition.
         hint:
           en: The StatefulSet itself must run all three members from its current template. Changes to a single pod are lost with that pod.
           ko: StatefulSet이 현재 템플릿으로 세 멤버를 모두 실행해야 합니다. Pod 하나에 직접 한 변경은 그 Pod와 함께 사라집니다.
@@ -207,16 +119,12 @@ tasks:
         title: {en: The container has its entrypoint and its probe, ko: 컨테이너의 엔트리포인트와 프로브가 그대로다}
         points: 1
         after: [release]
-        cel:
-          cel: >-
-            ledger.spec.template.spec.containers.exists(c, c.image.startsWith('finance/ledger')
-            && c.?command.orValue(['/app/start']) == ['/app/start'] && c.readinessProbe.httpGet.path == '/healthz')
-          objects: *ledger
-        says:
-          - when: ledger.spec.template.spec.containers.exists(c, has(c.command))
-            en: A command replaces the entrypoint of the image.
-            ko: command가 이미지의 엔트리포인트를 대체하고 있습니다.
-          - {en: The container has no readiness probe on /healthz., ko: 컨테이너에 /healthz를 호출하는 readiness 프로브가 없습니다.}
+        has:
+          of: statefulset/ledger -n finance
+          fields:
+            spec:
+              template:
+                spec: {containers: [{command: {$oneOf: [null, [/app/start]]}, readinessProbe: {httpGet: {path: /healthz}}}]}
         hint:
           en: Without them, a member counts as ready although it is not safe to use. Restore them, and give the member what it waits for.
           ko: 이 둘이 없으면 안전하게 쓸 수 없는 멤버도 준비된 것으로 취급됩니다. 원래대로 되돌리고, 멤버가 기다리는 조건을 채워 주세요.
@@ -224,21 +132,18 @@ tasks:
         title: {en: Each member writes to its own disk, ko: 각 멤버가 자기 디스크에 기록한다}
         points: 0
         after: [members]
-        cel:
-          cel: >-
-            ledger.spec.template.spec.containers.exists(c, c.volumeMounts.exists(m,
-            m.name == 'data' && m.mountPath in ['/data', '/data/'] && m.?subPath.orValue('') == ''))
-            && ledger.spec.volumeClaimTemplates.exists(t, t.metadata.name == 'data')
-            && [0, 1, 2].all(n, volumes.exists(v, v.status.phase == 'Bound' && v.spec.claimRef.name == 'data-ledger-' + string(n)
-            && v.spec.local.path in ['/mnt/ledger', '/mnt/ledger/'] && v.spec.persistentVolumeReclaimPolicy == 'Retain'
-            && pods.exists(p, p.metadata.name == 'ledger-' + string(n) && p.spec.nodeName == 'worker' + string(n + 1))))
-          objects:
-            ledger: {kind: StatefulSet, namespace: finance, name: ledger}
-            pods: {kind: Pod, namespace: finance}
-            volumes: {kind: PersistentVolume}
-        says:
-          - en: A member's /data is not the claim, the directory or the node in the runbook, or its volume is not retained.
-            ko: /data의 클레임이나 디렉터리, 노드가 런북과 다르거나 볼륨의 반환 정책이 Retain이 아닌 멤버가 있습니다.
+        eventually: 120s
+        all:
+          - pods: {of: pod/ledger-0 -n finance, on: worker1, mounts: {/data: pvc/data-ledger-0}}
+          - pods: {of: pod/ledger-1 -n finance, on: worker2, mounts: {/data: pvc/data-ledger-1}}
+          - pods: {of: pod/ledger-2 -n finance, on: worker3, mounts: {/data: pvc/data-ledger-2}}
+          - runs: {of: statefulset/ledger -n finance, container: {volumeMounts: [{name: data, subPath: null}]}}
+          - has:
+              of: persistentvolumes
+              count: {atLeast: 3}
+              fields:
+                spec: {local: {path: {$oneOf: [/mnt/ledger, /mnt/ledger/]}}, persistentVolumeReclaimPolicy: Retain}
+                status: {phase: Bound}
         hint:
           en: New entries must go to the same place as the old ones. Follow the storage from the mount to the claim to the volume.
           ko: 새 거래도 기존 거래와 같은 곳에 기록되어야 합니다. 마운트, 클레임, 볼륨을 차례로 따라가세요.
@@ -246,36 +151,20 @@ tasks:
         title: {en: No entry is lost or changed, ko: 사라지거나 바뀐 거래 내역이 없다}
         points: 3
         after: [volumes]
-        eventually: 60s
         exec:
-          in: {labelSelector: app=accountant}
+          in: deployment/accountant
           command: for n in 0 1 2; do curl -s -m 2 ledger-$n.ledger.finance:7000/v2/journal; done
           output: {equals: "1 rent -${rent}\n3 sales ${sales}\n1 rent ${rent}\n2 wages -${wages}\n2 wages ${wages}\n3 sales -${sales}"}
-        says:
-          - {en: The members do not return their original six entries., ko: 멤버들이 원래의 거래 내역 여섯 건을 돌려주지 않습니다.}
         hint:
           en: Books can also balance with invented entries. Give each member its original journal. If you deleted one, run `labkit reset`.
           ko: 거래를 지어내도 장부는 맞습니다. 각 멤버에 원래 저널을 연결하세요. 저널을 지웠다면 `labkit reset`으로 다시 시작하세요.
-      - id: accountant
-        title: {en: The accountant is unchanged, ko: accountant를 바꾸지 않았다}
-        points: 0
-        after: [balance]
-        unchanged: {of: [{kind: Deployment, name: accountant, fields: [spec.template.spec]}]}
-        hint:
-          en: The accountant's program belongs to another team. Undo your change, and repair the ledger instead.
-          ko: accountant는 다른 팀의 프로그램입니다. 변경을 되돌리고 원장을 고치세요.
       - id: lasts
         title: {en: The books also balance with new pods, ko: Pod가 교체되어도 장부가 맞는다}
         points: 2
-        after: [members, accountant]
-        trial:
-          does: {en: We deleted the pods of the ledger and the accountant., ko: 원장과 accountant의 Pod를 삭제했습니다.}
-          steps:
-            - kubectl: delete pods --all -n finance --wait=false
-            - delete: {kind: Pod, labelSelector: app=accountant}
-            - wait: 20s
-          checks:
-            - {id: balance, title: {en: The books balance again, ko: 장부가 다시 맞는다}, eventually: 120s, exec: *balance}
+        after: [members]
+        when: [{replacePods: pods -n finance}, {replacePods: deployment/accountant}, {wait: 20s}]
+        eventually: 120s
+        exec: *balance
         hint:
           en: The ledger depends on the pods that run now, or something undoes your repair. Delete a member, and watch its replacement.
           ko: 원장이 지금 실행 중인 Pod에 의존하고 있거나, 고친 것을 무언가가 되돌리고 있습니다. 멤버 하나를 삭제하고 새 Pod를 지켜보세요.

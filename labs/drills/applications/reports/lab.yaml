@@ -3,7 +3,7 @@
 # The healthy reporting pipeline. The files in causes/ break it, in this `order`:
 #   -10  causes that need a Job to run, or need there to be none     0  all others
 # A live lab starts at any time of day, so no cause may depend on the hour or the minute.
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: drills}
 title: {en: The report is out of date, ko: 갱신되지 않는 보고서}
@@ -16,12 +16,7 @@ variants:
   release: {integer: [2, 99]}
   orders: {integer: [1200, 9800]}
 cluster:
-  etcd: {members: 1}
-  apiServer: {}
-  controllerManager: {}
-  scheduler: {}
-  nodes: {count: 2}
-  network: {}
+  preset: standard
   images:
     reports/generator:
       entrypoint: [/app/generate]
@@ -61,7 +56,6 @@ cluster:
               script: |
                 if [ "$0" = "/sales/$TOKEN" ]; then echo "$SALES"; else echo "invalid token"; fi
 submission:
-  allow: [kubectl, request, create, apply, replace, patch, delete, scale, exec, node, etcdctl, fault, heal, stop, start, wait, fastForward]
   continues: [any]
 hidesFaults: true
 setup:
@@ -88,66 +82,7 @@ setup:
             local: {path: /mnt/archive}
             nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [worker2]}]}]}}
   - wait: 100ms   # A claim that finds no available volume waits 15 seconds for the next attempt.
-  - create:
-      manifest:
-        - {apiVersion: v1, kind: Secret, metadata: {name: clients, namespace: warehouse}, stringData: {token: demo-41c9}}
-        - apiVersion: v1
-          kind: Service
-          metadata: {name: warehouse, namespace: warehouse}
-          spec: {selector: {app: warehouse}, ports: [{port: 80, targetPort: 8080}]}
-        - apiVersion: networking.k8s.io/v1
-          kind: NetworkPolicy
-          metadata: {name: clients, namespace: warehouse}
-          spec:
-            podSelector: {}
-            ingress:
-              - from:
-                  - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: reports}}
-                    podSelector: {matchLabels: {warehouse-client: "true"}}
-        - apiVersion: apps/v1
-          kind: Deployment
-          metadata: {name: warehouse, namespace: warehouse, labels: {app: warehouse}}
-          spec:
-            selector: {matchLabels: {app: warehouse}}
-            template:
-              metadata: {labels: {app: warehouse}}
-              spec:
-                terminationGracePeriodSeconds: 1
-                containers:
-                  - name: warehouse
-                    image: warehouse/api:7.2
-                    env: [{name: TOKEN, valueFrom: {secretKeyRef: {name: clients, key: token}}}, {name: SALES, value: "orders: ${orders}"}]
-        - {apiVersion: v1, kind: Secret, metadata: {name: warehouse, namespace: reports}, stringData: {token: demo-41c9}}
-        - {apiVersion: v1, kind: ResourceQuota, metadata: {name: budget, namespace: reports}, spec: {hard: {count/jobs.batch: "6"}}}
-        - apiVersion: v1
-          kind: PersistentVolumeClaim
-          metadata: {name: archive, namespace: reports}
-          spec: {storageClassName: local, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
-        - apiVersion: v1
-          kind: Service
-          metadata: {name: dashboard, namespace: reports}
-          spec: {selector: {app: dashboard}, ports: [{port: 80, targetPort: 8080}]}
-        - apiVersion: apps/v1
-          kind: Deployment
-          metadata: {name: dashboard, namespace: reports, labels: {app: dashboard}}
-          spec:
-            selector: {matchLabels: {app: dashboard}}
-            template:
-              metadata: {labels: {app: dashboard}}
-              spec:
-                terminationGracePeriodSeconds: 1
-                containers: [{name: dashboard, image: "reports/dashboard:1.6", volumeMounts: [{name: archive, mountPath: /archive, readOnly: true}]}]
-                volumes: [{name: archive, persistentVolumeClaim: {claimName: archive}}]
-        - apiVersion: apps/v1
-          kind: Deployment
-          metadata: {name: analyst, labels: {app: analyst}}
-          spec:
-            selector: {matchLabels: {app: analyst}}
-            template:
-              metadata: {labels: {app: analyst}}
-              spec:
-                terminationGracePeriodSeconds: 1
-                containers: [{name: analyst, image: curlimages/curl, command: [sleep, infinity]}]
+  - create: {file: services.yaml}
   - kubectl: rollout status deployment/dashboard -n reports --timeout=60s
   - create:
       manifest:
@@ -188,12 +123,9 @@ tasks:
         points: 5
         eventually: 100s
         exec: &report
-          in: {labelSelector: app=analyst}
-          command: curl -s -m 2 http://dashboard.reports | xargs
+          in: deployment/analyst
+          command: curl -sS -m 2 http://dashboard.reports 2>&1 | xargs
           output: {equals: "The report is current. orders: ${orders}"}
-        says:
-          - {when: "output != ''", en: 'The dashboard shows "${output}".', ko: '대시보드의 응답: "${output}"'}
-          - {en: The analyst gets no answer from the dashboard., ko: analyst가 대시보드에서 응답을 받지 못합니다.}
         hint:
           en: A CronJob creates a Job, the Job creates a pod, and the pod writes the report. Which is the first step that does not happen? After a repair, wait for the next run.
           ko: CronJob이 Job을, Job이 Pod를 만들고, Pod가 보고서를 씁니다. 처음으로 일어나지 않는 단계는 무엇인가요? 고친 뒤에는 다음 실행을 기다리세요.
@@ -201,18 +133,14 @@ tasks:
         title: {en: "Last night's release is kept: 4.${release}", ko: "어젯밤 릴리스가 그대로다: 4.${release}"}
         points: 0
         after: [current]
-        cel:
-          cel: >-
-            sales.spec.jobTemplate.spec.template.spec.containers.exists(c, c.image == 'reports/generator:4.${release}'
-            && c.?command.orValue(['/app/generate']) == ['/app/generate'])
-          objects: &sales {sales: {kind: CronJob, namespace: reports, name: sales}}
-        says:
-          - {when: sales == null, en: The CronJob sales is missing., ko: CronJob sales가 없습니다.}
-          - when: has(sales.spec.jobTemplate.spec.template.spec.containers[0].command)
-            en: A command replaces the entrypoint of the image.
-            ko: command가 이미지의 엔트리포인트를 대체하고 있습니다.
-          - en: The CronJob has the image ${sales.spec.jobTemplate.spec.template.spec.containers[0].image}.
-            ko: CronJob의 이미지는 ${sales.spec.jobTemplate.spec.template.spec.containers[0].image}입니다.
+        has:
+          of: cronjob/sales -n reports
+          fields:
+            spec:
+              jobTemplate:
+                spec:
+                  template:
+                    spec: {containers: [{image: "reports/generator:4.${release}", command: {$oneOf: [null, [/app/generate]]}}]}
         hint:
           en: An old manifest also removes changes that were right. Restore the release, and change only what is broken.
           ko: 예전 매니페스트를 적용하면 정상적인 변경까지 사라집니다. 릴리스를 복구하고, 고장 난 부분만 바꾸세요.
@@ -220,23 +148,16 @@ tasks:
         title: {en: The CronJob has its schedule and safeguards, ko: CronJob의 일정과 안전장치가 그대로다}
         points: 2
         after: [release]
-        cel:
-          cel: >-
-            sales.spec.schedule in ['* * * * *', '*/1 * * * *']
-            && sales.spec.concurrencyPolicy == 'Forbid' && sales.spec.jobTemplate.spec.activeDeadlineSeconds <= 300
-            && sales.spec.jobTemplate.spec.template.spec.volumes.exists(v, v.name == 'scratch' && v.?emptyDir.?sizeLimit.hasValue())
-          objects: *sales
-        says:
-          - when: "!(sales.spec.schedule in ['* * * * *', '*/1 * * * *'])"
-            en: The CronJob has the schedule "${sales.spec.schedule}".
-            ko: CronJob의 일정은 "${sales.spec.schedule}"입니다.
-          - when: sales.spec.concurrencyPolicy != 'Forbid'
-            en: The CronJob has the concurrency policy ${sales.spec.concurrencyPolicy}.
-            ko: CronJob의 동시 실행 정책은 ${sales.spec.concurrencyPolicy}입니다.
-          - when: sales.spec.jobTemplate.spec.?activeDeadlineSeconds.orValue(301) > 300
-            en: A Job may run for more than five minutes.
-            ko: Job이 5분 넘게 실행될 수 있습니다.
-          - {en: The volume scratch is not an emptyDir with a size limit., ko: 볼륨 scratch가 크기 제한이 있는 emptyDir 볼륨이 아닙니다.}
+        has:
+          of: cronjob/sales -n reports
+          fields:
+            spec:
+              schedule: {$oneOf: ["* * * * *", "*/1 * * * *"]}
+              concurrencyPolicy: Forbid
+              jobTemplate:
+                spec:
+                  activeDeadlineSeconds: {$atMost: 300}
+                  template: {spec: {volumes: [{name: scratch, emptyDir: {sizeLimit: {$not: null}}}]}}
         hint:
           en: If you remove a setting instead of correcting it, you also lose its protection. Compare the CronJob with the runbook.
           ko: 설정을 바로잡지 않고 지우면 그 설정이 막아 주던 문제도 막지 못합니다. CronJob을 런북과 비교하세요.
@@ -244,14 +165,14 @@ tasks:
         title: {en: The token comes from its Secret, ko: 토큰을 Secret에서 가져온다}
         points: 1
         after: [release]
-        cel:
-          cel: >-
-            sales.spec.jobTemplate.spec.template.spec.containers.exists(c, c.?env.orValue([]).exists(e,
-            e.name == 'WAREHOUSE_TOKEN' && e.?valueFrom.?secretKeyRef.?name.orValue('') == 'warehouse'))
-          objects: *sales
-        says:
-          - en: The CronJob does not get WAREHOUSE_TOKEN from the Secret warehouse.
-            ko: CronJob이 WAREHOUSE_TOKEN을 Secret warehouse에서 가져오지 않습니다.
+        has:
+          of: cronjob/sales -n reports
+          fields:
+            spec:
+              jobTemplate:
+                spec:
+                  template:
+                    spec: {containers: [{env: [{name: WAREHOUSE_TOKEN, valueFrom: {secretKeyRef: {name: warehouse}}}]}]}
         hint:
           en: Everyone who may read a CronJob can read the values in it. Keep the token in the Secret.
           ko: CronJob에 적은 값은 CronJob을 읽을 수 있는 사람이면 누구나 봅니다. 토큰은 Secret에 두세요.
@@ -259,9 +180,7 @@ tasks:
         title: {en: The archive keeps its old reports, ko: 아카이브에 예전 보고서가 남아 있다}
         points: 2
         after: [current]
-        exec: {in: {namespace: reports, labelSelector: app=dashboard}, command: cat /archive/last-month, output: {equals: "orders: 31544"}}
-        says:
-          - {en: The dashboard's /archive does not have last month's report., ko: 대시보드의 /archive에 지난달 보고서가 없습니다.}
+        exec: {in: deployment/dashboard -n reports, command: cat /archive/last-month, output: {equals: "orders: 31544"}}
         hint:
           en: New reports must go to the same place as the old ones. If you deleted those, run `labkit reset`.
           ko: 새 보고서도 기존 보고서와 같은 곳에 기록되어야 합니다. 기존 보고서를 지웠다면 `labkit reset`으로 다시 시작하세요.
@@ -269,16 +188,12 @@ tasks:
         title: {en: The Jobs and the dashboard share the claim archive, ko: Job과 대시보드가 클레임 archive를 함께 쓴다}
         points: 1
         after: [release]
-        cel:
-          cel: >-
-            [sales.spec.jobTemplate.spec.template.spec, dashboard.spec.template.spec].all(pod, !has(pod.nodeName)
-            && pod.volumes.exists(v, v.?persistentVolumeClaim.?claimName.orValue('') == 'archive'))
-          objects:
-            sales: {kind: CronJob, namespace: reports, name: sales}
-            dashboard: {kind: Deployment, namespace: reports, name: dashboard}
-        says:
-          - en: The CronJob or the dashboard sets a node name, or does not mount the claim archive.
-            ko: CronJob이나 대시보드에 노드 이름이 지정되어 있거나, 클레임 archive를 마운트하지 않습니다.
+        all:
+          - has:
+              of: deployment/dashboard -n reports
+              fields: &withClaim
+                spec: {template: {spec: {nodeName: null, volumes: [{persistentVolumeClaim: {claimName: archive}}]}}}
+          - has: {of: cronjob/sales -n reports, fields: {spec: {jobTemplate: *withClaim}}}
         hint:
           en: This avoids the cause but leaves it in place. Use the claim, and let the scheduler choose the node.
           ko: 이렇게 하면 원인을 피해 갈 뿐 원인은 그대로 남습니다. 클레임을 쓰고, 노드는 스케줄러가 고르게 하세요.
@@ -288,12 +203,12 @@ tasks:
         after: [current]
         unchanged:
           of:
-            - {kind: Deployment, name: analyst, fields: [spec.template.spec]}
-            - {kind: Deployment, namespace: warehouse, fields: [spec.template.spec]}
-            - {kind: Secret, namespace: warehouse}
-            - {kind: NetworkPolicy, namespace: warehouse}
-            - {kind: ResourceQuota, namespace: reports, fields: [spec]}
-            - {kind: Node, fields: [metadata.labels]}
+            - deployment/analyst .spec.template.spec
+            - deployments -n warehouse .spec.template.spec
+            - secrets -n warehouse
+            - networkpolicies -n warehouse
+            - resourcequotas -n reports .spec
+            - nodes .metadata.labels
           nothingAdded: true
         hint:
           en: Other teams rely on these objects as they are. Undo your change, and make the report fit them. If you deleted one, run `labkit reset`.
@@ -302,13 +217,11 @@ tasks:
         title: {en: The next report is written on schedule, ko: 다음 보고서가 일정에 따라 만들어진다}
         points: 3
         after: [release]
-        trial:
-          does: {en: We removed the latest report and waited for the next run., ko: 최신 보고서를 지우고 다음 실행을 기다렸습니다.}
-          steps:
-            - wait: 20s   # A Job that was started by hand ends in this time.
-            - node: {name: worker2, command: [rm /mnt/archive/latest]}
-          checks:
-            - {id: current, title: {en: The dashboard shows a new report, ko: 대시보드에 새 보고서가 나온다}, eventually: 90s, exec: *report}
+        when:
+          - wait: 20s   # A Job that was started by hand ends in this time.
+          - node: {name: worker2, command: [rm /mnt/archive/latest]}
+        eventually: 90s
+        exec: *report
         hint:
           en: A Job that you start by hand writes one report. The CronJob must start the next one without you.
           ko: 직접 시작한 Job은 보고서를 한 번 쓸 뿐입니다. 다음 Job은 CronJob이 스스로 시작해야 합니다.
