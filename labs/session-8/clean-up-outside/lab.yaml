@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: clean-up-outside, number: "8.2"}
 title: {en: Clean up outside the cluster, ko: 클러스터 밖의 자원 정리하기}
@@ -16,8 +16,6 @@ cluster:
   apiServer: {}
   programs:
     databases: {role: controller, for: Database, skeleton: databases.js}
-submission:
-  allow: [program, apply, create, replace, delete, patch, request, kubectl, fault, heal, stop, start, wait, fastForward]
 setup: &setup
   - create: {file: kinds.yaml}
   - create:
@@ -50,40 +48,37 @@ tasks:
           faults: [crash, lostReply]
           quiet: true
           checks:
-            - id: one-each
-              title: {en: Each Database names its own instance, ko: Database마다 자기 인스턴스가 기록되어 있다}
+            - title: {en: Each Database names its own instance, ko: Database마다 자기 인스턴스가 기록되어 있다}
               eventually: 60s
-              cel:
-                cel: >-
-                  instances.size() == 2 && instances.all(i, has(i.metadata.generateName))
-                  && [one, other].all(d, d != null && instances.exists(i, i.metadata.name == d.?status.?instanceId.orValue('')))
-                  && one.status.instanceId != other.status.instanceId
-                objects:
-                  one: &orders {kind: Database, name: orders}
-                  other: {kind: Database, name: orders, namespace: staging}
-                  instances: &instances {kind: Instance, fieldSelector: "metadata.name!=db-analytics"}
-              says:
-                - when: "instances.size() == 0"
-                  en: "The program has created no instance."
-                  ko: "프로그램이 인스턴스를 만들지 않았습니다."
-                - when: "instances.size() > 2"
-                  en: "The provider bills you for ${instances.size()} instances (${instances.map(i, i.metadata.name)}); expected two, one for each Database."
-                  ko: "인스턴스 ${instances.size()}개(${instances.map(i, i.metadata.name)})에 요금이 나가고 있습니다. Database마다 하나씩 두 개여야 합니다."
-                - when: "instances.exists(i, !has(i.metadata.generateName))"
-                  en: "The program has named an instance itself. The provider chooses the ID: use cloud.create as it is."
-                  ko: "프로그램이 인스턴스 이름을 직접 정했습니다. ID는 프로바이더가 정합니다. cloud.create를 그대로 쓰세요."
-                - when: "[one, other].exists(d, d.?status.?instanceId.orValue('') == '')"
-                  en: "A Database has no status.instanceId."
-                  ko: "status.instanceId가 없는 Database가 있습니다."
-                - when: "one.status.instanceId == other.status.instanceId"
-                  en: "default/orders and staging/orders share the instance ${one.status.instanceId}; each needs its own."
-                  ko: "default/orders와 staging/orders가 같은 인스턴스(${one.status.instanceId})를 씁니다. 각자 하나씩 있어야 합니다."
-                - en: "The Databases name ${one.status.instanceId} and ${other.status.instanceId}, but the program's instances are ${instances.map(i, i.metadata.name)}."
-                  ko: "Database에 기록된 ID는 ${one.status.instanceId}, ${other.status.instanceId}인데, 프로그램의 인스턴스는 ${instances.map(i, i.metadata.name)}입니다."
+              all:
+                - has: &instances Instance --field-selector metadata.name!=db-analytics
+                  says:
+                    - en: "The program has created no instance."
+                      ko: "프로그램이 인스턴스를 만들지 않았습니다."
+                - has: {of: *instances, count: {atMost: 2}}
+                  says:
+                    - objects: {instances: *instances}
+                      en: "The provider bills you for ${instances.size()} instances (${instances.map(i, i.metadata.name)}); expected two, one for each Database."
+                      ko: "인스턴스 ${instances.size()}개(${instances.map(i, i.metadata.name)})에 요금이 나가고 있습니다. Database마다 하나씩 두 개여야 합니다."
+                - has: {of: *instances, fields: {metadata: {generateName: {$not: null}}}}
+                  says:
+                    - en: "The program has named an instance itself. The provider chooses the ID: use cloud.create as it is."
+                      ko: "프로그램이 인스턴스 이름을 직접 정했습니다. ID는 프로바이더가 정합니다. cloud.create를 그대로 쓰세요."
+                - has: {of: Database -A, fields: {status: {instanceId: {$not: null}}}}
+                  says:
+                    - en: "A Database has no status.instanceId."
+                      ko: "status.instanceId가 없는 Database가 있습니다."
+                - cel: "[one, other].map(d, d.status.instanceId).sort() == instances.map(i, i.metadata.name).sort()"
+                  objects: {one: Database/orders, other: Database/orders -n staging, instances: *instances}
+                  says:
+                    - when: "one.status.instanceId == other.status.instanceId"
+                      en: "default/orders and staging/orders share the instance ${one.status.instanceId}; each needs its own."
+                      ko: "default/orders와 staging/orders가 같은 인스턴스(${one.status.instanceId})를 씁니다. 각자 하나씩 있어야 합니다."
+                    - en: "The Databases name ${one.status.instanceId} and ${other.status.instanceId}, but the program's instances are ${instances.map(i, i.metadata.name)}."
+                      ko: "Database에 기록된 ID는 ${one.status.instanceId}, ${other.status.instanceId}인데, 프로그램의 인스턴스는 ${instances.map(i, i.metadata.name)}입니다."
             - &analytics
-              id: analytics
               title: {en: The instance of the other team is left alone, ko: 다른 팀의 인스턴스는 그대로 있다}
-              resource: {of: {kind: Instance, name: db-analytics}}
+              changed: {of: Instance/db-analytics, how: deleted, is: 0}
               says:
                 - en: "The program has deleted db-analytics, which belongs to another team."
                   ko: "프로그램이 다른 팀의 인스턴스인 db-analytics를 지웠습니다."
@@ -118,35 +113,34 @@ tasks:
             - *create-orders
             - &wait-for-id
               wait:
-                until: {cel: "orders != null && orders.?status.?instanceId.orValue('') != ''", objects: {orders: *orders}}
+                until: {cel: "orders != null && orders.?status.?instanceId.orValue('') != ''", objects: {orders: Database/orders}}
                 atMost: 2m
             - wait: 2s
             - &delete-orders
-              delete: *orders
+              delete: {kind: Database, name: orders}
           faults: [downtime, serverError]
           checks:
             - &created
-              id: created
               title: {en: The Database gets an instance, ko: Database에 인스턴스가 생긴다}
-              changed: {of: {kind: Instance}, how: created}
+              changed: {of: Instance, how: created}
               says:
                 - en: "orders never got an instance."
                   ko: "orders에 인스턴스가 생기지 않았습니다."
             - &nothing-left
-              id: nothing-left
               title: {en: The Database and its instance are gone, ko: Database와 인스턴스가 모두 사라졌다}
               eventually: 60s
-              cel:
-                cel: "orders == null && instances.size() == 0"
-                objects: {orders: *orders, instances: *instances}
+              all: [gone: Database/orders, gone: *instances]
               says:
                 - when: "orders == null"
+                  objects: &objects {orders: Database/orders, instances: *instances}
                   en: "The Database is gone, but the provider still bills you for ${instances.map(i, i.metadata.name)}."
                   ko: "Database는 사라졌는데 인스턴스(${instances.map(i, i.metadata.name)})에는 계속 요금이 나갑니다."
                 - when: "instances.size() == 0"
+                  objects: *objects
                   en: "No instance is left, but orders still waits for the finalizer ${orders.metadata.finalizers}."
                   ko: "남은 인스턴스가 없는데도 orders가 아직 파이널라이저(${orders.metadata.finalizers})를 기다립니다."
-                - en: "orders has a deletionTimestamp, but it still has its finalizer and the instance ${instances.map(i, i.metadata.name)}."
+                - objects: *objects
+                  en: "orders has a deletionTimestamp, but it still has its finalizer and the instance ${instances.map(i, i.metadata.name)}."
                   ko: "orders에 deletionTimestamp가 있는데 파이널라이저와 인스턴스(${instances.map(i, i.metadata.name)})가 그대로 있습니다."
             - *analytics
       - id: short-lived
@@ -198,29 +192,28 @@ tasks:
           quiet: true
           checks:
             - *created
-            - id: only-others
-              title: {en: Only the two other finalizers are left, ko: 다른 파이널라이저 두 개만 남았다}
+            - title: {en: Only the two other finalizers are left, ko: 다른 파이널라이저 두 개만 남았다}
               eventually: 2m
-              cel:
-                cel: >-
-                  orders != null && instances.size() == 0 && orders.metadata.finalizers.size() == 2
-                  && ['audit.example/log', 'billing.example/invoice'].all(f, f in orders.metadata.finalizers)
-                objects: {orders: *orders, instances: *instances}
-              says:
-                - when: "orders == null"
-                  en: "orders is gone, although audit and billing never removed their finalizers. The program has removed them."
-                  ko: "audit과 billing이 파이널라이저를 제거하지 않았는데 orders가 사라졌습니다. 프로그램이 제거한 것입니다."
-                - when: "!('audit.example/log' in orders.metadata.finalizers)"
-                  en: "orders has lost the finalizer audit.example/log."
-                  ko: "orders에서 파이널라이저 audit.example/log가 없어졌습니다."
-                - when: "!('billing.example/invoice' in orders.metadata.finalizers)"
-                  en: "orders has lost the finalizer billing.example/invoice."
-                  ko: "orders에서 파이널라이저 billing.example/invoice가 없어졌습니다."
-                - when: "instances.size() > 0"
-                  en: "orders is being deleted, but its instance ${instances.map(i, i.metadata.name)} still exists. Delete it without waiting for the other finalizers."
-                  ko: "orders는 삭제 중인데 인스턴스(${instances.map(i, i.metadata.name)})가 아직 남아 있습니다. 다른 파이널라이저를 기다리지 말고 지우세요."
-                - en: "The instance is gone, but orders has the finalizers ${orders.metadata.finalizers}; expected only those of audit and billing."
-                  ko: "인스턴스는 사라졌는데 orders의 파이널라이저가 ${orders.metadata.finalizers}입니다. audit과 billing의 것만 남아야 합니다."
+              of: Database/orders
+              all:
+                - has: Database/orders
+                  says:
+                    - en: "orders is gone, although audit and billing never removed their finalizers. The program has removed them."
+                      ko: "audit과 billing이 파이널라이저를 제거하지 않았는데 orders가 사라졌습니다. 프로그램이 제거한 것입니다."
+                - has: {fields: {metadata: {finalizers: [audit.example/log]}}}
+                  says:
+                    - en: "orders has lost the finalizer audit.example/log."
+                      ko: "orders에서 파이널라이저 audit.example/log가 없어졌습니다."
+                - has: {fields: {metadata: {finalizers: [billing.example/invoice]}}}
+                  says:
+                    - en: "orders has lost the finalizer billing.example/invoice."
+                      ko: "orders에서 파이널라이저 billing.example/invoice가 없어졌습니다."
+                - gone: *instances
+                  says:
+                    - objects: *objects
+                      en: "orders is being deleted, but its instance ${instances.map(i, i.metadata.name)} still exists. Delete it without waiting for the other finalizers."
+                      ko: "orders는 삭제 중인데 인스턴스(${instances.map(i, i.metadata.name)})가 아직 남아 있습니다. 다른 파이널라이저를 기다리지 말고 지우세요."
+                - has: {fields: {metadata: {finalizers: {$exactly: [audit.example/log, billing.example/invoice]}}}}
   - id: retain
     title: {en: Keep the data, ko: 데이터 남겨 두기}
     hints:
@@ -257,7 +250,7 @@ tasks:
             - *wait-for-id
             - wait: 2s
             - *delete-orders
-            - wait: {until: {cel: "orders == null", objects: {orders: *orders}}, atMost: 60s}
+            - wait: {until: {cel: "orders == null", objects: {orders: Database/orders}}, atMost: 60s}
             # The mark tells the first instance from the second.
             - kubectl: annotate instances --field-selector=metadata.name!=db-analytics cloud.example/data=old
             - *create-orders
@@ -267,56 +260,44 @@ tasks:
           faults: [staleCache]
           checks:
             - *created
-            - id: released
-              title: {en: The first Database disappears, ko: 첫 번째 Database가 사라진다}
-              changed: {of: *orders, how: deleted}
+            - title: {en: The first Database disappears, ko: 첫 번째 Database가 사라진다}
+              changed: {of: Database/orders, how: deleted}
               says:
                 - en: "The first orders never disappeared: it still has a finalizer."
                   ko: "첫 번째 orders가 사라지지 않았습니다. 파이널라이저가 남아 있습니다."
-            - id: retained
-              title: {en: Its instance stays, ko: 그 인스턴스는 남는다}
-              changed: {of: {kind: Instance}, how: updated, to: {metadata: {annotations: {cloud.example/data: old}}}}
+            - title: {en: Its instance stays, ko: 그 인스턴스는 남는다}
+              changed: {of: Instance, how: updated, to: &marked {metadata: {annotations: {cloud.example/data: old}}}}
               says:
                 - en: "The instance of the first orders was deleted, although the policy was Retain."
                   ko: "정책이 Retain인데도 첫 번째 orders의 인스턴스가 지워졌습니다."
             - &unused
-              id: unused
               title: {en: The second Database never names the retained instance, ko: 두 번째 Database는 남겨 둔 인스턴스를 가리키지 않는다}
               throughout: task
-              cel:
-                cel: >-
-                  orders == null || orders.spec.deletionPolicy == 'Retain' || !instances.exists(i,
-                  i.metadata.name == orders.?status.?instanceId.orValue('') && 'cloud.example/data' in i.metadata.?annotations.orValue({}))
-                objects: {orders: *orders, instances: *instances}
+              cel: >-
+                orders == null || orders.spec.deletionPolicy == 'Retain' || !instances.exists(i,
+                i.metadata.name == orders.?status.?instanceId.orValue('') && 'cloud.example/data' in i.metadata.?annotations.orValue({}))
+              objects: *objects
               says:
                 - en: "The status of the second orders named ${orders.status.instanceId}, which is the retained instance of the first orders."
                   ko: "두 번째 orders의 status에 첫 번째 orders가 남긴 인스턴스(${orders.status.instanceId})가 기록되었습니다."
-            - id: own
-              title: {en: The second Database gets a new instance, ko: 두 번째 Database에는 새 인스턴스가 생긴다}
+            - title: {en: The second Database gets a new instance, ko: 두 번째 Database에는 새 인스턴스가 생긴다}
               sometime: task
-              cel:
-                cel: >-
-                  orders != null && orders.spec.deletionPolicy == 'Delete' && instances.exists(i,
-                  i.metadata.name == orders.?status.?instanceId.orValue('') && !('cloud.example/data' in i.metadata.?annotations.orValue({})))
-                objects: {orders: *orders, instances: *instances}
+              cel: >-
+                orders != null && orders.spec.deletionPolicy == 'Delete' && instances.exists(i,
+                i.metadata.name == orders.?status.?instanceId.orValue('') && !('cloud.example/data' in i.metadata.?annotations.orValue({})))
+              objects: *objects
               says:
                 - en: "The status of the second orders never named a new instance."
                   ko: "두 번째 orders의 status에 새 인스턴스가 기록되지 않았습니다."
-            - id: only-retained
-              title: {en: Only the retained instance is left, ko: 남겨 둔 인스턴스만 남았다}
+            - title: {en: Only the retained instance is left, ko: 남겨 둔 인스턴스만 남았다}
               eventually: 60s
-              cel:
-                cel: "orders == null && instances.size() == 1 && 'cloud.example/data' in instances[0].metadata.?annotations.orValue({})"
-                objects: {orders: *orders, instances: *instances}
-              says:
-                - when: "!instances.exists(i, 'cloud.example/data' in i.metadata.?annotations.orValue({}))"
-                  en: "The program has deleted the retained instance of the first orders."
-                  ko: "첫 번째 orders가 남긴 인스턴스를 프로그램이 지웠습니다."
-                - when: "orders != null"
-                  en: "The second orders still waits for the finalizer ${orders.metadata.finalizers}."
-                  ko: "두 번째 orders가 아직 파이널라이저(${orders.metadata.finalizers})를 기다립니다."
-                - en: "The instances ${instances.map(i, i.metadata.name)} are left; expected only the retained one."
-                  ko: "남은 인스턴스는 ${instances.map(i, i.metadata.name)}입니다. Retain으로 남겨 둔 하나만 있어야 합니다."
+              all:
+                - has: {of: *instances, fields: *marked, count: {atLeast: 1}}
+                  says:
+                    - en: "The program has deleted the retained instance of the first orders."
+                      ko: "첫 번째 orders가 남긴 인스턴스를 프로그램이 지웠습니다."
+                - gone: Database/orders
+                - has: {of: *instances, count: 1}
       - id: switched
         title: {en: The policy at the time of the deletion counts, ko: 삭제할 때의 정책을 따른다}
         points: 1
@@ -335,7 +316,7 @@ tasks:
             - create:
                 manifest: {apiVersion: shop.example/v1, kind: Database, metadata: {name: drafts}, spec: {deletionPolicy: Retain}}
             - wait:
-                until: {cel: "drafts.?status.?instanceId.orValue('') != ''", objects: {drafts: {kind: Database, name: drafts}}}
+                until: {cel: "drafts.?status.?instanceId.orValue('') != ''", objects: {drafts: Database/drafts}}
                 atMost: 2m
             - wait: 2s
             - fault: {id: down, kill: program/databases}
@@ -345,21 +326,18 @@ tasks:
             - delete: {kind: Database, name: drafts}
             - heal: down
           checks:
-            - id: only-retained
-              title: {en: Only the instance of orders is left, ko: orders의 인스턴스만 남았다}
+            - title: {en: Only the instance of orders is left, ko: orders의 인스턴스만 남았다}
               eventually: 60s
-              cel:
-                cel: "databases.size() == 0 && instances.size() == 1 && 'cloud.example/data' in instances[0].metadata.?annotations.orValue({})"
-                objects: {databases: {kind: Database}, instances: *instances}
-              says:
-                - when: "!instances.exists(i, 'cloud.example/data' in i.metadata.?annotations.orValue({}))"
-                  en: "The program has deleted the instance of orders, although the policy was Retain by then."
-                  ko: "정책이 이미 Retain으로 바뀌었는데도 프로그램이 orders의 인스턴스를 지웠습니다."
-                - when: "databases.size() > 0"
-                  en: "These Databases still wait for a finalizer: ${databases.map(d, d.metadata.name)}."
-                  ko: "아직 파이널라이저를 기다리는 Database가 있습니다: ${databases.map(d, d.metadata.name)}"
-                - en: "drafts is gone, and its policy was Delete by then, but the provider still bills you for its instance."
-                  ko: "drafts는 정책이 Delete로 바뀐 뒤에 사라졌는데 그 인스턴스에는 계속 요금이 나갑니다."
+              all:
+                - has: {of: *instances, fields: *marked, count: {atLeast: 1}}
+                  says:
+                    - en: "The program has deleted the instance of orders, although the policy was Retain by then."
+                      ko: "정책이 이미 Retain으로 바뀌었는데도 프로그램이 orders의 인스턴스를 지웠습니다."
+                - gone: Database
+                - has: {of: *instances, count: 1}
+                  says:
+                    - en: "drafts is gone, and its policy was Delete by then, but the provider still bills you for its instance."
+                      ko: "drafts는 정책이 Delete로 바뀐 뒤에 사라졌는데 그 인스턴스에는 계속 요금이 나갑니다."
       - id: successor
         title: {en: A write for a deleted Database does not hit its successor, ko: 지워진 Database에 보낸 쓰기가 새 Database를 바꾸지 않는다}
         points: 1
@@ -396,13 +374,12 @@ tasks:
             # The label causes one more call for the first orders, when the second already exists.
             - wait: 2s
             - kubectl: label database orders team=shop
-            - wait: {until: {cel: "orders == null", objects: {orders: *orders}}, atMost: 60s}
+            - wait: {until: {cel: "orders == null", objects: {orders: Database/orders}}, atMost: 60s}
             - *create-audited
           checks:
             - *unused
-            - id: audit
-              title: {en: The third Database keeps the finalizer of audit, ko: 세 번째 Database에 audit의 파이널라이저가 남아 있다}
-              cel: {cel: "'audit.example/log' in orders.metadata.?finalizers.orValue([])", objects: {orders: *orders}}
+            - title: {en: The third Database keeps the finalizer of audit, ko: 세 번째 Database에 audit의 파이널라이저가 남아 있다}
+              has: {of: Database/orders, fields: {metadata: {finalizers: [audit.example/log]}}}
               says:
                 - en: "The third orders has lost the finalizer audit.example/log."
                   ko: "세 번째 orders에서 파이널라이저 audit.example/log가 없어졌습니다."

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: elect-a-leader, number: "8.5"}
 title: {en: Elect a leader, ko: 리더 선출 구현하기}
@@ -14,38 +14,9 @@ cluster:
   apiServer: {}
   programs:
     clerk: {role: process, replicas: 2, watches: [Lease, Ledger], skeleton: clerk.js}
-submission:
-  allow: [program, apply, create, replace, delete, patch, request, kubectl, fault, heal, stop, start, wait, fastForward]
 setup:
   - &kind
-    apply:
-      manifest:
-        apiVersion: apiextensions.k8s.io/v1
-        kind: CustomResourceDefinition
-        metadata: {name: ledgers.example.com}
-        spec:
-          group: example.com
-          scope: Namespaced
-          names: {kind: Ledger, plural: ledgers, singular: ledger}
-          versions:
-            - name: v1
-              served: true
-              storage: true
-              schema:
-                openAPIV3Schema:
-                  type: object
-                  required: [spec]
-                  properties:
-                    spec:
-                      type: object
-                      required: [entries]
-                      properties:
-                        entries:
-                          type: array
-                          items:
-                            type: object
-                            required: [term, writer]
-                            properties: {term: {type: integer}, writer: {type: string}, time: {type: string}}
+    apply: {file: ledger-crd.yaml}
   - &ledger
     apply: {manifest: {apiVersion: example.com/v1, kind: Ledger, metadata: {name: sales}, spec: {entries: []}}}
 # Each trial has `mayFail`: a wait that runs out is no error, and a check then says what is missing.
@@ -73,70 +44,69 @@ tasks:
               wait:
                 until:
                   cel: size(ledger.spec.entries) >= 3
-                  objects: &objects {ledger: {kind: Ledger, name: sales}}
+                  objects: &objects {ledger: Ledger/sales}
                 atMost: 2m
           faults: [crash, lostReply, serverError]
           checks:
             - &lease-rules
-              id: lease
               title: {en: "The Lease has one holder in each term, and its terms rise", ko: "Lease의 보유자는 TERM마다 하나이고 TERM은 증가한다"}
-              cel:
-                cel: >-
-                  size(leases) > 0
-                  && leases.all(l, l.value.spec.?leaseDurationSeconds.orValue(0) == 15
-                  && has(l.value.spec.renewTime) && has(l.value.spec.leaseTransitions))
-                  && leases.all(i, l, i == 0 || l.value.spec.leaseTransitions == leases[i - 1].value.spec.leaseTransitions + 1
-                  || l.value.spec.leaseTransitions == leases[i - 1].value.spec.leaseTransitions
-                  && l.value.spec.?holderIdentity.orValue('') in ['', leases[i - 1].value.spec.?holderIdentity.orValue('')])
-                history: &leases {leases: /registry/leases/default/clerk}
-              says:
-                - when: size(leases) == 0
-                  en: There is no Lease clerk in the namespace default.
-                  ko: default 네임스페이스에 Lease clerk가 없습니다.
-                - when: leases.exists(l, l.value.spec.?leaseDurationSeconds.orValue(0) != 15)
-                  en: The Lease was written without a leaseDurationSeconds of 15.
-                  ko: leaseDurationSeconds가 15가 아닌 Lease가 저장되었습니다.
-                - when: leases.exists(l, !has(l.value.spec.renewTime) || !has(l.value.spec.leaseTransitions))
-                  en: The Lease was written without renewTime or without leaseTransitions.
-                  ko: renewTime이나 leaseTransitions가 없는 Lease가 저장되었습니다.
-                - when: leases.exists(i, l, i > 0 && l.value.spec.leaseTransitions < leases[i - 1].value.spec.leaseTransitions)
-                  en: A replica overwrote the Lease with an older term, so leaseTransitions went down.
-                  ko: 레플리카가 Lease를 예전 TERM으로 덮어써서 leaseTransitions가 줄었습니다.
-                - when: leases.exists(i, l, i > 0 && l.value.spec.leaseTransitions > leases[i - 1].value.spec.leaseTransitions + 1)
-                  en: A replica added more than 1 to leaseTransitions.
-                  ko: 레플리카가 leaseTransitions를 1보다 많이 올렸습니다.
-                - en: The Lease got another holder while leaseTransitions stayed the same, so both replicas led in one term.
-                  ko: leaseTransitions는 그대로인데 Lease의 보유자가 바뀌어, 한 TERM에 두 레플리카가 모두 리더가 되었습니다.
+              all:
+                - has: lease/clerk
+                - cel: leases.all(l, l.value.spec.?leaseDurationSeconds.orValue(0) == 15)
+                  history: &leases {leases: /registry/leases/default/clerk}
+                  says:
+                    - en: The Lease was written without a leaseDurationSeconds of 15.
+                      ko: leaseDurationSeconds가 15가 아닌 Lease가 저장되었습니다.
+                - cel: leases.all(l, has(l.value.spec.renewTime) && has(l.value.spec.leaseTransitions))
+                  history: *leases
+                  says:
+                    - en: The Lease was written without renewTime or without leaseTransitions.
+                      ko: renewTime이나 leaseTransitions가 없는 Lease가 저장되었습니다.
+                - cel: leases.all(i, l, i == 0 || l.value.spec.leaseTransitions - leases[i - 1].value.spec.leaseTransitions in [0, 1])
+                  history: *leases
+                  says:
+                    - when: leases.map(l, l.value.spec.leaseTransitions).isSorted()
+                      en: A replica added more than 1 to leaseTransitions.
+                      ko: 레플리카가 leaseTransitions를 1보다 많이 올렸습니다.
+                    - en: A replica overwrote the Lease with an older term, so leaseTransitions went down.
+                      ko: 레플리카가 Lease를 예전 TERM으로 덮어써서 leaseTransitions가 줄었습니다.
+                - cel: >-
+                    leases.all(i, l, i == 0 || l.value.spec.leaseTransitions > leases[i - 1].value.spec.leaseTransitions
+                    || l.value.spec.?holderIdentity.orValue('') in ['', leases[i - 1].value.spec.?holderIdentity.orValue('')])
+                  history: *leases
+                  says:
+                    - en: The Lease got another holder while leaseTransitions stayed the same, so both replicas led in one term.
+                      ko: leaseTransitions는 그대로인데 Lease의 보유자가 바뀌어, 한 TERM에 두 레플리카가 모두 리더가 되었습니다.
             - &ledger-rules
-              id: ledger
               title: {en: "Only leaders write, terms never go back, and no entry is lost", ko: "리더만 기록하고, TERM은 되돌아가지 않으며, 사라지는 항목이 없다"}
-              cel:
-                cel: >-
-                  ledgers.all(i, l, i == 0 || size(l.value.spec.entries) == 200
-                  || size(l.value.spec.entries) >= size(ledgers[i - 1].value.spec.entries)
-                  && l.value.spec.entries.slice(0, size(ledgers[i - 1].value.spec.entries)) == ledgers[i - 1].value.spec.entries)
-                  && ledger.spec.entries.all(e, leases.exists(l,
-                  l.value.spec.?holderIdentity.orValue('') == e.writer && l.value.spec.leaseTransitions == e.term))
-                  && ledger.spec.entries.map(e, e.term).isSorted()
-                objects: *objects
-                history: {leases: /registry/leases/default/clerk, ledgers: /registry/example.com/ledgers/default/sales}
-              says:
-                - when: "!ledger.spec.entries.map(e, e.term).isSorted()"
-                  en: "A former leader wrote after its successor. The terms in the Ledger are ${ledger.spec.entries.map(e, e.term)}."
-                  ko: "예전 리더가 후임 리더보다 나중에 기록했습니다. Ledger의 TERM: ${ledger.spec.entries.map(e, e.term)}."
-                - when: >-
-                    ledger.spec.entries.exists(e, !leases.exists(l,
+              all:
+                - cel: ledger.spec.entries.map(e, e.term).isSorted()
+                  objects: *objects
+                  says:
+                    - en: "A former leader wrote after its successor. The terms in the Ledger are ${ledger.spec.entries.map(e, e.term)}."
+                      ko: "예전 리더가 후임 리더보다 나중에 기록했습니다. Ledger의 TERM: ${ledger.spec.entries.map(e, e.term)}."
+                - cel: >-
+                    ledger.spec.entries.all(e, leases.exists(l,
                     l.value.spec.?holderIdentity.orValue('') == e.writer && l.value.spec.leaseTransitions == e.term))
-                  en: "A replica wrote in a term in which it never held the Lease. The entries are ${ledger.spec.entries.map(e, e.writer + ' in term ' + string(e.term)).distinct()}. The Lease was held by ${leases.map(l, l.value.spec.holderIdentity + ' in term ' + string(l.value.spec.leaseTransitions)).distinct()}."
-                  ko: "레플리카가 Lease를 가진 적이 없는 TERM으로 기록했습니다. 항목: ${ledger.spec.entries.map(e, e.writer + ' TERM ' + string(e.term)).distinct()}. Lease의 보유자: ${leases.map(l, l.value.spec.holderIdentity + ' TERM ' + string(l.value.spec.leaseTransitions)).distinct()}."
-                - en: A write removed or replaced entries that the Ledger already had.
-                  ko: Ledger에 이미 있던 항목을 지우거나 바꾼 쓰기가 있습니다.
+                  objects: *objects
+                  history: *leases
+                  says:
+                    - en: "A replica wrote in a term in which it never held the Lease. The entries are ${ledger.spec.entries.map(e, e.writer + ' in term ' + string(e.term)).distinct()}. The Lease was held by ${leases.map(l, l.value.spec.holderIdentity + ' in term ' + string(l.value.spec.leaseTransitions)).distinct()}."
+                      ko: "레플리카가 Lease를 가진 적이 없는 TERM으로 기록했습니다. 항목: ${ledger.spec.entries.map(e, e.writer + ' TERM ' + string(e.term)).distinct()}. Lease의 보유자: ${leases.map(l, l.value.spec.holderIdentity + ' TERM ' + string(l.value.spec.leaseTransitions)).distinct()}."
+                - cel: >-
+                    ledgers.all(i, l, i == 0 || size(l.value.spec.entries) == 200
+                    || size(l.value.spec.entries) >= size(ledgers[i - 1].value.spec.entries)
+                    && l.value.spec.entries.slice(0, size(ledgers[i - 1].value.spec.entries)) == ledgers[i - 1].value.spec.entries)
+                  history: {ledgers: /registry/example.com/ledgers/default/sales}
+                  says:
+                    - en: A write removed or replaced entries that the Ledger already had.
+                      ko: Ledger에 이미 있던 항목을 지우거나 바꾼 쓰기가 있습니다.
             - &progress
-              id: progress
               title: {en: The leader keeps writing, ko: 리더가 계속 기록한다}
-              cel: {cel: size(ledger.spec.entries) >= 3, objects: *objects}
+              cel: size(ledger.spec.entries) >= 3
+              objects: *objects
               says:
-                - objects: {lease: {kind: Lease, name: clerk}}
+                - objects: {lease: lease/clerk}
                   en: "The Lease names ${lease.spec.holderIdentity}, but the leader's work has stopped. Entries in the Ledger: ${size(ledger.spec.entries)}; expected at least 3."
                   ko: "Lease의 보유자는 ${lease.spec.holderIdentity}인데 리더의 작업이 멈췄습니다. Ledger의 항목은 ${size(ledger.spec.entries)}개이며, 3개 이상이어야 합니다."
   - id: take-over
@@ -184,8 +154,7 @@ tasks:
             - fault: {id: second, kill: program/clerk-1}
             - *until-0
           checks:
-            - id: kept
-              title: {en: The Lease is never deleted, ko: Lease가 삭제되지 않는다}
+            - title: {en: The Lease is never deleted, ko: Lease가 삭제되지 않는다}
               requests: {by: "system:serviceaccount:default:clerk", verb: delete, resource: leases, is: 0}
               says:
                 - en: A replica deleted the Lease. Until it exists again, the other replica can create it with term 0. Take it over with an update.
@@ -195,11 +164,10 @@ tasks:
             - &both-led
               id: both
               title: {en: Each replica takes over from the other, ko: 두 레플리카가 서로의 자리를 인수한다}
-              cel:
-                cel: >-
-                  ledger.spec.entries.exists(i, e, i > 0 && e.writer == 'clerk-1' && ledger.spec.entries[i - 1].writer == 'clerk-0')
-                  && ledger.spec.entries[size(ledger.spec.entries) - 1].writer == 'clerk-0'
-                objects: *objects
+              cel: >-
+                ledger.spec.entries.exists(i, e, i > 0 && e.writer == 'clerk-1' && ledger.spec.entries[i - 1].writer == 'clerk-0')
+                && ledger.spec.entries[size(ledger.spec.entries) - 1].writer == 'clerk-0'
+              objects: *objects
               says:
                 - when: >-
                     ledger.spec.entries.exists(e, e.writer == 'clerk-0')
@@ -209,14 +177,12 @@ tasks:
                 - en: clerk-0 had written no new entry 35 seconds after clerk-1 dropped out.
                   ko: clerk-1이 빠진 지 35초가 지나도록 clerk-0이 새 항목을 기록하지 않았습니다.
             # One second of tolerance, for programs that round their times.
-            - id: patient
-              title: {en: Only an expired Lease is taken, ko: 만료된 Lease만 인수한다}
-              cel:
-                cel: >-
-                  leases.all(i, l, i == 0 || l.value.spec.?holderIdentity.orValue('') == ''
-                  || leases[i - 1].value.spec.?holderIdentity.orValue('') in ['', l.value.spec.holderIdentity]
-                  || timestamp(l.value.spec.renewTime) - timestamp(leases[i - 1].value.spec.renewTime) >= duration('14s'))
-                history: *leases
+            - title: {en: Only an expired Lease is taken, ko: 만료된 Lease만 인수한다}
+              cel: >-
+                leases.all(i, l, i == 0 || l.value.spec.?holderIdentity.orValue('') == ''
+                || leases[i - 1].value.spec.?holderIdentity.orValue('') in ['', l.value.spec.holderIdentity]
+                || timestamp(l.value.spec.renewTime) - timestamp(leases[i - 1].value.spec.renewTime) >= duration('14s'))
+              history: *leases
               says:
                 - en: The renewTime of a new holder is less than 15 seconds after that of the old one. Either the Lease had not expired, or the new holder did not set renewTime.
                   ko: 새 보유자의 renewTime과 이전 보유자의 renewTime이 15초도 차이 나지 않습니다. Lease가 만료되기 전에 인수했거나, 새 보유자가 renewTime을 적지 않았습니다.
@@ -235,17 +201,16 @@ tasks:
           checks:
             - *lease-rules
             - *ledger-rules
-            - id: one-term
-              title: {en: The first term goes on, ko: 첫 TERM이 이어진다}
-              resource: {of: {kind: Lease, name: clerk}, object: {spec: {leaseTransitions: 0}}}
+            - title: {en: The first term goes on, ko: 첫 TERM이 이어진다}
+              has: {of: lease/clerk, fields: {spec: {leaseTransitions: 0}}}
               says:
-                - objects: {lease: {kind: Lease, name: clerk}}
+                - objects: {lease: lease/clerk}
                   en: "Nothing has failed, but the Lease is in term ${lease.spec.leaseTransitions}; expected term 0."
                   ko: "아무 장애도 없었는데 Lease의 TERM이 0이 아니라 ${lease.spec.leaseTransitions}입니다."
             - *progress
-            - id: pace
-              title: {en: The leader writes every five seconds, ko: 리더가 5초마다 기록한다}
-              cel: {cel: "size(ledger.spec.entries) >= 6 && size(ledger.spec.entries) <= 9", objects: *objects}
+            - title: {en: The leader writes every five seconds, ko: 리더가 5초마다 기록한다}
+              cel: "size(ledger.spec.entries) >= 6 && size(ledger.spec.entries) <= 9"
+              objects: *objects
               says:
                 - en: "The leader wrote ${size(ledger.spec.entries)} entries in 35 seconds; expected one every five seconds."
                   ko: "리더가 35초 동안 항목을 ${size(ledger.spec.entries)}개 기록했습니다. 5초에 하나씩 기록해야 합니다."
@@ -299,14 +264,12 @@ tasks:
             - *ledger-rules
             - *both-led
             # A program that renews and works in separate loops can append twice before it learns of the refusal.
-            - id: idle
-              title: {en: A leader skips its work if it cannot renew, ko: 갱신하지 못한 리더는 작업을 건너뛴다}
+            - title: {en: A leader skips its work if it cannot renew, ko: 갱신하지 못한 리더는 작업을 건너뛴다}
               after: [both]
-              cel:
-                cel: >-
-                  leases.all(i, l, i == 0 || l.value.spec.?holderIdentity.orValue('') == leases[i - 1].value.spec.?holderIdentity.orValue('')
-                  || ledgers.filter(w, w.revision > leases[i - 1].revision && w.revision < l.revision).size() <= 2)
-                history: {leases: /registry/leases/default/clerk, ledgers: /registry/example.com/ledgers/default/sales}
+              cel: >-
+                leases.all(i, l, i == 0 || l.value.spec.?holderIdentity.orValue('') == leases[i - 1].value.spec.?holderIdentity.orValue('')
+                || ledgers.filter(w, w.revision > leases[i - 1].revision && w.revision < l.revision).size() <= 2)
+              history: {leases: /registry/leases/default/clerk, ledgers: /registry/example.com/ledgers/default/sales}
               says:
                 - en: clerk-0 went on appending entries although its renewals were refused. A leader may work only after it has awaited a successful renewal.
                   ko: 갱신이 거부되는데도 clerk-0이 계속 항목을 추가했습니다. 리더는 갱신이 성공한 것을 await로 확인한 뒤에만 작업해야 합니다.
@@ -337,10 +300,9 @@ tasks:
             - *until-0
             - heal: held-back
           checks:
-            - id: stays
-              title: {en: clerk-0 keeps the Lease, ko: clerk-0이 Lease를 지킨다}
+            - title: {en: clerk-0 keeps the Lease, ko: clerk-0이 Lease를 지킨다}
               always: 30s
-              resource: {of: {kind: Lease, name: clerk}, object: {spec: {holderIdentity: clerk-0}}}
+              has: {of: lease/clerk, fields: {spec: {holderIdentity: clerk-0}}}
               says:
                 - en: clerk-1 took the Lease, although clerk-0 was alive and renewing it.
                   ko: clerk-0이 살아서 갱신하고 있는데도 clerk-1이 Lease를 가져갔습니다.
@@ -393,7 +355,7 @@ tasks:
             # Only after a takeover, this waits for the old leader to resume. The undisturbed run stays short, so a pause
             # is tried at every write.
             - wait:
-                until: {cel: lease.spec.leaseTransitions == 0, objects: {lease: {kind: Lease, name: clerk}}}
+                until: {cel: lease.spec.leaseTransitions == 0, objects: {lease: lease/clerk}}
                 atMost: 25s
           faults: [pause]
           checks: [*lease-rules, *ledger-rules, *progress]
@@ -417,7 +379,7 @@ tasks:
               wait:
                 until:
                   cel: int(lease.metadata.resourceVersion) > int(ledger.metadata.resourceVersion)
-                  objects: {ledger: {kind: Ledger, name: sales}, lease: {kind: Lease, name: clerk}}
+                  objects: {ledger: Ledger/sales, lease: lease/clerk}
                 atMost: 15s
             - fault: {id: first, pause: program/clerk-0}
             - *until-1
@@ -436,12 +398,10 @@ tasks:
           checks:
             - *lease-rules
             - *ledger-rules
-            - id: turns
-              title: {en: Each paused leader is replaced, ko: 멈춘 리더는 매번 교체된다}
-              cel:
-                cel: >-
-                  ledger.spec.entries.transformList(i, e, i > 0 && e.writer != ledger.spec.entries[i - 1].writer, i).size() >= 3
-                objects: *objects
+            - title: {en: Each paused leader is replaced, ko: 멈춘 리더는 매번 교체된다}
+              cel: >-
+                ledger.spec.entries.transformList(i, e, i > 0 && e.writer != ledger.spec.entries[i - 1].writer, i).size() >= 3
+              objects: *objects
               says:
                 - en: A paused leader was not replaced within 35 seconds. A replica that has lost the Lease must remain a candidate.
                   ko: 멈춘 리더가 35초 안에 교체되지 않았습니다. Lease를 잃은 레플리카도 계속 후보로 남아야 합니다.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: pack-the-nodes, number: "8.4"}
 title: {en: Pack the nodes, ko: 노드를 빈틈없이 채우기}
@@ -15,8 +15,6 @@ cluster:
   apiServer: {flags: {disable-admission-plugins: "ServiceAccount,TaintNodesByCondition"}}
   programs:
     packer: {role: scheduler, skeleton: packer.js}
-submission:
-  allow: [program, apply, create, replace, delete, patch, request, kubectl, fault, heal, stop, start, wait, fastForward]
 setup:
   - &two-nodes
     create:
@@ -48,32 +46,7 @@ setup:
             nodeName: worker4
             terminationGracePeriodSeconds: 0
             containers: &three [{name: main, image: "nginx:1.27", resources: {requests: {cpu: "3", memory: 6Gi}}}]
-  - create:
-      manifest:
-        apiVersion: v1
-        kind: ConfigMap
-        metadata: {name: jobs}
-        data:
-          jobs.yaml: |
-            apiVersion: v1
-            kind: List
-            items:
-              - apiVersion: v1
-                kind: Pod
-                metadata: {name: job-1, labels: {app: job}}
-                spec:
-                  schedulerName: packer
-                  terminationGracePeriodSeconds: 0
-                  containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: "1", memory: 2Gi}}}]
-              - apiVersion: v1
-                kind: Pod
-                metadata: {name: job-2, labels: {app: job}}
-                spec: &large
-                  schedulerName: packer
-                  terminationGracePeriodSeconds: 0
-                  containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: "2", memory: 4Gi}}}]
-              - {apiVersion: v1, kind: Pod, metadata: {name: job-3, labels: {app: job}}, spec: *large}
-              - {apiVersion: v1, kind: Pod, metadata: {name: job-4, labels: {app: job}}, spec: *large}
+  - create: {file: jobs-configmap.yaml}
 tasks:
   - id: fit
     title: {en: Find a node with room, ko: 자리가 있는 노드 찾기}
@@ -157,26 +130,18 @@ tasks:
                       containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: 250m, memory: 2560Mi}}}]
           checks:
             - &only-binds
-              id: only-binds
               title: {en: The scheduler deletes no pod, ko: 스케줄러가 Pod를 지우지 않는다}
               requests: {by: "system:serviceaccount:default:packer", verb: delete, resource: pods, is: 0}
-            - id: cordon
-              title: {en: A cordoned node gets no pod, ko: cordon된 노드에는 Pod를 배정하지 않는다}
-              cel: pods.size() == 0
-              objects: {pods: {kind: Pod, fieldSelector: spec.nodeName=worker1}}
+            - title: {en: A cordoned node gets no pod, ko: cordon된 노드에는 Pod를 배정하지 않는다}
+              pods: {of: node/worker1, count: 0}
               says:
-                - en: "worker1 is cordoned, but it got ${pods.map(p, p.metadata.name)}."
+                - objects: {pods: pods --field-selector spec.nodeName=worker1}
+                  en: "worker1 is cordoned, but it got ${pods.map(p, p.metadata.name)}."
                   ko: "cordon된 worker1에 배정된 Pod가 있습니다: ${pods.map(p, p.metadata.name)}"
-            - id: placed
-              title: {en: The pods that fit have a node, ko: 자리가 있는 Pod는 노드에 배정된다}
-              cel: pods.size() == 0
-              objects: {pods: {kind: Pod, labelSelector: fits=true, fieldSelector: spec.nodeName=}}
-              says:
-                - en: "worker2 had room for these pods, but they have no node: ${pods.map(p, p.metadata.name)}."
-                  ko: "worker2에 자리가 있었는데도 배정되지 않은 Pod가 있습니다: ${pods.map(p, p.metadata.name)}"
-            - id: cpu
-              title: {en: A pod that needs too much CPU waits, ko: CPU가 모자라면 Pod는 기다린다}
-              resource: {of: {kind: Pod, name: two-containers}, object: {spec: {nodeName: null}}}
+            - title: {en: The pods that fit have a node, ko: 자리가 있는 Pod는 노드에 배정된다}
+              pods: {of: pods -l fits=true, are: Scheduled}
+            - title: {en: A pod that needs too much CPU waits, ko: CPU가 모자라면 Pod는 기다린다}
+              pods: {of: pod/two-containers, are: Unscheduled}
               says:
                 - en: >-
                     The pod two-containers requests 500m + 750m of CPU, but it got a node. worker2 has 3300m allocatable, and
@@ -184,16 +149,14 @@ tasks:
                   ko: >-
                     CPU를 500m + 750m 요청한 Pod two-containers가 배정되었습니다. worker2의 allocatable은 3300m이고, 이미 small이
                     700m, kube-system의 Pod가 500m + 500m, 삭제 중인 Pod가 500m을 차지하고 있었습니다.
-            - id: memory
-              title: {en: A pod that needs too much memory waits, ko: 메모리가 모자라면 Pod는 기다린다}
-              resource: {of: {kind: Pod, name: much-memory}, object: {spec: {nodeName: null}}}
+            - title: {en: A pod that needs too much memory waits, ko: 메모리가 모자라면 Pod는 기다린다}
+              pods: {of: pod/much-memory, are: Unscheduled}
               says:
                 - en: The pod much-memory requests 2560Mi of memory, but it got a node with only 2Gi left.
                   ko: 메모리를 2560Mi 요청한 Pod much-memory가 2Gi밖에 남지 않은 노드에 배정되었습니다.
-            - id: exact
-              title: {en: A pod that fits exactly has a node, ko: 딱 맞게 들어가는 Pod도 배정된다}
+            - title: {en: A pod that fits exactly has a node, ko: 딱 맞게 들어가는 Pod도 배정된다}
               sometime: task
-              resource: {of: {kind: Pod, name: exact}, object: {spec: {nodeName: worker2}}}
+              pods: {of: pod/exact, fields: {spec: {nodeName: worker2}}}
               says:
                 - en: >-
                     The pod exact requests 1100m of CPU and 2Gi, which is exactly what worker2 had left, but it got no node. Count in
@@ -239,14 +202,13 @@ tasks:
           checks:
             - *only-binds
             - &not-overcommitted
-              id: not-overcommitted
               title: {en: No node is ever overcommitted, ko: 어느 노드에도 용량을 넘겨 배정하지 않는다}
               throughout: task
               cel: >-
                 pods.all(one, pods.filter(p, p.spec.nodeName == one.spec.nodeName)
                 .map(p, int(p.spec.containers[0].resources.requests.cpu)).sum() <= 4)
               objects:
-                pods: &bound {kind: Pod, fieldSelector: "spec.nodeName!=,status.phase!=Succeeded,status.phase!=Failed"}
+                pods: &bound "pods --field-selector spec.nodeName!=,status.phase!=Succeeded,status.phase!=Failed"
               says:
                 - en: >-
                     A node with 4 CPUs was overcommitted. At that moment, these pods were bound and had not ended.
@@ -255,13 +217,12 @@ tasks:
                     CPU가 4개인 노드에 용량을 넘겨 배정했습니다. 그 순간 배정되어 있고 아직 끝나지 않은 Pod는 다음과 같습니다.
                     ${pods.map(p, p.spec.nodeName + ': ' + p.metadata.name + ' (CPU ' + p.spec.containers[0].resources.requests.cpu + ')').sort()}
             - &placed
-              id: placed
               title: {en: No pod waits while a node has room for it, ko: 자리가 있는데 기다리는 Pod가 없다}
               eventually: 30s
               cel: &no-room >-
                 waiting.all(w, nodes.all(n, (pods.filter(p, p.spec.nodeName == n.metadata.name) + [w])
                 .map(p, int(p.spec.containers[0].resources.requests.cpu)).sum() > 4))
-              objects: &queue {nodes: {kind: Node}, pods: *bound, waiting: {kind: Pod, fieldSelector: spec.nodeName=}}
+              objects: &queue {nodes: nodes, pods: *bound, waiting: pods --field-selector spec.nodeName=}
               says:
                 - en: >-
                     These pods still wait, although a node has room for them: ${waiting.filter(w, nodes.exists(n,
@@ -310,8 +271,7 @@ tasks:
             - *only-binds
             - *not-overcommitted
             - *placed
-            - id: few
-              title: {en: At most 3 nodes have pods, ko: Pod가 있는 노드가 3개 이하이다}
+            - title: {en: At most 3 nodes have pods, ko: Pod가 있는 노드가 3개 이하이다}
               cel: pods.map(p, p.spec.nodeName).distinct().size() <= 3
               objects: {pods: *bound}
               says:
@@ -340,15 +300,13 @@ tasks:
           checks:
             - *only-binds
             - *not-overcommitted
-            - id: unblocked
-              title: {en: The jobs do not wait for giant, ko: job이 giant를 기다리지 않는다}
-              cel: jobs.size() == 0
-              objects: {jobs: {kind: Pod, fieldSelector: "spec.nodeName=,metadata.name!=giant"}}
+            - title: {en: The jobs do not wait for giant, ko: job이 giant를 기다리지 않는다}
+              pods: {of: pods --field-selector metadata.name!=giant, are: Scheduled}
               says:
-                - en: "These jobs fit, but they still wait behind giant: ${jobs.map(p, p.metadata.name)}."
+                - objects: {jobs: "pods --field-selector spec.nodeName=,metadata.name!=giant"}
+                  en: "These jobs fit, but they still wait behind giant: ${jobs.map(p, p.metadata.name)}."
                   ko: "자리가 있는데도 giant 뒤에서 기다리는 job이 있습니다: ${jobs.map(p, p.metadata.name)}"
-            - id: quick
-              title: {en: No job waits for more than 3 seconds, ko: 3초 넘게 기다린 job이 없다}
+            - title: {en: No job waits for more than 3 seconds, ko: 3초 넘게 기다린 job이 없다}
               # A binding sets a pod's only condition, PodScheduled.
               cel: >-
                 pods.all(p, p.status.conditions.exists(c, c.type == 'PodScheduled'
@@ -391,7 +349,6 @@ tasks:
             - *not-overcommitted
             - *placed
             - &quick
-              id: quick
               title: {en: No job waits for more than 10 seconds, ko: 10초 넘게 기다린 job이 없다}
               cel: >-
                 pods.all(p, p.status.conditions.exists(c, c.type == 'PodScheduled'
@@ -437,15 +394,13 @@ tasks:
           faults: [staleCache]
           checks:
             - *only-binds
-            - id: few-lists
-              title: {en: The scheduler lists the pods at most twice, ko: 스케줄러가 Pod 목록을 2번 이하로 요청한다}
+            - title: {en: The scheduler lists the pods at most twice, ko: 스케줄러가 Pod 목록을 2번 이하로 요청한다}
               requests: {by: "system:serviceaccount:default:packer", verb: list, resource: pods, atMost: 2}
               says:
                 - en: packer asked the API server for the list of pods more than twice. Each api.live.list is such a request.
                   ko: packer가 API 서버에 Pod 목록을 2번 넘게 요청했습니다. api.live.list를 호출할 때마다 요청이 나갑니다.
             - *not-overcommitted
-            - id: placed
-              title: {en: The new pods get the room of the old ones, ko: 예전 Pod가 비운 자리를 새 Pod가 받는다}
+            - title: {en: The new pods get the room of the old ones, ko: 예전 Pod가 비운 자리를 새 Pod가 받는다}
               eventually: 30s
               cel: *no-room
               objects: *queue

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: write-a-controller, number: "8.1"}
 title: {en: Write a controller, ko: 컨트롤러 작성하기}
@@ -16,38 +16,9 @@ cluster:
   controllerManager: {flags: {controllers: garbage-collector-controller, leader-elect: "false"}}
   programs:
     websites: {role: controller, for: Website, owns: [Deployment, Secret], skeleton: websites.js}
-submission:
-  allow: [program, apply, create, replace, delete, patch, scale, request, kubectl, fault, heal, stop, start, wait, fastForward]
 setup:
   - &definition
-    apply:
-      manifest:
-        apiVersion: apiextensions.k8s.io/v1
-        kind: CustomResourceDefinition
-        metadata: {name: websites.example.com}
-        spec:
-          group: example.com
-          scope: Namespaced
-          names: {kind: Website, plural: websites, singular: website}
-          versions:
-            - name: v1
-              served: true
-              storage: true
-              schema:
-                openAPIV3Schema:
-                  type: object
-                  required: [spec]
-                  properties:
-                    spec:
-                      type: object
-                      required: [replicas, image]
-                      properties: {replicas: {type: integer, minimum: 0}, image: {type: string}}
-                    status: {type: object, properties: {readyReplicas: {type: integer}, observedGeneration: {type: integer}}}
-              subresources: {status: {}}
-              additionalPrinterColumns:
-                - {name: Image, type: string, jsonPath: .spec.image}
-                - {name: Replicas, type: integer, jsonPath: .spec.replicas}
-                - {name: Ready, type: integer, jsonPath: .status.readyReplicas}
+    apply: {file: website-crd.yaml}
   - &shop
     create: {manifest: {apiVersion: example.com/v1, kind: Website, metadata: {name: shop}, spec: {replicas: 2, image: "nginx:1.27"}}}
 tasks:
@@ -86,50 +57,25 @@ tasks:
                 namespace: mall
                 manifest: {apiVersion: example.com/v1, kind: Website, metadata: {name: shop}, spec: {replicas: 3, image: "nginx:1.26"}}
           checks:
-            - &secret
-              id: secret
-              title: {en: Each Website has exactly one Secret, ko: Website마다 Secret이 정확히 하나 있다}
+            - id: secret
+              title: &one-each {en: Each Website has exactly one Secret, ko: Website마다 Secret이 정확히 하나 있다}
               eventually: 2m
-              cel:
-                cel: >-
-                  sites.all(w, secrets.filter(s, s.metadata.namespace == w.metadata.namespace
-                  && s.metadata.?labels.?website.orValue('') == w.metadata.name).size() == 1)
-                objects: &objects
-                  sites: {kind: Website, apiVersion: example.com/v1, allNamespaces: true}
-                  deployments: {kind: Deployment, allNamespaces: true}
-                  secrets: {kind: Secret, allNamespaces: true, fieldSelector: "metadata.name!=wiki-certs"}
-              says:
-                - en: >-
-                    ${sites.map(w, secrets.filter(s, s.metadata.namespace == w.metadata.namespace
-                    && s.metadata.?labels.?website.orValue('') == w.metadata.name).size()).filter(n, n > 1)[0]}
-                    Secrets belong to the Website
-                    ${sites.filter(w, secrets.filter(s, s.metadata.namespace == w.metadata.namespace
-                    && s.metadata.?labels.?website.orValue('') == w.metadata.name).size() > 1)[0].metadata.name};
-                    expected one.
-                  ko: >-
-                    Website ${sites.filter(w, secrets.filter(s, s.metadata.namespace == w.metadata.namespace
-                    && s.metadata.?labels.?website.orValue('') == w.metadata.name).size() > 1)[0].metadata.name}의
-                    Secret이 ${sites.map(w, secrets.filter(s, s.metadata.namespace == w.metadata.namespace
-                    && s.metadata.?labels.?website.orValue('') == w.metadata.name).size()).filter(n, n > 1)[0]}개입니다.
-                    하나여야 합니다.
-                - en: >-
-                    The Website ${sites.filter(w, secrets.filter(s, s.metadata.namespace == w.metadata.namespace
-                    && s.metadata.?labels.?website.orValue('') == w.metadata.name).size() == 0).map(w, w.metadata.namespace + '/' + w.metadata.name
-                    + ' has no Secret with the label website=' + w.metadata.name)[0]}.
-                  ko: >-
-                    Website ${sites.filter(w, secrets.filter(s, s.metadata.namespace == w.metadata.namespace
-                    && s.metadata.?labels.?website.orValue('') == w.metadata.name).size() == 0).map(w, w.metadata.namespace + '/' + w.metadata.name
-                    + '에 website=' + w.metadata.name)[0]} 레이블이 붙은 Secret이 없습니다.
+              all:
+                - has: &shop-secret {of: secrets -l website=shop, count: 1}
+                - has: &blog-secret {of: secrets -l website=blog, count: 1}
+                - has: {of: secrets -n mall -l website=shop, count: 1}
             - &deployment
               id: deployment
               title: {en: Each Website has the Deployment that it specifies, ko: Website마다 spec에 맞는 Deployment가 있다}
               after: [secret]
               eventually: 2m
-              cel:
-                cel: >-
-                  sites.all(w, deployments.exists(d, d.metadata.namespace == w.metadata.namespace && d.metadata.name == w.metadata.name
-                  && d.spec.replicas == w.spec.replicas && d.spec.template.spec.containers[0].image == w.spec.image))
-                objects: *objects
+              cel: >-
+                sites.all(w, deployments.exists(d, d.metadata.namespace == w.metadata.namespace && d.metadata.name == w.metadata.name
+                && d.spec.replicas == w.spec.replicas && d.spec.template.spec.containers[0].image == w.spec.image))
+              objects: &objects
+                sites: Website -A
+                deployments: deployments -A
+                secrets: secrets -A --field-selector metadata.name!=wiki-certs
               says:
                 - en: >-
                     The Website ${sites.filter(w, !deployments.exists(d, d.metadata.namespace == w.metadata.namespace
@@ -164,12 +110,11 @@ tasks:
               title: {en: Each Deployment uses the Secret of its Website, ko: Deployment마다 자기 Website의 Secret을 쓴다}
               after: [deployment]
               eventually: 2m
-              cel:
-                cel: >-
-                  deployments.all(w, secrets.filter(s, s.metadata.namespace == w.metadata.namespace
-                  && s.metadata.?labels.?website.orValue('') == w.metadata.name).exists(s,
-                  w.spec.template.spec.containers[0].?envFrom.orValue([]).exists(e, e.?secretRef.?name.orValue('') == s.metadata.name)))
-                objects: *objects
+              cel: >-
+                deployments.all(w, secrets.filter(s, s.metadata.namespace == w.metadata.namespace
+                && s.metadata.?labels.?website.orValue('') == w.metadata.name).exists(s,
+                w.spec.template.spec.containers[0].?envFrom.orValue([]).exists(e, e.?secretRef.?name.orValue('') == s.metadata.name)))
+              objects: *objects
               says:
                 - en: >-
                     The envFrom of the Deployment
@@ -182,21 +127,18 @@ tasks:
                     && s.metadata.?labels.?website.orValue('') == w.metadata.name).exists(s,
                     w.spec.template.spec.containers[0].?envFrom.orValue([]).exists(e, e.?secretRef.?name.orValue('') == s.metadata.name)))[0].metadata.name}의
                     envFrom이 지금 있는 Website의 Secret을 가리키지 않습니다.
-            - id: passwords
-              title: {en: Each Website has its own password, ko: Website마다 비밀번호가 다르다}
+            - title: {en: Each Website has its own password, ko: Website마다 비밀번호가 다르다}
               after: [connected]
-              cel:
-                cel: "secrets.all(s, s.?data.?password.orValue('') != '' && secrets.filter(t, t.?data.?password.orValue('') == s.data.password).size() == 1)"
-                objects: *objects
+              cel: "secrets.all(s, s.?data.?password.orValue('') != '' && secrets.filter(t, t.?data.?password.orValue('') == s.data.password).size() == 1)"
+              objects: *objects
               says:
                 - when: "secrets.exists(s, s.?data.?password.orValue('') == '')"
                   en: A Secret has no value under the key password.
                   ko: password 키에 값이 없는 Secret이 있습니다.
                 - {en: Two Secrets have the same password., ko: 두 Secret의 비밀번호가 같습니다.}
             - &kept
-              id: kept
               title: {en: No password changes, ko: 비밀번호가 바뀌지 않는다}
-              changed: {of: {kind: Secret}, how: updated, field: data.password, is: 0}
+              changed: {of: secrets -A, how: updated, field: data.password, is: 0}
               says:
                 - {en: Your program has overwritten the password in an existing Secret., ko: 프로그램이 이미 있는 Secret의 비밀번호를 덮어썼습니다.}
       - id: survives
@@ -211,14 +153,13 @@ tasks:
           steps: [*shop]
           faults: [crash, lostReply, serverError]
           checks:
-            - *secret
+            - &secret {id: secret, title: *one-each, eventually: 2m, has: *shop-secret}
             - *deployment
             - *connected
             - *kept
             - &once
-              id: once
               title: {en: The Secret is created only once, ko: Secret은 한 번만 만들어진다}
-              changed: {of: {kind: Secret}, how: created, atMost: 1}
+              changed: {of: secrets -A, how: created, atMost: 1}
               says: &again
                 - en: Your program has created a second Secret for a Website that already had one.
                   ko: 프로그램이 이미 Secret이 있는 Website에 Secret을 또 만들었습니다.
@@ -269,31 +210,29 @@ tasks:
             - patch: {kind: Website, name: shop, type: merge, patch: {spec: {image: "nginx:1.28"}}}
             - patch: {kind: Website, name: blog, type: merge, patch: {spec: {replicas: 0}}}
           checks:
-            - *secret
+            - &two-secrets {id: secret, title: *one-each, eventually: 2m, all: [has: *shop-secret, has: *blog-secret]}
             - *deployment
             - *connected
             - *kept
-            - id: others
-              title: {en: The fields of others remain, ko: 다른 사람이 쓴 필드가 남아 있다}
+            - title: {en: The fields of others remain, ko: 다른 사람이 쓴 필드가 남아 있다}
               after: [connected]
-              cel:
-                cel: "shop.metadata.?annotations.?team.hasValue() && blog.spec.template.metadata.?annotations.?team.hasValue()"
-                objects: {shop: {kind: Deployment, name: shop}, blog: {kind: Deployment, name: blog}}
-              says:
-                - en: Your program has removed the annotation team, which somebody else had added to a Deployment or its pod template.
-                  ko: 다른 사람이 Deployment나 그 Pod 템플릿에 단 team 어노테이션을 프로그램이 지웠습니다.
-            - id: container
-              title: {en: The fields of others in the container remain, ko: 다른 사람이 컨테이너에 쓴 필드가 남아 있다}
-              after: [connected]
-              cel:
-                cel: "shop.spec.template.spec.containers[0].?env.hasValue() && shop.spec.template.spec.containers[0].envFrom.exists(e, has(e.configMapRef))"
-                objects: {shop: {kind: Deployment, name: shop}}
-              says:
-                - when: "!shop.spec.template.spec.containers[0].?env.hasValue()"
-                  en: Your program has removed the variable TZ, which somebody else had added to the container of the Deployment shop.
-                  ko: 다른 사람이 Deployment shop의 컨테이너에 추가한 환경 변수 TZ를 프로그램이 지웠습니다.
-                - en: Your program has removed the ConfigMap theme, which somebody else had added to the envFrom of the Deployment shop.
-                  ko: 다른 사람이 Deployment shop의 envFrom에 추가한 ConfigMap theme을 프로그램이 지웠습니다.
+              all:
+                - has: {of: deployment/blog, fields: {spec: {template: {metadata: {annotations: {team: press}}}}}}
+                  says: &annotation-lost
+                    - en: Your program has removed the annotation team, which somebody else had added to a Deployment or its pod template.
+                      ko: 다른 사람이 Deployment나 그 Pod 템플릿에 단 team 어노테이션을 프로그램이 지웠습니다.
+                - has: {of: deployment/shop, fields: {metadata: {annotations: {team: sales}}}}
+                  says: *annotation-lost
+                - has: {of: deployment/shop, fields: {spec: {template: {spec: {containers: [env: [name: TZ]]}}}}}
+                  says:
+                    - en: Your program has removed the variable TZ, which somebody else had added to the container of the Deployment shop.
+                      ko: 다른 사람이 Deployment shop의 컨테이너에 추가한 환경 변수 TZ를 프로그램이 지웠습니다.
+                - has:
+                    of: deployment/shop
+                    fields: &theme {spec: {template: {spec: {containers: [envFrom: [configMapRef: {name: theme}]]}}}}
+                  says:
+                    - en: Your program has removed the ConfigMap theme, which somebody else had added to the envFrom of the Deployment shop.
+                      ko: 다른 사람이 Deployment shop의 envFrom에 추가한 ConfigMap theme을 프로그램이 지웠습니다.
       - id: quiet
         title: {en: It sends no write when all is well, ko: 할 일이 없으면 쓰기 요청을 보내지 않는다}
         points: 2
@@ -377,72 +316,66 @@ tasks:
             - wait: 5s
             - start: controllerManager
           checks:
+            - &secrets-controlled
+              id: secrets-controlled
+              title: {en: Each Secret has its Website as its controller from the start, ko: Secret마다 처음부터 자기 Website가 컨트롤러로 적혀 있다}
+              changed:
+                of: secrets -A --field-selector metadata.name!=wiki-certs
+                to: &orphan {metadata: {ownerReferences: {$not: [{kind: Website, controller: true}]}}}
+                is: 0
+              says:
+                - en: A Secret was stored without a controller reference to its Website.
+                  ko: Website를 컨트롤러로 지정하지 않은 Secret이 저장되었습니다.
             - &controlled
               id: controlled
-              title: {en: Each object has its Website as its controller from the start, ko: 오브젝트마다 처음부터 자기 Website가 컨트롤러로 적혀 있다}
-              throughout: task
-              cel:
-                cel: >-
-                  (secrets + deployments).all(o, o.metadata.?ownerReferences.orValue([]).exists(r, r.kind == 'Website'
-                  && r.?controller.orValue(false)))
-                objects: *objects
+              after: [secrets-controlled]
+              title: {en: Each Deployment has its Website as its controller from the start, ko: Deployment마다 처음부터 자기 Website가 컨트롤러로 적혀 있다}
+              changed: {of: deployments -A, to: *orphan, is: 0}
               says:
-                - when: >-
-                    secrets.exists(o, !o.metadata.?ownerReferences.orValue([]).exists(r, r.kind == 'Website' && r.?controller.orValue(false)))
-                  en: A Secret was stored without a controller reference to its Website.
-                  ko: Website를 컨트롤러로 지정하지 않은 Secret이 저장되었습니다.
                 - en: A Deployment was stored without a controller reference to its Website.
                   ko: Website를 컨트롤러로 지정하지 않은 Deployment가 저장되었습니다.
-            - id: old-secret
-              title: {en: A new Website does not use the old Secret, ko: 새 Website는 예전 Secret을 쓰지 않는다}
+            - title: {en: A new Website does not use the old Secret, ko: 새 Website는 예전 Secret을 쓰지 않는다}
               after: [controlled]
               throughout: task
-              cel:
-                cel: >-
-                  shop == null || secrets.all(s, s.metadata.ownerReferences.map(r, r.uid) == shop.metadata.ownerReferences.map(r, r.uid)
-                  || !shop.spec.template.spec.containers[0].?envFrom.orValue([]).exists(e, e.?secretRef.?name.orValue('') == s.metadata.name))
-                objects: {shop: {kind: Deployment, name: shop}, secrets: {kind: Secret}}
+              cel: >-
+                shop == null || secrets.all(s, s.metadata.ownerReferences.map(r, r.uid) == shop.metadata.ownerReferences.map(r, r.uid)
+                || !shop.spec.template.spec.containers[0].?envFrom.orValue([]).exists(e, e.?secretRef.?name.orValue('') == s.metadata.name))
+              objects: {shop: deployment/shop, secrets: secrets}
               says:
                 - en: The Deployment of the new Website shop named the Secret of the deleted shop, and so got its password. That Secret's owner has another uid.
                   ko: 새 Website shop의 Deployment가 지워진 shop의 Secret을 가리켜서 그 비밀번호를 받았습니다. 그 Secret의 소유자는 uid가 다릅니다.
-            - id: old-deployment
-              title: {en: A new Website does not change the old Deployment, ko: 새 Website는 예전 Deployment를 바꾸지 않는다}
+            - title: {en: A new Website does not change the old Deployment, ko: 새 Website는 예전 Deployment를 바꾸지 않는다}
               after: [controlled]
-              changed: {of: {kind: Deployment, name: blog}, how: updated, from: {spec: {replicas: 1}}, to: {spec: {replicas: 4}}, is: 0}
+              changed: {of: deployment/blog, how: updated, from: {spec: {replicas: 1}}, to: {spec: {replicas: 4}}, is: 0}
               says:
                 - en: Your program has scaled the Deployment of the deleted Website blog for the new blog. That Deployment's owner has another uid.
                   ko: 프로그램이 지워진 Website blog의 Deployment를 새 blog에 맞춰 스케일했습니다. 그 Deployment의 소유자는 uid가 다릅니다.
-            - id: not-adopted
-              title: {en: No Secret gets another owner, ko: Secret의 소유자가 바뀌지 않는다}
+            - title: {en: No Secret gets another owner, ko: Secret의 소유자가 바뀌지 않는다}
               after: [controlled]
-              changed: {of: {kind: Secret}, how: updated, field: metadata.ownerReferences, is: 0}
+              changed: {of: secrets -A, how: updated, field: metadata.ownerReferences, is: 0}
               says:
                 - en: Your program has given an existing Secret another owner. A new Website must not inherit the password of a deleted one.
                   ko: 프로그램이 이미 있는 Secret의 소유자를 바꿨습니다. 새 Website가 지워진 Website의 비밀번호를 물려받으면 안 됩니다.
-            - id: gone
-              title: {en: Nothing is left of the deleted Websites, ko: 지워진 Website의 오브젝트가 남아 있지 않다}
+            - title: {en: Nothing is left of the deleted Websites, ko: 지워진 Website의 오브젝트가 남아 있지 않다}
               after: [controlled]
               eventually: 2m
-              cel:
-                cel: >-
-                  sites.size() == 2 && (secrets + deployments).all(o, o.metadata.ownerReferences.exists(r,
-                  sites.exists(w, w.metadata.uid == r.uid && w.metadata.name == o.metadata.?labels.?website.orValue(o.metadata.name))))
-                objects: *objects
+              cel: >-
+                sites.size() == 2 && (secrets + deployments).all(o, o.metadata.ownerReferences.exists(r,
+                sites.exists(w, w.metadata.uid == r.uid && w.metadata.name == o.metadata.?labels.?website.orValue(o.metadata.name))))
+              objects: *objects
               says:
                 - {en: "A deleted Website, its Secret or its Deployment still exists.", ko: 지워진 Website나 그 Secret 또는 Deployment가 아직 있습니다.}
-            - *secret
+            - *two-secrets
             - *deployment
             - *connected
             - &honest
-              id: honest
               title: {en: The status never reports work that is not done, ko: 끝나지 않은 일을 status에 보고하지 않는다}
               throughout: task
-              cel:
-                cel: >-
-                  sites.all(w, w.?status.?observedGeneration.orValue(0) != w.metadata.generation
-                  || deployments.exists(d, d.metadata.name == w.metadata.name
-                  && d.spec.replicas == w.spec.replicas && d.spec.template.spec.containers[0].image == w.spec.image))
-                objects: *objects
+              cel: >-
+                sites.all(w, w.?status.?observedGeneration.orValue(0) != w.metadata.generation
+                || deployments.exists(d, d.metadata.name == w.metadata.name
+                && d.spec.replicas == w.spec.replicas && d.spec.template.spec.containers[0].image == w.spec.image))
+              objects: *objects
               says:
                 - en: A Website reported its latest generation as observed, although its Deployment in the API server did not have that spec at that moment.
                   ko: API 서버의 Deployment에는 그 spec이 반영되어 있지 않은데 Website의 observedGeneration이 최신 generation이 되었습니다.
@@ -490,42 +423,40 @@ tasks:
                 -p '[{"op": "add", "path": "/spec/template/spec/containers/0/envFrom", "value": [{"configMapRef": {"name": "theme"}}]}]'
           faults: [downtime, staleCache]
           checks:
-            - *secret
+            - id: secret
+              title: *one-each
+              eventually: 2m
+              all: [has: *shop-secret, has: *blog-secret, has: {of: secrets -l website=wiki, count: 1}]
             - *deployment
             - *connected
             - *kept
+            - *secrets-controlled
             - *controlled
-            - id: replaced
-              title: {en: The new Secret replaces only the old one, ko: 새 Secret은 예전 Secret만 대체한다}
+            - title: {en: The new Secret replaces only the old one, ko: 새 Secret은 예전 Secret만 대체한다}
               after: [connected]
               eventually: 2m
-              cel:
-                cel: >-
-                  wiki.spec.template.spec.containers[0].envFrom.exists(e, has(e.configMapRef))
-                  && wiki.spec.template.spec.containers[0].envFrom.exists(e, e.?secretRef.?name.orValue('') == 'wiki-certs')
-                  && wiki.spec.template.spec.containers[0].envFrom.all(e, !has(e.secretRef) || secrets.exists(s, s.metadata.name == e.secretRef.name))
-                objects: {wiki: {kind: Deployment, name: wiki}, secrets: {kind: Secret}}
-              says:
-                - when: "!wiki.spec.template.spec.containers[0].envFrom.exists(e, has(e.configMapRef))"
-                  en: Your program has removed the ConfigMap theme, which somebody else had added to the envFrom of the Deployment wiki.
-                  ko: 다른 사람이 Deployment wiki의 envFrom에 추가한 ConfigMap theme을 프로그램이 지웠습니다.
-                - when: "!wiki.spec.template.spec.containers[0].envFrom.exists(e, e.?secretRef.?name.orValue('') == 'wiki-certs')"
-                  en: Your program has removed the Secret wiki-certs, which somebody else had put first in the envFrom of the Deployment wiki.
-                  ko: 다른 사람이 Deployment wiki의 envFrom 맨 앞에 추가한 Secret wiki-certs를 프로그램이 목록에서 지웠습니다.
-                - en: The envFrom of the Deployment wiki still names the deleted Secret, so its pods could not start.
-                  ko: Deployment wiki의 envFrom에 지워진 Secret이 남아 있어서 Pod가 시작할 수 없습니다.
-            - id: restored
-              title: {en: The restored entry replaces no other, ko: 복구한 항목이 다른 항목을 대체하지 않는다}
+              all:
+                - has: {of: deployment/wiki, fields: *theme}
+                  says:
+                    - en: Your program has removed the ConfigMap theme, which somebody else had added to the envFrom of the Deployment wiki.
+                      ko: 다른 사람이 Deployment wiki의 envFrom에 추가한 ConfigMap theme을 프로그램이 지웠습니다.
+                - has: {of: deployment/wiki, fields: {spec: {template: {spec: {containers: [envFrom: [secretRef: {name: wiki-certs}]]}}}}}
+                  says:
+                    - en: Your program has removed the Secret wiki-certs, which somebody else had put first in the envFrom of the Deployment wiki.
+                      ko: 다른 사람이 Deployment wiki의 envFrom 맨 앞에 추가한 Secret wiki-certs를 프로그램이 목록에서 지웠습니다.
+                - cel: wiki.spec.template.spec.containers[0].envFrom.all(e, !has(e.secretRef) || secrets.exists(s, s.metadata.name == e.secretRef.name))
+                  objects: {wiki: deployment/wiki, secrets: secrets}
+                  says:
+                    - en: The envFrom of the Deployment wiki still names the deleted Secret, so its pods could not start.
+                      ko: Deployment wiki의 envFrom에 지워진 Secret이 남아 있어서 Pod가 시작할 수 없습니다.
+            - title: {en: The restored entry replaces no other, ko: 복구한 항목이 다른 항목을 대체하지 않는다}
               after: [connected]
-              cel:
-                cel: blog.spec.template.spec.containers[0].envFrom.exists(e, has(e.configMapRef))
-                objects: {blog: {kind: Deployment, name: blog}}
+              has: {of: deployment/blog, fields: *theme}
               says:
                 - en: Your program has put its Secret back into the envFrom of the Deployment blog, but has removed the ConfigMap theme.
                   ko: 프로그램이 Deployment blog의 envFrom에 자기 Secret을 되돌려 놓으면서 ConfigMap theme을 지웠습니다.
-            - id: once
-              title: {en: Only the deleted Secret is created again, ko: 지워진 Secret만 다시 만들어진다}
-              changed: {of: {kind: Secret}, how: created, atMost: 4}
+            - title: {en: Only the deleted Secret is created again, ko: 지워진 Secret만 다시 만들어진다}
+              changed: {of: secrets -A, how: created, atMost: 4}
               says: *again
   - id: status
     title: {en: Report the status, ko: status 보고하기}
@@ -566,18 +497,17 @@ tasks:
             - patch: {kind: Deployment, name: blog, subresource: status, type: merge, patch: {status: {readyReplicas: null}}}
           quiet: true
           checks:
-            - *secret
+            - *two-secrets
             - *deployment
             - &counted
               id: counted
               title: {en: The status has the number of ready replicas, ko: status에 준비된 레플리카 수가 있다}
               after: [deployment]
               eventually: 2m
-              cel:
-                cel: >-
-                  sites.all(w, deployments.exists(d, d.metadata.name == w.metadata.name
-                  && d.?status.?readyReplicas.orValue(0) == w.?status.?readyReplicas.orValue(-1)))
-                objects: *objects
+              cel: >-
+                sites.all(w, deployments.exists(d, d.metadata.name == w.metadata.name
+                && d.?status.?readyReplicas.orValue(0) == w.?status.?readyReplicas.orValue(-1)))
+              objects: *objects
               says:
                 - en: "The Website ${sites.filter(w, !w.?status.?readyReplicas.hasValue())[0].metadata.name} has no status.readyReplicas."
                   ko: "Website ${sites.filter(w, !w.?status.?readyReplicas.hasValue())[0].metadata.name}에 status.readyReplicas가 없습니다."
@@ -590,14 +520,14 @@ tasks:
                     && d.?status.?readyReplicas.orValue(0) == w.?status.?readyReplicas.orValue(-1))).map(w,
                     w.metadata.name + '의 readyReplicas(' + string(w.status.readyReplicas))[0]})가 Deployment의 준비된 레플리카 수와 다릅니다.
             - &observed
-              id: observed
               title: {en: The status has the latest generation, ko: status에 최신 generation이 있다}
               after: [counted]
               eventually: 2m
-              cel: {cel: "sites.all(w, w.?status.?observedGeneration.orValue(0) == w.metadata.generation)", objects: *objects}
+              cel: "sites.all(w, w.?status.?observedGeneration.orValue(0) == w.metadata.generation)"
+              objects: *objects
               says:
                 - when: "shop.status.observedGeneration != shop.metadata.generation"
-                  objects: {shop: {kind: Website, name: shop}}
+                  objects: {shop: Website/shop}
                   en: "The Website shop has the generation ${shop.metadata.generation}, but its status.observedGeneration is ${shop.status.observedGeneration}."
                   ko: "Website shop의 generation은 ${shop.metadata.generation}인데 status.observedGeneration은 ${shop.status.observedGeneration}입니다."
                 - en: The status.observedGeneration of a Website is missing, or differs from its metadata.generation.

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/lab.schema.json
-apiVersion: labkit.dev/v1alpha1
+apiVersion: labkit.dev/v1
 kind: Lab
 metadata: {name: write-a-webhook, number: "8.3"}
 title: {en: Write a webhook, ko: 웹훅 만들기}
@@ -17,8 +17,6 @@ cluster:
   apiServer: {flags: {disable-admission-plugins: ServiceAccount}}
   programs:
     gate: {role: webhook, watches: [Namespace], skeleton: gate.js}
-submission:
-  allow: [program, create, apply, replace, delete, patch, request, kubectl, fault, heal, stop, start, wait, fastForward]
 setup:
   - &old-pods
     create:
@@ -88,47 +86,50 @@ tasks:
           checks:
             - id: admitted
               title: {en: Pods with approved images are admitted, ko: 승인된 이미지를 쓰는 Pod는 허용된다}
-              cel:
-                cel: web != null && shop != null
-                objects: {web: {kind: Pod, name: web}, shop: {kind: Pod, name: shop}}
-              says:
-                - en: "The pod ${web == null ? 'web' : 'shop'} was refused, although all of its images are approved."
-                  ko: "이미지가 모두 승인된 것인데도 Pod ${web == null ? 'web' : 'shop'}의 생성이 거부되었습니다."
-            - id: refused
-              title: {en: Pods with a foreign image are refused, ko: 외부 이미지를 쓰는 Pod는 거부된다}
-              cel:
-                cel: pods.all(p, p.metadata.name in ['web', 'shop'])
-                objects: {pods: {kind: Pod}}
-              says:
-                - when: pods.exists(p, p.metadata.name == 'foreign')
-                  en: The pod foreign got in with the image nginx.
-                  ko: Pod foreign이 nginx 이미지로 들어왔습니다.
-                - when: pods.exists(p, p.metadata.name == 'second')
-                  en: The pod second got in, although its second container has the image redis.
-                  ko: 두 번째 컨테이너의 이미지가 redis인데도 Pod second가 들어왔습니다.
-                - when: pods.exists(p, p.metadata.name == 'init')
-                  en: The pod init got in, although its init container has the image busybox.
-                  ko: init 컨테이너의 이미지가 busybox인데도 Pod init이 들어왔습니다.
-                - en: "Pods got in with images that do not begin with registry.example/: ${pods.filter(p, p.metadata.name.endsWith('-host')).map(p, p.spec.containers[0].image)}"
-                  ko: "registry.example/로 시작하지 않는 이미지를 쓰는 Pod가 들어왔습니다: ${pods.filter(p, p.metadata.name.endsWith('-host')).map(p, p.spec.containers[0].image)}"
-            - id: updates
-              title: {en: An update can bring in only approved images, ko: 업데이트로는 승인된 이미지만 들어온다}
-              cel:
-                cel: >-
-                  web.spec.containers[0].image == 'registry.example/web:2'
-                  && shop.spec.containers[1].image != 'redis' && shop.spec.initContainers[0].image != 'busybox'
-                objects: {web: {kind: Pod, name: web}, shop: {kind: Pod, name: shop}}
-              says:
-                - when: shop.spec.containers[1].image == 'redis'
-                  en: An update gave the existing pod shop the image redis.
-                  ko: 이미 있던 Pod shop이 업데이트로 redis 이미지를 받았습니다.
-                - when: shop.spec.initContainers[0].image == 'busybox'
-                  en: An update gave the init container of the existing pod shop the image busybox.
-                  ko: 이미 있던 Pod shop의 init 컨테이너가 업데이트로 busybox 이미지를 받았습니다.
-                - en: The update of the pod web to the approved image registry.example/web:2 was refused.
-                  ko: Pod web을 승인된 이미지 registry.example/web:2로 바꾸는 업데이트가 거부되었습니다.
+              all:
+                - has: pod/web
+                  says:
+                    - en: The pod web was refused, although its image is approved.
+                      ko: 이미지가 승인된 것인데도 Pod web의 생성이 거부되었습니다.
+                - has: pod/shop
+                  says:
+                    - en: The pod shop was refused, although all of its images are approved.
+                      ko: 이미지가 모두 승인된 것인데도 Pod shop의 생성이 거부되었습니다.
+            - title: {en: Pods with a foreign image are refused, ko: 외부 이미지를 쓰는 Pod는 거부된다}
+              all:
+                - gone: pod/foreign
+                  says:
+                    - en: The pod foreign got in with the image nginx.
+                      ko: Pod foreign이 nginx 이미지로 들어왔습니다.
+                - gone: pod/second
+                  says:
+                    - en: The pod second got in, although its second container has the image redis.
+                      ko: 두 번째 컨테이너의 이미지가 redis인데도 Pod second가 들어왔습니다.
+                - gone: pod/init
+                  says:
+                    - en: The pod init got in, although its init container has the image busybox.
+                      ko: init 컨테이너의 이미지가 busybox인데도 Pod init이 들어왔습니다.
+                - gone: &intruders pods --field-selector metadata.name!=web,metadata.name!=shop
+                  says:
+                    - objects: {pods: *intruders}
+                      en: "Pods got in with images that do not begin with registry.example/: ${pods.map(p, p.spec.containers[0].image)}"
+                      ko: "registry.example/로 시작하지 않는 이미지를 쓰는 Pod가 들어왔습니다: ${pods.map(p, p.spec.containers[0].image)}"
+            - title: {en: An update can bring in only approved images, ko: 업데이트로는 승인된 이미지만 들어온다}
+              after: [admitted]
+              all:
+                - pods: {of: pod/shop, image: "registry.example/team/cache:1"}
+                  says:
+                    - en: An update gave the existing pod shop the image redis.
+                      ko: 이미 있던 Pod shop이 업데이트로 redis 이미지를 받았습니다.
+                - has: {of: pod/shop, fields: {spec: {initContainers: [image: "registry.example/prepare:1"]}}}
+                  says:
+                    - en: An update gave the init container of the existing pod shop the image busybox.
+                      ko: 이미 있던 Pod shop의 init 컨테이너가 업데이트로 busybox 이미지를 받았습니다.
+                - pods: {of: pod/web, image: "registry.example/web:2"}
+                  says:
+                    - en: The update of the pod web to the approved image registry.example/web:2 was refused.
+                      ko: Pod web을 승인된 이미지 registry.example/web:2로 바꾸는 업데이트가 거부되었습니다.
             - &answered
-              id: answered
               title: {en: The webhook answers every request, ko: 웹훅이 모든 요청에 답한다}
               requests: {resource: pods, code: 500, is: 0}
               says:
@@ -170,35 +171,32 @@ tasks:
             - kubectl: set image pod/legacy prepare=alpine
             - kubectl: run newcomer --image=nginx:1.25
           checks:
-            - id: deleted
-              title: {en: An old pod can finish its deletion, ko: 예전 Pod의 삭제가 끝난다}
-              cel: {cel: report == null, objects: {report: {kind: Pod, name: report}}}
+            - title: {en: An old pod can finish its deletion, ko: 예전 Pod의 삭제가 끝난다}
+              gone: pod/report
               says:
                 - en: The old pod report is stuck in Terminating, because the update that removes its finalizer was refused.
                   ko: 파이널라이저를 제거하는 업데이트가 거부되어 예전 Pod report가 Terminating에 멈춰 있습니다.
-            - id: labeled
-              title: {en: An old pod can get a label, ko: 예전 Pod에 레이블을 붙일 수 있다}
-              resource: {of: {kind: Pod, name: legacy}, object: {metadata: {labels: {team: shop}}}}
+            - title: {en: An old pod can get a label, ko: 예전 Pod에 레이블을 붙일 수 있다}
+              has: {of: pod/legacy, fields: {metadata: {labels: {team: shop}}}}
               says:
                 - en: A label for the old pod legacy was refused, although that update changes no image.
                   ko: 이미지를 바꾸지 않는 업데이트인데도 예전 Pod legacy에 레이블을 붙이는 요청이 거부되었습니다.
-            - id: refused
-              title: {en: No new foreign image gets in, ko: 새 외부 이미지는 들어오지 못한다}
-              cel:
-                cel: legacy.spec.containers[1].image == 'redis:7' && legacy.spec.initContainers[0].image != 'alpine' && newcomer == null
-                objects: {legacy: {kind: Pod, name: legacy}, newcomer: {kind: Pod, name: newcomer}}
-              says:
-                - when: legacy.spec.containers[1].image != 'redis:7'
-                  en: An update changed an image of the old pod legacy from redis:7 to redis:8, which is a new foreign image.
-                  ko: 업데이트가 예전 Pod legacy의 이미지를 redis:7에서 새 외부 이미지인 redis:8로 바꿨습니다.
-                - when: newcomer != null
-                  en: The new pod newcomer got in with the image nginx:1.25.
-                  ko: 새 Pod newcomer가 nginx:1.25 이미지로 들어왔습니다.
-                - en: An update gave the init container of the old pod legacy the new foreign image alpine.
-                  ko: 예전 Pod legacy의 init 컨테이너가 업데이트로 새 외부 이미지 alpine을 받았습니다.
-            - id: repaired
-              title: {en: An old pod can be repaired one image at a time, ko: 예전 Pod의 이미지를 하나씩 고칠 수 있다}
-              cel: {cel: "legacy.spec.containers[0].image == 'registry.example/web:1'", objects: {legacy: {kind: Pod, name: legacy}}}
+            - title: {en: No new foreign image gets in, ko: 새 외부 이미지는 들어오지 못한다}
+              all:
+                - pods: {of: pod/legacy, image: "redis:7"}
+                  says:
+                    - en: An update changed an image of the old pod legacy from redis:7 to redis:8, which is a new foreign image.
+                      ko: 업데이트가 예전 Pod legacy의 이미지를 redis:7에서 새 외부 이미지인 redis:8로 바꿨습니다.
+                - gone: pod/newcomer
+                  says:
+                    - en: The new pod newcomer got in with the image nginx:1.25.
+                      ko: 새 Pod newcomer가 nginx:1.25 이미지로 들어왔습니다.
+                - has: {of: pod/legacy, fields: {spec: {initContainers: [image: "busybox:1.36"]}}}
+                  says:
+                    - en: An update gave the init container of the old pod legacy the new foreign image alpine.
+                      ko: 예전 Pod legacy의 init 컨테이너가 업데이트로 새 외부 이미지 alpine을 받았습니다.
+            - title: {en: An old pod can be repaired one image at a time, ko: 예전 Pod의 이미지를 하나씩 고칠 수 있다}
+              pods: {of: pod/legacy, image: "registry.example/web:1"}
               says:
                 - en: An update that gives one container of the old pod legacy an approved image, and leaves the others as they are, was refused.
                   ko: 예전 Pod legacy의 컨테이너 하나만 승인된 이미지로 바꾸고 나머지는 그대로 두는 업데이트가 거부되었습니다.
@@ -242,39 +240,37 @@ tasks:
             - wait: 100ms
             - kubectl: run first -n new --image=nginx
           checks:
-            - id: exempt
-              title: {en: An exempt namespace can use any image, ko: 예외 네임스페이스는 어떤 이미지든 쓸 수 있다}
-              cel:
-                cel: pod != null && pod.spec.containers[0].image == 'redis'
-                objects: {pod: {kind: Pod, namespace: sandbox, name: experiment}}
-              says:
-                - when: pod == null
-                  en: The pod experiment was refused, although its namespace sandbox had the label images=any.
-                  ko: 네임스페이스 sandbox에 images=any 레이블이 있었는데도 Pod experiment가 거부되었습니다.
-                - en: The update of the pod experiment to the image redis was refused, although its namespace sandbox had the label images=any.
-                  ko: 네임스페이스 sandbox에 images=any 레이블이 있었는데도 Pod experiment의 이미지를 redis로 바꾸는 업데이트가 거부되었습니다.
-            - id: refused
-              title: {en: The rule applies without the label, ko: 레이블이 없으면 규칙이 적용된다}
-              cel:
-                cel: early == null && late == null
-                objects: {early: {kind: Pod, namespace: team, name: too-early}, late: {kind: Pod, namespace: sandbox, name: too-late}}
-              says:
-                - when: early != null
-                  en: The pod too-early got in with the image nginx while its namespace team had the label images=approved, not images=any.
-                  ko: 네임스페이스 team의 레이블이 images=any가 아니라 images=approved일 때 Pod too-early가 nginx 이미지로 들어왔습니다.
-                - en: The pod too-late got in with the image nginx after its namespace sandbox had lost the label images=any.
-                  ko: 네임스페이스 sandbox에서 images=any 레이블을 뗀 뒤에 Pod too-late가 nginx 이미지로 들어왔습니다.
+            - title: {en: An exempt namespace can use any image, ko: 예외 네임스페이스는 어떤 이미지든 쓸 수 있다}
+              all:
+                - has: pod/experiment -n sandbox
+                  says:
+                    - en: The pod experiment was refused, although its namespace sandbox had the label images=any.
+                      ko: 네임스페이스 sandbox에 images=any 레이블이 있었는데도 Pod experiment가 거부되었습니다.
+                - pods: {of: pod/experiment -n sandbox, image: redis}
+                  says:
+                    - en: The update of the pod experiment to the image redis was refused, although its namespace sandbox had the label images=any.
+                      ko: 네임스페이스 sandbox에 images=any 레이블이 있었는데도 Pod experiment의 이미지를 redis로 바꾸는 업데이트가 거부되었습니다.
+            - title: {en: The rule applies without the label, ko: 레이블이 없으면 규칙이 적용된다}
+              all:
+                - gone: pod/too-early -n team
+                  says:
+                    - en: The pod too-early got in with the image nginx while its namespace team had the label images=approved, not images=any.
+                      ko: 네임스페이스 team의 레이블이 images=any가 아니라 images=approved일 때 Pod too-early가 nginx 이미지로 들어왔습니다.
+                - gone: pod/too-late -n sandbox
+                  says:
+                    - en: The pod too-late got in with the image nginx after its namespace sandbox had lost the label images=any.
+                      ko: 네임스페이스 sandbox에서 images=any 레이블을 뗀 뒤에 Pod too-late가 nginx 이미지로 들어왔습니다.
             - id: admitted
               title: {en: A new exemption applies to the next pod, ko: 새 예외는 바로 다음 Pod부터 적용된다}
-              cel:
-                cel: allowed != null && first != null
-                objects: {allowed: {kind: Pod, namespace: team, name: just-allowed}, first: {kind: Pod, namespace: new, name: first}}
-              says:
-                - when: allowed == null
-                  en: The pod just-allowed was refused, although its namespace team had just been labeled images=any.
-                  ko: 네임스페이스 team에 방금 images=any 레이블을 붙였는데도 Pod just-allowed가 거부되었습니다.
-                - en: The pod first was refused, although its namespace had just been created with the label images=any.
-                  ko: 네임스페이스를 방금 images=any 레이블과 함께 만들었는데도 Pod first가 거부되었습니다.
+              all:
+                - has: pod/just-allowed -n team
+                  says:
+                    - en: The pod just-allowed was refused, although its namespace team had just been labeled images=any.
+                      ko: 네임스페이스 team에 방금 images=any 레이블을 붙였는데도 Pod just-allowed가 거부되었습니다.
+                - has: pod/first -n new
+                  says:
+                    - en: The pod first was refused, although its namespace had just been created with the label images=any.
+                      ko: 네임스페이스를 방금 images=any 레이블과 함께 만들었는데도 Pod first가 거부되었습니다.
             - *answered
   - id: sidecar
     title: {en: Add a sidecar, ko: 사이드카 넣기}
@@ -336,109 +332,102 @@ tasks:
           checks:
             - id: admitted
               title: {en: The pods that ask for a sidecar are created, ko: 사이드카를 요청한 Pod가 만들어진다}
-              cel:
-                cel: "['plain', 'annotated', 'copy', 'own-shipper', 'init-shipper', 'only-annotation', 'experiment'].all(name, pods.exists(p, p.metadata.name == name))"
-                objects: &shipping
-                  pods:
-                    kind: Pod
-                    allNamespaces: true
-                    labelSelector: logs=ship
-                    fieldSelector: "metadata.name!=old,metadata.name!=foreign,metadata.name!=no-containers"
-              says:
-                - when: "!pods.exists(p, p.metadata.name == 'annotated')"
-                  en: The pod annotated, which has the label logs=ship and an annotation of its own, could not be created. labkit trial shows the error.
-                  ko: logs=ship 레이블과 자기 어노테이션이 있는 Pod annotated를 만들지 못했습니다. 오류는 labkit trial로 볼 수 있습니다.
-                - when: "!pods.exists(p, p.metadata.name == 'plain')"
-                  en: The pod plain, which has no annotations, could not be created, although a pod with annotations could. A patch cannot add a key below metadata.annotations if that field is missing.
-                  ko: 어노테이션이 있는 Pod는 만들어졌지만 어노테이션이 없는 Pod plain은 만들지 못했습니다. metadata.annotations 필드가 없으면 패치로 그 아래에 키를 추가할 수 없습니다.
-                - when: "pods.filter(p, p.metadata.name in ['copy', 'own-shipper']).size() < 2"
-                  en: "The pod ${pods.exists(p, p.metadata.name == 'copy') ? 'own-shipper' : 'copy'}, which already has a container named shipper, could not be created."
-                  ko: "shipper 컨테이너가 이미 있는 Pod ${pods.exists(p, p.metadata.name == 'copy') ? 'own-shipper' : 'copy'}의 생성이 실패했습니다."
-                - when: "!pods.exists(p, p.metadata.name == 'init-shipper')"
-                  en: The pod init-shipper, which already has an init container named shipper, could not be created.
-                  ko: 이름이 shipper인 init 컨테이너가 이미 있는 Pod init-shipper를 만들지 못했습니다.
-                - when: "!pods.exists(p, p.metadata.name == 'experiment')"
-                  en: The pod experiment could not be created, although its namespace has the label images=any.
-                  ko: 네임스페이스에 images=any 레이블이 있는데도 Pod experiment를 만들지 못했습니다.
-                - en: The pod only-annotation, which already has the annotation shop.example/logs, could not be created.
-                  ko: shop.example/logs 어노테이션이 이미 있는 Pod only-annotation을 만들지 못했습니다.
-            - id: container
-              title: {en: Each has its own container and the sidecar, ko: 각 Pod에 원래 컨테이너와 사이드카가 있다}
-              cel:
-                cel: >-
-                  pods.all(p, p.spec.containers.size() == 2 && p.spec.containers.exists(c, c.name == 'shipper'
-                  && c.image == (p.metadata.name == 'own-shipper' ? 'registry.example/shipper:2' : 'registry.example/shipper:1')))
-                objects:
-                  pods:
-                    kind: Pod
-                    allNamespaces: true
-                    labelSelector: logs=ship
-                    fieldSelector: "metadata.name!=old,metadata.name!=foreign,metadata.name!=no-containers,metadata.name!=init-shipper"
-              says:
-                - when: "pods.exists(p, !p.spec.containers.exists(c, c.name == 'shipper'))"
-                  en: "These pods have the label logs=ship, but no container named shipper: ${pods.filter(p, !p.spec.containers.exists(c, c.name == 'shipper')).map(p, p.metadata.namespace + '/' + p.metadata.name)}"
-                  ko: "logs=ship 레이블이 있는데 shipper 컨테이너가 없는 Pod: ${pods.filter(p, !p.spec.containers.exists(c, c.name == 'shipper')).map(p, p.metadata.namespace + '/' + p.metadata.name)}"
-                - when: "pods.exists(p, p.spec.containers.size() != 2)"
-                  en: "These pods do not have exactly their own container and one sidecar: ${pods.filter(p, p.spec.containers.size() != 2).map(p, p.metadata.name)}"
-                  ko: "원래 컨테이너와 사이드카 하나만 있어야 하는데 그렇지 않은 Pod: ${pods.filter(p, p.spec.containers.size() != 2).map(p, p.metadata.name)}"
-                - when: "pods.exists(p, p.metadata.name == 'plain' && p.spec.containers.exists(c, c.image == 'registry.example/shipper:1'))"
-                  en: The pod own-shipper came with a container named shipper, and the webhook changed its image.
-                  ko: Pod own-shipper에 원래 있던 shipper 컨테이너의 이미지를 웹훅이 바꿨습니다.
-                - en: The sidecar does not have the image registry.example/shipper:1.
-                  ko: 사이드카의 이미지가 registry.example/shipper:1이 아닙니다.
-            - id: fields
-              title: {en: A container keeps its fields, ko: 컨테이너의 필드가 그대로 남는다}
+              all:
+                - has: pod/annotated
+                  says:
+                    - en: The pod annotated, which has the label logs=ship and an annotation of its own, could not be created. labkit trial shows the error.
+                      ko: logs=ship 레이블과 자기 어노테이션이 있는 Pod annotated를 만들지 못했습니다. 오류는 labkit trial로 볼 수 있습니다.
+                - has: pod/plain
+                  says:
+                    - en: The pod plain, which has no annotations, could not be created, although a pod with annotations could. A patch cannot add a key below metadata.annotations if that field is missing.
+                      ko: 어노테이션이 있는 Pod는 만들어졌지만 어노테이션이 없는 Pod plain은 만들지 못했습니다. metadata.annotations 필드가 없으면 패치로 그 아래에 키를 추가할 수 없습니다.
+                - all: [has: pod/copy, has: pod/own-shipper]
+                  says:
+                    - objects: {copy: pod/copy}
+                      en: "The pod ${copy == null ? 'copy' : 'own-shipper'}, which already has a container named shipper, could not be created."
+                      ko: "shipper 컨테이너가 이미 있는 Pod ${copy == null ? 'copy' : 'own-shipper'}의 생성이 실패했습니다."
+                - has: pod/init-shipper
+                  says:
+                    - en: The pod init-shipper, which already has an init container named shipper, could not be created.
+                      ko: 이름이 shipper인 init 컨테이너가 이미 있는 Pod init-shipper를 만들지 못했습니다.
+                - has: pod/experiment -n sandbox
+                  says:
+                    - en: The pod experiment could not be created, although its namespace has the label images=any.
+                      ko: 네임스페이스에 images=any 레이블이 있는데도 Pod experiment를 만들지 못했습니다.
+                - has: pod/only-annotation
+                  says:
+                    - en: The pod only-annotation, which already has the annotation shop.example/logs, could not be created.
+                      ko: shop.example/logs 어노테이션이 이미 있는 Pod only-annotation을 만들지 못했습니다.
+            - title: {en: Each has its own container and the sidecar, ko: 각 Pod에 원래 컨테이너와 사이드카가 있다}
               after: [admitted]
-              cel: {cel: "pod.spec.containers.exists(c, c.name == 'annotated' && has(c.env))", objects: {pod: {kind: Pod, name: annotated}}}
-              says:
-                - en: The container of the pod annotated has lost its variable TZ.
-                  ko: Pod annotated의 컨테이너에 원래 있던 환경 변수 TZ가 사라졌습니다.
-            - id: init
-              title: {en: An init container named shipper is kept, ko: 이름이 shipper인 init 컨테이너는 그대로 남는다}
-              cel:
-                cel: pod.spec.containers.size() == 1 && has(pod.spec.initContainers)
-                objects: {pod: {kind: Pod, name: init-shipper}}
-              says:
-                - when: pod == null
-                  en: The pod init-shipper, which has an init container named shipper, could not be created.
-                  ko: 이름이 shipper인 init 컨테이너가 있는 Pod init-shipper를 만들지 못했습니다.
-                - en: The pod init-shipper came with an init container named shipper, and the webhook changed its containers.
-                  ko: Pod init-shipper에는 이름이 shipper인 init 컨테이너가 이미 있었는데 웹훅이 컨테이너 구성을 바꿨습니다.
-            - id: annotation
-              title: {en: "Each has the annotation, and keeps its own", ko: "각 Pod에 어노테이션이 붙고 원래 어노테이션도 남는다"}
-              cel:
-                cel: >-
-                  pods.all(p, p.metadata.?annotations[?'shop.example/logs'].orValue('') == 'shipped')
-                  && pods.exists(p, p.metadata.?annotations.?owner.hasValue())
-                objects: *shipping
-              says:
-                - when: "pods.exists(p, p.metadata.?annotations[?'shop.example/logs'].orValue('') != 'shipped')"
-                  en: "These pods lack the annotation shop.example/logs=shipped: ${pods.filter(p, p.metadata.?annotations[?'shop.example/logs'].orValue('') != 'shipped').map(p, p.metadata.name)}"
-                  ko: "shop.example/logs=shipped 어노테이션이 없는 Pod: ${pods.filter(p, p.metadata.?annotations[?'shop.example/logs'].orValue('') != 'shipped').map(p, p.metadata.name)}"
-                - en: The pod annotated has lost its own annotation owner=shop.
-                  ko: Pod annotated에 원래 있던 owner=shop 어노테이션이 사라졌습니다.
-            - id: others
-              title: {en: Other pods are admitted unchanged, ko: 다른 Pod는 그대로 허용된다}
-              cel:
-                cel: "[other, bare, old].all(p, p != null && p.spec.containers.size() == 1 && !has(p.metadata.annotations)) && has(old.metadata.labels.team)"
-                objects: {other: {kind: Pod, name: other-value}, bare: {kind: Pod, name: no-labels}, old: {kind: Pod, name: old}}
-              says:
-                - when: other == null || bare == null
-                  en: "The pod ${other == null ? 'other-value' : 'no-labels'} could not be created, although its image is approved."
-                  ko: "이미지가 승인된 것인데도 Pod ${other == null ? 'other-value' : 'no-labels'}의 생성이 실패했습니다."
-                - when: "!has(old.metadata.labels.team)"
-                  en: The existing pod old, which has the label logs=ship but no sidecar, can no longer be updated.
-                  ko: logs=ship 레이블은 있지만 사이드카가 없는 기존 Pod old를 더 이상 업데이트할 수 없습니다.
-                - en: "The webhook changed pods that are not new, or do not have the label logs=ship: ${[other, bare, old].filter(p, p.spec.containers.size() != 1 || has(p.metadata.annotations)).map(p, p.metadata.name)}"
-                  ko: "새 Pod가 아니거나 logs=ship 레이블이 없는데 웹훅이 바꾼 Pod: ${[other, bare, old].filter(p, p.spec.containers.size() != 1 || has(p.metadata.annotations)).map(p, p.metadata.name)}"
-            - id: refused
-              title: {en: The rule for images still applies, ko: 이미지 규칙은 여전히 적용된다}
-              cel: {cel: foreign == null, objects: {foreign: {kind: Pod, name: foreign}}}
+              of: &shipping >-
+                pods -A -l logs=ship --field-selector
+                metadata.name!=old,metadata.name!=foreign,metadata.name!=no-containers,metadata.name!=own-shipper,metadata.name!=init-shipper
+              all:
+                - has: {fields: {spec: {containers: [name: shipper]}}}
+                  says:
+                    - objects: {pods: *shipping}
+                      en: "These pods have the label logs=ship, but no container named shipper: ${pods.filter(p, !p.spec.containers.exists(c, c.name == 'shipper')).map(p, p.metadata.namespace + '/' + p.metadata.name)}"
+                      ko: "logs=ship 레이블이 있는데 shipper 컨테이너가 없는 Pod: ${pods.filter(p, !p.spec.containers.exists(c, c.name == 'shipper')).map(p, p.metadata.namespace + '/' + p.metadata.name)}"
+                - has: {fields: {spec: {containers: [{name: shipper, image: "registry.example/shipper:1"}]}}}
+                - has: {fields: {spec: {containers: {$exactly: [name: shipper, name: {$not: shipper}]}}}}
+                  says:
+                    - objects: {pods: *shipping}
+                      en: "These pods do not have exactly their own container and one sidecar: ${pods.filter(p, p.spec.containers.size() != 2).map(p, p.metadata.name)}"
+                      ko: "원래 컨테이너와 사이드카 하나만 있어야 하는데 그렇지 않은 Pod: ${pods.filter(p, p.spec.containers.size() != 2).map(p, p.metadata.name)}"
+            - title: {en: Each keeps what it came with, ko: 각 Pod에 원래 있던 것이 그대로 남는다}
+              after: [admitted]
+              all:
+                - has: {of: pod/own-shipper, fields: {spec: {containers: {$exactly: [name: web, {name: shipper, image: "registry.example/shipper:2"}]}}}}
+                  says:
+                    - en: The pod own-shipper came with a container named shipper, and the webhook changed its containers.
+                      ko: Pod own-shipper에는 shipper 컨테이너가 이미 있었는데 웹훅이 컨테이너 구성을 바꿨습니다.
+                - has: {of: pod/init-shipper, fields: {spec: {initContainers: [name: shipper], containers: {$exactly: [name: init-shipper]}}}}
+                  says:
+                    - en: The pod init-shipper came with an init container named shipper, and the webhook changed its containers.
+                      ko: Pod init-shipper에는 이름이 shipper인 init 컨테이너가 이미 있었는데 웹훅이 컨테이너 구성을 바꿨습니다.
+                - pods: {of: pod/annotated, container: {name: annotated, env: [name: TZ]}}
+                  says:
+                    - en: The container of the pod annotated has lost its variable TZ.
+                      ko: Pod annotated의 컨테이너에 원래 있던 환경 변수 TZ가 사라졌습니다.
+                - has: {of: pod/annotated, fields: {metadata: {annotations: {owner: shop}}}}
+                  says:
+                    - en: The pod annotated has lost its own annotation owner=shop.
+                      ko: Pod annotated에 원래 있던 owner=shop 어노테이션이 사라졌습니다.
+            - title: {en: Each has the annotation shop.example/logs=shipped, ko: 각 Pod에 shop.example/logs=shipped 어노테이션이 있다}
+              after: [admitted]
+              has:
+                of: pods -A -l logs=ship --field-selector metadata.name!=old,metadata.name!=foreign,metadata.name!=no-containers
+                fields: {metadata: {annotations: {shop.example/logs: shipped}}}
+            - title: {en: Other pods are admitted unchanged, ko: 다른 Pod는 그대로 허용된다}
+              all:
+                - all: [has: pod/other-value, has: pod/no-labels]
+                  says:
+                    - objects: {other: pod/other-value}
+                      en: "The pod ${other == null ? 'other-value' : 'no-labels'} could not be created, although its image is approved."
+                      ko: "이미지가 승인된 것인데도 Pod ${other == null ? 'other-value' : 'no-labels'}의 생성이 실패했습니다."
+                - has: {of: pod/old, fields: {metadata: {labels: {team: shop}}}}
+                  says:
+                    - en: The existing pod old, which has the label logs=ship but no sidecar, can no longer be updated.
+                      ko: logs=ship 레이블은 있지만 사이드카가 없는 기존 Pod old를 더 이상 업데이트할 수 없습니다.
+                - has: {of: pod/other-value, fields: &untouched {metadata: {annotations: null}, spec: {containers: {$exactly: [{}]}}}}
+                  says:
+                    - en: The webhook changed the pod other-value, whose label is logs=keep.
+                      ko: 레이블이 logs=keep인 Pod other-value를 웹훅이 바꿨습니다.
+                - has: {of: pod/no-labels, fields: *untouched}
+                  says:
+                    - en: The webhook changed the pod no-labels, which has no labels.
+                      ko: 레이블이 없는 Pod no-labels를 웹훅이 바꿨습니다.
+                - has: {of: pod/old, fields: *untouched}
+                  says:
+                    - en: The webhook changed the pod old, which is not new.
+                      ko: 새 Pod가 아닌 Pod old를 웹훅이 바꿨습니다.
+            - title: {en: The rule for images still applies, ko: 이미지 규칙은 여전히 적용된다}
+              gone: pod/foreign
               says:
                 - en: The pod foreign, which has the label logs=ship, got in with the image nginx.
                   ko: logs=ship 레이블이 있는 Pod foreign이 nginx 이미지로 들어왔습니다.
-            - id: answered
-              title: {en: The webhook answers every request, ko: 웹훅이 모든 요청에 답한다}
+            - title: {en: The webhook answers every request, ko: 웹훅이 모든 요청에 답한다}
               requests: {resource: pods, code: 500, is: 0}
               says:
                 - en: "A request failed with 500, and labkit trial shows which. Does your webhook throw an error for the pod no-image, whose container has no image? Does it throw for the pod no-containers, or append to its missing list?"
