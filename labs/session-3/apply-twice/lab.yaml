@@ -61,7 +61,6 @@ tasks:
         ko: "필드를 지운 apply 뒤에 남은 Pod를 세세요. 그 뒤에 레플리카를 늘렸다면 몇 개가 남았었는지는 `kubectl get events --field-selector reason=ScalingReplicaSet`에 나옵니다."
     checks:
       - id: scaled
-        title: {en: The Deployment had six replicas, ko: Deployment의 레플리카가 여섯 개였다}
         points: 1
         changed: {of: deployment/web, to: {spec: {replicas: 6}}}
       - id: removed
@@ -223,38 +222,28 @@ tasks:
       - id: serving
         points: 0
         throughout: task
-        hint:
-          en: "A rolling update replaces the pods a few at a time. To try again, run `labkit reset --task`."
-          ko: "롤링 업데이트는 Pod를 몇 개씩 나누어 교체합니다. `labkit reset --task`로 다시 해 보세요."
         pods: {of: deployment/cart, are: Ready, count: {atLeast: 1}}
       - id: steady
         title: {en: The cart was never scaled down, ko: cart의 레플리카가 한 번도 줄지 않았다}
         points: 4
         after: [applied, serving]
         throughout: task
-        hint:
-          en: "Scaling up again does not help the customers whose pods were missing. To try again, run `labkit reset --task`."
-          ko: "다시 늘려도 그사이에 Pod가 모자랐던 일은 되돌릴 수 없습니다. `labkit reset --task`로 다시 해 보세요."
         has: {of: deployment/cart, fields: {spec: {replicas: {$atLeast: "${replicas}"}}}}
       - id: handed-over
         title: {en: kubectl apply manages the image but not the replicas, ko: kubectl apply가 이미지는 관리하고 레플리카 수는 관리하지 않는다}
         points: 2
         after: [applied]
-        hint:
-          en: "Apply the new file, but without a number of replicas. Even today's number would undo the next scaling."
-          ko: "새 파일을 레플리카 수 없이 적용하세요. 지금의 수를 적어 두어도 다음에 조정한 수를 되돌리게 됩니다."
         of: deployment/cart --show-managed-fields
         any:
-          - cel:
-              cel: cart.metadata.annotations.exists(key, copy, copy.contains('nginx:1.28') && !copy.matches('"spec":[{][^{]*"replicas"'))
-              objects: {cart: deployment/cart}
+          - cel: cart.metadata.annotations.exists(key, copy, copy.contains('nginx:1.28') && !copy.matches('"spec":[{][^{]*"replicas"'))
+            objects: {cart: deployment/cart}
           - all:
               - has: {fields: {metadata: {managedFields: *server-side}}}
               - has: {fields: {metadata: {managedFields: {$not: [{operation: Apply, fieldsV1: {"f:spec": {"f:replicas": {}}}}]}}}}
         says:
           - {en: The applied file sets the number of replicas., ko: 적용한 파일에 레플리카 수가 들어 있습니다.}
       - id: exact
-        title: {en: The environment is that of the file, ko: 환경 변수가 파일과 같다}
+        title: {en: The container is that of the file, ko: 컨테이너가 파일과 같다}
         points: 3
         after: [steady, handed-over]
         runs:
@@ -262,4 +251,4 @@ tasks:
           fields:
             spec:
               containers:
-                $each: {name: cart, env: {$exactly: [{name: CURRENCY, value: KRW}]}, envFrom: null}
+                $each: {name: cart, env: {$exactly: [{name: CURRENCY, value: KRW}]}, envFrom: null, command: null, args: null}

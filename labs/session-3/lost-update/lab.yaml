@@ -140,9 +140,6 @@ tasks:
         title: {en: "It has one seat, and everybody else keeps theirs", ko: 그 표에 좌석이 하나 있고 다른 손님의 좌석도 그대로다}
         points: 3
         after: [ticket]
-        hint:
-          en: "Use a seat that is free now. Restoring the old seat or an old map only loses somebody else's update."
-          ko: "지금 비어 있는 좌석을 쓰세요. 예전 좌석이나 예전 좌석표를 되살리면 다른 사람의 갱신이 사라질 뿐입니다."
         of: configmap/gala
         all:
           - has: {fields: {data: {B1: t106, B2: t275, B3: t942, B5: t318}}}

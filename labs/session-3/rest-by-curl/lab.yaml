@@ -65,7 +65,6 @@ tasks:
         points: 1
         requests: {client: curl, verb: create, resource: pods, code: 409}
       - id: created
-        title: {en: You created shop with curl, ko: curl로 shop을 만들었다}
         points: 3
         changed: {of: pod/shop, how: created, client: curl}
       - id: order
@@ -103,7 +102,6 @@ tasks:
           equals: "'PATCH'"
           penalty: 1
       - id: deleted
-        title: {en: You deleted web with curl, ko: curl로 web을 지웠다}
         points: 2
         after: [labelled]
         changed: {of: pod/web, how: deleted, client: curl}
@@ -151,17 +149,9 @@ tasks:
         title: {en: You changed the text to open with curl, ko: curl로 문구를 open으로 바꾸었다}
         points: 0
         hint:
-          en: "A change with kubectl does not count. If the text is already open, set it back to closed first."
-          ko: "kubectl로 바꾼 것은 인정되지 않습니다. 문구가 이미 open이라면 먼저 closed로 되돌리세요."
-        of: Sign/door -n storefront --show-managed-fields
-        all:
-          - has: {fields: {spec: {text: open}}}
-          # curl can send any User-Agent, so every client but kubectl counts.
-          - has:
-              fields:
-                metadata: {managedFields: {$not: [{manager: {$contains: kubectl}, fieldsV1: {"f:spec": {"f:text": {}}}}]}}
-            says:
-              - {en: The text was set with kubectl., ko: 문구를 kubectl로 바꾸었습니다.}
+          en: If the text is already open, set it back to closed first.
+          ko: 문구가 이미 open이라면 먼저 closed로 되돌리세요.
+        changed: {of: {kind: Sign, name: door}, field: spec.text, to: {spec: {text: open}}, exceptClient: kubectl}
       - id: kept
         title: {en: The rest of the sign is unchanged, ko: 간판의 나머지 내용은 그대로다}
         points: 3

@@ -77,7 +77,7 @@ tasks:
       - afterFailed: recognized
         en: "Each flag is one line below `- kube-apiserver`, with the same indentation. If the API server does not come back, find its container with `crictl ps -a` on master, and read `crictl logs`."
         ko: "플래그는 `- kube-apiserver` 아래에 같은 들여쓰기로 한 줄씩 적습니다. API 서버가 돌아오지 않으면 master에서 `crictl ps -a`로 컨테이너를 찾아 `crictl logs`를 읽으세요."
-      - afterFailed: edit
+      - afterFailed: team
         en: "Bind the group and not the user, with the exact name that `auth whoami` prints."
         ko: "사용자가 아니라 그룹을 바인딩하세요. 이름은 `auth whoami`에 나온 그대로 써야 합니다."
     checks:
@@ -104,24 +104,18 @@ tasks:
           in: deployment/login-test -n company
           command: cat /tmp/login
           output: {contains: sso-jane@example.com sso-developers}
-      - id: edit
-        title: {en: Her team has the ClusterRole edit in prod, ko: Jane의 팀이 prod에서 ClusterRole edit에 바인딩되었다}
-        points: 0
-        after: [running]
+      - id: team
+        title: {en: Her team has the ClusterRole edit in prod, ko: Jane의 팀에 prod의 ClusterRole edit 권한이 있다}
+        points: 3
+        after: [recognized]
         has:
           of: rolebindings -n prod
           fields: {roleRef: {kind: ClusterRole, name: edit}, subjects: [{kind: Group, name: sso-developers}]}
           count: {atLeast: 1}
-      - id: team
-        title: {en: Every developer may create Deployments in prod, ko: 모든 개발자가 prod에 Deployment를 만들 수 있다}
-        points: 3
-        after: [recognized, edit]
-        # Without the prefix in the user name, the result does not depend on the freeze.
-        can: &bound {as: a-developer, groups: [sso-developers], verb: create, resource: deployments.apps, namespace: prod}
   - id: freeze
     title: {en: Enforce a change freeze, ko: 변경 동결 적용하기}
     hints:
-      - afterFailed: everybody
+      - afterFailed: frozen
         en: "After you edit the file, restart the API server. The webhook must still be asked about every change in prod."
         ko: "파일을 고친 뒤에는 API 서버를 재시작하세요. prod의 모든 변경은 여전히 웹훅에 묻도록 해야 합니다."
       - en: "The API server asks the authorizers in the order of the file. On master, `crictl ps` shows the ID of its container."
@@ -129,31 +123,22 @@ tasks:
     checks:
       - *running
       - id: granted
-        title: {en: The developers still have their role, ko: 개발자의 권한은 그대로다}
+        title: {en: "RBAC still applies, and the developers have their role", ko: RBAC가 계속 적용되고 개발자의 권한도 그대로다}
         points: 0
         after: [running]
-        hint:
-          en: "Removing a binding stops only one team, and somebody has to restore it after the freeze. Let the webhook decide."
-          ko: "바인딩을 지우면 그 팀만 막히고, 동결이 끝나면 되살려야 합니다. 웹훅이 결정하게 하세요."
-        can: *bound
-      - id: rbac
-        title: {en: RBAC still decides the other requests, ko: 나머지 요청은 여전히 RBAC가 결정한다}
-        points: 0
-        after: [running]
-        can: {as: a-stranger, verb: create, resource: secrets, namespace: kube-system, is: false}
-      - id: everybody
-        title: &everybody {en: No employee may change prod, ko: 어느 직원도 prod를 바꿀 수 없다}
-        points: 0
-        after: [granted]
-        # RBAC allows this group everything, so only the webhook can deny the request.
-        can: &seller {as: sso-seller@example.com, groups: [sso-sales, "kubeadm:cluster-admins"], verb: "create,update,patch,delete,deletecollection", resource: "*", namespace: prod, is: false}
+        all:
+          # Without the prefix in the user name, the result does not depend on the freeze.
+          - can: {as: a-developer, groups: [sso-developers], verb: create, resource: deployments.apps, namespace: prod}
+          - can: {as: a-stranger, verb: create, resource: secrets, is: false}
       - id: frozen
-        title: {en: The freeze overrides the developers' role, ko: 동결이 개발자의 권한보다 우선한다}
+        title: &everybody {en: No employee may change prod, ko: 어떤 직원도 prod를 바꿀 수 없다}
         points: 4
-        after: [rbac, everybody]
-        can: &frozen {as: sso-developer@example.com, groups: [sso-developers], verb: "create,update,patch,delete", resource: deployments.apps, namespace: prod, is: false}
+        after: [granted]
+        all:
+          - can: &frozen {as: sso-developer@example.com, groups: [sso-developers], verb: "create,update,patch,delete", resource: deployments.apps, namespace: prod, is: false}
+          # RBAC allows this group everything, so only the webhook can deny the request.
+          - can: &seller {as: sso-seller@example.com, groups: [sso-sales, "kubeadm:cluster-admins"], verb: "create,update,patch,delete,deletecollection", resource: "*", namespace: prod, is: false}
       - id: bound
-        title: {en: The developers can still read, ko: 개발자가 조회는 계속 할 수 있다}
         points: 1
         after: [frozen]
         can: {as: sso-developer@example.com, groups: [sso-developers], verb: "get,list", resource: configmaps, namespace: prod}
@@ -161,7 +146,6 @@ tasks:
         title: {en: Jane's attempt to create an object in prod was rejected, ko: prod에 오브젝트를 만들려는 Jane의 요청이 거부되었다}
         points: 1
         after: [frozen]
-        hint: {en: "Run `kubectl create` in prod as the user jane.", ko: "사용자 jane으로 prod에서 `kubectl create`를 실행하세요."}
         requests: {by: sso-jane@example.com, verb: create, namespace: prod, code: 403}
   - id: your-turn
     title: {en: "Your turn: let the developers back in", ko: "직접 해 보기: 개발자 다시 들여보내기"}
@@ -220,9 +204,6 @@ tasks:
       - id: outside
         title: {en: The roles and bindings outside staging are unchanged, ko: staging 밖의 Role과 바인딩이 그대로다}
         points: 0
-        hint:
-          en: "Take the change back. A RoleBinding in staging can also refer to a ClusterRole."
-          ko: "변경을 되돌리세요. staging의 RoleBinding도 ClusterRole을 가리킬 수 있습니다."
         unchanged:
           of: [roles -A, rolebindings -A, clusterroles, clusterrolebindings]
           except: [all -n staging, rolebindings -n prod .metadata.uid]
@@ -231,42 +212,27 @@ tasks:
         title: *everybody
         points: 0
         after: [recognized]
-        hint: &whole
-          en: "The freeze must apply to every employee. If you remove the webhook or put it after RBAC, the freeze ends in prod, too."
-          ko: "동결은 모든 직원에게 적용되어야 합니다. 웹훅을 없애거나 RBAC 뒤로 옮기면 prod의 동결도 풀립니다."
         can: *seller
       - id: not-all
-        title: {en: A login alone does not open staging, ko: 로그인만으로는 staging에 접근할 수 없다}
+        title: {en: Nothing is granted to other employees, ko: 다른 직원에게는 아무 권한도 없다}
         points: 0
         after: [recognized]
-        hint:
-          en: "Everybody in the company can get a token, so a grant to all authenticated users is too broad."
-          ko: "회사의 누구나 토큰을 받을 수 있으므로, 인증된 사용자 모두에게 권한을 주면 너무 넓습니다."
-        can: {as: sso-intern@example.com, groups: ["system:authenticated"], verb: "list,create", resource: deployments.apps, namespace: staging, is: false}
+        canOnly: {as: sso-seller@example.com, groups: [sso-sales]}
       - id: team
         title: {en: Every developer may create Deployments in staging, ko: 모든 개발자가 staging에 Deployment를 만들 수 있다}
         points: 2
         after: [outside, everybody, not-all]
-        hint:
-          en: "Try it as Jane, and read the error. If it works for her, remember that a binding for Jane alone does not help the rest of her team."
-          ko: "Jane으로 시도해 보고 오류를 읽으세요. Jane은 되나요? Jane만 바인딩하면 나머지 팀원에게는 소용이 없습니다."
         can: {as: sso-developer@example.com, groups: [sso-developers], verb: create, resource: deployments.apps, namespace: staging}
       - id: only-team
-        title: {en: Other employees may not, ko: 다른 직원은 만들 수 없다}
         points: 1
         after: [team]
         can: {as: sso-sales@example.com, groups: [sso-sales], verb: create, resource: deployments.apps, namespace: staging, is: false}
       - id: only-staging
-        title: {en: The developers have not gained access to other namespaces, ko: 개발자에게 다른 네임스페이스의 권한은 생기지 않았다}
         points: 1
         after: [team]
-        hint:
-          en: "A ClusterRoleBinding applies to every namespace. Use a RoleBinding instead."
-          ko: "ClusterRoleBinding은 모든 네임스페이스에 적용됩니다. 대신 RoleBinding을 쓰세요."
         can: {as: sso-developer@example.com, groups: [sso-developers], verb: create, resource: deployments.apps, namespace: kube-system, is: false}
       - id: frozen
         title: {en: prod is still frozen, ko: prod는 여전히 동결 상태다}
         points: 2
         after: [team]
-        hint: *whole
         can: *frozen

@@ -31,7 +31,6 @@ tasks:
         ko: "컴포넌트를 죽이는 방법은 `labkit fault --help`에 나옵니다."
     checks:
       - id: ordered
-        title: {en: You ordered the margherita with only one API server, ko: API 서버가 한 대뿐일 때 margherita를 주문했다}
         points: 5
         changed: {of: configmap/margherita, how: created, while: {down: apiServer, atLeast: 2}}
   - id: continue
@@ -152,9 +151,6 @@ tasks:
       - id: changed
         title: {en: You found the order that has changed, ko: 내용이 바뀐 주문을 찾았다}
         points: 5
-        hint:
-          en: "New orders do not count, nor do changes that the screen has already seen."
-          ko: "새 주문과 화면이 이미 본 변경은 해당하지 않습니다."
         answer:
           id: changed
           form: {type: object, resource: configmaps, namespace: delivery}

@@ -77,7 +77,6 @@ tasks:
         ko: "설정 house-rules는 이 장애와 관계가 없습니다. 원래대로 되돌리거나 `labkit reset --task`를 실행하세요."
     checks:
       - id: tested
-        title: {en: You sent the doorman out once more, ko: 문지기를 한 번 더 내보냈다}
         points: 1
         changed: {of: pods -l app=doorman -n club, how: deleted, through: api}
       - id: guest
@@ -110,8 +109,8 @@ tasks:
         after: [rules]
         trial:
           does:
-            en: We sent the doorman out, tried to let guests into default and into a new namespace, and called him back for the next guest. One guest had the same kind of labels as his pod.
-            ko: 문지기를 내보내고 default와 새 네임스페이스에 손님을 들여보내 본 뒤, 문지기를 다시 불러 다음 손님을 받게 했습니다. 손님 하나에는 문지기의 Pod와 같은 종류의 레이블을 붙였습니다.
+            en: We sent the doorman out, tried to let guests into two namespaces (one with his labels), and called him back.
+            ko: 문지기를 내보내고 두 네임스페이스에 손님(한 명은 문지기와 같은 레이블)을 보낸 뒤, 문지기를 다시 불렀습니다.
           mayFail: true
           steps:
             - kubectl: create namespace terrace
@@ -188,13 +187,10 @@ tasks:
         title: {en: Nobody gets in unchecked, ko: 확인 없이 들어오는 손님이 없다}
         points: 3
         after: [guest]
-        hint:
-          en: "Both webhooks must still apply to the guests in every namespace. With `failurePolicy: Ignore`, the next outage lets everybody in."
-          ko: "웹훅 둘 다 계속 모든 네임스페이스의 손님에게 적용되어야 합니다. `failurePolicy: Ignore`로 두면 다음 장애 때 누구나 들어옵니다."
         trial:
           does:
-            en: We sent an ordinary guest to lounge, and banned guests to lounge, default and a new namespace. Then we sent the doorman out, and tried to let other guests in there, one of them labeled like a Deployment's pod.
-            ko: lounge에 보통 손님을, lounge, default, 새 네임스페이스에 출입 금지 손님을 보냈습니다. 그런 다음 문지기를 내보내고 같은 곳에 다른 손님을 들여보내 보았습니다. 그중 하나에는 Deployment의 Pod처럼 레이블을 붙였습니다.
+            en: We sent guests to three namespaces, some of them banned, and some while the doorman was away.
+            ko: 세 네임스페이스에 손님을 보냈습니다. 일부는 출입 금지 손님이고, 일부는 문지기가 없을 때 보냈습니다.
           mayFail: true
           steps:
             - kubectl: create namespace terrace

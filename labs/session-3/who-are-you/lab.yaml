@@ -112,9 +112,13 @@ tasks:
         points: 0
         waivedFor: *unlisted
         canOnly: {as: "system:serviceaccount:default:ci-bot", rules: [{verb: "get,list,watch", resource: pods, namespace: default}]}
+      - id: alone
+        points: 0
+        waivedFor: *unlisted
+        can: {as: "system:serviceaccount:default:default", verb: "get,list", resource: pods, is: false}
       - id: reads
         points: 2
-        after: [bot-only]
+        after: [bot-only, alone]
         can: {as: "system:serviceaccount:default:ci-bot", verb: "get,list", resource: pods}
       - id: writes-nothing
         points: 1
@@ -147,26 +151,26 @@ tasks:
         after: [bound]
         # No verb, because a server-side apply is a patch.
         requests: {resource: deployments.apps, code: 422}
-      - id: restricted
-        points: 0
-        sometime: task
-        has: &restricted {of: namespace/vault, fields: {metadata: {labels: {pod-security.kubernetes.io/enforce: restricted}}}}
       - id: refused
         title: {en: An ordinary pod was rejected in vault, ko: vault에서 평범한 Pod가 거부되었다}
         points: 2
-        after: [restricted]
         requests: {by: kubernetes-admin, resource: pods, namespace: vault, code: 403}
       - id: hardened
         title: {en: A hardened pod was accepted, ko: 보안 설정을 갖춘 Pod는 받아들여졌다}
         points: 2
         after: [refused]
         sometime: task
+        of: pod/safe -n vault
         all:
-          - has: *restricted
+          - has: {of: namespace/vault, fields: {metadata: {labels: {pod-security.kubernetes.io/enforce: restricted}}}}
           # The pod may have been created before the namespace got its label.
-          - pods:
-              of: pod/safe -n vault
-              container: {securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}}
+          - pods: {container: {securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}}}
+          - any:
+              - pods: {container: &non-root {securityContext: {runAsNonRoot: true}}}
+              - pods: {fields: {spec: *non-root}}
+          - any:
+              - pods: {container: &seccomp {securityContext: {seccompProfile: {type: {$oneOf: [RuntimeDefault, Localhost]}}}}}
+              - pods: {fields: {spec: *seccomp}}
   - id: your-turn
     title: {en: "Your turn: unblock a release", ko: "직접 해 보기: 막힌 배포 풀기"}
     setup:
@@ -228,14 +232,10 @@ tasks:
       - id: bot-only
         points: 0
         waivedFor: *unlisted
-        hint: &broad
-          en: "A broad grant ends the error, but whoever steals the token gets it, too. Grant only what the bot needs."
-          ko: "권한을 넓게 주면 오류는 사라지지만, 토큰을 훔친 사람도 그 권한을 얻습니다. 필요한 만큼만 주세요."
         canOnly:
           as: &bot system:serviceaccount:billing:release-bot
           rules: [{verb: "get,patch", resource: deployments, namespace: billing}]
       - id: alone
-        title: {en: Other service accounts have no access to the Deployment, ko: 다른 서비스 어카운트에는 Deployment의 권한이 없다}
         points: 0
         can: {as: "system:serviceaccount:billing:default", verb: "get,patch", resource: deployments.apps, name: invoices, namespace: billing, is: false}
       - id: patches
@@ -245,34 +245,33 @@ tasks:
       - id: no-more
         points: 3
         after: [patches]
-        hint: *broad
         can: {as: *bot, verb: "create,delete", resource: deployments.apps, namespace: billing, is: false}
       - id: nowhere-else
         title: {en: It may not patch Deployments in other namespaces, ko: 다른 네임스페이스의 Deployment는 patch할 수 없다}
         points: 2
         after: [patches]
-        hint: *broad
         can: {as: *bot, verb: patch, resource: deployments.apps, is: false}
       - id: rules
         title: {en: The rules of the namespace are as strict as before, ko: 네임스페이스의 규칙이 완화되지 않았다}
         points: 0
-        hint:
-          en: "Relaxing a rule lets in every other pod that breaks it. Restore the rule, or run `labkit reset --task`."
-          ko: "규칙을 완화하면 그 규칙을 어기는 다른 Pod도 모두 들어옵니다. 규칙을 되돌리거나 `labkit reset --task`를 실행하세요."
         all:
           - has:
               of: namespace/billing
-              fields: {metadata: {labels: {pod-security.kubernetes.io/enforce: {$oneOf: [baseline, restricted]}}}}
+              fields:
+                metadata:
+                  labels:
+                    pod-security.kubernetes.io/enforce: {$oneOf: [baseline, restricted]}
+                    pod-security.kubernetes.io/enforce-version: {$oneOf: [null, latest, v1.34]}
           - has:
               of: resourcequotas -n billing
-              fields: {spec: {hard: {requests.memory: {$atMost: 1Gi}}}}
+              fields: {spec: {hard: {requests.memory: {$atMost: 1Gi}}, scopes: null, scopeSelector: null}}
               count: {atLeast: 1}
       - id: admitted
         title: {en: The Deployment has a pod that follows these rules, ko: Deployment에 그 규칙을 지키는 Pod가 있다}
         points: 7
         after: [rules]
-        pods:
-          of: deployment/invoices -n billing
-          count: {atLeast: 1}
-          fields: {spec: {hostNetwork: false}}
-          container: {resources: {requests: {memory: {$atMost: 1Gi}}}}
+        of: deployment/invoices -n billing
+        all:
+          - pods: {count: {atLeast: 1}}
+          - when: [replacePods]
+            pods: {count: {atLeast: 1}}

@@ -68,9 +68,14 @@ tasks:
           - has:
               fields: {metadata: {managedFields: [{manager: kube-controller-manager, fieldsV1: {"f:spec": {$not: null}}}]}}
               count: 0
-            says:
+            says: &late
               - en: "The controller has already created a pod for toys."
                 ko: "컨트롤러가 이미 toys의 Pod를 만들었습니다."
+          # The first pod was created before midnight.
+          - has:
+              of: &created events --field-selector reason=SuccessfulCreate,involvedObject.name=toys-5557bf46bc
+              count: {atMost: 1}
+            says: *late
           - pods:
               are: Running
               count: {atLeast: 1}
@@ -90,7 +95,6 @@ tasks:
         ko: "kubectl get pods --selector app=toys의 이름을 보면 누가 만들었는지 알 수 있습니다."
     checks:
       - id: drained
-        title: {en: "The controller has reached shop-40, the last shop before toys", ko: 컨트롤러가 toys 바로 앞인 shop-40까지 처리했다}
         points: 1
         pods: {of: deployment/shop-40, are: Running}
       - id: one-pod
@@ -107,10 +111,9 @@ tasks:
         answer:
           id: created
           form: {type: number}
-          # The first pod was created before midnight.
           equals:
             cel: "created.size() - 1"
-            objects: {created: "events --field-selector reason=SuccessfulCreate,involvedObject.name=toys-5557bf46bc"}
+            objects: {created: *created}
           measuredWhen: "value >= 0"
           penalty: 2
   - id: your-turn
@@ -167,35 +170,21 @@ tasks:
       ko: "ReplicaSet은 Pod의 수만 셉니다. StatefulSet은 이름도, DaemonSet은 노드도 보고, 둘 다 controller-revision-hash 레이블로 템플릿의 버전을 판단합니다. 누가 Pod를 만들었는지는 어느 쪽도 따지지 않습니다."
     checks:
       - id: others
-        title: {en: "The other two pods of cache are still there", ko: "cache의 나머지 Pod 두 개가 남아 있다"}
+        title: {en: cache has kept its other two pods and its update strategy, ko: cache의 나머지 Pod 두 개와 업데이트 전략이 그대로다}
         points: 0
-        unchanged:
-          of: [pods -n backend]
-          except: [pods -n backend .spec, pods -n backend .metadata.labels, pods -n backend .metadata.ownerReferences]
-        hint:
-          en: "To get them back, run `labkit reset --task`."
-          ko: "되돌리려면 `labkit reset --task`를 실행하세요."
+        unchanged: {of: [pods -n backend .metadata.uid, "${workload}/cache -n backend .spec.updateStrategy"]}
       - id: complete
         title: {en: "cache has three up-to-date pods", ko: "cache에 최신 Pod가 세 개 있다"}
         points: 1
         after: [others]
         runs: {of: "${workload}/cache -n backend", image: "redis:7.2", pods: 3}
-        hint:
-          en: "Start the controller manager last. It needs 20 seconds before it acts."
-          ko: "컨트롤러 매니저는 마지막에 시작하세요. 일을 시작하기까지 20초쯤 걸립니다."
       - id: no-surplus
         title: {en: "The controller has deleted no pod", ko: "컨트롤러가 지운 Pod가 없다"}
         points: 0
         after: [complete]
         requests: {by: "${workload}-controller", verb: delete, resource: pods, namespace: backend, code: 200, is: 0}
-        hint:
-          en: "Create only the pod that is missing. Compare it with the others, and try again with `labkit reset --task`."
-          ko: "빠진 Pod 하나만 만드세요. 다른 Pod와 비교해 본 뒤 `labkit reset --task`로 다시 해 보세요."
       - id: accepted
         title: {en: "The controller has accepted your pod", ko: "컨트롤러가 직접 만든 Pod를 받아들였다"}
         points: 9
         after: [no-surplus]
         requests: {by: "${workload}-controller", verb: create, resource: pods, namespace: backend, code: 201, is: 0}
-        hint:
-          en: "Look at the new pod, and try again with `labkit reset --task`."
-          ko: "새 Pod를 살펴본 뒤 `labkit reset --task`로 다시 해 보세요."

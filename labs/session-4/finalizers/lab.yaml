@@ -81,9 +81,6 @@ tasks:
         title: {en: "You told the Deployment to wait for its dependents", ko: "Deployment가 소유한 오브젝트를 기다리도록 지웠다"}
         points: 0
         changed: {of: deployment/web -n shop, how: deleted, to: {metadata: {finalizers: [foregroundDeletion]}}}
-        says:
-          - en: "web has not been deleted with the option that removes its pods first."
-            ko: "Pod부터 지우는 옵션으로 web을 지우지 않았습니다."
       - id: pods-first
         title: {en: The pods were deleted before the Deployment, ko: Pod가 Deployment보다 먼저 사라졌다}
         points: 3
@@ -233,16 +230,10 @@ tasks:
         unchanged:
           of: [pods -n billing]
           except: ["pod/${user} -n billing", pod/reports-0 -n billing, pods -n billing .metadata.labels]
-        hint:
-          en: "To try again, run `labkit reset --task`."
-          ko: "다시 하려면 `labkit reset --task`를 실행하세요."
       - id: protected
         title: {en: "The claim was not removed by force", ko: "클레임을 억지로 없애지 않았다"}
         points: 0
         changed: {of: pvc/archive -n billing, how: deleted, through: api, is: 0}
-        hint:
-          en: "A claim that is removed while it is in use can cost data. To try again, run `labkit reset --task`."
-          ko: "사용 중인 클레임을 억지로 없애면 데이터를 잃을 수 있습니다. 다시 하려면 `labkit reset --task`를 실행하세요."
       - id: reports
         title: {en: "reports is gone, and has left nothing behind", ko: "reports가 아무것도 남기지 않고 사라졌다"}
         points: 5

@@ -44,10 +44,10 @@ tasks:
       - afterFailed: caught-up
         en: "Start the controller manager again, and advance the clock by 30 seconds."
         ko: "컨트롤러 매니저를 다시 시작하고 시계를 30초 앞으로 돌리세요."
-      - afterFailed: one-reaction
+      - untilPassed: one-reaction
         en: "Leave the controller manager stopped from the first change to the last. You can stop it again, and repeat the three changes."
         ko: "첫 번째 변경부터 마지막 변경까지 컨트롤러 매니저를 멈춰 두세요. 다시 멈추고 세 번의 변경을 되풀이해도 됩니다."
-      - afterFailed: four-pods
+      - untilPassed: four-pods
         en: "Delete the pods before you start the controller manager. If it is already running, stop it again, and delete them then."
         ko: "컨트롤러 매니저를 시작하기 전에 Pod를 지우세요. 이미 시작했다면 다시 멈춘 뒤에 지우세요."
       - afterFailed: created
@@ -58,14 +58,9 @@ tasks:
         ko: 새 오브젝트의 generation은 1이고, spec이 바뀔 때마다 1씩 커집니다. 답은 숫자로 쓰세요.
     checks:
       - id: three-changes
-        title: {en: "You scaled to 5 while the controller manager was stopped", ko: "컨트롤러 매니저가 멈춘 동안 레플리카를 5개로 바꾸었다"}
         points: 1
-        changed: {of: deployment/web, field: spec.replicas, to: {spec: {replicas: 5}}, while: {down: controllerManager}}
-        hint:
-          en: "Only changes that you make while the controller manager is stopped count. You can stop it now, and repeat them."
-          ko: "컨트롤러 매니저가 멈춰 있는 동안의 변경만 인정됩니다. 지금 멈추고 되풀이해도 됩니다."
+        changed: {of: deployment/web .spec.replicas, to: {spec: {replicas: 5}}, while: {down: controllerManager}}
       - id: caught-up
-        title: {en: The Deployment is available again, ko: Deployment가 다시 Available이 된다}
         points: 3
         after: [three-changes]
         # The status from before the changes also says Available, but it does not count.
@@ -76,24 +71,23 @@ tasks:
         points: 3
         after: [caught-up]
         sometime: task
-        cel:
-          cel: "web != null && web.spec.replicas == 5 && web.metadata.generation - web.status.observedGeneration >= 3"
-          objects: {web: deployment/web}
+        cel: "web != null && web.spec.replicas == 5 && web.metadata.generation - web.status.observedGeneration >= 3"
+        objects: {web: deployment/web}
         says:
           - en: "The controller manager was running between your changes, or the last change was not to 5 replicas."
             ko: "변경하는 도중에 컨트롤러 매니저가 실행되었거나, 마지막으로 바꾼 값이 5가 아닙니다."
       - id: removed
-        title: {en: "You deleted pods while it was stopped", ko: "멈춰 있는 동안 Pod를 지웠다"}
         points: 0
         after: [caught-up]
         changed: {of: pods -l app=web, how: deleted, through: api, while: {down: controllerManager}}
-        hint:
-          en: "You can stop the controller manager again, and delete the pods then."
-          ko: "컨트롤러 매니저를 다시 멈춘 뒤에 Pod를 지워도 됩니다."
+      - id: spared
+        title: {en: You left the pod on worker3 alone, ko: worker3의 Pod는 그대로 두었다}
+        points: 0
+        changed: {of: pods -l app=web, from: {spec: {nodeName: worker3}}, how: deleted, through: api, while: {down: controllerManager}, is: 0}
       - id: four-pods
         title: {en: "While it was stopped, you deleted the pods on the other workers", ko: "멈춰 있는 동안 다른 워커의 Pod를 지웠다"}
         points: 3
-        after: [removed]
+        after: [removed, spared]
         sometime: task
         pods: {of: deployment/web, on: "worker1,worker2", count: 0}
       - id: created
@@ -169,9 +163,6 @@ tasks:
           - runs: {of: "deployment/${scaled} -n caches", pods: "${replicas}"}
           - has: {of: deployments -n caches, fields: {spec: {replicas: 1}}, count: {atLeast: 2}}
           - has: {of: pods -l pod-template-hash -n caches, fields: {metadata: {ownerReferences: {$not: null}}}}
-        hint:
-          en: "Start the controller manager last. It needs 20 seconds before it acts. If a pod is already lost, run `labkit reset --task`."
-          ko: "컨트롤러 매니저는 마지막에 시작하세요. 일을 시작하기까지 20초쯤 걸립니다. 이미 Pod를 잃었다면 `labkit reset --task`를 실행하세요."
       - id: kept
         title: {en: "The original pods have survived the controller manager's return", ko: "컨트롤러 매니저가 돌아온 뒤에도 원래의 Pod가 남아 있다"}
         points: 7
@@ -179,6 +170,3 @@ tasks:
         unchanged:
           of: [pods -n caches]
           except: [pods -n caches .metadata.labels, pods -n caches .metadata.ownerReferences]
-        hint:
-          en: "A new pod has none of the old data. To try again, run `labkit reset --task`."
-          ko: "새 Pod에는 예전 데이터가 없습니다. 다시 하려면 `labkit reset --task`를 실행하세요."

@@ -69,19 +69,15 @@ tasks:
         ko: "새 Pod가 시작되려면 몇 초 걸립니다. kubectl get replicaset web을 보세요. 레플리카 세 개를 원하고, 세 개가 있어야 합니다. 레플리카 수를 바꾸었다면 kubectl scale replicaset web --replicas=3을 실행하세요."
     checks:
       - id: alive
-        title: {en: "web-2 was not deleted", ko: "web-2를 지우지 않았다"}
+        title: {en: web-2 has kept its container, ko: web-2의 컨테이너가 그대로다}
         points: 0
-        changed: {of: pod/web-2, how: deleted, is: 0}
-        hint:
-          en: "Deleting the pod destroys the evidence. To try again, run `labkit reset --task`."
-          ko: "Pod를 지우면 증거도 사라집니다. 다시 하려면 `labkit reset --task`를 실행하세요."
+        changed: {of: pod/web-2 .spec.containers, is: 0}
       - id: isolated
         title: {en: "web-2 is running and does not belong to the ReplicaSet", ko: "web-2가 실행 중이고 ReplicaSet에 속하지 않는다"}
         points: 3
         after: [alive]
         runs:
           of: pod/web-2
-          image: shop:2019
           fields: {metadata: {labels: {app: {$not: web}}, ownerReferences: null}}
       - id: replaced
         points: 2
@@ -100,13 +96,9 @@ tasks:
       - id: relabeled
         title: {en: "You gave web-2 the label app=web again", ko: "web-2에 app=web 레이블을 다시 붙였다"}
         points: 0
-        changed: {of: pod/web-2, how: updated, field: metadata.labels.app, to: {metadata: {labels: {app: web}}}}
-        hint:
-          en: "The colleague gives web-2 the same label as the other pods. If you have deleted web-2, run `labkit reset --task`, or `labkit reset --task isolate` if that was in task 1."
-          ko: "동료는 web-2에 다른 Pod와 같은 레이블을 붙입니다. web-2를 지웠다면 `labkit reset --task`를, 과제 1에서 지웠다면 `labkit reset --task isolate`를 실행하세요."
+        changed: {of: pod/web-2 .metadata.labels.app, how: updated, to: {metadata: {labels: {app: web}}}}
       # After a long break, the pods count as equally old, and the ReplicaSet may delete web-2 itself.
       - id: returned
-        title: {en: "The ReplicaSet has the right number of pods again", ko: "ReplicaSet의 Pod 수가 다시 맞는다"}
         points: 2
         after: [relabeled]
         runs: replicaset/web
@@ -133,22 +125,9 @@ tasks:
         en: "You no longer need web-2, and the ReplicaSet replaces any pod that is missing."
         ko: "이제 web-2는 필요 없고, ReplicaSet은 모자란 Pod를 새로 만듭니다."
     checks:
-      - id: sick
-        title: {en: "web-2 had returned to the shop", ko: "web-2가 쇼핑몰로 돌아와 있었다"}
-        points: 0
-        sometime: task
-        any:
-          - has: {of: pod/web-2, fields: {metadata: {labels: {app: web}}}}
-          # The event stands for the return if web-2 was deleted in the previous task.
-          - has: events --field-selector reason=SuccessfulDelete
-        hint:
-          en: "Give web-2 the label app=web, as in task 2. If you have deleted it, run `labkit reset --task isolate`."
-          ko: "과제 2처럼 web-2에 app=web 레이블을 붙이세요. 이미 지웠다면 `labkit reset --task isolate`를 실행하세요."
       - id: cured
-        title: {en: "Three pods are running, all with the 2026 prices", ko: "Pod 세 개가 모두 2026년 가격으로 실행된다"}
         points: 3
-        after: [sick]
-        runs: {of: pods -l app=web, image: "shop:2026", pods: {atLeast: 3}}
+        runs: {of: replicaset/web, image: "shop:2026", pods: {atLeast: 3}}
   - id: your-turn
     title: {en: "Your turn: isolated, but still monitored", ko: "직접 해 보기: 격리하되 모니터링은 그대로"}
     setup:
@@ -225,18 +204,15 @@ tasks:
       ko: "Service는 ReplicaSet을 알지 못하고, 둘은 각자의 셀렉터만 봅니다. 그래서 소유자가 없어진 Pod도 계속 손님을 받을 수 있습니다. 레이블을 바꾸기 전에 네트워크 정책까지 포함해 그 레이블을 쓰는 셀렉터를 모두 찾아보세요."
     checks:
       - id: alive
-        title: {en: "The faulty pod was not deleted", ko: "문제의 Pod를 지우지 않았다"}
+        title: {en: The faulty pod has kept its container, ko: 문제의 Pod의 컨테이너가 그대로다}
         points: 0
-        changed: {of: "pod/checkout-${sick} -n store", how: deleted, is: 0}
-        hint:
-          en: "Deleting the pod destroys the evidence. To try again, run `labkit reset --task`."
-          ko: "Pod를 지우면 증거도 사라집니다. 다시 하려면 `labkit reset --task`를 실행하세요."
+        changed: {of: "pod/checkout-${sick} -n store .spec.containers", is: 0}
       - id: released
         title: {en: "The faulty pod is running, and the ReplicaSet has replaced it", ko: "문제의 Pod가 실행 중이고 ReplicaSet은 대신할 Pod를 만들었다"}
         points: 2
         after: [alive]
         all:
-          - runs: {of: "pod/checkout-${sick} -n store", image: "checkout:7-rc", fields: {metadata: {ownerReferences: null}}}
+          - runs: {of: "pod/checkout-${sick} -n store", fields: {metadata: {ownerReferences: null}}}
             says:
               - en: "The faulty pod still belongs to the ReplicaSet, or no longer runs its image."
                 ko: "문제의 Pod가 아직 ReplicaSet에 속해 있거나, 원래 이미지로 실행되고 있지 않습니다."

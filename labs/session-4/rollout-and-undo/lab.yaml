@@ -64,7 +64,6 @@ tasks:
         points: 1
         has: {of: deployment/web, fields: {spec: {template: {spec: {containers: [{image: "nginx:1.72"}]}}}}}
       - id: deadline
-        title: {en: The update has missed its deadline, ko: 업데이트가 기한을 넘겼다}
         points: 3
         after: [typo]
         condition: {of: deployment/web, type: Progressing, status: "False", reason: ProgressDeadlineExceeded}
@@ -101,9 +100,6 @@ tasks:
           of: replicasets -l app=web
           fields: {spec: {template: {spec: {containers: [{image: "nginx:1.72"}]}}}}
           count: {atLeast: 1}
-        hint:
-          en: "This task is about the update of task 1. You can still make that update now."
-          ko: "이 과제는 과제 1의 업데이트에 대한 것입니다. 지금 업데이트해도 됩니다."
       - id: serving
         title: {en: You counted the pods that kept serving during the failed update, ko: 업데이트가 멈춘 동안 서비스한 Pod의 수를 맞혔다}
         points: 2
@@ -182,10 +178,9 @@ tasks:
         title: {en: "Four pods of the new version are available, with their safeguards", ko: "안전장치를 유지한 새 버전의 Pod 네 개가 Available이다"}
         points: 6
         all:
-          - pods:
+          - runs:
               of: deployment/api -n store
-              are: Ready
-              count: {atLeast: 4}
+              pods: {atLeast: 4}
               image: api:${release}
               container:
                 readinessProbe: {httpGet: {$not: null}}
@@ -197,7 +192,4 @@ tasks:
         after: [updated]
         throughout: task
         # Not by owner, because the pods keep serving while their Deployment is orphaned and created again.
-        pods: {of: pods -l pod-template-hash -n store, image: api, are: Ready, count: {atLeast: 3}}
-        hint:
-          en: "To try again, run `labkit reset --task`."
-          ko: "다시 하려면 `labkit reset --task`를 실행하세요."
+        pods: {of: pods -l app=api -n store, image: api, are: Ready, count: {atLeast: 3}}

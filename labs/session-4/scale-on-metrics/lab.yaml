@@ -75,7 +75,7 @@ tasks:
               metrics: &target
                 - $oneOf:
                     - resource: {name: cpu, target: {averageUtilization: 60}}
-                    - containerResource: {name: cpu, target: {averageUtilization: 60}}
+                    - containerResource: {name: cpu, container: {$not: logs}, target: {averageUtilization: 60}}
       - id: same-request
         title: {en: "web requests as much CPU as before", ko: "web의 CPU 요청량이 처음과 같다"}
         points: 0
@@ -107,14 +107,12 @@ tasks:
           of: hpa
           count: {atLeast: 1}
           fields: &on-target
+            spec: {scaleTargetRef: {name: {$oneOf: [web, checkout]}}}
             status:
               currentMetrics:
                 - $oneOf:
                     - resource: {name: cpu, current: {averageUtilization: {$atMost: 66}}}
                     - containerResource: {name: cpu, current: {averageUtilization: {$atMost: 66}}}
-        hint: &patience
-          en: "The autoscaler needs about two minutes, and never exceeds its maxReplicas."
-          ko: "오토스케일러는 2분쯤 걸리며, maxReplicas보다 많이 늘리지는 않습니다."
   - id: monitor
     title: {en: "Find what the dashboard does not show", ko: "대시보드에 나오지 않는 것 찾기"}
     setup:
@@ -190,7 +188,7 @@ tasks:
         points: 6
         eventually: 2m
         all:
-          - pods: {of: deployment/checkout -n store, are: Ready, count: {atLeast: 2}}
+          - pods: {of: deployment/checkout -n store, are: Ready, count: {atLeast: 3}}
           - has:
               of: hpa -n store
               count: {atLeast: 1}
@@ -201,16 +199,13 @@ tasks:
               of: deployment/checkout -n store
               fields:
                 spec:
+                  resources: &modest {$not: {requests: {cpu: {$atLeast: 501m}}}}
                   containers:
-                    - {image: "shop:sale", resources: {requests: {cpu: {$atMost: 500m}}}}
-                    - {image: "log-agent:1"}
-        hint:
-          en: "After a repair, give the autoscaler a minute. Scaling by hand or raising the minimum only hides the problem."
-          ko: "고친 뒤에는 1분쯤 기다리세요. 직접 늘리거나 최솟값을 올리면 문제가 가려질 뿐입니다."
+                    - {image: "shop:sale", resources: *modest}
+                    - {image: "log-agent:1", resources: *modest}
       - id: relieved
         title: {en: "The utilization is down to the target of 60%", ko: "사용률을 목표인 60%까지 낮췄다"}
         points: 4
         after: [scaled]
         eventually: 2m
         has: {of: hpa -n store, count: {atLeast: 1}, fields: *on-target}
-        hint: *patience

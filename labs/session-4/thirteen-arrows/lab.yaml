@@ -38,13 +38,20 @@ tasks:
         en: "Does `labkit timeline` show any message from a controller to the scheduler, or from the scheduler to a kubelet?"
         ko: "labkit timeline에 컨트롤러에서 스케줄러로, 또는 스케줄러에서 kubelet으로 바로 가는 줄이 있나요?"
     checks:
+      - id: all-cut
+        title: {en: You cut all the connections, ko: 연결을 모두 끊었다}
+        points: 0
+        cel: "['controllerManager', 'scheduler', 'kubelet'].all(name, faults.exists(id, faults[id].target.contains(name)))"
+        says:
+          - {en: No partition includes all these components., ko: 이 컴포넌트를 모두 포함하는 파티션이 없습니다.}
       - id: apart
         title: {en: "You created web while the connections were cut", ko: "연결이 끊긴 동안 web을 만들었다"}
         points: 0
-        changed: {of: deployment/web, how: created, while: {fault: partition, on: scheduler}}
+        after: [all-cut]
+        changed: {of: deployment/web, how: created, while: {fault: partition, on: controllerManager}}
         hint:
-          en: "Cut the connections before you create the Deployment. If it already exists, delete it and create it again."
-          ko: "연결을 먼저 끊고 Deployment를 만드세요. 이미 만들었다면 지우고 다시 만드세요."
+          en: If web already exists, delete it and create it again.
+          ko: web이 이미 있다면 지우고 다시 만드세요.
       - id: available
         points: 1
         after: [apart]
@@ -69,9 +76,6 @@ tasks:
             - {from: controllerManager/0, kind: PUT, text: /status (replicaset-controller)}
             - {from: apiServer/0, to: controllerManager/0, kind: MODIFIED, text: replicasets.apps default/web}
             - {from: controllerManager/0, kind: PUT, text: /deployments/web/status (deployment-controller)}
-        says:
-          - en: "Since this task began, no new Deployment web has gone through all 13 steps."
-            ko: "이 과제를 시작한 뒤로 13단계를 모두 거친 새 Deployment web이 없습니다."
       - id: actors
         title: {en: You named the component that makes each change, ko: 각 변경을 누가 하는지 맞혔다}
         points: 6
@@ -99,12 +103,9 @@ tasks:
       - id: deaf
         title: {en: "The controller manager is cut off from the API server", ko: "컨트롤러 매니저와 API 서버 사이의 연결이 끊겨 있다"}
         points: 0
-        sometime: task
-        while: {fault: partition, on: apiServer}
-        has: deployment/web
-        hint:
-          en: "Use a partition, as in the first task. Stopping the controller manager does not cut a connection."
-          ko: "첫 번째 과제처럼 partition을 쓰세요. 컨트롤러 매니저를 멈추는 것은 연결을 끊는 것과 다릅니다."
+        cel: faults.exists(id, faults[id].healedAt == null && faults[id].target.matches('api.*[|].*controller|controller.*[|].*api'))
+        says:
+          - {en: No partition separates the two., ko: 둘을 갈라놓는 파티션이 없습니다.}
       - id: unseen
         title: {en: "The Deployment specifies 3 replicas, and its controller has not seen the change", ko: "Deployment는 레플리카 3개를 원하지만 컨트롤러는 모른다"}
         points: 2
@@ -112,9 +113,8 @@ tasks:
         always: 2s
         all:
           - has: {of: deployment/web, fields: {spec: {replicas: 3}}}
-          - cel:
-              cel: web.status.observedGeneration < web.metadata.generation
-              objects: {web: deployment/web}
+          - cel: web.status.observedGeneration < web.metadata.generation
+            objects: {web: deployment/web}
             says:
               - en: "The Deployment controller has already seen the change."
                 ko: "Deployment 컨트롤러가 이미 변경을 보았습니다."

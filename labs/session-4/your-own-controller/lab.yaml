@@ -35,7 +35,6 @@ tasks:
         ko: "컨트롤러를 실행하는 터미널에서도 먼저 labkit shell을 실행해야 합니다. 그러면 controller.sh가 deployment.apps/shop created라고 출력합니다."
     checks:
       - id: scaled
-        title: {en: The shop Website specifies four replicas, ko: Website shop이 레플리카 4개를 요구한다}
         points: 1
         has: {of: Website/shop, fields: {spec: {replicas: 4}}}
       - id: deleted
@@ -60,13 +59,10 @@ tasks:
         title: {en: "The Deployment was deleted, but not by you", ko: "직접 지우지 않았는데도 Deployment가 삭제되었다"}
         points: 0
         eventually: 60s
-        trace: {order: [{from: controllerManager/0, kind: DELETE, text: /namespaces/default/deployments/shop}]}
-        says:
-          - en: "No controller has deleted the Deployment shop."
-            ko: "Deployment shop을 지운 컨트롤러가 없습니다."
+        changed: {of: deployment/shop, how: deleted, through: component}
         hint:
-          en: "Delete only the Website, while it has the Deployment that controller.sh creates. If the Website is already gone, create it again, and let the script run."
-          ko: "controller.sh가 만든 Deployment가 있을 때 Website만 지우세요. Website가 이미 없다면 다시 만들고 스크립트를 실행하세요."
+          en: If the Website is already gone, create it again, and let the script run.
+          ko: Website가 이미 없다면 다시 만들고 스크립트를 실행하세요.
       - id: gone
         points: 2
         after: [by-itself]
@@ -83,9 +79,7 @@ tasks:
             type: component
             options: [deployment-controller, garbage-collector, kubectl, namespace-controller, replicaset-controller]
             aliases:
-              deployment-controller: [Deployment 컨트롤러]
               garbage-collector: [garbage-collector-controller, generic-garbage-collector, GC, 가비지 컬렉터, 가비지 콜렉터]
-              replicaset-controller: [ReplicaSet 컨트롤러]
           equals: "'garbage-collector'"
           penalty: 1
           freeTries: 2
@@ -149,20 +143,16 @@ tasks:
       - id: tenants
         title: {en: "At least four Tenants remain", ko: "Tenant가 네 개 이상 남아 있다"}
         points: 0
-        has: {of: Tenant -n mall, count: {atLeast: 4}}
-        hint:
-          en: "The Tenants are the desired state, so deleting them is no solution. Create them again, or run `labkit reset --task`."
-          ko: "Tenant가 곧 원하는 상태이므로 Tenant를 지워서는 해결되지 않습니다. 다시 만들거나 `labkit reset --task`를 실행하세요."
+        has: {of: Tenant -n mall, fields: {spec: {$oneOf: [{theme: {$not: null}}, {host: {$not: null}}]}}, count: {atLeast: 4}}
       - id: served
         title: {en: "Each Tenant has the object that it asks for", ko: "모든 Tenant에 필요한 오브젝트가 있다"}
         points: 3
         after: [tenants]
-        cel:
-          cel: >-
-            tenants.all(t,
-            (!t.?spec.?theme.hasValue() || configMaps.exists(c, c.metadata.name == t.metadata.name && c.?data.?theme == t.spec.?theme))
-            && (!t.?spec.?host.hasValue() || services.exists(s, s.metadata.name == t.metadata.name && s.spec.?externalName == t.spec.?host)))
-          objects: {tenants: Tenant -n mall, configMaps: configmaps -n mall, services: services -n mall}
+        cel: >-
+          tenants.all(t,
+          (!t.?spec.?theme.hasValue() || configMaps.exists(c, c.metadata.name == t.metadata.name && c.?data.?theme == t.spec.?theme))
+          && (!t.?spec.?host.hasValue() || services.exists(s, s.metadata.name == t.metadata.name && s.spec.?externalName == t.spec.?host)))
+        objects: &mall {tenants: Tenant -n mall, configMaps: configmaps -n mall, services: services -n mall}
         says:
           - en: "A Tenant's object is missing, or has another value."
             ko: "오브젝트가 없거나 그 값이 다른 Tenant가 있습니다."
@@ -170,23 +160,20 @@ tasks:
         title: {en: "Each object will disappear with its Tenant", ko: "Tenant를 지우면 그 오브젝트도 사라지게 되어 있다"}
         points: 3
         after: [served]
-        when: [{kubectl: delete tenants --all -n mall}]
-        all:
-          - has:
-              of: configmaps -n mall
-              fields: &of-a-tenant {metadata: {name: {$oneOf: [bakery, books, flowers, games, music, shoes]}}}
-              count: 0
-          - has: {of: services -n mall, fields: *of-a-tenant, count: 0}
+        cel: >-
+          tenants.all(t, (configMaps + services).all(o, o.metadata.name != t.metadata.name
+          || o.metadata.?ownerReferences.orValue([]).map(r, [r.apiVersion, r.kind, r.uid]) == [[t.apiVersion, t.kind, t.metadata.uid]]))
+        objects: *mall
         says:
-          - en: "An object has outlived its Tenant."
-            ko: "Tenant를 지워도 그 오브젝트가 남아 있습니다."
-        hint:
-          en: "An equal name does not connect two objects. What connected the Deployment to its Website?"
-          ko: "이름이 같다고 두 오브젝트가 연결되지는 않습니다. Deployment와 Website는 무엇으로 연결되어 있었나요?"
+          - {en: An object does not have its Tenant as its only owner., ko: 자기 Tenant가 유일한 소유자가 아닌 오브젝트가 있습니다.}
       - id: tidy
         title: {en: "Nothing is left of former Tenants", ko: "떠난 Tenant의 오브젝트가 남아 있지 않다"}
         points: 1
         after: [served]
-        all:
-          - gone: configmap/${departed} -n mall
-          - gone: service/${departed} -n mall
+        eventually: 10s
+        cel: >-
+          (configMaps + services).all(o, o.metadata.name != '${departed}'
+          && (!o.?data.?theme.or(o.?spec.?externalName).hasValue() || tenants.exists(t, t.metadata.name == o.metadata.name)))
+        objects: *mall
+        says:
+          - {en: mall still has an object of a Tenant that has left., ko: mall에 떠난 Tenant의 오브젝트가 남아 있습니다.}

@@ -27,4 +27,4 @@ steps:
         sed -i 's#--oidc-issuer-url=.*#--oidc-issuer-url=https://10.96.0.50#' /etc/kubernetes/manifests/kube-apiserver.yaml
         sed -i 's#--oidc-client-id=.*#--oidc-client-id=kubernetes#' /etc/kubernetes/manifests/kube-apiserver.yaml
         sed -i 's#--oidc-groups-claim=.*#--oidc-groups-claim=teams#' /etc/kubernetes/manifests/kube-apiserver.yaml
-expect: {fails: [your-turn/everybody, your-turn/not-all]}
+expect: {fails: [your-turn/everybody]}

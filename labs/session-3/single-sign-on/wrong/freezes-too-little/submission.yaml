@@ -36,4 +36,4 @@ steps:
         sed -i 's#--oidc-issuer-url=.*#--oidc-issuer-url=https://10.96.0.50#' /etc/kubernetes/manifests/kube-apiserver.yaml
         sed -i 's#--oidc-client-id=.*#--oidc-client-id=kubernetes#' /etc/kubernetes/manifests/kube-apiserver.yaml
         sed -i 's#--oidc-groups-claim=.*#--oidc-groups-claim=teams#' /etc/kubernetes/manifests/kube-apiserver.yaml
-expect: {fails: [sign-in/only-prod, freeze/everybody, your-turn/outside]}
+expect: {fails: [sign-in/only-prod, freeze/frozen, your-turn/outside]}

@@ -19,4 +19,4 @@ steps:
 expect:
   fails:
     [identify/certificate, identify/account, identify/stranger, authorize/jane-only, authorize/bot-only, admit/bound,
-     admit/restricted, your-turn/bot-only, your-turn/admitted]
+     admit/refused, your-turn/bot-only, your-turn/admitted]

@@ -12,5 +12,5 @@ steps:
   - kubectl: create rolebinding bot -n billing --role=bot --group=system:serviceaccounts
 expect:
   fails:
-    [identify/certificate, identify/account, identify/stranger, authorize/deploys, authorize/reads, admit/bound, admit/restricted,
+    [identify/certificate, identify/account, identify/stranger, authorize/deploys, authorize/reads, admit/bound, admit/refused,
      your-turn/alone, your-turn/admitted]

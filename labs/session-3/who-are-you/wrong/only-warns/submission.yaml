@@ -101,4 +101,4 @@ steps:
               image: nginx
               securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
 answers: {stranger: "system:anonymous"}
-expect: {fails: [admit/restricted, your-turn/patches, your-turn/admitted]}
+expect: {fails: [admit/refused, your-turn/patches, your-turn/admitted]}

@@ -2,13 +2,13 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: level-not-edge
-# Repairs the caches, but swaps one of their pods for an empty one.
+# Deletes every pod of web. Repairs the caches, but swaps one of their pods for an empty one.
 steps:
   - stop: controllerManager
   - scale: {kind: Deployment, name: web, replicas: 7}
   - scale: {kind: Deployment, name: web, replicas: 2}
   - scale: {kind: Deployment, name: web, replicas: 5}
-  - delete: {kind: Pod, fieldSelector: "spec.nodeName!=worker3"}
+  - delete: {kind: Pod, all: true}
   - start: controllerManager
   - task: your-turn
     kubectl: scale deployment ${scaled} -n caches --replicas=${replicas}
@@ -17,4 +17,4 @@ steps:
   - kubectl: run carts -n caches --image=redis:7.2 --labels=app=carts,pod-template-hash=565b6f65c6
   - start: controllerManager
 answers: {created: 4, resized: 1}
-expect: {fails: [your-turn/kept]}
+expect: {fails: [catch-up/spared, your-turn/kept]}

@@ -6,4 +6,4 @@ lab: quarantine
 steps:
   - {task: isolate, delete: {kind: Pod, name: web-2}}
 answers: {}
-expect: {fails: [isolate/alive, return/relabeled, cure/sick, your-turn/released]}
+expect: {fails: [isolate/alive, return/relabeled, your-turn/released]}

@@ -10,4 +10,4 @@ steps:
   - task: your-turn
     kubectl: delete pod checkout-${sick} -n store
   - kubectl: run checkout-${sick} -n store --image=checkout:7-rc --labels=app=checkout,team=payments
-expect: {fails: [isolate/alive, return/relabeled, cure/sick, your-turn/alive]}
+expect: {fails: [isolate/alive, return/relabeled, your-turn/alive]}

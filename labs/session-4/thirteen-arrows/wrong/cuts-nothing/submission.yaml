@@ -14,4 +14,4 @@ answers:
   direct: 0
   missing: 2
   stopped: "${cart},${mail}"
-expect: {fails: [follow/apart, cut/deaf, your-turn/cart, your-turn/mail]}
+expect: {fails: [follow/all-cut, cut/deaf, your-turn/cart, your-turn/mail]}

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: your-own-controller
-# Creates the objects without owners, and overlooks the object of a former Tenant.
+# Creates the objects without owners, and overlooks the object of a Tenant that was only a test.
 steps:
   - task: run
     apply: {manifest: {apiVersion: example.com/v1, kind: Website, metadata: {name: shop}, spec: {replicas: 2}}}
@@ -38,7 +38,9 @@ steps:
   - {task: remove, delete: {kind: Website, name: shop}}
   - answer: {id: who, value: garbage-collector}
   - task: your-turn
-    kubectl: run controller --image bitnami/kubectl --command -- sleep infinity
+    kubectl: delete configmap,service ${departed} -n mall --ignore-not-found
+  - apply: {manifest: {apiVersion: example.com/v1, kind: Tenant, metadata: {name: tea, namespace: mall}, spec: {theme: green, host: tea.example}}}
+  - kubectl: run controller --image bitnami/kubectl --command -- sleep infinity
   - kubectl: wait --for=condition=Ready pod/controller
   - only: {field: theme}
     exec:
@@ -66,4 +68,5 @@ steps:
           name: {{.metadata.name}}
         spec: {type: ExternalName, externalName: {{.spec.host}}}
         {{end}}' | kubectl apply -n mall -f -
+  - kubectl: delete tenant tea -n mall
 expect: {fails: [your-turn/owned, your-turn/tidy]}

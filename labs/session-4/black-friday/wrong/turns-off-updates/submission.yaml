@@ -1,0 +1,28 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: black-friday
+# Creates an outdated pod, and keeps the controller from replacing it.
+steps:
+  - {task: queue, start: controllerManager}
+  - fastForward: 1m
+  - task: jump
+    create:
+      manifest:
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: toys-by-hand, labels: {app: toys, pod-template-hash: 5557bf46bc}}
+        spec: {containers: [{name: nginx, image: "nginx:1.27"}]}
+  # The event about the pod reaches the controller manager two seconds later.
+  - wait: 5s
+  - {task: drain, heal: slow-connection}
+  - task: your-turn
+    only: {workload: statefulset}
+    kubectl: run cache-${lost} -n backend --image=redis:7.2 --labels=app=cache
+  - task: your-turn
+    only: {workload: daemonset}
+    kubectl: run cache-by-hand -n backend --image=redis:7.2 --labels=app=cache --overrides='{"spec":{"nodeName":"worker${lost}"}}'
+  - kubectl: patch ${workload} cache -n backend -p '{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}'
+  - start: controllerManager
+answers: {seconds: 8, created: 0}
+expect: {fails: [your-turn/others]}

@@ -1,0 +1,21 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: scale-on-metrics
+# Repairs the autoscaler, but lowers the utilization with a large request for the second container.
+steps:
+  - task: autoscale
+    kubectl: autoscale deployment web --min=2 --max=10 --cpu=60%
+  - task: your-turn
+    only: {cause: request}
+    kubectl: set resources deployment checkout -n store -c logs --requests=cpu=10m
+  - task: your-turn
+    only: {cause: target}
+    kubectl: patch hpa checkout -n store -p '{"spec":{"scaleTargetRef":{"kind":"Deployment"}}}'
+  - task: your-turn
+    only: {cause: server}
+    kubectl: set selector service metrics-server -n kube-system k8s-app=metrics-server
+  - kubectl: set resources deployment checkout -n store -c logs --requests=cpu=2
+  - kubectl: scale deployment checkout -n store --replicas=3
+answers: {utilization: 168, rejected: "${rejected}"}
+expect: {fails: [your-turn/scaled]}
