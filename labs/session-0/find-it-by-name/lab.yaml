@@ -37,9 +37,6 @@ tasks:
       - id: reached
         points: 2
         reach: {from: pod/client, to: "http://menu", body: {contains: Tea and coffee}}
-        hint:
-          en: In `kubectl describe service menu`, Port must be 80, and TargetPort 8080.
-          ko: "`kubectl describe service menu`에서 Port는 80, TargetPort는 8080이어야 합니다."
   - id: follow
     title: {en: Add a pod, ko: Pod 늘리기}
     hints:

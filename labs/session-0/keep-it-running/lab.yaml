@@ -35,10 +35,9 @@ tasks:
         ko: "Deployment가 아니라 Pod를 삭제하세요. Deployment가 없어졌다면 첫 번째 과제처럼 다시 만드세요."
     checks:
       - id: deleted
-        title: {en: You deleted pods of web, ko: web의 Pod를 삭제했다}
         points: 1
         eventually: 10s
-        changed: {of: pods, how: deleted, through: api}
+        changed: {of: pods -l app=web, how: deleted, through: api}
   - id: change
     title: {en: Change your mind, ko: 요청 바꾸기}
     hints:
@@ -50,7 +49,6 @@ tasks:
         ko: "`kubectl set image`의 마지막 부분은 nginx=nginx:1.28입니다. 앞은 컨테이너의 이름이고, 뒤는 새 이미지입니다."
     checks:
       - id: four
-        title: {en: web asks for four pods, ko: web이 Pod 네 개를 요청한다}
         points: 1
         has: {of: deployment/web, fields: {spec: {replicas: 4}}}
       - id: updated

@@ -28,7 +28,6 @@ tasks:
         ko: "claim.yaml을 작성하고 적용하세요. 클레임의 클래스는 바꿀 수 없습니다. 고치려면 `kubectl delete pvc notes`를 실행하고 파일을 다시 적용하세요."
     checks:
       - id: bound
-        title: {en: The claim notes has a volume, ko: 클레임 notes가 볼륨을 받았다}
         points: 1
         has: {of: pvc/notes, fields: {status: {phase: Bound}}}
   - id: mount
@@ -50,7 +49,6 @@ tasks:
         ko: "이 Pod를 다시 만들어 줄 Deployment는 없습니다. 이름으로 삭제한 다음 pod.yaml을 다시 적용하세요. 클레임은 삭제하지 마세요."
     checks:
       - id: new
-        title: {en: There is a new pod named notes, ko: 이름이 notes인 새 Pod가 있다}
         points: 1
         changed: {of: pod/notes, how: created}
       - id: kept

@@ -51,7 +51,6 @@ tasks:
         ko: "Pod는 ConfigMap을 알아서 읽지 않습니다. `kubectl set env`에 `--from`을 주어 Deployment와 연결하세요. 키의 이름을 바꿨는데 Pod가 예전 키를 찾는다면 `kubectl set env deployment menu 이름-`으로 예전 환경 변수를 지우세요."
     checks:
       - id: stored
-        title: {en: The ConfigMap settings has the key SPECIAL, ko: ConfigMap settings에 SPECIAL 키가 있다}
         points: 1
         has: {of: configmap/settings, fields: {data: {SPECIAL: {$not: null}}}}
       - id: used
@@ -105,7 +104,6 @@ tasks:
     mayChange: ["configmap/${hours}"]
     checks:
       - id: stored
-        title: {en: "In the sign's ConfigMap, CLOSES is 9pm", ko: 안내판의 ConfigMap에서 CLOSES가 9pm이다}
         points: 2
         has: {of: "configmap/${hours}", fields: {data: {OPENS: 7am, CLOSES: 9pm}}}
       - id: shown

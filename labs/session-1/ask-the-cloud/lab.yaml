@@ -75,9 +75,6 @@ tasks:
         title: {en: You deleted the instance of worker2, ko: worker2의 인스턴스를 지웠다}
         points: 4
         trace: {order: [{to: cloud/0, kind: DeleteInstance, fields: {node: worker2}}]}
-        says:
-          - en: In this task, nobody has asked the cloud to delete the instance worker2.
-            ko: 이 과제에서 클라우드에 인스턴스 worker2의 삭제를 요청한 적이 없습니다.
       - id: noticed
         title: {en: The cluster has removed the Node worker2 by itself, ko: 클러스터가 스스로 Node worker2를 지웠다}
         points: 0

@@ -118,10 +118,6 @@ tasks:
         title: {en: You found the kubernetes service in etcd, ko: etcd에서 Service kubernetes를 찾았다}
         points: 4
         answer: {id: path, form: {type: text, shape: key}, equals: "'/registry/services/specs/default/kubernetes'"}
-        says:
-          - when: "answers.path.contains('endpoint')"
-            en: This key holds the addresses behind the service, not the service itself.
-            ko: 이 키에는 Service 자체가 아니라 Service 뒤에 있는 주소가 들어 있습니다.
   - id: your-turn
     title: {en: "Your turn: fact-check a runbook", ko: "직접 해 보기: 런북의 오류 찾기"}
     setup:

@@ -47,7 +47,6 @@ tasks:
         ko: 이 키 하나의 리비전을, 처음부터 phase가 Running인 것까지 세어 보세요.
     checks:
       - id: pod-runs
-        title: {en: The web pod is running, ko: Pod web이 실행된다}
         points: 2
         pods: {of: pod/web, are: Running}
       - id: flow
@@ -93,7 +92,7 @@ tasks:
           id: running
           form: {type: number}
           equals:
-            cel: "pod.filter(write, has(write.value.status.phase) && write.value.status.phase == 'Running')[0].revision"
+            cel: "pod.filter(write, write.value.status.phase == 'Running')[0].revision"
             history: {pod: /registry/pods/default/web}
           measuredWhen: "true"
           penalty: 3
@@ -107,7 +106,7 @@ tasks:
           id: puts
           form: {type: number}
           equals:
-            cel: "pod.filter(write, write.revision <= pod.filter(run, has(run.value.status.phase) && run.value.status.phase == 'Running')[0].revision).size()"
+            cel: "pod.filter(write, write.value.status.phase == 'Running')[0].version"
             history: {pod: /registry/pods/default/web}
           measuredWhen: "true"
           penalty: 2
@@ -176,7 +175,6 @@ tasks:
         points: 4
         pods: {of: pod/cart, image: "shop/cart:1.${good}"}
       - id: serves
-        title: {en: The pod responds, ko: Pod가 응답한다}
         points: 3
         after: [restored]
         reach: {from: pod/cart, to: "http://127.0.0.1:8080"}

@@ -161,7 +161,6 @@ tasks:
         eventually: 2m
         runs: {of: deployment/whole, pods: 3}
       - id: resumed
-        title: {en: The Deployments of the first three experiments are running, ko: 처음 세 실험의 Deployment가 실행된다}
         points: 4
         eventually: 2m
         all:
@@ -199,6 +198,7 @@ tasks:
     explanation:
       en: "Each gap between your numbers is one component's unfinished work. In an outage, read them the same way: missing pods point to the controller manager, pods without a node to the scheduler, and assigned pods that do not start to the kubelet."
       ko: "숫자 사이의 차이는 각 컴포넌트가 아직 하지 못한 일입니다. 장애가 났을 때도 이렇게 읽으면 됩니다. Pod가 모자라면 컨트롤러 매니저를, 노드가 없으면 스케줄러를, 노드가 있는데 시작되지 않으면 kubelet을 살펴보세요."
+    mayChange: [deployment/frozen .spec.replicas]
     checks:
       - id: running
         title: {en: The right number of pods are running, ko: 실행 중인 Pod의 수가 맞다}
@@ -217,11 +217,7 @@ tasks:
         title: {en: The right number of pods exist, ko: 전체 Pod의 수가 맞다}
         points: 4
         after: [assigned]
-        of: deployment/frozen
-        all:
-          - pods: {count: "${created}"}
-          - pods: {are: Unscheduled, fields: {status: {conditions: {$not: null}}}, count: 0}
-            says: [{en: The scheduler has already tried some pods without a node. Delete them., ko: 스케줄러가 배치하려다 실패한 Pod가 있습니다. 지우세요.}]
+        pods: {of: deployment/frozen, count: "${created}"}
       - id: requested
         title: {en: The remaining replicas have no pod, ko: 나머지 레플리카에는 Pod가 없다}
         points: 5

@@ -131,22 +131,8 @@ tasks:
       - id: complete
         title: {en: The control plane is complete again, ko: 컨트롤 플레인이 다시 모두 갖춰졌다}
         points: 5
-        exec:
-          in: node/master
-          # Any pod can have a container with such a name, so the program must have a manifest, too.
-          command: >-
-            running=$(crictl ps);
-            for program in etcd kube-apiserver kube-controller-manager kube-scheduler; do
-            echo "$running" | grep -qE "Running +$program " && grep -qs "^ *- $program$" /etc/kubernetes/manifests/* && echo $program;
-            done | wc -l
-          output: {equals: "4"}
-        says:
-          - en: "Only ${output} of the 4 control plane programs are running from their files on master."
-            ko: "master의 파일로 실행 중인 컨트롤 플레인 프로그램이 4개 중 ${output}개뿐입니다."
+        runs: {of: pods -n kube-system -l tier=control-plane, pods: 4, fields: {metadata: {ownerReferences: [{kind: Node}]}}}
       - id: serves
         points: 4
         after: [complete]
-        hint:
-          en: A program that has just returned can take half a minute to start working.
-          ko: 방금 돌아온 프로그램은 일을 시작하기까지 30초쯤 걸릴 수 있습니다.
         runs: deployment/storefront

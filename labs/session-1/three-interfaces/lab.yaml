@@ -69,7 +69,6 @@ tasks:
         ko: "`kubectl get pods -o wide`의 IP 열을 `kubectl get nodes -o wide`와 비교해 보세요."
     checks:
       - id: stopped
-        title: {en: agent got a pod while the network plugin was stopped, ko: 네트워크 플러그인이 멈춘 동안 agent의 Pod가 생겼다}
         points: 0
         changed: {of: pods -l app=agent, how: created, while: {down: cni/worker1}}
       - id: waited
@@ -79,7 +78,6 @@ tasks:
         eventually: 30s
         event: {reason: NetworkNotReady}
       - id: recovered
-        title: {en: "The plugin is back, and the pods of web and agent are running", ko: 플러그인이 돌아왔고 web과 agent의 Pod가 실행된다}
         points: 2
         after: [waited]
         all:

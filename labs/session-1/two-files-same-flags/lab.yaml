@@ -151,9 +151,6 @@ tasks:
         title: {en: "The next change will take effect, too", ko: 다음 변경도 제대로 적용된다}
         points: 3
         after: [effective]
-        hint:
-          en: Of several files or flags, only one takes effect. Keep that one, and put copies outside the manifest directory.
-          ko: 파일이나 플래그가 여러 개이면 하나만 적용됩니다. 그것만 남기고, 사본은 매니페스트 디렉터리 밖에 두세요.
         exec:
           in: node/master
           # The number of files, or `conflict` if the only file repeats the flag.

@@ -48,27 +48,15 @@ tasks:
         en: "In the value, look for \"data\". Its contents are base64-encoded: echo TEXT | base64 -d"
         ko: "값에서 \"data\"를 찾으세요. 거기 있는 글자는 base64입니다: echo 글자 | base64 -d"
     checks:
-      - id: listed
-        title: {en: You looked at the keys with etcdctl, ko: etcdctl로 키를 살펴보았다}
-        points: 0
-        waivedFor: &reads-not-recorded ["66b536d6074c2765", "a653e667c2ef8d21"]
-        trace: {order: [{from: etcdctl, kind: Range}]}
-        says:
-          - en: "etcdctl has not read any key yet."
-            ko: "아직 etcdctl로 읽은 키가 없습니다."
       - id: node-key
         title: {en: You found the key of the worker1 node, ko: 노드 worker1의 키를 찾았다}
         points: 2
-        after: [listed]
         answer: {id: node-key, form: {type: text, shape: storedKey}, equals: "'/registry/minions/worker1'", penalty: 1, freeTries: 2}
       - id: fetched
         title: {en: You read the Secret's key with etcdctl, ko: etcdctl로 Secret의 키를 읽었다}
         points: 0
-        waivedFor: *reads-not-recorded
+        waivedFor: ["66b536d6074c2765", "a653e667c2ef8d21"]
         trace: {order: [{from: etcdctl, kind: Range, fields: {key: /registry/secrets/default/db}}]}
-        says:
-          - en: "etcdctl has not asked for the key /registry/secrets/default/db yet."
-            ko: "아직 etcdctl로 키 /registry/secrets/default/db를 요청하지 않았습니다."
       - id: password
         title: {en: You worked out the password, ko: 비밀번호를 알아냈다}
         points: 3
@@ -92,17 +80,12 @@ tasks:
         points: 0
         changed:
           of: rolebinding/jane
-          to: {roleRef: {kind: Role, name: secret-reader}, subjects: [{kind: User, name: jane}]}
+          to: {roleRef: {kind: Role, name: secret-reader}, subjects: {$exactly: [{kind: User, name: jane}]}}
           through: etcd
-      - id: only-jane
-        title: {en: The RoleBinding names nobody but Jane, ko: RoleBinding에는 Jane만 들어 있다}
-        points: 0
-        after: [stored]
-        has: {of: rolebinding/jane, fields: {subjects: {$each: {name: jane}}}}
       - id: no-request
         title: {en: All other roles and bindings are as they were, ko: 다른 Role과 바인딩은 모두 그대로다}
         points: 1
-        after: [only-jane]
+        after: [stored]
         unchanged:
           of: [roles -A, rolebindings -A, clusterroles, clusterrolebindings]
           except: [rolebinding/jane]
@@ -181,7 +164,6 @@ tasks:
           - canOnly: {as: support, rules: [{verb: "get,list,watch", resource: configmaps, namespace: billing}]}
           - canOnly: {as: payments, rules: [{verb: "get,list,watch", resource: secrets, namespace: billing}]}
       - id: payments
-        title: {en: Both users can still read what they need, ko: 두 사용자 모두 필요한 것은 여전히 읽을 수 있다}
         points: 2
         after: [no-more]
         all:

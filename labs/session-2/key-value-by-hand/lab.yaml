@@ -43,7 +43,6 @@ tasks:
         ko: "끝에 슬래시가 없는 접두사에 관한 질문입니다. 처음에 있던 키 가운데 이 글자로 시작하는 것은 무엇인가요?"
     checks:
       - id: key1
-        title: {en: You stored value1 under key1, ko: key1에 value1을 저장했다}
         points: 1
         changed: {key: key1, to: {value: value1}}
       - id: closed
@@ -59,9 +58,6 @@ tasks:
             - {key: /config/blog/theme, value: dark}
             - {key: /config/shop-admin/theme, value: light}
             - {key: /config/shop-admin/users, value: "12"}
-        hint: &spelling
-          en: If you have written a key again, compare its name and value with the old revision, letter by letter.
-          ko: 키를 다시 썼다면 이름과 값을 예전 리비전과 한 글자씩 비교하세요.
       - id: deleted
         title: {en: You know how many keys match the prefix /config/shop, ko: 접두사 /config/shop에 해당하는 키가 몇 개인지 안다}
         points: 3
@@ -106,7 +102,6 @@ tasks:
             - {key: "/customers/${customer}3/points"}
             - {key: "/customers/${customer}7", value: silver}
             - {key: "/customers/${customer}7/points", value: "${points}0"}
-        hint: *spelling
       - id: latest
         title: {en: No later change was undone, ko: 그 뒤의 변경을 되돌리지 않았다}
         points: 2
@@ -120,4 +115,3 @@ tasks:
         points: 2
         after: [latest]
         etcd: {keys: [{key: "/customers/${customer}", count: 0}, {prefix: "/customers/${customer}/", count: 0}]}
-        says: [{en: "The customer's main key, or a key below it, still exists.", ko: "그 고객의 기본 키나 그 아래의 키가 아직 남아 있습니다."}]

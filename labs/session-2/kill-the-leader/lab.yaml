@@ -54,9 +54,6 @@ tasks:
         points: 0
         after: [crashed]
         throughout: task
-        hint:
-          en: "Kill only the leader. Try again: labkit reset --task"
-          ko: "리더 하나만 죽이세요. 다시 해 보세요: labkit reset --task"
         cel: "size(etcd.members.filter(m, m.running)) >= 2"
         says:
           - en: "Fewer than two members were running."
@@ -84,7 +81,7 @@ tasks:
         after: [term-grew]
         live: true
         # The watch may show a write whose response was lost. Then the writer waits up to half a second longer than the watch shows.
-        answer: {id: outage, form: {type: number, unit: seconds}, equals: "load.writer.outage", tolerance: 1, penalty: 1, freeTries: 1}
+        answer: {id: outage, form: {type: number, unit: seconds}, equals: "load.writer.outage", tolerance: 1, penalty: 1}
       - id: new-leader
         title: {en: You named the new leader, ko: 새 리더의 이름을 맞혔다}
         points: 2
@@ -120,7 +117,7 @@ tasks:
           id: trouble
           partition: "${etcd.members.filter(m, !m.isLeader)[1].name} | ${etcd.members.filter(m, !m.isLeader)[0].name}, ${etcd.leader.name}"
     hints:
-      - afterFailed: down
+      - afterFailed: stopped
         en: "Before you kill anything: can the other two members carry on alone? And what were they waiting for during the pause that you measured?"
         ko: "죽이기 전에 생각해 보세요. 나머지 두 멤버만으로 계속 동작할 수 있나요? 앞에서 쓰기가 멈춘 동안 멤버들은 무엇을 기다렸나요?"
       - en: "`etcdctl endpoint health` tests each member, and `labkit fault` lists what is broken. A leader can also hand over its role: look for the command in `etcdctl --help`."
@@ -131,29 +128,16 @@ tasks:
       en: "One follower was already out of service, so the cluster worked but had no member to spare. After a crash, most of the pause is spent waiting for the election timeout. With move-leader, the leader tells a follower to start the election at once, which takes milliseconds."
       ko: "팔로워 하나에 이미 장애가 있어서, 클러스터는 동작했지만 멤버를 더 잃을 여유가 없었습니다. 리더가 죽었을 때 쓰기가 멈추는 시간은 대부분 선거 타임아웃을 기다리는 시간입니다. move-leader를 쓰면 리더가 팔로워에게 곧바로 선거를 시작하게 하므로 몇 밀리초면 끝납니다."
     checks:
-      - id: down
-        title: {en: "The old leader is down, and the other two members work together", ko: "예전 리더는 내려갔고, 나머지 두 멤버가 함께 동작한다"}
-        points: 3
-        cel: >-
-          etcd.members.exists(m, m.name == etcd.leaderAtTaskStart && m.role == 'down') && etcd.leader.name != ''
-          && etcd.members.filter(m, m.running && m.term == etcd.term).size() == 2
-        says:
-          - when: "etcd.members.exists(m, m.name == etcd.leaderAtTaskStart && m.role != 'down')"
-            en: "${etcd.leaderAtTaskStart}, the member that needs new memory, is not down."
-            ko: "메모리를 교체할 멤버 ${etcd.leaderAtTaskStart}의 프로세스가 아직 살아 있습니다."
-          - when: "etcd.leader.name == ''"
-            en: "The remaining members have no leader."
-            ko: "남은 멤버들에게 리더가 없습니다."
-          - en: "The old leader and two working members must all stay in the cluster, but one of them is missing or does not respond."
-            ko: "예전 리더와 동작하는 두 멤버가 모두 클러스터에 있어야 하는데, 하나가 없거나 응답하지 않습니다."
+      - id: stopped
+        title: {en: The old leader is down, ko: 예전 리더가 내려갔다}
+        points: 0
+        cel: "etcd.members.exists(m, m.name == etcd.leaderAtTaskStart && m.role == 'down')"
+        says: [{en: "${etcd.leaderAtTaskStart} has not been stopped.", ko: "${etcd.leaderAtTaskStart} 멤버를 아직 내리지 않았습니다."}]
       - id: no-pause
         title: {en: The cluster never lost its quorum or had to wait for a leader, ko: 쿼럼을 잃거나 리더를 기다린 적이 없다}
         points: 6
-        after: [down]
+        after: [stopped]
         throughout: task
-        hint:
-          en: "The cluster has recovered, but it could not accept writes for a while. Try again: labkit reset --task"
-          ko: "클러스터는 복구되었지만 한동안 쓰기를 받을 수 없었습니다. 다시 해 보세요: labkit reset --task"
         # During a handover, there is a candidate instead of a leader for a few milliseconds. A leader without a quorum keeps
         # its role for a second or two, so the members are counted as well, without the one that the partition names first.
         cel: >-
@@ -162,3 +146,7 @@ tasks:
         says:
           - en: "There was no leader that a majority of the members could reach."
             ko: "과반수의 멤버와 연결된 리더가 없었습니다."
+      - id: down
+        points: 3
+        after: [no-pause]
+        etcd: {members: 2, leader: true}

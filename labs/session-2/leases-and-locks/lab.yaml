@@ -54,33 +54,11 @@ tasks:
         title: {en: Machine a lost the lock because its lease expired, ko: 리스가 만료되어 a가 락을 잃었다}
         points: 0
         after: [locked]
-        hint:
-          en: Do not stop `a`, and do not delete its key. Start it again, and advance the clock while it holds the lock.
-          ko: a를 끝내거나 그 키를 지우지 마세요. a를 다시 시작하고, 락을 잡고 있는 동안 시간을 앞으로 돌리세요.
         changed: {prefix: nightly/, how: deleted, through: component}
-      - id: in-turn
-        title: {en: Machine b wrote only after it had acquired the lock, ko: b는 락을 잡은 뒤에 보고서를 썼다}
+      - id: held
+        title: {en: Machine b wrote while it held the lock, ko: b는 락을 잡은 동안 보고서를 썼다}
         points: 0
         after: [expired]
-        sometime: task
-        hint:
-          en: Now that the lease has expired, let `etcdctl lock nightly` run the command that writes `b`.
-          ko: 리스가 만료되었으니, `b`를 쓰는 명령을 `etcdctl lock nightly`로 실행하세요.
-        # Besides the first revision and the writes of the report, three revisions must precede b's write:
-        # a's lock key, its expiry, and b's lock key.
-        cel:
-          cel: "report.exists(write, write.value == 'b' && write.revision - write.version >= 4)"
-          history: {report: report}
-        says:
-          - en: "Machine b has not written the report since the lock passed to it."
-            ko: "락이 b로 넘어간 뒤에 b가 보고서를 쓴 적이 없습니다."
-      - id: held
-        title: {en: Machine b released the lock only after it had written, ko: b는 보고서를 쓴 뒤에 락을 풀었다}
-        points: 0
-        after: [in-turn]
-        hint:
-          en: Let `etcdctl lock nightly` run the command that writes `b`. It releases the lock when the command ends.
-          ko: "`b`를 쓰는 명령을 `etcdctl lock nightly`로 실행하세요. 명령이 끝나면 락이 풀립니다."
         trace:
           order:
             - {kind: LeaseGrant}
@@ -98,7 +76,6 @@ tasks:
         changed: {key: report, from: {value: b}, to: {value: a}}
         says: [{en: "Machine a has not resumed since b wrote the report.", ko: "b가 보고서를 쓴 뒤로 a가 다시 움직이지 않았습니다."}]
       - id: free
-        title: {en: The lock is no longer held, ko: 이제 아무도 락을 가지고 있지 않다}
         points: 1
         after: [report]
         etcd: {keys: [{prefix: nightly/, count: 0}]}
@@ -142,9 +119,6 @@ tasks:
       - id: places
         title: {en: No key was added to the queue, ko: 대기열에 키를 추가하지 않았다}
         points: 0
-        hint:
-          en: "A new key does not give a client its old place back. Try again: labkit reset --task"
-          ko: "키를 새로 만들어도 클라이언트의 예전 순서는 돌아오지 않습니다. 다시 해 보세요: labkit reset --task"
         changed: {prefix: invoices/, how: created, is: 0}
       - id: dead
         title: {en: No dead client is in the queue, ko: 대기열에 죽은 클라이언트가 없다}
@@ -154,11 +128,14 @@ tasks:
           keys:
             - {key: "invoices/${holder}d9b3c51e07a4", count: 0}
             - {key: "invoices/${waiter}c9b3c51e08f2", count: 0}
-        says: [{en: "The key of a dead client is still in the queue.", ko: "죽은 클라이언트의 키가 아직 대기열에 있습니다."}]
+      - id: report-kept
+        title: {en: The report was not deleted, ko: 보고서를 지우지 않았다}
+        points: 0
+        changed: {key: report, how: deleted, is: 0}
       - id: unharmed
         title: {en: No other data is lost, ko: 다른 데이터는 사라지지 않았다}
         points: 2
-        after: [dead]
+        after: [dead, report-kept]
         hint:
           en: Revoking a lease deletes all keys that are attached to it. Write the lost key again.
           ko: 리스를 회수하면 그 리스에 붙은 키가 모두 지워집니다. 사라진 키를 다시 쓰세요.
@@ -167,7 +144,4 @@ tasks:
         title: {en: All living clients have kept their places, ko: 살아 있는 클라이언트는 모두 순서를 유지했다}
         points: 5
         after: [unharmed]
-        hint:
-          en: "Delete only the keys whose leases are not being renewed. Try again: labkit reset --task"
-          ko: "리스가 갱신되지 않는 키만 지우세요. 다시 해 보세요: labkit reset --task"
         etcd: {keys: [{prefix: invoices/, count: 2}]}

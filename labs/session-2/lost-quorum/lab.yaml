@@ -47,7 +47,6 @@ tasks:
         while: {fault: partition}
         etcd: {leaderChanged: true}
       - id: majority
-        title: {en: The two members accepted green during the partition, ko: 분할된 동안 두 멤버가 green을 받아들였다}
         points: 2
         after: [cut]
         changed: {key: color, to: {value: green}, while: {fault: partition}}
@@ -57,16 +56,11 @@ tasks:
         after: [cut]
         waivedFor: &not-recorded ["bb06b05f5f5c1a02", "94c27a46b20cba8a"]
         trace: {order: [{to: etcd3, kind: Put, fields: {key: color}}], while: {fault: partition}}
-        says:
-          - en: "etcd3 has received no write to color while it was cut off."
-            ko: "etcd3은 고립된 동안 color에 대한 쓰기를 받지 않았습니다."
       - id: green
-        title: {en: color is green, ko: color가 green이다}
         points: 1
         after: [majority, refused]
         etcd: {keys: [{key: color, value: green}]}
       - id: together
-        title: {en: All three members have the same data again, ko: 세 멤버가 다시 같은 데이터를 가진다}
         points: 1
         after: [majority]
         eventually: 10s
@@ -108,7 +102,6 @@ tasks:
         ko: "같은 오류를 두 번 보았습니다. 나중에 그 값이 있었나요? 두 번 다 그랬나요?"
     checks:
       - id: held
-        title: {en: You wrote blue while the messages were held, ko: 메시지를 붙잡아 둔 동안 blue를 썼다}
         points: 0
         changed: {key: color, to: {value: blue}, while: {fault: hold}}
       - id: stored
@@ -176,9 +169,6 @@ tasks:
         title: {en: "Each order was charged once, and nothing else", ko: "주문마다 한 번씩만 결제되었고, 그 밖의 결제는 없다"}
         points: 5
         after: [paid]
-        hint:
-          en: "Every write charges the card, and deleting the key does not refund it. Try again: labkit reset --task"
-          ko: "쓸 때마다 카드에 청구되고, 키를 지워도 환불되지 않습니다. 다시 해 보세요: labkit reset --task"
         changed: {prefix: paid/, is: 2}
       - id: twice
         title: {en: "You know which orders your colleague would have charged twice", ko: 동료의 방법으로는 어느 주문이 두 번 결제되는지 안다}

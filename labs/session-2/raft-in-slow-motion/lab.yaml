@@ -45,7 +45,6 @@ tasks:
         ko: "labkit raft에 각 멤버의 역할이 나옵니다."
     checks:
       - id: held
-        title: {en: You delivered the messages of the write yourself, ko: 쓰기의 메시지를 직접 전달했다}
         points: 0
         changed: {key: color, to: {value: blue}, while: {fault: hold}}
       - id: killed
@@ -72,7 +71,6 @@ tasks:
         trace: {order: [{to: etcdctl, kind: PutResponse, text: revision=}, {kind: BecomeLeader}]}
         says: [{en: "No election has followed an OK to etcdctl yet.", ko: "etcdctl이 OK를 받은 뒤에 열린 선거가 아직 없습니다."}]
       - id: value
-        title: {en: color is still blue, ko: color는 여전히 blue다}
         points: 4
         after: [confirmed]
         eventually: 2m
@@ -139,14 +137,11 @@ tasks:
         title: {en: All three members are running and have the same log, ko: 세 멤버가 모두 실행 중이고 로그가 같다}
         points: 1
         eventually: 30s
-        etcd: {members: 3, leader: true, inSync: true, keys: [{prefix: menu/, atLeast: 2}]}
+        etcd: {members: 3, inSync: true, keys: [{key: menu/coffee}, {key: menu/tea, value: "4000"}]}
       - id: discarded
         title: {en: "The script's writes never took effect", ko: 스크립트의 쓰기가 한 번도 적용되지 않았다}
         points: 5
         after: [running]
-        hint:
-          en: "The price has changed. Writing the old one again does not count, because clients may have read the wrong one. Try again: labkit reset --task"
-          ko: "가격이 바뀌었습니다. 클라이언트가 이미 잘못된 가격을 읽었을 수 있으므로 예전 가격을 다시 써도 인정되지 않습니다. 다시 해 보세요: labkit reset --task"
         changed: {key: menu/coffee, to: {value: {$not: "4500"}}, is: 0}
       - id: entries
         title: {en: "You counted the script's entries", ko: 스크립트가 쓴 항목의 수를 맞혔다}

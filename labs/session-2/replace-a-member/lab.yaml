@@ -68,9 +68,6 @@ tasks:
         points: 0
         after: [claimed]
         waivedFor: *one-attempt
-        hint:
-          en: Send your transaction again. If it succeeds again, set the key back to `free`, and correct the comparison.
-          ko: 트랜잭션을 한 번 더 보내세요. 또 성공한다면 값을 `free`로 되돌리고 비교를 고치세요.
         trace: {order: [*claim, *success, *claim, *failure]}
         says:
           - en: "Since the SUCCESS, no second attempt to claim maintenance has ended with FAILURE."
@@ -79,9 +76,6 @@ tasks:
         title: {en: maintenance changed from free to etcd3, ko: maintenance의 값이 free에서 etcd3으로 바뀌었다}
         points: 2
         after: [exclusive]
-        hint:
-          en: Set the key back to `free`, and send a transaction that expects this value.
-          ko: 값을 `free`로 되돌린 다음, 이 값을 기대하는 트랜잭션을 보내세요.
         changed: {key: maintenance, from: {value: free}, to: {value: etcd3}}
   - id: replace
     title: {en: Replace etcd3, ko: etcd3 교체하기}
@@ -103,7 +97,6 @@ tasks:
         trace: {order: [{kind: MemberPromoteResponse, text: members=}]}
         says: [{en: "No learner has been promoted in this task.", ko: "이 과제에서 승격된 러너가 없습니다."}]
       - id: voters
-        title: {en: Three voting members have the same data, ko: 투표하는 멤버 셋이 같은 데이터를 가진다}
         points: 6
         after: [promoted]
         eventually: 5s
@@ -139,19 +132,24 @@ tasks:
       ko: "실행 중인 투표 멤버가 둘뿐이고 쿼럼도 둘이어서, 하나만 더 고장 나면 쓰기가 모두 멈출 상황이었습니다. 쿼럼은 멤버 목록으로 정해집니다. 투표 멤버는 실행 중이 아니어도 계산에 들어가고, 러너는 들어가지 않습니다."
     checks:
       - id: healthy
-        title: {en: "The cluster consists of etcd1, etcd2 and etcd3, and any one of them may fail", ko: "클러스터가 etcd1, etcd2, etcd3으로 이루어져 있고, 어느 하나가 고장 나도 된다"}
         points: 5
         eventually: 5s
         all:
           - etcd: {members: 3, inSync: true}
           - up: etcd/etcd3
+      - id: copy-kept
+        title: {en: last-repair was not deleted, ko: last-repair를 지우지 않았다}
+        points: 0
+        changed: {key: last-repair, how: deleted, is: 0}
       - id: closed
         title: {en: The ticket moved to last-repair in one step, ko: 티켓을 last-repair로 한 번에 옮겼다}
         points: 3
-        after: [healthy]
+        after: [healthy, copy-kept]
         all:
           - etcd: {keys: [{key: maintenance, value: free}, {key: last-repair, value: "ticket-${ticket}"}]}
           - cel:
-              cel: "copy.exists(c, c.value == 'ticket-${ticket}' && status.exists(s, s.value == 'free' && s.revision == c.revision))"
+              cel: >-
+                copy[0].revision == status.filter(s, s.value == 'free'
+                && status.exists(t, t.value == 'ticket-${ticket}' && t.revision < s.revision))[0].revision
               history: {status: maintenance, copy: last-repair}
-            says: [{en: The two keys got their values in different revisions., ko: 두 키의 값이 서로 다른 리비전에서 바뀌었습니다.}]
+            says: [{en: One key changed before the other. Take that back with labkit undo., ko: 한 키가 먼저 바뀌었습니다. labkit undo로 되돌리세요.}]

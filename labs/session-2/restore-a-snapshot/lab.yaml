@@ -73,13 +73,13 @@ tasks:
   - id: recover
     title: {en: Bring the shop back, ko: 가게 되살리기}
     hints:
-      - afterFailed: namespace
+      - afterFailed: created
         en: "Is the second etcd running? `ETCDCTL_ENDPOINTS=http://127.0.0.1:2379 etcdctl get / --prefix --keys-only` lists the keys in the backup."
         ko: "두 번째 etcd가 실행 중인가요? ETCDCTL_ENDPOINTS=http://127.0.0.1:2379 etcdctl get / --prefix --keys-only로 백업에 있는 키를 볼 수 있습니다."
-      - afterFailed: namespace
+      - afterFailed: created
         en: "Create the namespace first. Its key is /registry/namespaces/shop."
         ko: "네임스페이스를 먼저 만드세요. 키는 /registry/namespaces/shop입니다."
-      - afterFailed: namespace
+      - afterFailed: created
         en: 'If you get the error `data-dir "old" exists`, the directory is left over from an earlier attempt. Remove it, or choose another name.'
         ko: 'data-dir "old" exists라고 나오면 전에 만든 디렉터리가 남아 있는 것입니다. 지우거나 다른 이름을 쓰세요.'
       - afterFailed: created
@@ -96,24 +96,22 @@ tasks:
         ko: "kubectl -n shop get configmap prices -o yaml"
     checks:
       # The original shop does not count, so it must have been deleted first.
-      - id: namespace
-        title: {en: You recreated the shop namespace, ko: 네임스페이스 shop을 다시 만들었다}
-        points: 0
-        after: [accident/saved]
-        changed: {of: namespace/shop, how: created}
       - id: created
-        title: {en: You recreated the web Deployment, ko: Deployment web을 다시 만들었다}
         points: 1
-        after: [namespace]
+        after: [accident/saved]
         changed: {of: deployment/web -n shop, how: created}
       - id: own-replica-set
         title: {en: You left the ReplicaSet to its controller, ko: ReplicaSet은 컨트롤러가 만들게 두었다}
         points: 0
         after: [created]
         changed: {of: replicasets -n shop -l app=web, how: created, through: api, is: 0}
+      - id: not-copied
+        title: {en: You copied no ReplicaSet into etcd, ko: ReplicaSet을 etcd에 복사하지 않았다}
+        points: 0
+        changed: {of: replicasets -n shop, how: created, through: etcd, is: 0}
       - id: web
         points: 4
-        after: [own-replica-set]
+        after: [own-replica-set, not-copied]
         runs: {of: deployment/web -n shop, pods: 2, image: "nginx:1.27"}
       - id: service
         title: {en: The web Service is back, ko: Service web이 돌아왔다}
@@ -193,9 +191,6 @@ tasks:
         title: {en: "The intended changes are kept, and all pods are ready", ko: "의도한 변경은 그대로이고, Pod가 모두 준비되었다"}
         points: 5
         after: [repaired]
-        hint:
-          en: "An object from the backup also brings back the old price or number of replicas. If you no longer know the new values: labkit reset --task"
-          ko: "백업의 오브젝트를 통째로 되살리면 가격이나 레플리카 수도 예전으로 돌아갑니다. 새 값을 모른다면: labkit reset --task"
         all:
           - has: {of: configmap/prices -n shop, fields: {data: {coffee: "${newPrice}00"}}}
           - runs: {of: deployment/web -n shop, pods: 3}

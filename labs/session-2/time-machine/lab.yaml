@@ -108,9 +108,6 @@ tasks:
     checks:
       - id: started
         points: 0
-        hint:
-          en: "Start it with `labkit fault start apiServer`."
-          ko: "`labkit fault start apiServer`로 시작하세요."
         up: apiServer
       - id: values
         title: {en: The ConfigMaps have the data that they had before the migration, ko: ConfigMap의 데이터가 마이그레이션 직전과 같다}

@@ -48,4 +48,4 @@ answers:
   without-kubelet: assigned
   without-api-server: nothing
   without-etcd: nothing
-expect: {fails: [your-turn/pending]}
+expect: {fails: [your-turn/may-change]}

@@ -29,4 +29,4 @@ expect:
     - no-api-server/stopped
     - no-etcd/stopped
     - whole-again/resumed
-    - your-turn/running
+    - your-turn/may-change

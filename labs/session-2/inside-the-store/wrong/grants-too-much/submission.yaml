@@ -23,4 +23,4 @@ steps:
   - kubectl: create clusterrole secrets --verb=get --resource=secrets
   - kubectl: create clusterrolebinding secrets --clusterrole=secrets --user=payments
 answers: {node-key: /registry/minions/worker1, password: blue-whale-42}
-expect: {fails: [read/listed, read/fetched, write/no-request, your-turn/no-more]}
+expect: {fails: [read/fetched, write/no-request, your-turn/no-more]}

@@ -23,4 +23,4 @@ steps:
   - kubectl: -n billing create rolebinding bank --role=payments-${suffix} --user=payments
   - wait: 1s
 answers: {node-key: /registry/minions/worker1, password: blue-whale-42}
-expect: {fails: [write/only-jane, your-turn/payments]}
+expect: {fails: [write/stored, your-turn/payments]}

@@ -14,4 +14,4 @@ answers:
   term: "${etcd.term}"
   outage: "${load.writer.outageMs}ms"
 # One of three members is not a majority. Restarting the second member does not undo that.
-expect: {fails: [survive/majority, your-turn/down]}
+expect: {fails: [survive/majority, your-turn/stopped]}

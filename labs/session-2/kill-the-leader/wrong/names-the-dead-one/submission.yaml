@@ -9,4 +9,4 @@ answers:
   leader: "${faults.crash.name}"
   term: "${etcd.term}"
   outage: "${load.writer.outageMs}ms"
-expect: {fails: [survive/new-leader, your-turn/down]}
+expect: {fails: [survive/new-leader, your-turn/stopped]}

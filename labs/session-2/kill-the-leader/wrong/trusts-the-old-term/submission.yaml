@@ -10,4 +10,4 @@ answers:
   term: "${etcd.termAtTaskStart}"
   # Answers with one heartbeat interval, as if the followers noticed the failure that quickly.
   outage: 100ms
-expect: {fails: [survive/outage-measured, survive/new-term, your-turn/down]}
+expect: {fails: [survive/outage-measured, survive/new-term, your-turn/stopped]}

@@ -11,4 +11,4 @@ steps:
   - etcdctl: put report a
   - wait: 15s
 answers: {ttl: 10, event: DELETE}
-expect: {fails: [hang/in-turn, your-turn/dead]}
+expect: {fails: [hang/held, your-turn/dead]}

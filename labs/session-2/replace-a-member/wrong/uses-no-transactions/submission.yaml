@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: replace-a-member
-# Believes that separate writes are as good as a transaction.
+# Believes that separate writes are as good as a transaction, and then deletes them to start again.
 steps:
   - etcdctl: put maintenance etcd3
   - {task: replace, etcdctl: "member remove ${etcd.members.filter(m, m.name == 'etcd3')[0].id}"}
@@ -20,4 +20,11 @@ steps:
   - etcdctl: "member promote ${etcd.members.filter(m, m.name == 'etcd3')[0].id}"
   - etcdctl: put last-repair ticket-${ticket}
   - etcdctl: put maintenance free
-expect: {fails: [claim/refused, claim/respected, your-turn/closed]}
+  - etcdctl: del last-repair
+  - etcdctl: del maintenance
+  - etcdctl: |
+      txn
+
+      put last-repair ticket-${ticket}
+      put maintenance free
+expect: {fails: [claim/refused, claim/respected, your-turn/copy-kept]}

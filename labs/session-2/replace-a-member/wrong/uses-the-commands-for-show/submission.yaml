@@ -29,4 +29,5 @@ steps:
       txn
 
       put last-repair ticket-${ticket}
+      put maintenance free
 expect: {fails: [claim/refused, replace/promoted, your-turn/closed]}

@@ -12,4 +12,4 @@ steps:
   - kubectl: -n shop create deployment web --image=nginx:1.27 --replicas=2
   - kubectl: -n shop expose deployment web --port=80
 answers: {price: "4500"}
-expect: {fails: [accident/saved, recover/namespace, your-turn/repaired]}
+expect: {fails: [accident/saved, recover/created, your-turn/repaired]}
