@@ -113,7 +113,6 @@ tasks:
           penalty: 2
           freeTries: 2
       - id: replaced
-        title: {en: A replacement is running on another node, ko: 대체 Pod가 다른 노드에서 실행된다}
         points: 3
         after: [terminating]
         pods: {of: deployment/web, are: Ready, count: {atLeast: 3}}
@@ -125,7 +124,6 @@ tasks:
         ko: "장애를 끝내는 방법은 `labkit fault --help`에 나옵니다. 그 뒤 kubelet이 API 서버에 보고하기까지 몇 초가 걸립니다."
     checks:
       - id: ready
-        title: {en: The kubelet of worker2 reports again, ko: worker2의 kubelet이 다시 보고한다}
         points: 0
         all:
           - up: node/worker2
@@ -135,8 +133,7 @@ tasks:
         points: 2
         after: [ready]
         all:
-          - has: {of: events --field-selector reason=TaintManagerEviction, fields: {message: {$contains: Marking}}, count: {atLeast: 1}}
-            says: [{en: No pod has been evicted from worker2., ko: worker2에서 축출된 Pod가 없습니다.}]
+          - event: {reason: TaintManagerEviction, messageContains: Marking}
           - pods: {of: node/worker2, are: Terminating, count: 0}
   - id: your-turn
     title: {en: "Your turn: the node does not come back", ko: "직접 해 보기: 돌아오지 않는 노드"}
@@ -213,18 +210,19 @@ tasks:
         points: 0
         throughout: task
         down: node/worker2
-        hint:
-          en: "This machine cannot be repaired, so healing the fault does not count. Run `labkit reset --task` to try again."
-          ko: "이 머신은 고칠 수 없으므로 전원을 다시 켜는 것은 해결로 치지 않습니다. `labkit reset --task`로 다시 시작하세요."
+      - id: kept
+        title: {en: queue still has its controller, ko: queue의 컨트롤러가 그대로 있다}
+        points: 0
+        unchanged: {of: [deployments -n orders .metadata.uid, statefulsets -n orders .metadata.uid]}
       - id: recovered
         title: {en: "queue is running again, without worker2", ko: "worker2 없이 queue가 다시 실행된다"}
         points: 5
-        after: [left-off]
+        after: [left-off, kept]
         of: pods -l app=queue -n orders
         all:
+          - pods: {of: statefulsets -n orders, on: worker2, are: Terminating, count: 0}
           - pods: {are: Ready, fields: {metadata: {ownerReferences: {$not: null}}}, count: {atLeast: 1}}
           - pods: {on: worker2, count: 0}
-          - pods: {of: statefulsets -n orders, on: worker2, are: Terminating, count: 0}
       - id: in-time
         title: {en: "After the next failure, its pod would be evicted on time", ko: "다음 장애 때는 Pod가 제때 축출된다"}
         points: 5
@@ -236,10 +234,7 @@ tasks:
           # One trial is not the worst case: the taint follows the last heartbeat after 40 to 45 seconds.
           - cel:
               cel: >-
-                pods.exists(p, p.spec.tolerations.exists(t, has(t.tolerationSeconds)
-                && t.tolerationSeconds + 45 <= ${deadline} && t.tolerationSeconds + 40 >= ${deadline} - 20))
+                pods[0].spec.tolerations.filter(t, has(t.tolerationSeconds) && !t.?key.orValue('').endsWith('not-ready'))
+                .all(t, t.tolerationSeconds + 45 <= ${deadline} && t.tolerationSeconds + 40 >= ${deadline} - 20)
               objects: {pods: *queue}
             says: [{en: The pod could be marked too early or too late., ko: Pod에 삭제 표시가 너무 일찍 또는 너무 늦게 붙을 수 있습니다.}]
-        hint:
-          en: "The deadline counts from the last heartbeat, and must hold in the worst case of all three timers."
-          ko: "기한은 마지막 하트비트부터 세며, 시계 세 개가 가장 오래 걸리는 경우에도 지켜야 합니다."

@@ -96,6 +96,11 @@ tasks:
           - pods: {are: Running, count: {atLeast: 4}, fields: {spec: {schedulerName: mine}}}
           - pods: {on: worker1, count: {atLeast: 2}}
           - pods: {on: worker2, count: 0}
+          - has:
+              of: pods -l app=job --show-managed-fields
+              fields: {metadata: {managedFields: [{fieldsV1: {"f:spec": {"f:nodeName": {$not: null}}}}]}}
+              count: 0
+            says: [{en: "A job got its node from its manifest, not from a Binding.", ko: Binding이 아니라 매니페스트로 노드를 정한 job이 있습니다.}]
   - id: your-turn
     title: {en: "Your turn: schedule the night shift", ko: "직접 해 보기: 야간 작업 배정하기"}
     setup:
@@ -159,16 +164,11 @@ tasks:
     mayChange: [pods -A]
     checks:
       - id: placed
-        title: {en: "All four pods are running on nodes that you chose", ko: "Pod 네 개가 모두 직접 고른 노드에서 실행된다"}
-        # Hiding the symptom passes this check, so the last one has the points.
         points: 0
         runs: statefulsets -n night
       - id: feasible
         title: {en: "The default scheduler's filters would accept each choice", ko: "모든 배정이 기본 스케줄러의 필터를 통과할 수 있다"}
         points: 10
-        hint:
-          en: "A running pod can still be on a node that is not meant for it, because the kubelet repeats only some of the filters. The original specs of the pods and nodes count."
-          ko: "kubelet은 필터 가운데 일부만 다시 확인하므로, 실행 중인 Pod도 들어가면 안 되는 노드에 있을 수 있습니다. Pod와 노드의 원래 spec이 기준입니다."
         after: [placed]
         # The kubelets have checked the requests, but not the taint.
         pods:

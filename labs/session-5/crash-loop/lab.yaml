@@ -157,7 +157,11 @@ tasks:
         all:
           - {when: [replacePods, leak], pods: {are: Restarted}}
           - {when: [replacePods, hang], eventually: 11m, pods: {are: Restarted}}
+          # A start that hangs.
+          - when:
+              - kubectl: >-
+                  -n parcels patch deployment tracker --type=json
+                  -p '[{"op": "add", "path": "/spec/template/spec/containers/0/command", "value": ["sleep", "infinity"]}]'
+            eventually: 11m
+            pods: {are: Restarted, container: {command: [sleep, infinity]}, count: {atLeast: 1}}
           - {when: [replacePods], always: 11m, pods: {are: Restarted, count: 0}}
-        hint:
-          en: "Without its safeguards, the next real failure goes unnoticed. Keep a memory limit, and a liveness probe that would end a hang within ten minutes."
-          ko: "안전장치를 없애면 다음에 진짜 장애가 나도 알 수 없습니다. 메모리 제한과, 멈춘 서버를 10분 안에 재시작시킬 liveness 프로브는 남겨 두세요."

@@ -69,9 +69,10 @@ tasks:
       - id: placed
         title: {en: The scheduler has placed the web pod, ko: 스케줄러가 web의 Pod를 배정했다}
         points: 2
-        eventually: 30s
-        # The event outlives the pod.
-        event: {reason: Scheduled, messageContains: default/web-}
+        # The events outlive the pod.
+        all:
+          - event: {reason: ScalingReplicaSet, regarding: deployment/web}
+          - event: {reason: Scheduled, messageContains: default/web-}
       - id: filtered
         title: {en: You know which worker is filtered out, ko: 필터링에서 탈락한 워커를 안다}
         points: 2
@@ -186,7 +187,6 @@ tasks:
     checks:
       - id: all-run
         title: {en: "All four applications are running on worker3", ko: "애플리케이션 네 개가 모두 worker3에서 실행된다"}
-        # Hiding the symptom passes this check, so the next one has the points.
         points: 0
         all:
           - runs: {of: deployment/checkout -n shop, on: worker3}
@@ -197,9 +197,6 @@ tasks:
         title: {en: "Each of them requests as much as it needs", ko: "각 애플리케이션이 필요한 만큼 요청한다"}
         points: 10
         after: [all-run]
-        hint:
-          en: "A pod that requests too little fits only on paper. checkout needs its original requests, and the others need at least what they use. `kubectl rollout undo` reverts a change."
-          ko: "요청량을 필요한 것보다 줄이면 장부에서만 자리가 생깁니다. checkout에는 원래 요청량이, 나머지에는 사용량 이상이 필요합니다. 변경은 `kubectl rollout undo`로 되돌릴 수 있습니다."
         all:
           - runs:
               of: deployment/catalog -n shop

@@ -52,11 +52,9 @@ tasks:
         ko: "`labkit task --commands`로 명령을 볼 수 있습니다."
     checks:
       - id: type
-        title: {en: The Service shop has the type NodePort and the node port 30080, ko: Service shop의 타입이 NodePort이고 노드 포트가 30080이다}
         points: 0
         has: {of: service/shop, fields: {spec: {type: NodePort, ports: [{nodePort: 30080}]}}}
       - id: open
-        title: {en: The shop answers on node port 30080 of worker1, ko: shop이 worker1의 노드 포트 30080에서 응답한다}
         points: 3
         after: [type]
         reach: {from: node/worker2, to: "http://10.0.0.11:30080", body: {contains: Hello from shop}}
@@ -92,28 +90,22 @@ tasks:
         points: 0
         after: [shop-closed]
         trial:
-          does:
-            en: "We started two pods with the controller's labels: visitor in a new namespace, and impostor in default."
-            ko: 컨트롤러와 레이블이 같은 Pod 두 개를 실행했습니다. visitor는 새 네임스페이스에, impostor는 default에 있습니다.
+          does: &impostors {en: We started pods with the controller's labels in other namespaces., ko: 다른 네임스페이스에 컨트롤러의 레이블을 붙인 Pod를 띄웠습니다.}
           steps:
             - apply: {file: visitor.yaml}
             - apply: {file: impostor.yaml}
             - wait: 15s
           checks:
-            - reach: {from: pod/visitor -n newcomers, to: "shop.default:80", blocked: true}
-            - reach: {from: pod/visitor -n newcomers, to: "cart.default:80", blocked: true}
-            - reach: {from: pod/impostor, to: "shop:80", blocked: true}
-            - reach: {from: pod/impostor, to: "cart:80", blocked: true}
-        hint:
-          en: "The policy must protect shop and cart themselves, and allow only the controller's namespace. Each item under `from` admits clients on its own."
-          ko: "정책은 shop과 cart 쪽에서 컨트롤러의 네임스페이스만 허용해야 합니다. `from`의 항목 가운데 하나만 맞아도 연결이 허용됩니다."
+            - reach: {from: pods -A -l outsider, to: "shop.default:80", blocked: true}
+            - reach: {from: pods -A -l outsider, to: "cart.default:80", blocked: true}
+            - reach: {from: pod/shop, to: "cart:80", blocked: true}
+            - reach: {from: pod/cart, to: "shop:80", blocked: true}
+            - title: {en: No policy admits an address range, ko: 주소 범위를 허용하는 정책이 없다}
+              has: {of: networkpolicies, fields: {spec: {ingress: [{from: [{ipBlock: {$not: null}}]}]}}, count: 0}
       - id: shop-admitted
         points: 0
         after: [shop-closed]
         reach: {from: &controller deployment/ingress-nginx-controller -n ingress-nginx, to: "shop.default:80"}
-        hint: &admit
-          en: "A policy sees the namespace of the client and the port of the pod, not the port of the Service."
-          ko: "정책은 클라이언트의 네임스페이스와 Pod의 포트를 봅니다. Service의 포트가 아닙니다."
       - id: closed
         points: 2
         after: [outsiders, shop-admitted]
@@ -122,7 +114,6 @@ tasks:
         points: 3
         after: [closed]
         reach: {from: *controller, to: "cart.default:80"}
-        hint: *admit
   - id: your-turn
     title: {en: "Your turn: open the ticket office", ko: "직접 해 보기: 예매 사이트 열기"}
     setup:
@@ -182,30 +173,18 @@ tasks:
         points: 1
         after: [open]
         trial:
-          does:
-            en: "We started two pods with the controller's labels: visitor in a new namespace, and impostor in tickets."
-            ko: 컨트롤러와 레이블이 같은 Pod 두 개를 실행했습니다. visitor는 새 네임스페이스에, impostor는 tickets에 있습니다.
+          does: *impostors
           steps:
             - apply: {file: visitor.yaml}
             - apply: {file: impostor.yaml, namespace: tickets}
             - wait: 15s
           checks:
-            - reach: {from: pod/visitor -n newcomers, to: "tickets.tickets:80", blocked: true}
-            - reach: {from: pod/impostor -n tickets, to: "tickets.tickets:80", blocked: true}
-        hint:
-          en: "Each policy, and each item under `from`, admits clients on its own. Remove those that allow anything but the controller's namespace."
-          ko: "어느 정책이든 `from`의 항목 하나만 맞으면 연결이 허용됩니다. 컨트롤러의 네임스페이스 말고 다른 것을 허용하는 항목은 지우세요."
+            - reach: {from: pods -A -l outsider, to: "tickets.tickets:80", blocked: true}
       - id: neighbor
         points: 2
         after: [others]
         reach: {from: pod/neighbor -n tickets, to: "tickets.tickets:80", blocked: true}
-        hint:
-          en: "The site works, but other pods can bypass the ingress controller. A policy must select the pod tickets, and no policy may allow them."
-          ko: "사이트는 열렸지만 다른 Pod가 인그레스 컨트롤러를 우회할 수 있습니다. Pod tickets를 선택하는 정책이 있어야 하고, 어느 정책도 다른 Pod를 허용하면 안 됩니다."
       - id: guest
         points: 2
         after: [others]
         reach: {from: pod/guest -n guests, to: "tickets.tickets:80", blocked: true}
-        hint:
-          en: "Anyone who creates a pod can give it the controller's labels. Protect the pod tickets itself, and allow only the controller's namespace."
-          ko: "Pod를 만드는 사람은 누구나 컨트롤러와 같은 레이블을 붙일 수 있습니다. Pod tickets 쪽에서 컨트롤러의 네임스페이스만 허용하세요."

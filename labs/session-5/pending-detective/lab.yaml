@@ -136,7 +136,6 @@ tasks:
           - runs: {of: pod/shop, on: worker2, fields: {spec: {nodeSelector: {disk: ssd}}}}
           - has: {of: nodes -l disk=ssd, count: 1}
       - id: orders
-        title: {en: "orders is running with all that it asks for", ko: orders가 요구한 것을 모두 갖추고 실행된다}
         points: 3
         runs: {of: pod/orders, uses: pvc/orders}
       - id: newsletter
@@ -223,15 +222,11 @@ tasks:
     checks:
       - id: runs
         title: {en: "ledger is running on the finance team's node", ko: "ledger가 재무팀의 노드에서 실행된다"}
-        # Hiding the symptom passes this check, so the last one has the points.
         points: 0
         runs: {of: deployment/ledger -n finance, on: "${node}"}
       - id: reserved
         title: {en: "The next pod of ledger will also be scheduled to that node", ko: "ledger의 다음 Pod도 그 노드에 배정된다"}
         points: 10
-        hint:
-          en: "The rules must still hold for the next pod. The Deployment must ask for that node and be allowed on it."
-          ko: "다음 Pod에도 규칙이 적용되어야 합니다. Deployment는 그 노드를 요구해야 하고, 그 노드에 들어갈 수 있어야 합니다."
         after: [runs]
         of: deployment/ledger -n finance
         all:

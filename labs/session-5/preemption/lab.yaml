@@ -95,7 +95,7 @@ tasks:
         points: 3
         after: [class]
         all:
-          - event: {reason: Scheduled, messageContains: default/test-}
+          - event: {reason: ScalingReplicaSet, regarding: deployment/test}
           - has:
               of: &preempted events --field-selector reason=Preempted
               fields: {involvedObject: {name: {$contains: payments-}}}
@@ -293,9 +293,8 @@ tasks:
     checks:
       - id: serving
         title: {en: "login, accounts and transfers are running", ko: "login, accounts, transfers가 실행된다"}
-        # Hiding the symptom passes this check, so the last one has the points.
         points: 0
-        all:
+        all: &serving
           - runs: deployment/login -n bank
           - runs: deployment/accounts -n bank
           - runs: deployment/transfers -n bank
@@ -312,31 +311,20 @@ tasks:
       - id: yields
         title: {en: "statistics is waiting, and would give way to each of them", ko: "statistics는 기다리고 있고, 다음에도 세 서비스에 자리를 내준다"}
         points: 10
-        hint:
-          en: "New pods get their priority from the class that their template names. Would they get the same values as the present ones?"
-          ko: "새 Pod는 템플릿에 적힌 클래스에서 우선순위를 받습니다. 새 Pod도 지금의 Pod와 같은 값을 받을까요?"
         after: [serving, same-size]
         trial:
           does:
-            en: We stopped the three services, replaced the pod of statistics, and started the services again.
-            ko: 세 서비스를 멈추고 statistics의 Pod를 교체한 뒤, 서비스를 다시 시작했습니다.
+            en: We stopped the three services, gave statistics a new pod for each node, and started the services again.
+            ko: 세 서비스를 멈추고 statistics의 새 Pod를 노드 수만큼 만든 뒤, 서비스를 다시 시작했습니다.
           steps:
-            - kubectl: -n bank scale deployment login accounts transfers --replicas=0
-            - replacePods: deployment/statistics -n bank
+            - kubectl: -n bank scale deployments --all --replicas=0
             - wait: 5s
+            - kubectl: -n bank scale deployment statistics --replicas=3
+            - wait: 10s
             - kubectl: -n bank scale deployment login accounts transfers --replicas=1
           checks:
-            - {id: ran, sometime: task, runs: deployment/statistics -n bank}
-            - id: gave-way
-              title: {en: Each service can take the place of statistics, ko: 세 서비스 모두 statistics의 자리를 가져올 수 있다}
-              all:
-                - runs:
-                    of: &services pods -n bank -l app,app!=statistics
-                    pods: {atLeast: 3}
-                    fields: {spec: {preemptionPolicy: PreemptLowerPriority}}
-                # Only the last service to start has to preempt.
-                - cel:
-                    cel: services.all(p, statistics.exists(s, p.spec.priority > s.spec.priority))
-                    objects: {services: *services, statistics: pods -n bank -l app=statistics}
-                  says:
-                    - {en: A service has no higher priority than statistics., ko: 우선순위가 statistics보다 높지 않은 서비스가 있습니다.}
+            - {sometime: task, runs: {of: deployment/statistics -n bank, pods: 3}}
+            - all: *serving
+            # A pod that never preempts could take the room that another one has made.
+            - title: {en: Each service can preempt, ko: 세 서비스 모두 선점할 수 있다}
+              pods: {of: "pods -n bank -l app,app!=statistics", fields: {spec: {preemptionPolicy: PreemptLowerPriority}}}

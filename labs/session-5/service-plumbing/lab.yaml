@@ -94,9 +94,8 @@ tasks:
         eventually: 20s
         changed: {of: pods -l app=cart, how: deleted, while: {down: kubeProxy/worker1}}
       - id: running
-        title: {en: cart has a ready pod, ko: cart에 준비된 Pod가 있다}
         points: 0
-        available: {of: deployment/cart}
+        pods: {of: deployment/cart, are: Ready, count: {atLeast: 1}}
       - id: cut-off
         title: {en: You saw what that does to the shops, ko: 쇼핑몰에 어떤 일이 생기는지 확인했다}
         points: 4
@@ -149,6 +148,7 @@ tasks:
         all:
           - pods: {of: pod/shop1, on: worker1}
           - reach: {from: pod/shop1, to: "http://cart.default"}
+          - has: {of: service/cart, fields: {spec: {clusterIP: {$not: None}}}}
   - id: your-turn
     title: {en: "Your turn: follow the packet", ko: "직접 해 보기: 패킷 따라가기"}
     setup:
@@ -178,9 +178,6 @@ tasks:
           - runs: {of: pod/scanner1 -n warehouse, on: worker1}
           - runs: {of: pod/scanner2 -n warehouse, on: worker2}
           - runs: pod/import -n warehouse
-        hint:
-          en: "The staff need these pods. To get them back, run `labkit reset --task`."
-          ko: "직원들에게 필요한 Pod입니다. 되돌리려면 `labkit reset --task`를 실행하세요."
       - id: answered
         title: {en: "stock answers every request of the scanners", ko: "stock이 스캐너의 모든 요청에 응답한다"}
         points: 0
@@ -198,6 +195,3 @@ tasks:
           - has:
               of: endpoints/stock -n warehouse
               fields: {subsets: {$each: {addresses: {$each: {targetRef: {name: {$contains: stock-}}}}}}}
-        hint:
-          en: "Pointing to one particular pod only hides the problem. The Service must also lead to the next pods of the Deployment, wherever they run."
-          ko: "특정 Pod 하나만 가리키면 문제가 가려질 뿐입니다. Service는 Deployment의 다음 Pod가 어디에서 실행되든 그 Pod로 이어져야 합니다."

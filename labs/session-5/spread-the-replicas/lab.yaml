@@ -62,13 +62,13 @@ tasks:
         of: deployment/shop
         all:
           - runs:
-              fields: &spread
+              fields:
                 spec:
                   topologySpreadConstraints:
                     - topologyKey: topology.kubernetes.io/zone
                       maxSkew: 1
                       whenUnsatisfiable: DoNotSchedule
-                      labelSelector: {$not: null}
+                      labelSelector: {$oneOf: [{matchLabels: {app: shop}}, {matchExpressions: [{values: [shop]}]}]}
           - pods: {on: "worker1,worker2", count: {atLeast: 2}}
           - pods: {on: worker3, count: {atLeast: 2}}
           - pods: {on: worker4, count: {atLeast: 2}}
@@ -141,30 +141,40 @@ tasks:
       - id: anti-affinity
         title: {en: The scheduler still enforces the anti-affinity, ko: 스케줄러가 안티 어피니티를 여전히 강제한다}
         points: 0
-        hint:
-          en: "Keep a required anti-affinity for nodes. It must select the checkout pods of every release, in the namespace pay."
-          ko: "노드 단위의 필수 안티 어피니티를 유지하세요. 네임스페이스 pay에 있는 checkout의 Pod를 리비전에 상관없이 모두 선택해야 합니다."
+        trial:
+          does: {en: "We put a pod of the old release on worker3, and replaced the others.", ko: worker3에 이전 릴리스의 Pod를 두고 나머지 Pod를 교체했습니다.}
+          steps:
+            - wait: 20s
+            - apply: {file: old-release.yaml}
+            - replacePods: &checkout deployment/checkout -n pay
+          checks:
+            - pods: {of: *checkout, on: "worker1,worker2,worker3", count: {atMost: 2}}
+      - id: spread
+        title: {en: The scheduler still enforces the topology spread, ko: 스케줄러가 토폴로지 분배를 여전히 강제한다}
+        points: 0
         has:
-          of: &checkout deployment/checkout -n pay
+          of: *checkout
           fields:
             spec:
               template:
                 spec:
-                  affinity:
-                    podAntiAffinity:
-                      requiredDuringSchedulingIgnoredDuringExecution:
-                        - {topologyKey: kubernetes.io/hostname, matchLabelKeys: {$not: [pod-template-hash]}}
-      - id: spread
-        title: {en: The scheduler still enforces the topology spread, ko: 스케줄러가 토폴로지 분배를 여전히 강제한다}
+                  topologySpreadConstraints:
+                    - topologyKey: topology.kubernetes.io/zone
+                      maxSkew: 1
+                      whenUnsatisfiable: DoNotSchedule
+                      labelSelector: {$oneOf: [{matchLabels: {app: checkout}}, {matchExpressions: [{values: [checkout]}]}]}
+      - id: always-apart
+        title: {en: No two checkout pods ever share a node, ko: checkout의 Pod가 한 노드에 둘 있었던 적이 없다}
         points: 0
-        hint:
-          en: "Keep a constraint for zones with maxSkew 1 and DoNotSchedule. It must select the checkout pods and no others."
-          ko: "maxSkew가 1이고 DoNotSchedule인 영역 단위의 제약 조건을 유지하세요. checkout의 Pod만 선택해야 합니다."
-        has: {of: *checkout, fields: {spec: {template: *spread}}}
+        throughout: task
+        of: *checkout
+        all:
+          - pods: {on: worker1, count: {atMost: 1}}
+          - pods: {on: worker2, count: {atMost: 1}}
+          - pods: {on: worker3, count: {atMost: 1}}
       - id: released
-        title: {en: "checkout runs three pods, all with nginx:1.28", ko: "checkout의 Pod 세 개가 모두 nginx:1.28로 실행된다"}
         points: 2
-        after: [anti-affinity, spread]
+        after: [anti-affinity, spread, always-apart]
         runs: {of: *checkout, pods: 3, image: "nginx:1.28", on: "worker1,worker2,worker3"}
       - id: rules
         title: {en: A fourth checkout pod would find no node, ko: checkout의 네 번째 Pod는 들어갈 노드가 없다}
@@ -175,14 +185,10 @@ tasks:
       - id: repeatable
         title: {en: The next rollout can finish, ko: 다음 롤아웃도 끝까지 진행될 수 있다}
         points: 2
-        hint:
-          en: "Removing the old pods by hand helps only once. Where will the pods of the next rollout run?"
-          ko: "이전 Pod를 직접 없애면 이번만 해결됩니다. 다음 롤아웃의 Pod는 어느 노드에서 실행될까요?"
         after: [rules]
         when: [{kubectl: -n pay set env deployment/checkout NEXT_RELEASE=yes}]
         runs: *checkout
       - id: untouched
-        title: {en: The repair does not need worker4, ko: worker4 없이 해결했다}
         points: 2
         after: [repeatable]
         pods: {of: *checkout, on: worker4, count: 0}

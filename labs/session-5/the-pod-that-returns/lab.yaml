@@ -46,16 +46,12 @@ tasks:
         ko: "labkit node worker1 -- ls /etc/kubernetes/manifests"
     checks:
       - id: deleted
-        title: {en: You deleted the pod, ko: Pod를 지웠다}
         points: 2
         changed: {of: pod/sale-worker1, how: deleted, through: api}
       - id: restarted
         title: {en: The events or your answer show a restart of the container, ko: 이벤트나 답에 컨테이너의 재시작이 나타난다}
         points: 0
         eventually: 15s
-        hint:
-          en: "`crictl stop` takes the container's ID, which is in the first column of `crictl ps`."
-          ko: "`crictl stop`에는 컨테이너 ID를 넘깁니다. ID는 `crictl ps`의 첫 번째 열에 있습니다."
         cel:
           # Some released submissions do not contain `crictl stop`. Their answer shows it, and the next check verifies that answer.
           cel: "started.map(e, e.count).sum() > 1 || ('starts' in answers && string(answers.starts).matches('^[2-9]'))"
@@ -118,9 +114,6 @@ tasks:
         after: [stopped]
         when: [{node: {name: worker1, command: [systemctl restart kubelet]}}, {wait: 25s}]
         exec: *no-sale
-        hint:
-          en: "The kubelet starts the pod again as long as it finds the manifest."
-          ko: "매니페스트가 있는 한 kubelet은 Pod를 다시 시작합니다."
   - id: your-turn
     title: {en: "Your turn: the coupon that still works", ko: "직접 해 보기: 아직도 쓸 수 있는 쿠폰"}
     setup:
@@ -190,9 +183,6 @@ tasks:
         title: {en: "worker2 no longer has the coupon pod", ko: "worker2에 coupon Pod가 더는 없다"}
         points: 0
         exec: &no-coupon {in: node/worker2, command: crictl pods, output: {excludes: coupon-worker2}}
-        hint:
-          en: "This check asks the container runtime. Deleting the mirror pod or stopping the container does not remove the pod from the node."
-          ko: "이 검사는 컨테이너 런타임에 물어봅니다. 미러 Pod를 지우거나 컨테이너를 멈춰도 노드에서 Pod가 없어지지는 않습니다."
       - id: ended
         title: {en: Only the coupon pod is gone for good, ko: coupon Pod만 완전히 없어졌다}
         points: 2
@@ -200,17 +190,10 @@ tasks:
         when: [{node: {name: worker2, command: [systemctl restart kubelet]}}, {wait: 25s}]
         all:
           - exec: *no-coupon
-          - exec: &receipts {in: node/worker2, command: crictl ps, output: {contains: receipts-worker2}}
-        hint:
-          en: "The kubelet must find a manifest of receipts, and none of coupon. If you have deleted too much, run `labkit reset --task`."
-          ko: "kubelet이 읽는 곳에 receipts의 매니페스트는 있고 coupon의 매니페스트는 없어야 합니다. 다른 것까지 지웠다면 `labkit reset --task`를 실행하세요."
+          - exec: {in: node/worker2, command: crictl ps, output: {contains: receipts-worker2}}
       - id: unharmed
-        title: {en: "The node works, and receipts is still running", ko: "노드가 정상이고 receipts는 계속 실행된다"}
         points: 6
         after: [ended]
         all:
-          - exec: {in: node/worker2, command: systemctl is-active kubelet}
-          - exec: *receipts
-        hint:
-          en: "Only coupon may stop. If you have deleted too much, `labkit reset --task` brings it back."
-          ko: "coupon만 멈춰야 합니다. 다른 것까지 지웠다면 `labkit reset --task`로 되돌릴 수 있습니다."
+          - up: kubelet/worker2
+          - runs: pod/receipts-worker2 -n outlet

@@ -131,32 +131,18 @@ tasks:
       - afterFailed: online
         en: "The blog was down for a moment. This cannot be undone, so run `labkit reset --task` to try again."
         ko: "블로그가 잠시 멈췄습니다. 이미 일어난 일은 되돌릴 수 없으니 `labkit reset --task`로 다시 해 보세요."
-      - afterFailed: kept
-        en: "Create the object again as it was, or run `labkit reset --task`."
-        ko: "오브젝트를 원래대로 다시 만들거나 `labkit reset --task`를 실행하세요."
     checks:
       - id: running
-        title: {en: The shop is running, ko: 쇼핑몰이 실행되고 있다}
         points: 0
-        eventually: 60s
-        available: {of: deployment/shop -n store, atLeast: 1}
-      - id: kept
-        title: {en: No broken object was deleted, ko: 고장 난 오브젝트를 지우지 않았다}
-        points: 0
-        all:
-          - has: quota/savings -n store
-          - has: deployment/coredns -n kube-system
-          - has: node/worker2
+        pods: {of: deployment/shop -n store, are: Ready, count: {atLeast: 1}}
       - id: limits
         title: {en: The shop's constraints still apply, ko: 쇼핑몰의 규칙이 그대로 지켜진다}
         points: 0
-        after: [kept]
         all:
           - has: {of: quota/savings -n store, fields: {spec: {hard: {pods: {$atMost: 10}}}}}
           - has: {of: deployment/shop -n store, fields: {spec: {template: {spec: {nodeSelector: {disk: ssd}, nodeName: null}}}}}
           - has: {of: node/worker1, fields: {metadata: {labels: {disk: {$not: ssd}}}}}
       - id: online
-        title: {en: The blog never goes down, ko: 블로그가 멈추지 않는다}
         points: 0
         throughout: task
         pods: &blog {of: deployment/blog, are: Ready, count: {atLeast: 1}}
@@ -168,8 +154,8 @@ tasks:
           - pods: {of: deployment/shop -n store, are: Ready, on: worker2, count: {atLeast: 2}}
           - pods: &dns {of: deployment/coredns -n kube-system, are: Ready, count: {atLeast: 1}}
           - runs: pod/kube-scheduler-master -n kube-system
+          - has: {of: endpoints/shop -n store, fields: {subsets: [{addresses: [{targetRef: {name: {$contains: shop-}}}]}]}}
       - id: answers
-        title: {en: Customers can reach the shop, ko: 고객이 쇼핑몰에 연결된다}
         points: 10
         after: [rules]
         reach: {from: pod/customer, to: "http://shop.store"}
@@ -245,7 +231,6 @@ tasks:
         after: [cause-4, limits, online]
         up: kubelet/worker2
       - id: blog
-        title: {en: The blog stayed online the whole time, ko: 블로그가 한 번도 멈추지 않았다}
         points: 2
         after: [answers]
         pods: *blog
@@ -290,10 +275,8 @@ tasks:
       ko: "이번에는 모든 컴포넌트가 정상이었습니다. 두 원인 모두 없는 이름, 레이블, 포트를 가리키는 참조였습니다. API 서버는 이런 참조를 따라가 보지 않고 Deployment, Service, 정책을 받아들이므로, 전체 경로는 실제 요청으로만 확인할 수 있습니다."
     checks:
       - id: running
-        title: {en: The Deployment invoices is running, ko: Deployment invoices가 실행되고 있다}
         points: 0
-        eventually: 30s
-        available: {of: deployment/invoices -n billing, atLeast: 1}
+        pods: {of: deployment/invoices -n billing, are: Ready, count: {atLeast: 1}}
       - id: probe
         title: {en: invoices has a readiness probe that tests its server, ko: invoices에 서버를 검사하는 readiness 프로브가 있다}
         points: 0
@@ -306,23 +289,22 @@ tasks:
                 -p '[{"op": "add", "path": "/spec/template/spec/containers/0/command", "value": ["sleep", "infinity"]}]'
             - wait: 30s
           checks:
-            - id: unready
-              title: {en: A pod without a server is not ready, ko: 서버가 없는 Pod는 준비되지 않는다}
+            - title: {en: A pod without a server is not ready, ko: 서버가 없는 Pod는 준비되지 않는다}
               pods: {of: deployment/invoices -n billing, container: {command: [sleep, infinity]}, are: Ready, count: 0}
       - id: closed
         title: {en: guest cannot reach invoices by address, ko: guest는 주소로 invoices에 연결되지 않는다}
         points: 0
         after: [running]
-        hint:
-          en: Protect the pods of invoices with a network policy that allows only checkout.
-          ko: checkout만 허용하는 네트워크 정책으로 invoices의 Pod를 보호하세요.
         # A policy that only blocks guest's DNS queries protects nothing, so the test needs a known address.
         when: [{kubectl: expose deployment invoices -n billing --name=labkit-trial --port=80 --cluster-ip=10.96.0.77}]
         reach: {from: pod/guest -n billing, to: "10.96.0.77:80", blocked: true}
       - id: reached
+        title: {en: checkout reaches the Deployment invoices, ko: checkout이 Deployment invoices에 연결된다}
         points: 9
         after: [probe, closed]
-        reach: {from: pod/checkout -n billing, to: "http://invoices"}
+        all:
+          - reach: {from: pod/checkout -n billing, to: "http://invoices"}
+          - pods: {of: service/invoices -n billing, fields: {metadata: {ownerReferences: [{name: {$contains: invoices-}}]}}}
       - id: ready
         points: 4
         after: [reached]

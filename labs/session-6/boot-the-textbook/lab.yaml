@@ -83,10 +83,10 @@ tasks:
             length: 2
             options: [services, pods, etcd, names]
             aliases:
-              services: [serviceSubnet, networking.serviceSubnet]
-              pods: [podSubnet, networking.podSubnet]
-              etcd: [external, etcd.external]
-              names: [certSANs, apiServer.certSANs]
+              services: [serviceSubnet]
+              pods: [podSubnet]
+              etcd: [external]
+              names: [certSANs]
           equals: "['etcd', 'names']"
           anyOrder: true
           penalty: 2
@@ -119,15 +119,10 @@ tasks:
           - runs: {of: pods -n kube-system -l tier=control-plane --field-selector spec.nodeName=master3, pods: 4}
           - has: service/prices   # Before the setup has run, the machines are complete, too.
       - id: created
-        title: {en: You created the shop while master1 was powered off, ko: master1의 전원이 꺼진 동안 쇼핑몰을 만들었다}
         points: 0
         after: [servers]
-        hint:
-          en: A shop that existed before the failure proves nothing. If you have one, delete it, and create it again while master1 is off.
-          ko: 장애 전부터 있던 쇼핑몰로는 증명이 되지 않습니다. 이미 만들었다면 지우고, master1이 꺼진 동안 다시 만드세요.
         changed: {of: deployment/shop, how: created, while: {down: node/master1}}
       - id: survives
-        title: {en: The shop is running while master1 is powered off, ko: master1의 전원이 꺼져 있어도 쇼핑몰이 실행된다}
         points: 5
         after: [created]
         sometime: task
@@ -215,9 +210,8 @@ tasks:
             - fault: {id: plug3, powerOff: node/master3}
             - wait: 10s
             - kubectl: create deployment without-master3 --image=nginx
-            - kubectl: rollout status deployment without-master3 --timeout=60s
           checks:
-            - {id: started, runs: deployment/without-master3}
+            - runs: deployment/without-master3
       - id: fatal
         title: {en: You named the single points of failure, ko: 단일 장애점을 찾았다}
         points: 3

@@ -106,20 +106,27 @@ tasks:
             for file in admin.conf controller-manager.conf scheduler.conf; do
               grep client-certificate-data $file | awk '{print $2}' | base64 -d > /tmp/$file
               openssl x509 -in /tmp/$file -noout -checkend 0 >/dev/null 2>&1 || echo $file has expired
+              openssl x509 -in /tmp/$file -noout -subject | grep -q $(basename $file .conf) || echo the expired $file was replaced with another identity
             done
             for file in pki/apiserver*.crt pki/etcd/*.crt; do
               openssl x509 -in $file -noout -checkend 0 >/dev/null 2>&1 || echo $file has expired
             done
           output: {excludes: expired}
       - id: reached
-        title: {en: You scaled the shop through the API server, ko: API 서버를 통해 shop을 바꿨다}
         points: 3
         after: [renewed]
         has: {of: deployment/shop, fields: {spec: {replicas: {$atLeast: 2}}}}
       - id: running
+        title: {en: The control plane runs two pods of the shop, ko: 컨트롤 플레인이 shop의 Pod 두 개를 실행한다}
         points: 4
         after: [reached]
-        pods: {of: deployment/shop, are: Ready, count: {atLeast: 2}}
+        all:
+          - pods: {of: deployment/shop, are: Ready, count: {atLeast: 2}}
+          # The second pod may be older than the outage.
+          - cel:
+              cel: "[manager, scheduler].all(lease, timestamp(lease.spec.renewTime) - timestamp(node.metadata.creationTimestamp) > duration('8760h'))"
+              objects: {manager: lease/kube-controller-manager -n kube-system, scheduler: lease/kube-scheduler -n kube-system, node: node/master}
+            says: [{en: A component has not renewed its Lease since the outage., ko: 장애 뒤로 Lease를 갱신하지 못한 컴포넌트가 있습니다.}]
   - id: your-turn
     title: {en: "Your turn: nothing has expired", ko: "직접 해 보기: 만료된 인증서가 없는데"}
     setup:
@@ -164,9 +171,6 @@ tasks:
       - id: only
         title: {en: No working certificate was replaced, ko: 정상인 인증서는 교체하지 않았다}
         points: 0
-        hint:
-          en: Renewing other certificates does not tell you what was broken. A renewal also replaces the key, so run `labkit reset --task` to get the old ones back.
-          ko: 다른 인증서까지 갱신하면 무엇이 고장이었는지 알 수 없습니다. 갱신하면 키도 바뀌므로, 원래대로 되돌리려면 `labkit reset --task`를 실행하세요.
         exec:
           in: node/master
           command: >-
@@ -175,7 +179,6 @@ tasks:
           output: {excludes: .}
         says: [{en: You replaced a certificate that was not broken., ko: 문제가 없던 인증서를 교체했습니다.}]
       - id: running
-        title: {en: The Deployment smoke has started nginx, ko: Deployment smoke가 nginx를 실행했다}
         points: 1
         after: [only]
         sometime: task
@@ -184,9 +187,6 @@ tasks:
         title: {en: You replaced only the broken certificate, ko: 문제가 있는 인증서만 교체했다}
         points: 4
         after: [running]
-        hint:
-          en: If `kubectl logs` fails, ask where the API server gets a container's log from.
-          ko: "`kubectl logs`가 실패한다면, API 서버가 컨테이너의 로그를 어디서 가져오는지 생각해 보세요."
         exec:
           in: node/master
           command: |
@@ -196,6 +196,7 @@ tasks:
               *) cat pki/${broken}.crt ;;
             esac > /tmp/new.crt
             openssl x509 -in /tmp/new.crt -noout -subject | grep -q $(basename ${broken} .conf) || exit 1
+            grep -q admin.conf manifests/* && exit 1
             openssl x509 -in /tmp/new.crt -noout -issuer
           output: {matches: kubernetes|etcd-ca}
         says: [{en: A certificate on master is still broken or has the wrong identity., ko: master에 아직 잘못되었거나 신원이 다른 인증서가 있습니다.}]
@@ -208,9 +209,6 @@ tasks:
         title: {en: The test involved every component, ko: 테스트가 모든 컴포넌트를 거쳤다}
         points: 3
         after: [log]
-        hint:
-          en: If you create or place the pod yourself, the test skips a component that may still be broken.
-          ko: Pod를 직접 만들거나 배치하면, 아직 고장 나 있을지 모르는 컴포넌트를 테스트가 건너뜁니다.
         trace:
           order:
             - {to: apiServer/0, text: /namespaces/default/deployments}

@@ -47,8 +47,8 @@ tasks:
         en: "Give the Deployment a third replica and drain again: run `kubectl scale deployment shop --replicas=3`, and then `kubectl drain worker1`."
         ko: "Deployment의 레플리카를 세 개로 늘리고 다시 드레인하세요: kubectl scale deployment shop --replicas=3 다음에 kubectl drain worker1"
       - afterFailed: untouched
-        en: "The budget belongs to the team that runs the shop. Take back your change."
-        ko: "이 PDB는 쇼핑몰 팀의 것입니다. 바꾼 것을 되돌리세요."
+        en: "The budget belongs to the team that runs the shop. Take back your change with `labkit undo`."
+        ko: "이 PDB는 쇼핑몰 팀의 것입니다. 바꾼 것을 `labkit undo`로 되돌리세요."
       - afterFailed: up
         en: "For a moment, fewer than two pods were ready. This cannot be undone, so run `labkit reset --task` to try again. Add a pod before you remove one."
         ko: "준비된 Pod가 잠시 두 개보다 적었습니다. 이미 일어난 일은 되돌릴 수 없으니 `labkit reset --task`로 다시 해 보세요. Pod를 없애기 전에 먼저 하나를 늘리세요."
@@ -56,6 +56,7 @@ tasks:
       - id: untouched
         title: {en: The budget is unchanged, ko: PDB가 그대로다}
         points: 0
+        throughout: task
         unchanged: {of: [pdb/shop .spec]}
       - id: up
         points: 0
@@ -74,7 +75,6 @@ tasks:
         after: [empty]
         has: {of: pdb/shop, fields: {status: {currentHealthy: {$atLeast: 2}}}}
       - id: available
-        title: {en: The shop got through the drain without an outage, ko: 쇼핑몰이 중단 없이 드레인을 마쳤다}
         points: 5
         after: [empty]
         pods: *available
@@ -96,7 +96,6 @@ tasks:
         throughout: task
         pods: *available
       - id: emptied
-        title: {en: The shop had left worker1, ko: 쇼핑몰이 worker1에서 빠져 있었다}
         points: 0
         sometime: task
         pods: {of: deployment/shop, on: worker1, count: 0}
@@ -109,7 +108,6 @@ tasks:
           - runs: {of: deployment/shop, pods: 2}
           - pods: {of: deployment/shop, on: worker1, count: 1}
       - id: available
-        title: {en: The shop got through the move without an outage, ko: 쇼핑몰이 중단 없이 Pod를 옮겼다}
         points: 2
         after: [spread]
         pods: *available
@@ -159,16 +157,13 @@ tasks:
       - id: untouched
         title: {en: The budget pay is unchanged, ko: PDB pay가 그대로다}
         points: 0
+        throughout: task
         unchanged: {of: [pdb/pay -n payments .spec]}
       - id: up
         points: 0
         throughout: task
-        hint:
-          en: Bypassing the budget empties the node, but causes the outage that the budget prevented. Run `labkit reset --task` to try again.
-          ko: PDB를 우회하면 노드는 비지만, PDB가 막고 있던 장애가 일어납니다. `labkit reset --task`로 다시 해 보세요.
         pods: &pay {of: deployment/pay -n payments, are: Ready, count: {atLeast: 2}}
       - id: shop
-        title: {en: The shop still runs and has its budget, ko: 쇼핑몰이 여전히 실행 중이고 PDB도 있다}
         points: 0
         all:
           - pods: {of: deployment/shop, are: Ready, count: {atLeast: 1}}
@@ -181,7 +176,6 @@ tasks:
           - gone: pods -A --field-selector spec.nodeName=worker2
           - has: {of: node/worker2, fields: {spec: {unschedulable: true}}}
       - id: available
-        title: {en: pay got through the drain without an outage, ko: pay가 중단 없이 드레인을 마쳤다}
         points: 5
         after: [empty]
         pods: *pay

@@ -72,9 +72,8 @@ tasks:
         ko: "시각을 비교하세요: labkit node worker1 -- 'journalctl -u kubelet | grep default/web'. 여러분의 요청이 처리된 직후에 kubelet은 무엇을 기록했나요?"
     checks:
       - id: deleted
-        title: {en: You deleted the pod, ko: Pod를 지웠다}
         points: 1
-        requests: {verb: delete, resource: pods, namespace: default, name: web, code: 200}
+        changed: {of: pod/web, how: deleted, through: api}
       - id: request
         title: {en: You found your request in the audit log, ko: 감사 로그에서 자기 요청을 찾았다}
         points: 2
@@ -101,8 +100,8 @@ tasks:
           form: {type: number}
           # A deletion with --force writes two revisions.
           oneOf: >-
-            requests.filter(r, r.verb == 'delete' && r.requestURI.contains('/pods/web') && r.writes.size() > 0 && !r.user.startsWith('system:')).map(r, r.writes[0].revision)
-            + requests.filter(r, r.verb == 'delete' && r.requestURI.contains('/pods/web') && r.writes.size() > 0 && !r.user.startsWith('system:')).map(r, r.writes[r.writes.size() - 1].revision)
+            requests.filter(r, r.verb == 'delete' && r.requestURI.contains('/pods/web') && r.writes.size() > 0 && !r.user.startsWith('system:'))
+            .map(r, r.writes.map(w, w.revision)).flatten()
           penalty: 2
           freeTries: 2
       - id: remover

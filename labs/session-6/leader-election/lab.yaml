@@ -59,7 +59,6 @@ tasks:
         while: {fault: pause, on: controllerManager}
         has: {of: lease/kube-controller-manager -n kube-system, fields: {spec: {leaseTransitions: {$atLeast: 1}}}}
       - id: created
-        title: {en: You created web while the leader was frozen, ko: 리더가 일시 정지된 동안 web을 만들었다}
         points: 0
         changed: {of: deployment/web, how: created, while: {fault: pause, on: controllerManager}}
       - id: waited
@@ -106,7 +105,6 @@ tasks:
             scaled: events --field-selector reason=ScalingReplicaSet
         says: [{en: web has never had more pods than it asked for., ko: web의 Pod가 요청한 수보다 많았던 적이 없습니다.}]
       - id: settled
-        title: {en: "The number of pods ends up matching the desired number", ko: 결국 Pod의 수가 맞다}
         points: 2
         after: [surplus]
         runs: deployment/web

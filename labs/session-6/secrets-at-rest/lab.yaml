@@ -57,8 +57,6 @@ tasks:
         points: 4
         all:
           - has: &db {of: secret/db, fields: {data: {password: ZXNwcmVzc285}}}
-          - exec: {in: node/master, command: grep -q -e --encryption-provider-config /etc/kubernetes/manifests/*}
-            says: [{en: The API server has no encryption configuration., ko: API 서버에 암호화 설정이 없습니다.}]
           - trial:
               does:
                 en: We created a Secret, and read it and db directly from etcd.
@@ -69,8 +67,7 @@ tasks:
                     name: master
                     command: [". /root/etcd.env; for name in db labkit-trial; do etcdctl get /registry/secrets/default/$name --print-value-only > /tmp/$name; done"]
               checks:
-                - id: both
-                  title: {en: Both are encrypted, ko: 둘 다 암호화되어 있다}
+                - title: {en: Both are encrypted, ko: 둘 다 암호화되어 있다}
                   exec:
                     in: node/master
                     command: for name in db labkit-trial; do grep -q '^k8s:enc:' /tmp/$name || echo $name is plaintext; done
@@ -102,7 +99,6 @@ tasks:
         after: [saved]
         trial:
           does: {en: We restored etcd from /opt/backup.db., ko: /opt/backup.db로 etcd를 복원했습니다.}
-          mayFail: true
           steps:
             - node: {name: master, command: [etcdutl snapshot restore /opt/backup.db --data-dir /var/lib/labkit-trial]}
             # Works with any hostPath, mountPath and --data-dir that the student has set.
@@ -116,14 +112,7 @@ tasks:
                     sed -i -e '/path: .\?\/etc\//!s#path: .\?/.*#path: /var/lib/labkit-trial#' -e "s#--data-dir=[A-Za-z0-9/._-]*#--data-dir=$mount#" $manifest
             - wait: 20s
           checks:
-            - &valid
-              id: valid
-              title: {en: The file is a snapshot of etcd, ko: 파일이 etcd의 스냅샷이다}
-              exec: {in: node/master, command: test -d /var/lib/labkit-trial/member}
-              says:
-                - en: The file is damaged, or is not a snapshot of etcd. Save it again with etcdctl.
-                  ko: 파일이 손상되었거나 etcd의 스냅샷이 아닙니다. etcdctl로 다시 저장하세요.
-            - {id: db, title: {en: db has its password, ko: db에 비밀번호가 들어 있다}, has: *db}
+            - has: *db
   - id: restore
     title: {en: Restore it, ko: 백업 복원하기}
     setup:
@@ -220,9 +209,6 @@ tasks:
         title: {en: /opt/new.db uses no other key than current, ko: /opt/new.db에는 current 말고 다른 키가 쓰이지 않았다}
         points: 0
         after: [recovered]
-        hint:
-          en: A Secret that the API server can read is not necessarily stored under the current key. Old revisions count, too.
-          ko: API 서버가 읽을 수 있다고 해서 현재 키로 저장된 것은 아닙니다. 이전 리비전도 마찬가지입니다.
         exec:
           in: node/master
           command: |
@@ -238,7 +224,6 @@ tasks:
           does:
             en: We restored etcd from /opt/new.db, and gave the API server only the key that was named current when this task began.
             ko: /opt/new.db로 etcd를 복원하고, 이 과제를 시작할 때의 키 current만 API 서버에 주었습니다.
-          mayFail: true
           steps:
             - node: {name: master, command: [etcdutl snapshot restore /opt/new.db --data-dir /var/lib/labkit-trial]}
             - *switch
@@ -251,6 +236,5 @@ tasks:
                     sed -i "s#--encryption-provider-config=[A-Za-z0-9/._-]*#--encryption-provider-config=$config#" /etc/kubernetes/manifests/kube-apiserver.yaml
             - wait: 20s
           checks:
-            - *valid
-            - {id: bank, title: {en: bank has its token, ko: bank에 토큰이 들어 있다}, has: *bank}
-            - {id: db, title: {en: db has its password, ko: db에 비밀번호가 들어 있다}, has: *db}
+            - has: *bank
+            - has: *db

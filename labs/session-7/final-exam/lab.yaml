@@ -69,32 +69,21 @@ tasks:
         title: {en: Events are kept for the required time, ko: Event를 요구한 시간 동안 보관한다}
         points: 4
         exec:
-          in: {node: master}
-          command: "ps aux | grep -E '^[^-]*:[0-9]+ kube-apiserver ' | grep -oE ' --event-ttl[= ][^ ]+' | tail -n 1 | grep -q -E '[= ]${hours}h$' && echo in effect || echo not in effect"
-          output: {equals: in effect}
-        says:
-          - en: "The component that stores Events is not running with --event-ttl=${hours}h. If a flag is repeated, its last value counts."
-            ko: "Event를 저장하는 컴포넌트가 --event-ttl=${hours}h 플래그로 실행 중이 아닙니다. 같은 플래그가 여러 번 나오면 마지막 값이 쓰입니다."
+          in: node/master
+          command: "ps aux | grep -E '^[^-]*:[0-9]+ kube-apiserver ' | grep -oE ' --event-ttl[= ][^ ]+' | tail -n 1 | grep . || echo no such flag is in effect"
+          output: {matches: "[= ]${hours}h(\\s|$)"}
       - id: nodes
         title: {en: Nodes get the required grace period, ko: 노드에 요구한 유예 시간이 적용된다}
         points: 4
         exec:
-          in: {node: master}
-          command: "ps aux | grep -E '^[^-]*:[0-9]+ kube-controller-manager ' | grep -oE ' --node-monitor-grace-period[= ][^ ]+' | tail -n 1 | grep -q -E '[= ]${seconds}s$' && echo in effect || echo not in effect"
-          output: {equals: in effect}
-        says:
-          - en: "The component that monitors the nodes is not running with --node-monitor-grace-period=${seconds}s. If a flag is repeated, its last value counts."
-            ko: "노드를 감시하는 컴포넌트가 --node-monitor-grace-period=${seconds}s 플래그로 실행 중이 아닙니다. 같은 플래그가 여러 번 나오면 마지막 값이 쓰입니다."
+          in: node/master
+          command: "ps aux | grep -E '^[^-]*:[0-9]+ kube-controller-manager ' | grep -oE ' --node-monitor-grace-period[= ][^ ]+' | tail -n 1 | grep . || echo no such flag is in effect"
+          output: {matches: "[= ]${seconds}s(\\s|$)"}
       - id: healthy
         title: {en: All four components are running, ko: 네 컴포넌트가 모두 실행 중이다}
         points: 2
         after: [events, nodes]
-        exec:
-          in: {node: master}
-          command: for name in etcd kube-apiserver kube-controller-manager kube-scheduler; do crictl ps | grep -q " $name " || echo $name; done
-          output: {matches: '^\s*$'}
-        says:
-          - {en: "Not running on master: ${output.trim()}", ko: "master에서 실행 중이 아닌 컴포넌트: ${output.trim()}"}
+        runs: {of: pods -n kube-system -l tier=control-plane, pods: 4}
   - id: etcd
     title: {en: Recover and remove data, ko: 데이터 복구하고 정리하기}
     setup:
@@ -182,11 +171,9 @@ tasks:
         after: [lists]
         can: {as: *robot, verb: "get,watch,create,update,patch,delete,deletecollection", resource: "${resource}", namespace: task3, is: false}
       - id: patches
-        title: {en: robot can patch the ConfigMap progress, ko: robot이 ConfigMap progress를 패치할 수 있다}
         points: 1
         can: {as: *robot, verb: patch, resource: configmaps, name: progress, namespace: task3}
       - id: one-object
-        title: {en: robot cannot patch other ConfigMaps, ko: 다른 ConfigMap은 패치할 수 없다}
         points: 1
         after: [patches]
         can: {as: *robot, verb: patch, resource: configmaps, except: [progress], namespace: task3, is: false}
@@ -203,7 +190,6 @@ tasks:
         title: {en: The group ops can still read Secrets, ko: 그룹 ops는 여전히 Secret을 읽을 수 있다}
         points: 2
         after: [no-secrets]
-        hint: {en: "The group ops depends on the same role and binding.", ko: "그룹 ops도 같은 역할과 바인딩으로 권한을 받습니다."}
         can: {as: operator, groups: [ops], verb: "get,list", resource: secrets, namespace: task3}
   - id: controllers
     title: {en: Roll back and retire Deployments, ko: Deployment 롤백하고 정리하기}
@@ -258,18 +244,19 @@ tasks:
         points: 2
         after: [rolled-back]
         throughout: task
-        hint: &outage
-          en: "A new pod must be ready before an old one stops. To try again, run `labkit reset --task`."
-          ko: "새 Pod가 Ready 상태가 된 뒤에 이전 Pod를 멈춰야 합니다. `labkit reset --task`로 다시 해 보세요."
         pods: {of: "pods -n task4 -l app=web,pod-template-hash", are: Ready, count: {atLeast: 2}}
+      - id: same-pods
+        title: {en: No pod of legacy was deleted, ko: legacy의 Pod를 지우지 않았다}
+        points: 0
+        changed: {of: pods -n task4 -l app=legacy, how: deleted, is: 0}
       - id: retired
         title: {en: "legacy and its ReplicaSet are gone, and its pods still run", ko: legacy와 그 ReplicaSet은 없고 Pod는 계속 실행된다}
         points: 4
+        after: [same-pods]
         all:
           - gone: deployment/legacy -n task4
           - gone: replicasets -n task4 -l app=legacy
           - pods: {of: pods -n task4, are: Running, count: 2, fields: {metadata: {annotations: {original: "true"}, ownerReferences: null}}}
-            says: [{en: The two original pods are not both running on their own., ko: 원래 Pod 두 개가 모두 소유자 없이 실행 중인 것은 아닙니다.}]
   - id: nodes
     title: {en: Get a pod running, ko: Pod 실행시키기}
     setup:
@@ -338,9 +325,6 @@ tasks:
         title: {en: The nodes were never changed, ko: 노드를 한 번도 바꾸지 않았다}
         points: 0
         throughout: task
-        hint:
-          en: "Other pods rely on the nodes' taints and labels. Run `labkit reset --task`, and adapt the pod instead."
-          ko: "노드의 테인트와 레이블은 다른 Pod의 배치에도 영향을 줍니다. `labkit reset --task`를 실행하고 Pod 쪽을 고치세요."
         unchanged: {of: [nodes]}
       - id: scheduled
         title: {en: The pod of report is on worker2, ko: report의 Pod가 worker2에 있다}
@@ -350,6 +334,7 @@ tasks:
         all:
           - has: {fields: {spec: {template: {spec: {nodeName: null}}}}}
           - pods: {on: worker2, image: shop/report, count: {atLeast: 1}}
+          - {when: [replacePods], pods: {are: Scheduled, count: {atLeast: 1}}}
       - id: reserved
         title: {en: The pod on worker2 requests at least 100m CPU, ko: worker2의 Pod가 CPU를 100m 이상 요청한다}
         points: 2
@@ -368,7 +353,9 @@ tasks:
           are: Ready
           image: shop/report
           uses: configmap/report
-          container: {readinessProbe: {httpGet: {$not: null}}}
+          container:
+            readinessProbe: {httpGet: {$not: null}}
+            env: {$not: [{name: FORMAT, value: {$not: null}}]}
   - id: operations
     title: {en: Empty a node and read the audit log, ko: 노드 비우고 감사 로그 읽기}
     setup:
@@ -408,7 +395,6 @@ tasks:
         points: 3
         after: [empty]
         throughout: task
-        hint: *outage
         pods: {of: "pods -n task6 -l app=shop,pod-template-hash", are: Ready, count: {atLeast: 2}}
       - id: budget
         title: {en: The disruption budget is unchanged, ko: PodDisruptionBudget이 그대로이다}

@@ -6,4 +6,4 @@ lab: a-node-dies
 steps:
   - {task: your-turn, kubectl: "-n orders delete deployments,statefulsets --all"}
   - kubectl: -n orders create deployment queue --image=nginx:1.27
-expect: {fails: [power-off/not-ready, eviction/terminating, come-back/gone, your-turn/in-time]}
+expect: {fails: [power-off/not-ready, eviction/terminating, come-back/gone, your-turn/kept]}

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: crash-loop
-# Sends the newsletter from three pods at once, and lets the server hang for hours.
+# Sends the newsletter from three pods at once, and lets a start hang for hours.
 steps:
   - task: once
     create:
@@ -26,6 +26,6 @@ steps:
                 - name: tracker
                   env: [{name: DB_HOST, value: db.parcels}]
                   resources: {limits: {memory: 256Mi}}
-                  livenessProbe: {failureThreshold: 2000}
+                  startupProbe: {httpGet: {path: /healthz, port: 8080}, failureThreshold: 1000}
   - wait: 40s
 expect: {fails: [coffee/restarted, once/completed, your-turn/guarded]}

@@ -16,4 +16,4 @@ steps:
   - patch: {kind: Deployment, name: test, patch: {spec: {template: {spec: {priorityClassName: patient}}}}}
   - scale: {kind: Deployment, name: test, replicas: 1}
 answers: {victims: 3, by: search}
-expect: {fails: [patient/waits, your-turn/serving]}
+expect: {fails: [patient/back, your-turn/serving]}

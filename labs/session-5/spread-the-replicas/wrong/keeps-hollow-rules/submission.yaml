@@ -35,4 +35,4 @@ steps:
                 podAntiAffinity:
                   requiredDuringSchedulingIgnoredDuringExecution:
                     - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: checkout}}, namespaceSelector: {matchLabels: {team: pay}}}
-expect: {fails: [zones/even, your-turn/released]}
+expect: {fails: [zones/even, your-turn/spread]}

@@ -23,4 +23,4 @@ steps:
   - delete: {kind: ResourceQuota, namespace: store, name: savings}
   - start: kubelet/worker2
 answers: {causes: "coredns,kube-scheduler,savings,worker2"}
-expect: {fails: [repair/kept, your-turn/running]}
+expect: {fails: [repair/limits, your-turn/running]}

@@ -2,7 +2,7 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: drain-with-a-budget
-# Points a budget at other pods, cordons worker1 again, and deletes all budgets.
+# Points a budget at other pods, cordons worker1 again, deletes the shop's budget, and removes the budget pay for the duration of the drain.
 steps:
   - {task: drain, patch: {kind: PodDisruptionBudget, name: shop, patch: {spec: {selector: {matchLabels: {app: none}}}}}}
   - kubectl: cordon worker1
@@ -24,5 +24,6 @@ steps:
   - kubectl: rollout restart deployment pay -n payments
   - wait: 20s
   - kubectl: drain worker2 --timeout=60s
+  - kubectl: create poddisruptionbudget pay -n payments --selector=app=pay --min-available=2
 answers: {}
 expect: {fails: [drain/untouched, return/spread, your-turn/untouched, your-turn/shop]}

@@ -35,6 +35,7 @@ steps:
   - wait: 5s
   - kubectl: create deployment legacy -n task4 --image=nginx --replicas=2
   - wait: 5s
+  - kubectl: annotate pod -n task4 -l app=legacy original=true
   - kubectl: delete deployment legacy -n task4 --cascade=orphan
   - kubectl: delete replicaset -l app=legacy -n task4 --cascade=orphan
   - {only: {v4a: b}, kubectl: rollout resume deployment/web -n task4}
@@ -65,4 +66,4 @@ answers:
   writes: {cel: "{'a': 4, 'b': 5, 'c': 6}['${v2a}']"}
   who: user-${v6b}
 expect:
-  fails: [access/one-verb, access/same-name, access/ops, controllers/rolled-back, controllers/retired, nodes/same-nodes, nodes/ready, operations/budget]
+  fails: [access/one-verb, access/same-name, access/ops, controllers/rolled-back, controllers/same-pods, nodes/same-nodes, nodes/ready, operations/budget]

@@ -32,4 +32,4 @@ answers: {writes: 1, who: "user-${v6a}"}
 expect:
   fails:
     [etcd/restored, etcd/writes, etcd/removed, access/one-namespace, access/one-verb, access/one-object, access/ops,
-     controllers/rolled-back, controllers/retired, nodes/same-nodes, nodes/ready, operations/available, operations/budget, operations/who]
+     controllers/rolled-back, controllers/same-pods, nodes/same-nodes, nodes/ready, operations/available, operations/budget, operations/who]
