@@ -56,7 +56,6 @@ tasks:
         title: {en: You know the soup of the day, ko: 오늘의 수프를 안다}
         points: 2
         answer:
-          id: soup
           form:
             type: text
             pattern: '(?:the soup of the day is )?([a-z]+)(?: soup)?'

@@ -38,7 +38,6 @@ tasks:
         title: {en: You found the pod's IP address, ko: Pod의 IP 주소를 찾았다}
         points: 2
         answer:
-          id: address
           form: {type: text, shape: ip}
           equals: {cel: "web == null ? 'no pod' : web.status.podIP", objects: {web: pod/web}}
           measuredWhen: "web != null"

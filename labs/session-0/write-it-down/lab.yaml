@@ -32,7 +32,6 @@ tasks:
         title: {en: You found the image of menu, ko: menu의 이미지를 찾았다}
         points: 1
         answer:
-          id: image
           form:
             type: text
             pattern: '[a-z0-9./_-]+:[a-z0-9._-]+'

@@ -57,7 +57,7 @@ tasks:
         title: {en: You found the finalizer, ko: 파이널라이저를 찾았다}
         points: 3
         after: [balanced]
-        answer: {id: finalizer, form: {type: text, shape: name}, equals: "'service.kubernetes.io/load-balancer-cleanup'"}
+        answer: {form: {type: text, shape: name}, equals: "'service.kubernetes.io/load-balancer-cleanup'"}
   - id: machine
     title: {en: Delete a machine, ko: 머신 삭제하기}
     hints:
@@ -86,7 +86,6 @@ tasks:
         points: 4
         after: [noticed]
         answer:
-          id: call
           form:
             type: choice
             options: [CreateRoute, DeleteRoute, EnsureLoadBalancer, InstanceExists, InstanceMetadata, ListRoutes]

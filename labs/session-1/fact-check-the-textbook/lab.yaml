@@ -49,7 +49,6 @@ tasks:
         title: {en: You know which program rejected the first command, ko: 첫 번째 명령을 누가 막았는지 안다}
         points: 4
         answer:
-          id: stopped
           form:
             type: choice
             options: [shell, kubectl, server, etcd]
@@ -69,7 +68,7 @@ tasks:
       - id: key
         title: {en: You found the key that does not belong to Kubernetes, ko: 쿠버네티스의 것이 아닌 키를 찾았다}
         points: 4
-        answer: {id: key, form: {type: text, shape: key}, equals: "'/coreos.com/network/config'"}
+        answer: {form: {type: text, shape: key}, equals: "'/coreos.com/network/config'"}
   - id: method
     title: {en: Create a service, ko: Service 만들기}
     hints:
@@ -99,7 +98,6 @@ tasks:
         points: 4
         live: true
         answer:
-          id: changes
           form: {type: number}
           equals: {cel: lease.spec.leaseTransitions, objects: {lease: lease/kube-scheduler -n kube-system}}
           measuredWhen: "true"
@@ -117,7 +115,7 @@ tasks:
       - id: path
         title: {en: You found the kubernetes service in etcd, ko: etcd에서 Service kubernetes를 찾았다}
         points: 4
-        answer: {id: path, form: {type: text, shape: key}, equals: "'/registry/services/specs/default/kubernetes'"}
+        answer: {form: {type: text, shape: key}, equals: "'/registry/services/specs/default/kubernetes'"}
   - id: your-turn
     title: {en: "Your turn: fact-check a runbook", ko: "직접 해 보기: 런북의 오류 찾기"}
     setup:
@@ -186,4 +184,4 @@ tasks:
       - id: build
         title: {en: You found the build number, ko: 빌드 번호를 찾았다}
         points: 7
-        answer: {id: build, form: {type: number}, equals: "'${build}'"}
+        answer: {form: {type: number}, equals: "'${build}'"}

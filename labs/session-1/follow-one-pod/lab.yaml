@@ -65,7 +65,6 @@ tasks:
         points: 5
         after: [flow]
         answer:
-          id: order
           form: {type: list, of: component, options: [kubectl, kubelet, scheduler], length: 3}
           equals: "['kubectl', 'scheduler', 'kubelet']"
           penalty: 3
@@ -75,7 +74,6 @@ tasks:
         after: [flow]
         live: true
         answer:
-          id: bound
           form: {type: number}
           equals:
             cel: "pod.filter(write, has(write.value.spec.nodeName))[0].revision"
@@ -89,7 +87,6 @@ tasks:
         after: [flow]
         live: true
         answer:
-          id: running
           form: {type: number}
           equals:
             cel: "pod.filter(write, write.value.status.phase == 'Running')[0].revision"
@@ -103,7 +100,6 @@ tasks:
         after: [flow]
         live: true
         answer:
-          id: puts
           form: {type: number}
           equals:
             cel: "pod.filter(write, write.value.status.phase == 'Running')[0].version"
@@ -160,7 +156,6 @@ tasks:
         title: {en: You found the change that broke the pod, ko: Pod를 고장 낸 변경을 찾았다}
         points: 8
         answer:
-          id: ticket
           form:
             type: text
             pattern: '(?:t[- ]?)?([0-9]{4})'

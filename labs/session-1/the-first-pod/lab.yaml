@@ -38,7 +38,6 @@ tasks:
         title: {en: You know which program has a pod on each node, ko: 모든 노드에 Pod가 있는 프로그램을 안다}
         points: 2
         answer:
-          id: everywhere
           form: {type: component, options: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kube-proxy]}
           equals: "'kube-proxy'"
           penalty: 1
@@ -47,7 +46,6 @@ tasks:
         title: {en: You know which program does not run in a pod, ko: Pod로 실행되지 않는 프로그램을 안다}
         points: 3
         answer:
-          id: missing
           form: {type: component, options: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kube-proxy]}
           equals: "'kubelet'"
           penalty: 2
@@ -56,7 +54,6 @@ tasks:
         title: {en: You found the pod address range of worker2, ko: worker2의 Pod가 받는 주소 범위를 찾았다}
         points: 2
         answer:
-          id: range
           form: {type: text, shape: cidr}
           equals: {cel: node.spec.podCIDR, objects: {node: node/worker2}}
           measuredWhen: "true"
@@ -79,7 +76,6 @@ tasks:
         title: {en: You counted the pods that were created from files, ko: 파일로 만든 Pod의 수를 셌다}
         points: 3
         answer:
-          id: files
           form: {type: number}
           # The student may have added or removed a file.
           oneOf:

@@ -45,7 +45,6 @@ tasks:
         points: 4
         after: [runs]
         answer:
-          id: order
           form: {type: list, of: choice, options: [ADD, NodePublishVolume, RunPodSandbox, StartContainer], length: 4}
           equals: "['NodePublishVolume', 'RunPodSandbox', 'ADD', 'StartContainer']"
           penalty: 2
@@ -54,7 +53,7 @@ tasks:
         title: {en: You know who calls the network plugin, ko: 네트워크 플러그인을 누가 호출하는지 안다}
         points: 3
         after: [runs]
-        answer: {id: caller, form: {type: component}, equals: "'cri'", penalty: 2}
+        answer: {form: {type: component}, equals: "'cri'", penalty: 2}
   - id: no-network
     title: {en: Take the network plugin away, ko: 네트워크 플러그인 빼 보기}
     hints:
@@ -88,7 +87,7 @@ tasks:
         title: {en: You found the address of the agent, ko: agent의 주소를 찾았다}
         points: 2
         after: [waited]
-        answer: {id: address, form: {type: text, shape: ip}, equals: "'10.0.0.11'", penalty: 1, freeTries: 2}
+        answer: {form: {type: text, shape: ip}, equals: "'10.0.0.11'", penalty: 1, freeTries: 2}
   - id: your-turn
     title: {en: "Your turn: repair two nodes", ko: "직접 해 보기: 노드 두 대 고치기"}
     setup:
@@ -134,7 +133,6 @@ tasks:
         title: {en: You know what failed on each node, ko: 각 노드에서 무엇이 고장 났는지 안다}
         points: 5
         answer:
-          id: broken
           form: {type: list, of: component, options: [cri, cni, csi], forEach: [worker1, worker2]}
           equals: "['${first}', '${second}']"
           penalty: 3

@@ -45,12 +45,11 @@ tasks:
       - id: services
         title: {en: You found the service address range, ko: Service의 주소 범위를 찾았다}
         points: 2
-        answer: {id: services, form: {type: text, shape: cidr}, equals: "'10.96.0.0/12'"}
+        answer: {form: {type: text, shape: cidr}, equals: "'10.96.0.0/12'"}
       - id: etcd
         title: {en: You found the address of etcd, ko: etcd의 주소를 찾았다}
         points: 2
         answer:
-          id: etcd
           form:
             type: text
             pattern: '(?:https?://)?((?:[0-9.]{7,}|localhost)(?::[0-9]+)?)/?'
@@ -62,7 +61,6 @@ tasks:
         title: {en: You know which file is in use, ko: 어느 파일이 쓰이는지 안다}
         points: 2
         answer:
-          id: file
           form:
             type: choice
             options: [manifest, unit]
@@ -105,7 +103,6 @@ tasks:
         points: 3
         after: [detailed]
         answer:
-          id: who
           form: {type: object, resource: pods, namespace: default}
           # Earlier submissions may have the short name.
           oneOf: [review-bot, review]

@@ -51,7 +51,7 @@ tasks:
       - id: node-key
         title: {en: You found the key of the worker1 node, ko: 노드 worker1의 키를 찾았다}
         points: 2
-        answer: {id: node-key, form: {type: text, shape: storedKey}, equals: "'/registry/minions/worker1'", penalty: 1, freeTries: 2}
+        answer: {form: {type: text, shape: storedKey}, equals: "'/registry/minions/worker1'", penalty: 1, freeTries: 2}
       - id: fetched
         title: {en: You read the Secret's key with etcdctl, ko: etcdctl로 Secret의 키를 읽었다}
         points: 0
@@ -61,7 +61,7 @@ tasks:
         title: {en: You worked out the password, ko: 비밀번호를 알아냈다}
         points: 3
         after: [fetched]
-        answer: {id: password, form: {type: text, shape: word}, equals: "'blue-whale-42'"}
+        answer: {form: {type: text, shape: word}, equals: "'blue-whale-42'"}
   - id: write
     title: {en: Write a RoleBinding without permission, ko: API 서버가 거부한 권한을 etcd에 직접 쓰기}
     hints:

@@ -62,7 +62,7 @@ tasks:
         title: {en: You know how many keys match the prefix /config/shop, ko: 접두사 /config/shop에 해당하는 키가 몇 개인지 안다}
         points: 3
         after: [closed]
-        answer: {id: deleted, form: {type: number}, equals: "5", penalty: 2, freeTries: 1}
+        answer: {form: {type: number}, equals: "5", penalty: 2, freeTries: 1}
   - id: your-turn
     title: {en: "Your turn: repair a deletion", ko: "직접 해 보기: 잘못된 삭제 바로잡기"}
     setup:

@@ -49,7 +49,7 @@ tasks:
         title: {en: You know the duration of the lock's lease, ko: 락의 리스가 몇 초짜리인지 안다}
         points: 2
         after: [locked]
-        answer: {id: ttl, form: {type: number, unit: seconds}, equals: "10", penalty: 1, freeTries: 2}
+        answer: {form: {type: number, unit: seconds}, equals: "10", penalty: 1, freeTries: 2}
       - id: expired
         title: {en: Machine a lost the lock because its lease expired, ko: 리스가 만료되어 a가 락을 잃었다}
         points: 0
@@ -84,7 +84,6 @@ tasks:
         points: 2
         after: [report]
         answer:
-          id: event
           form:
             type: choice
             options: [PUT, DELETE, EXPIRE]

@@ -80,7 +80,6 @@ tasks:
         after: [refused, together, asked]
         # A student may have written other colors before the partition.
         answer:
-          id: stale
           form:
             type: choice
             options: [blue, green, red, white]
@@ -115,7 +114,6 @@ tasks:
         points: 4
         after: [stored]
         answer:
-          id: meaning
           form:
             type: choice
             options: [stored, lost, unknown]
@@ -174,7 +172,6 @@ tasks:
         title: {en: "You know which orders your colleague would have charged twice", ko: 동료의 방법으로는 어느 주문이 두 번 결제되는지 안다}
         points: 4
         answer:
-          id: twice
           form:
             type: list
             of: text

@@ -80,7 +80,6 @@ tasks:
         points: 3
         after: [value]
         answer:
-          id: message
           form:
             type: choice
             options: [AppendEntries, AppendEntriesResponse, Propose, ReadIndex, Vote, VoteResponse]
@@ -95,13 +94,12 @@ tasks:
         title: {en: You counted the members that had applied the write, ko: 그때 쓰기를 적용한 멤버의 수를 맞혔다}
         points: 3
         after: [value]
-        answer: {id: applied, form: {type: number}, equals: "1", penalty: 2}
+        answer: {form: {type: number}, equals: "1", penalty: 2}
       - id: leader
         title: {en: You named the new leader, ko: 새 리더의 이름을 맞혔다}
         points: 3
         after: [value]
         answer:
-          id: leader
           form: {type: choice, options: [etcd1, etcd2, etcd3]}
           oneOf: "[etcd.leader.name, etcd.leader.id]"
           measuredWhen: "!etcd.members[0].running && etcd.leader.name != ''"
@@ -147,4 +145,4 @@ tasks:
         title: {en: "You counted the script's entries", ko: 스크립트가 쓴 항목의 수를 맞혔다}
         points: 4
         after: [discarded]
-        answer: {id: entries, form: {type: number}, equals: "${badWrites} + 0", penalty: 2, freeTries: 2}
+        answer: {form: {type: number}, equals: "${badWrites} + 0", penalty: 2, freeTries: 2}

@@ -129,7 +129,7 @@ tasks:
         title: {en: You know which price was restored, ko: 어떤 가격이 돌아왔는지 안다}
         points: 4
         after: [prices]
-        answer: {id: price, form: {type: number}, equals: "4500", penalty: 2}
+        answer: {form: {type: number}, equals: "4500", penalty: 2}
   - id: your-turn
     title: {en: "Your turn: restore only what is damaged", ko: "직접 해 보기: 망가진 것만 복구하기"}
     setup:

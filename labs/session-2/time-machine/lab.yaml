@@ -75,7 +75,7 @@ tasks:
         title: {en: You know which component requested the compaction, ko: 누가 컴팩션을 요청했는지 안다}
         points: 3
         after: [compacted]
-        answer: {id: who, form: {type: component}, equals: "'kube-apiserver'", penalty: 2}
+        answer: {form: {type: component}, equals: "'kube-apiserver'", penalty: 2}
   - id: your-turn
     title: {en: "Your turn: undo a migration", ko: "직접 해 보기: 마이그레이션 되돌리기"}
     setup:

@@ -80,7 +80,7 @@ tasks:
         title: {en: You know how many pods were left, ko: 남은 Pod의 수를 맞혔다}
         points: 4
         after: [removed]
-        answer: {id: left, form: {type: number}, equals: "1", penalty: 2, freeTries: 1}
+        answer: {form: {type: number}, equals: "1", penalty: 2, freeTries: 1}
   - id: hand-over
     title: {en: Do it again without losing a pod, ko: Pod를 잃지 않고 다시 하기}
     hints:

@@ -68,7 +68,6 @@ tasks:
         points: 3
         after: [refused]
         answer:
-          id: event
           form:
             type: choice
             options: [ADDED, MODIFIED, DELETED]
@@ -127,7 +126,6 @@ tasks:
         title: {en: You found the lost ticket, ko: 사라진 표를 찾았다}
         points: 6
         answer:
-          id: ticket
           form:
             type: text
             pattern: 't?([0-9]{3})'

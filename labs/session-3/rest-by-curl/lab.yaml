@@ -71,7 +71,7 @@ tasks:
         title: {en: You know the order of the errors, ko: 거부되는 순서를 맞혔다}
         points: 4
         after: [anonymous, invalid, taken]
-        answer: {id: order, form: {type: list, of: number, length: 3}, equals: "[403, 422, 409]", penalty: 2, freeTries: 2}
+        answer: {form: {type: list, of: number, length: 3}, equals: "[403, 422, 409]", penalty: 2, freeTries: 2}
   - id: kubectl
     title: {en: Inspect the requests that kubectl sends, ko: kubectl이 보내는 요청 보기}
     hints:
@@ -94,7 +94,6 @@ tasks:
         points: 2
         after: [labelled]
         answer:
-          id: method
           form:
             type: choice
             options: [GET, POST, PUT, PATCH, DELETE]

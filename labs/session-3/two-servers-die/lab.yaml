@@ -73,7 +73,6 @@ tasks:
         points: 4
         after: [dark]
         answer:
-          id: margherita
           form:
             type: choice
             options: [ADDED, MODIFIED, DELETED]
@@ -143,7 +142,6 @@ tasks:
         title: {en: You found the order that no longer exists, ko: 없어진 주문을 찾았다}
         points: 3
         answer:
-          id: cancelled
           form: {type: object, resource: configmaps, namespace: delivery}
           equals: "'order-${cancelled}'"
           penalty: 2
@@ -152,7 +150,6 @@ tasks:
         title: {en: You found the order that has changed, ko: 내용이 바뀐 주문을 찾았다}
         points: 5
         answer:
-          id: changed
           form: {type: object, resource: configmaps, namespace: delivery}
           equals: "'order-${changed}'"
           penalty: 3

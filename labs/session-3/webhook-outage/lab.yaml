@@ -56,7 +56,7 @@ tasks:
         title: {en: You know which configuration keeps him out, ko: 어느 설정이 문지기를 막는지 안다}
         points: 3
         after: [locked-out]
-        answer: {id: configuration, form: {type: choice, options: [house-rules, stamps]}, equals: "'stamps'", penalty: 2}
+        answer: {form: {type: choice, options: [house-rules, stamps]}, equals: "'stamps'", penalty: 2}
   - id: recover
     title: {en: Let the doorman in, ko: 문지기 들여보내기}
     hints:

@@ -75,7 +75,7 @@ tasks:
       - id: stranger
         title: {en: You know the user name of a client without credentials, ko: 자격 증명이 없는 사용자의 이름을 맞혔다}
         points: 1
-        answer: {id: stranger, form: {type: text, shape: name}, equals: "'system:anonymous'"}
+        answer: {form: {type: text, shape: name}, equals: "'system:anonymous'"}
   - id: authorize
     title: {en: "Are you allowed to?", ko: 해도 되는가?}
     hints:

@@ -50,7 +50,7 @@ tasks:
         title: {en: You measured the time for one shop, ko: 쇼핑몰 하나에 걸리는 시간을 쟀다}
         points: 3
         after: [first]
-        answer: {id: seconds, form: {type: number, unit: seconds}, equals: "8", tolerance: 1, penalty: 2, freeTries: 1}
+        answer: {form: {type: number, unit: seconds}, equals: "8", tolerance: 1, penalty: 2, freeTries: 1}
   - id: jump
     title: {en: Jump the queue, ko: 차례를 기다리지 않기}
     hints:
@@ -109,7 +109,6 @@ tasks:
         points: 3
         after: [one-pod]
         answer:
-          id: created
           form: {type: number}
           equals:
             cel: "created.size() - 1"

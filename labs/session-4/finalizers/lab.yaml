@@ -96,7 +96,7 @@ tasks:
         title: {en: You found the finalizer that delayed the deletion, ko: Deployment를 붙잡아 둔 것을 찾았다}
         points: 2
         after: [pods-first]
-        answer: {id: waits-for, form: {type: text, shape: name}, equals: "'foregroundDeletion'"}
+        answer: {form: {type: text, shape: name}, equals: "'foregroundDeletion'"}
   - id: stuck
     title: {en: Delete the namespace, ko: 네임스페이스 지우기}
     hints:
@@ -122,7 +122,7 @@ tasks:
         title: {en: You found the object that the namespace is waiting for, ko: 네임스페이스가 기다리는 오브젝트를 찾았다}
         points: 2
         after: [deleted]
-        answer: {id: blocker, form: {type: text, shape: name}, equals: "'orders'"}
+        answer: {form: {type: text, shape: name}, equals: "'orders'"}
   - id: force
     title: {en: Follow the advice from the Internet, ko: 인터넷에서 찾은 방법 따라 하기}
     hints:

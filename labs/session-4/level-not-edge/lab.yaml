@@ -95,7 +95,6 @@ tasks:
         points: 3
         after: [four-pods]
         answer:
-          id: created
           form: {type: number}
           # The second value is for a student who has repeated the experiment, or has changed more since.
           oneOf:
@@ -110,7 +109,6 @@ tasks:
         points: 2
         after: [one-reaction]
         answer:
-          id: resized
           form: {type: number}
           oneOf:
             cel: "[1] + sets.map(s, s.metadata.generation - 1)"

@@ -107,7 +107,6 @@ tasks:
         points: 5
         after: [returned]
         answer:
-          id: deleted
           form: {type: object, resource: pods, namespace: default}
           oneOf:
             # Earlier submissions may have the whole message.

@@ -104,7 +104,7 @@ tasks:
         title: {en: You counted the pods that kept serving during the failed update, ko: 업데이트가 멈춘 동안 서비스한 Pod의 수를 맞혔다}
         points: 2
         after: [mistyped]
-        answer: {id: serving, form: {type: number}, equals: "3", penalty: 1}
+        answer: {form: {type: number}, equals: "3", penalty: 1}
       - id: back
         points: 3
         after: [mistyped]
@@ -120,7 +120,6 @@ tasks:
         points: 2
         after: [available]
         answer:
-          id: kept
           form: {type: number}
           # The ReplicaSet of nginx:1.72 was created at the moment of the mistake. A student may have deleted it since.
           equals:

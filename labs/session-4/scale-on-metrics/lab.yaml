@@ -52,7 +52,7 @@ tasks:
       - id: utilization
         title: {en: "You worked out the CPU utilization of a web pod", ko: "web Pod의 CPU 사용률을 계산했다"}
         points: 4
-        answer: {id: utilization, form: {type: number, unit: percent}, equals: "168", tolerance: 2, penalty: 2, freeTries: 3}
+        answer: {form: {type: number, unit: percent}, equals: "168", tolerance: 2, penalty: 2, freeTries: 3}
   - id: autoscale
     title: {en: "Let a controller choose the replicas", ko: "레플리카 수를 컨트롤러에 맡기기"}
     hints:
@@ -132,7 +132,7 @@ tasks:
       - id: rejected
         title: {en: "You counted the rejected ConfigMaps", ko: "거부된 ConfigMap의 수를 찾았다"}
         points: 5
-        answer: {id: rejected, form: {type: number}, equals: "int(${rejected})", penalty: 3, freeTries: 2}
+        answer: {form: {type: number}, equals: "int(${rejected})", penalty: 3, freeTries: 2}
   - id: your-turn
     title: {en: "Your turn: an autoscaler that does nothing", ko: "직접 해 보기: 움직이지 않는 오토스케일러"}
     setup:

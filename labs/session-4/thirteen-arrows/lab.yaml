@@ -81,7 +81,6 @@ tasks:
         points: 6
         after: [available]
         answer:
-          id: actors
           form:
             type: list
             of: component
@@ -92,7 +91,7 @@ tasks:
         title: {en: You counted the arrows that bypass the API server, ko: API 서버를 거치지 않는 화살표의 수를 맞혔다}
         points: 2
         after: [available]
-        answer: {id: direct, form: {type: number}, equals: "0", penalty: 1, freeTries: 1}
+        answer: {form: {type: number}, equals: "0", penalty: 1, freeTries: 1}
   - id: cut
     title: {en: Cut a connection that is in use, ko: 실제로 쓰이는 화살표 끊기}
     hints:
@@ -131,7 +130,7 @@ tasks:
       - id: missing
         title: {en: You found the missing arrow, ko: 빠진 화살표를 찾았다}
         points: 1
-        answer: {id: missing, form: {type: number}, equals: "2", penalty: 1, freeTries: 1}
+        answer: {form: {type: number}, equals: "2", penalty: 1, freeTries: 1}
       - id: caught-up
         points: 1
         # If the cut also interrupts the watch on the nodes' leases, the nodes are NotReady until their next report.
@@ -218,7 +217,6 @@ tasks:
         title: {en: "You found where each Deployment stopped", ko: "각 Deployment가 어디서 멈췄는지 찾았다"}
         points: 4
         answer:
-          id: stopped
           form: {type: list, of: number, forEach: [cart, mail]}
           equals: "[${cart}, ${mail}]"
           penalty: 2

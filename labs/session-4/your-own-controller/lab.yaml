@@ -74,7 +74,6 @@ tasks:
         points: 2
         after: [gone]
         answer:
-          id: who
           form:
             type: component
             options: [deployment-controller, garbage-collector, kubectl, namespace-controller, replicaset-controller]

@@ -60,7 +60,6 @@ tasks:
         after: [not-ready]
         live: true
         answer:
-          id: not-ready-after
           form: {type: number, unit: seconds}
           equals:
             cel: "(timestamp(node.status.conditions.filter(c, c.type == 'Ready')[0].lastTransitionTime) - timestamp(lease.spec.renewTime)).getSeconds()"
@@ -101,7 +100,6 @@ tasks:
         after: [terminating]
         live: true
         answer:
-          id: evicted-after
           form: {type: number, unit: seconds}
           equals:
             cel: "(timestamp(pods[0].status.conditions.filter(c, c.type == 'DisruptionTarget')[0].lastTransitionTime) - timestamp(node.spec.taints.filter(t, t.key == 'node.kubernetes.io/unreachable' && t.effect == 'NoExecute')[0].timeAdded)).getSeconds()"

@@ -64,7 +64,6 @@ tasks:
         # Released submissions contain no refused requests, so the second Binding cannot be required.
         after: [on-worker3]
         answer:
-          id: twice
           form:
             type: choice
             options: [AlreadyExists, BadRequest, Conflict, Forbidden, Invalid, NotFound]

@@ -53,18 +53,18 @@ tasks:
         title: {en: You know the program's exit code, ko: 프로그램의 종료 코드를 안다}
         points: 2
         after: [restarted]
-        answer: {id: exit-code, form: {type: number}, equals: "0", penalty: 1, freeTries: 1}
+        answer: {form: {type: number}, equals: "0", penalty: 1, freeTries: 1}
       - id: sent
         title: {en: You counted the newsletters sent in the first half hour, ko: 30분 동안 뉴스레터가 몇 번 나갔는지 셌다}
         points: 3
         after: [restarted]
         # The twelfth newsletter is sent 12 seconds after the half hour is over.
-        answer: {id: sent, form: {type: number}, oneOf: "[11, 12]", penalty: 2, freeTries: 2}
+        answer: {form: {type: number}, oneOf: "[11, 12]", penalty: 2, freeTries: 2}
       - id: longest-pause
         title: {en: You found the longest pause, ko: 가장 긴 대기 시간을 찾았다}
         points: 3
         after: [restarted]
-        answer: {id: longest-pause, form: {type: number, unit: seconds}, equals: "300", tolerance: 2, penalty: 2, freeTries: 2}
+        answer: {form: {type: number, unit: seconds}, equals: "300", tolerance: 2, penalty: 2, freeTries: 2}
   - id: once
     title: {en: Send it once, ko: 한 번만 보내기}
     hints:

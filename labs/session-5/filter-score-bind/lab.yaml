@@ -77,17 +77,17 @@ tasks:
         title: {en: You know which worker is filtered out, ko: 필터링에서 탈락한 워커를 안다}
         points: 2
         after: [placed]
-        answer: {id: filtered, form: {type: object, resource: nodes}, equals: "'worker3'", penalty: 1}
+        answer: {form: {type: object, resource: nodes}, equals: "'worker3'", penalty: 1}
       - id: worker1
         title: {en: You worked out the score of worker1, ko: worker1의 점수를 계산했다}
         points: 3
         after: [placed]
-        answer: {id: worker1, form: {type: number}, equals: "50", penalty: 2, freeTries: 2}
+        answer: {form: {type: number}, equals: "50", penalty: 2, freeTries: 2}
       - id: worker2
         title: {en: You worked out the score of worker2, ko: worker2의 점수를 계산했다}
         points: 3
         after: [placed]
-        answer: {id: worker2, form: {type: number}, equals: "25", penalty: 2, freeTries: 2}
+        answer: {form: {type: number}, equals: "25", penalty: 2, freeTries: 2}
   - id: repair
     title: {en: Tell the scheduler the truth, ko: 스케줄러에게 사실대로 알리기}
     hints:

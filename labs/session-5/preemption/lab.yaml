@@ -105,7 +105,6 @@ tasks:
         points: 2
         after: [stopped]
         answer:
-          id: victims
           form: {type: number}
           equals: {cel: preempted.size(), objects: {preempted: *preempted}}
           measuredWhen: "preempted.exists(e, e.involvedObject.name.startsWith('payments-'))"
@@ -116,7 +115,6 @@ tasks:
         points: 3
         after: [stopped]
         answer:
-          id: by
           form:
             type: choice
             options: [mail, payments, search, test]

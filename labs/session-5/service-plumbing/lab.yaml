@@ -112,7 +112,6 @@ tasks:
         after: [cut-off]
         live: true
         answer:
-          id: gone
           form: {type: text, shape: ip}
           # The addresses that cart had before the current one.
           oneOf:

@@ -66,7 +66,6 @@ tasks:
         # Without `crictl stop` in the submission, the graded run has fewer starts.
         live: true
         answer:
-          id: starts
           form: {type: number}
           equals:
             cel: "sale != null && has(sale.status.containerStatuses) ? sale.status.containerStatuses[0].restartCount + 1 : started.size() > 0 ? started[0].count : 0"
@@ -79,7 +78,7 @@ tasks:
       - id: file
         title: {en: You found the file that brings the pod back, ko: Pod를 되살리는 파일을 찾았다}
         points: 2
-        answer: {id: file, form: {type: text, shape: name}, equals: "'half-price.yaml'"}
+        answer: {form: {type: text, shape: name}, equals: "'half-price.yaml'"}
   - id: stop
     title: {en: End the sale, ko: 할인 끝내기}
     hints:

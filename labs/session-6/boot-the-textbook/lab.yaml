@@ -76,7 +76,6 @@ tasks:
         title: {en: You found both defects, ko: 하자 두 개를 찾았다}
         points: 4
         answer:
-          id: defects
           form:
             type: list
             of: choice
@@ -94,7 +93,7 @@ tasks:
       - id: address
         title: {en: You found an address that the file does not contain, ko: 파일에 없는 주소를 찾았다}
         points: 2
-        answer: {id: address, form: {type: text, shape: ip}, equals: "'10.96.0.1'", penalty: 1, freeTries: 2}
+        answer: {form: {type: text, shape: ip}, equals: "'10.96.0.1'", penalty: 1, freeTries: 2}
   - id: plug
     title: {en: Pull the plug, ko: 플러그 뽑기}
     hints:
@@ -217,7 +216,6 @@ tasks:
         points: 3
         after: [redundant]
         answer:
-          id: fatal
           form: {type: list, of: object, resource: nodes}
           equals: "['master1', 'master2', 'master3'].filter(name, (name == '${machine}') == ('${cause}' == 'scheduler'))"
           anyOrder: true

@@ -60,7 +60,6 @@ tasks:
         points: 3
         after: [year]
         answer:
-          id: server
           form: &certificates
             type: choice
             options: [admin.conf, apiserver, apiserver-etcd-client, apiserver-kubelet-client, ca, controller-manager.conf, scheduler.conf]
@@ -76,7 +75,7 @@ tasks:
         title: {en: You found the certificate that the API server rejects, ko: API 서버가 거부한 인증서를 찾았다}
         points: 3
         after: [year]
-        answer: {id: scheduler, form: *certificates, equals: "'scheduler.conf'", penalty: 2, freeTries: 2}
+        answer: {form: *certificates, equals: "'scheduler.conf'", penalty: 2, freeTries: 2}
   - id: renew
     title: {en: Renew them, ko: 인증서 갱신하기}
     hints:

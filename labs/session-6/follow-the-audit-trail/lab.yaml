@@ -80,7 +80,6 @@ tasks:
         after: [deleted]
         live: true
         answer:
-          id: request
           form:
             type: text
             pattern: '[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}'
@@ -96,7 +95,6 @@ tasks:
         after: [deleted]
         live: true
         answer:
-          id: revision
           form: {type: number}
           # A deletion with --force writes two revisions.
           oneOf: >-
@@ -109,7 +107,6 @@ tasks:
         points: 2
         after: [deleted]
         answer:
-          id: remover
           form:
             type: choice
             options: [kubernetes-admin, "system:kube-controller-manager", "system:kube-scheduler", "system:node:worker1"]
@@ -128,7 +125,6 @@ tasks:
         points: 2
         after: [deleted]
         answer:
-          id: operation
           form:
             type: choice
             options: [ADD, UPDATE, RECONCILE, DELETE, REMOVE]
@@ -171,7 +167,6 @@ tasks:
         points: 3
         # The audit log names only five jobs, and its codes and URIs rule out all but two.
         answer:
-          id: culprit
           form:
             type: text
             pattern: '(?:job[- ]?)?([0-9]{5})'

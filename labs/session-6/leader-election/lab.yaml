@@ -79,7 +79,6 @@ tasks:
         after: [waited]
         live: true
         answer:
-          id: seconds
           form: {type: number, unit: seconds}
           equals:
             cel: >-
@@ -117,7 +116,7 @@ tasks:
         title: {en: You found the status code that the slower leader received, ko: 둘 중 늦은 쪽이 받은 상태 코드를 찾았다}
         points: 2
         after: [surplus]
-        answer: {id: refused, form: {type: number}, equals: "409", penalty: 1, freeTries: 2}
+        answer: {form: {type: number}, equals: "409", penalty: 1, freeTries: 2}
   - id: your-turn
     title: {en: "Your turn: nobody takes over", ko: "직접 해 보기: 아무도 넘겨받지 않는다"}
     setup:

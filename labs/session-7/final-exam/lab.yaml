@@ -122,7 +122,7 @@ tasks:
       - id: writes
         title: {en: The number of writes to prices before its deletion, ko: 삭제 전까지 prices에 쓴 횟수}
         points: 2
-        answer: {id: writes, form: {type: number}, equals: "{'a': 4, 'b': 5, 'c': 6}['${v2a}']", penalty: 1, freeTries: 1}
+        answer: {form: {type: number}, equals: "{'a': 4, 'b': 5, 'c': 6}['${v2a}']", penalty: 1, freeTries: 1}
       - id: removed
         title: {en: Only the keys of your batch are gone, ko: 지정된 배치의 키만 지웠다}
         points: 3
@@ -406,7 +406,6 @@ tasks:
         title: {en: The user who deleted the Secret payment, ko: Secret payment를 삭제한 사용자}
         points: 4
         answer:
-          id: who
           form:
             type: text
             pattern: '(?:user[- ]?)?([0-9]{3})'
