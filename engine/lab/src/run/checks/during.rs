@@ -98,7 +98,7 @@ impl During {
                 text!("{sentence} during a partition")
             }
             (None, Some(component)) if self.fault.as_deref() == Some("partition") => {
-                text!("{sentence} while {component} was cut off", component = in_words(component))
+                text!("{sentence} during a partition of {component}", component = in_words(component))
             }
             (Some(component), _) => {
                 text!("{sentence} while {component} was down", component = in_words(component))
@@ -116,6 +116,7 @@ impl During {
             Some(component) if self.at_least <= Some(1) => {
                 text!("{goal} while {component} is down", component = in_words(component))
             }
+            None if self.fault.as_deref() == Some(HOLD) => text!("{goal} while the Raft messages are held"),
             _ => self.limit(goal),
         }
     }

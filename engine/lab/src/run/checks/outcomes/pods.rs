@@ -183,6 +183,9 @@ impl Pods {
         }
         let Some(first) = workloads.first() else { return Some(words.census(&self.of, &[])) };
         let Some(other) = others.first() else {
+            if self.of.kind == "Pod" && count == 0 {
+                return Some(words.pod_state(&first.object));
+            }
             return words
                 .creation_failure(&first.object)
                 .or_else(|| Some(words.number_of_pods(&self.of, count)));

@@ -32,6 +32,7 @@ impl Words<'_> {
     /// Names what a check refers to: `Pod web in the namespace shop`, or `Pods whose label app is web`.
     pub fn selection(&self, of: &ObjectRef, is_plural: bool) -> Text {
         let mut objects = match &of.name {
+            Some(name) if self.secrets.written(&of.kind) != of.kind => self.written(name),
             Some(name) => named(&of.kind, &self.secrets.written(name)),
             None if is_plural => plural(&of.kind),
             None => Text::plain(&of.kind),
