@@ -16,6 +16,7 @@ use serde_json::{Value, json};
 
 use crate::cluster::Cluster;
 use crate::control_plane::ControlPlaneImage;
+use crate::process::is_identity;
 use crate::spec::ClusterSpec;
 use crate::target::Target;
 
@@ -24,6 +25,10 @@ const ROUTINE: [&str; 3] = ["/registry/events/", "/registry/leases/", "/registry
 
 /// The leases of leaders. Without them, the components of a copy need not wait for their predecessors.
 const LEADER_LEASES: &str = "/registry/leases/kube-system/";
+
+/// The leases without which the control plane does nothing.
+const CONTROL_PLANE_LEASES: [&str; 2] =
+    ["/registry/leases/kube-system/kube-controller-manager", "/registry/leases/kube-system/kube-scheduler"];
 
 const PODS: &str = "/registry/pods/";
 
@@ -55,7 +60,7 @@ impl Cluster {
     pub fn image(&self) -> Option<ClusterImage> {
         let (inner, down) = (&self.inner, self.down());
         let mut store = self.etcd().leader().and_then(|_| self.etcd().image())?;
-        store.keys.retain(|kv| !kv.key.starts_with(LEADER_LEASES.as_bytes()));
+        store.keys.retain(|kv| !kv.key.starts_with(LEADER_LEASES.as_bytes()) || foreign_holder(kv).is_some());
         let mut ready_pods = 0;
         for kv in store.keys.iter_mut().filter(|kv| kv.key.starts_with(PODS.as_bytes())) {
             let Some(mut pod) = self.running_pod(kv, &down) else { continue };
@@ -85,8 +90,12 @@ impl Cluster {
     /// Returns a number that changes when an image would change, apart from the date and [routine keys](is_routine_key).
     pub fn fingerprint(&self) -> u64 {
         let mut hasher = DefaultHasher::new();
-        for kv in self.etcd().peek("").unwrap_or_default().iter().filter(|kv| !is_routine_key(&kv.key)) {
-            (&kv.key, kv.mod_revision).hash(&mut hasher);
+        for kv in self.etcd().peek("").unwrap_or_default().iter() {
+            if !is_routine_key(&kv.key) {
+                (&kv.key, kv.mod_revision).hash(&mut hasher);
+            } else if let Some(holder) = foreign_holder(kv) {
+                holder.hash(&mut hasher);
+            }
         }
         self.inner.machines.values().for_each(|machine| machine.files_hash().hash(&mut hasher));
         self.down().iter().for_each(|target| target.to_string().hash(&mut hasher));
@@ -115,6 +124,16 @@ impl Cluster {
             && !down.contains(&Target::Kubelet(node.to_owned()));
         is_running.then_some(pod)
     }
+}
+
+/// Returns who keeps the control plane from one of its leases. That lease must block a copy, too.
+fn foreign_holder(kv: &KeyValue) -> Option<String> {
+    if !CONTROL_PLANE_LEASES.iter().any(|key| kv.key == key.as_bytes()) {
+        return None;
+    }
+    let lease: Value = serde_json::from_slice(&kv.value).ok()?;
+    let holder = lease["spec"]["holderIdentity"].as_str()?;
+    (!holder.is_empty() && !is_identity(holder)).then(|| holder.to_owned())
 }
 
 /// Whether a pod has the condition Ready.

@@ -305,3 +305,10 @@ fn identity(spec: &ClusterSpec, component: &Component, index: u8) -> String {
     let host = layout::control_plane_nodes(spec).into_iter().nth(usize::from(index));
     format!("{}_{suffix:016x}", host.unwrap_or_else(|| format!("master{}", index + 1)))
 }
+
+/// Whether the holder of a lease has the form of an [`identity`].
+pub(crate) fn is_identity(holder: &str) -> bool {
+    holder
+        .rsplit_once('_')
+        .is_some_and(|(_, suffix)| suffix.len() == 16 && u64::from_str_radix(suffix, 16).is_ok())
+}
