@@ -85,6 +85,15 @@ impl Machine {
         pods.iter().filter_map(container).collect()
     }
 
+    /// Returns a variable with which a running container has started.
+    pub fn variable(&self, key: &ObjectKey, container_name: &str, name: &str) -> Option<String> {
+        let state = self.inner.state.lock();
+        let pods = state.pods.values().filter(|pod| pod.id.key == *key);
+        let mut running = pods.flat_map(|pod| pod.running());
+        let (container, _) = running.find(|(container, _)| container.name == container_name)?;
+        container.settings.environment.get(name).cloned()
+    }
+
     /// Returns the context of a process in a copy of a container, or of the machine itself, and the sender of its
     /// packets. Returns `None` if the original is not running.
     pub fn preview(
