@@ -109,7 +109,7 @@ impl Tour<'_> {
             if !check.verdict.is_good() {
                 screen.print_lines(row(screen, text!("found"), check.actual_in(language)));
                 let hint = check.hint.as_ref().map(|hint| hint.for_language(language)).unwrap_or_default();
-                screen.print_lines(row(screen, text!("look at"), hint));
+                screen.print_lines(row(screen, text!("hint"), hint));
             }
         }
         self.pause();

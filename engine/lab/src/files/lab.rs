@@ -207,6 +207,11 @@ impl Task {
     pub(crate) fn begins_quietly(&self) -> bool {
         self.setup.is_empty() && self.faults.is_empty() && !self.checks.iter().any(Check::is_rule)
     }
+
+    /// Whether the cluster gets time to react to the task's last step.
+    pub(crate) fn has_check_that_settles(&self) -> bool {
+        self.checks.iter().any(|check| check.settles)
+    }
 }
 
 /// The id of the task in which students work without instructions. By default, the book does not show its run.

@@ -115,7 +115,9 @@ async fn judge(
     let TaskReplay { tasks, answers, ended, .. } = *replay;
     let task = &tasks[0];
     if let LiveEnd::Unknown = ended {
-        await_reaction(run, task).await;
+        if task.has_check_that_settles() {
+            await_reaction(run).await;
+        }
     }
     // Answers are given last, because they are about the run.
     for check in task.checks.iter().filter_map(|check| check.answer.as_ref()) {

@@ -172,7 +172,7 @@ fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
         .answer
         .as_ref()
         .map_or(check.points, |answer| answer.points_after_penalty(check.points, &result));
-    let words = Words { secrets: &check.secrets, task_began };
+    let words = Words { secrets: &check.secrets, task_began, is_in_trial: check.is_in_trial };
     let explanation = if passed { None } else { check.verb().1.explain(&result, words) };
     let error = result.error.filter(|_| explanation.is_none() || check.is_revealed);
     // What an `answer` check has found is the answer itself, so the sentence about it is advice.

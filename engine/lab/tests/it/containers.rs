@@ -109,8 +109,8 @@ fn reach_tries_every_endpoint_and_tells_a_blocked_connection_from_other_failures
                     false,
                     "1 of 2 endpoints, Pod client cannot reach mixed:80: the connection is refused",
                 ),
-                ("reach: {from: {pod: client}, to: 'db:80', blocked: true}", true, "blocked"),
-                ("reach: {from: {pod: client}, to: 'http://db'}", false, "blocked"),
+                ("reach: {from: {pod: client}, to: 'db:80', blocked: true}", true, "dropped"),
+                ("reach: {from: {pod: client}, to: 'http://db'}", false, "dropped"),
                 ("reach: {from: {pod: client}, to: 'echo:80', blocked: true}", false, "can reach"),
                 (
                     "reach: {from: {pod: client}, to: 'nothing:80', blocked: true}",

@@ -38,7 +38,8 @@ fn only_a_stored_write_is_a_change() {
         r#"kubectl: patch configmap menu -p '{"data":{"a":"2"}}'"#,
         "kubectl: delete configmap menu",
     ];
-    let unchanged = "nobody has changed the value of coffee in ConfigMap prices since the task began";
+    let unchanged = "nobody has changed the value of coffee in ConfigMap prices since the task began; your last write \
+                     changed the label seen of ConfigMap prices";
     check(
         STORE,
         MAPS,
@@ -66,7 +67,7 @@ fn a_change_has_a_way_and_a_situation() {
         "etcdctl: put late 1",
         "kubectl: create configmap lasting",
     ];
-    let late = "the key late was created directly in etcd, 1s into the task; however, that was not while the scheduler was down";
+    let late = "the key late was created, but not while the scheduler was down";
     check(
         STORE,
         MAPS,
@@ -75,7 +76,7 @@ fn a_change_has_a_way_and_a_situation() {
             ("changed: {of: {kind: ConfigMap, name: menu}, through: etcd}", None),
             (
                 "changed: {of: {kind: ConfigMap, name: menu}, through: api}",
-                Some("ConfigMap menu was deleted directly in etcd, 0s into the task"),
+                Some("ConfigMap menu was deleted, but not through the API server"),
             ),
             ("changed: {key: early, to: {value: '1'}, while: {fault: pause, on: scheduler}}", None),
             ("changed: {key: late, while: {down: scheduler}}", Some(late)),
@@ -83,7 +84,11 @@ fn a_change_has_a_way_and_a_situation() {
             ("sometime: task, resource: {of: {kind: ConfigMap, name: brief}}", None),
             (
                 "sometime: task, while: {down: scheduler}, resource: {of: {kind: ConfigMap, name: lasting}}",
-                Some("this has not happened while the scheduler was down"),
+                Some("the last result while the scheduler was down: ConfigMap lasting does not exist"),
+            ),
+            (
+                "sometime: task, while: {down: apiServer}, resource: {of: {kind: ConfigMap, name: lasting}}",
+                Some("the API server has not been down in this task"),
             ),
             (
                 "throughout: task, while: {down: scheduler}, resource: {of: {kind: ConfigMap, name: lasting}, absent: true}",

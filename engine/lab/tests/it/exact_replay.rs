@@ -70,6 +70,24 @@ fn a_job_has_the_same_name_on_another_day_even_in_work_without_a_date() {
 }
 
 #[test]
+fn an_audit_id_stays_with_its_request_after_a_dry_run_and_a_refusal() {
+    let audited = "{etcd: {members: 1}, controlPlane: {}, apiServer: {flags: {audit-log-path: /var/log/kubernetes/audit.log, \
+        audit-policy-file: '{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: Metadata, verbs: [delete]}]}'}}}";
+    let question = "answer: {id: deletion, oneOf: \"requests.filter(r, r.verb == 'delete' && r.writes.size() > 0).map(r, r.auditID)\"}";
+    check(&lab(audited, "[]", &[question]), async |session| {
+        let path = format!("{CONFIG_MAPS}/a");
+        assert_eq!(kubectl(session).raw(Method::DELETE, &path, None).await.unwrap().0, 404);
+        send(session, Method::POST, CONFIG_MAPS, json!({"metadata": {"name": "a"}})).await;
+        send(session, Method::DELETE, &format!("{path}?dryRun=All"), Value::Null).await;
+        send(session, Method::DELETE, &path, Value::Null).await;
+        wait(1).await;
+        let reports = json!(session.cluster().request_reports().all());
+        let deletion = reports.as_array().unwrap().iter().rfind(|report| report["verb"] == "delete").unwrap();
+        session.answer("deletion", deletion["auditID"].clone()).await.unwrap();
+    });
+}
+
+#[test]
 fn jobs_keep_their_names_after_checks_that_take_longer_in_grading() {
     let task = |id: &str| {
         let setup = HUNG_JOB.replace("sales", id);

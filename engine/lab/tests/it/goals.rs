@@ -72,7 +72,10 @@ fn runs_and_pods_follow_owners_and_state_what_they_find() {
             ("runs: deployment/db", "Deployment db does not exist"),
             ("runs: deployment/typo", "Pull"),
             ("pods: {of: deployment/web, on: worker1, are: Ready, count: 1}", ""),
-            ("pods: {of: deployment/web, are: Running, count: 0}", "has 2 pods running"),
+            ("pods: {of: deployment/web, are: Running, count: 1}", "has 2 pods running, which is too many"),
+            ("pods: {of: deployment/web, count: {atLeast: 3}}", "has 2 pods, which is too few"),
+            ("pods: {of: deployment/web, on: worker1, count: 2}", "has 1 pod on worker1, which is too few"),
+            ("pods: {of: deployment/web, on: worker1, count: 0}", "on worker1 has the status Running"),
             ("exec: {in: deployment/web, command: hostname, output: {contains: web-}}", ""),
         ],
     );
@@ -87,6 +90,43 @@ fn an_old_version_that_still_serves_is_not_enough() {
         &commands,
         &[("runs: deployment/web", "the rollout of Deployment web is paused")],
     );
+}
+
+#[test]
+fn env_reads_the_running_container() {
+    check(
+        "cluster: basic",
+        &[
+            "create configmap menu --from-literal TEA=4",
+            WEB,
+            "set env deployment/web --from=configmap/menu",
+            "rollout status deployment/web",
+            r#"patch configmap menu -p '{"data":{"TEA":"5"}}'"#,
+        ],
+        &[
+            ("runs: {of: deployment/web, env: {TEA: 4}}", ""),
+            ("runs: {of: deployment/web, env: {TEA: 5}}", r#"TEA is "4" in Pod web-"#),
+            ("pods: {of: deployment/web, env: {MILK: oat}}", "MILK is not set in Pod web-"),
+            ("pods: {of: deployment/web, fields: {spec: {volumes: [{csi: {}}]}}}", "but not the entry"),
+        ],
+    );
+}
+
+#[test]
+fn a_component_that_does_not_exist_is_not_up() {
+    check(
+        "cluster: {etcd: {members: 3}, apiServer: {}}",
+        &["get namespaces"],
+        &[("up: etcd/etcd3", ""), ("up: etcd/etcd4", "etcd4 is not running")],
+    );
+}
+
+#[test]
+fn a_strangers_lease_also_blocks_the_copy() {
+    let take = r#"patch lease kube-scheduler -n kube-system -p '{"spec":{"holderIdentity":"old","leaseDurationSeconds":99999}}'"#;
+    let trial = "when: [{kubectl: run web --image=nginx}], runs: pod/web";
+    check("cluster: basic", &["get leases -n kube-system"], &[(trial, "")]);
+    check("cluster: basic", &[take], &[(trial, "Result: Pod web is not assigned to a node")]);
 }
 
 #[test]
@@ -109,7 +149,7 @@ fn objects_are_compared_with_patterns_and_files() {
             ("has: {of: cm/menu, fields: {data: {tea: {$atLeast: 5}}}}", ""),
             ("matches: {file: goal.yaml}", r#"the value of tea in ConfigMap menu is "5""#),
             ("changed: {of: cm/menu, exceptClient: curl}", ""),
-            ("changed: {of: cm/menu, exceptClient: kubectl}", "was created with kubectl"),
+            ("changed: {of: cm/menu, exceptClient: kubectl}", "was created, but with kubectl"),
             ("all: [{any: [{cel: menu != null, objects: {menu: cm/menu}}]}]", ""),
             ("gone: cm/menu", "ConfigMap menu still exists"),
             ("any: [{gone: cm/menu}, {up: etcd}]", ""),
@@ -226,7 +266,7 @@ fn an_outcome_waits_until_the_cluster_has_reacted_to_the_last_step() {
     check(
         "cluster: basic",
         &[WEB, "rollout status deployment/web", "scale deployment web --replicas=0"],
-        &[("pods: {of: deployment/web, are: Ready, count: {atLeast: 1}}", "has 0 pods")],
+        &[("pods: {of: deployment/web, are: Ready, count: {atLeast: 1}}", "has no pods")],
     );
 }
 
@@ -278,12 +318,12 @@ fn a_title_states_the_deed_the_situation_and_the_trial() {
             "응답 중단 후 Deployment web의 모든 Pod가 재시작된다",
         ),
         (
-            "runs: {of: deploy/web, pods: '${n}'}",
+            "runs: {of: deploy/web, pods: '${wanted}'}",
             "Deployment web runs <your value> pods",
             "Deployment web이 Pod <내 값>개를 실행한다",
         ),
     ] {
-        let lab = load("cluster: basic\nvariants: {n: {integer: [3, 7]}}", "", &[check], &[]).unwrap().lab;
+        let lab = load("cluster: basic\nvariants: {wanted: {integer: [3, 7]}}", "", &[check], &[]).unwrap().lab;
         let title = &lab.tasks[0].checks[0].title;
         assert_eq!([title.en.as_str(), title.for_language(Language::Ko)], [english, korean]);
     }

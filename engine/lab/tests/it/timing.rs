@@ -124,7 +124,10 @@ fn dependent_checks_are_skipped_and_partial_credit_is_given() {
     let (_, first) = report.checks().next().unwrap();
     assert_eq!(
         (first.expected.as_str(), first.actual.as_str()),
-        ("etcd has the key y", "a key that the task asks for is not in etcd")
+        (
+            "etcd has the key y",
+            r#"a key that the task asks for is not in etcd; the last key that you have created is "x""#
+        )
     );
     assert_eq!(report.tasks[0].checks[1].actual, "this check waits for “A”");
 }

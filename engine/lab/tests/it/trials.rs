@@ -26,7 +26,7 @@ fn a_trial_tells_a_deployment_from_a_pod_and_leaves_no_trace() {
     assert_eq!(tried.points, 1, "{:?}", actual(&tried));
     let untried = grade("changed: {key: a, is: 0}", deployment);
     assert_eq!((&tried.timeline, tried.virtual_ms), (&untried.timeline, untried.virtual_ms));
-    let failure = "a trial in a copy of your cluster: We deleted the pods. Result: there are no Pods whose label app is web";
+    let failure = "a trial in a copy of your cluster: We deleted the pods. Result: there are no Pods with the label app=web";
     assert_eq!(actual(&grade(COMES_BACK, pod)), [(0, failure)]);
 }
 

@@ -137,7 +137,7 @@ fn a_condition_from_before_the_last_change_does_not_count() {
             "Node worker1 is ready, with the reason KubeletReady (since ",
         ),
         ("the condition Complete of Node worker1 is True", "Node worker1 has no condition Complete"),
-        ("each Pod whose label app is other is ready", "there are no Pods whose label app is other"),
+        ("each Pod with the label app=other is ready", "there are no Pods with the label app=other"),
     ];
     for (check, (expected, actual)) in report.tasks[0].checks[2..].iter().zip(expected) {
         assert_eq!(check.expected, expected);

@@ -150,6 +150,10 @@ async fn select_question(
             let answer = format!("{first} {}", words.join(" "));
             Ok((only.id.clone(), answer.trim_end().to_owned()))
         }
+        _ if id.parse::<u8>().is_ok() && value.len() == 1 => {
+            let failure = Failure::usage(text!("this lab has no question `{id}`"));
+            Err(failure.next(text!("to answer a quiz, run labkit quiz {id} {value}")))
+        }
         // The lab reports the unknown id.
         _ if !value.is_empty() => Ok((id.to_owned(), value)),
         [] => Err(Failure::usage(text!("no question can be answered now"))

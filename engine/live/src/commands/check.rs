@@ -254,7 +254,7 @@ pub(super) fn check_lines(
 /// Returns what a check has expected and found.
 pub(super) fn detail_rows(screen: &Screen, check: &CheckView, shows_hint: bool) -> Vec<String> {
     let (language, mut lines) = (screen.language, Vec::new());
-    let [expected, actual, error, look] = row_labels();
+    let [expected, actual, error, advice] = row_labels();
     let hint = check.hint.as_ref().map(|hint| hint.for_language(language).to_owned());
     let (wanted, found) = check.expected_and_actual(language);
     let shows = check.shown_values();
@@ -262,7 +262,7 @@ pub(super) fn detail_rows(screen: &Screen, check: &CheckView, shows_hint: bool) 
         (expected, shows.expected.then(|| wanted.to_owned())),
         (actual, shows.actual.then(|| found.to_owned())),
         (error, check.translations.error_in(language, check.error.as_deref()).map(str::to_owned)),
-        (look, hint.filter(|_| shows_hint)),
+        (advice, hint.filter(|_| shows_hint)),
     ];
     for (label, text) in rows {
         if let Some(text) = text.filter(|text| !text.is_empty()) {
@@ -273,7 +273,7 @@ pub(super) fn detail_rows(screen: &Screen, check: &CheckView, shows_hint: bool) 
 }
 
 fn row_labels() -> [Text; 4] {
-    [text!("expected"), text!("found"), text!("error"), text!("look at")]
+    [text!("expected"), text!("found"), text!("error"), text!("hint")]
 }
 
 /// Formats a label with its text, such as `expected  a text`. Further lines are aligned with the text.
@@ -380,6 +380,9 @@ fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
             checked.task_to_retry().map_or_else(|| text!("Next: labkit submit"), retry_or_submit)
         }
         false if is_stuck => text!("Next: labkit next"),
+        _ if checked.is_attempted => text!(
+            "If you are stuck, run labkit hint. If a command has gone wrong, labkit undo takes it back."
+        ),
         true => text!(
             "Run labkit task to read the task again, or labkit hint if you are stuck. You can run labkit submit even if some checks still fail."
         ),

@@ -35,7 +35,9 @@ pub fn page(screen: &Screen, hints: &Hints) -> Vec<String> {
         (true, 0) => {
             text!("There are no hints for the remaining checks. Run labkit check to see why they fail.")
         }
-        (false, 0) => text!("That was the last hint for now."),
+        (false, 0) => text!(
+            "That was the last hint for now. If a command has gone wrong, labkit undo takes it back, and labkit history returns to an earlier state."
+        ),
         (_, count) => text!("{count} more hint: labkit hint" | "{count} more hints: labkit hint"),
     };
     page.extend(screen.wrap("", more));

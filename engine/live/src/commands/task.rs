@@ -43,8 +43,16 @@ pub async fn run(screen: &Screen, lab: &dyn Client, wanted: Option<String>, comm
         lines.extend(screen.wrap("", screen.paint(Style::Green, note)));
     } else if task.number != task.current {
         let current = task.current;
-        let note = text!("You are working on task {current}.");
-        lines.extend([String::new(), screen.paint(Style::Yellow, note)]);
+        let note = if task.number > current {
+            text!(
+                "You are working on task {current}. Task {number} has not begun, so its objects may not exist yet.",
+                number = task.number
+            )
+        } else {
+            text!("You are working on task {current}.")
+        };
+        lines.push(String::new());
+        lines.extend(screen.wrap("", screen.paint(Style::Yellow, note)));
     }
     screen.print_lines(lines);
     Ok(Exit::Passed)

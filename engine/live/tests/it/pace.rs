@@ -111,6 +111,19 @@ fn the_reset_of_a_task_takes_back_the_work_that_was_done_ahead_for_it() {
 }
 
 #[test]
+fn the_reset_of_a_task_keeps_the_recovery_from_the_task_before() {
+    let lab =
+        LAB.replace("{members: 1}", "{members: 3}").replace("fastForward]", "fastForward, stop, start]");
+    let mut laptop = Laptop::new(&lab);
+    laptop.pace = TaskPace::Student;
+    laptop.check("labkit fault stop etcd3; labkit clock +10s", &[]);
+    laptop.check(&format!("{FIRST}; labkit fault start etcd3; labkit clock +10s; etcdctl put b x"), &[]);
+    laptop.check("labkit next; labkit reset --task", &[]);
+    laptop.check("echo b=$(etcdctl get b).; echo down=$(labkit status | grep -c down).", &["b=.", "down=0."]);
+    check_points(&mut laptop, 3);
+}
+
+#[test]
 fn work_ahead_survives_the_reset_of_the_task_before() {
     let mut laptop = laptop();
     laptop.check(&format!("{FIRST}; {DEEDS}; labkit answer size big; labkit reset --task 1"), &[]);

@@ -51,7 +51,8 @@ fn only_a_new_wrong_candidate_lowers_the_points() {
         for blue in ["BLUE", "ㅠㅣㅕㄷ"] {
             student.check(student.answer("color", blue), Passed, &["color is blue: not correct"]).await;
         }
-        student.check(student.answer("color", "green"), Passed, &["costs 2 points"]).await;
+        student.check(student.answer("color", "green"), Passed, &["last wrong answer cost 2 points"]).await;
+        student.check(student.answer("1", "c"), Usage, &["labkit quiz 1 c"]).await;
         student.check(student.answer("color", "crimson"), Passed, &["color is red: correct"]).await;
         student.check(student.answer("color", "blue"), Usage, &["`red` already passes"]).await;
         student.check(answer_without_id(student, "writs"), Usage, &["name the question"]).await;

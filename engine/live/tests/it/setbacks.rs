@@ -23,7 +23,7 @@ fn check(script: &str, expected: Option<&str>) {
         run(lab, script, None).await;
         for command in ["labkit hint", "labkit check"] {
             let printed = run(lab, command, None).await;
-            assert_eq!(printed.contains("labkit undo"), expected.is_some(), "{printed}");
+            assert_eq!(printed.contains("If that was a mistake"), expected.is_some(), "{printed}");
             assert!(expected.is_none_or(|expected| printed.contains(expected)), "{printed}");
         }
     });
@@ -66,6 +66,6 @@ fn the_advised_undo_reaches_back_to_the_deletion() {
 fn a_deletion_that_a_hint_suggests_is_no_mistake() {
     Laptop::new(&LAB.replace("Look at the menu.", "Replace one of the ConfigMaps.")).in_world(async |lab| {
         let printed = run(lab, "kubectl delete configmap menu; labkit check", None).await;
-        assert!(!printed.contains("labkit undo"), "{printed}");
+        assert!(!printed.contains("If that was a mistake"), "{printed}");
     });
 }

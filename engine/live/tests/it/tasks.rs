@@ -39,7 +39,7 @@ fn a_lab_is_completed_submitted_and_continued_from_its_journal() {
         student.check(student.answer("members", "3"), Passed, &["correct. The task is not done yet"]).await;
         student.check(student.answer("quorum", "2"), Passed, &["correct, and the task is done"]).await;
         // Repeating an answer is harmless, but it cannot be changed any more.
-        student.check(student.answer("quorum", "2"), Passed, &["quorum is 2."]).await;
+        student.check(student.answer("quorum", "2"), Passed, &["quorum is 2: correct."]).await;
         student.check(student.answer("quorum", "1"), Usage, &["labkit reset --task 1"]).await;
         student.check(check::run(screen, lab), Failed, &["Next: task 2 of 3", "Do put."]).await;
 
@@ -113,7 +113,7 @@ fn a_hint_that_check_has_shown_is_not_repeated() {
             "no advice before the first attempt"
         );
         student.events(requests::Clock { forward_ms: 1500 }).await;
-        student.check(check::run(screen, lab), Failed, &["look at For the failed check"]).await;
+        student.check(check::run(screen, lab), Failed, &["hint For the failed check"]).await;
         student.check(hint::run(screen, lab), Passed, &["Hint 1, task 2 First", "1 more hint"]).await;
     });
 }

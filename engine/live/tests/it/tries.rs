@@ -48,7 +48,7 @@ fn only_a_new_answer_that_is_rejected_costs_a_try() {
         student.check(student.answer("color", "Blue"), Passed, &["not correct. You have 1 try left."]).await;
         student.check(student.answer("color", "red"), Passed, &["the task is done"]).await;
         for wrong in ["1", "2", "3"] {
-            student.check(student.answer("size", wrong), Passed, &["costs 2 points"]).await;
+            student.check(student.answer("size", wrong), Passed, &["2 points"]).await;
         }
         student.check(student.answer("size", "7"), Passed, &["the task is done"]).await;
         student.check(check::run(screen, lab), Failed, &["All done"]).await;

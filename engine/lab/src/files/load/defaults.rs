@@ -7,7 +7,8 @@ use serde_json::Value;
 
 use crate::files::lab::{ApiVersion, Lab, Task};
 use crate::files::variants::Secrets;
-use crate::run::checks::{Check, Settling};
+use crate::run::checks::Check;
+use crate::run::checks::completion::Settling;
 use crate::run::steps::{DISRUPTIONS, Step};
 
 impl Lab {

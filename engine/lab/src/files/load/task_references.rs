@@ -3,7 +3,8 @@
 use labkit_syntax::document::{Part, list_of};
 
 use crate::files::lab::{Lab, Task};
-use crate::run::checks::{Check, Ground, MAY_CHANGE, Timing, TrialCheck};
+use crate::run::checks::may_change::MAY_CHANGE;
+use crate::run::checks::{Check, Ground, Timing, TrialCheck};
 use crate::run::verbs::{Input, Validator};
 use crate::text::text;
 

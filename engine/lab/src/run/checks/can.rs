@@ -215,8 +215,8 @@ impl CanCheck {
         let mut what = self.resource.clone();
         what.extend(self.subresource.iter().map(|subresource| format!("/{subresource}")));
         what.extend(name.map(|name| format!(" {name}")));
-        let [user, verb, what, except] =
-            [self.user.as_str(), verb, &what, &self.except.join(", ")].map(|text| secrets.written(text));
+        let [verb, what, except] = [verb, &what, &self.except.join(", ")].map(|text| secrets.written(text));
+        let user = user_in_words(&secrets.written(&self.user));
         let what = if name.is_none() && !except.is_empty() {
             text!("{what} other than {except}")
         } else {
@@ -233,9 +233,30 @@ impl CanCheck {
         match (may, verb.as_str()) {
             (true, "*") => text!("{user} may do everything with {objects}"),
             (false, "*") => text!("{user} may not do everything with {objects}"),
-            (true, _) => text!("{user} may {verb} {objects}"),
-            (false, _) => text!("{user} may not {verb} {objects}"),
+            (true, _) => text!("{user} may {verb} {objects}", verb = verbs_in_words(&verb, may)),
+            (false, _) => text!("{user} may not {verb} {objects}", verb = verbs_in_words(&verb, may)),
         }
+    }
+}
+
+/// `system:serviceaccount:shop:robot` is `ServiceAccount shop/robot`.
+fn user_in_words(user: &str) -> String {
+    match user.strip_prefix("system:serviceaccount:").and_then(|account| account.split_once(':')) {
+        Some(("default", name)) => format!("ServiceAccount {name}"),
+        Some((namespace, name)) => format!("ServiceAccount {namespace}/{name}"),
+        None => user.to_owned(),
+    }
+}
+
+/// A user may `get, list and watch`, or may not `get, list or watch`.
+fn verbs_in_words(verbs: &str, may: bool) -> Text {
+    let Some((first, next)) = verbs.rsplit_once(',') else { return Text::plain(verbs) };
+    let value = Vec::from_iter(first.split(',').map(str::trim)).join(", ");
+    let next = next.trim();
+    if may {
+        text!("{value} and {next}", context = "verbs")
+    } else {
+        text!("{value} or {next}", context = "verbs")
     }
 }
 
@@ -251,6 +272,13 @@ fn applies_to(rule: &Value, plural: &str, subresource: Option<&str>) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn users_and_verbs_read_as_words() {
+        assert_eq!(user_in_words("system:serviceaccount:shop:robot"), "ServiceAccount shop/robot");
+        assert_eq!(verbs_in_words("get,list, watch", true).en, "get, list and watch");
+        assert_eq!(verbs_in_words("get,list", false).en, "get or list");
+    }
 
     #[test]
     fn only_the_rules_for_the_resource_supply_names() {

@@ -7,12 +7,9 @@ use jiff::Timestamp;
 use labkit_syntax::objects::ObjectRef;
 
 use super::outcomes::{All, SETTLING_TIME};
-use super::words::Words;
+use super::words::{Words, as_title};
 use super::{Check, Timing, TrialCheck};
 use crate::text::{Text, text};
-
-/// The words that labkit's sentences begin with. Any other one is a name, which keeps its case.
-const FIRST_WORDS: [&str; 8] = ["a", "all", "an", "connections", "each", "every", "the", "there"];
 
 /// The checks that get time to settle if they have no time window.
 #[derive(Debug, Clone, Copy)]
@@ -94,10 +91,10 @@ impl Check {
         let goal = self.verb().1.goal(words)?;
         let goal = match (self.timing(), &self.during) {
             (_, Some(during)) => during.limit_goal(goal),
-            (Timing::AtTheEnd | Timing::Eventually(_), _) => goal,
+            (Timing::Sometime, _) if let Some(down) = &self.down => down.deed_title(words),
+            (Timing::AtTheEnd | Timing::Eventually(_) | Timing::Sometime, _) => goal,
             (Timing::Always(time), _) => text!("{goal}, for {time}"),
             (Timing::Throughout, _) => text!("{goal}, all the time"),
-            (Timing::Sometime, _) => text!("{goal}, at some moment"),
             (Timing::Never(_), _) => return None,
         };
         let objects = self.objects();
@@ -111,14 +108,14 @@ impl Check {
 
     /// The words for a title, which has no times.
     pub(crate) fn title_words(&self) -> Words<'_> {
-        Words { secrets: &self.secrets, task_began: Timestamp::UNIX_EPOCH }
+        Words { secrets: &self.secrets, task_began: Timestamp::UNIX_EPOCH, is_in_trial: false }
     }
 
     /// The check must have its secrets, because the title must not show them.
     pub(crate) fn complete(&mut self, settling: Settling) {
         if self.title == Text::default() {
-            self.title =
-                self.secrets.in_words(self.goal(self.title_words()).unwrap_or_default()).map(capitalized);
+            let goal = self.goal(self.title_words()).unwrap_or_default();
+            self.title = as_title(&self.secrets.in_words(goal));
             self.title_states_goal = true;
         }
         let tries_program = self.trial.as_ref().is_some_and(|trial| trial.program.is_some());
@@ -152,7 +149,9 @@ impl Check {
     }
 
     fn account(&self, words: Words<'_>) -> Text {
-        Text::joined(&Vec::from_iter(self.when.iter().map(|step| step.0.verb().1.account(words))), " ")
+        let subject = self.objects().first().copied();
+        let accounts = self.when.iter().map(|step| step.0.verb().1.account(subject, words));
+        Text::joined(&Vec::from_iter(accounts), " ")
     }
 
     /// The verb and its time window move into the trial.
@@ -183,12 +182,4 @@ fn fill_in(slot: Option<&mut ObjectRef>, object: Option<&ObjectRef>) {
     {
         slot.clone_from(object);
     }
-}
-
-fn capitalized(sentence: &str) -> String {
-    let mut title = sentence.to_owned();
-    if sentence.split(' ').next().is_some_and(|word| FIRST_WORDS.contains(&word)) {
-        title[..1].make_ascii_uppercase();
-    }
-    title
 }

@@ -32,6 +32,16 @@ pub struct During {
     pub on: Option<String>,
 }
 
+/// The situations that have words of their own, each with the words for its component.
+enum Situation {
+    Down(Text),
+    ReplicasDown(Text, usize),
+    Paused(Text),
+    Held,
+    Partition(Option<Text>),
+    Fault(Option<Text>),
+}
+
 const HOLD: &str = "hold";
 
 /// The first parts of the names of components.
@@ -83,47 +93,64 @@ impl During {
 
     /// Limits a sentence to this situation.
     pub(crate) fn limit(&self, sentence: Text) -> Text {
-        match (&self.down, &self.on) {
-            (Some(component), _) if self.at_least > Some(1) => {
-                let count = self.at_least.unwrap_or_default();
-                text!(
-                    "{sentence} while {count} replicas of {component} were down",
-                    component = in_words(component)
-                )
+        text!("{sentence} {situation}", situation = self.clause())
+    }
+
+    /// For example `while the scheduler was down`.
+    pub(crate) fn clause(&self) -> Text {
+        match self.situation() {
+            Situation::Down(component) => text!("while {component} was down"),
+            Situation::ReplicasDown(component, count) => {
+                text!("while {count} replicas of {component} were down")
             }
-            (None, _) if self.fault.as_deref() == Some(HOLD) => {
-                text!("{sentence} while the Raft messages were held")
-            }
-            (None, None) if self.fault.as_deref() == Some("partition") => {
-                text!("{sentence} during a partition")
-            }
-            (None, Some(component)) if self.fault.as_deref() == Some("partition") => {
-                text!("{sentence} during a partition of {component}", component = in_words(component))
-            }
-            (Some(component), _) => {
-                text!("{sentence} while {component} was down", component = in_words(component))
-            }
-            (None, Some(component)) => {
-                text!("{sentence} while {component} had a fault", component = in_words(component))
-            }
-            (None, None) => text!("{sentence} while a fault was active"),
+            Situation::Paused(component) => text!("while {component} was paused"),
+            Situation::Held => text!("while the Raft messages were held"),
+            Situation::Partition(None) => text!("during a partition"),
+            Situation::Partition(Some(component)) => text!("during a partition of {component}"),
+            Situation::Fault(None) => text!("while a fault was active"),
+            Situation::Fault(Some(component)) => text!("while {component} had the task's fault"),
         }
     }
 
     /// Like [`During::limit`], for a sentence in the present tense.
     pub(super) fn limit_goal(&self, goal: Text) -> Text {
-        match &self.down {
-            Some(component) if self.at_least <= Some(1) => {
-                text!("{goal} while {component} is down", component = in_words(component))
-            }
-            None if self.fault.as_deref() == Some(HOLD) => text!("{goal} while the Raft messages are held"),
+        match self.situation() {
+            Situation::Down(component) => text!("{goal} while {component} is down"),
+            Situation::Held => text!("{goal} while the Raft messages are held"),
             _ => self.limit(goal),
         }
     }
 
-    /// Says that something has not happened in this situation.
-    pub(crate) fn missed(&self) -> Text {
-        self.limit(text!("this has not happened"))
+    /// Says that the student has yet to bring this situation about.
+    pub(crate) fn absence(&self) -> Text {
+        match self.situation() {
+            Situation::Down(component) => text!("{component} has not been down in this task"),
+            Situation::ReplicasDown(component, count) => {
+                text!("{count} replicas of {component} have not been down together in this task")
+            }
+            Situation::Paused(component) => text!("{component} has not been paused in this task"),
+            Situation::Held => text!("the Raft messages have not been held in this task"),
+            Situation::Partition(None) => text!("there has been no partition in this task"),
+            Situation::Partition(Some(component)) => {
+                text!("no partition has cut {component} off in this task")
+            }
+            Situation::Fault(_) => text!("the task's fault has not been active yet"),
+        }
+    }
+
+    fn situation(&self) -> Situation {
+        if let Some(component) = self.down.as_deref().map(in_words) {
+            return match self.at_least {
+                Some(count @ 2..) => Situation::ReplicasDown(component, count),
+                _ => Situation::Down(component),
+            };
+        }
+        match (self.fault.as_deref(), self.on.as_deref().map(in_words)) {
+            (Some(HOLD), _) => Situation::Held,
+            (Some("pause"), Some(component)) => Situation::Paused(component),
+            (Some("partition"), component) => Situation::Partition(component),
+            (_, component) => Situation::Fault(component),
+        }
     }
 
     pub(crate) fn validate(&self, at: &str, validator: &mut Validator<'_>) {
@@ -144,9 +171,9 @@ impl During {
 
 pub(super) fn in_words(component: &str) -> Text {
     match component.split_once('/').unwrap_or((component, "")) {
-        ("apiServer", _) => text!("the API server"),
-        ("controllerManager", _) => text!("the controller manager"),
-        ("scheduler", _) => text!("the scheduler"),
+        ("apiServer", "" | "0") => text!("the API server"),
+        ("controllerManager", "" | "0") => text!("the controller manager"),
+        ("scheduler", "" | "0") => text!("the scheduler"),
         ("cloudControllerManager", _) => text!("the cloud controller manager"),
         ("kubeProxy", "") => Text::plain("kube-proxy"),
         ("kubeProxy", node) => text!("{part} of {owner}", part = "kube-proxy", owner = node),
@@ -162,7 +189,7 @@ pub(super) fn in_words(component: &str) -> Text {
 
 /// Whether a name such as `etcd` or `etcd/etcd1` includes a component. The simulation names etcd's members without a
 /// prefix.
-fn names(name: &str, component: &str) -> bool {
+pub(super) fn names(name: &str, component: &str) -> bool {
     let is_member = component.starts_with("etcd") && !component.contains('/');
     let component = if is_member { format!("etcd/{component}") } else { component.to_owned() };
     component.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))

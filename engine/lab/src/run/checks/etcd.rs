@@ -96,7 +96,9 @@ impl CheckVerb for EtcdCheck {
             if let Some(expected) = self.members {
                 let running =
                     members.iter().filter(|member| member.state == ComponentState::Running).count() as u64;
-                let down = members.iter().filter(|member| member.state != ComponentState::Running);
+                // `inSync` names them itself.
+                let down =
+                    members.iter().filter(|member| member.state != ComponentState::Running && !self.in_sync);
                 let down = down.map(|member| {
                     text!("{owner} is not running", owner = text!("etcd member {name}", name = member.name))
                 });
@@ -189,7 +191,7 @@ fn newest_key(run: &Run, words: Words<'_>) -> Option<Text> {
     let stored = run.cluster.etcd().peek("")?;
     let own = stored.iter().filter(|kv| !run.store.is_given(kv) && !kv.key.starts_with(REGISTRY.as_bytes()));
     let key = String::from_utf8_lossy(&own.max_by_key(|kv| kv.create_revision)?.key);
-    Some(text!("the newest key is {key}", key = words.quoted(&key)))
+    Some(text!("the last key that you have created is {key}", key = words.quoted(&key)))
 }
 
 impl KeysCheck {
@@ -227,6 +229,9 @@ impl KeysCheck {
         let request = if self.key.is_some() { RangeRequest::key(name) } else { RangeRequest::prefix(name) };
         let description = self.goal(words);
         match run.cluster.etcd_client(GRADER).range(request).await {
+            Err(_) if run.cluster.etcd().leader().is_none() => {
+                CheckResult::one(false, description, text!("etcd has no leader, so its keys cannot be read"))
+            }
             Err(error) => CheckResult::failed(description, error.to_string()),
             Ok(found) => {
                 let count = u64::try_from(found.count).unwrap_or_default();

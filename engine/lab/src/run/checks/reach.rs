@@ -161,7 +161,7 @@ fn closed_target_port(run: &Run, probe: &Probe) -> Option<Text> {
 
 fn failure(why: Unreachable) -> Text {
     match why {
-        Unreachable::Blocked => text!("the connection or its DNS query is blocked"),
+        Unreachable::Blocked => text!("the connection or its DNS query is dropped on the way"),
         Unreachable::UnknownHost => text!("the name cannot be resolved"),
         Unreachable::Failed(ConnectError::Refused) => text!("the connection is refused"),
         Unreachable::Failed(ConnectError::Reset) => text!("the server resets the connection"),

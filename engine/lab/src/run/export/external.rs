@@ -16,7 +16,7 @@ use labkit_sim::{Record, RecordId};
 
 use super::{Command, Recorder, etcd, requests};
 use crate::files::lab::Lab;
-use crate::run::checks::{Check, MessagePattern};
+use crate::run::checks::{AnswerCheck, Check, MessagePattern};
 use crate::run::state::Run;
 use crate::run::steps::Step;
 
@@ -37,6 +37,9 @@ pub(super) struct Follower {
     patterns: Vec<MessagePattern>,
     /// An exam handout must not reveal which requests its checks look for.
     records_all: bool,
+    /// An audit ID depends on the earlier requests with the same method and path. If a question can ask for one, a replay
+    /// must also repeat the dry runs and the refused changes.
+    keeps_audit_ids: bool,
     /// Requests that have not been recorded, and whose outcome may still change that.
     pending: BTreeMap<RecordId, Pending>,
     /// The pending requests that have sent a write to etcd, with the time at which each is overdue.
@@ -60,6 +63,7 @@ impl Follower {
         let checks = lab.checks().filter(|check| check.expects_messages()).cloned().collect();
         let patterns = lab.checks().flat_map(|check| check.verb().1.patterns()).cloned().collect();
         let records_all = lab.exam.as_ref().is_some_and(|exam| exam.records_all_requests);
+        let keeps_audit_ids = lab.checks().flat_map(|check| &check.answer).any(AnswerCheck::reads_requests);
         let (pending, origins, default_paths) = Default::default();
         let first_revision = run.etcd_revision();
         Follower {
@@ -69,6 +73,7 @@ impl Follower {
             checks,
             patterns,
             records_all,
+            keeps_audit_ids,
             pending,
             writes: BTreeMap::new(),
             origins,
@@ -112,9 +117,12 @@ impl Follower {
 
     fn add(&mut self, record: &Record) {
         let is_new = |id| !self.run.is_of_setup(id) && !self.recorder.is_repeated(id);
-        let origin = if is_external(record) && is_new(record.id) {
-            let is_needed =
-                self.records_all || self.is_watched(record) || self.is_first_read_of_defaults(record);
+        let takes_audit_id = self.keeps_audit_ids && is_attempt_to_change(record);
+        let origin = if (is_external(record) || takes_audit_id) && is_new(record.id) {
+            let is_needed = self.records_all
+                || takes_audit_id
+                || self.is_watched(record)
+                || self.is_first_read_of_defaults(record);
             // An open watch reconnects by itself.
             if record.payload_as::<HttpRequest>().is_none_or(|sent| !sent.target.contains("watch=")) {
                 self.run.student_activity.notify_one();
@@ -244,6 +252,13 @@ fn is_external(record: &Record) -> bool {
         Some(sent) => sent.full_request.is_some() && !is_dry_run(sent),
         None => &*record.from == ETCDCTL && (request_of(record).is_some() || is_etcd_watch(record)),
     }
+}
+
+/// Whether a record is an external client's request other than a read. It may be a dry run.
+fn is_attempt_to_change(record: &Record) -> bool {
+    record
+        .payload_as::<HttpRequest>()
+        .is_some_and(|sent| sent.full_request.is_some() && !sent.method.is_safe())
 }
 
 /// Whether `effect` is a write to etcd for an external request whose step does not depend on the response. That of a

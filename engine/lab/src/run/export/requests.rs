@@ -4,7 +4,7 @@ use http::Method;
 use labkit_cluster::client::HttpRequest;
 use labkit_results::clients::KUBECTL;
 use labkit_results::report::StepOutcome;
-use labkit_results::request_info::{RequestInfo, parse_body};
+use labkit_results::request_info::{RequestInfo, is_dry_run, parse_body};
 use serde_json::Value;
 
 use crate::run::steps::{Identity, Request, RequestMethod, RequestPatch, Step};
@@ -34,7 +34,10 @@ pub(super) fn has_no_response(sent: &HttpRequest) -> bool {
 /// Whether the request changes an object if it is accepted.
 pub(super) fn is_change(sent: &HttpRequest) -> bool {
     let info = RequestInfo::of(sent.method.as_str(), &sent.target);
-    !sent.method.is_safe() && info.subresource != Some("token") && !REVIEWS.contains(&info.plural)
+    !sent.method.is_safe()
+        && !is_dry_run(sent)
+        && info.subresource != Some("token")
+        && !REVIEWS.contains(&info.plural)
 }
 
 /// Converts a request to a step if it changed an object, or if it `is_needed` for a check. `Err` describes an action

@@ -3,7 +3,6 @@
 
 use std::time::Duration;
 
-use crate::files::lab::Task;
 use crate::run::state::Run;
 
 /// Longer than any component needs to answer a write with one of its own.
@@ -12,10 +11,7 @@ const QUIET_TIME: Duration = Duration::from_millis(250);
 /// A cluster under load is never quiet.
 const ROUNDS_MAX: usize = 8;
 
-pub(crate) async fn await_reaction(run: &Run, task: &Task) {
-    if !task.checks.iter().any(|check| check.settles) {
-        return;
-    }
+pub(crate) async fn await_reaction(run: &Run) {
     let mut before = run.cluster.fingerprint();
     for _ in 0..ROUNDS_MAX {
         tokio::time::sleep(QUIET_TIME).await;

@@ -68,11 +68,23 @@ pub(crate) async fn evaluate_once(run: &Arc<Run>, check: &Check) -> Judgement {
 
 /// Evaluates the verb of a check. Outside the situation in `while`, `throughout` holds and `sometime` does not.
 async fn evaluate(run: &Arc<Run>, check: &Check) -> CheckResult {
-    match check.during.as_ref().filter(|during| !during.holds(run)) {
-        None => check.verb().1.evaluate(run, &check.secrets).await,
-        Some(_) if check.timing() == Timing::Throughout => CheckResult::one(true, "", text!("as expected")),
-        Some(during) => CheckResult::one(false, "", during.missed()),
+    let verb = check.verb().1;
+    let Some(during) = &check.during else { return verb.evaluate(run, &check.secrets).await };
+    let folds = run.trace_folds();
+    let key = (&check.id, during);
+    if during.holds(run) {
+        let result = verb.evaluate(run, &check.secrets).await;
+        folds.update(&key, |last_found, _| *last_found = Some(result.actual.clone()));
+        return result;
     }
+    if check.timing() == Timing::Throughout {
+        return CheckResult::one(true, "", text!("as expected"));
+    }
+    let actual = match folds.update(&key, |last_found: &mut Option<Text>, _| last_found.clone()) {
+        Some(found) => text!("the last result {situation}: {found}", situation = during.clause()),
+        None => during.absence(),
+    };
+    CheckResult::one(false, "", actual)
 }
 
 /// Starts what the checks of the task that has just begun need in the background. Returns the watches by check id.

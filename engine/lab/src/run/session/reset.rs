@@ -243,6 +243,11 @@ fn pass_on_work_ahead(later: &mut BTreeMap<usize, LaterWork>, lab: &Lab, index: 
     }
 }
 
+/// Whether a step ends a fault, or gives the cluster time.
+fn recovers(step: &Step) -> bool {
+    step.start.is_some() || step.heal.is_some() || step.fast_forward.is_some()
+}
+
 fn points(checks: &[CheckReport]) -> u32 {
     checks.iter().map(|check| check.points).sum()
 }
@@ -255,8 +260,12 @@ impl Session {
         snapshot.set_aside_after(index, self.lab());
         let work = snapshot.take_work(self.lab());
         pass_on_work_ahead(&mut snapshot.later, self.lab(), index, &work);
-        // What the student did just before opening the task may be the mistake.
-        snapshot.steps.retain(|step| !step.after_task || step.task != index.checked_sub(1));
+        // What the student did just before opening the task may be the mistake, unless it only ended the last task's faults.
+        let is_between =
+            |recorded: &RecordedStep| recorded.after_task && recorded.task == index.checked_sub(1);
+        let own_work =
+            snapshot.steps.iter().position(|recorded| is_between(recorded) && !recovers(&recorded.step));
+        snapshot.steps.truncate(own_work.unwrap_or(usize::MAX));
         snapshot.failed.clear();
         snapshot.passed.clear();
         Some(snapshot)

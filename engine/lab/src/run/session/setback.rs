@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use labkit_results::report::{CheckReport, Verdict};
 use labkit_syntax::duration::millis;
-use labkit_syntax::objects::built_in_kind;
+use labkit_syntax::objects::{ObjectRef, built_in_kind};
 use labkit_why::Deletion;
 use serde_json::{Value, json};
 
@@ -65,7 +65,9 @@ impl Session {
             let name = object["metadata"]["name"].as_str()?;
             let is_named = words(&self.inner.instructions[self.task_index()]).any(|word| word == name)
                 || open.iter().any(|check| reads(check, object));
-            (is_named && !self.expects_deletion(kind, name)).then(|| Setback {
+            let is_expected = self.expects_deletion(kind, name)
+                || self.task().checks.iter().any(|check| wants_gone(check, object));
+            (is_named && !is_expected).then(|| Setback {
                 text: text!("You have deleted the {kind} {name}, which this task refers to."),
                 at_ms: Some(self.snapshot_time_ms(*at)),
             })
@@ -89,9 +91,16 @@ fn reads(check: &Check, object: &Value) -> bool {
         return check.parts().iter().any(|part| reads(part, object));
     }
     let objects = if check.gone.is_some() { Vec::new() } else { check.objects() };
-    objects
-        .iter()
-        .any(|wanted| object["kind"] == wanted.kind && object["metadata"]["name"] == json!(wanted.name))
+    objects.iter().any(|wanted| is_named_by(wanted, object))
+}
+
+fn wants_gone(check: &Check, object: &Value) -> bool {
+    check.gone.as_ref().is_some_and(|gone| is_named_by(&gone.0, object))
+        || check.parts().iter().any(|part| wants_gone(part, object))
+}
+
+fn is_named_by(wanted: &ObjectRef, object: &Value) -> bool {
+    object["kind"] == wanted.kind && object["metadata"]["name"] == json!(wanted.name)
 }
 
 /// Returns the sentences and commands in which the kind follows a verb such as "delete".

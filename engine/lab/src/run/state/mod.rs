@@ -81,6 +81,7 @@ pub(crate) struct Run {
 
 #[derive(Debug, Default)]
 struct State {
+    is_trial: bool,
     began: TaskStart,
     /// The last record of the boot.
     booted: RecordId,
@@ -149,6 +150,17 @@ impl Run {
             removed_events,
             state,
         })
+    }
+
+    /// Creates the run of a trial, whose steps are the author's.
+    pub fn of_trial(cluster: Cluster) -> Arc<Run> {
+        let run = Run::new(cluster, true, false, Duration::MAX);
+        run.state.lock().is_trial = true;
+        run
+    }
+
+    pub fn is_trial(&self) -> bool {
+        self.state.lock().is_trial
     }
 
     /// The component that runs the engine's tasks. They are cancelled when the lab ends.

@@ -40,9 +40,11 @@ macro_rules! disruption {
                 format!("# {} {}", $verb, self.0.name.as_ref().unwrap_or(&self.0.kind))
             }
 
-            fn account(&self, words: Words<'_>) -> Text {
+            fn account(&self, subject: Option<&ObjectRef>, words: Words<'_>) -> Text {
                 let account: fn(Text) -> Text = $account;
-                account(words.pods_of(&self.0))
+                let is_one_pod = self.0.kind == "Pod" && self.0.name.is_some();
+                let is_subject = subject == Some(&self.0) && !is_one_pod;
+                account(if is_subject { text!("the pods") } else { words.pods_of(&self.0) })
             }
 
             fn validate(&self, at: &str, _: StepContext<'_>, validator: &mut Validator<'_>) {

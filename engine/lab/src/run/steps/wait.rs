@@ -6,6 +6,7 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use labkit_syntax::cel::Condition;
 use labkit_syntax::duration::LabDuration;
+use labkit_syntax::objects::ObjectRef;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
@@ -57,7 +58,7 @@ impl StepVerb for Wait {
         }
     }
 
-    fn account(&self, _: Words<'_>) -> Text {
+    fn account(&self, _: Option<&ObjectRef>, _: Words<'_>) -> Text {
         match self {
             Wait::For(time) => text!("We waited {time}."),
             Wait::Until { .. } => text!("We waited for the cluster."),

@@ -181,7 +181,7 @@ async fn play(world: &World, start: &TrialStart, trial: &TrialCheck) -> Outcome 
             return Outcome { run: None, checks: Err(why), does: trial.does.clone(), lasting_error: None };
         }
     };
-    let run = Run::new(cluster, true, false, Duration::MAX);
+    let run = Run::of_trial(cluster);
     world.trace().keep_bodies();
     start.answers.iter().for_each(|(id, answer)| run.answer(id, answer.clone()));
     let events: Vec<_> = trial.checks.iter().flat_map(Check::events).collect();
@@ -273,7 +273,8 @@ async fn steps_and_checks(
     }
     match tested {
         Some(tested) => tested.settle().await,
-        None => await_reaction(run, &task).await,
+        None if task.has_check_that_settles() => await_reaction(run).await,
+        None => {}
     }
     let checks = verdicts(&task, judge_at_end(run, &task, &watches).await);
     let has_passed = checks.iter().all(|check| check.verdict.is_good());

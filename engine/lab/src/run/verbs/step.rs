@@ -6,6 +6,7 @@ use futures::future::BoxFuture;
 use labkit_cluster::client::Client;
 use labkit_results::report::{StepReport, is_translated, shortened};
 use labkit_syntax::identity::Identity;
+use labkit_syntax::objects::ObjectRef;
 
 use super::validator::Validator;
 use crate::run::checks::words::Words;
@@ -95,8 +96,8 @@ pub(crate) trait StepVerb: Send + Sync {
     /// Equivalent command line.
     fn command(&self) -> String;
 
-    /// Tells a student what a trial has done with this step.
-    fn account(&self, words: Words<'_>) -> Text {
+    /// Tells a student what a trial has done with this step. The title of the check already names its `subject`.
+    fn account(&self, _subject: Option<&ObjectRef>, words: Words<'_>) -> Text {
         text!(
             "We ran `{command}`.",
             command = words.written(self.command().lines().next().unwrap_or_default())

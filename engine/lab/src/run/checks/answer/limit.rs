@@ -45,10 +45,22 @@ impl AnswerLimit {
             Some(count) => Some(text!("You have {count} try left." | "You have {count} tries left.")),
             None => None,
         };
-        let penalty =
-            self.penalty.map(|points| describe_penalty(points, self.free_tries.saturating_sub(wrong)));
+        let penalty = self.penalty.map(|points| {
+            if wrong > self.free_tries {
+                describe_cost(points)
+            } else {
+                describe_penalty(points, self.free_tries - wrong)
+            }
+        });
         Text::joined(tries.iter().chain(&penalty), " ")
     }
+}
+
+fn describe_cost(count: u32) -> Text {
+    text!(
+        "Your last wrong answer cost {count} point, as does each further one. The correct one earns at least 1."
+            | "Your last wrong answer cost {count} points, as does each further one. The correct one earns at least 1."
+    )
 }
 
 fn describe_penalty(points: u32, free_tries_left: u32) -> Text {

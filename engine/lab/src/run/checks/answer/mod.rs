@@ -213,6 +213,14 @@ impl AnswerCheck {
         self.equals.as_ref().or(self.one_of.as_ref())
     }
 
+    /// Whether the correct answer comes from the API server's reports about requests.
+    pub(crate) fn reads_requests(&self) -> bool {
+        let is_used = |condition: &Condition| {
+            condition.cel.expression().variables().iter().any(|name| name == "requests")
+        };
+        self.expression().is_some_and(is_used)
+    }
+
     fn validate_form(&self, at: &str, validator: &mut Validator<'_>) {
         let Some(form) = &self.form else { return };
         form.validate(at, validator);

@@ -231,7 +231,7 @@ mod tests {
     fn missing_objects_are_named() {
         check("gone.spec.replicas == 3", "Pod c does not exist");
         check("web == null", "Pod a exists");
-        check("none.exists(p, p.status.phase == 'Running')", "there are no Pods whose label app is db");
+        check("none.exists(p, p.status.phase == 'Running')", "there are no Pods with the label app=db");
     }
 
     #[test]

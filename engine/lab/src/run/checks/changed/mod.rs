@@ -98,6 +98,8 @@ struct Seen {
     near: Option<Sighting>,
     /// The student's last write that would count, but for its content.
     other: Option<Sighting>,
+    /// The student's last write that has changed only other fields, with the path of one of them.
+    elsewhere: Option<(Sighting, String)>,
 }
 
 #[derive(Debug, Clone)]
@@ -107,7 +109,6 @@ struct Sighting {
     how: How,
     through: Through,
     client: Option<Arc<str>>,
-    at: Duration,
 }
 
 impl CheckVerb for ChangedCheck {
@@ -129,7 +130,7 @@ impl CheckVerb for ChangedCheck {
             let is_any = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();
             let holds = within(seen.count, self.is, self.at_least.or(is_any.then_some(1)), self.at_most);
             // The title says what was wanted.
-            CheckResult::one(holds, Text::default(), self.describe(run, &seen, Words::new(run, secrets)))
+            CheckResult::one(holds, Text::default(), self.describe(&seen, Words::new(run, secrets)))
         })
     }
 
@@ -196,22 +197,30 @@ impl ChangedCheck {
             (before, after) if is_deleted(after) && !is_deleted(before) => How::Deleted,
             _ => How::Updated,
         };
-        if self.how.is_some_and(|own| own != how) || !self.matches(&before, &after) {
+        let is_selected = self.of.as_ref().is_none_or(|of| of.matches(&before) || of.matches(&after));
+        if !is_selected || self.how.is_some_and(|wanted| wanted != how) {
             return;
         }
-        let has_content =
-            self.to.as_ref().is_none_or(|to| !after.is_null() && compare(to, &after).0.is_empty());
-        let object = if after.is_null() { before } else { after };
-        let sighting = Some(Sighting {
+        let sighting = Sighting {
             key: key.into_owned(),
-            object,
+            object: if after.is_null() { before.clone() } else { after.clone() },
             how,
             through: write.through,
             client: write.client.clone(),
-            at: write.at,
-        });
-        if !has_content {
-            if write.through != Through::Component && how != How::Deleted {
+        };
+        let is_students = write.through != Through::Component;
+        if !self.changes_field(&before, &after) {
+            if is_students && how == How::Updated {
+                seen.elsewhere = changed_path(&before, &after).map(|path| (sighting, path));
+            }
+            return;
+        }
+        if !has_fields(self.from.as_ref(), &before) {
+            return;
+        }
+        let sighting = Some(sighting);
+        if !has_fields(self.to.as_ref(), &after) {
+            if is_students && how != How::Deleted {
                 seen.other = sighting;
             }
         } else if self.through.is_none_or(|own| own == write.through)
@@ -223,7 +232,7 @@ impl ChangedCheck {
             }
             seen.count += 1;
             seen.last = sighting;
-        } else if write.through != Through::Component || seen.near.is_none() {
+        } else if is_students || seen.near.is_none() {
             seen.near = sighting;
         }
     }
@@ -233,16 +242,23 @@ impl ChangedCheck {
         self.client.as_deref().is_none_or(is_used) && !self.except_client.as_deref().is_some_and(is_used)
     }
 
-    fn matches(&self, before: &Value, after: &Value) -> bool {
-        let has = |fields: &Option<Value>, object: &Value| {
-            fields.as_ref().is_none_or(|fields| !object.is_null() && compare(fields, object).0.is_empty())
-        };
+    /// Whether a write changes one of the check's fields, if it names any.
+    fn changes_field(&self, before: &Value, after: &Value) -> bool {
         let mut fields = self.field.iter().chain(self.of.iter().flat_map(|of| &of.fields)).peekable();
-        self.of.as_ref().is_none_or(|of| of.matches(before) || of.matches(after))
-            && has(&self.from, before)
-            && (fields.peek().is_none() || {
-                let paths = differences(before, after);
-                fields.any(|field| paths.keys().any(|path| covers(field, path) || covers(path, field)))
-            })
+        if fields.peek().is_none() {
+            return true;
+        }
+        let paths = differences(before, after);
+        fields.any(|field| paths.keys().any(|path| covers(field, path) || covers(path, field)))
     }
+}
+
+fn has_fields(pattern: Option<&Value>, object: &Value) -> bool {
+    pattern.is_none_or(|pattern| !object.is_null() && compare(pattern, object).0.is_empty())
+}
+
+/// Returns a field that the author of a write has changed. The API server changes some of the metadata itself.
+fn changed_path(before: &Value, after: &Value) -> Option<String> {
+    let is_authors = |path: &String| !covers("metadata", path) || covers("metadata.labels", path);
+    differences(before, after).into_values().find(is_authors)
 }

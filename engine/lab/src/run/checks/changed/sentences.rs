@@ -1,15 +1,11 @@
 //! States the write that a `changed` check asks for, and the writes that it has seen.
 
-use std::time::Duration;
-
-use labkit_api::duration::format_duration;
 use serde_json::{Value, json};
 
 use super::{ChangedCheck, How, Seen, Sighting};
 use crate::run::checks::pattern::compare;
 use crate::run::checks::selection::covers;
 use crate::run::checks::words::{Words, sentences};
-use crate::run::state::Run;
 use crate::run::state::store::Through;
 use crate::text::{Text, text};
 
@@ -40,25 +36,51 @@ impl ChangedCheck {
         Some(self.during.iter().fold(deed, |deed, during| during.limit(deed)))
     }
 
-    pub(super) fn describe(&self, run: &Run, seen: &Seen, words: Words<'_>) -> Text {
-        let sentence = |sighting: &Sighting| self.sentence(sighting, run.task_start().at, words);
-        match (&seen.last, &seen.near, &self.during) {
-            (Some(last), ..) if seen.count == 1 => sentence(last),
-            (Some(last), ..) => {
-                text!(
-                    "this has happened {count} times; last, {last}",
-                    count = seen.count,
-                    last = sentence(last)
-                )
+    pub(super) fn describe(&self, seen: &Seen, words: Words<'_>) -> Text {
+        match (&seen.last, &seen.near) {
+            // The number of forbidden writes can be the answer to a question.
+            (Some(last), _) if seen.count == 1 || self.is == Some(0) => self.statement(last, words),
+            (Some(last), _) => {
+                let deed = self.statement(last, words);
+                text!("this has happened {count} times; last, {last}", count = seen.count, last = deed)
             }
-            (None, Some(near), Some(during)) if self.through.is_none_or(|own| own == near.through) => {
-                sentences([sentence(near), during.limit(text!("however, that was not"))])
-            }
-            (None, Some(near), _) => sentence(near),
-            (None, None, _) => {
-                sentences([self.absence(words)].into_iter().chain(self.other_content(seen, words)))
+            (None, Some(near)) => self.near_miss(near, words),
+            (None, None) => {
+                let instead = self.other_content(seen, words).or_else(|| self.other_field(seen, words));
+                sentences([self.absence(words)].into_iter().chain(instead))
             }
         }
+    }
+
+    /// Says why a write with the right content does not count.
+    fn near_miss(&self, near: &Sighting, words: Words<'_>) -> Text {
+        let deed = self.statement(near, words);
+        match (self.through, near.through) {
+            (Some(Through::Api | Through::Etcd), Through::Component) => {
+                return text!("{deed}, but by a component, and not by you");
+            }
+            (Some(Through::Component), Through::Api | Through::Etcd) => {
+                return text!("{deed}, but by you, and not by a component");
+            }
+            (Some(Through::Api), Through::Etcd) => return text!("{deed}, but not through the API server"),
+            (Some(Through::Etcd), Through::Api) => return text!("{deed}, but not directly in etcd"),
+            _ => {}
+        }
+        match (&self.during, &self.client, &near.client) {
+            (Some(during), ..) if self.accepts_client(near.client.as_deref()) => {
+                text!("{deed}, but not {situation}", situation = during.clause())
+            }
+            (_, Some(client), _) => text!("{deed}, but not with {client}", client = words.written(client)),
+            (.., Some(client)) => {
+                text!("{deed}, but with {client}, which does not count", client = words.found(client))
+            }
+            _ => deed,
+        }
+    }
+
+    fn other_field(&self, seen: &Seen, words: Words<'_>) -> Option<Text> {
+        let (sighting, path) = seen.elsewhere.as_ref()?;
+        Some(text!("your last write changed {field}", field = words.field(&self.name(sighting, words), path)))
     }
 
     /// States what the student has written instead.
@@ -107,23 +129,12 @@ impl ChangedCheck {
         }
     }
 
-    fn sentence(&self, sighting: &Sighting, task_start: Duration, words: Words<'_>) -> Text {
+    fn statement(&self, sighting: &Sighting, words: Words<'_>) -> Text {
         let name = self.name(sighting, words);
-        let time = format_duration(Duration::from_secs(sighting.at.saturating_sub(task_start).as_secs()));
-        let way = match sighting.through {
-            Through::Api => match &sighting.client {
-                Some(client) if self.client.is_some() || self.except_client.is_some() => {
-                    text!("with {client}", client = words.found(client))
-                }
-                _ => text!("through the API server"),
-            },
-            Through::Etcd => text!("directly in etcd"),
-            Through::Component => text!("by Kubernetes itself"),
-        };
         match sighting.how {
-            How::Created => text!("{name} was created {way}, {time} into the task"),
-            How::Updated => text!("{name} was changed {way}, {time} into the task"),
-            How::Deleted => text!("{name} was deleted {way}, {time} into the task"),
+            How::Created => text!("{name} was created"),
+            How::Updated => text!("{name} was changed"),
+            How::Deleted => text!("{name} was deleted"),
         }
     }
 }

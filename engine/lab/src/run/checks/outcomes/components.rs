@@ -5,8 +5,7 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 
 use crate::files::variants::Secrets;
-use crate::run::checks::During;
-use crate::run::checks::during::in_words;
+use crate::run::checks::during::{During, in_words, names};
 use crate::run::checks::words::Words;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator, text_verb};
@@ -31,7 +30,7 @@ macro_rules! component_state {
 
             fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
                 Box::pin(async move {
-                    let is_down = outage(&self.0).holds(run);
+                    let is_down = is_down(&self.0, run);
                     CheckResult::one(
                         is_down == $is_down,
                         "",
@@ -50,15 +49,35 @@ macro_rules! component_state {
 component_state!(Down, true);
 component_state!(Up, false);
 
+impl Down {
+    /// The title if the component may run again by the end of the task.
+    pub(in crate::run::checks) fn deed_title(&self, words: Words<'_>) -> Text {
+        text!("You stopped {owner}", owner = owner(&self.0, words))
+    }
+}
+
 fn outage(component: &str) -> During {
     During { down: Some(component.to_owned()), ..During::default() }
 }
 
+/// A member that was removed from etcd is not running either.
+fn is_down(component: &str, run: &Run) -> bool {
+    let is_missing =
+        || !run.cluster.components().iter().any(|info| names(component, &info.target.component()));
+    outage(component).holds(run) || is_missing()
+}
+
+fn owner(component: &str, words: Words<'_>) -> Text {
+    words.secrets.in_words(in_words(&words.secrets.written(component)))
+}
+
 fn statement(component: &str, is_down: bool, words: Words<'_>) -> Text {
-    let owner = words.secrets.in_words(in_words(&words.secrets.written(component)));
+    let owner = owner(component, words);
     match component {
         _ if is_down => text!("{owner} is not running"),
-        "etcd" | "kubelet" | "node" => text!("every {component} is running"),
+        "etcd" => text!("every etcd member is running"),
+        "kubelet" => text!("every kubelet is running"),
+        "node" => text!("every node is running"),
         _ => text!("{owner} is running"),
     }
 }

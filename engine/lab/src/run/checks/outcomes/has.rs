@@ -14,7 +14,8 @@ use serde_json::{Value, json};
 
 use super::amount::Amount;
 use crate::files::variants::Secrets;
-use crate::run::checks::pattern::{Difference, compare, shape_of};
+use crate::run::checks::pattern::validation::shape_of;
+use crate::run::checks::pattern::{Difference, compare, has_operator_in_list};
 use crate::run::checks::words::{Words, first_facts, sentences};
 use crate::run::state::{Run, objects_of};
 use crate::run::steps::{Manifest, documents};
@@ -54,7 +55,10 @@ impl CheckVerb for Has {
     }
 
     fn goal(&self, words: Words<'_>) -> Option<Text> {
-        if self.of.name.is_none() || self.count.is_some() {
+        if self.of.name.is_none()
+            || self.count.is_some()
+            || self.fields.as_ref().is_some_and(has_operator_in_list)
+        {
             return None;
         }
         let owner = words.selection(&self.of, false);

@@ -5,10 +5,14 @@ use std::collections::BTreeMap;
 use labkit_api::json::Json;
 use labkit_cluster::node::ImageName;
 use labkit_syntax::objects::ObjectRef;
+use labkit_syntax::template::plain_text;
 use serde_json::{Value, json};
 
-use crate::run::checks::pattern::{compare, shape_of};
+use crate::run::checks::pattern::compare;
+use crate::run::checks::pattern::validation::shape_of;
 use crate::run::checks::words::{Words, sentences};
+use crate::run::state::Run;
+use crate::run::state::workloads::key_of;
 use crate::run::verbs::Validator;
 use crate::text::{Text, text};
 
@@ -40,6 +44,10 @@ macro_rules! with_pod_traits {
             /// The objects that a container mounts, by path: {/data: pvc/orders}.
             #[serde(default, skip_serializing_if = "std::collections::BTreeMap::is_empty")]
             pub mounts: std::collections::BTreeMap<String, ObjectRef>,
+            /// The variables that a running container has: {MODE: fast}. They can differ from those in the spec.
+            #[serde(default, skip_serializing_if = "std::collections::BTreeMap::is_empty")]
+            #[schemars(extend("additionalProperties" = {"type": ["string", "integer"]}))]
+            pub env: std::collections::BTreeMap<String, Value>,
             /// A pattern for a container. If `image` is set, it is the container with that image.
             #[serde(default, skip_serializing_if = "Option::is_none")]
             #[schemars(with = "std::collections::BTreeMap<String, Value>")]
@@ -57,6 +65,7 @@ macro_rules! with_pod_traits {
                     on: self.on.as_deref(),
                     uses: self.uses.as_ref(),
                     mounts: &self.mounts,
+                    env: &self.env,
                     container: self.container.as_ref(),
                     fields: self.fields.as_ref(),
                 }
@@ -73,6 +82,7 @@ pub(super) struct PodTraits<'a> {
     pub on: Option<&'a str>,
     pub uses: Option<&'a ObjectRef>,
     pub mounts: &'a BTreeMap<String, ObjectRef>,
+    pub env: &'a BTreeMap<String, Value>,
     pub container: Option<&'a Value>,
     pub fields: Option<&'a Value>,
 }
@@ -93,6 +103,9 @@ impl PodTraits<'_> {
                 path = words.written(path)
             );
         }
+        for (name, value) in self.env {
+            pods = text!("{pods} with {name}={value}", value = words.written(&plain_text(value)));
+        }
         if let Some(node) =
             self.nodes().map(|node| words.written(node)).reduce(|value, next| text!("{value} or {next}"))
         {
@@ -102,7 +115,7 @@ impl PodTraits<'_> {
     }
 
     /// States the first trait that a pod lacks.
-    pub fn difference(&self, pod: &Value, words: Words<'_>) -> Option<Text> {
+    pub fn difference(&self, pod: &Value, run: &Run, words: Words<'_>) -> Option<Text> {
         let owner = || words.object(pod);
         let spec = &pod["spec"];
         if let Some(difference) = self.difference_in_spec(spec, &owner, words) {
@@ -118,7 +131,29 @@ impl PodTraits<'_> {
         let of_pod = self.fields.map(|pattern| compare(pattern, pod));
         let differences =
             Vec::from_iter(of_container.into_iter().chain(of_pod).flat_map(|(differences, _)| differences));
-        (!differences.is_empty()).then(|| words.differences(&owner(), pod, &differences))
+        if differences.is_empty() {
+            return self.difference_in_environment(pod, run, words);
+        }
+        Some(words.differences(&owner(), pod, &differences))
+    }
+
+    /// A container keeps the values that its ConfigMaps and Secrets had when it started.
+    fn difference_in_environment(&self, pod: &Value, run: &Run, words: Words<'_>) -> Option<Text> {
+        self.env.iter().find_map(|(name, wanted)| {
+            let value_in = |container: &Value| {
+                run.machine_of(pod)?.variable(&key_of(pod), container["name"].text(), name)
+            };
+            let values = Vec::from_iter(self.containers(&pod["spec"]).filter_map(value_in));
+            if values.contains(&plain_text(wanted)) {
+                return None;
+            }
+            let owner = words.object(pod);
+            Some(match values.first() {
+                Some(value) => text!("{name} is {shown} in {owner}", shown = words.quoted(value)),
+                None if run.is_running(pod) => text!("{name} is not set in {owner}"),
+                None => words.unready(pod),
+            })
+        })
     }
 
     /// Like [`PodTraits::difference`], for the traits that a pod template already shows.
@@ -190,6 +225,7 @@ impl PodTraits<'_> {
             && self.container.or(self.fields).is_none()
             && self.uses.is_none()
             && self.mounts.is_empty()
+            && self.env.is_empty()
     }
 
     fn nodes(&self) -> impl Iterator<Item = &str> {

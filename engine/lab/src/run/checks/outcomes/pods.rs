@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::amount::Amount;
-use super::pod_traits::with_pod_traits;
+use super::pod_traits::{PodTraits, with_pod_traits};
 use crate::files::variants::Secrets;
 use crate::run::checks::words::{Words, sentences};
 use crate::run::state::Run;
@@ -140,6 +140,12 @@ impl CheckVerb for Pods {
                 let pods = in_state(with_traits(text!("pods", context = "in a goal"))?);
                 text!("{owner} has only {pods}")
             }
+            (Some(amount), _) if amount.is_zero() => {
+                text!(
+                    "{owner} has no {pods}",
+                    pods = in_state(with_traits(text!("pods", context = "in a goal"))?)
+                )
+            }
             (Some(amount), _) => {
                 text!(
                     "{owner} has {pods}",
@@ -178,39 +184,52 @@ impl Pods {
         if self.count.map_or(count > 0 && others.is_empty(), |amount| amount.includes(count)) {
             return None;
         }
-        if self.count.is_some_and(|amount| !amount.exceeds(count)) {
-            return Some(sentences([self.tally(count, words), words.pod_state(matching[0])]));
+        let tally = || self.count.map(|amount| amount.judge(count, &self.tally(count, words)));
+        match self.count {
+            Some(amount) if amount.is_zero() => return Some(self.unwanted(matching[0], words)),
+            Some(amount) if !amount.exceeds(count) => return tally(),
+            _ => {}
         }
         let Some(first) = workloads.first() else { return Some(words.census(&self.of, &[])) };
         let Some(other) = others.first() else {
-            if self.of.kind == "Pod" && count == 0 {
-                return Some(words.pod_state(&first.object));
-            }
-            return words
-                .creation_failure(&first.object)
-                .or_else(|| Some(words.number_of_pods(&self.of, count)));
+            return Some(match words.creation_failure(&first.object) {
+                Some(failure) => failure,
+                None if count == 0 => words.no_pods(&self.of),
+                None => tally()?,
+            });
         };
-        let difference =
-            self.traits().difference(other, words).or_else(|| Some(self.are?.difference(other, words)));
-        Some(sentences(self.count.map(|_| self.tally(count, words)).into_iter().chain(difference)))
+        // The difference in a trait says more than the number of pods that have it, but some pods may belong on other nodes.
+        let traits =
+            if self.count.is_some() { PodTraits { on: None, ..self.traits() } } else { self.traits() };
+        if let Some(difference) = traits.difference(other, run, words) {
+            return Some(difference);
+        }
+        if self.are.is_none_or(|state| state.applies_to(other, run)) {
+            return tally();
+        }
+        let difference = self.are?.difference(other, words);
+        Some(if count == 0 { difference } else { sentences(tally().into_iter().chain([difference])) })
     }
 
     fn matches(&self, pod: &Value, run: &Run, words: Words<'_>) -> bool {
         self.are.is_none_or(|state| state.applies_to(pod, run))
-            && self.traits().difference(pod, words).is_none()
+            && self.traits().difference(pod, run, words).is_none()
     }
 
-    /// Says how many pods match. It names only their state, because their traits can be the answer to a puzzle.
-    fn tally(&self, count: usize, words: Words<'_>) -> Text {
-        let pods = if self.traits().is_empty() {
-            text!("{count} pod" | "{count} pods")
-        } else {
-            text!("{count} such pod" | "{count} such pods")
-        };
-        let pods = self.are.map_or_else(|| pods.clone(), |state| state.describe(&pods));
-        if self.of.kind == "Pod" || self.of.name.is_none() {
-            return text!("labkit counts {pods}");
+    /// States what a pod does, where no pod may match.
+    fn unwanted(&self, pod: &Value, words: Words<'_>) -> Text {
+        let owner = words.object(pod);
+        match (self.are, &self.uses) {
+            (Some(PodState::Restarted), _) => text!("a container of {owner} was restarted"),
+            (_, Some(object)) => text!("{owner} uses {object}", object = words.selection(object, false)),
+            _ => words.pod_state(pod),
         }
-        text!("{owner} has {pods}", owner = words.selection(&self.of, false))
+    }
+
+    /// Says how many pods match.
+    fn tally(&self, count: usize, words: Words<'_>) -> Text {
+        let pods = self.traits().describe(text!("{count} pod" | "{count} pods"), words);
+        let pods = pods.unwrap_or_else(|| text!("{count} matching pod" | "{count} matching pods"));
+        words.has_pods(&self.of, &self.are.iter().fold(pods, |pods, state| state.describe(&pods)))
     }
 }

@@ -122,11 +122,19 @@ impl Runs {
         (workloads.iter().find_map(|workload| self.problem_in_spec(&workload.object, words)))
             .or_else(unready)
             .or_else(|| workloads.iter().find_map(|workload| rollout_problem(workload, words)))
-            .or_else(|| pods.iter().find_map(|pod| self.traits().difference(pod, words)))
-            .or_else(|| {
-                let is_right = self.pods.map_or(!pods.is_empty(), |amount| amount.includes(pods.len()));
-                (!is_right).then(|| words.number_of_pods(&self.of, pods.len()))
-            })
+            .or_else(|| pods.iter().find_map(|pod| self.traits().difference(pod, run, words)))
+            .or_else(|| self.problem_in_number(pods.len(), words))
+    }
+
+    fn problem_in_number(&self, count: usize, words: Words<'_>) -> Option<Text> {
+        match self.pods {
+            Some(amount) if amount.includes(count) => None,
+            _ if count == 0 => Some(words.no_pods(&self.of)),
+            Some(amount) => {
+                Some(amount.judge(count, &words.has_pods(&self.of, &text!("{count} pod" | "{count} pods"))))
+            }
+            None => None,
+        }
     }
 
     fn problem_in_spec(&self, object: &Value, words: Words<'_>) -> Option<Text> {

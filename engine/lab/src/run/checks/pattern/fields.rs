@@ -84,6 +84,11 @@ pub(super) fn has_place(list: &str, item: &Value) -> bool {
         && !item.as_str().is_some_and(|word| word.starts_with("--"))
 }
 
+/// Whether each item of a list is of one of several types, as a volume is a `secret` or a `hostPath`.
+pub(super) fn has_variants(list: &str) -> bool {
+    matches!(last_names(list).1, "envFrom" | "volumes")
+}
+
 pub(super) fn scalars_equal(path: &str, expected: &Value, actual: &Value) -> bool {
     let image = |value: &Value| ImageName::parse(value.as_str()?).ok();
     let amount = |value: &Value| Quantity::from_value(value).ok();

@@ -3,7 +3,7 @@
 use labkit_syntax::template::plain_text;
 use serde_json::Value;
 
-use super::fields::has_place;
+use super::fields::{has_place, has_variants};
 use super::{Comparison, matches_at};
 
 /// The fields that identify an item: the merge keys of Kubernetes' lists, and the owner in managedFields.
@@ -37,7 +37,7 @@ impl Comparison {
         for (index, item) in expected.iter().enumerate() {
             let mut free = (0..actual.len()).filter(|place| partners[*place].is_none());
             let partner = partners.iter().position(|partner| *partner == Some(index));
-            match partner.or_else(|| free.find(|place| is_meant(item, &actual[*place]))) {
+            match partner.or_else(|| free.find(|place| is_meant(path, item, &actual[*place]))) {
                 Some(place) => self.value(&path_of(path, &actual[place], place), item, Some(&actual[place])),
                 None => self.differs(&path_of(path, item, index), item, Some(&actual.into())),
             }
@@ -50,8 +50,12 @@ fn key_of(item: &Value) -> Option<(&'static str, &Value)> {
 }
 
 /// Whether the differences from this item explain why nothing matches.
-fn is_meant(expected: &Value, actual: &Value) -> bool {
-    expected.is_object() && actual.is_object() && key_of(expected).is_none_or(|(key, id)| actual[key] == *id)
+fn is_meant(list: &str, expected: &Value, actual: &Value) -> bool {
+    let (Some(fields), Some(found)) = (expected.as_object(), actual.as_object()) else { return false };
+    match key_of(expected) {
+        Some((key, id)) => actual[key] == *id,
+        None => !has_variants(list) || fields.keys().any(|name| found.contains_key(name)),
+    }
 }
 
 fn path_of(list: &str, item: &Value, index: usize) -> String {

@@ -7,13 +7,12 @@ mod lists;
 mod operators;
 #[cfg(test)]
 mod tests;
-mod validation;
+pub(super) mod validation;
 
 use serde_json::{Map, Value};
 
 use fields::{empty_selects_all, means_absent, only_groups_fields, scalars_equal};
 pub(crate) use operators::Operator;
-pub(crate) use validation::shape_of;
 
 /// A field that differs.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -111,6 +110,15 @@ impl Comparison {
 fn has_operator(pattern: &Value) -> bool {
     let mut fields = pattern.as_object().into_iter().flatten();
     fields.any(|(name, field)| Operator::named(name).is_some() || has_operator(field))
+}
+
+/// labkit has no words for such a pattern.
+pub(crate) fn has_operator_in_list(pattern: &Value) -> bool {
+    match pattern {
+        Value::Array(items) => items.iter().any(|item| has_operator(item) || has_operator_in_list(item)),
+        Value::Object(fields) => fields.values().any(has_operator_in_list),
+        _ => false,
+    }
 }
 
 fn below(path: &str, name: &str) -> String {

@@ -1,6 +1,7 @@
 //! Puts a field into words. A field without words of its own keeps its name in the API, which the student also sees in
 //! YAML.
 
+use labkit_api::json::Json;
 use serde_json::Value;
 
 use super::{Words, duration, first_facts};
@@ -107,9 +108,8 @@ impl Words<'_> {
                 text!("{owner} is in the phase {phase}", phase = self.found(phase))
             }
             ("spec.nodeName", Value::Null, _) => text!("{owner} is not assigned to a node"),
-            ("spec.nodeName", Value::String(node), _) => {
-                text!("{owner} is assigned to the node {node}", node = self.found(node))
-            }
+            // A mask would single out the node of a variant.
+            ("spec.nodeName", Value::String(node), _) => text!("{owner} is assigned to the node {node}"),
             ("spec.unschedulable", Value::Bool(true), _) => text!("{owner} is cordoned"),
             ("spec.unschedulable", ..) => text!("{owner} is not cordoned"),
             ("metadata.deletionTimestamp", Value::Null, _) => text!("{owner} is not being deleted"),
@@ -153,6 +153,8 @@ impl Words<'_> {
                 return text!("{owner} is not as the task describes");
             }
             let trouble = if path == "status.phase" { self.trouble(object) } else { None };
+            let describe = format!("describe {}", object["kind"].text().to_lowercase());
+            let trouble = trouble.map(|symptom| self.with_command(symptom, &describe, object));
             let fact = trouble.unwrap_or_else(|| self.fact(owner, path, difference.actual.as_ref()));
             let has_items =
                 difference.actual.as_ref().and_then(Value::as_array).is_some_and(|items| !items.is_empty());

@@ -2,13 +2,15 @@
 //! the present tense: its label tells the reader whether it is expected or found.
 //!
 //! - `objects`: names objects and selections, and states their health. `pods`: the symptoms of pods.
-//! - `fields`: names a field by its path, and states its value. `values`: formats values.
+//! - `fields`: names a field by its path, and states its value. `values`: formats values. `titles`: turns a
+//!   sentence into a title.
 //!
 //! Invariant: every method masks the variants in the names and values that it gets as strings or JSON.
 
 mod fields;
 mod objects;
 mod pods;
+mod titles;
 mod values;
 
 use std::time::Duration;
@@ -22,6 +24,7 @@ use crate::run::state::Run;
 use crate::text::{Text, text};
 
 pub(super) use objects::{is_condition, is_event};
+pub(super) use titles::as_title;
 
 /// Maximum number of facts, and of broken objects, that a result states.
 pub(super) const FACTS_MAX: usize = 4;
@@ -33,11 +36,13 @@ pub(crate) struct Words<'a> {
     pub secrets: &'a Secrets,
     /// Times are stated from this date, so that they do not depend on the day of the run.
     pub task_began: Timestamp,
+    /// The student's kubectl cannot reach the objects of a trial.
+    pub is_in_trial: bool,
 }
 
 impl<'a> Words<'a> {
     pub fn new(run: &Run, secrets: &'a Secrets) -> Words<'a> {
-        Words { secrets, task_began: run.task_start_date() }
+        Words { secrets, task_began: run.task_start_date(), is_in_trial: run.is_trial() }
     }
 
     /// A text from the check, such as a name or a key.
@@ -117,6 +122,6 @@ pub(super) fn broken_first(broken: Vec<Text>, healthy: usize) -> Text {
 impl Words<'_> {
     /// For a task that began at 2026-01-01T00:00:00Z.
     pub(super) fn for_tests(secrets: &Secrets) -> Words<'_> {
-        Words { secrets, task_began: "2026-01-01T00:00:00Z".parse().unwrap() }
+        Words { secrets, task_began: "2026-01-01T00:00:00Z".parse().unwrap(), is_in_trial: false }
     }
 }

@@ -29,7 +29,7 @@ impl Words<'_> {
         named(&plain_text(kind), &self.secrets.found(&plain_text(name)))
     }
 
-    /// Names what a check refers to: `Pod web in the namespace shop`, or `Pods whose label app is web`.
+    /// Names what a check refers to: `Pod web in the namespace shop`, or `Pods with the label app=web`.
     pub fn selection(&self, of: &ObjectRef, is_plural: bool) -> Text {
         let mut objects = match &of.name {
             Some(name) if self.secrets.written(&of.kind) != of.kind => self.written(name),
@@ -37,17 +37,18 @@ impl Words<'_> {
             None if is_plural => plural(&of.kind),
             None => Text::plain(&of.kind),
         };
-        if let Some(namespace) = of.namespace.as_deref().filter(|namespace| *namespace != "default") {
-            objects = text!("{objects} in the namespace {namespace}", namespace = self.written(namespace));
-        }
         let labels = of.label_selector.as_deref().and_then(|labels| LabelSelector::parse(labels).ok());
         let fields = of.field_selector.as_deref().and_then(|fields| FieldSelector::parse(fields).ok());
         let labels = labels.iter().flat_map(LabelSelector::requirements).map(|one| self.label_clause(one));
         let fields = fields.iter().flat_map(FieldSelector::requirements).map(|one| self.field_clause(one));
-        let clauses = fields.chain(labels).reduce(|clause, next| text!("{clause} and {next}"));
-        match clauses {
-            Some(clauses) => text!("{objects} {clauses}"),
-            None => objects,
+        for clauses in labels.chain(fields) {
+            objects = text!("{objects} {clauses}");
+        }
+        match of.namespace.as_deref() {
+            None | Some("default") => objects,
+            Some(namespace) => {
+                text!("{objects} in the namespace {namespace}", namespace = self.written(namespace))
+            }
         }
     }
 
@@ -56,8 +57,8 @@ impl Words<'_> {
         let values = values.iter().map(|value| self.written(value));
         let value = values.reduce(|value, next| text!("{value} or {next}")).unwrap_or_default();
         match operator {
-            Operator::Equals | Operator::DoubleEquals | Operator::In => text!("whose label {key} is {value}"),
-            Operator::NotEquals | Operator::NotIn => text!("whose label {key} is not {value}"),
+            Operator::Equals | Operator::DoubleEquals | Operator::In => text!("with the label {key}={value}"),
+            Operator::NotEquals | Operator::NotIn => text!("without the label {key}={value}"),
             Operator::Exists => text!("with the label {key}"),
             Operator::DoesNotExist => text!("without the label {key}"),
             Operator::GreaterThan => text!("whose label {key} is above {value}"),
@@ -72,6 +73,7 @@ impl Words<'_> {
             ("spec.nodeName", true) if is_empty => text!("without a node"),
             ("spec.nodeName", false) if is_empty => text!("with a node"),
             ("spec.nodeName", true) => text!("on the node {value}"),
+            ("spec.nodeName", false) => text!("outside the node {value}"),
             ("status.phase", true) => text!("in the phase {value}"),
             ("involvedObject.name", true) => text!("about {value}"),
             (_, true) => text!("whose {field} is {value}"),
@@ -210,7 +212,7 @@ mod tests {
         assert_eq!(
             Words::for_tests(&Secrets::default()).census(&of, &pods).en,
             "Pod bad is not ready, with the status CrashLoopBackOff (since 1m20s into the task); 30 others are \
-             fine; in all, there are 31 Pods whose label app is web"
+             fine; in all, there are 31 Pods with the label app=web"
         );
     }
 }

@@ -24,13 +24,23 @@ impl Words<'_> {
         text!("each pod of {owner}", owner = self.selection(of, true))
     }
 
-    pub fn number_of_pods(&self, of: &ObjectRef, count: usize) -> Text {
+    /// Says that a selection has no pods at all.
+    pub fn no_pods(&self, of: &ObjectRef) -> Text {
         let owner = self.selection(of, true);
-        let pods = text!("{count} pod" | "{count} pods");
         match (of.kind.as_str(), &of.name) {
-            ("Pod", Some(_)) if count == 0 => text!("{owner} is being deleted"),
-            ("Pod", _) => self.total(of, count),
-            (_, None) => text!("labkit counts {pods}"),
+            ("Pod", Some(_)) => text!("{owner} is being deleted"),
+            ("Pod", None) => self.total(of, 0),
+            (_, None) => text!("there are no {things}", things = text!("pods of {owner}")),
+            ("Service", _) => text!("{owner} selects no pods"),
+            _ => text!("{owner} has no pods"),
+        }
+    }
+
+    /// States some of the pods of a selection, such as `2 pods ready`.
+    pub fn has_pods(&self, of: &ObjectRef, pods: &Text) -> Text {
+        let owner = self.selection(of, true);
+        match (of.kind.as_str(), &of.name) {
+            ("Pod", _) | (_, None) => text!("among the {owner}, labkit counts {pods}"),
             ("Service", _) => text!("{owner} selects {what}", what = pods),
             _ => text!("{owner} has {pods}"),
         }
@@ -41,7 +51,7 @@ impl Words<'_> {
         let state = self.found(&pod_status(pod));
         match pod["spec"]["nodeName"].as_str() {
             _ if is_terminating(pod) => text!("{owner} is being deleted"),
-            Some(node) => text!("{owner} on {node} has the status {state}", node = self.found(node)),
+            Some(node) => text!("{owner} on {node} has the status {state}"),
             None => text!("{owner} is not assigned to a node"),
         }
     }
@@ -67,18 +77,29 @@ impl Words<'_> {
             .iter()
             .find(|condition| condition["type"] == "ReplicaFailure" && condition["status"] == "True")?;
         let symptom = text!("{owner} cannot create its pods", owner = self.object(workload));
-        Some(self.with_command(symptom, "describe replicaset", workload))
+        Some(self.with_command_line(symptom, "get events", &namespace_flag(workload)))
     }
 
-    fn with_command(&self, symptom: Text, verb: &str, object: &Value) -> Text {
+    /// Adds a command that takes the object's name, such as `logs`.
+    pub(super) fn with_command(&self, symptom: Text, verb: &str, object: &Value) -> Text {
         let name = object["metadata"]["name"].text();
-        let mut command = match object["metadata"]["namespace"].text() {
-            "default" => format!("kubectl {verb} {name}"),
-            namespace => format!("kubectl {verb} {name} -n {namespace}"),
-        };
-        if self.secrets.found(&command).contains(MASK) {
-            command = format!("kubectl {verb}");
+        self.with_command_line(symptom, verb, &format!(" {name}{}", namespace_flag(object)))
+    }
+
+    fn with_command_line(&self, symptom: Text, verb: &str, arguments: &str) -> Text {
+        if self.is_in_trial {
+            return symptom;
         }
+        let is_secret = self.secrets.found(arguments).contains(MASK);
+        let command =
+            if is_secret { format!("kubectl {verb}") } else { format!("kubectl {verb}{arguments}") };
         text!("{symptom}. If that lasts, `{command}` shows why")
+    }
+}
+
+fn namespace_flag(object: &Value) -> String {
+    match object["metadata"]["namespace"].text() {
+        "" | "default" => String::new(),
+        namespace => format!(" -n {namespace}"),
     }
 }
