@@ -45,7 +45,7 @@ tasks:
     checks:
       - id: three
         points: 1
-        pods: {of: service/menu, are: Ready, count: {atLeast: 3}}
+        runs: {of: deployment/menu, pods: {atLeast: 3}}
   - id: namespaces
     title: {en: Call the kitchen, ko: 주방에 물어보기}
     hints:
@@ -73,8 +73,8 @@ tasks:
       - wait: 3s
     hints:
       - afterFailed: service
-        en: "A Service must be in the same namespace as its pods. Add `-n counter` to each command that concerns orders."
-        ko: "Service는 Pod와 같은 네임스페이스에 있어야 합니다. orders를 다루는 명령마다 `-n counter`를 붙이세요."
+        en: "The Service must be in the same namespace as the pods, and select their label. `kubectl expose deployment` with `-n counter` takes care of both."
+        ko: "Service는 Pod와 같은 네임스페이스에 있고, Pod의 레이블을 선택해야 합니다. `kubectl expose deployment`에 `-n counter`를 붙이면 둘 다 해결됩니다."
       - afterFailed: reached
         en: "`kubectl logs deployment/orders -n counter` shows the target port. To correct a Service, delete it with `kubectl delete service orders -n counter`, and create it again."
         ko: "`kubectl logs deployment/orders -n counter`에 대상 포트가 나옵니다. Service를 고치려면 `kubectl delete service orders -n counter`로 삭제하고 다시 만드세요."

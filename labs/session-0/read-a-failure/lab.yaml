@@ -41,8 +41,8 @@ tasks:
   - id: crash
     title: {en: A container that keeps crashing, ko: 계속 죽는 컨테이너}
     hints:
-      - en: "The log names the variable that PostgreSQL needs. Any password will do."
-        ko: "PostgreSQL에 필요한 환경 변수의 이름이 로그에 나옵니다. 비밀번호는 아무것이나 괜찮습니다."
+      - en: "The log names the variable that PostgreSQL needs. Set it in the Deployment db. Any password will do. `kubectl set env deployment db --list` shows what is set."
+        ko: "PostgreSQL에 필요한 환경 변수의 이름이 로그에 나옵니다. 그 변수를 Deployment db에 설정하세요. 비밀번호는 아무것이나 괜찮습니다. 설정된 변수는 `kubectl set env deployment db --list`로 확인하세요."
     checks:
       - id: runs
         title: {en: The database accepts connections, ko: 데이터베이스가 접속을 받는다}
@@ -82,7 +82,6 @@ tasks:
         points: 3
         runs: {of: deployment/till -n counter, image: "cafe/till:2.0", container: {command: null, args: null}}
       - id: currency
-        title: {en: Its currency is EUR, ko: 통화가 EUR이다}
         points: 2
         after: [runs]
-        exec: {in: deployment/till -n counter, command: printenv CURRENCY, output: {equals: EUR}}
+        runs: {of: deployment/till -n counter, env: {CURRENCY: EUR}}

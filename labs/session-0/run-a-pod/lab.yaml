@@ -65,8 +65,8 @@ tasks:
       - wait: 3s
     hints:
       - afterFailed: replaced
-        en: "Read the log of each till, beginning with `kubectl logs till-1`. One has a warning that names an image."
-        ko: "`kubectl logs till-1`부터 계산대마다 로그를 읽어 보세요. 하나에 이미지 이름이 적힌 경고가 있습니다."
+        en: "Read the log of each till, beginning with `kubectl logs till-1`. One has a warning that names an image. If you have already replaced that pod, check your spelling of the image, and replace it again."
+        ko: "`kubectl logs till-1`부터 계산대마다 로그를 읽어 보세요. 하나에 이미지 이름이 적힌 경고가 있습니다. 그 Pod를 이미 교체했다면 이미지 이름의 철자를 확인하고 다시 교체하세요."
       - en: "Two pods cannot have the same name. First run `kubectl delete pod NAME`, and then `kubectl run NAME --image=IMAGE`."
         ko: "이름이 같은 Pod는 둘일 수 없습니다. `kubectl delete pod 이름`을 먼저 실행한 다음 `kubectl run 이름 --image=이미지`를 실행하세요."
     explanation:

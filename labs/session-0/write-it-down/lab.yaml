@@ -62,14 +62,16 @@ tasks:
       - afterFailed: served
         en: "Two steps are needed: first apply the file with cocoa, and then replace the pods of menu."
         ko: "두 단계가 필요합니다. 먼저 cocoa가 적힌 파일을 적용하고, 그다음에 menu의 Pod를 교체하세요."
+      - untilPassed: served
+        en: "If `cat settings.yaml` shows nothing or a mistake, write the file again as in the second task, with cocoa. `labkit undo` does not restore files."
+        ko: "`cat settings.yaml`의 출력이 비어 있거나 잘못되었다면 두 번째 과제처럼 파일을 다시 만들고 cocoa를 적으세요. `labkit undo`는 파일을 되돌리지 않습니다."
     checks:
       - id: served
         title: {en: "In the pod of menu, SPECIAL is cocoa", ko: menu의 Pod에서 SPECIAL이 cocoa다}
         points: 2
         all:
           - has: {of: configmap/settings, fields: {data: {SPECIAL: cocoa}}}
-          - runs: {of: deployment/menu, uses: configmap/settings}
-          - exec: {in: deployment/menu, command: printenv SPECIAL, output: {equals: cocoa}}
+          - runs: {of: deployment/menu, uses: configmap/settings, env: {SPECIAL: cocoa}}
   - id: your-turn
     title: {en: "Your turn: stay open longer", ko: "직접 해 보기: 영업 시간 늘리기"}
     setup:
@@ -103,10 +105,10 @@ tasks:
     mayChange: ["configmap/${hours}"]
     checks:
       - id: stored
+        title: {en: The sign's ConfigMap has the new hours, ko: 안내판의 ConfigMap에 새 영업 시간이 있다}
         points: 2
         has: {of: "configmap/${hours}", fields: {data: {OPENS: 7am, CLOSES: 9pm}}}
       - id: shown
-        title: {en: The running sign has the new value, ko: 실행 중인 안내판에 새 값이 반영되었다}
         points: 3
         after: [stored]
-        exec: {in: deployment/sign, command: printenv CLOSES, output: {equals: 9pm}}
+        runs: {of: deployment/sign, env: {CLOSES: 9pm}}

@@ -75,6 +75,7 @@ tasks:
         title: {en: You deleted the instance of worker2, ko: worker2의 인스턴스를 지웠다}
         points: 4
         trace: {order: [{to: cloud/0, kind: DeleteInstance, fields: {node: worker2}}]}
+        says: [{en: The cloud still has that instance., ko: 클라우드에 그 인스턴스가 아직 있습니다.}]
       - id: noticed
         title: {en: The cluster has removed the Node worker2 by itself, ko: 클러스터가 스스로 Node worker2를 지웠다}
         points: 0
@@ -157,6 +158,7 @@ tasks:
         points: 3
         eventually: 30s
         changed: {of: service/tickets, to: {status: {loadBalancer: {ingress: {$not: null}}}}, through: component}
+        says: [{en: The cloud has given tickets no address., ko: 클라우드가 tickets에 주소를 주지 않았습니다.}]
       - id: address
         title: {en: The load balancer has the published address, ko: 로드 밸런서의 주소가 공지한 주소와 같다}
         points: 4

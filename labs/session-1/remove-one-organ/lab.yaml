@@ -37,12 +37,12 @@ tasks:
         while: {down: controllerManager}
         has: {of: deployment/without-controller-manager, fields: {status: {observedGeneration: null}}}
       - id: stuck
-        title: {en: You know where the Deployment got stuck, ko: Deployment가 멈춘 지점을 안다}
+        title: &stuck {en: You know where the Deployment got stuck, ko: Deployment가 멈춘 지점을 안다}
         points: 3
         after: [stopped]
         answer:
           id: without-controller-manager
-          form: {type: choice, options: [nothing, deployment, pending, assigned, running]}
+          form: &stages {type: choice, options: [nothing, deployment, pending, assigned, running]}
           equals: "'deployment'"
           penalty: 2
           freeTries: 1
@@ -57,18 +57,17 @@ tasks:
         ko: "표에 있는 단어로 답하세요. 스케줄러가 멈춘 동안 Pod가 있었나요? NODE 열에는 무엇이 나왔나요?"
     checks:
       - id: stopped
-        title: {en: The Deployment had to wait for the stopped scheduler, ko: Deployment가 멈춘 스케줄러를 기다렸다}
         points: 0
         sometime: task
         while: {down: scheduler}
         pods: {of: deployment/without-scheduler, are: Unscheduled, count: {atLeast: 1}}
       - id: stuck
-        title: {en: You know where the Deployment got stuck, ko: Deployment가 멈춘 지점을 안다}
+        title: *stuck
         points: 3
         after: [stopped]
         answer:
           id: without-scheduler
-          form: {type: choice, options: [nothing, deployment, pending, assigned, running]}
+          form: *stages
           equals: "'pending'"
           penalty: 2
           freeTries: 1
@@ -89,12 +88,12 @@ tasks:
         while: {down: kubelet/worker1}
         pods: {of: deployment/without-kubelet, are: Scheduled, fields: {status: {phase: Pending}}, count: {atLeast: 1}}
       - id: stuck
-        title: {en: You know where the Deployment got stuck, ko: Deployment가 멈춘 지점을 안다}
+        title: *stuck
         points: 3
         after: [stopped]
         answer:
           id: without-kubelet
-          form: {type: choice, options: [nothing, deployment, pending, assigned, running]}
+          form: *stages
           equals: "'assigned'"
           penalty: 2
           freeTries: 1
@@ -113,12 +112,12 @@ tasks:
         sometime: task
         down: apiServer
       - id: stuck
-        title: {en: You know where the Deployment got stuck, ko: Deployment가 멈춘 지점을 안다}
+        title: *stuck
         points: 3
         after: [stopped]
         answer:
           id: without-api-server
-          form: {type: choice, options: [nothing, deployment, pending, assigned, running]}
+          form: *stages
           equals: "'nothing'"
           penalty: 2
           freeTries: 1
@@ -137,12 +136,12 @@ tasks:
         sometime: task
         down: etcd
       - id: stuck
-        title: {en: You know where the Deployment got stuck, ko: Deployment가 멈춘 지점을 안다}
+        title: *stuck
         points: 3
         after: [stopped]
         answer:
           id: without-etcd
-          form: {type: choice, options: [nothing, deployment, pending, assigned, running]}
+          form: *stages
           equals: "'nothing'"
           penalty: 2
           freeTries: 1

@@ -38,7 +38,7 @@ tasks:
         title: {en: You know which program has a pod on each node, ko: 모든 노드에 Pod가 있는 프로그램을 안다}
         points: 2
         answer:
-          form: {type: component, options: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kube-proxy]}
+          form: &programs {type: component, options: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kube-proxy]}
           equals: "'kube-proxy'"
           penalty: 1
           freeTries: 1
@@ -46,7 +46,7 @@ tasks:
         title: {en: You know which program does not run in a pod, ko: Pod로 실행되지 않는 프로그램을 안다}
         points: 3
         answer:
-          form: {type: component, options: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kube-proxy]}
+          form: *programs
           equals: "'kubelet'"
           penalty: 2
           freeTries: 1

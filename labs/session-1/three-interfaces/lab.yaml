@@ -77,6 +77,7 @@ tasks:
         eventually: 30s
         event: {reason: NetworkNotReady}
       - id: recovered
+        title: {en: Both applications run again, ko: 두 애플리케이션이 다시 실행된다}
         points: 2
         after: [waited]
         all:

@@ -46,7 +46,6 @@ tasks:
         points: 1
         changed: {key: key1, to: {value: value1}}
       - id: closed
-        title: {en: The shop's settings are gone, ko: 쇼핑몰의 설정이 지워졌다}
         points: 0
         etcd: {keys: [{prefix: /config/shop/, count: 0}]}
       - id: left

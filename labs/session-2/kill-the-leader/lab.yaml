@@ -91,7 +91,7 @@ tasks:
           id: leader
           form: {type: choice, options: [etcd1, etcd2, etcd3]}
           oneOf: "[etcd.leader.name, etcd.leader.id]"
-          measuredWhen: "etcd.term > etcd.termAtTaskStart && !(etcd.leader.name in ['', etcd.leaderAtTaskStart])"
+          measuredWhen: &new-leader "etcd.term > etcd.termAtTaskStart && !(etcd.leader.name in ['', etcd.leaderAtTaskStart])"
           penalty: 1
       - id: new-term
         title: {en: You read its term, ko: 새 리더의 TERM을 읽었다}
@@ -102,7 +102,7 @@ tasks:
           id: term
           form: {type: number}
           equals: "etcd.term"
-          measuredWhen: "etcd.term > etcd.termAtTaskStart && !(etcd.leader.name in ['', etcd.leaderAtTaskStart])"
+          measuredWhen: *new-leader
           penalty: 1
           freeTries: 1
   - id: your-turn

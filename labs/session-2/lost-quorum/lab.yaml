@@ -104,7 +104,6 @@ tasks:
         points: 0
         changed: {key: color, to: {value: blue}, while: {fault: hold}}
       - id: stored
-        title: {en: You sent the write over the slow network, ko: 느린 네트워크로 쓰기를 보냈다}
         points: 4
         after: [held]
         eventually: 10s

@@ -53,8 +53,8 @@ tasks:
           cel: "writes.exists(w, w.value == 'upgrade' && !writes.exists(next, next.version == w.version + 1 && next.value == 'etcd3'))"
           history: {writes: maintenance}
         says:
-          - en: "The value was never upgrade, or etcd3 has overwritten it. Run the test in the table's first row."
-            ko: "값이 upgrade인 적이 없거나 etcd3으로 덮어썼습니다. 표의 첫 줄대로 시험하세요."
+          - en: "The value was never upgrade, or etcd3 has overwritten it. Run the first test."
+            ko: "값이 upgrade인 적이 없거나 etcd3으로 덮어썼습니다. 첫 번째 시험을 하세요."
       - id: claimed
         title: {en: A transaction with one comparison has succeeded, ko: 비교가 하나 있는 트랜잭션이 성공했다}
         points: 2

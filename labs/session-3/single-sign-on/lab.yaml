@@ -219,7 +219,6 @@ tasks:
         after: [recognized]
         canOnly: {as: sso-seller@example.com, groups: [sso-sales]}
       - id: team
-        title: {en: Every developer may create Deployments in staging, ko: 모든 개발자가 staging에 Deployment를 만들 수 있다}
         points: 2
         after: [outside, everybody, not-all]
         can: {as: sso-developer@example.com, groups: [sso-developers], verb: create, resource: deployments.apps, namespace: staging}

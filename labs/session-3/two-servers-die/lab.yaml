@@ -60,11 +60,9 @@ tasks:
         sometime: task
         has: configmap/funghi
       - id: salami
-        title: {en: You ordered the salami while the screen was dark, ko: 화면이 꺼진 동안 salami를 주문했다}
         points: 0
         changed: {of: configmap/salami, how: created, while: {down: apiServer/2}}
       - id: dark
-        title: {en: You cancelled the margherita while the screen was dark, ko: 화면이 꺼진 동안 margherita를 취소했다}
         points: 3
         after: [funghi, salami]
         changed: {of: configmap/margherita, how: deleted, while: {down: apiServer/2}}

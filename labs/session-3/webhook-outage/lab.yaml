@@ -38,8 +38,8 @@ tasks:
     title: {en: Find the cause of the outage, ko: 막고 있는 설정 찾기}
     hints:
       - afterFailed: locked-out
-        en: "Delete the doorman's pod in club, and give the cluster time to replace it. If he came back, the webhook no longer applies to club. Undo that change."
-        ko: "club에 있는 문지기의 Pod를 지우고, 클러스터가 새로 만들 시간을 주세요. 문지기가 돌아왔다면 웹훅이 더 이상 club에 적용되지 않는 것입니다. 그 변경을 되돌리세요."
+        en: "Delete the doorman's pod in club, and give the cluster time to replace it. If you have changed a webhook configuration and he came back, undo that change."
+        ko: "club에 있는 문지기의 Pod를 지우고, 클러스터가 새로 만들 시간을 주세요. 웹훅 설정을 바꾼 뒤에 문지기가 돌아왔다면 그 변경을 되돌리세요."
       - afterFailed: configuration
         en: "The FailedCreate event names a webhook. Which configuration contains this webhook?"
         ko: "FailedCreate 이벤트에 웹훅의 이름이 나옵니다. 이 웹훅은 어느 설정에 들어 있나요?"
@@ -61,14 +61,14 @@ tasks:
     title: {en: Let the doorman in, ko: 문지기 들여보내기}
     hints:
       - afterFailed: tested
-        en: "The doorman must be back before you can send him out again. Exclude club from the webhook that keeps him out, and restart his Deployment."
-        ko: "문지기를 다시 내보내려면 먼저 돌아와 있어야 합니다. 문지기를 막는 웹훅에서 club을 제외하고 Deployment를 재시작하세요."
+        en: "The doorman must be back before you can send him out again. Exclude club from the webhook that keeps him out, and restart his Deployment. Then delete his new pod."
+        ko: "문지기를 다시 내보내려면 먼저 돌아와 있어야 합니다. 문지기를 막는 웹훅에서 club을 제외하고 Deployment를 재시작하세요. 그런 다음 새 Pod를 삭제하세요."
       - afterFailed: tested
         en: "A `namespaceSelector` is a label selector. Its `matchExpressions` can use the operator `NotIn`."
         ko: "`namespaceSelector`는 레이블 셀렉터입니다. `matchExpressions`에 `NotIn` 연산자를 쓸 수 있습니다."
       - afterFailed: guest
-        en: "Only new pods get a stamp, and only while the doorman is running. If you deleted a configuration, restore your copy or run `labkit reset --task`."
-        ko: "도장은 문지기가 실행 중일 때 새로 만든 Pod만 받습니다. 설정을 지웠다면 저장해 둔 것을 되돌리거나 `labkit reset --task`를 실행하세요."
+        en: "Only new pods get a stamp, and only while the doorman is running. If you deleted a configuration, run `labkit undo`."
+        ko: "도장은 문지기가 실행 중일 때 새로 만든 Pod만 받습니다. 설정을 지웠다면 `labkit undo`로 되돌리세요."
       - afterFailed: back
         en: "The webhook must skip the namespace club, but apply to every guest elsewhere. Keep `failurePolicy: Fail`: with `Ignore`, guests get in without a stamp while the doorman is away."
         ko: "웹훅은 네임스페이스 club은 건너뛰되 다른 곳의 손님에게는 모두 적용되어야 합니다. `failurePolicy: Fail`은 유지하세요. `Ignore`로 두면 문지기가 없는 동안 손님이 도장 없이 들어옵니다."
@@ -102,7 +102,7 @@ tasks:
           checks:
             - &banned
               title: {en: The banned guests were turned away, ko: 출입 금지 손님이 거부되었다}
-              gone: pods -A -l visit=banned
+              has: {of: pods -A -l visit=banned, count: 0}
       - id: back
         title: {en: "He comes back on his own, and no guest gets in without a stamp", ko: "문지기가 스스로 돌아오고, 도장 없이 들어오는 손님이 없다"}
         points: 5
@@ -125,7 +125,7 @@ tasks:
           checks:
             - &unstamped
               title: {en: No guest got in without a stamp, ko: 도장 없이 들어온 손님이 없다}
-              gone: pods -A -l visit=early,!added-label
+              has: {of: "pods -A -l visit=early,!added-label", count: 0}
             - runs: deployment/doorman -n club
             - has: {of: pod/late-guest, fields: &stamp {metadata: {labels: {added-label: "yes"}}}}
   - id: your-turn
@@ -182,7 +182,7 @@ tasks:
       - id: guest
         title: {en: A guest in the lounge has the stamp, ko: lounge에 도장을 받은 손님이 있다}
         points: 0
-        has: &guest pods -l added-label=yes -n lounge
+        changed: {of: pods -n lounge, how: created, to: *stamp}
       - id: strict
         title: {en: Nobody gets in unchecked, ko: 확인 없이 들어오는 손님이 없다}
         points: 3
@@ -213,4 +213,4 @@ tasks:
         title: {en: The stamps are working again, ko: 도장이 다시 제대로 찍힌다}
         points: 6
         after: [strict]
-        has: *guest
+        has: pods -l added-label=yes -n lounge

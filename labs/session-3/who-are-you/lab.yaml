@@ -113,9 +113,10 @@ tasks:
         waivedFor: *unlisted
         canOnly: {as: "system:serviceaccount:default:ci-bot", rules: [{verb: "get,list,watch", resource: pods, namespace: default}]}
       - id: alone
+        title: &alone {en: No other account is bound, ko: 다른 계정은 바인딩되어 있지 않다}
         points: 0
         waivedFor: *unlisted
-        can: {as: "system:serviceaccount:default:default", verb: "get,list", resource: pods, is: false}
+        has: {of: rolebindings, fields: {subjects: {$each: {name: {$oneOf: [jane, {$contains: ci-bot}]}}}}}
       - id: reads
         points: 2
         after: [bot-only, alone]
@@ -236,8 +237,9 @@ tasks:
           as: &bot system:serviceaccount:billing:release-bot
           rules: [{verb: "get,patch", resource: deployments, namespace: billing}]
       - id: alone
+        title: *alone
         points: 0
-        can: {as: "system:serviceaccount:billing:default", verb: "get,patch", resource: deployments.apps, name: invoices, namespace: billing, is: false}
+        has: {of: rolebindings -n billing, fields: {subjects: {$each: {name: {$contains: release-bot}}}}}
       - id: patches
         points: 2
         after: [bot-only, alone]

@@ -173,7 +173,6 @@ tasks:
         points: 0
         unchanged: {of: [pods -n backend .metadata.uid, "${workload}/cache -n backend .spec.updateStrategy"]}
       - id: complete
-        title: {en: "cache has three up-to-date pods", ko: "cache에 최신 Pod가 세 개 있다"}
         points: 1
         after: [others]
         runs: {of: "${workload}/cache -n backend", image: "redis:7.2", pods: 3}

@@ -235,7 +235,6 @@ tasks:
         points: 0
         changed: {of: pvc/archive -n billing, how: deleted, through: api, is: 0}
       - id: reports
-        title: {en: "reports is gone, and has left nothing behind", ko: "reports가 아무것도 남기지 않고 사라졌다"}
         points: 5
         after: [rest]
         all:

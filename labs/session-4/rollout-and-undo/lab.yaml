@@ -68,7 +68,6 @@ tasks:
         after: [typo]
         condition: {of: deployment/web, type: Progressing, status: "False", reason: ProgressDeadlineExceeded}
       - id: available
-        title: {en: The stuck update has caused no outage, ko: 업데이트가 멈춰도 서비스는 끊기지 않았다}
         points: 2
         after: [deadline]
         throughout: task
@@ -110,7 +109,6 @@ tasks:
         after: [mistyped]
         runs: {of: deployment/web, image: "nginx:1.26", pods: {atLeast: 4}}
       - id: available
-        title: {en: The rollback has caused no outage, ko: 롤백하는 동안 서비스가 끊기지 않았다}
         points: 2
         after: [back]
         throughout: task
@@ -121,16 +119,11 @@ tasks:
         after: [available]
         answer:
           form: {type: number}
-          # The ReplicaSet of nginx:1.72 was created at the moment of the mistake. A student may have deleted it since.
-          equals:
+          # The second value is for a student who has replaced further pods.
+          oneOf:
             cel: >-
-              !sets.exists(s, s.spec.template.spec.containers[0].image == 'nginx:1.72') ? 3
-              : pods.filter(p, p.spec.containers[0].image == 'nginx:1.26'
-              && timestamp(p.metadata.creationTimestamp) <= timestamp(sets.filter(s,
-              s.spec.template.spec.containers[0].image == 'nginx:1.72')[0].metadata.creationTimestamp)).size()
-            objects:
-              pods: pods -l app=web
-              sets: replicasets -l app=web
+              [3, pods.filter(p, timestamp(p.metadata.creationTimestamp) - timestamp(web.metadata.creationTimestamp) < duration('5s')).size()]
+            objects: {pods: pods -l app=web, web: deployment/web}
           measuredWhen: "pods.all(p, p.spec.containers[0].image == 'nginx:1.26')"
           penalty: 1
   - id: your-turn

@@ -45,7 +45,6 @@ tasks:
         says:
           - {en: No partition includes all these components., ko: 이 컴포넌트를 모두 포함하는 파티션이 없습니다.}
       - id: apart
-        title: {en: "You created web while the connections were cut", ko: "연결이 끊긴 동안 web을 만들었다"}
         points: 0
         after: [all-cut]
         changed: {of: deployment/web, how: created, while: {fault: partition, on: controllerManager}}
@@ -228,7 +227,7 @@ tasks:
         all:
           - runs: {image: nginx, pods: {atLeast: 2}}
           - has: &no-bypass
-              fields: {spec: {paused: {$not: true}, template: {spec: {schedulerName: default-scheduler, nodeName: null}}}}
+              fields: {spec: {paused: false, template: {spec: {schedulerName: default-scheduler, nodeName: null}}}}
       - id: mail
         title: {en: "mail has two ready nginx pods, and can replace them", ko: "mail에 준비된 nginx Pod가 두 개 있고, Pod를 스스로 다시 만들 수 있다"}
         points: 1
@@ -242,4 +241,4 @@ tasks:
         title: {en: "The mail pods have their settings", ko: "mail의 Pod에 설정이 들어 있다"}
         points: 2
         after: [mail]
-        exec: {in: deployment/mail -n store, command: echo $RELAY, output: {equals: smtp.example}}
+        pods: {of: deployment/mail -n store, env: {RELAY: smtp.example}}

@@ -42,8 +42,8 @@ tasks:
     title: {en: Pull the plug on worker2, ko: worker2의 전원 끄기}
     hints:
       - afterFailed: not-ready
-        en: "`labkit fault --help` lists the faults. Nothing notifies the control plane, so it needs time to notice the missing heartbeats."
-        ko: "장애의 종류는 `labkit fault --help`에 나옵니다. 아무도 알려 주지 않으므로 컨트롤 플레인이 하트비트가 없다는 것을 알아채려면 시간이 걸립니다."
+        en: "`labkit fault --help` lists the faults. Once the node is off, nothing notifies the control plane, so it needs time to notice the missing heartbeats."
+        ko: "장애의 종류는 `labkit fault --help`에 나옵니다. 노드가 꺼져도 아무도 알려 주지 않으므로 컨트롤 플레인이 하트비트가 없다는 것을 알아채려면 시간이 걸립니다."
       - afterFailed: not-ready-after
         en: "Count from the last heartbeat, not from the power failure. `kubectl -n kube-node-lease get lease worker2 -o yaml` shows it as renewTime."
         ko: "전원이 꺼진 때가 아니라 마지막 하트비트부터 셉니다. kubectl -n kube-node-lease get lease worker2 -o yaml의 renewTime을 보세요."
@@ -74,8 +74,8 @@ tasks:
     title: {en: Wait for the eviction, ko: 축출 기다리기}
     hints:
       - afterFailed: terminating
-        en: "The pod stays for as long as it tolerates the taint. Has that much time passed?"
-        ko: "Pod는 테인트를 견디는 동안 그대로 남습니다. 그만큼 시간이 지났나요?"
+        en: "The pod stays for as long as it tolerates the taint. Has worker2 been off for that long without a break?"
+        ko: "Pod는 테인트를 견디는 동안 그대로 남습니다. worker2가 그만큼 계속 꺼져 있었나요?"
       - afterFailed: terminating
         en: "Each pod tolerates the taint for the tolerationSeconds in its spec. Advance the clock by that much. If worker2 is Ready again, power it off once more."
         ko: "각 Pod는 spec의 tolerationSeconds만큼 테인트를 견딥니다. 그만큼 시간을 앞으로 돌리세요. worker2가 다시 Ready라면 전원을 한 번 더 끄세요."
@@ -87,7 +87,7 @@ tasks:
         ko: "다른 노드에서 Pod 세 개가 실행되어야 합니다. 새 Pod가 시작될 때까지 기다리세요: labkit clock +20s"
     checks:
       - id: terminating
-        title: {en: The pod on worker2 is marked for deletion but still exists, ko: worker2의 Pod가 삭제 표시된 채 남아 있다}
+        title: {en: The pod on worker2 is evicted but still exists, ko: worker2의 Pod가 축출된 채 남아 있다}
         points: 2
         sometime: task
         of: pods -l app=web --field-selector spec.nodeName=worker2
@@ -226,13 +226,15 @@ tasks:
         points: 5
         after: [recovered]
         of: &queue pods -l app=queue -n orders --field-selector spec.nodeName!=worker2
-        when: [replacePods, loseNode, {wait: "${deadline}s"}]
         all:
-          - pods: {are: Terminating, count: {atLeast: 1}}
           # One trial is not the worst case: the taint follows the last heartbeat after 40 to 45 seconds.
-          - cel:
-              cel: >-
-                pods[0].spec.tolerations.filter(t, has(t.tolerationSeconds) && !t.?key.orValue('').endsWith('not-ready'))
-                .all(t, t.tolerationSeconds + 45 <= ${deadline} && t.tolerationSeconds + 40 >= ${deadline} - 20)
-              objects: {pods: *queue}
-            says: [{en: The pod could be marked too early or too late., ko: Pod에 삭제 표시가 너무 일찍 또는 너무 늦게 붙을 수 있습니다.}]
+          - &in-time
+            cel: >-
+              pods[0].spec.tolerations.filter(t, has(t.tolerationSeconds) && !t.?key.orValue('').endsWith('not-ready'))
+              .all(t, t.tolerationSeconds + 45 <= ${deadline} && t.tolerationSeconds + 40 >= ${deadline} - 20)
+            objects: {pods: *queue}
+            says:
+              - en: With its tolerationSeconds for the unreachable taint, the pod could be marked too early or too late.
+                ko: unreachable 테인트의 tolerationSeconds가 지금 값이면 Pod에 삭제 표시가 너무 일찍 또는 너무 늦게 붙을 수 있습니다.
+          - when: [replacePods, loseNode, {wait: "${deadline}s"}]
+            all: [{pods: {are: Terminating, count: {atLeast: 1}}}, *in-time]

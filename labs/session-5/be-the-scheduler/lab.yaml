@@ -34,8 +34,8 @@ tasks:
     title: {en: Assign one pod by hand, ko: Pod 하나를 직접 배정하기}
     hints:
       - afterFailed: on-worker3
-        en: "Fill in the Binding from the instructions, and send it with `kubectl create -f`. If you have bound a job to worker2, or several to other nodes, go back with `labkit undo`."
-        ko: "본문의 Binding에 이름을 채워 `kubectl create -f`로 보내세요. job을 worker2에 바인딩했거나 여러 개를 다른 노드에 바인딩했다면 `labkit undo`로 되돌리세요."
+        en: "Fill in the Binding from the instructions, and send it with `kubectl create -f`. A binding cannot be corrected, so if you have named another node, take that back now with `labkit undo`."
+        ko: "본문의 Binding에 이름을 채워 `kubectl create -f`로 보내세요. 바인딩은 고칠 수 없으니, 다른 노드를 적었다면 지금 `labkit undo`로 되돌리세요."
       - afterFailed: on-worker3
         en: "If job-1 is already bound to worker1, send the first Binding from the instructions with the name of an unbound job."
         ko: "job-1이 이미 worker1에 배정되었다면, 본문의 첫 번째 Binding에 아직 노드가 없는 job의 이름을 넣어 보내세요."
@@ -79,8 +79,8 @@ tasks:
     title: {en: Write a scheduler, ko: 스케줄러 작성하기}
     hints:
       - afterFailed: all-run
-        en: "Each job without a node needs a Binding of its own. `kubectl get pods -o wide` shows which ones are left."
-        ko: "노드가 없는 job마다 Binding이 하나씩 필요합니다. 남은 job은 `kubectl get pods -o wide`에 나옵니다."
+        en: "Each job without a node needs a Binding of its own. `kubectl get pods -o wide` shows which ones are left. If a job is missing or on a wrong node, return to the state before its Binding with `labkit history`."
+        ko: "노드가 없는 job마다 Binding이 하나씩 필요합니다. 남은 job은 `kubectl get pods -o wide`에 나옵니다. job이 사라졌거나 잘못된 노드에 있다면 `labkit history`에서 그 Binding 전의 상태로 돌아가세요."
       - afterFailed: all-run
         en: "Is a job missing, or Pending even though it has a node? Then that node does not exist, or its kubelet is stopped. A binding cannot be corrected, so go back with `labkit undo`."
         ko: "사라진 job이나, 노드가 정해졌는데도 Pending인 job이 있나요? 없는 노드를 골랐거나 그 노드의 kubelet이 멈춰 있는 것입니다. 바인딩은 고칠 수 없으니 `labkit undo`로 되돌리세요."

@@ -28,8 +28,8 @@ tasks:
     title: {en: Send the newsletter and have a coffee, ko: 뉴스레터를 보내고 커피 마시기}
     hints:
       - afterFailed: restarted
-        en: "`kubectl run` creates a pod with the default restart policy. `labkit clock +30m` advances the clock by half an hour."
-        ko: "`kubectl run`은 재시작 정책이 기본값인 Pod를 만듭니다. `labkit clock +30m`은 시간을 30분 앞으로 돌립니다."
+        en: "`kubectl run` creates a pod with the default restart policy. `labkit clock +30m` advances the clock by half an hour. If the exit code shows that the command itself has failed, delete the pod, and run it again."
+        ko: "`kubectl run`은 재시작 정책이 기본값인 Pod를 만듭니다. `labkit clock +30m`은 시간을 30분 앞으로 돌립니다. 종료 코드를 보고 명령 자체가 실패했다면 Pod를 삭제하고 다시 실행하세요."
       - afterFailed: exit-code
         en: "`kubectl get pod newsletter -o jsonpath='{.status.containerStatuses[0].lastState.terminated}'` shows how the program last exited."
         ko: "kubectl get pod newsletter -o jsonpath='{.status.containerStatuses[0].lastState.terminated}'를 실행하면 프로그램이 지난번에 어떻게 끝났는지 나옵니다."
@@ -82,6 +82,7 @@ tasks:
           - has: {of: pod/newsletter, fields: {spec: {restartPolicy: Always}}, count: 0}
           - has: {of: cronjobs, fields: {spec: {suspend: false}}, count: 0}
           - pods: {of: pods, are: Succeeded, count: {atLeast: 1}}
+          - pods: {of: pods, are: Pending, count: 0}
           - logs: {of: pods --field-selector status.phase!=Failed, output: {matches: "(?i)sent.*customers", excludes: "customers\nsent"}}
   - id: your-turn
     title: {en: "Your turn: same status, another cause", ko: "직접 해 보기: 같은 상태, 다른 원인"}

@@ -22,7 +22,7 @@ cluster:
     shop/reviews: {uses: {cpu: 1000m, memory: 500Mi}}
     shop/sessions: {uses: {cpu: 250m, memory: 2000Mi}}
 variants:
-  short: {choice: [cpu, memory, both]}
+  short: {choice: [cores, bytes, both]}
 submission:
   continues: ["3067679002001833921", "9034325133653858196"]
 setup:
@@ -130,7 +130,7 @@ tasks:
       - kubectl: uncordon worker3
       - apply: {file: shop.yaml}
       - wait: 2s
-      - only: {short: cpu}
+      - only: {short: cores}
         apply:
           manifest:
             - apiVersion: apps/v1
@@ -144,7 +144,7 @@ tasks:
                   spec:
                     nodeSelector: {kubernetes.io/hostname: worker3}
                     containers: [{name: checkout, image: "nginx:1.27", resources: {requests: {cpu: 900m, memory: 256Mi}}}]
-      - only: {short: memory}
+      - only: {short: bytes}
         apply:
           manifest:
             - apiVersion: apps/v1
@@ -209,9 +209,9 @@ tasks:
               container: {resources: {requests: {cpu: {$atLeast: 250m}, memory: {$atLeast: 2000Mi}}}}
           - cel:
               cel: >-
-                checkout.spec.template.spec.containers.exists(c,
-                !quantity(c.resources.?requests.?cpu.orValue('0')).isLessThan(quantity('${short}' == 'memory' ? '200m' : '900m'))
-                && !quantity(c.resources.?requests.?memory.orValue('0')).isLessThan(quantity('${short}' == 'cpu' ? '256Mi' : '2Gi')))
-              objects: {checkout: deployment/checkout -n shop}
+                checkout[0].spec.containers.exists(c,
+                !quantity(c.resources.?requests.?cpu.orValue('0')).isLessThan(quantity('${short}' == 'bytes' ? '200m' : '900m'))
+                && !quantity(c.resources.?requests.?memory.orValue('0')).isLessThan(quantity('${short}' == 'cores' ? '256Mi' : '2Gi')))
+              objects: {checkout: pods -l app=checkout -n shop}
             says:
               - {en: checkout requests less than the load test found., ko: checkout의 요청량이 부하 테스트로 정한 값보다 적습니다.}

@@ -68,9 +68,8 @@ tasks:
         ko: "worker4를 열었는데도 search가 기다리고 있다면 스케줄러가 밝힌 이유를 보세요: labkit explain schedule search"
     checks:
       - id: open
-        title: {en: worker4 accepts pods, ko: worker4에 Pod를 배정할 수 있다}
         points: 0
-        has: {of: node/worker4, fields: {spec: {unschedulable: {$not: true}}}}
+        has: {of: node/worker4, fields: {spec: {unschedulable: false}}}
       - id: search
         title: {en: "No pod is waiting for a new server any longer", ko: 새 서버를 기다리는 Pod가 더는 없다}
         points: 3

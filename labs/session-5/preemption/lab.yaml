@@ -86,7 +86,6 @@ tasks:
         ko: "payments의 이벤트에 어느 노드였는지 나옵니다. 지금 그 노드에서는 어느 Pod가 실행되고 있나요?"
     checks:
       - id: class
-        title: {en: "The class normal is the default, with the value 1000", ko: 값이 1000인 클래스 normal이 기본값이다}
         points: 0
         sometime: task
         has: {of: priorityclass/normal, fields: {value: 1000, globalDefault: true}}

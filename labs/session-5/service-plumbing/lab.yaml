@@ -171,7 +171,7 @@ tasks:
       ko: "이번에는 kube-proxy가 Service에 적힌 그대로 규칙을 썼습니다. 요청이 모두 실패하면 포트나 셀렉터를, 일부만 실패하면 엔드포인트 가운데 하나를, 한 노드에서만 실패하면 그 노드의 kube-proxy나 Local 트래픽 정책을 의심하세요."
     checks:
       - id: kept
-        title: {en: The other pods in warehouse are still running, ko: warehouse의 다른 Pod가 계속 실행된다}
+        title: {en: The other pods in warehouse are where they were, ko: warehouse의 다른 Pod가 제자리에 있다}
         points: 0
         all:
           - runs: {of: pod/scanner1 -n warehouse, on: worker1}

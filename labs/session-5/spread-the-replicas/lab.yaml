@@ -187,6 +187,7 @@ tasks:
         points: 2
         after: [rules]
         when: [{kubectl: -n pay set env deployment/checkout NEXT_RELEASE=yes}]
+        eventually: 10m
         runs: *checkout
       - id: untouched
         points: 2

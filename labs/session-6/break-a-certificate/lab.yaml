@@ -46,7 +46,7 @@ tasks:
         ko: "labkit node master -- 'crictl logs --tail 3 $(crictl ps -q --name scheduler)'을 실행하면 API 서버가 스케줄러의 인증을 거부한다는 것을 알 수 있습니다. 스케줄러가 API 서버에 제시하는 인증서는 어느 파일에 있을까요?"
     checks:
       - id: year
-        title: {en: The cluster is more than a year old, ko: 클러스터를 만든 지 1년이 넘었다}
+        title: &aged {en: The cluster is more than a year old, ko: 클러스터를 만든 지 1년이 넘었다}
         points: 2
         # The CA is valid for ten years, and renewals do not replace it.
         exec: &year
@@ -90,7 +90,7 @@ tasks:
         ko: "labkit node master -- 'crictl stop $(crictl ps -q)'으로 노드의 컨테이너를 모두 멈추면 kubelet이 컨테이너를 다시 시작합니다. labkit clock +1m으로 기다리세요."
     checks:
       - id: year
-        title: {en: The cluster is more than a year old, ko: 클러스터를 만든 지 1년이 넘었다}
+        title: *aged
         points: 0
         exec: *year
         says: *young

@@ -63,7 +63,6 @@ tasks:
         throughout: task
         pods: &available {of: deployment/shop, are: Ready, count: {atLeast: 2}}
       - id: empty
-        title: {en: "worker1 is cordoned, and no pod is left on it", ko: "worker1이 cordon되었고 남은 Pod가 없다"}
         points: 4
         after: [untouched, up]
         all:
@@ -104,7 +103,7 @@ tasks:
         points: 3
         after: [up, emptied]
         all:
-          - has: {of: node/worker1, fields: {spec: {unschedulable: {$not: true}}}}
+          - has: {of: node/worker1, fields: {spec: {unschedulable: false}}}
           - runs: {of: deployment/shop, pods: 2}
           - pods: {of: deployment/shop, on: worker1, count: 1}
       - id: available
@@ -169,7 +168,6 @@ tasks:
           - pods: {of: deployment/shop, are: Ready, count: {atLeast: 1}}
           - has: pdb/shop
       - id: empty
-        title: {en: "worker2 is cordoned, and no pod is left on it", ko: "worker2가 cordon되었고 남은 Pod가 없다"}
         points: 2
         after: [untouched, up, shop]
         all:

@@ -178,6 +178,4 @@ tasks:
       - id: back
         title: {en: ledger is running with its last batch, ko: ledger가 마지막 BATCH 값으로 실행되고 있다}
         points: 4
-        all:
-          - pods: {of: pod/ledger, image: nginx}
-          - exec: {in: pod/ledger, command: echo BATCH=$BATCH, output: {equals: "BATCH=${batch}"}}
+        pods: {of: pod/ledger, image: nginx, env: {BATCH: "${batch}"}}

@@ -183,7 +183,6 @@ tasks:
         after: [one-object]
         canOnly: {as: *robot, rules: [{namespace: task3}, {verb: "get,list,watch"}, {resource: "${resource}"}]}
       - id: no-secrets
-        title: {en: robot cannot read Secrets, ko: robot이 Secret을 읽을 수 없다}
         points: 2
         can: {as: *robot, verb: "get,list,watch", resource: secrets, namespace: task3, is: false}
       - id: ops
@@ -232,7 +231,7 @@ tasks:
         points: 4
         of: deployment/web -n task4
         all:
-          - has: {fields: {spec: {paused: {$not: true}}}}
+          - has: {fields: {spec: {paused: false}}}
           - runs:
               pods: 2
               image: shop/report

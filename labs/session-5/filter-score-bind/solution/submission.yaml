@@ -12,10 +12,10 @@ steps:
   - wait: 5s
   - scale: {kind: Deployment, name: web, replicas: 1}
   - task: your-turn
-    only: {short: [cpu, both]}
+    only: {short: [cores, both]}
     kubectl: -n shop set resources deployment sessions --requests=cpu=300m
   - task: your-turn
-    only: {short: [memory, both]}
+    only: {short: [bytes, both]}
     kubectl: -n shop set resources deployment reviews --requests=memory=600Mi
 answers: {filtered: worker3, worker1: 50, worker2: 25}
 equivalent:
