@@ -214,7 +214,6 @@ tasks:
         after: [recognized]
         can: *seller
       - id: not-all
-        title: {en: Nothing is granted to other employees, ko: 다른 직원에게는 아무 권한도 없다}
         points: 0
         after: [recognized]
         canOnly: {as: sso-seller@example.com, groups: [sso-sales]}

@@ -116,7 +116,11 @@ tasks:
         title: &alone {en: No other account is bound, ko: 다른 계정은 바인딩되어 있지 않다}
         points: 0
         waivedFor: *unlisted
-        has: {of: rolebindings, fields: {subjects: {$each: {name: {$oneOf: [jane, {$contains: ci-bot}]}}}}}
+        has:
+          of: rolebindings
+          fields:
+            subjects:
+              $each: {$oneOf: [{name: jane}, {name: {$contains: ci-bot}}, {kind: Group, name: {$not: {$contains: "system:"}}}]}
       - id: reads
         points: 2
         after: [bot-only, alone]

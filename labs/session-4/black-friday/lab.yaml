@@ -182,7 +182,8 @@ tasks:
         after: [complete]
         requests: {by: "${workload}-controller", verb: delete, resource: pods, namespace: backend, code: 200, is: 0}
       - id: accepted
-        title: {en: "The controller has accepted your pod", ko: "컨트롤러가 직접 만든 Pod를 받아들였다"}
+        title: {en: "The controller has accepted your pod", ko: "내가 만든 Pod를 컨트롤러가 받아들였다"}
         points: 9
         after: [no-surplus]
         requests: {by: "${workload}-controller", verb: create, resource: pods, namespace: backend, code: 201, is: 0}
+        says: [{en: The controller has created a pod itself., ko: 컨트롤러가 Pod를 먼저 만들었습니다.}]

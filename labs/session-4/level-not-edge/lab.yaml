@@ -85,7 +85,6 @@ tasks:
         points: 0
         changed: {of: pods -l app=web, from: {spec: {nodeName: worker3}}, how: deleted, through: api, while: {down: controllerManager}, is: 0}
       - id: four-pods
-        title: {en: "While it was stopped, you deleted the pods on the other workers", ko: "멈춰 있는 동안 다른 워커의 Pod를 지웠다"}
         points: 3
         after: [removed, spared]
         sometime: task

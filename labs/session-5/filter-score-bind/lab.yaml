@@ -54,8 +54,8 @@ tasks:
         en: "Add up what the pods on each worker request. Which worker has less than 1 of its 4 CPUs left?"
         ko: "워커마다 Pod들이 요청한 CPU를 더해 보세요. CPU 4개 가운데 남은 것이 1개가 안 되는 워커는 어디인가요?"
       - afterFailed: worker1
-        en: "Did you count what the pods request, rather than what they use? The new pod counts, too."
-        ko: "사용량이 아니라 요청량으로 계산했나요? 새 Pod의 요청량도 더해야 합니다."
+        en: "Did you count what the pods request, rather than what they use? The new pod counts, too. If you have changed a request, use the original one."
+        ko: "사용량이 아니라 요청량으로 계산했나요? 새 Pod의 요청량도 더해야 합니다. 요청량을 바꿨다면 원래 값으로 계산하세요."
       - afterFailed: worker1
         en: "On worker1, add the requests of video and web. What percentage of the 4 CPUs is left? Do the same for the 8Gi of memory."
         ko: "worker1에서는 video와 web의 요청량을 더합니다. CPU 4개 가운데 몇 퍼센트가 남나요? 메모리 8Gi도 똑같이 계산하세요."

@@ -76,8 +76,8 @@ tasks:
     title: {en: Kill kube-proxy on worker1, ko: worker1의 kube-proxy 죽이기}
     hints:
       - afterFailed: replaced
-        en: "Without kube-proxy, the rules on worker1 stay as they are. They only become wrong when something else changes."
-        ko: "kube-proxy가 없으면 worker1의 규칙은 그대로 남습니다. 그러니 다른 무언가가 바뀌어야 규칙이 틀리게 됩니다."
+        en: "First kill kubeProxy/worker1. Without it, the rules on worker1 stay as they are. They only become wrong when something else changes."
+        ko: "먼저 kubeProxy/worker1을 죽이세요. 그러면 worker1의 iptables 규칙이 갱신되지 않으므로, 다른 무언가가 바뀌면 실제 상태와 어긋납니다."
       - afterFailed: cut-off
         en: "Kill kube-proxy first, and replace the cart pod afterwards. Then advance the clock, so that shop1 sends a few requests."
         ko: "kube-proxy를 먼저 죽이고, 그다음에 cart의 Pod를 교체하세요. 그런 뒤 shop1이 요청을 몇 번 보내도록 시간을 앞으로 돌리세요."

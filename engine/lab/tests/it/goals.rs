@@ -323,7 +323,8 @@ fn a_title_states_the_deed_the_situation_and_the_trial() {
             "Deployment web이 Pod <내 값>개를 실행한다",
         ),
     ] {
-        let lab = load("cluster: basic\nvariants: {wanted: {integer: [3, 7]}}", "", &[check], &[]).unwrap().lab;
+        let lab =
+            load("cluster: basic\nvariants: {wanted: {integer: [3, 7]}}", "", &[check], &[]).unwrap().lab;
         let title = &lab.tasks[0].checks[0].title;
         assert_eq!([title.en.as_str(), title.for_language(Language::Ko)], [english, korean]);
     }

@@ -126,7 +126,7 @@ fn dependent_checks_are_skipped_and_partial_credit_is_given() {
         (first.expected.as_str(), first.actual.as_str()),
         (
             "etcd has the key y",
-            r#"a key that the task asks for is not in etcd; the last key that you have created is "x""#
+            r#"a key that the task asks for is not in etcd; you have created the similar key "x""#
         )
     );
     assert_eq!(report.tasks[0].checks[1].actual, "this check waits for “A”");

@@ -58,10 +58,7 @@ fn a_check_shows_the_value_that_it_found_but_not_the_variant() {
 #[test]
 fn checks_mask_the_values_that_they_read_but_not_their_own_words() {
     let checks = [
-        (
-            "etcd: {keys: [{key: '${v}'}]}",
-            r#"a key that the task asks for is not in etcd; the last key that you have created is "/v/<your value>""#,
-        ),
+        ("etcd: {keys: [{key: '${v}'}]}", "a key that the task asks for is not in etcd"),
         (
             "etcd: {keys: [{key: '/v/${v}', value: x}]}",
             "the value of the key /v/<your value> is another value",

@@ -63,6 +63,16 @@ fn the_advised_undo_reaches_back_to_the_deletion() {
 }
 
 #[test]
+fn a_broken_rule_is_reported_while_it_waits_for_another_check() {
+    let rule = "      - {id: stays, title: Stay, points: 1, after: [price], throughout: task, etcd: {keys: [{key: a, count: 0}]}}\n";
+    Laptop::new(&format!("{LAB}{rule}")).in_world(async |lab| {
+        let printed =
+            run(lab, "etcdctl put a 1; sleep 1; etcdctl put b 1; sleep 1; labkit check", None).await;
+        assert!(printed.contains("broken: “Stay”. If that was a mistake, run labkit undo 2"), "{printed}");
+    });
+}
+
+#[test]
 fn a_deletion_that_a_hint_suggests_is_no_mistake() {
     Laptop::new(&LAB.replace("Look at the menu.", "Replace one of the ConfigMaps.")).in_world(async |lab| {
         let printed = run(lab, "kubectl delete configmap menu; labkit check", None).await;

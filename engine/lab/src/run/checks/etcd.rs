@@ -6,6 +6,7 @@ use futures::future::BoxFuture;
 use labkit_cluster::etcd::{MemberStatus, RangeRequest};
 use labkit_results::clients::GRADER;
 use labkit_sim::ComponentState;
+use labkit_syntax::document::did_you_mean;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -186,12 +187,13 @@ fn leader_text(leader: Option<&str>) -> Text {
     }
 }
 
-/// Names the student's newest key, in which a typing mistake shows.
-fn newest_key(run: &Run, words: Words<'_>) -> Option<Text> {
+/// Names a key of the student that looks like a mistyped `wanted`.
+fn similar_key(run: &Run, wanted: &str, words: Words<'_>) -> Option<Text> {
     let stored = run.cluster.etcd().peek("")?;
     let own = stored.iter().filter(|kv| !run.store.is_given(kv) && !kv.key.starts_with(REGISTRY.as_bytes()));
-    let key = String::from_utf8_lossy(&own.max_by_key(|kv| kv.create_revision)?.key);
-    Some(text!("the last key that you have created is {key}", key = words.quoted(&key)))
+    let keys = Vec::from_iter(own.map(|kv| String::from_utf8_lossy(&kv.key)));
+    let key = did_you_mean(wanted, keys.iter().map(AsRef::as_ref))?;
+    Some(text!("you have created the similar key {key}", key = words.quoted(key)))
 }
 
 impl KeysCheck {
@@ -244,13 +246,15 @@ impl KeysCheck {
                     // No key is named: finding it may be the task, and the report then omits the expected value.
                     None if self.key.is_some() && count == 0 => {
                         let missing = text!("a key that the task asks for is not in etcd");
-                        sentences([missing].into_iter().chain(newest_key(run, words)))
+                        sentences([missing].into_iter().chain(similar_key(run, self.name(), words)))
                     }
                     None if self.key.is_some() => text!("etcd has a key that must not exist"),
-                    None => text!(
-                        "etcd has {count} key with the prefix of the task"
-                            | "etcd has {count} keys with the prefix of the task"
-                    ),
+                    None if count == 0 => text!("the keys that the task asks for are not in etcd"),
+                    None => {
+                        let keys = found.kvs.iter().map(|kv| String::from_utf8_lossy(&kv.key));
+                        let names = words.listed(keys);
+                        text!("etcd has {count} such key: {names}" | "etcd has {count} such keys: {names}")
+                    }
                 };
                 CheckResult::one(holds, description, actual)
             }

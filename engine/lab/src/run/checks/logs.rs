@@ -50,7 +50,7 @@ impl CheckVerb for LogsCheck {
             if !logs.iter().any(Result::is_ok) {
                 let error = logs.iter().find_map(|log| log.as_ref().err());
                 let actual = error.map_or_else(
-                    || self.of.not_running(words),
+                    || self.of.not_running(run, words),
                     |error| text!("{subject} cannot be read: {why}", why = words.found(&error.to_string())),
                 );
                 return CheckResult::one(false, expected, actual);

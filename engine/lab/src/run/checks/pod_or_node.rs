@@ -135,7 +135,7 @@ impl PodOrNode {
             None => self.containers(run).into_iter().map(PreviewHost::Container).collect(),
         };
         let failure = |actual: Text| CheckResult::one(false, Text::default(), actual);
-        let mut last = failure(self.not_running(words));
+        let mut last = failure(self.not_running(run, words));
         for host in hosts {
             let place = match &host {
                 PreviewHost::Container(PodContainer { pod, .. }) if self.pod.is_none() => {
@@ -161,7 +161,11 @@ impl PodOrNode {
         CheckResult { expected, ..last }
     }
 
-    pub(super) fn not_running(&self, words: Words<'_>) -> Text {
+    pub(super) fn not_running(&self, run: &Run, words: Words<'_>) -> Text {
+        let pods = self.of.as_ref().and_then(|of| run.pods(of).ok()).unwrap_or_default();
+        if let Some(pod) = pods.iter().find(|pod| !run.is_running(pod)) {
+            return words.unready(pod);
+        }
         if self.pod.is_some() || self.node.is_some() {
             return text!("{owner} is not running", owner = self.description(words));
         }

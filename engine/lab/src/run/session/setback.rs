@@ -33,12 +33,19 @@ impl Session {
     }
 
     fn broken_rule(&self, checks: &[CheckReport]) -> Option<Setback> {
+        // A rule that waits for another check is already lost if its watch has seen a violation.
+        let violated_at = |check: &Check| {
+            let judged = self.inner.state.lock().watches.get(&check.id)?.final_verdict()?;
+            (!judged.passed).then_some(judged.at)
+        };
         let mut judged = self.task().checks.iter().zip(checks);
         let (rule, _) = judged.find(|(check, report)| {
-            check.is_rule() && report.verdict == Verdict::Failed && report.error.is_none()
+            let has_failed = report.verdict == Verdict::Failed && report.error.is_none();
+            check.is_rule()
+                && (has_failed || report.verdict == Verdict::Skipped && violated_at(check).is_some())
         })?;
         let text = text!("A rule of this task is broken: “{title}”.", title = rule.title);
-        let broken_at = rule.verb().1.broken_at(&self.inner.run);
+        let broken_at = rule.verb().1.broken_at(&self.inner.run).or_else(|| violated_at(rule));
         self.was_attempted().then(|| Setback { text, at_ms: broken_at.map(|at| self.snapshot_time_ms(at)) })
     }
 

@@ -228,8 +228,9 @@ impl Pods {
 
     /// Says how many pods match.
     fn tally(&self, count: usize, words: Words<'_>) -> Text {
-        let pods = self.traits().describe(text!("{count} pod" | "{count} pods"), words);
-        let pods = pods.unwrap_or_else(|| text!("{count} matching pod" | "{count} matching pods"));
-        words.has_pods(&self.of, &self.are.iter().fold(pods, |pods, state| state.describe(&pods)))
+        let in_state = |pods: Text| self.are.iter().fold(pods, |pods, state| state.describe(&pods));
+        let pods = self.traits().describe(in_state(text!("{count} pod" | "{count} pods")), words);
+        let pods = pods.unwrap_or_else(|| in_state(text!("{count} matching pod" | "{count} matching pods")));
+        words.has_pods(&self.of, &pods)
     }
 }

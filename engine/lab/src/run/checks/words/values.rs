@@ -20,6 +20,12 @@ impl Words<'_> {
         }
     }
 
+    /// Lists as many names from the cluster as fit.
+    pub fn listed(&self, names: impl Iterator<Item = impl AsRef<str>>) -> Text {
+        let names = names.map(|name| self.secrets.found(name.as_ref()).replace(char::is_control, " "));
+        self.secrets.in_words(fitting(&Vec::from_iter(names)))
+    }
+
     /// Formats a part of a pattern.
     pub(super) fn shown(&self, value: &Value) -> Text {
         let items = match value {
