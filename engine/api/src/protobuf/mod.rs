@@ -11,7 +11,7 @@ mod internal;
 mod json;
 mod response;
 pub(crate) mod schema;
-mod shape;
+pub mod shape;
 mod texts;
 
 use std::sync::LazyLock;
@@ -26,7 +26,6 @@ use crate::status::Status;
 pub use fields::{TypeError, go_name, has_spec, is_known, prune_unknown};
 pub use internal::{internal_json, internal_value};
 pub use response::{envelope, list, object, partial, status, watch_event};
-pub use shape::Shape;
 
 const MAGIC: &[u8] = b"k8s\0";
 /// The name of upstream's scheme in error messages.

@@ -1,7 +1,7 @@
 //! Finds the mistakes in a pattern when its lab is loaded.
 
 use labkit_api::json::Json;
-use labkit_api::protobuf::Shape;
+use labkit_api::protobuf::shape::Shape;
 use labkit_syntax::document::Part;
 use labkit_syntax::objects::{ObjectRef, resource};
 use labkit_syntax::template::escaped;
