@@ -114,10 +114,8 @@ async fn judge(
 ) -> Vec<CheckReport> {
     let TaskReplay { tasks, answers, ended, .. } = *replay;
     let task = &tasks[0];
-    if let LiveEnd::Unknown = ended {
-        if task.has_check_that_settles() {
-            await_reaction(run).await;
-        }
+    if matches!(ended, LiveEnd::Unknown) && task.has_check_that_settles() {
+        await_reaction(run).await;
     }
     // Answers are given last, because they are about the run.
     for check in task.checks.iter().filter_map(|check| check.answer.as_ref()) {
