@@ -33,7 +33,7 @@ right:
 hints:
   - en: The volume is available, but the backend's claim does not bind to it. Compare the two.
     ko: 볼륨은 `Available`인데 backend의 클레임이 바인딩되지 않습니다. 둘을 비교하세요.
-  - en: The storage classes must match. You cannot change the class of a claim, but you can create the claim again.
+  - en: The storage classes must match. You cannot change the class of a claim, but you can delete the PersistentVolumeClaim and create it again.
     ko: 스토리지 클래스가 같아야 합니다. 클레임의 클래스는 바꿀 수 없지만 클레임을 다시 만들 수는 있습니다.
 explanation:
   en: The claim was recreated from another cluster's manifest, with the class `standard`. No volume has that class, so the claim stayed `Pending`, and so did the pod. Create the claim again with the class `local`.

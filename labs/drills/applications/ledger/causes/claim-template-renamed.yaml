@@ -58,7 +58,7 @@ repair:
 hints:
   - en: The first member waits for a claim, although three claims are bound. How does a StatefulSet name the claims of its pods?
     ko: 클레임 세 개가 바인딩되어 있는데도 첫 멤버가 클레임을 기다립니다. StatefulSet은 Pod의 클레임 이름을 어떻게 정하나요?
-  - en: You cannot edit `volumeClaimTemplates`. Save the StatefulSet's manifest, correct it, and replace the object. Its claims stay.
+  - en: You cannot edit `volumeClaimTemplates`. Save the manifest, correct it, and replace the StatefulSet. Its claims stay.
     ko: "`volumeClaimTemplates`는 수정할 수 없습니다. StatefulSet의 매니페스트를 저장해 고친 뒤 오브젝트를 다시 만드세요. 클레임은 남습니다."
 explanation:
   en: The StatefulSet was created again with the claim template `storage` instead of `data`. A claim's name consists of the template's and the pod's, so `ledger-0` asked for a new claim, for which no volume was free. Replace the StatefulSet, with the name `data` in the template and in the mount.

@@ -30,7 +30,7 @@ wrong:
 hints:
   - en: Run the trial balance several times. Then look up `ledger.finance` from the accountant's pod. Whose address do you get?
     ko: 시산표를 여러 번 뽑아 보세요. 그리고 accountant Pod에서 `ledger.finance`를 조회해 보세요. 누구의 주소가 나오나요?
-  - en: A Service's `clusterIP` cannot be changed. Save the manifest, correct it, and create the Service again.
+  - en: A Service's `clusterIP` cannot be changed. Save the manifest, correct it, and recreate the Service.
     ko: Service의 `clusterIP`는 바꿀 수 없습니다. 매니페스트를 저장해 고친 뒤 Service를 다시 만드세요.
 explanation:
   en: "The Service was created again without `clusterIP: None`. DNS then returned one virtual address instead of the three pods, and each request reached a random member. The field is immutable, so delete the Service and create it as a headless one."
