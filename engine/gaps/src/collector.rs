@@ -33,12 +33,24 @@ struct State {
     /// The gaps of the current command line, and how many of them were taken.
     of_command: Vec<Gap>,
     taken: usize,
+    /// The gaps that programs of the current command line have put into their own output.
+    errors: Vec<OwnError>,
+}
+
+#[derive(Debug)]
+struct OwnError {
+    gap: Gap,
+    line: String,
+    /// The output in which the line has reached the user. A redirection keeps it from there.
+    shown: Option<Vec<u8>>,
 }
 
 /// Whether somebody prints a gap already.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Mention {
     Missing,
+    /// A program prints it, but the user may have redirected that output.
+    InOutput,
     Printed,
 }
 
@@ -103,8 +115,16 @@ impl Gaps {
         lines
     }
 
-    /// Like [`Gaps::take_lines`], before a prompt. If the next command meets the same gaps, they are printed again.
+    /// Like [`Gaps::take_lines`], before a prompt. It adds the gaps that were in redirected output. If the next command
+    /// meets the same gaps, they are printed again.
     pub fn end_command(&self) -> String {
+        let mut state = self.state.lock();
+        for error in std::mem::take(&mut state.errors) {
+            if error.shown.is_none() {
+                remember(&mut state.of_command, &error.gap);
+            }
+        }
+        drop(state);
         let lines = self.take_lines();
         let mut state = self.state.lock();
         state.of_command.clear();
@@ -112,14 +132,37 @@ impl Gaps {
         lines
     }
 
+    /// Notes output that is on its way to the user. Returns whether it only repeats an error that names a gap.
+    pub fn note_output(&self, output: &[u8]) -> bool {
+        let mut state = self.state.lock();
+        let mut is_repeated = false;
+        for error in &mut state.errors {
+            match &error.shown {
+                Some(shown) => is_repeated |= shown == output,
+                None if String::from_utf8_lossy(output).contains(&error.line) => {
+                    error.shown = Some(output.to_vec());
+                }
+                None => {}
+            }
+        }
+        is_repeated
+    }
+
     pub(crate) fn add(&self, gap: &Gap, mut mention: Mention) {
         let mut state = self.state.lock();
         remember(&mut state.met, gap);
-        if mention == Mention::Printed {
+        if mention != Mention::Missing {
             remember(&mut state.printed, gap);
-        } else if self.prints {
-            remember(&mut state.of_command, gap);
-            self.added.notify_one();
+        }
+        if self.prints {
+            match mention {
+                Mention::Missing => {
+                    remember(&mut state.of_command, gap);
+                    self.added.notify_one();
+                }
+                Mention::InOutput => state.expect_error(gap),
+                Mention::Printed => {}
+            }
             mention = Mention::Printed;
         }
         drop(state);
@@ -130,6 +173,14 @@ impl Gaps {
 
     fn is_watched(&self) -> bool {
         self.prints || self.outer.as_ref().is_some_and(|outer| outer.is_watched())
+    }
+}
+
+impl State {
+    fn expect_error(&mut self, gap: &Gap) {
+        if self.errors.len() < GAPS_MAX && self.errors.iter().all(|error| error.gap != *gap) {
+            self.errors.push(OwnError { gap: gap.clone(), line: gap.line(Language::En), shown: None });
+        }
     }
 }
 
@@ -199,7 +250,17 @@ mod tests {
     fn a_gap_that_a_program_prints_is_not_repeated() {
         let gaps = terminal();
         run_in(&gaps, || assert_eq!(Gap::feature("a").message() + "\n", LINE));
-        assert_eq!(gaps.take_lines(), "");
+        assert!(!gaps.note_output(LINE.as_bytes()));
+        assert!(gaps.note_output(LINE.as_bytes()));
+        assert_eq!(gaps.end_command(), "");
         assert_eq!(gaps.met(), [Gap::feature("a")]);
+    }
+
+    #[test]
+    fn a_gap_in_redirected_output_is_printed_at_the_end() {
+        let gaps = terminal();
+        run_in(&gaps, || drop(Gap::feature("a").message()));
+        assert_eq!(gaps.take_lines(), "");
+        assert_eq!(gaps.end_command(), LINE);
     }
 }

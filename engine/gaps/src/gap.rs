@@ -110,7 +110,7 @@ impl Gap {
     /// in English, because output must not depend on the language.
     pub fn message(self) -> String {
         if let Some(gaps) = Gaps::current() {
-            gaps.add(&self, Mention::Printed);
+            gaps.add(&self, Mention::InOutput);
         }
         self.line(Language::En)
     }

@@ -39,6 +39,7 @@ pub struct Entrypoint {
     image_name: String,
     /// The ports that must be free, each with the error if it is not.
     exclusive_ports: Vec<(u16, String)>,
+    in_command: Arc<dyn Program>,
     in_probe: Arc<dyn Program>,
     /// The image's own program as a probe, a hook or a user runs it: `nginx -s reload`.
     pub(crate) control: Option<Arc<dyn Program>>,
@@ -108,6 +109,7 @@ impl Entrypoint {
             cpu_limit_milli: launch.cpu_limit_milli,
             failed_start: image.failed_start(launch),
             image_name: launch.image.clone(),
+            in_command: guess::in_command(),
             in_probe: guess::in_probe(),
             control: None,
             image: image.clone(),
@@ -137,7 +139,7 @@ impl Entrypoint {
         }
         Some(match caller {
             Caller::Command if is_own => ImageProgram::Own,
-            Caller::Command => ImageProgram::Tool(guess::in_command()),
+            Caller::Command => ImageProgram::Tool(self.in_command.clone()),
             Caller::Probe => ImageProgram::Tool(self.in_probe.clone()),
             Caller::Session => ImageProgram::Tool(guess::in_session()),
         })

@@ -27,7 +27,7 @@ pub const NOTICE_PROGRAM: &str = "/.labkit/notice";
 const TASK: Duration = Duration::from_secs(1);
 /// A shell's exit code for a program that it cannot execute.
 const CANNOT_EXECUTE: i32 = 126;
-/// Maximum number of programs of probes and hooks that one container's log names.
+/// Maximum number of programs that one container's log names.
 const ANNOUNCED_MAX: usize = 20;
 
 /// The main program of a container, if labkit does not know it.
@@ -84,11 +84,24 @@ fn is_server(name: &str) -> bool {
     SERVERS.split(' ').any(|server| server == name)
 }
 
+/// The programs that a container's log has named.
+#[derive(Default)]
+struct Announced(Mutex<BTreeSet<String>>);
+
+impl Announced {
+    fn log_once(&self, call: &Call<'_>, line: &str) {
+        let mut names = self.0.lock();
+        if names.len() < ANNOUNCED_MAX && names.insert(call.name().to_owned()) {
+            call.context.log(line);
+        }
+    }
+}
+
 /// Returns a usual program in a container's command. It lets the rest of the script run.
 pub(crate) fn in_command() -> Arc<dyn Program> {
-    program_fn((), |(), call| {
+    program_fn(Announced::default(), |announced, call| {
+        announced.log_once(call, &Gap::StandIn(StandIn::Tool { program: call.words[0].clone() }).message());
         Box::pin(async move {
-            call.context.log(Gap::StandIn(StandIn::Tool { program: call.words[0].clone() }).message());
             if is_server(call.name()) {
                 pending().await
             } else {
@@ -101,12 +114,9 @@ pub(crate) fn in_command() -> Arc<dyn Program> {
 
 /// Returns the program of one container's probes and hooks. It succeeds, and says so once for each name.
 pub(crate) fn in_probe() -> Arc<dyn Program> {
-    program_fn(Mutex::new(BTreeSet::new()), |announced, call| {
+    program_fn(Announced::default(), |announced, call| {
         let line = Gap::StandIn(StandIn::Probe { program: call.words[0].clone() }).message();
-        let mut announced = announced.lock();
-        if announced.len() < ANNOUNCED_MAX && announced.insert(call.name().to_owned()) {
-            call.context.log(&line);
-        }
+        announced.log_once(call, &line);
         Box::pin(call.fail(0, line + "\n"))
     })
 }

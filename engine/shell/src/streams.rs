@@ -7,6 +7,7 @@ use std::time::Duration;
 use bytes::{Bytes, BytesMut};
 use futures::future::BoxFuture;
 use jiff::Timestamp;
+use labkit_gaps::Gaps;
 use labkit_sim::{current_component, watch};
 use parking_lot::Mutex;
 use rand::RngCore as _;
@@ -86,6 +87,8 @@ pub enum Sink {
     Session {
         send: SessionWriter,
         is_terminal: bool,
+        /// Whether the client may pass it on to a pipe or a file, as it does with stdout.
+        is_data: bool,
     },
     Pipe(mpsc::Sender<Bytes>),
     File {
@@ -370,8 +373,11 @@ impl Sink {
         if bytes.is_empty() {
             return Ok(());
         }
+        let reaches_user = matches!(self, Sink::Session { .. } | Sink::Log(_));
+        let repeats_gap = reaches_user && Gaps::current().is_some_and(|gaps| gaps.note_output(bytes));
         match self {
-            Sink::Session { send, is_terminal } => {
+            Sink::Session { is_data: false, .. } if repeats_gap => Ok(()),
+            Sink::Session { send, is_terminal, .. } => {
                 let bytes = if *is_terminal { for_terminal(bytes) } else { Bytes::copy_from_slice(bytes) };
                 send(bytes).await.then_some(()).ok_or(StreamError::Pipe)
             }

@@ -39,7 +39,7 @@ pub(super) fn sink<W: Write + 'static>(stream: fn() -> W) -> Sink {
         Box::pin(std::future::ready(written.is_ok()))
     };
     // The terminal's driver adds the carriage returns.
-    Sink::Session { send: Arc::new(send), is_terminal: false }
+    Sink::Session { send: Arc::new(send), is_terminal: false, is_data: true }
 }
 
 pub(super) fn signal(kind: SignalKind) -> BoxFuture<'static, ()> {

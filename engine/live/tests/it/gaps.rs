@@ -92,6 +92,20 @@ fn a_gap_is_printed_once_and_changes_no_pipe_or_exit_code() {
 }
 
 #[test]
+fn a_gap_that_is_the_error_of_a_program_is_printed_once_wherever_that_goes() {
+    in_terminal(json!({}), async |page| {
+        for redirection in ["", "2>/dev/null", "2>&1 | wc -l"] {
+            for line in
+                ["for i in 1 2 3; do declare -n a; done", "ssh worker1 'crictl imagefs; crictl imagefs'"]
+            {
+                let output = page.run(&format!("{line} {redirection}")).await;
+                assert_eq!(output.matches("is not simulated").count(), 1, "{line} {redirection}: {output}");
+            }
+        }
+    });
+}
+
+#[test]
 fn a_tool_that_has_only_a_stand_in_says_so_once() {
     in_terminal(json!({}), async |page| {
         let output = page.run("kubectl exec web -- sh -c 'for i in 1 2 3; do dpkg; done 2>/dev/null'").await;

@@ -199,6 +199,7 @@ fn session_sink(output: &mpsc::Sender<Output>, stream: fn(Bytes) -> Output, is_t
             Box::pin(async move { output.send(stream(bytes)).await.is_ok() })
         }),
         is_terminal,
+        is_data: !is_terminal && matches!(stream(Bytes::new()), Output::Stdout(_)),
     }
 }
 
@@ -230,7 +231,7 @@ async fn exec(mut place: Place, options: SessionOptions, served: ServerSession) 
         // On a terminal, the shell prints them before its prompt.
         () = print_gaps(&gaps, &stderr), if !options.tty => return,
     };
-    let _ = stderr.write(gaps.take_lines()).await;
+    let _ = stderr.write(gaps.end_command()).await;
     let end = end.map_err(|why| {
         let failed = start_failed(&hex_id(&place.component), &why);
         format!("error executing command in container: failed to exec in container: {failed}")

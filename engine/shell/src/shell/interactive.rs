@@ -131,7 +131,7 @@ impl Shell {
         let ended: Vec<_> = self.listed_jobs().into_iter().filter(|job| !job.is_running()).collect();
         let mut news = self.report_jobs(&ended, false);
         for name in unused.extract_if(.., |name| self.stored(name).is_some()) {
-            news.push_str(&(Gap::no_effect(name).message() + "\n"));
+            Gap::no_effect(name).report();
         }
         news.extend(Gaps::current().map(|gaps| gaps.end_command()));
         let columns = io.stdin.size().map_or(80, |(columns, _)| columns);

@@ -45,14 +45,16 @@ impl Screen {
             let printed = printed.clone();
             Box::pin(async move { printed.send(bytes).await.is_ok() })
         });
-        let stdout = Sink::Session { send, is_terminal: true };
+        let stdout = Sink::Session { send, is_terminal: true, is_data: false };
         let (writer, stdin) = Stdin::for_clients(Some(History::default()));
         let (typed, reported) = (TypedInput::default(), Arc::new(Mutex::new(String::new())));
         let reports = reported.clone();
         typed.listen(move |keys| reports.lock().push_str(&String::from_utf8_lossy(keys)));
         let client = writer.connect(stdout.clone(), typed, interrupt);
         let io = Io { stdin, stdout: stdout.clone(), stderr: stdout };
-        let shell = at.component.clone().spawn(async move { run(&words(&["sh"]), at, io).await });
+        let gaps = labkit_gaps::Gaps::of_session(None, true, labkit_text::Language::En);
+        let component = at.component.clone();
+        let shell = component.spawn(gaps.collect(async move { run(&words(&["sh"]), at, io).await }));
         Screen { client, output, shell, shown: String::new(), reported }
     }
 
