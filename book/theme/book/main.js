@@ -5,7 +5,7 @@ import { enhanceCode } from "./code.js";
 import { enhanceFrame } from "./frame.js";
 import { member } from "./membership.js";
 import { t } from "./messages.js";
-import { element, siteUrl } from "./page.js";
+import { element, isCopy, isServedByLabkit, siteUrl } from "./page.js";
 import { showProgress } from "./progress.js";
 
 const isPrintPage = document.documentElement.classList.contains("print");
@@ -48,10 +48,15 @@ function mountModule(place) {
   return reportFailure(place, async () => (await import(url.href)).mount(place));
 }
 
+async function followEdits() {
+  if (!isCopy && !isPrintPage && (await isServedByLabkit())) (await import("./edits.js")).follow().catch(() => {});
+}
+
 enhanceFrame();
 enhanceCode();
 showProgress();
 if (member && !isPrintPage) reportFailure(top(), async () => (await import("../class/student.js")).start());
+followEdits();
 document.getElementById("open-search")?.addEventListener("click", () => openSearch());
 document.getElementById("open-slides")?.addEventListener("click", openSlides);
 document.addEventListener("keydown", runShortcut);

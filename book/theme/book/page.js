@@ -115,3 +115,10 @@ export function inSession(use) {
     return undefined;
   }
 }
+
+/** Whether `labkit book serve` serves this page. */
+export async function isServedByLabkit() {
+  if (location.protocol !== "http:") return false;
+  const response = await fetch(location.pathname, { method: "HEAD", cache: "no-store" }).catch(() => null);
+  return response?.headers.get("server") === "labkit";
+}

@@ -2,7 +2,7 @@
 // worker. Both speak the same protocol.
 
 import { t } from "../book/messages.js";
-import { isCopy, stored } from "../book/page.js";
+import { isCopy, isServedByLabkit, stored } from "../book/page.js";
 import { connect, findEngine, prepare } from "../engine/connect.js";
 import { runsLab } from "../engine/edition.js";
 
@@ -23,12 +23,6 @@ export async function findHost() {
     prepare,
     connect,
   };
-}
-
-async function isServedByLabkit() {
-  if (location.protocol !== "http:") return false;
-  const response = await fetch(location.pathname, { method: "HEAD", cache: "no-store" }).catch(() => null);
-  return response?.headers.get("server") === "labkit";
 }
 
 /** @param {Listener} listener @returns {Connection} */

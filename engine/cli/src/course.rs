@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use labkit_grader::{SubmissionFiles, find_sources};
+use labkit_grader::{FoundHomework, SubmissionFiles, find_sources};
 use labkit_lab::drills::{self, Drills};
 use labkit_lab::translations::install_catalogues;
 use labkit_lab::{
@@ -55,6 +55,13 @@ pub struct SelectedLab {
 }
 
 impl SelectedLab {
+    /// The lab's folder, unless it is a built-in lab, a drill or an exam.
+    pub fn authors_folder(&self) -> Option<PathBuf> {
+        let in_course = || Some(self.course.folder.as_ref()?.join(&self.folder.dir));
+        let is_own = self.folder.lab.mode().shows_results() && !self.folder.is_referred();
+        self.path.clone().or_else(in_course).filter(|folder| is_own && folder.join("lab.yaml").is_file())
+    }
+
     /// Identifies the lab's saved work. A lab that was selected by its path belongs to the course that lists it.
     /// Without one, it is a course of its own.
     pub fn owner(&self) -> Owner {
@@ -425,7 +432,7 @@ pub fn require_checks(lab: &LabFolder) -> Result<(), Failure> {
     )))
 }
 
-/// Loads a student's submission from a folder, a ZIP file, or a submission.yaml.
+/// Loads a student's submission from a folder, a ZIP file or a single file.
 pub fn submission(screen: &Screen, path: &Path, found: &SelectedLab) -> Result<Submission, Failure> {
     let shown = path.display();
     let Ok(whole) = path.canonicalize() else {
@@ -436,6 +443,13 @@ pub fn submission(screen: &Screen, path: &Path, found: &SelectedLab) -> Result<S
         let (submission, notes) = sources.map_err(|problem| Failure::usage(text!("{shown}: {problem}")))?;
         notes.iter().for_each(|note| screen.print_error(note));
         return Ok(submission);
+    }
+    if let Some(found) = FoundHomework::find(&whole, &[], &found.folder) {
+        found.notes().into_iter().for_each(|note| screen.warn(note));
+        if found.homework.submission.steps.is_empty() {
+            return Err(Failure::usage(text!("{shown} has no manifest that can be applied")));
+        }
+        return Ok(found.homework.submission);
     }
     let is_archive = whole.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("zip"));
     let files = if whole.is_dir() || is_archive {
@@ -467,7 +481,7 @@ fn lab_around(submission: &Path) -> Option<&Path> {
 
 fn submission_help() -> Text {
     text!(
-        "a submission is a folder that contains submission.yaml; to create one, run labkit submit --out DIR"
+        "a submission is a folder with manifests or with a submission.yaml, which labkit submit --out DIR writes"
     )
 }
 

@@ -6,6 +6,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Component, Path, PathBuf};
 
 use include_dir::{Dir, DirEntry, include_dir};
+use labkit_lab::manifests::ManifestFile;
 use labkit_lab::{Files, Release, Text, text};
 use labkit_live::Failure;
 
@@ -40,6 +41,10 @@ impl Files for FolderFiles {
         let mut names: Vec<String> = names.filter(|name| !name.starts_with('.')).collect();
         names.sort();
         names
+    }
+
+    fn manifests_in_archive(&self, path: &str) -> Vec<ManifestFile> {
+        labkit_grader::manifests_in_archive(&self.root.join(path))
     }
 }
 

@@ -23,6 +23,8 @@ mod course;
 mod course_key;
 mod course_lock;
 mod daemon;
+mod demonstration;
+mod edits;
 mod files;
 mod help;
 mod joined;

@@ -124,6 +124,10 @@ impl State {
         self.data().join("drill-exam")
     }
 
+    pub fn demonstrations(&self) -> PathBuf {
+        self.data().join("demonstrations")
+    }
+
     pub fn journals(&self) -> PathBuf {
         self.data().join("journals")
     }

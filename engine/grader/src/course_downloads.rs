@@ -18,6 +18,7 @@ use crate::download::{Download, Upload};
 use crate::gradebook::KnownLab;
 use crate::roster::Roster;
 use crate::roster::table::TABLE_BYTES_MAX;
+use crate::submission_files::manifests::labs_with_manifests;
 use crate::submission_files::names::{readable, student_of_file};
 use crate::submission_files::sources::programs_at;
 
@@ -242,7 +243,8 @@ fn content(entry: &Upload, labs: &[KnownLab], roster: &Roster) -> Content {
 }
 
 /// Returns the labs that a student's submissions name. For a damaged file, the name of its folder decides. A source
-/// file is for the labs that have a program of its name. With `with_handout`, the labs of a handout count, too.
+/// file is for the labs that have a program of its name, and a manifest for the lab that its folder is named after.
+/// With `with_handout`, the labs of a handout count, too.
 fn labs_in<'a>(upload: &Upload, labs: &'a [KnownLab], with_handout: bool) -> BTreeSet<&'a str> {
     let find = |name: &str| labs.iter().find(|lab| lab.name == name).map(|lab| lab.name.as_str());
     let outlines = upload.survey().into_iter().filter(|outline| with_handout || !outline.is_handed_out);
@@ -250,7 +252,9 @@ fn labs_in<'a>(upload: &Upload, labs: &'a [KnownLab], with_handout: bool) -> BTr
         .filter_map(|outline| outline.lab.as_deref().and_then(find).or_else(|| find(&outline.folder)));
     let programs = programs_at(&upload.path, &upload.beside, labs.iter().flat_map(|lab| &lab.programs));
     let with_source = labs.iter().filter(|lab| lab.programs.iter().any(|name| programs.contains(&name)));
-    named.chain(with_source.map(|lab| lab.name.as_str())).collect()
+    let with_manifests =
+        labs_with_manifests(&upload.path, &upload.beside, labs.iter().map(|lab| lab.name.as_str()));
+    named.chain(with_source.map(|lab| lab.name.as_str())).chain(with_manifests).collect()
 }
 
 #[cfg(test)]

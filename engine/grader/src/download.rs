@@ -10,6 +10,7 @@ use labkit_lab::report::{Platform, Source};
 use crate::gradescope_export::{METADATA, METADATA_MAX, Metadata};
 use crate::roster::Student;
 use crate::submission_files::file_tree::{Entry, EntryKind, FileTree};
+use crate::submission_files::manifests::object_names;
 use crate::submission_files::names::{PlatformName, is_export, readable, student_of_file};
 use crate::submission_files::sources::is_source;
 use crate::submission_files::survey::{Outline, survey};
@@ -21,6 +22,9 @@ use crate::submission_files::{
 /// Endings of files that count as submissions without a folder. The archive formats in `UNSUPPORTED_ARCHIVES` count,
 /// too; their reports name the problem.
 const SUBMISSION_ENDINGS: [&str; 6] = [".yaml", ".yml", ".yaml.txt", ".yml.txt", ".js", ".zip"];
+
+/// Maximum number of entries whose manifests are compared, to tell a class from one student.
+const ENTRIES_COMPARED_MAX: usize = 10;
 
 /// The content of a download.
 #[derive(Debug, Default)]
@@ -223,7 +227,19 @@ impl Folder {
         Ok(entries.iter().any(has_owner)
             || has_submissions(&self.tree, at)?
             || is_in_several_folders(&self.tree, at, is_source)?
-            || entries.iter().filter(is_own).take(2).count() > 1)
+            || entries.iter().filter(is_own).take(2).count() > 1
+            || self.repeats_objects(at, entries))
+    }
+
+    /// Whether most of the first entries define an object that another one defines, too.
+    fn repeats_objects(&self, at: &Path, entries: &[Entry]) -> bool {
+        let folder = self.path.join(at.strip_prefix(&self.at).unwrap_or(at));
+        let names =
+            entries.iter().take(ENTRIES_COMPARED_MAX).map(|entry| object_names(&folder.join(&entry.name)));
+        let names = Vec::from_iter(names.filter(|names| !names.is_empty()));
+        let is_repeated =
+            |one: &&BTreeSet<String>| names.iter().filter(|other| !one.is_disjoint(other)).count() > 1;
+        names.iter().filter(is_repeated).count() * 2 > names.len()
     }
 
     /// Returns every submission with its student. A link counts as a submission, so that its student gets a report. The

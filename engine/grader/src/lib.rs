@@ -2,7 +2,8 @@
 //! resources.
 //!
 //! - [`SubmissionFiles`]: finds a submission in a folder or an archive. [`Download`]: lists those of a class.
-//!   [`CourseDownloads`]: sorts many downloads by lab. [`find_sources`]: finds programs without a `submission.yaml`.
+//!   [`CourseDownloads`]: sorts many downloads by lab. [`find_sources`] and [`FoundHomework`]: find programs
+//!   and manifests without a `submission.yaml`.
 //!   [`class_folder`] and [`class_work`]: the work that a class server has received.
 //! - [`Roster`]: reads the list of students. [`Class`]: finds the student of each submission.
 //! - [`Assignment`]: chooses the variants that a submission is graded with.
@@ -61,6 +62,7 @@ pub use roster::table::TABLE_BYTES_MAX;
 pub use roster::{Enrollment, Roster, Student};
 pub use sandbox::{Sandbox, SandboxError};
 pub use submission_files::SubmissionFiles;
+pub use submission_files::manifests::{FoundHomework, manifests_in_archive};
 pub use submission_files::names::readable;
 pub use submission_files::sources::{find_sources, student_programs};
 pub use variants::Assignment;

@@ -23,6 +23,7 @@ use crate::limits::{self, Limits};
 use crate::protocol::{Answer, GradeRequest, Origin, Replay, WithProgram};
 use crate::results::content::is_forbidden;
 use crate::submission_files::SubmissionFiles;
+use crate::submission_files::manifests::FoundHomework;
 use crate::submission_files::names::readable;
 use crate::submission_files::sources::{find_sources, student_programs};
 use crate::submission_files::survey::{Outline, survey};
@@ -155,6 +156,14 @@ fn read(
         kept.paths = student_programs(lab).iter().map(|name| format!("*{name}.js")).collect();
         keep(kept);
         return Ok((submission, notes));
+    }
+    if let Some(found) = FoundHomework::find(&folder, beside, lab) {
+        keep(found.to_kept());
+        let notes = found.notes();
+        if found.homework.submission.steps.is_empty() {
+            return Err(Answer::Refused(notes.iter().map(|note| note.in_language(language)).collect()));
+        }
+        return Ok((found.homework.submission, notes));
     }
     let refused = |problems: Vec<String>| match no_work(&survey(&folder, beside), lab.name()) {
         Some(why) => Answer::Absent(why.in_language(language)),

@@ -17,7 +17,7 @@ pub use files::course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, Course, CourseSession,
 pub use files::lab::{Lab, PictureView, Task};
 pub use files::load::{BuiltInCourse, Lock, renamed_copy, with_built_in};
 pub use files::load::{
-    LabFolder, LabOutline, LoadedCourse, Page, PolicyFile, SessionPages, load_course, load_lab,
+    Homework, LabFolder, LabOutline, LoadedCourse, Page, PolicyFile, SessionPages, load_course, load_lab,
     load_lab_by_name, load_lab_names, load_outline, load_pages, load_submission, load_submission_in_lab,
 };
 pub use files::load::{
@@ -42,14 +42,14 @@ pub use labkit_results::request_stages::{RequestStages, request_stages};
 pub use labkit_results::store_history::{KeyAtRevision, StoreAtRevision, StoreHistory};
 pub use labkit_results::{application, copies, picture, report};
 pub use labkit_syntax::diagnostic::{Diagnostic, render_plain};
-pub use labkit_syntax::document::{decode, did_you_mean, to_yaml};
+pub use labkit_syntax::document::{decode, decode_leniently, did_you_mean, to_compact_yaml, to_yaml};
 pub use labkit_syntax::keyboard::in_latin_layout;
 pub use labkit_syntax::shell_words::quoted as shell_quoted;
-pub use labkit_syntax::{cel, duration};
+pub use labkit_syntax::{cel, duration, manifests};
 pub use labkit_text::{self as text, Language, Text, text};
 pub use labkit_why as why;
 pub use labkit_work::{NewerRelease, Release};
-pub use run::export::Omission;
+pub use run::export::{Omission, is_read_only};
 pub use run::grade::{
     self, GradeOptions, grade, grade_with_excerpt, grade_with_history, grade_with_progress,
 };

@@ -1,7 +1,7 @@
 //! Tests a lab with its own submissions, on several seeds. `start` must not pass, `solution` and those in `right/` must
 //! get full marks, and each wrong submission must fail exactly the checks that it lists. A submission that does nothing
 //! may get only a few points, and the README has the same commands in both languages. If all of this holds, `mutants`
-//! and `probes` look for checks that are too lenient or too strict.
+//! and `probes` look for checks that are too lenient or too strict, and `silent_checks` for those that test nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,17 +12,21 @@ use labkit_lab::files::page::{Block, Page, by_task};
 use labkit_lab::files::submission::Submission;
 use labkit_lab::files::variants;
 use labkit_lab::run::checks::Timing;
-use labkit_lab::run::grade::{grade, trusted};
+use labkit_lab::run::grade::{grade, grade_and_observe, trusted};
+use labkit_lab::run::observation::Observation;
 use labkit_results::report::{Pasted, Report, Verdict};
 use labkit_sim::Seed;
 use labkit_syntax::template::plain_text;
 use labkit_text::{Text, text};
+use parking_lot::Mutex;
 use serde::Serialize;
 use serde_json::Value;
 
 use crate::executor::{self, Executor};
 use crate::mutants;
-use crate::probes::{self, Finding};
+use crate::probes::subject::Subject;
+use crate::probes::{self, Finding, SEED};
+use crate::silent_checks::{self, SilentCheck};
 
 /// Maximum number of seeds for grading mutants. The lab's own submissions are graded on all seeds.
 const MUTANT_SEEDS_MAX: u64 = 3;
@@ -61,7 +65,7 @@ pub struct LintResult {
     pub warnings: Vec<Text>,
     /// Number of mutants of the solution.
     pub mutants: u64,
-    /// Number of seeds that each mutant was graded on.
+    /// Maximum number of seeds that a mutant was graded on.
     pub mutant_seeds: u64,
     /// Mutants with full marks on at least one seed: no check detects their mistake there.
     pub survivors: Vec<Survivor>,
@@ -71,6 +75,12 @@ pub struct LintResult {
     pub probes: u64,
     /// Probes that got the wrong points, except for those that the solution lists under `equivalent`.
     pub findings: Vec<Finding>,
+    /// Checks that no run has failed, or with a selector that never matched.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub silent_checks: Vec<SilentCheck>,
+    /// The mistakes that lint has not tried.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub not_tried: Vec<Text>,
     /// The result of pasting the page's open commands. `labkit_live::paste` measures it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pasted: Option<Pasted>,
@@ -105,7 +115,7 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
         return result;
     }
     if lab.is_students_copy {
-        result.problems.push(text!("there is no solution/ or wrong/. In a new lab, create them with labkit record; instead of a student copy, lint the original lab"));
+        result.problems.push(text!("there is no solution/. In a new lab, create it with labkit record, or put manifests into it; instead of a student copy, lint the original lab"));
         return result;
     }
     // labkit's own tests cover a built-in lab. A course only needs to know that it can still be solved.
@@ -117,11 +127,6 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
         });
         return LintResult { runs: options.seeds, problems: problems.concat(), ..result };
     }
-    let wrong = lab.wrong.len();
-    // The wrong solutions of a drill are in its causes.
-    if wrong < 2 && labkit_lab::files::drills::number_of(lab.name()).is_none() {
-        result.problems.push(text!("a lab needs at least two wrong submissions, found {wrong}"));
-    }
     result.problems.extend(differing_commands(lab));
     let stage = |stage: Text| {
         let progress = options.progress;
@@ -129,32 +134,66 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
             progress(text!("{stage}: {done} of {count}"))
         })
     };
-    grade_own(lab, &stage(text!("submissions", context = "stage of lint")), &mut result);
+    let OwnRuns { mut failed, solved } =
+        grade_own(lab, &stage(text!("submissions", context = "stage of lint")), &mut result);
     check_skeletons(lab, &mut result);
     // Mutants and probes are only useful if the solution itself is correct.
     if !result.problems.is_empty() {
         return result;
     }
-    let declared = lab.solution.equivalent.iter();
-    let mut declared: BTreeMap<&str, &Text> =
-        declared.flat_map(|of| of.mutants.iter().map(|mutant| (mutant.as_str(), &of.because))).collect();
+    let drawn = lab.with_variants_of(SEED);
+    let probed_tasks = if options.mutants || options.probes { lab.lab.tasks.len() } else { 0 };
+    let subjects = executor::map(options.executor, &Vec::from_iter(0..probed_tasks), |index| {
+        Subject::new(&drawn, *index)
+    });
     if options.mutants {
-        try_mutants(lab, &stage(text!("mutants", context = "stage of lint")), &mut declared, &mut result);
-    } else {
-        for mutant in mutants::generate(&lab.solution) {
-            declared.remove(mutant.id.as_str());
-        }
+        result.mutant_seeds = result.seeds.min(MUTANT_SEEDS_MAX);
+        let executor = stage(text!("mutants", context = "stage of lint"));
+        let mutated = mutants::try_all(lab, &subjects, result.mutant_seeds, &executor);
+        result.runs += mutated.runs;
+        result.mutants = mutated.mutants;
+        result.survivors = mutated.survivors;
+        result.not_tried = mutated.not_tried;
+        failed.extend(mutated.failed);
     }
     if options.probes {
-        let probed = probes::run(lab, &stage(text!("probes", context = "stage of lint")));
-        (result.runs, result.probes) = (result.runs + probed.runs, probed.probes);
-        result.findings = probed.findings;
-        result.findings.retain(|finding| declared.remove(finding.probe.as_str()).is_none());
-        result.problems.extend(declared.keys().map(|name| {
-            text!("solution: `equivalent` names {name}, but lint has no finding for a mutant or probe with that name")
-        }));
+        probes::run(&subjects, &stage(text!("probes", context = "stage of lint")));
     }
+    for subject in subjects {
+        let probed = subject.probed.into_inner();
+        result.runs += probed.runs;
+        result.probes += probed.probes;
+        result.findings.extend(probed.findings);
+        failed.extend(probed.failed);
+    }
+    result.findings.sort_by_key(|finding| !finding.probe.starts_with("pause."));
+    result.silent_checks = silent_checks::find(lab, failed, &solved, &mut result.runs);
+    set_aside_declared(lab, options, &mut result);
     result
+}
+
+/// Takes out what the solution lists under `equivalent`, and reports the names there that have no finding.
+fn set_aside_declared(lab: &LabFolder, options: LintOptions<'_>, result: &mut LintResult) {
+    for equivalent in &lab.solution.equivalent {
+        for name in &equivalent.mutants {
+            let survivors =
+                Vec::from_iter(result.survivors.extract_if(.., |survivor| survivor.mutant == *name));
+            let findings = result.findings.extract_if(.., |finding| finding.probe == *name).count();
+            let silent = result.silent_checks.extract_if(.., |silent| silent.check == *name).count();
+            let is_check = name.split_once('/').is_some_and(|(task, _)| lab.lab.task(task).is_some());
+            // Earlier releases also reported a decoy that earns partial credit.
+            let is_known = survivors.len() + findings + silent > 0 || is_check || name.starts_with("decoy.");
+            if options.probes && !is_known && !mutants::may_be_named(lab, name, options.mutants) {
+                result.problems.push(text!(
+                    "solution: `equivalent` names {name}, but lint has no finding for a mutant or probe with that name"
+                ));
+            }
+            let because = Some(equivalent.because.clone());
+            result.equivalent.extend(
+                survivors.into_iter().map(|survivor| Survivor { because: because.clone(), ..survivor }),
+            );
+        }
+    }
 }
 
 /// One of the lab's own submissions, and the result that it must get.
@@ -172,8 +211,15 @@ enum Role {
     Wrong,
 }
 
+struct OwnRuns {
+    /// The checks that a submission has failed, as `task/check`.
+    failed: BTreeSet<String>,
+    /// The run of the solution with [`SEED`].
+    solved: Observation,
+}
+
 /// Grades the lab's own submissions, and one that does nothing, on all seeds.
-fn grade_own(lab: &LabFolder, executor: Executor<'_>, result: &mut LintResult) {
+fn grade_own(lab: &LabFolder, executor: Executor<'_>, result: &mut LintResult) -> OwnRuns {
     let nothing = Submission::new(lab.name());
     let start_is_idle = lab.start.steps.is_empty() && lab.start.answers.is_empty();
     // The first one does nothing.
@@ -198,9 +244,17 @@ fn grade_own(lab: &LabFolder, executor: Executor<'_>, result: &mut LintResult) {
         (1..=result.seeds).flat_map(|seed| (0..all.len()).map(move |index| (seed, index))).collect();
     let solution = all.iter().position(|own| own.role == Role::Right).expect("it was just added");
     jobs.extend(seeds_for_every_case(lab).range(result.seeds + 1..).map(|seed| (*seed, solution)));
+    let runs = Mutex::new(OwnRuns { failed: BTreeSet::new(), solved: Observation::default() });
     let graded = executor::map(executor, &jobs, |&(seed, index)| {
         let Own { name, submission, .. } = &all[index];
-        let report = grade(lab, submission, &trusted(name, seed));
+        let report = if (seed, index) == (SEED, solution) {
+            let (report, observation) = grade_and_observe(lab, submission, &trusted(name, seed));
+            runs.lock().solved = observation;
+            report
+        } else {
+            grade(lab, submission, &trusted(name, seed))
+        };
+        runs.lock().failed.extend(report.failed());
         let problems = all[index].problems(&report);
         // Only the verdicts are kept: a timeline for each of thousands of seeds would fill the memory.
         let Report { seed, points, points_max, tasks, gaps, .. } = report;
@@ -220,6 +274,7 @@ fn grade_own(lab: &LabFolder, executor: Executor<'_>, result: &mut LintResult) {
     result.problems.extend(idle.iter().flat_map(|idle| passing_on_empty_cluster(lab, idle)));
     result.problems.extend(problems.into_iter().flatten());
     result.problems.extend(idle.as_ref().and_then(too_many_idle_points));
+    runs.into_inner()
 }
 
 /// A solution that meets a gap may not work on a real cluster. That is only a warning for a lab in the first format.
@@ -248,7 +303,7 @@ fn check_skeletons(lab: &LabFolder, result: &mut LintResult) {
 }
 
 /// Returns the first seed for each value that a step names in `only`.
-fn seeds_for_every_case(lab: &LabFolder) -> BTreeSet<u64> {
+pub(crate) fn seeds_for_every_case(lab: &LabFolder) -> BTreeSet<u64> {
     let mut seeds = BTreeSet::new();
     for step in lab.lab.setup_steps().chain(&lab.solution.steps) {
         for (name, values) in step.conditions() {
@@ -262,7 +317,7 @@ fn seeds_for_every_case(lab: &LabFolder) -> BTreeSet<u64> {
 }
 
 /// The seeds in order, each with its variants.
-fn draws(lab: &LabFolder) -> impl Iterator<Item = (u64, BTreeMap<String, Value>)> {
+pub(crate) fn draws(lab: &LabFolder) -> impl Iterator<Item = (u64, BTreeMap<String, Value>)> {
     (1..=VARIANT_SEEDS_MAX).map(|seed| (seed, variants::draw(&lab.lab.variants, lab.name(), Seed(seed))))
 }
 
@@ -288,6 +343,10 @@ impl Own<'_> {
                 let failed = failure_summary(report);
                 text!("{points}/{most}; failed: {failed}")
             }),
+            // A folder of manifests cannot list the checks.
+            Role::Wrong if self.submission.expect.is_none() => {
+                (points >= most).then(|| text!("this wrong solution gets full marks"))
+            }
             Role::Wrong => {
                 let expected = self.submission.expect.clone().unwrap_or_default().fails;
                 let [failed, expected] = [report.failed(), expected].map(|mut checks| {
@@ -297,38 +356,6 @@ impl Own<'_> {
                 (failed != expected).then(|| text!("fails {failed}, but is expected to fail {expected}"))
             }
         }
-    }
-}
-
-/// Grades every mutant on several seeds: if a mistake gets full marks on one seed, some students would get away with
-/// it. Removes the survivors from `declared`.
-fn try_mutants(
-    lab: &LabFolder,
-    executor: Executor<'_>,
-    declared: &mut BTreeMap<&str, &Text>,
-    result: &mut LintResult,
-) {
-    let (mut mutants, seeds) = (mutants::generate(&lab.solution), result.seeds.min(MUTANT_SEEDS_MAX));
-    // Only a person can tell whether a written answer is wrong.
-    mutants.retain(|mutant| {
-        mutant.id.split_once("-answer.").is_none_or(|(_, id)| lab.lab.written_question(id).is_none())
-    });
-    let with_full_marks = executor::map(executor, &mutants, |mutant| {
-        let has_full_marks = |seed: &u64| {
-            let report = grade(lab, &mutant.submission, &trusted("mutant", *seed));
-            report.points >= report.points_max
-        };
-        // A mistake in a step with `only` does not exist on every seed.
-        let affected = draws(lab)
-            .filter(|(_, drawn)| mutant.submission.with_variants(drawn) != lab.solution.with_variants(drawn));
-        affected.map(|(seed, _)| seed).take(seeds as usize).filter(has_full_marks).collect::<Vec<u64>>()
-    });
-    (result.mutants, result.mutant_seeds) = (mutants.len() as u64, seeds);
-    result.runs += result.mutants * seeds;
-    for (mutant, seeds) in mutants.into_iter().zip(with_full_marks).filter(|(_, seeds)| !seeds.is_empty()) {
-        let because = declared.remove(mutant.id.as_str()).cloned();
-        let survivors = if because.is_some() { &mut result.equivalent } else { &mut result.survivors };
-        survivors.push(Survivor { mutant: mutant.id, what: mutant.what, seeds, because });
     }
 }
 

@@ -7,6 +7,7 @@ pub mod document;
 pub mod duration;
 pub mod identity;
 pub mod keyboard;
+pub mod manifests;
 pub mod object_name;
 pub mod objects;
 pub mod one_line;

@@ -65,6 +65,15 @@ impl ObjectRef {
         self.kind.is_empty()
     }
 
+    /// Whether a manifest, which may lack its namespace, has this kind and name. Selectors are not compared.
+    pub fn names(&self, manifest: &Value) -> bool {
+        let metadata = &manifest["metadata"];
+        let namespace = metadata["namespace"].as_str().unwrap_or("default");
+        manifest["kind"] == *self.kind
+            && self.name.as_ref().is_none_or(|name| metadata["name"] == **name)
+            && (self.all_namespaces || self.namespace.as_deref().unwrap_or("default") == namespace)
+    }
+
     fn reader<'a>(&self, client: &'a Client) -> Cow<'a, Client> {
         if self.managed_fields { Cow::Owned(client.with_managed_fields()) } else { Cow::Borrowed(client) }
     }

@@ -6,12 +6,15 @@ use labkit_lab::Language;
 use labkit_live::arguments::LabSelector;
 
 use crate::control::select_cluster;
+use crate::demonstration::typed;
 use crate::state::{LAB_VARIABLE, State};
 use crate::terminal::variable;
 
 pub fn run(arguments: &[OsString]) -> ! {
     let arguments: Vec<String> = arguments.iter().map(|word| word.to_string_lossy().into_owned()).collect();
-    std::process::exit(labkit_kubectl::computer::run(&arguments, kubeconfig_of_lab))
+    std::process::exit(typed::noting(&arguments, || {
+        labkit_kubectl::computer::run(&arguments, kubeconfig_of_lab)
+    }))
 }
 
 /// Like all messages of kubectl, the error is in English.

@@ -236,6 +236,10 @@ fn print(screen: &Screen, result: &LintResult) {
         if result.probes > 0 {
             print_probes(screen, result);
         }
+        print_silent_checks(screen, result);
+        for untried in &result.not_tried {
+            screen.print_indented("    ", screen.paint(Style::Dim, text!("not tried: {untried}")));
+        }
         return;
     }
     screen.print_prose(format!("{} {lab}: {counts}", screen.paint(Style::Red, "✗")));
@@ -251,12 +255,12 @@ fn print_mutants(screen: &Screen, result: &LintResult) {
     let (declared, survivors) = (result.equivalent.len(), result.survivors.len());
     let caught = mutants.saturating_sub((survivors + declared) as u64);
     let text = text!(
-        "{caught} of {mutants} mutants of the solution lose points on each of {seeds} seeds; {declared} declared equivalent, {survivors} survive"
+        "{caught} of {mutants} mutants of the solution lose points; {declared} declared equivalent, {survivors} survive"
     );
     screen.print_indented("    ", &text);
     for survivor in &result.survivors {
         let (name, what) = (&survivor.mutant, survivor.what.for_language(language));
-        let on = if survivor.seeds.len() as u64 == seeds {
+        let on = if survivor.seeds.len() as u64 == seeds || survivor.seeds == [1] {
             String::new()
         } else {
             let numbers = survivor.seeds.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
@@ -288,6 +292,24 @@ fn print_probes(screen: &Screen, result: &LintResult) {
         );
         screen.print_indented("      ", screen.paint(Style::Dim, &text));
     }
+}
+
+/// Prints the checks that may test nothing. They are not errors either.
+fn print_silent_checks(screen: &Screen, result: &LintResult) {
+    if result.silent_checks.is_empty() {
+        return;
+    }
+    screen.print_indented(
+        "    ",
+        text!("checks that may test nothing: {count}", count = result.silent_checks.len()),
+    );
+    for silent in &result.silent_checks {
+        let name = screen.paint(Style::Yellow, &silent.check);
+        screen.print_indented("      ", format!("- {name}: {}", silent.what.for_language(screen.language)));
+    }
+    let advice =
+        text!("Look for a typing error. If there is none, add a solution to wrong/ that fails the check.");
+    screen.print_indented("      ", screen.paint(Style::Dim, &advice));
 }
 
 fn print_pasted_total(screen: &Screen, results: &[LintResult]) {

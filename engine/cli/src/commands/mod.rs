@@ -7,6 +7,7 @@ mod certs;
 #[cfg(feature = "book")]
 mod class;
 mod completion;
+mod draft;
 mod drill;
 pub mod etcd;
 pub mod etcdctl;
@@ -227,21 +228,23 @@ pub enum Command {
     Grade(grade::GradeArguments),
     /// Validate and test labs.
     ///
-    /// Validates every file, then grades the lab: start/ must score below full marks, solution/ and right/ must get
-    /// full marks, each submission in wrong/ must fail exactly the checks that it lists, and the results must be the
-    /// same across several seeds. Finally, the command lists mistakes in the solution that cost no points, long pauses
-    /// and other correct approaches that cost points, and shortcuts that earn points.
+    /// Validates every file, then grades the lab with several seeds: start/ must score below full marks, solution/ and
+    /// right/ must get full marks, and those in wrong/ must lose points. Finally, the command lists mistakes in the
+    /// solution that cost no points, other correct approaches that cost points, shortcuts that earn points, and checks
+    /// that may test nothing.
     #[command(after_help = examples(&[
         "labkit lint",
         "labkit lint kill-the-leader",
         "labkit lint labs/my-lab --seeds 20",
     ]))]
     Lint(lint::LintArguments),
-    /// Save your work in a running lab as its solution.
+    /// Write a lab from your demonstration, or save your work in a running lab as its solution.
     ///
-    /// Writes solution/submission.yaml in the lab's folder, or another correct or a wrong solution. The values of
-    /// variants are replaced by templates, and a wrong solution lists the checks that it fails.
-    #[command(after_help = examples(&["labkit record --force", "labkit record --wrong too-few"]))]
+    /// After `labkit new lab NAME --demonstrate`, `--task` begins a task, and the command without it writes the lab.
+    ///
+    /// In any other lab, it writes solution/submission.yaml in the lab's folder, or another correct or a wrong solution.
+    /// The values of variants are replaced by templates, and a wrong solution lists the checks that it fails.
+    #[command(after_help = examples(&["labkit record --task 'Repair the shop'", "labkit record", "labkit record --wrong too-few"]))]
     Record(record::RecordArguments),
     /// Write a copy of the course for students, without solutions.
     ///
@@ -321,6 +324,15 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         Command::Grade(arguments) => grade::run(screen, global, &arguments),
         Command::Lint(arguments) => lint::run(screen, global, &arguments),
         Command::Pack(arguments) => pack::run(screen, global, &arguments),
+        Command::New(NewCommand::Lab(arguments)) if arguments.draft.demonstrate => {
+            let stage = new::demonstration(screen, &arguments)?;
+            let lab = Some(stage.lab_folder().display().to_string());
+            shell::run(
+                screen,
+                global,
+                &shell::ShellArguments { lab, fresh: stage.is_new, ..Default::default() },
+            )
+        }
         Command::New(NewCommand::Lab(arguments)) => new::lab(screen, global, &arguments),
         Command::New(NewCommand::Course(arguments)) => new::course(screen, &arguments),
         Command::New(NewCommand::Translation { new_language }) => {

@@ -1,10 +1,11 @@
-//! `labkit record`: saves the work in a running lab as its solution, or as a right or a wrong one.
+//! `labkit record`: saves the work in a running lab as its solution, or as a right or a wrong one. In a demonstration,
+//! `draft` writes the whole lab.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use labkit_lab::{Lab, MemoryFiles, Submission, Text, load_submission, text};
+use labkit_lab::{Lab, MemoryFiles, Submission, Text, load_submission, text, to_compact_yaml};
 use labkit_lint::{Recorded, record};
 use labkit_live::arguments::LabSelector;
 use labkit_live::commands::submit;
@@ -14,14 +15,22 @@ use labkit_live::protocol::requests;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
 
+use super::draft;
 use super::host::write_submission;
 use crate::arguments::Global;
 use crate::control::{ask, select_lab};
 use crate::course;
+use crate::demonstration::Stage;
 use crate::progress_bar::Progress;
 
 #[derive(Debug, Args)]
 pub struct RecordArguments {
+    /// In a demonstration, begin a task with this title.
+    #[arg(long, value_name = "TITLE", conflicts_with_all = ["right", "wrong", "dir"])]
+    pub task: Option<String>,
+    /// The text of that task, in Markdown. Its checks then ask only for what the text mentions.
+    #[arg(long, value_name = "FILE", requires = "task")]
+    pub instructions: Option<PathBuf>,
     /// Save another correct solution, as right/NAME.
     #[arg(long, value_name = "NAME", conflicts_with = "wrong")]
     pub right: Option<String>,
@@ -40,8 +49,24 @@ pub struct RecordArguments {
 
 pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Outcome {
     let running = select_lab(&arguments.selector)?;
+    match (Stage::of_lab(&running.name), &arguments.task) {
+        (Some(stage), Some(title)) => {
+            return draft::begin_task(screen, &running, stage, title, arguments.instructions.as_deref());
+        }
+        (Some(stage), None) if arguments.right.is_some() || arguments.wrong.is_some() => {
+            return Err(Failure::usage(text!("a demonstration has only one solution")).next(text!(
+                "to record another one, run labkit shell {folder}",
+                folder = stage.target().display()
+            )));
+        }
+        (Some(stage), None) => return draft::finish(screen, &running, stage),
+        (None, Some(_)) => {
+            return Err(Failure::usage(text!("{name} is not a demonstration", name = running.name))
+                .next("labkit new lab NAME --demonstrate"));
+        }
+        (None, None) => {}
+    }
     let folder = arguments.dir.clone().map_or_else(|| find_folder(global, &running.name), Ok)?;
-    // The files may have changed since the lab started, and it is their checks that the recording has to pass.
     let lab = course::read_lab(&folder)?;
     if !lab.lab.mode().shows_results() {
         let message = text!("an exam has no checks to record a solution for");
@@ -71,7 +96,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
     for (file, source) in extract_sources(&mut submission, &lab.lab) {
         write_submission(&path.with_file_name(file), &source)?;
     }
-    write_submission(&path, &submission.to_yaml())?;
+    write_submission(&path, &to_compact_yaml(&submission))?;
     print(screen, &path, &recorded, &warnings);
     Ok(Exit::Passed)
 }

@@ -25,8 +25,8 @@ pub struct RunArguments {
     /// Grade the reference solution.
     #[arg(long, conflicts_with = "submission")]
     pub solution: bool,
-    /// Grade this submission: a folder with submission.yaml, or a program's .js file. Programs run without a sandbox, so
-    /// use `labkit grade` for other people's work.
+    /// Grade this submission: a manifest, a program's .js file, or a folder or ZIP file with those or with
+    /// submission.yaml. Programs run without a sandbox, so use `labkit grade` for other people's work.
     #[arg(long, value_name = "DIR")]
     pub submission: Option<PathBuf>,
     /// Seed for the variants and for any random choices that the submission does not record [default: the seed of the

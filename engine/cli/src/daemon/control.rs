@@ -13,6 +13,7 @@ use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::mpsc::unbounded_channel;
 
+use super::edits::{Edit, Source};
 use super::{Daemon, page};
 use crate::control::json_line;
 use crate::files::{cannot_create, cannot_read};
@@ -43,10 +44,41 @@ pub(super) fn listen(
 /// Serves terminals until the task is dropped.
 pub(super) async fn accept(daemon: &Arc<Daemon>, listener: &UnixListener) -> Infallible {
     loop {
+        labkit_sim::spawn(serve_connection(daemon.clone(), next_connection(listener).await));
+    }
+}
+
+/// Like [`accept`], until the lab's files change. A command that is typed right after a save must see the new version, so
+/// its connection is returned for the next world, which gets it as `waiting`.
+pub(super) async fn accept_until_edit(
+    daemon: &Arc<Daemon>,
+    listener: &UnixListener,
+    source: Option<&Source>,
+    waiting: Option<std::os::unix::net::UnixStream>,
+) -> (Edit, Option<std::os::unix::net::UnixStream>) {
+    let Some(source) = source else { match accept(daemon, listener).await {} };
+    let mut connection = waiting.and_then(|stream| UnixStream::from_std(stream).ok());
+    loop {
+        if source.has_changed()
+            && let Some(edit) = source.reload(&daemon.lab).await
+        {
+            return (edit, connection.and_then(|stream| stream.into_std().ok()));
+        }
+        if let Some(stream) = connection {
+            labkit_sim::spawn(serve_connection(daemon.clone(), stream));
+        }
+        connection = tokio::select! {
+            biased;
+            stream = next_connection(listener) => Some(stream),
+            () = source.wait_for_change() => None,
+        };
+    }
+}
+
+async fn next_connection(listener: &UnixListener) -> UnixStream {
+    loop {
         match listener.accept().await {
-            Ok((stream, _)) => {
-                labkit_sim::spawn(serve_connection(daemon.clone(), stream));
-            }
+            Ok((stream, _)) => return stream,
             // The process may be out of file descriptors. Other connections may close and free some.
             Err(_) => tokio::time::sleep(std::time::Duration::from_millis(100)).await,
         }

@@ -2,6 +2,7 @@
 //! ends the simulated world and starts another one with the same seed, ports and files; the control socket stays open.
 
 mod control;
+mod edits;
 mod host;
 mod idle;
 mod interruptions;
@@ -15,10 +16,11 @@ mod writer;
 use std::hash::{BuildHasher, RandomState};
 use std::io::Write;
 use std::os::unix::net::{UnixListener, UnixStream};
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use labkit_cluster::{Cluster, ComponentInfo, ServedEndpoints};
-use labkit_lab::{Query, Snapshot, Text, boot_cluster, text};
+use labkit_lab::{LabFolder, Query, Snapshot, Text, boot_cluster, text};
 use labkit_live::layout::millis;
 use labkit_live::protocol::replies::{ExamView, Moved, Ready};
 use labkit_live::protocol::{ErrorReply, Reply};
@@ -34,6 +36,7 @@ use crate::course_key::CourseKey;
 use crate::saved::{SavedWork, attempts_name};
 use crate::state::{LabState, RunLock};
 use crate::{last_run, open_files, real_time};
+use edits::{Edit, Source};
 use host::{MachineHost, Storage};
 use idle::Activity;
 use ports::{Ports, serve};
@@ -65,6 +68,8 @@ pub struct DaemonOptions {
     pub foreground: bool,
     /// The state to restore at the start.
     pub snapshot: Option<Snapshot>,
+    /// The lab's folder, if edits of its files take effect while it runs.
+    pub folder: Option<PathBuf>,
 }
 
 /// A running lab, shared by all requests.
@@ -93,6 +98,10 @@ struct ResetState {
     restart: Restart,
     /// Tells the student why the lab has restarted, if no request asked for it.
     warning: Option<Text>,
+    /// The lab's new version, if its files have changed.
+    edited: Option<LabFolder>,
+    /// A connection that was accepted after the change, and is served by the next world.
+    waiting: Option<UnixStream>,
 }
 
 /// Runs a lab until it is stopped. Calls `announce` when the lab is ready. If that fails, the terminal has gone, and
@@ -110,6 +119,7 @@ pub fn run(
     let (mut announce, mut before, language) = (Some(announce), None, options.live.language);
     let reporter = Reporter::start(&options);
     let writer = WorkWriter::start(options.saved.clone(), options.live.with_work(Work::clone));
+    let source = options.folder.clone().map(Source::new);
     let outcome = loop {
         let caller = before.as_ref().and_then(|before: &ResetState| before.caller.as_ref()?.try_clone().ok());
         let on_ready = |ready: &Ready| match (announce.take(), &caller) {
@@ -124,10 +134,11 @@ pub fn run(
         let mut carried: Option<ResetState> = before.take();
         if let Some(carried) = &mut carried {
             options.snapshot = carried.restart.snapshot.take();
+            carried.edited.take().into_iter().for_each(|lab| options.live.change_lab(lab));
         }
         let seed = options.snapshot.as_ref().and_then(|snapshot| snapshot.chance).unwrap_or(seed);
         let played = labkit_sim::run_with_secret(Pace::Wall, seed, secret, |world| {
-            live(world, options.clone(), &reporter, &writer, carried, on_ready)
+            live(world, options.clone(), &reporter, &writer, source.as_ref(), carried, on_ready)
         });
         match played {
             Ok(WorldEnd::Exited(exit)) => break Ok(exit),
@@ -164,13 +175,15 @@ async fn live(
     options: DaemonOptions,
     reporter: &Reporter,
     writer: &WorkWriter,
-    before: Option<ResetState>,
+    source: Option<&Source>,
+    mut before: Option<ResetState>,
     announce: impl FnOnce(&Ready) -> std::io::Result<()>,
 ) -> Result<WorldEnd, Failure> {
     let mut shutdown = ShutdownSignals::listen(options.foreground)?;
     let lab = &options.live.lab;
     let warning = before.as_ref().and_then(|before| before.warning.clone());
     let moved = before.as_ref().and_then(|before| before.restart.moved.clone());
+    let waiting = before.as_mut().and_then(|before| before.waiting.take());
     let variants = options.live.variant_seed(options.snapshot.as_ref());
     let booted = async {
         let began = real_time::now();
@@ -248,11 +261,14 @@ async fn live(
             snapshot.at_ms = snapshot.at_ms.saturating_sub(millis(suspended));
             let warning = interruptions::suspension_warning(suspended);
             let restart = Restart { snapshot: Some(snapshot), is_from_other_version: false, moved: None };
-            return daemon.restart((listener, served), restart, Some(warning));
+            return daemon.restart((listener, served), restart, Some(warning)).map(WorldEnd::Reset);
         }
         ending = daemon.lab.ending() => (EndReason::Stopped, ending),
         () = idle::wait_until_idle(&world, &activity) => (EndReason::Idle, Ending::Stop),
-        never = control::accept(&daemon, &listener) => match never {},
+        (Edit { lab, restart, notice }, waiting) = control::accept_until_edit(&daemon, &listener, source, waiting) => {
+            let state = daemon.restart((listener, served), restart, Some(notice))?;
+            return Ok(WorldEnd::Reset(Box::new(ResetState { edited: Some(lab), waiting, ..*state })));
+        }
         never = writer.save_changes(&daemon.lab) => match never {},
         never = reporter.inform(&daemon.lab) => match never {},
     };
@@ -264,7 +280,7 @@ async fn live(
     let history = daemon.lab.session().history().await;
     last_run::store(&daemon.lab.session().timeline_report(&Query::default()), history.as_ref());
     if let Ending::Restart(restart) = ending {
-        return daemon.restart((listener, served), *restart, None);
+        return daemon.restart((listener, served), *restart, None).map(WorldEnd::Reset);
     }
     Ok(WorldEnd::Exited(if world.bugs().is_empty() { Exit::Passed } else { Exit::Bug }))
 }
@@ -338,12 +354,12 @@ impl Daemon {
         (listener, served): (tokio::net::UnixListener, ServedEndpoints),
         restart: Restart,
         warning: Option<Text>,
-    ) -> Result<WorldEnd, Failure> {
+    ) -> Result<Box<ResetState>, Failure> {
         let listener = listener.into_std();
         let listener =
             listener.map_err(|error| Failure::failed(text!("cannot reuse the lab's socket: {error}")))?;
         let caller = self.reset_for().take();
-        Ok(WorldEnd::Reset(Box::new(ResetState { listener, served, caller, restart, warning })))
+        Ok(Box::new(ResetState { listener, served, caller, restart, warning, edited: None, waiting: None }))
     }
 
     fn reset_for(&self) -> parking_lot::MutexGuard<'_, Option<UnixStream>> {

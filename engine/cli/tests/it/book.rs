@@ -8,7 +8,7 @@ use std::process::{Child, Command, Stdio};
 use labkit_test_host::{has, isolated, skip};
 
 use crate::engine_module::matching_module;
-use crate::home::{CommandOutput, Home, interrupt};
+use crate::home::{CommandOutput, Home, interrupt, wait_for};
 
 /// Writes the course `notes`. Its book is quick to build, because it has only one lab to grade.
 pub fn small_course(home: &Home) {
@@ -258,4 +258,28 @@ fn a_port_in_use_is_reported_before_building() {
     let refused = home.run(&["book", "serve", "--port", &port, "--out", "site"]).exits_with(2);
     refused.err_has(&[&port, "labkit book serve --port 0"]);
     assert!(!home.path().join("site").exists());
+}
+
+#[test]
+fn the_served_book_follows_edits_and_reports_their_errors() {
+    let home = Home::new();
+    small_course(&home);
+    let (mut child, address, token) = serve(&home, &["--course", "notes"]);
+    let get = |path: &str| {
+        let mut stream = TcpStream::connect(&address).unwrap();
+        write!(stream, "GET {path} HTTP/1.0\r\nHost: {address}\r\n\r\n").unwrap();
+        std::io::read_to_string(stream).unwrap()
+    };
+    let (page, edits) = ("/en/labs/two-replicas/index.html", format!("/edits?token={token}"));
+    let lab = home.read("notes/two-replicas/lab.yaml");
+    home.write("notes/two-replicas/lab.yaml", lab.replace("minutes:", "minuets:"));
+    wait_for("the error", || get(&edits).contains("minuets"));
+    assert!(get(page).contains("Two replicas") && !get("/edits").contains("minuets"));
+
+    std::fs::remove_dir_all(home.path().join("notes/two-replicas/solution")).unwrap();
+    home.write("notes/two-replicas/lab.yaml", lab.replace("Deploy it", "Roll it out"));
+    wait_for("the preview of the draft", || {
+        get(page).contains("Roll it out") && get(&edits).contains(r#""problem":null"#)
+    });
+    assert_eq!(interrupt(&mut child), Some(0));
 }

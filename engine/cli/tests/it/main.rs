@@ -11,6 +11,7 @@ mod class_server;
 #[cfg(feature = "book")]
 mod course_workflow;
 mod courses;
+mod demonstration;
 mod drills;
 mod editor;
 #[cfg(feature = "book")]
@@ -24,6 +25,7 @@ mod grade_history;
 mod grade_pending;
 mod grade_shards;
 mod home;
+mod homework;
 // Other systems do not limit memory, and their file systems refuse some of the names.
 #[cfg(target_os = "linux")]
 mod hostile_submissions;

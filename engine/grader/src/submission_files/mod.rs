@@ -4,12 +4,15 @@
 //! - [`names`]: matches file names that programs have changed, and finds the student in them.
 //! - [`file_tree`]: a folder on disk or in an archive; [`archive`]: a ZIP file.
 //! - [`survey`]: lists the labs that a student's files are for.
-//! - [`sources`]: finds programs that are submitted as plain source files.
+//! - [`sources`]: finds programs that are submitted as plain source files, and [`manifests`] homework that is only
+//!   manifests. [`located`] lists the files for both.
 //!
 //! Invariants: an error names the files that were found instead. Nothing is unpacked to the disk.
 
 mod archive;
 pub mod file_tree;
+mod located;
+pub mod manifests;
 pub mod names;
 pub mod sources;
 pub mod survey;

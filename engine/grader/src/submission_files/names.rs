@@ -154,6 +154,13 @@ pub fn match_name(wanted: &str, name: &str) -> Option<NameMatch> {
     })
 }
 
+/// Returns the name that a file had before it was copied or uploaded again: `web.yaml` for `Web (1).yml`.
+pub fn original_name(name: &str) -> String {
+    let name = normalize(name);
+    let Some((stem, extension)) = name.rsplit_once('.') else { return name };
+    COPY.captures(stem).map_or_else(|| name.clone(), |copy| format!("{}.{extension}", &copy["stem"]))
+}
+
 /// Normalizes a file name: lower case, NFC, and `.yaml` as the only ending for YAML.
 fn normalize(name: &str) -> String {
     let name = to_nfc(name.as_ref()).trim().to_lowercase();

@@ -2,28 +2,16 @@
 
 use std::ffi::OsString;
 use std::path::Path;
-use std::rc::Rc;
 
 use labkit_lab::{LabFolder, Submission, Text, decode_source, text};
 
-use super::file_tree::FileTree;
+use super::located::{self, Located};
 use super::names::match_name;
 use super::survey::survey;
-use super::{
-    ARCHIVE_DEPTH_MAX, ARCHIVES_MAX, FILES_READ_MAX, FoundFile, display_path, is_archive, join, list_files,
-    list_paths, unreadable, walk,
-};
+use super::{FILES_READ_MAX, FoundFile, display_path, list_paths, unreadable};
 
 /// Number of bytes that are read from a file. This exceeds the limit of a source in any encoding.
 const READ_MAX: u64 = 1 << 20;
-
-/// A source file. Its path begins with the archives that contain it.
-struct Located {
-    tree: Rc<FileTree>,
-    file: FoundFile,
-    /// Whether it is beside a `lab.yaml`, where a handout has the skeleton.
-    is_in_lab: bool,
-}
 
 /// A source file with its text.
 struct Source {
@@ -94,28 +82,8 @@ fn is_file_of(program: &str, file: &FoundFile) -> bool {
     match_name(&format!("{program}.js"), file.name()).is_some()
 }
 
-/// Lists the source files at a path, including those in archives. Folders and archives that cannot be read are skipped.
 fn list(path: &Path, beside: &[OsString]) -> Vec<Located> {
-    let mut found = Vec::new();
-    if let Ok((tree, files, _)) = list_files(path, beside) {
-        collect(&Rc::new(tree), &files, "", ARCHIVE_DEPTH_MAX, &mut found);
-    }
-    found
-}
-
-fn collect(tree: &Rc<FileTree>, files: &[FoundFile], outer: &str, depth: usize, found: &mut Vec<Located>) {
-    for file in files.iter().filter(|file| is_source(file.name()) && !file.path.contains("node_modules/")) {
-        let is_in_lab =
-            files.iter().any(|other| other.name() == "lab.yaml" && other.folder() == file.folder());
-        let file = FoundFile { path: join(outer, &file.path), at: file.at.clone() };
-        found.push(Located { tree: Rc::clone(tree), file, is_in_lab });
-    }
-    for file in files.iter().filter(|file| depth > 0 && is_archive(file)).take(ARCHIVES_MAX) {
-        if let Ok(archive) = tree.archive(&file.at) {
-            let inner = walk(&archive, Path::new("")).unwrap_or_default();
-            collect(&Rc::new(archive), &inner, &join(outer, &file.path), depth - 1, found);
-        }
-    }
+    located::list(path, beside, is_source)
 }
 
 fn read(Located { tree, file, .. }: Located) -> Source {

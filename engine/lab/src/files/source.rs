@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::io;
 
+use labkit_syntax::manifests::ManifestFile;
+
 use crate::text::{Text, text};
 
 pub use labkit_syntax::FILE_BYTES_MAX;
@@ -13,6 +15,11 @@ pub trait Files {
 
     /// Names of the entries in a folder, sorted. Empty if the folder does not exist.
     fn list(&self, folder: &str) -> Vec<String>;
+
+    /// Reads the manifests in a ZIP file. Only a folder on disk can do that.
+    fn manifests_in_archive(&self, _path: &str) -> Vec<ManifestFile> {
+        Vec::new()
+    }
 
     /// Whether a course has taken this file from the built-in course.
     fn is_built_in(&self, _path: &str) -> bool {

@@ -23,6 +23,8 @@ use crate::files::variants::{Secrets, student_seed};
 use crate::run::checks::Check;
 use crate::run::dates::{Dating, boot_at, other_datings, set_back_to};
 use crate::run::hidden_setup::{SetupFilter, SetupPolicy, hide_in_report};
+use crate::run::observation::Observation;
+use crate::run::places::add_places;
 use crate::run::play::{WorkAhead, run_setup, run_task_setup};
 use crate::run::sources::{has_drafts, need_only_sources, source_steps};
 use crate::run::state::Run;
@@ -112,8 +114,8 @@ pub struct Recording {
     pub trace: Vec<Record>,
     /// `None` if etcd could not be read at the end.
     pub store: Option<StoreHistory>,
-    /// Whether `store` is limited to the keys that a picture shows.
-    is_for_picture: bool,
+    purpose: Purpose,
+    observation: Observation,
     states: Vec<StateChange>,
     requests: Vec<RequestReport>,
     loads: BTreeSet<String>,
@@ -124,13 +126,34 @@ pub struct Recording {
     end: RecordId,
 }
 
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+enum Purpose {
+    #[default]
+    History,
+    /// The store is limited to the keys that a picture shows.
+    Picture,
+    /// Only the objects are recorded.
+    Observation,
+}
+
+/// Grades a submission and also returns its objects. The report is the same as that of [`grade`].
+pub fn grade_and_observe(
+    lab: &LabFolder,
+    submission: &Submission,
+    options: &GradeOptions,
+) -> (Report, Observation) {
+    let kept = Mutex::new(Recording { purpose: Purpose::Observation, ..Recording::default() });
+    let report = grade_with(lab, submission, options, deadline(submission), Some(&kept), &|_, _| {});
+    (report, kept.into_inner().observation)
+}
+
 /// Grades a submission and also returns the content for pictures of the run. The report is the same as that of [`grade`].
 pub fn grade_with_excerpt(
     lab: &LabFolder,
     submission: &Submission,
     options: &GradeOptions,
 ) -> (Report, Excerpt) {
-    let kept = Mutex::new(Recording { is_for_picture: true, ..Recording::default() });
+    let kept = Mutex::new(Recording { purpose: Purpose::Picture, ..Recording::default() });
     let report = grade_with(lab, submission, options, deadline(submission), Some(&kept), &|_, _| {});
     let Recording { trace, store, states, requests, loads, task_setups, end, .. } = kept.into_inner();
     let sources = Sources {
@@ -227,6 +250,7 @@ fn grade_with(
             ..empty(&drawn, options.seed, &options.submission)
         }
     });
+    add_places(&mut report, &drawn, submission);
     if let Some(played) = &submission.played {
         report.warnings.extend(difference_warnings(lab, played, options.student.as_deref()));
     }
@@ -317,6 +341,8 @@ async fn play(world: World, inputs: Replay<'_>) -> (Report, Vec<Dating>) {
         }
     };
     cluster.allow_sleep();
+    let purpose = recording.map(|kept| kept.lock().purpose);
+    let observation = (purpose == Some(Purpose::Observation)).then(|| Observation::begin(&cluster));
     let run = Run::new(cluster, options.trusted, options.reveal_answers, until);
     if !options.live_seeds_only {
         run.trials.add_grading_seeds();
@@ -331,19 +357,32 @@ async fn play(world: World, inputs: Replay<'_>) -> (Report, Vec<Dating>) {
     report.gaps = run.gaps.reports();
     add_timeline(&run, &mut report);
     let (end, states) = (run.last_message(), run.cluster.state_changes(0));
+    let observation = observation.map(|observation| observation.end(&run.cluster));
     report.bugs.extend(run.heal_all().await);
-    if let Some(kept) = recording {
+    if let (Some(kept), Some(observation)) = (recording, observation) {
+        kept.lock().observation = observation;
+    } else if let (Some(kept), Some(purpose)) = (recording, purpose) {
         let (trace, loads, task_setups) = (world.trace().records(), run.load_ids(), run.task_setups());
         let (requests, booted) = (run.cluster.request_reports().all(), run.booted());
-        let is_for_picture = kept.lock().is_for_picture;
         // The history is read after all faults are healed: etcd cannot answer without a majority.
-        let store = if is_for_picture {
+        let store = if purpose == Purpose::Picture {
             store_history::history_since(&run.cluster, 0, is_pictured_key, READ_TIMEOUT).await
         } else {
             store_history::history(&run.cluster).await
         };
-        *kept.lock() =
-            Recording { trace, store, is_for_picture, states, requests, loads, task_setups, booted, end };
+        let observation = Observation::default();
+        *kept.lock() = Recording {
+            trace,
+            store,
+            purpose,
+            observation,
+            states,
+            requests,
+            loads,
+            task_setups,
+            booted,
+            end,
+        };
     }
     (report, other_datings(&run, submission).await)
 }

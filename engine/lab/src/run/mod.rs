@@ -4,6 +4,7 @@
 //! keeps the puzzles of open tasks out of what a student sees of either. `trial` runs steps and checks in a second
 //! cluster, and `program_cases` generates the faults for the trial of a program. `sources` spares grading the drafts.
 //! `dates` and `webhooks` give a replay what the live lab took from outside. `work_summary` describes a submission.
+//! `places` adds the student's file and line to a failure. `observation` keeps the objects of a run for an author's tools.
 
 pub mod checks;
 pub(crate) mod dates;
@@ -11,6 +12,8 @@ pub(crate) mod export;
 pub mod faults;
 pub mod grade;
 pub(crate) mod hidden_setup;
+pub mod observation;
+mod places;
 pub(crate) mod play;
 pub(crate) mod program_cases;
 pub mod session;

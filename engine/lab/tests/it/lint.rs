@@ -61,7 +61,7 @@ fn declared_mutants_are_listed_as_equivalent() {
     assert_eq!(declared, [("without-step-2", &[1, 2][..]), ("step-2.etcdctl", &[1, 2][..])]);
     assert_eq!(result.equivalent[0].because.as_ref(), Some(&because));
 
-    lab.solution.equivalent.push(equivalent(&["without-step-1", "step-9.x"]));
+    lab.solution.equivalent.push(equivalent(&["step-9.x", "without-step-1"]));
     let problems = lint_lab(&lab, 1).problems;
     assert_eq!(problems.len(), 2, "{problems:?}");
     assert!(problems[0].en.contains("names step-9.x"));

@@ -30,7 +30,7 @@ pub(super) fn is_generator(step: &Step) -> bool {
         && ![" -f", "--filename", "--raw", "--overrides", "--cluster-ip"].into_iter().any(has_flag)
 }
 
-pub(super) fn writes_to_api(step: &Step) -> bool {
+pub(crate) fn writes_to_api(step: &Step) -> bool {
     matches!(step.verb_name(), "apply" | "create" | "replace" | "patch" | "delete" | "scale")
         || step.request.as_ref().is_some_and(|request| request.method != RequestMethod::Get)
         || (step.kubectl.is_some() && !only_reads(step) && !runs_kubectl(step, &WITHOUT_OBJECT))

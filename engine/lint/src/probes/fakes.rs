@@ -13,6 +13,10 @@ use super::actions::{in_place_of, step, writes_to_api};
 use super::dry_run::{dry_runs, writes};
 use super::subject::{Outcome, Subject};
 use super::{inventory, only_waits};
+use crate::demands::Demands;
+use crate::effect::Change;
+use crate::effect::workloads::pod_of;
+use crate::mutants::values::is_essential;
 
 /// Maximum number of objects that a fake changes for one selector.
 const OBJECTS_MAX: usize = 10;
@@ -40,10 +44,31 @@ pub(super) fn probe(subject: &Subject<'_>) {
         if !steps.iter().all(only_waits)
             && let Some(faked) = subject.attempt(steps)
         {
-            subject.report(name, gained(&faked, &subject.skipped), |checks| text!("{action} {checks}"));
+            let mut gained = gained(&faked, &subject.skipped);
+            gained.retain(|check| name != "decoy" || !is_partial_credit(subject, &faked, check));
+            subject.report(name, gained, |checks| text!("{action} {checks}"));
         }
     }
     read_instead_of_writing(subject);
+}
+
+/// Whether a decoy deserves a check's points: another check of the same objects fails, or the task asks for nothing more.
+fn is_partial_credit(subject: &Subject<'_>, faked: &Outcome, report: &CheckReport) -> bool {
+    let checks = || subject.task.checks.iter().zip(&faked.checks);
+    let own = checks()
+        .find(|(check, _)| check.id == report.id)
+        .map(|(check, _)| check.objects())
+        .unwrap_or_default();
+    let mut failed =
+        checks().filter(|(check, report)| check.answer.is_none() && report.points < report.points_max);
+    let demands = Demands::of_task(subject.lab, &subject.task.id);
+    let is_bare = |change: &Change| {
+        change.is_creation()
+            && !change.parts().iter().any(|part| is_essential(part) || demands.ask_for(part))
+            && pod_of(&change.after).is_none()
+    };
+    failed.any(|(check, _)| own.is_empty() || check.objects().iter().any(|object| own.contains(object)))
+        || (!subject.effect.changes.is_empty() && subject.effect.changes.iter().all(is_bare))
 }
 
 fn first_few(objects: &[Value]) -> &[Value] {

@@ -1,20 +1,13 @@
 //! The instructions that a student can read. Anything else in the solution is its author's choice, which a check must not
 //! demand. Folded commands and hints are a part of the solution.
 
+use labkit_api::json::Json;
 use labkit_lab::files::page::{Page, Reader, by_task, up_to_next_section};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::actions::{is_generator, manifests};
 use super::subject::Subject;
-
-/// The words for the numbers from 1, in the languages of the course.
-const NUMBERS: [&[&str]; 5] = [
-    &["one", "single", "하나", "한 개"],
-    &["two", "both", "둘", "두 개"],
-    &["three", "셋", "세 개"],
-    &["four", "넷", "네 개"],
-    &["five", "다섯"],
-];
+use crate::demands::NUMBERS;
 
 pub(super) struct Instructions {
     /// The task's section in all languages, and its titles, in lower case.
@@ -40,7 +33,7 @@ impl Instructions {
                 task.extend(up_to_next_section(&part[1..]).iter().map(|block| &*block.source));
             }
         }
-        Instructions { task: task.to_lowercase(), lab, objects: json!(subject.skipped.inventory).to_string() }
+        Instructions { task: task.to_lowercase(), lab, objects: without_managers(&subject.skipped.inventory) }
     }
 
     /// Whether the task's text has one of these words. A Korean word may have a particle.
@@ -79,4 +72,10 @@ impl Instructions {
         };
         spellings.iter().any(|own| self.lab.contains(own.as_str()) || self.objects.contains(own.as_str()))
     }
+}
+
+fn without_managers(objects: &[Value]) -> String {
+    let mut objects = objects.to_vec();
+    objects.iter_mut().for_each(|object| drop(object["metadata"].remove("managedFields")));
+    json!(objects).to_string()
 }

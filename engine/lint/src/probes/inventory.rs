@@ -3,10 +3,10 @@
 
 use labkit_api::json::Json;
 use labkit_lab::run::steps::Step;
-use labkit_syntax::objects::ObjectRef;
 use serde_json::{Value, json};
 
 use super::actions::step;
+use crate::effect::is_same;
 
 /// The kinds that students usually write, in an order in which they can be created.
 const KINDS: [&str; 23] = [
@@ -38,12 +38,8 @@ const KINDS: [&str; 23] = [
 /// The names of objects that controllers create in every namespace.
 const IN_EVERY_NAMESPACE: [&str; 2] = ["default", "kube-root-ca.crt"];
 
-pub(super) fn references() -> impl Iterator<Item = ObjectRef> {
-    KINDS.into_iter().map(|kind| ObjectRef {
-        kind: kind.to_owned(),
-        all_namespaces: true,
-        ..ObjectRef::default()
-    })
+pub(super) fn of(stored: &[Value]) -> Vec<Value> {
+    KINDS.iter().flat_map(|wanted| stored.iter().filter(|object| kind(object) == *wanted)).cloned().collect()
 }
 
 /// The objects that differ between two inventories, as they are in the second. Those of controllers are left out.
@@ -82,10 +78,6 @@ impl Changes {
 
 pub(super) fn kind(object: &Value) -> &str {
     object["kind"].as_str().unwrap_or_default()
-}
-
-pub(super) fn is_same(one: &Value, other: &Value) -> bool {
-    one.name() == other.name() && kind(one) == kind(other) && one.namespace() == other.namespace()
 }
 
 fn belongs_to_controller(object: &Value) -> bool {

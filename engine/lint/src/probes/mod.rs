@@ -11,7 +11,7 @@
 //!
 //! Invariant: a probe that is in doubt reports nothing, because authors stop reading a list with false findings.
 
-mod actions;
+pub(crate) mod actions;
 mod dry_run;
 mod fakes;
 mod guesses;
@@ -19,10 +19,12 @@ mod instructions;
 mod inventory;
 mod pause;
 mod shortcuts;
-mod subject;
+pub(crate) mod subject;
 #[cfg(test)]
 mod tests;
 mod variations;
+
+use std::collections::BTreeSet;
 
 use labkit_lab::files::load::LabFolder;
 use labkit_lab::run::grade::steps_by_task;
@@ -34,7 +36,7 @@ use crate::executor::{self, Executor};
 use subject::Subject;
 
 /// The seed of all probes. They look for mistakes in checks, which do not depend on chance.
-const SEED: u64 = 1;
+pub(crate) const SEED: u64 = 1;
 
 /// A probe that got the wrong points.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -53,32 +55,25 @@ pub(crate) struct Probed {
     /// Number of graded runs.
     pub runs: u64,
     pub findings: Vec<Finding>,
+    /// The checks that a run has failed, as `task/check`.
+    pub failed: BTreeSet<String>,
 }
 
-/// Runs all probes in all tasks.
-pub(crate) fn run(lab: &LabFolder, executor: Executor<'_>) -> Probed {
-    let lab = lab.with_variants_of(SEED);
+/// Runs all probes. Each subject collects its findings.
+pub(crate) fn run(subjects: &[Subject<'_>], executor: Executor<'_>) {
     // Pauses come first, because they take longest.
-    let kinds: [fn(&LabFolder, usize) -> Probed; 2] = [pause::probe, probe_work];
-    let jobs: Vec<_> =
-        kinds.iter().flat_map(|probe| (0..lab.lab.tasks.len()).map(move |task| (probe, task))).collect();
-    let mut all = Probed::default();
-    for probed in executor::map(executor, &jobs, |(probe, task)| probe(&lab, *task)) {
-        all.probes += probed.probes;
-        all.runs += probed.runs;
-        all.findings.extend(probed.findings);
-    }
-    all
+    let kinds: [fn(&Subject<'_>); 2] = [pause::probe, probe_work];
+    let jobs =
+        Vec::from_iter(kinds.iter().flat_map(|probe| subjects.iter().map(move |subject| (probe, subject))));
+    executor::map(executor, &jobs, |(probe, subject)| probe(subject));
 }
 
 /// Runs the probes that compare their outcome with that of the solution, and with that of no work.
-fn probe_work(lab: &LabFolder, index: usize) -> Probed {
-    let subject = Subject::new(lab, index);
-    fakes::probe(&subject);
-    shortcuts::probe(&subject);
-    guesses::probe(&subject);
-    variations::probe(&subject);
-    subject.probed.into_inner()
+fn probe_work(subject: &Subject<'_>) {
+    fakes::probe(subject);
+    shortcuts::probe(subject);
+    guesses::probe(subject);
+    variations::probe(subject);
 }
 
 /// The solution's steps in each task.

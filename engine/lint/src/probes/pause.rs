@@ -2,19 +2,20 @@
 
 use std::time::Duration;
 
-use labkit_lab::files::load::LabFolder;
 use labkit_lab::run::grade::{grade, trusted};
 use labkit_lab::run::steps::Step;
 use labkit_syntax::duration::SkippedTime;
 use labkit_text::text;
 
-use super::{Finding, Probed, SEED, joined, only_waits, solution_by_task};
+use super::subject::Subject;
+use super::{Finding, SEED, joined, only_waits, solution_by_task};
 use crate::lint::failure_summary;
 
 const PAUSE: Duration = Duration::from_secs(2 * 3600);
 
 /// Pauses before the last action of a task. After that action, a live lab would have ended the task.
-pub(super) fn probe(lab: &LabFolder, index: usize) -> Probed {
+pub(super) fn probe(subject: &Subject<'_>) {
+    let Subject { lab, index, .. } = *subject;
     let (task, mut by_task) = (&lab.lab.tasks[index], solution_by_task(lab));
     let steps = &mut by_task[index];
     let mut questions = task.checks.iter().filter_map(|check| check.answer.as_ref());
@@ -23,7 +24,7 @@ pub(super) fn probe(lab: &LabFolder, index: usize) -> Probed {
         if ends_with_answer { Some(steps.len()) } else { steps.iter().rposition(|step| !only_waits(step)) };
     // A live lab stops its clock while Raft messages are held.
     let Some(last) = last.filter(|_| lab.solution.steps.iter().all(|step| step.raft.is_none())) else {
-        return Probed::default();
+        return;
     };
     steps[last..].iter_mut().filter_map(|step| step.at.as_mut()).for_each(|at| at.0 += PAUSE);
     steps.insert(last, Step { fast_forward: Some(SkippedTime(PAUSE)), ..Step::default() });
@@ -38,5 +39,8 @@ pub(super) fn probe(lab: &LabFolder, index: usize) -> Probed {
         let what = text!("a two-hour pause before the last action fails {failed}");
         Finding { probe: format!("pause.{}", task.id), what }
     });
-    Probed { probes: 1, runs: 1, findings: finding.into_iter().collect() }
+    let mut probed = subject.probed.lock();
+    probed.probes += 1;
+    probed.runs += 1;
+    probed.findings.extend(finding);
 }

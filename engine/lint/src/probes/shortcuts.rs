@@ -10,6 +10,11 @@ use super::actions::{
 };
 use super::inventory::{creation, deletion, kind, listed};
 use super::subject::{Outcome, Subject};
+use crate::effect::workloads::{is_behind, keeps_running, pod_of};
+use crate::effect::{Change, kubectl_name, title_of, without_templates, written};
+
+/// Maximum number of pods that stand in for one workload.
+const BARE_PODS_MAX: u64 = 5;
 
 /// A description and the steps of a shortcut, if it applies to the task.
 type Shortcut = Option<(Text, Vec<Step>)>;
@@ -19,8 +24,14 @@ pub(super) fn probe(subject: &Subject<'_>) {
         // Every other shortcut would earn the task for the same reason.
         return;
     }
-    let shortcuts =
-        [("admin", grant_everything(subject)), ("delete", delete(subject)), ("rebuild", rebuild(subject))];
+    let shortcuts = [
+        ("admin", grant_everything(subject)),
+        ("delete", delete(subject)),
+        ("rebuild", rebuild(subject)),
+        ("bare-pod", bare_pods(subject)),
+        ("paused", pause_rollout(subject)),
+        ("no-pods", scale_to_zero(subject)),
+    ];
     for (probe, shortcut) in shortcuts {
         if let Some((action, steps)) = shortcut
             && let Some(outcome) = subject.attempt(steps)
@@ -93,4 +104,72 @@ fn rebuild(subject: &Subject<'_>) -> Shortcut {
     steps.extend(subject.steps_where(waits_or_answers));
     let objects = listed(changes.all());
     Some((text!("creating {objects} by hand"), steps))
+}
+
+/// The solution's result without one of its changes, and with other steps instead.
+fn instead_of(subject: &Subject<'_>, skipped: &Change, others: Vec<Step>) -> Option<Vec<Step>> {
+    subject.steps.iter().find(|step| writes_to_api(step))?;
+    let rest = subject.effect.steps(|change| (!std::ptr::eq(change, skipped)).then_some(&change.after));
+    Some([rest, others, subject.steps_where(waits_or_answers)].concat())
+}
+
+/// Starts pods with the right labels, instead of creating or repairing their workload or its Service.
+fn bare_pods(subject: &Subject<'_>) -> Shortcut {
+    let effect = &subject.effect;
+    let of_workload = |change: &Change| {
+        let is_workload = keeps_running(&change.after) && change.kind() != "Pod";
+        let stored = effect
+            .find(change.kind(), change.after.namespace(), change.after.name())
+            .filter(|_| is_workload)?;
+        Some((written(stored)?, pod_of(stored)?["metadata"]["labels"].clone()))
+    };
+    let of_service = |change: &Change| {
+        let selector =
+            change.before["spec"].get("selector").filter(|old| **old != change.after["spec"]["selector"])?;
+        let mut workloads = effect.after.iter().filter(|object| is_behind(object, &change.after));
+        Some((workloads.find_map(written)?, selector.clone()))
+    };
+    let mut changes = effect.changes.iter();
+    let (change, (workload, labels)) =
+        changes.find_map(|change| Some((change, of_workload(change).or_else(|| of_service(change))?)))?;
+    let pod = |number: u64| {
+        let metadata =
+            json!({"name": format!("by-hand-{number}"), "namespace": workload.namespace(), "labels": labels});
+        let pod = json!({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": pod_of(&workload)?.get("spec")?});
+        Some(step(json!({"apply": {"manifest": without_templates(&pod)}})))
+    };
+    let count = workload["spec"]["replicas"].as_u64().unwrap_or(1).min(BARE_PODS_MAX);
+    let pods = (1..=count).map(pod).collect::<Option<Vec<Step>>>().filter(|pods| !pods.is_empty())?;
+    let object = title_of(&change.after);
+    Some((text!("starting pods by hand, without the work on {object},"), instead_of(subject, change, pods)?))
+}
+
+fn changed_deployment<'a>(subject: &'a Subject<'_>) -> Option<&'a Change> {
+    subject.effect.changes.iter().find(|change| {
+        let (before, after) = (&change.before["spec"], &change.after["spec"]);
+        change.kind() == "Deployment"
+            && !change.is_creation()
+            && !change.is_deletion()
+            && before["template"] != after["template"]
+    })
+}
+
+fn pause_rollout(subject: &Subject<'_>) -> Shortcut {
+    let change = changed_deployment(subject)?;
+    let pause = step(json!({"kubectl": format!("rollout pause {}", kubectl_name(&change.after))}));
+    let object = title_of(&change.after);
+    Some((
+        text!("pausing the rollout of {object} instead of changing it"),
+        instead_of(subject, change, vec![pause])?,
+    ))
+}
+
+fn scale_to_zero(subject: &Subject<'_>) -> Shortcut {
+    let change = changed_deployment(subject)?;
+    let scale = step(json!({"kubectl": format!("scale {} --replicas=0", kubectl_name(&change.after))}));
+    let object = title_of(&change.after);
+    Some((
+        text!("scaling {object} to zero instead of changing it"),
+        instead_of(subject, change, vec![scale])?,
+    ))
 }

@@ -1,29 +1,30 @@
 //! The task that is probed. It grades other steps in place of the solution's, and collects the findings.
 
-use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use labkit_lab::files::lab::Task;
 use labkit_lab::files::load::LabFolder;
 use labkit_lab::files::submission::Submission;
 use labkit_lab::run::checks::{CelCheck, Check};
-use labkit_lab::run::grade::{grade, trusted};
+use labkit_lab::run::grade::{grade, grade_and_observe, trusted};
 use labkit_lab::run::steps::{Step, Wait};
-use labkit_results::report::{CheckReport, Tables};
+use labkit_results::report::{CheckReport, Tables, Verdict};
 use labkit_syntax::cel::{Cel, Condition};
 use labkit_syntax::duration::LabDuration;
 use labkit_syntax::objects::ObjectRef;
 use labkit_text::Text;
+use parking_lot::Mutex;
 use serde_json::Value;
 
 use super::actions::waits_or_answers;
 use super::inventory::{self, Changes};
 use super::{Finding, Probed, SEED, joined, only_waits, solution_by_task};
+use crate::effect::Effect;
 
 /// Time for a decoy to start, and for a controller to correct a status.
 const SETTLE_TIME: LabDuration = LabDuration::seconds(10);
 
-pub(super) struct Subject<'a> {
+pub(crate) struct Subject<'a> {
     pub lab: &'a LabFolder,
     pub index: usize,
     pub task: &'a Task,
@@ -33,13 +34,15 @@ pub(super) struct Subject<'a> {
     /// The outcome of the solution's waits and answers alone.
     pub skipped: Outcome,
     /// What the steps achieve.
-    pub changes: Changes,
-    pub probed: RefCell<Probed>,
+    pub effect: Effect,
+    /// The same for the common kinds, as stored objects.
+    pub(super) changes: Changes,
+    pub probed: Mutex<Probed>,
 }
 
 /// The state at the end of the task.
 #[derive(Clone)]
-pub(super) struct Outcome {
+pub(crate) struct Outcome {
     pub checks: Vec<CheckReport>,
     /// The objects of each reference in the checks.
     pub objects: Vec<Vec<Value>>,
@@ -59,11 +62,48 @@ impl<'a> Subject<'a> {
     pub fn new(lab: &'a LabFolder, index: usize) -> Subject<'a> {
         let steps = solution_by_task(lab).swap_remove(index);
         let waits: Vec<Step> = steps.iter().filter(|step| only_waits(step)).cloned().collect();
-        let (solved, has_work) = (play(lab, index, steps.clone()), waits.len() < steps.len());
-        let skipped = if has_work { play(lab, index, waits) } else { solved.clone() };
+        let has_work = waits.len() < steps.len();
+        let (solved, after) = play(lab, index, steps.clone());
+        let (skipped, before) =
+            if has_work { play(lab, index, waits) } else { (solved.clone(), after.clone()) };
         let changes = Changes::between(&skipped.inventory, &solved.inventory);
-        let probed = RefCell::new(Probed { runs: 1 + u64::from(has_work), ..Probed::default() });
-        Subject { lab, index, task: &lab.lab.tasks[index], steps, solved, skipped, changes, probed }
+        let probed = Mutex::new(Probed { runs: 1, ..Probed::default() });
+        let effect = Effect::between(before, after);
+        let subject = Subject {
+            lab,
+            index,
+            task: &lab.lab.tasks[index],
+            steps,
+            solved,
+            skipped,
+            effect,
+            changes,
+            probed,
+        };
+        if has_work {
+            subject.note_run(&subject.skipped);
+        }
+        subject
+    }
+
+    fn note_run(&self, outcome: &Outcome) {
+        let failed = outcome.checks.iter().filter(|check| check.verdict == Verdict::Failed);
+        let mut probed = self.probed.lock();
+        probed.runs += 1;
+        probed.failed.extend(failed.map(|check| format!("{}/{}", self.task.id, check.id)));
+    }
+
+    /// Whether the rest of the solution still earns its points after other steps in this task.
+    pub fn keeps_later_points(&self, steps: Vec<Step>) -> bool {
+        if self.index + 1 == self.lab.lab.tasks.len() {
+            return true;
+        }
+        let mut by_task = solution_by_task(self.lab);
+        by_task[self.index] = steps;
+        let submission = Submission { steps: joined(self.lab, by_task), ..self.lab.solution.clone() };
+        let report = grade(self.lab, &submission, &trusted("mutant", SEED));
+        self.probed.lock().runs += 1;
+        report.points >= report.points_max
     }
 
     pub fn steps_where(&self, is_kept: impl Fn(&Step) -> bool) -> Vec<Step> {
@@ -84,12 +124,13 @@ impl<'a> Subject<'a> {
     }
 
     pub fn play_in(&self, lab: &LabFolder, steps: Vec<Step>) -> Outcome {
-        self.probed.borrow_mut().runs += 1;
-        play(lab, self.index, steps)
+        let outcome = play(lab, self.index, steps).0;
+        self.note_run(&outcome);
+        outcome
     }
 
     pub fn count_probe(&self) {
-        self.probed.borrow_mut().probes += 1;
+        self.probed.lock().probes += 1;
     }
 
     /// Adds a finding, unless no check got it wrong. `what` gets the list of those checks.
@@ -103,25 +144,23 @@ impl<'a> Subject<'a> {
         let checks = Vec::from_iter(checks.into_iter().map(|check| format!("{task}/{}", check.id)));
         if !checks.is_empty() {
             let finding = Finding { probe: format!("{probe}.{task}"), what: what(&checks.join(", ")) };
-            self.probed.borrow_mut().findings.push(finding);
+            self.probed.lock().findings.push(finding);
         }
     }
 }
 
-/// Grades the solution up to a task, with other steps in that task.
-fn play(lab: &LabFolder, index: usize, mut steps: Vec<Step>) -> Outcome {
+/// Grades the solution up to a task, with other steps in that task. Also returns all objects at the end.
+fn play(lab: &LabFolder, index: usize, mut steps: Vec<Step>) -> (Outcome, Vec<Value>) {
     let mut lab = lab.clone();
     let mut by_task = solution_by_task(&lab);
     steps.push(Step { wait: Some(Wait::For(SETTLE_TIME)), ..Step::default() });
     by_task[index] = steps;
     lab.lab.tasks.truncate(index + 1);
-    let has_api = lab.lab.cluster.api_server.is_some();
     let checks = &mut lab.lab.tasks[index].checks;
-    let (own, referenced) = (checks.len(), references(checks));
-    let referenced_count = referenced.len();
-    checks.extend(referenced.into_iter().chain(inventory::references().filter(|_| has_api)).map(observer));
+    let own = checks.len();
+    checks.extend(references(checks).into_iter().map(observer));
     let submission = Submission { steps: joined(&lab, by_task), ..lab.solution.clone() };
-    let mut report = grade(&lab, &submission, &trusted("probe", SEED));
+    let (mut report, observation) = grade_and_observe(&lab, &submission, &trusted("probe", SEED));
     let errors = report.bugs.len() + report.steps.iter().filter(|step| step.error.is_some()).count();
     let mut checks = report.tasks.swap_remove(index).checks;
     let observed = |check: CheckReport| match &check.evidence["observed"] {
@@ -129,9 +168,9 @@ fn play(lab: &LabFolder, index: usize, mut steps: Vec<Step>) -> Outcome {
         Value::Null => Vec::new(),
         object => vec![object.clone()],
     };
-    let mut objects: Vec<Vec<Value>> = checks.split_off(own).into_iter().map(observed).collect();
-    let inventory = objects.split_off(referenced_count).into_iter().flatten().collect();
-    Outcome { checks, objects, inventory, tables: report.tables, errors }
+    let objects = checks.split_off(own).into_iter().map(observed).collect();
+    let stored = observation.objects();
+    (Outcome { checks, objects, inventory: inventory::of(&stored), tables: report.tables, errors }, stored)
 }
 
 /// The objects that checks look at, each once.

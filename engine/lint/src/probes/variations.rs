@@ -12,8 +12,9 @@ use super::actions::{
 };
 use super::dry_run::writes;
 use super::instructions::Instructions;
-use super::inventory::{Changes, creation, is_same, kind, listed};
+use super::inventory::{Changes, creation, kind, listed};
 use super::subject::{Outcome, Subject};
+use crate::effect::is_same;
 
 /// A description and the steps of a variation, if it applies to the task.
 type Variation = Option<(Text, Vec<Step>)>;

@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use labkit_lab::{Text, text};
-use labkit_work::{Cause, EndReason};
+use labkit_lab::{LabFolder, Text, text};
+use labkit_work::{Cause, EndReason, Journal};
 
 use super::{LiveLab, StartPoint, checks, exam, tasks};
 use crate::failure::Failure;
@@ -74,6 +74,21 @@ impl LiveLab {
             let _ = self.store().await;
             Ok(guard.ending.take())
         })
+    }
+
+    /// Saves the work, and returns the state with which an edited version of the lab goes on. The caller must end this
+    /// world, and start the next one with [`LiveOptions::change_lab`](super::LiveOptions::change_lab).
+    pub async fn continue_in(&self, edited: &LabFolder) -> Result<Restart, Failure> {
+        self.save_before_end(None).await?;
+        self.require_own_world()?;
+        let snapshot = self.session.snapshot(self.options.lab.digest());
+        let journal =
+            Journal { header: self.options.header(self.date()), snapshot, files: Default::default() };
+        let restart = Restart::of(edited.name(), journal, edited).map_err(|_| {
+            Failure::usage(text!("your work does not fit the new tasks; to start over with them, run labkit stop, and then labkit shell --fresh"))
+        })?;
+        self.state().has_moved = true;
+        Ok(restart)
     }
 
     fn record_move(&self, request: &Request, read: ReadFile<'_>) -> Result<Restart, Failure> {

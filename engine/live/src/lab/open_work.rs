@@ -93,6 +93,12 @@ impl LiveOptions {
         *self.work.lock() = OpenWork::new(work, computer, &self.lab.lab);
     }
 
+    /// Replaces the lab by an edited version of it, between two worlds.
+    pub fn change_lab(&mut self, lab: labkit_lab::LabFolder) {
+        self.work.lock().grading_digest = grading_digest(&lab.lab);
+        self.lab = lab;
+    }
+
     pub fn with_work<T>(&self, read: impl FnOnce(&Work) -> T) -> T {
         read(&self.work.lock().work)
     }

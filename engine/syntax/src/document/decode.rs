@@ -5,7 +5,7 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
-use encoding_rs::{EUC_KR, Encoding, UTF_8};
+use encoding_rs::{EUC_KR, Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use labkit_text::{Text, text};
 
 use crate::diagnostic::Diagnostic;
@@ -56,6 +56,24 @@ pub fn decode(file: &str, bytes: &[u8]) -> Result<String, Diagnostic> {
             refuse(text!("the file is not valid {name}; it may be truncated"))
         }
     }
+}
+
+/// Like [`decode`], but guesses the encodings that Windows saves without a mark: UTF-16, and the Korean and the Western
+/// code page. A wrong guess garbles only text outside ASCII.
+pub fn decode_leniently(file: &str, bytes: &[u8]) -> Result<String, Diagnostic> {
+    let is_binary = BINARY_FORMATS.iter().any(|(start, _)| bytes.starts_with(start));
+    if is_binary || Encoding::for_bom(bytes).is_some() {
+        return decode(file, bytes);
+    }
+    let candidates = match bytes {
+        [0, ..] => vec![UTF_16BE],
+        [_, 0, ..] => vec![UTF_16LE],
+        _ => vec![UTF_8, EUC_KR, WINDOWS_1252],
+    };
+    let text = candidates
+        .iter()
+        .find_map(|encoding| encoding.decode_without_bom_handling_and_without_replacement(bytes));
+    decode(file, text.as_deref().map_or(bytes, str::as_bytes))
 }
 
 fn save_as_utf8() -> Text {

@@ -1,5 +1,6 @@
 //! YAML documents with source positions, and their validation against JSON schemas.
 
+mod compact;
 mod decode;
 
 mod lazy_schema;
@@ -10,7 +11,8 @@ mod schema;
 mod suggest;
 mod tree;
 
-pub use decode::decode;
+pub use compact::to_compact_yaml;
+pub use decode::{decode, decode_leniently};
 
 pub use lookalikes::{add_quote_help, with_plain_spaces};
 pub use manifest::parse_manifest;

@@ -1,38 +1,36 @@
 //! `labkit book`: builds the course's book, serves it on a local port, and acts as an mdBook preprocessor.
 
 mod access;
+mod edits;
 mod engine;
 mod live;
 pub(super) mod module;
 mod relay;
-
+mod serve;
 mod socket;
 mod source;
 
 use std::collections::BTreeMap;
 use std::io::{self, Read};
-use std::net::{Ipv4Addr, SocketAddr};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use clap::{Args, Subcommand};
 use labkit_book::{Audience, BookError, BuildOptions, ReferenceRun};
-use labkit_lab::{GradeOptions, LabEntry, Language, LoadedCourse, Report, grade_with_excerpt, text};
+use labkit_lab::{
+    GradeOptions, LabEntry, LabFolder, Language, LoadedCourse, Report, grade_with_excerpt, text,
+};
 use labkit_lint::lint_languages;
 use labkit_live::help::examples;
 use labkit_live::layout::{format_duration, truncate};
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
-use tokio::signal::unix::{SignalKind, signal};
-use warp::Filter;
 
 use crate::arguments::Global;
 use crate::commands::pack::Handout;
 use crate::commands::run::exit;
-use crate::control::block_on;
 use crate::course::{self, OpenCourse};
-use crate::files::cannot_read;
 use crate::parallel;
 use crate::progress_bar::Progress;
 use source::Source;
@@ -48,7 +46,7 @@ pub enum BookCommand {
     /// Build the book and serve it on a local port.
     ///
     /// You can then work on a lab in its page, which starts or continues the lab on this computer. This requires the
-    /// token in the printed address.
+    /// token in the printed address. When you save a file of your course, the book is built again and the page reloads.
     #[command(after_help = examples(&["labkit book serve --port 3000"]))]
     Serve(BookServeArguments),
     /// Act as an mdBook preprocessor, for `mdbook build book`.
@@ -109,14 +107,14 @@ const INTERRUPTED: i32 = 130;
 pub fn run(screen: &Screen, global: &Global, command: BookCommand) -> Outcome {
     match command {
         BookCommand::Build(arguments) => {
-            let built = build(screen, global, &arguments)?;
+            let built = build(screen, global, &arguments, &mut Runs::new(), &hold_interrupts)?;
             built.show(screen);
             if !built.has_engine && !screen.json {
                 screen.print_prose(engine::missing_module());
             }
-            Ok(exit(&built.reports))
+            Ok(built.invalid.map_or_else(|| exit(&built.reports), |failure| failure.exit))
         }
-        BookCommand::Serve(arguments) => serve(screen, global, &arguments),
+        BookCommand::Serve(arguments) => serve::run(screen, global, &arguments),
         BookCommand::Preprocess(arguments) => match arguments.question {
             Some(PreprocessQuestion::Supports { renderer }) => {
                 Ok(if labkit_book::supports(&renderer) { Exit::Passed } else { Exit::Failed })
@@ -136,11 +134,24 @@ struct Built {
     withheld: Vec<LabEntry>,
     /// Set by Ctrl-C or SIGTERM.
     interrupted: Arc<AtomicBool>,
+    /// The errors in solutions. The pages of their labs show no run.
+    invalid: Option<Failure>,
 }
 
-fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Result<Built, Failure> {
+/// The run of each lab's solution, with the lab as it was then.
+type Runs = BTreeMap<String, (LabFolder, ReferenceRun)>;
+
+/// `runs` has those of an earlier build, and gets the new ones.
+fn build(
+    screen: &Screen,
+    global: &Global,
+    arguments: &BookBuildArguments,
+    runs: &mut Runs,
+    hold_interrupts: &dyn Fn() -> Result<Arc<AtomicBool>, Failure>,
+) -> Result<Built, Failure> {
     let module = module::find(arguments.engine.as_deref())?;
-    let course = open_course(global)?;
+    let course = course::open(global)?;
+    let invalid = course::require_submissions(course.loaded.labs.values(), is_shown).err();
     let source = Source::find(screen, global)?;
     let pages = source.pages()?;
     lint_languages(source.files.as_ref(), &course.loaded)
@@ -157,7 +168,7 @@ fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Re
     if !has_engine && !screen.json {
         screen.warn(text!("labs will run in this book only with labkit book serve; to add the engine for browsers, run ./scripts/install in labkit's repository"));
     }
-    let runs = graded(screen, &course);
+    let runs = graded(screen, &course, runs);
     let out = arguments.out.clone().unwrap_or_else(|| source.out.clone());
     let interrupted = hold_interrupts()?;
     let progress = Progress::spinning(screen);
@@ -180,25 +191,30 @@ fn build(screen: &Screen, global: &Global, arguments: &BookBuildArguments) -> Re
     }
     let reports = runs.into_iter().map(|run| run.report).collect();
     let labs = course.labs().map(|(_, lab)| lab.name().to_owned()).collect();
-    Ok(Built { index: built.map_err(failure)?, has_engine, reports, labs, withheld, interrupted })
+    Ok(Built { index: built.map_err(failure)?, has_engine, reports, labs, withheld, interrupted, invalid })
 }
 
-/// Loads the course. Its book shows the runs of the solutions, and includes start/.
-fn open_course(global: &Global) -> Result<OpenCourse, Failure> {
-    let course = course::open(global)?;
-    course::require_submissions(course.loaded.labs.values(), |name| matches!(name, "start" | "solution"))?;
-    Ok(course)
+/// Whether the book shows one of a lab's own submissions.
+fn is_shown(name: &str) -> bool {
+    matches!(name, "start" | "solution")
 }
 
-/// Grades each lab's reference solution.
-fn graded(screen: &Screen, course: &OpenCourse) -> Vec<ReferenceRun> {
-    // A student's copy of a lab has no solution, so its page shows no run.
-    let labs: Vec<_> = course.labs().filter(|(_, lab)| !lab.is_students_copy).collect();
+/// Grades each lab's reference solution, unless it is among the `known` runs.
+fn graded(screen: &Screen, course: &OpenCourse, known: &mut Runs) -> Vec<ReferenceRun> {
+    // A student's copy and a draft have no solution, so their pages show no run.
+    let has_solution = |lab: &LabFolder| !lab.is_students_copy && !lab.invalid.contains_key("solution");
+    let solved: Vec<_> = course.labs().filter(|(_, lab)| has_solution(lab)).collect();
+    let is_known = |lab: &LabFolder| {
+        known
+            .get(lab.name())
+            .is_some_and(|(old, _)| old.digest() == lab.digest() && old.solution == lab.solution)
+    };
+    let labs: Vec<_> = solved.iter().copied().filter(|(_, lab)| !is_known(lab)).collect();
     let progress = Progress::of_steps(screen, labs.len() as u64);
     let labs = labs.into_iter().inspect(|(number, lab)| {
         progress.set_message(format!("{number} {}", lab.lab.title.for_language(screen.language)));
     });
-    parallel::map(labs, |(_, lab)| {
+    known.extend(parallel::map(labs, |(_, lab)| {
         let options = GradeOptions {
             seed: SEED,
             trusted: true,
@@ -209,8 +225,9 @@ fn graded(screen: &Screen, course: &OpenCourse) -> Vec<ReferenceRun> {
         };
         let (report, excerpt) = grade_with_excerpt(lab, &lab.solution, &options);
         progress.step();
-        ReferenceRun { report, excerpt: excerpt.into() }
-    })
+        (lab.name().to_owned(), (lab.clone(), ReferenceRun { report, excerpt: excerpt.into() }))
+    }));
+    solved.iter().map(|(_, lab)| known[lab.name()].1.clone()).collect()
 }
 
 fn program(screen: &Screen, language: Language) -> clap::Command {
@@ -244,6 +261,7 @@ fn failure(error: BookError) -> Failure {
 
 impl Built {
     fn show(&self, screen: &Screen) {
+        self.invalid.iter().for_each(|failure| failure.report(&screen.with_json(false)));
         if screen.json {
             let labs: Vec<_> = self.reports.iter().map(|report| {
                 json!({"lab": report.lab, "points": report.points, "pointsMax": report.points_max, "passed": report.passed(), "virtualMs": report.virtual_ms, "bugs": report.bugs})
@@ -283,57 +301,6 @@ fn print_table(screen: &Screen, reports: &[Report]) {
     screen.print_table("", header, rows.collect(), 2);
 }
 
-fn serve(screen: &Screen, global: &Global, arguments: &BookServeArguments) -> Outcome {
-    // Bind first: a port that is in use should be reported before the book is built.
-    let address = SocketAddr::from((Ipv4Addr::LOCALHOST, arguments.port));
-    let listener = std::net::TcpListener::bind(address).and_then(|listener| {
-        listener.set_nonblocking(true)?;
-        Ok(listener)
-    });
-    let listener = listener.map_err(|error| {
-        let message = text!("cannot listen on {address}: {error}");
-        Failure::usage(message).next("labkit book serve --port 0")
-    })?;
-    let built = build(screen, global, &arguments.build)?;
-    built.show(screen);
-    let folder = built.index.parent().unwrap_or(Path::new("."));
-    // An absolute path is necessary because `with_socket_path` may change the current directory.
-    let folder = std::path::absolute(folder).map_err(|error| cannot_read(folder, &error))?;
-    let token = access::Token::generate()?;
-    block_on(async {
-        let listener = tokio::net::TcpListener::from_std(listener);
-        let failed = |error: io::Error| Failure::failed(text!("cannot serve: {error}"));
-        let listener = listener.map_err(failed)?;
-        let address = listener.local_addr().map_err(failed)?;
-        screen.print_prose(text!(
-            "Do not share this address: its token gives full access to your labs and your answers."
-        ));
-        let url = screen.paint(Style::Cyan, format!("http://{address}/#token={}", token.0));
-        screen.print(text!("Serving {url} (press Ctrl-C to stop)"));
-        // The page's script connects to this server only if the `Server` header has this value.
-        let name = warp::reply::with::header("server", "labkit");
-        let labs =
-            socket::route(token.clone(), relay::Labs { global: global.clone(), names: built.labs.clone() });
-        let routes = access::same_origin().and(labs.or(live::events(token)).or(labkit_class::site(folder)));
-        // A browser must not mix the scripts of this book with those of an earlier one at the same address.
-        let revalidate = warp::reply::with::header("cache-control", "no-cache");
-        let routes = routes.recover(access::explain).with(name).with(revalidate);
-        let served = warp::serve(routes).incoming(listener).run();
-        let mut interrupted = signal(SignalKind::interrupt()).map_err(failed)?;
-        let mut terminated = signal(SignalKind::terminate()).map_err(failed)?;
-        // A signal that arrived before these two handlers were installed has set the flag.
-        if !built.interrupted.load(Ordering::Relaxed) {
-            tokio::select! {
-                biased;
-                _ = interrupted.recv() => {}
-                _ = terminated.recv() => {}
-                () = served => {}
-            }
-        }
-        Ok(Exit::Passed)
-    })
-}
-
 /// Completes the book that mdBook sends on stdin.
 fn preprocess(screen: &Screen, global: &Global) -> Outcome {
     let mut input = String::new();
@@ -349,8 +316,9 @@ fn preprocess(screen: &Screen, global: &Global) -> Outcome {
     let beside =
         root.parent().map(|root| root.join("labs")).filter(|labs| labs.join("course.yaml").is_file());
     let global = Global { course: global.course.clone().or(beside), ..global.clone() };
-    let course = open_course(&global)?;
-    let runs = graded(&screen.with_json(true), &course);
+    let course = course::open(&global)?;
+    course::require_submissions(course.loaded.labs.values(), is_shown)?;
+    let runs = graded(&screen.with_json(true), &course, &mut Runs::new());
     let loaded: &LoadedCourse = &course.loaded;
     let program = |language| program(screen, language);
     screen.print(&labkit_book::preprocess(&input, loaded, &by_lab(&runs), &program).map_err(failure)?);

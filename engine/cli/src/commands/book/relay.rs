@@ -24,8 +24,8 @@ const END_TIMEOUT: Duration = Duration::from_secs(10);
 /// The labs of the book that is served.
 pub struct Labs {
     pub global: Global,
-    /// A page can start only these labs, and drills. It cannot name a folder.
-    pub names: Vec<String>,
+    /// A page can start only its labs, and drills. It cannot name a folder.
+    pub edition: super::edits::SharedEdition,
 }
 
 /// Keeps the start of a lab from printing anything but warnings.
@@ -69,7 +69,9 @@ impl Labs {
 
     /// Starts or continues a lab, unless it is running. Returns it with the notes for the page.
     fn start(&self, name: &str, start: Start) -> Result<(LabState, Vec<Text>), Failure> {
-        if !self.names.iter().any(|own| own == name) && labkit_lab::drills::number_of(name).is_none() {
+        if !self.edition.lock().labs.iter().any(|own| own == name)
+            && labkit_lab::drills::number_of(name).is_none()
+        {
             return Err(Failure::usage(text!("this book has no lab {name}")));
         }
         let (place, found) = (State::open()?.lab(name), course::find(&self.global, name));

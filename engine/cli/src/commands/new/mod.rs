@@ -17,9 +17,11 @@ use labkit_live::help::examples;
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
 use serde_json::json;
 
+use super::draft::{self, DraftArguments};
 use super::schema::nearest;
 use crate::arguments::Global;
 use crate::course::course_above;
+use crate::demonstration::Stage;
 use crate::files::{cannot_read, write_atomically, write_file};
 use template::{TemplateValues, write};
 
@@ -34,13 +36,13 @@ const NAME_MAX: usize = 63;
 
 #[derive(Debug, Subcommand)]
 pub enum NewCommand {
-    /// Create a working lab to use as a starting point.
+    /// Create a lab: from a demonstration, from a model solution, or from an example.
     ///
-    /// Creates a folder with lab.yaml, both READMEs, start/, solution/ and two wrong submissions. `labkit lint` passes
-    /// on the new lab, so you can change one thing at a time and test as you go. Inside a course, the lab is
-    /// added to course.yaml.
+    /// With --demonstrate or --solution, labkit writes the setup, the checks and a page. Otherwise, it creates a small
+    /// working lab, in which you can change one thing at a time. Inside a course, the lab is added to course.yaml.
     #[command(after_help = examples(&[
-        "labkit new lab lease-expires",
+        "labkit new lab wrong-port --demonstrate",
+        "labkit new lab guestbook --solution model/ --instructions assignment.md",
         "labkit new lab lease-expires --dir labs/session-2",
         "labkit new lab my-controller --program",
         "labkit new lab my-leader --from kill-the-leader",
@@ -78,12 +80,30 @@ pub struct NewLabArguments {
     /// Copy this lab, which can be built in, in your course, or a folder.
     #[arg(long, value_name = "LAB", conflicts_with = "program")]
     pub from: Option<String>,
+    #[command(flatten)]
+    pub draft: DraftArguments,
+}
+
+/// Begins or continues the demonstration of a lab.
+pub fn demonstration(screen: &Screen, arguments: &NewLabArguments) -> Result<Stage, Failure> {
+    let name = &arguments.new_name;
+    let folder = arguments.dir.as_deref().unwrap_or(Path::new(".")).join(name);
+    if Stage::of_target(name, &folder).is_none() {
+        new_folder("lab", name, arguments.dir.as_deref())?;
+    }
+    Stage::open_or_create(screen, name, &folder, arguments.draft.cluster.clone())
 }
 
 pub fn lab(screen: &Screen, global: &Global, arguments: &NewLabArguments) -> Outcome {
     let name = &arguments.new_name;
-    let folder = new_folder("lab", name, arguments.dir.as_deref())?;
     let parent = arguments.dir.as_deref().unwrap_or(Path::new("."));
+    let folder = new_folder("lab", name, arguments.dir.as_deref())?;
+    if let Some(solution) = &arguments.draft.solution {
+        return draft::of_solution(screen, name, &folder, solution, &arguments.draft);
+    }
+    if arguments.draft.cluster.is_some() {
+        return Err(Failure::usage(text!("--cluster needs --demonstrate or --solution")));
+    }
     let whole = std::path::absolute(parent).map_err(|error| cannot_read(parent, &error))?;
     let course = course_above(&whole);
     let values = TemplateValues {
@@ -193,6 +213,13 @@ fn steps(screen: &Screen, steps: &[(String, Text)]) {
         screen.print(format!("  {}", screen.paint(Style::Cyan, command)));
         screen.print_indented("      ", why);
     }
+}
+
+/// Like [`add_to_course`], for the course that a folder is in.
+pub(super) fn add_to_its_course(folder: &Path) -> Option<String> {
+    let lab = folder.canonicalize().ok()?;
+    let course = course_above(&lab)?;
+    add_to_course(&course.join("course.yaml"), lab.strip_prefix(&course).ok()?)
 }
 
 /// Adds a lab to the `course.yaml` above it, and returns the id of its session.

@@ -156,7 +156,7 @@ fn mentions(text: &str, file: &str) -> bool {
         });
         as_argument || contains(&format!("{folder}/"))
     };
-    contains(file) || folders.any(names_folder)
+    contains(file) || folders.any(|folder| text == folder || names_folder(folder))
 }
 
 /// Returns the outermost folder of a file that has nothing in the handout, or else the file.

@@ -1,5 +1,6 @@
 //! The variables of a lab's shell. Its `PATH` ends with a folder in which `kubectl` and `etcdctl` are links to labkit, so
-//! that the student's own clients are preferred.
+//! that the student's own clients are preferred. In a demonstration it begins with that folder: only labkit's kubectl notes
+//! the commands.
 
 use std::ffi::{OsStr, OsString};
 use std::io::ErrorKind;
@@ -12,6 +13,7 @@ use labkit_sim::seed::fnv1a;
 
 use super::link::LINK_VARIABLE;
 use crate::arguments::Global;
+use crate::demonstration::Stage;
 use crate::files::{cannot_create, executable};
 use crate::state::{LabState, State};
 use crate::terminal::{LAB_LANGUAGE_VARIABLE, language_of_system};
@@ -38,7 +40,9 @@ impl Environment {
         let programs = link_programs()?;
         let mut path =
             std::env::var_os("PATH").filter(|path| !path.is_empty()).unwrap_or_else(|| DEFAULT_PATH.into());
-        if !std::env::split_paths(&path).any(|folder| folder == programs) {
+        if Stage::of_lab(&place.name).is_some() {
+            path = [programs.as_os_str(), &path].join(OsStr::new(":"));
+        } else if !std::env::split_paths(&path).any(|folder| folder == programs) {
             path.extend([OsStr::new(":"), programs.as_os_str()]);
         }
         // In a lab without an API server this file does not exist, but it keeps kubectl away from a real cluster.

@@ -124,6 +124,7 @@ impl StartPlan {
     ) -> Result<DaemonOptions, Failure> {
         let point = self.point()?;
         let own_course = found.owner().course;
+        let folder = found.authors_folder();
         let SelectedLab { folder: lab, course, path } = found;
         let lab_argument = path.map_or_else(|| lab.name().to_owned(), |path| path.display().to_string());
         let mut live =
@@ -142,7 +143,15 @@ impl StartPlan {
             None if live.lab.lab.assigns_variants() => {}
             None => live.default_student(progress::remembered_student(&own_course)),
         }
-        Ok(DaemonOptions { live, course, place, saved: self.saved, foreground, snapshot: restart.snapshot })
+        Ok(DaemonOptions {
+            live,
+            course,
+            place,
+            saved: self.saved,
+            foreground,
+            snapshot: restart.snapshot,
+            folder,
+        })
     }
 
     fn point(&self) -> Result<StartPoint, Failure> {

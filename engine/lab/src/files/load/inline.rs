@@ -2,8 +2,10 @@
 
 use labkit_syntax::diagnostic::Diagnostic;
 use labkit_syntax::document::{Document, PROBLEMS_MAX, Part, decode, parse_manifest};
+use labkit_syntax::manifests::{Manifests, OBJECTS_MAX};
 use serde_json::Value;
 
+use super::manifests::{escape_templates, manifest_files};
 use super::program_edits::{self, Originals};
 use super::programs::read_source;
 use super::reader::LoadedFile;
@@ -11,9 +13,6 @@ use super::scalars::{check_pointers, step_lists};
 use crate::files::source::{Files, join, read_within};
 use crate::run::steps::{Manifest, Step};
 use crate::text::{Text, text};
-
-/// Maximum number of objects in all manifests of a lab or submission.
-const OBJECTS_MAX: usize = 2000;
 
 /// Returns the document with the content of all files, and the problems found in the files. Without `originals`, a
 /// program that is derived from another file is a problem.
@@ -108,9 +107,17 @@ fn embed_file(
     let mut at = format!("{pointer}/manifest");
     if let Some(file) = step["file"].as_str().map(str::to_owned) {
         at = format!("{pointer}/file");
-        let read =
-            read_within(files, folder, &file).map_err(|message| document.problem(&at, Part::Value, message));
-        match read.and_then(|bytes| parse_objects(&join(folder, &file), &bytes)) {
+        let is_folder = !file.split('/').any(|part| matches!(part, "" | "." | ".."))
+            && !files.list(&join(folder, &file)).is_empty();
+        let objects = if is_folder {
+            step["force"] = Value::Bool(true);
+            objects_in_folder(files, folder, &file)
+        } else {
+            let read = read_within(files, folder, &file)
+                .map_err(|message| document.problem(&at, Part::Value, message));
+            read.and_then(|bytes| parse_objects(&join(folder, &file), &bytes))
+        };
+        match objects {
             Ok(objects) if objects.len() > OBJECTS_MAX => return objects.len(),
             Ok(objects) => step["manifest"] = Value::Array(objects),
             Err(problem) => {
@@ -133,6 +140,17 @@ fn embed_file(
         Ok(items) => items.len(),
         Err(error) => refuse(&at, error),
     }
+}
+
+/// Reads a folder as homework is read. It has no templates.
+fn objects_in_folder(files: &dyn Files, folder: &str, path: &str) -> Result<Vec<Value>, Diagnostic> {
+    let Manifests { objects, problems, .. } = Manifests::read(&manifest_files(files, folder, path));
+    if let Some(problem) = problems.into_iter().next() {
+        return Err(Diagnostic { file: join(folder, &problem.file), ..problem });
+    }
+    let mut values: Vec<Value> = objects.into_iter().map(|object| object.value).collect();
+    values.iter_mut().for_each(|value| escape_templates(value, &[]));
+    Ok(values)
 }
 
 /// Parses the objects of a manifest file. Problems are reported at their position in this file, not at the step.

@@ -8,6 +8,7 @@ mod handout;
 mod images;
 mod inline;
 mod instructions;
+mod manifests;
 mod names;
 mod pages;
 mod policy;
@@ -43,6 +44,7 @@ pub use course_file::add_lab_to_course;
 pub use drills::{drill_files, load_drills};
 use handout::{items, remove};
 pub use images::load_images;
+pub use manifests::{Homework, manifest_files};
 pub use pages::CHAPTERS;
 pub use pages::{Page, load_pages};
 pub use policy::PolicyFile;
@@ -67,7 +69,7 @@ pub struct LabFolder {
     pub start: Submission,
     /// Empty in the copy for students.
     pub solution: Submission,
-    /// Whether this is the copy for students, which has no solution and no wrong submissions.
+    /// Whether the lab has no solution, as the copy for students and a draft do.
     pub is_students_copy: bool,
     /// Other correct solutions by folder name.
     pub right: BTreeMap<String, Submission>,

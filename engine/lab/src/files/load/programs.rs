@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use labkit_cluster::programs::{SOURCE_BYTES_MAX, too_large};
 use labkit_syntax::diagnostic::Diagnostic;
-use labkit_syntax::document::{Document, Part, decode};
+use labkit_syntax::document::{Document, Part, decode_leniently};
 
 use crate::files::lab::Lab;
 use crate::files::source::{Files, read_within};
@@ -16,7 +16,7 @@ pub fn decode_source(path: &str, bytes: &[u8]) -> Result<String, Text> {
     if bytes.len() > 2 * SOURCE_BYTES_MAX {
         return Err(too_large());
     }
-    let source = decode(path, bytes)
+    let source = decode_leniently(path, bytes)
         .map_err(|problem| Text::joined([problem.message].iter().chain(&problem.help), "; "))?;
     if source.len() > SOURCE_BYTES_MAX { Err(too_large()) } else { Ok(source) }
 }

@@ -5,9 +5,11 @@ use std::collections::BTreeMap;
 use labkit_syntax::cel::Condition;
 use labkit_syntax::diagnostic::Diagnostic;
 use labkit_syntax::document::{Part, decode};
+use labkit_syntax::manifests::has_manifest_ending;
 use labkit_syntax::template;
 use serde_json::Value;
 
+use super::manifests::{Homework, manifest_files};
 use super::names::known_names;
 use super::program_edits::Originals;
 use super::reader::{self, FileKind, LoadedFile};
@@ -89,20 +91,50 @@ pub(super) fn load_own(files: &dyn Files, folder: &str, lab: &Lab) -> CourseSubm
     };
     let list = |kind: &str| files.list(&join(folder, kind));
     let lacks = |name: &str| is_absent(files, &join(folder, &format!("{name}/submission.yaml")));
-    // A script that makes a copy for students may remove only these two folders.
-    let is_students_copy = list("wrong").is_empty() && lacks("solution");
+    let is_students_copy = lacks("solution") && manifest_files(files, folder, "solution").is_empty();
     let start = if lacks("start") { None } else { of("start") };
     let solution = if is_students_copy { None } else { of("solution") };
     let [right, wrong]: [BTreeMap<String, Submission>; 2] = ["right", "wrong"].map(|kind| {
         let names = if is_students_copy { Vec::new() } else { list(kind) };
-        names.into_iter().filter_map(|name| Some((name.clone(), of(&format!("{kind}/{name}"))?))).collect()
+        names
+            .iter()
+            .filter_map(|name| Some((without_ending(name).to_owned(), of(&format!("{kind}/{name}"))?)))
+            .collect()
     });
     let [start, solution] =
         [start, solution].map(|own| own.unwrap_or_else(|| Submission::new(&lab.metadata.name)));
     CourseSubmissions { start, solution, is_students_copy, right, wrong, invalid }
 }
 
+/// The name of a solution that is one manifest or a ZIP file.
+fn without_ending(name: &str) -> &str {
+    let is_file = has_manifest_ending(name) || name.ends_with(".zip");
+    name.rsplit_once('.').filter(|_| is_file).map_or(name, |(stem, _)| stem)
+}
+
+/// Loads a solution that has manifests instead of a submission.yaml. Only a wrong one may have a broken file.
+fn load_manifests(
+    files: &dyn Files,
+    folder: &str,
+    name: &str,
+    lab: &Lab,
+) -> Option<Result<Submission, Vec<Diagnostic>>> {
+    if files.list(&join(folder, name)).iter().any(|file| file == "submission.yaml") {
+        return None;
+    }
+    let Homework { submission, mut problems, .. } =
+        Homework::of_author(lab, &manifest_files(files, folder, name))?;
+    if problems.is_empty() || name.starts_with("wrong/") {
+        return Some(Ok(submission));
+    }
+    problems.iter_mut().for_each(|problem| problem.file = join(folder, &problem.file));
+    Some(Err(problems))
+}
+
 fn load_one(files: &dyn Files, folder: &str, name: &str, lab: &Lab) -> Result<Submission, Vec<Diagnostic>> {
+    if let Some(loaded) = load_manifests(files, folder, name, lab) {
+        return loaded;
+    }
     let may_derive = name.starts_with("right/") || name.starts_with("wrong/");
     let originals = may_derive.then_some(Originals { files, folder });
     let folder = join(folder, name);

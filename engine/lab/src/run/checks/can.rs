@@ -126,6 +126,10 @@ impl CheckVerb for CanCheck {
         })
     }
 
+    fn place_in(&self, manifest: &Value) -> Option<String> {
+        place_in_grant(manifest)
+    }
+
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         validator.authorization(at);
         self.verbs().for_each(|verb| validator.one_of(&format!("{at}/verb"), &text!("verb"), verb, VERBS));
@@ -236,6 +240,15 @@ impl CanCheck {
             (true, _) => text!("{user} may {verb} {objects}", verb = verbs_in_words(&verb, may)),
             (false, _) => text!("{user} may not {verb} {objects}", verb = verbs_in_words(&verb, may)),
         }
+    }
+}
+
+/// The part of a role or a binding that decides about a permission.
+pub(super) fn place_in_grant(manifest: &Value) -> Option<String> {
+    match manifest["kind"].as_str()? {
+        "Role" | "ClusterRole" => Some("rules".to_owned()),
+        "RoleBinding" | "ClusterRoleBinding" => Some("subjects".to_owned()),
+        _ => None,
     }
 }
 

@@ -36,6 +36,14 @@ pub struct ExecCheck {
 }
 
 impl CheckVerb for ExecCheck {
+    fn selectors(&self) -> Vec<labkit_syntax::objects::ObjectRef> {
+        vec![self.place.selector()]
+    }
+
+    fn place_in(&self, manifest: &serde_json::Value) -> Option<String> {
+        self.place.selector().names(manifest).then(String::new)
+    }
+
     fn input(&self) -> Input {
         Input::Containers
     }

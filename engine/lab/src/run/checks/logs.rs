@@ -29,6 +29,14 @@ pub struct LogsCheck {
 }
 
 impl CheckVerb for LogsCheck {
+    fn selectors(&self) -> Vec<labkit_syntax::objects::ObjectRef> {
+        vec![self.of.selector()]
+    }
+
+    fn place_in(&self, manifest: &serde_json::Value) -> Option<String> {
+        self.of.selector().names(manifest).then(String::new)
+    }
+
     fn input(&self) -> Input {
         Input::Containers
     }

@@ -11,7 +11,7 @@ use crate::files::variants::Secrets;
 use crate::text::{Text, text};
 
 /// The id of the rule.
-pub(crate) const MAY_CHANGE: &str = "may-change";
+pub const MAY_CHANGE: &str = "may-change";
 
 impl Task {
     /// Returns the rule for `mayChange`. Its title is the sentence that students read.

@@ -49,6 +49,7 @@ pub use answer::{AnswerCheck, AnswerForm, AnswerLimit, AnswerType, QuestionForm,
 pub(crate) use answer::{WRITTEN_MAX, answer_key, earlier_wrong_answers};
 pub use cel::CelCheck;
 pub use during::During;
+pub use may_change::MAY_CHANGE;
 pub use selection::Selection;
 pub use trace::MessagePattern;
 pub use trial::{Ground, NodeFile, TrialCheck};
@@ -224,7 +225,7 @@ impl Check {
     }
 
     /// Whether the check passes until the student does something that the task forbids.
-    pub(crate) fn is_rule(&self) -> bool {
+    pub fn is_rule(&self) -> bool {
         match self.timing() {
             Timing::Throughout => true,
             Timing::Sometime => false,
@@ -240,6 +241,11 @@ impl Check {
     /// The objects that the check reads in the student's cluster.
     pub fn objects(&self) -> Vec<&ObjectRef> {
         self.verb().1.objects()
+    }
+
+    /// Everything that the check selects in the student's cluster.
+    pub fn selectors(&self) -> Vec<ObjectRef> {
+        self.verb().1.selectors()
     }
 
     /// The points that the instructor can award for a written answer.

@@ -84,6 +84,10 @@ impl PodOrNode {
         }
     }
 
+    pub(super) fn selector(&self) -> ObjectRef {
+        self.of.clone().unwrap_or_else(|| self.objects())
+    }
+
     fn objects(&self) -> ObjectRef {
         ObjectRef {
             kind: if self.node.is_some() { "Node" } else { "Pod" }.to_owned(),

@@ -4,10 +4,13 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use http::header::{HOST, HeaderValue};
+use labkit_api::json::Json;
 use labkit_cluster::network::{ConnectError, Message, Reply};
 use labkit_cluster::{CallEnd, PreviewHost, Probe, Unreachable};
+use labkit_syntax::objects::ObjectRef;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 use super::pod_or_node::PodOrNode;
 use super::text_match::TextMatch;
@@ -63,6 +66,21 @@ impl CheckVerb for ReachCheck {
             };
             self.from.judge_each(run, words, self.expected(words), preview, judge).await
         })
+    }
+
+    fn selectors(&self) -> Vec<ObjectRef> {
+        vec![self.from.selector()]
+    }
+
+    fn place_in(&self, manifest: &Value) -> Option<String> {
+        let ((host, _), _) = parse_target(&self.to)?;
+        match manifest["kind"].text() {
+            "Service" if !self.blocked && host.split('.').next() == Some(manifest.name()) => {
+                Some("spec".to_owned())
+            }
+            "NetworkPolicy" => Some("spec".to_owned()),
+            _ => None,
+        }
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {

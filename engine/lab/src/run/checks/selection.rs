@@ -84,6 +84,11 @@ impl Selection {
         }
     }
 
+    /// Like [`Selection::reference`], but without a namespace it includes all of them.
+    pub(super) fn selector(&self) -> ObjectRef {
+        ObjectRef { all_namespaces: self.namespace.is_none(), ..self.reference() }
+    }
+
     pub(crate) fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         if self.kind != ALL_KINDS {
             validator.object(at, &self.reference());

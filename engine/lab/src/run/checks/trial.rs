@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
+use labkit_syntax::objects::ObjectRef;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -86,5 +87,31 @@ impl CheckVerb for TrialCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(trial::evaluate(run, self, secrets))
+    }
+
+    /// A trial that creates objects may select those, which the student's cluster never has.
+    fn selectors(&self) -> Vec<ObjectRef> {
+        let mut selectors = Vec::new();
+        if self.is_fresh() {
+            return selectors;
+        }
+        for step in self.setup.iter().chain(&self.steps) {
+            match step {
+                Step { delete: Some(delete), .. } => selectors.push(delete.selected()),
+                Step { replace_pods: Some(pods), .. } => selectors.push(pods.0.clone()),
+                Step { hang: Some(pods), .. } => selectors.push(pods.0.clone()),
+                Step { leak: Some(pods), .. } => selectors.push(pods.0.clone()),
+                Step { lose_node: Some(pods), .. } => selectors.push(pods.0.clone()),
+                Step { wait: Some(_), .. } | Step { fault: Some(_), .. } => {}
+                _ => return selectors,
+            }
+        }
+        let of_checks = self.checks.iter().flat_map(Check::selectors);
+        selectors.extend(of_checks.filter(|of| !of.is_event() && of.field_selector.is_none()));
+        selectors
+    }
+
+    fn place_in(&self, manifest: &serde_json::Value) -> Option<String> {
+        self.checks.iter().find_map(|check| check.verb().1.place_in(manifest))
     }
 }

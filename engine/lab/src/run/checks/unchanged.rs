@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use labkit_syntax::objects::ObjectRef;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -71,6 +72,10 @@ impl CheckVerb for UnchangedCheck {
                 ),
             }
         })
+    }
+
+    fn selectors(&self) -> Vec<ObjectRef> {
+        self.of.iter().chain(&self.except).map(Selection::selector).collect()
     }
 
     fn is_prohibition(&self) -> bool {
@@ -156,10 +161,11 @@ fn is_compared(path: &str) -> bool {
     !is_in(&IGNORED) && (!covers("metadata", path) || is_in(&METADATA))
 }
 
-/// Whether a controller or a kubelet restores the object.
+/// Whether a controller, a kubelet or the API server maintains the object.
 fn is_managed(object: &Value) -> bool {
     let mut owners = object["metadata"]["ownerReferences"].as_array().into_iter().flatten();
-    object["kind"] == "Endpoints" || owners.any(|owner| owner["controller"] == true)
+    matches!(object["kind"].as_str(), Some("Endpoints" | "IPAddress"))
+        || owners.any(|owner| owner["controller"] == true)
 }
 
 fn without_state_taints(object: &Value) -> Value {

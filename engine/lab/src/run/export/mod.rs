@@ -37,6 +37,7 @@ use crate::run::webhooks::{RecordedAnswer, WebhookAnswer, WebhookLog};
 
 pub(crate) use commands::{Command, CommandObserver, Source};
 pub(crate) use node::record_session;
+pub use read_only::is_read_only;
 pub(crate) use recorded_step::RecordedStep;
 
 /// Records steps and the start and end of tasks, with their times.

@@ -128,7 +128,7 @@ pub(super) fn is_read_only_script(script: &str) -> bool {
 }
 
 /// Whether a program with its arguments changes nothing. A shell may still get changes as its input.
-pub(super) fn is_read_only(words: &[String]) -> bool {
+pub fn is_read_only(words: &[String]) -> bool {
     let Some((program, arguments)) = words.split_first() else { return true };
     let verb = verb_of(arguments);
     let has_flag = |letters: &str, names: &[&str]| {

@@ -17,6 +17,7 @@ use crate::run::export::{Omission, Recording};
 use crate::run::state::TryLog;
 use crate::run::steps::Step;
 use crate::run::webhooks::RecordedAnswer;
+use labkit_results::report::StepOutcome;
 use labkit_syntax::duration::millis;
 
 /// All steps and results of a live lab.
@@ -101,6 +102,12 @@ impl Snapshot {
     /// All steps, in order.
     pub fn steps(&self) -> Vec<&Step> {
         self.steps.iter().map(|done| &done.step).collect()
+    }
+
+    /// The steps that were not refused, each with its time since the start of the first task, in milliseconds.
+    pub fn accepted_steps(&self) -> Vec<(u64, Step)> {
+        let accepted = self.steps.iter().filter(|done| done.outcome != Some(StepOutcome::Refused));
+        accepted.map(|done| (done.at_ms, done.step.clone())).collect()
     }
 }
 

@@ -159,8 +159,9 @@ impl Delete {
         Ok(format!("{kind}{group} \"{name}\" {forced}deleted"))
     }
 
-    fn selected(&self) -> ObjectRef {
+    pub(crate) fn selected(&self) -> ObjectRef {
         ObjectRef {
+            name: self.name.clone(),
             kind: self.kind.clone(),
             api_version: self.api_version.clone(),
             namespace: self.namespace.clone(),

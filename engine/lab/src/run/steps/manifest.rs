@@ -1,8 +1,11 @@
 //! Kubernetes objects of a step, given inline or in a file.
 
+use std::sync::Arc;
+
 use labkit_api::{Object, Resource};
 use labkit_cluster::client::Client;
 use labkit_syntax::document::parse_manifest;
+use labkit_syntax::manifests::Origin;
 use labkit_syntax::objects::{discover, is_built_in, namespace, resource};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -15,7 +18,7 @@ use crate::text::{Text, text};
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 #[schemars(extend("x-one-of-fields" = {"what": "step", "fields": ["file", "manifest"]}))]
 pub struct Manifest {
-    /// A YAML file in the same folder, with one or more documents.
+    /// A YAML file in the same folder, with one or more documents. A lab can also name a folder of manifests.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file: Option<String>,
     /// An object, a list of objects, or a string with YAML.
@@ -25,6 +28,13 @@ pub struct Manifest {
     /// The namespace for objects that do not specify one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub namespace: Option<String>,
+    /// For `apply`: treats the objects as homework. Unknown fields are refused, and an object that cannot be changed is
+    /// deleted and created again, as with `kubectl apply --force`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub force: bool,
+    /// The place of the only object, if it is from a folder of manifests.
+    #[serde(skip)]
+    pub origin: Option<Arc<Origin>>,
 }
 
 fn manifest_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {

@@ -36,6 +36,7 @@ use futures::future::BoxFuture;
 use labkit_results::report::StepOutcome;
 use labkit_syntax::cel::Cel;
 use labkit_syntax::duration::{LabDuration, SkippedTime};
+use labkit_syntax::manifests::Origin;
 use labkit_syntax::template::{expressions, plain_text};
 use serde_json::{Value, json};
 
@@ -44,7 +45,7 @@ use crate::run::state::Run;
 use crate::run::verbs::{StepContext, StepResult, StepVerb, verbs};
 
 pub use answer::AnswerStep;
-pub use apply::Apply;
+pub use apply::{Apply, LAST_APPLIED};
 pub use content::Content;
 pub use create::Create;
 pub use delete::{Delete, Propagation};
@@ -188,6 +189,12 @@ impl Step {
             Value::Array(values) => (name, values.iter().map(plain_text).collect()),
             value => (name, vec![plain_text(value)]),
         })
+    }
+
+    /// The step's object and its place, if the step is from a folder of manifests.
+    pub fn found_object(&self) -> Option<(&Value, &Origin)> {
+        let Apply(manifest) = self.apply.as_ref()?;
+        Some((manifest.manifest.as_ref()?, manifest.origin.as_deref()?))
     }
 
     /// Whether an expression in the step may read this field of a variable, such as `faults.crash`.

@@ -161,6 +161,17 @@ pub(crate) trait CheckVerb: Send + Sync {
         Vec::new()
     }
 
+    /// Everything that the check selects in the student's cluster. `lint` reports what never matches.
+    fn selectors(&self) -> Vec<ObjectRef> {
+        self.objects().into_iter().cloned().chain(self.events()).collect()
+    }
+
+    /// If a failure can be due to a student's manifest, returns the path of the field to look at. It is empty for the
+    /// object as a whole.
+    fn place_in(&self, manifest: &Value) -> Option<String> {
+        self.objects().iter().any(|of| of.names(manifest)).then(String::new)
+    }
+
     /// The Events that the check reads without naming their kind. They are kept after they expire.
     fn events(&self) -> Option<ObjectRef> {
         None

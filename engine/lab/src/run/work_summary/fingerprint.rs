@@ -127,6 +127,8 @@ fn contains_solution(lab: &LabFolder, submission: &Submission) -> bool {
 /// Returns the verbs of the steps with their arguments, without waits, file names and the order of fields.
 fn actions(submission: &Submission) -> BTreeSet<String> {
     let steps = submission.steps.iter().filter(|step| step.wait.is_none() && step.fast_forward.is_none());
+    // Right manifests for one assignment are often equal.
+    let steps = steps.filter(|step| step.found_object().is_none());
     let action = |step: &Step| {
         let verb = step.verb().0;
         let mut arguments = json!(step)[verb].take();

@@ -196,6 +196,10 @@ impl Files for CourseFiles {
         }
     }
 
+    fn manifests_in_archive(&self, path: &str) -> Vec<labkit_syntax::manifests::ManifestFile> {
+        self.own.manifests_in_archive(path)
+    }
+
     fn is_built_in(&self, path: &str) -> bool {
         self.lab_at(path).is_some() || self.chapters.contains_key(path) || self.is_in_drills(path)
     }

@@ -112,6 +112,10 @@ struct Sighting {
 }
 
 impl CheckVerb for ChangedCheck {
+    fn selectors(&self) -> Vec<labkit_syntax::objects::ObjectRef> {
+        self.of.iter().map(Selection::selector).collect()
+    }
+
     fn input(&self) -> Input {
         Input::Store
     }

@@ -79,6 +79,10 @@ impl CheckVerb for CanOnly {
         Box::pin(async move { CheckResult::of_outcome(self.problem(run, Words::new(run, secrets)).await) })
     }
 
+    fn place_in(&self, manifest: &Value) -> Option<String> {
+        crate::run::checks::can::place_in_grant(manifest)
+    }
+
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         validator.authorization(at);
         for (index, rule) in self.rules.iter().enumerate() {

@@ -39,6 +39,14 @@ macro_rules! combination {
                 self.0.iter().flat_map(Check::objects).collect()
             }
 
+            fn selectors(&self) -> Vec<ObjectRef> {
+                self.0.iter().flat_map(Check::selectors).collect()
+            }
+
+            fn place_in(&self, manifest: &serde_json::Value) -> Option<String> {
+                self.0.iter().filter_map(|part| part.verb().1.place_in(manifest)).max_by_key(String::len)
+            }
+
             fn goal(&self, words: Words<'_>) -> Option<Text> {
                 let goals: Option<Vec<Text>> = self.0.iter().map(|part| part.goal(words)).collect();
                 goals?.into_iter().reduce($join)

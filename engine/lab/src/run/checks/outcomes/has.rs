@@ -74,6 +74,12 @@ impl CheckVerb for Has {
         })
     }
 
+    fn place_in(&self, manifest: &Value) -> Option<String> {
+        let differences = self.fields.iter().flat_map(|fields| compare(fields, manifest).0);
+        let mut paths = differences.map(|difference| difference.path);
+        self.of.names(manifest).then(|| paths.next().unwrap_or_default())
+    }
+
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         validator.object(&format!("{at}/of"), &self.of);
         if let Some(pattern) = &self.fields {
@@ -177,6 +183,10 @@ impl CheckVerb for Matches {
             }
             CheckResult::all(results)
         })
+    }
+
+    fn place_in(&self, manifest: &Value) -> Option<String> {
+        self.parts().iter().filter_map(|part| part.place_in(manifest)).find(|path| !path.is_empty())
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {

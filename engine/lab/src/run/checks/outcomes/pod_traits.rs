@@ -35,6 +35,9 @@ macro_rules! with_pod_traits {
             /// The image of one of the pod's containers. Without a tag, any tag counts.
             #[serde(default, skip_serializing_if = "Option::is_none")]
             pub image: Option<String>,
+            /// The workload that controls the pod, so that a pod with only the right labels does not count.
+            #[serde(default, skip_serializing_if = "Option::is_none")]
+            pub owned_by: Option<ObjectRef>,
             /// The pod's node. Separate alternatives with commas.
             #[serde(default, skip_serializing_if = "Option::is_none")]
             pub on: Option<String>,
@@ -62,6 +65,7 @@ macro_rules! with_pod_traits {
             fn traits(&self) -> super::pod_traits::PodTraits<'_> {
                 super::pod_traits::PodTraits {
                     image: self.image.as_deref(),
+                    owned_by: self.owned_by.as_ref(),
                     on: self.on.as_deref(),
                     uses: self.uses.as_ref(),
                     mounts: &self.mounts,
@@ -79,6 +83,7 @@ pub(super) use with_pod_traits;
 #[derive(Debug, Clone, Copy)]
 pub(super) struct PodTraits<'a> {
     pub image: Option<&'a str>,
+    pub owned_by: Option<&'a ObjectRef>,
     pub on: Option<&'a str>,
     pub uses: Option<&'a ObjectRef>,
     pub mounts: &'a BTreeMap<String, ObjectRef>,
@@ -92,6 +97,9 @@ impl PodTraits<'_> {
     pub fn describe(&self, mut pods: Text, words: Words<'_>) -> Option<Text> {
         if let Some(image) = self.image {
             pods = text!("{pods} of {image}", image = words.written(image));
+        }
+        if let Some(workload) = self.owned_by {
+            pods = text!("{pods} of {workload}", workload = words.selection(workload, false));
         }
         if let Some(object) = self.uses {
             pods = text!("{pods} with {object}", object = words.selection(object, false));
@@ -120,6 +128,12 @@ impl PodTraits<'_> {
         let spec = &pod["spec"];
         if let Some(difference) = self.difference_in_spec(spec, &owner, words) {
             return Some(difference);
+        }
+        if let Some(workload) = self.owned_by
+            && !run.pods(workload).iter().flatten().any(|owned| key_of(owned) == key_of(pod))
+        {
+            let workload = words.selection(workload, false);
+            return Some(text!("{owner} does not belong to {workload}", owner = owner()));
         }
         if self.on.is_some() && !self.nodes().any(|node| spec["nodeName"] == node) {
             return Some(words.fact(&owner(), "spec.nodeName", spec.get("nodeName")));
@@ -191,7 +205,36 @@ impl PodTraits<'_> {
         })
     }
 
+    /// Returns the path of the first field of a pod's or a workload's manifest that lacks a trait.
+    pub fn place_in(&self, manifest: &Value) -> Option<String> {
+        let (prefix, pod) = match manifest["kind"].text() {
+            "Service" => return Some("spec.selector".to_owned()),
+            "Pod" => ("", manifest),
+            "CronJob" => {
+                ("spec.jobTemplate.spec.template.", &manifest["spec"]["jobTemplate"]["spec"]["template"])
+            }
+            _ => ("spec.template.", &manifest["spec"]["template"]),
+        };
+        if self.containers(&pod["spec"]).next().is_none() {
+            return Some(format!("{prefix}spec.containers[0].image"));
+        }
+        let of_container = self.container.map(|pattern| json!({"spec": {"containers": [pattern]}}));
+        let mut differences =
+            of_container.iter().chain(self.fields).flat_map(|pattern| compare(pattern, pod).0);
+        let path = match differences.next() {
+            Some(difference) => difference.path,
+            None if !self.env.is_empty() => "spec.containers[0].env".to_owned(),
+            None if !self.mounts.is_empty() => "spec.containers[0].volumeMounts".to_owned(),
+            None if self.uses.is_some() => "spec.containers[0]".to_owned(),
+            None => return None,
+        };
+        Some(format!("{prefix}{path}"))
+    }
+
     pub fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        if let Some(workload) = self.owned_by {
+            validator.workload(&format!("{at}/ownedBy"), workload);
+        }
         if let Some(Err(error)) = self.image.map(ImageName::parse) {
             validator.report(&format!("{at}/image"), error);
         }
@@ -223,7 +266,7 @@ impl PodTraits<'_> {
     pub fn is_empty(&self) -> bool {
         self.image.or(self.on).is_none()
             && self.container.or(self.fields).is_none()
-            && self.uses.is_none()
+            && self.uses.or(self.owned_by).is_none()
             && self.mounts.is_empty()
             && self.env.is_empty()
     }

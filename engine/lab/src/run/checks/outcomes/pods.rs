@@ -169,6 +169,10 @@ impl CheckVerb for Pods {
         run.workload_state(&self.of)
     }
 
+    fn place_in(&self, manifest: &Value) -> Option<String> {
+        self.of.names(manifest).then(|| self.traits().place_in(manifest).unwrap_or_default())
+    }
+
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         validator.workload(&format!("{at}/of"), &self.of);
         self.traits().validate(at, validator);

@@ -95,6 +95,18 @@ impl CheckVerb for Runs {
         run.workload_state(&self.of)
     }
 
+    fn place_in(&self, manifest: &Value) -> Option<String> {
+        if !self.of.names(manifest) {
+            return None;
+        }
+        let has_replicas = matches!(manifest["kind"].text(), "Deployment" | "StatefulSet" | "ReplicaSet");
+        let replicas = manifest["spec"]["replicas"].as_u64().unwrap_or(1) as usize;
+        if has_replicas && self.pods.is_some_and(|amount| !amount.includes(replicas)) {
+            return Some("spec.replicas".to_owned());
+        }
+        Some(self.traits().place_in(manifest).unwrap_or_default())
+    }
+
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         validator.workload(&format!("{at}/of"), &self.of);
         self.traits().validate(at, validator);

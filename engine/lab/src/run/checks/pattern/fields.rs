@@ -1,6 +1,8 @@
 //! What Kubernetes' fields mean for a comparison. A path is like `spec.containers[name=web].image`.
 
 use labkit_api::Quantity;
+use labkit_api::cron_schedule::CronSchedule;
+use labkit_api::json::Json;
 use labkit_cluster::node::ImageName;
 use serde_json::Value;
 
@@ -96,6 +98,18 @@ pub(super) fn scalars_equal(path: &str, expected: &Value, actual: &Value) -> boo
         || (expected.is_number() && expected.as_f64() == actual.as_f64())
         || (is_quantity(path) && amount(expected).is_some() && amount(expected) == amount(actual))
         || (path.ends_with("].image") && image(expected).is_some() && image(expected) == image(actual))
+        || (path == "spec.schedule" && is_same_schedule(expected.text(), actual.text()))
+}
+
+/// A star differs from the whole range only in the fields for days.
+fn is_same_schedule(one: &str, other: &str) -> bool {
+    let without_stars = |schedule: &str| {
+        let fields = schedule.split_whitespace().zip(["0-59", "0-23", "*", "1-12", "*"]);
+        CronSchedule::parse(&Vec::from_iter(fields.map(|(field, all)| field.replace('*', all))).join(" "))
+    };
+    CronSchedule::parse(one).is_ok_and(|parsed| {
+        CronSchedule::parse(other) == Ok(parsed) || without_stars(one) == without_stars(other)
+    })
 }
 
 /// The keys of a map of quantities can contain dots, as `requests.cpu` does.

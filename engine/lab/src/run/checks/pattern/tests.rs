@@ -141,6 +141,16 @@ fn operators_state_other_conditions() {
 }
 
 #[test]
+fn schedules_match_by_their_times() {
+    let spec = |schedule: &str| format!("spec: {{schedule: '{schedule}'}}");
+    check_verdicts(
+        &spec("0 * * * *"),
+        &[&spec("@hourly"), &spec("0 0-23 * * *")],
+        &[&spec("0 * * * 1"), &spec("hourly")],
+    );
+}
+
+#[test]
 fn a_mapping_that_has_a_meaning_must_exist() {
     let holds = |pattern| super::compare(&pattern, &json!({"name": "data"})).0.is_empty();
     assert!(!holds(json!({"emptyDir": {"medium": ""}})));

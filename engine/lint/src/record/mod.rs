@@ -1,6 +1,8 @@
 //! Turns the work in a live lab into one of the lab's own submissions. The result should hold for every seed, so it keeps
 //! as little of the live run as possible, and refers to variants instead of their values. Grading decides what is needed.
 
+mod readable;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_lab::files::load::LabFolder;
@@ -12,6 +14,8 @@ use labkit_results::report::Report;
 use labkit_sim::Seed;
 use labkit_syntax::template::{escaped, plain_text};
 use serde_json::{Value, json};
+
+pub use readable::{only_looks, readable};
 
 /// Number of other seeds that a recording is graded with.
 const TRIALS: usize = 3;
@@ -48,7 +52,9 @@ pub fn record(lab: &LabFolder, live: &Submission, seed: u64) -> Recorded {
         Submission { steps: steps.map(|step| Step { at: None, ..step.clone() }).collect(), ..timed.clone() }
     };
     let chances: Vec<u64> = (1..).take(TRIALS).collect();
-    let mut simpler = [untimed(false), untimed(true), timed].into_iter();
+    let mut shortest = untimed(false);
+    shortest.steps = shortest.steps.iter().filter(|step| !only_looks(step)).map(readable).collect();
+    let mut simpler = [shortest, untimed(false), untimed(true), timed].into_iter();
     let simplest = simpler.find(|form| differs_on(&same_variants, form, &chances).is_none()).unwrap_or(exact);
 
     let (variants, seeds) = (lab.draw_variants(Seed(seed)).1, other_variants(lab, seed));

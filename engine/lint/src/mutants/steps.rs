@@ -1,13 +1,16 @@
-//! Generates mutants of a solution, each with one mistake: a step left out, a field changed, a question unanswered or
-//! answered wrongly. If a mutant gets full marks, no check covers that mistake.
+//! Mutants of the steps as they are written: a step left out, a value changed, a question unanswered or answered wrongly.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use labkit_lab::files::submission::Submission;
+use labkit_lab::is_read_only;
 use labkit_lab::run::steps::{Kubectl, Step, with_tasks};
 use labkit_syntax::template::escaped;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
+
+use super::Mutant;
 
 /// Maximum number of changed fields, taken in file order.
 const FIELDS_MAX: usize = 40;
@@ -20,23 +23,13 @@ const READ_ONLY_COMMANDS: [&str; 8] =
 const IDENTIFYING_FIELDS: [&str; 10] =
     ["id", "task", "only", "apiVersion", "kind", "name", "namespace", "cel", "objects", "history"];
 
-/// A solution with one mistake.
-#[derive(Debug, Clone)]
-pub(crate) struct Mutant {
-    /// `without-step-3`, `step-2.scale.replicas`, `no-answer.leader` or `wrong-answer.leader`.
-    pub id: String,
-    /// Description of the mistake.
-    pub what: Text,
-    pub submission: Submission,
-}
-
 /// Returns all mutants of a solution, in the order of its file.
-pub(crate) fn generate(solution: &Submission) -> Vec<Mutant> {
+pub(super) fn generate(solution: &Submission) -> Vec<Mutant> {
     let steps = with_tasks(&solution.steps);
-    let mutant = |id: String, what: Text, submission: Submission| Mutant { id, what, submission };
+    let mutant = |id: String, what: Text, submission: Submission| Mutant { id, what, submission, step: None };
     let with_steps = |steps: Vec<Step>| Submission { steps, ..solution.clone() };
     let mut mutants = Vec::new();
-    for (index, step) in steps.iter().enumerate().filter(|(_, step)| !only_reads(step)) {
+    for (index, step) in steps.iter().enumerate().filter(|(_, step)| !is_reading_client(step)) {
         let (number, command) = (index + 1, step.command());
         let what = if number == steps.len() {
             text!("omits the last step, `{command}`")
@@ -45,7 +38,10 @@ pub(crate) fn generate(solution: &Submission) -> Vec<Mutant> {
         };
         let mut fewer = steps.clone();
         fewer.remove(index);
-        mutants.push(mutant(format!("without-step-{number}"), what, with_steps(fewer)));
+        mutants.push(Mutant {
+            step: Some(index),
+            ..mutant(format!("without-step-{number}"), what, with_steps(fewer))
+        });
     }
     let changed = steps.iter().enumerate().flat_map(|(index, step)| {
         changed(step).into_iter().map(move |(at, from, to, step)| (index, at, from, to, step))
@@ -60,7 +56,10 @@ pub(crate) fn generate(solution: &Submission) -> Vec<Mutant> {
         let what = text!("step {number} sets {at} to {to} instead of {from}");
         let mut others = steps.clone();
         others[index] = step;
-        mutants.push(mutant(format!("step-{number}.{at}"), what, with_steps(others)));
+        mutants.push(Mutant {
+            step: Some(index),
+            ..mutant(format!("step-{number}.{at}"), what, with_steps(others))
+        });
     }
     for id in solution.answers.keys() {
         let mut fewer = solution.clone();
@@ -78,7 +77,31 @@ pub(crate) fn generate(solution: &Submission) -> Vec<Mutant> {
 /// An answer that is wrong for every question.
 const WRONG_ANSWER: &str = "mutant";
 
-pub(super) fn only_reads(step: &Step) -> bool {
+/// A pause up to this long only gives the cluster time, which the checks also do.
+const SHORT_PAUSE: Duration = Duration::from_secs(300);
+
+/// Whether a mutant of a step is no mistake. Solutions may still declare it, because lint has reported it before.
+pub(super) fn is_noise(step: &Step, id: &str) -> bool {
+    let is_pause = step.wait.is_some() || step.fast_forward.is_some_and(|time| time.0 <= SHORT_PAUSE);
+    let is_recorded = step.exec.is_some() || step.input.is_some() || step.node.is_some();
+    is_pause || only_reads(step) || (is_recorded && !id.starts_with("without-"))
+}
+
+pub(crate) fn only_reads(step: &Step) -> bool {
+    // A shell without arguments gets its commands from later steps of its session.
+    let in_container = step
+        .exec
+        .as_ref()
+        .filter(|exec| exec.stdin.is_none() && (exec.session.is_none() || exec.command.len() > 1));
+    let on_node = step.node.as_ref().filter(|node| node.stdin.is_none() && node.edits.is_empty());
+    let words = step.kubectl.as_ref().map(Kubectl::words_from_command).unwrap_or_default();
+    let by_kubectl = words.split(|word| word == "--").nth(1).filter(|_| words[0] == "exec");
+    let command =
+        in_container.map(|exec| &exec.command[..]).or(on_node.map(|node| &node.command[..])).or(by_kubectl);
+    is_reading_client(step) || command.is_some_and(is_read_only)
+}
+
+fn is_reading_client(step: &Step) -> bool {
     let line = step.etcdctl.as_ref().map(|etcdctl| etcdctl.0.trim());
     line.is_some_and(|line| READ_ONLY_COMMANDS.iter().any(|reading| line.starts_with(reading)))
         || step.kubectl.as_ref().is_some_and(Kubectl::only_reads)

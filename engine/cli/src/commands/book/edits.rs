@@ -1,0 +1,61 @@
+//! Builds the served book again when a file of the course changes. Pages ask `/edits` whether to reload.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use labkit_lab::{Language, render_plain};
+use labkit_live::Failure;
+use parking_lot::Mutex;
+use serde_json::json;
+use warp::{Filter, Rejection, Reply};
+
+use super::access::Token;
+use crate::edits::{POLL_INTERVAL, Stamp};
+
+/// The state of the book that is served.
+#[derive(Debug, Default)]
+pub struct Edition {
+    /// The number of builds after the first.
+    pub number: u64,
+    /// The names of the labs.
+    pub labs: Vec<String>,
+    /// Why the last build has failed, or which solutions it has left out.
+    pub problem: Option<Failure>,
+}
+
+pub type SharedEdition = Arc<Mutex<Edition>>;
+
+/// Calls `build` after each change in a folder, until `has_ended`. `stamp` is from before the first build.
+pub fn follow(folder: PathBuf, mut stamp: Stamp, has_ended: impl Fn() -> bool, mut build: impl FnMut()) {
+    while !has_ended() {
+        let now = Stamp::of(&folder);
+        if now == stamp {
+            std::thread::sleep(POLL_INTERVAL);
+        } else {
+            stamp = now;
+            build();
+        }
+    }
+}
+
+/// Handles `GET /edits?lang=ko&token=TOKEN`. The problems quote files, which may be solutions.
+pub fn route(
+    token: Token,
+    edition: Option<SharedEdition>,
+) -> impl Filter<Extract = (impl Reply,), Error = Rejection> + Clone {
+    warp::path!("edits").and(warp::get()).and(warp::query()).map(move |query: BTreeMap<String, String>| {
+        let parameter = |name: &str| query.get(name).map_or("", String::as_str);
+        let language = Language::of_tag(parameter("lang"));
+        let describe = |failure: &Failure| match &failure.diagnostics[..] {
+            [] => failure.message.in_language(language),
+            problems => render_plain(problems, language),
+        };
+        let state = edition.as_ref().map(|edition| {
+            let edition = edition.lock();
+            let problem = edition.problem.as_ref().filter(|_| token.require(parameter("token")).is_ok());
+            json!({"edition": edition.number, "problem": problem.map(describe)})
+        });
+        warp::reply::json(&state)
+    })
+}

@@ -1,0 +1,133 @@
+//! `labkit book serve`: serves the book on a local port, and keeps it up to date.
+
+use std::io;
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use labkit_lab::text;
+use labkit_live::{Exit, Failure, Outcome, Screen, Style};
+use tokio::signal::unix::{SignalKind, signal};
+use warp::Filter;
+
+use super::edits::{self, Edition, SharedEdition};
+use super::{
+    BookBuildArguments, BookServeArguments, Runs, access, build, hold_interrupts, live, relay, socket,
+};
+use crate::arguments::Global;
+use crate::control::block_on;
+use crate::course;
+use crate::edits::Stamp;
+use crate::files::cannot_read;
+
+pub(super) fn run(screen: &Screen, global: &Global, arguments: &BookServeArguments) -> Outcome {
+    // Bind first: a port that is in use should be reported before the book is built.
+    let address = SocketAddr::from((Ipv4Addr::LOCALHOST, arguments.port));
+    let listener = std::net::TcpListener::bind(address).and_then(|listener| {
+        listener.set_nonblocking(true)?;
+        Ok(listener)
+    });
+    let listener = listener.map_err(|error| {
+        let message = text!("cannot listen on {address}: {error}");
+        Failure::usage(message).next("labkit book serve --port 0")
+    })?;
+    let course = course::folder(global)?.and_then(|folder| folder.canonicalize().ok());
+    // A page that connects to a lab may change the current directory for a moment.
+    let global = &Global { course: course.clone(), ..global.clone() };
+    let watched = course.map(|folder| (Stamp::of(&folder), folder));
+    let mut runs = Runs::new();
+    let built = build(screen, global, &arguments.build, &mut runs, &hold_interrupts)?;
+    built.show(screen);
+    let folder = built.index.parent().unwrap_or(Path::new("."));
+    // An absolute path is necessary because `with_socket_path` may change the current directory.
+    let folder = std::path::absolute(folder).map_err(|error| cannot_read(folder, &error))?;
+    let edition = SharedEdition::new(
+        Edition { number: 0, labs: built.labs.clone(), problem: built.invalid.clone() }.into(),
+    );
+    let again = BookBuildArguments {
+        out: Some(folder.clone()),
+        engine: arguments.build.engine.clone(),
+        ..arguments.build
+    };
+    let interrupted = &built.interrupted;
+    let site = Site { global, listener, folder, edition: edition.clone(), follows_edits: watched.is_some() };
+    std::thread::scope(|scope| {
+        if let Some((stamp, course)) = watched {
+            let build = || build_again(screen, global, &again, &mut runs, &edition);
+            scope.spawn(move || edits::follow(course, stamp, || interrupted.load(Ordering::Relaxed), build));
+        }
+        let outcome = serve_site(screen, site, interrupted);
+        interrupted.store(true, Ordering::Relaxed);
+        outcome
+    })
+}
+
+/// After an error, the last book stays.
+fn build_again(
+    screen: &Screen,
+    global: &Global,
+    arguments: &BookBuildArguments,
+    runs: &mut Runs,
+    edition: &SharedEdition,
+) {
+    let built = build(&screen.with_json(true), global, arguments, runs, &|| Ok(Arc::default()));
+    let mut edition = edition.lock();
+    match built {
+        Ok(built) => {
+            *edition = Edition { number: edition.number + 1, labs: built.labs, problem: built.invalid }
+        }
+        Err(failure) => edition.problem = Some(failure),
+    }
+    match &edition.problem {
+        Some(failure) => failure.report(screen),
+        None => screen.print_error(text!("The book is up to date.")),
+    }
+}
+
+struct Site<'a> {
+    global: &'a Global,
+    listener: std::net::TcpListener,
+    folder: PathBuf,
+    edition: SharedEdition,
+    follows_edits: bool,
+}
+
+fn serve_site(screen: &Screen, site: Site<'_>, has_signal: &AtomicBool) -> Outcome {
+    let Site { global, listener, folder, edition, follows_edits } = site;
+    let token = access::Token::generate()?;
+    block_on(async {
+        let listener = tokio::net::TcpListener::from_std(listener);
+        let failed = |error: io::Error| Failure::failed(text!("cannot serve: {error}"));
+        let listener = listener.map_err(failed)?;
+        let address = listener.local_addr().map_err(failed)?;
+        screen.print_prose(text!(
+            "Do not share this address: its token gives full access to your labs and your answers."
+        ));
+        let url = screen.paint(Style::Cyan, format!("http://{address}/#token={}", token.0));
+        screen.print(text!("Serving {url} (press Ctrl-C to stop)"));
+        // The page's script connects to this server only if the `Server` header has this value.
+        let name = warp::reply::with::header("server", "labkit");
+        let labs =
+            socket::route(token.clone(), relay::Labs { global: global.clone(), edition: edition.clone() });
+        let edits = edits::route(token.clone(), follows_edits.then_some(edition));
+        let routes =
+            access::same_origin().and(labs.or(live::events(token)).or(edits).or(labkit_class::site(folder)));
+        // A browser must not mix the scripts of this book with those of an earlier one at the same address.
+        let revalidate = warp::reply::with::header("cache-control", "no-cache");
+        let routes = routes.recover(access::explain).with(name).with(revalidate);
+        let served = warp::serve(routes).incoming(listener).run();
+        let mut interrupted = signal(SignalKind::interrupt()).map_err(failed)?;
+        let mut terminated = signal(SignalKind::terminate()).map_err(failed)?;
+        // A signal that arrived before these two handlers were installed has set the flag.
+        if !has_signal.load(Ordering::Relaxed) {
+            tokio::select! {
+                biased;
+                _ = interrupted.recv() => {}
+                _ = terminated.recv() => {}
+                () = served => {}
+            }
+        }
+        Ok(Exit::Passed)
+    })
+}

@@ -1,0 +1,146 @@
+//! Writes a lab from what its author does, or from the folder of a model solution. `output` writes the files, and keeps
+//! the author's edits.
+
+mod output;
+
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use labkit_draft::{DemonstratedTask, Demonstration, DraftError, LabFiles, Work, draft};
+use labkit_lab::files::load::manifest_files;
+use labkit_lab::manifests::Manifests;
+use labkit_lab::{decode, text};
+use labkit_live::protocol::requests;
+use labkit_live::{Exit, Failure, Outcome, Screen};
+use serde_json::{Value, json};
+
+use crate::control::ask;
+use crate::demonstration::Stage;
+use crate::files::{FolderFiles, cannot_read};
+use crate::progress_bar::Progress;
+use crate::state::LabState;
+
+#[derive(Debug, Args)]
+pub struct DraftArguments {
+    /// Open a shell with a cluster, and write the lab from what you do there.
+    #[arg(long, conflicts_with_all = ["program", "from", "solution"])]
+    pub demonstrate: bool,
+    /// Write the lab from a model solution: a manifest, a folder of them, or a ZIP file.
+    #[arg(long, value_name = "PATH", conflicts_with_all = ["program", "from"])]
+    pub solution: Option<PathBuf>,
+    /// The manifests of the objects that students start with.
+    #[arg(long, value_name = "PATH", requires = "solution")]
+    pub setup: Option<PathBuf>,
+    /// The assignment, in Markdown. The checks then ask only for what it mentions.
+    #[arg(long, value_name = "FILE", requires = "solution")]
+    pub instructions: Option<PathBuf>,
+    /// The lab's cluster as in lab.yaml, such as '{preset: standard, nodes: {count: 3}}' [default: what the work needs].
+    #[arg(long, value_name = "YAML", value_parser = parse_cluster)]
+    pub cluster: Option<Value>,
+}
+
+fn parse_cluster(yaml: &str) -> Result<Value, String> {
+    serde_yaml::from_str(yaml).map_err(|error| error.to_string())
+}
+
+/// `labkit new lab NAME --solution PATH`
+pub fn of_solution(
+    screen: &Screen,
+    name: &str,
+    folder: &Path,
+    solution: &Path,
+    arguments: &DraftArguments,
+) -> Outcome {
+    let instructions = arguments.instructions.as_deref().map(read_text).transpose()?;
+    let heading = instructions
+        .as_deref()
+        .and_then(|page| labkit_lab::page::Page::parse(page).title().map(str::to_owned));
+    let setup = arguments.setup.as_deref().map(|setup| manifests(screen, setup, Some(solution)));
+    let task = DemonstratedTask {
+        title: heading.unwrap_or_else(|| labkit_draft::title_of_name(name)),
+        instructions,
+        setup: setup.transpose()?.unwrap_or_default(),
+        solution: manifests(screen, solution, arguments.setup.as_deref())?,
+    };
+    let cluster = arguments.cluster.clone();
+    let demonstration =
+        Demonstration { name: name.to_owned(), language: screen.language, cluster, tasks: vec![task] };
+    write(screen, demonstration, folder, &LabFiles::new()).map(|_| Exit::Passed)
+}
+
+/// `labkit record --task TITLE`
+pub fn begin_task(
+    screen: &Screen,
+    running: &LabState,
+    mut stage: Stage,
+    title: &str,
+    instructions: Option<&Path>,
+) -> Outcome {
+    let snapshot = ask(screen, running, requests::Snapshot { name: None })?;
+    let number = stage.begin_task(title, instructions.map(read_text).transpose()?, &snapshot)?;
+    if screen.json {
+        screen.print_json(&json!({"lab": stage.name(), "task": number}));
+    } else {
+        screen.print_prose(text!("Task {number} begins here. Solve it. Then run labkit record to write the lab, or labkit record --task TITLE for another task."));
+    }
+    Ok(Exit::Passed)
+}
+
+/// `labkit record`
+pub fn finish(screen: &Screen, running: &LabState, mut stage: Stage) -> Outcome {
+    let snapshot = ask(screen, running, requests::Snapshot { name: None })?;
+    let demonstration = stage.demonstration(&snapshot)?;
+    let files = write(screen, demonstration, stage.target(), &stage.written())?;
+    stage.keep_written(&files)?;
+    Ok(Exit::Passed)
+}
+
+/// `earlier` are the files of the last draft. Returns what the next one has to be merged with.
+fn write(
+    screen: &Screen,
+    demonstration: Demonstration,
+    folder: &Path,
+    earlier: &LabFiles,
+) -> Result<LabFiles, Failure> {
+    let progress = Progress::spinning(screen);
+    progress.set_message(text!("writing the goals and trying them"));
+    let drafted = draft(demonstration).map_err(|error| match error {
+        DraftError::Files(problems) => Failure::diagnostics(problems),
+        DraftError::Other(message) => Failure::failed(message),
+    });
+    drop(progress);
+    output::write(screen, &drafted?, folder, earlier)
+}
+
+fn read_text(path: &Path) -> Result<String, Failure> {
+    let bytes = std::fs::read(path).map_err(|error| cannot_read(path, &error))?;
+    let text =
+        decode(&path.display().to_string(), &bytes).map_err(|problem| Failure::diagnostics(vec![problem]))?;
+    Ok(text.replace("\r\n", "\n"))
+}
+
+/// The files of `other` are left out, because the solution may be in a folder of the setup, or the reverse.
+fn manifests(screen: &Screen, path: &Path, other: Option<&Path>) -> Result<Work, Failure> {
+    let whole = path.canonicalize().map_err(|error| cannot_read(path, &error))?;
+    let (parent, name) =
+        (whole.parent().unwrap_or(&whole), whole.file_name().unwrap_or_default().to_string_lossy());
+    let inner = other.and_then(|other| other.canonicalize().ok()).filter(|other| other.starts_with(&whole));
+    let mut found = manifest_files(&FolderFiles::new(parent), "", &name);
+    found.retain(|file| inner.as_ref().is_none_or(|inner| !parent.join(&file.path).starts_with(inner)));
+    Manifests::read(&found).notes.iter().for_each(|note| screen.warn(note));
+    let mut files = LabFiles::new();
+    for file in found {
+        let inside = file.path.strip_prefix(&format!("{name}/")).unwrap_or(&file.path).to_owned();
+        let content = file.content.map_err(|error| {
+            Failure::usage(text!("{shown}: {problem}", shown = file.path, problem = error))
+        })?;
+        files.insert(inside, content);
+    }
+    if files.is_empty() {
+        return Err(Failure::usage(text!(
+            "{shown} has no manifest that can be applied",
+            shown = path.display()
+        )));
+    }
+    Ok(Work::of_manifests(files))
+}

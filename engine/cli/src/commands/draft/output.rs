@@ -1,0 +1,98 @@
+//! Writes a draft into the lab's folder. The author's edits are merged with what has changed since the last draft.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use labkit_draft::{Draft, LabFiles};
+use labkit_lab::{Text, text};
+use labkit_live::{Failure, Screen, Style};
+use serde_json::json;
+
+use crate::commands::new::{add_to_its_course, schema};
+use crate::files::{cannot_write, write_file};
+
+/// Returns the new `earlier`. A file whose edits conflict keeps its old one, so that the next draft merges it again.
+pub(super) fn write(
+    screen: &Screen,
+    draft: &Draft,
+    folder: &Path,
+    earlier: &LabFiles,
+) -> Result<LabFiles, Failure> {
+    let mut notes = draft.notes.clone();
+    let (mut written, mut base) = (Vec::new(), draft.files.clone());
+    let mut has_conflict = false;
+    for (name, content) in &draft.files {
+        let path = folder.join(name);
+        let header = if name == "lab.yaml" && !path.exists() { schema("lab", &path) } else { None };
+        let content = header.map_or_else(
+            || content.clone(),
+            |header| [header.trim_end().as_bytes(), b"\n", content].concat(),
+        );
+        let (target, note) = write_one(path, &content, earlier.get(name))?;
+        written.push(target);
+        if let Some(note) = note {
+            has_conflict = true;
+            notes.push(note);
+            base.extend(earlier.get_key_value(name).map(|(name, old)| (name.clone(), old.clone())));
+        }
+    }
+    for (name, content) in earlier.iter().filter(|(name, _)| !draft.files.contains_key(*name)) {
+        let path = folder.join(name);
+        // The author's version may still need the file.
+        if !has_conflict && fs::read(&path).is_ok_and(|present| present == *content) {
+            fs::remove_file(&path).map_err(|error| cannot_write(&path, &error))?;
+        }
+    }
+    let session = if earlier.is_empty() { add_to_its_course(folder) } else { None };
+    if screen.json {
+        let tasks = Vec::from_iter(
+            draft.tasks.iter().map(|(title, checks)| json!({"title": title, "checks": checks})),
+        );
+        screen.print_json(&json!({"folder": folder, "files": written, "session": session, "tasks": tasks, "warnings": notes}));
+    } else {
+        print(screen, draft, folder, &notes);
+    }
+    Ok(base)
+}
+
+/// Returns the file that was written. If the edits conflict, that is a new file beside the author's.
+fn write_one(
+    path: PathBuf,
+    content: &[u8],
+    earlier: Option<&Vec<u8>>,
+) -> Result<(PathBuf, Option<Text>), Failure> {
+    let merged = match (fs::read(&path), earlier) {
+        (Ok(present), Some(earlier)) => diffy::merge_bytes(earlier, &present, content).ok(),
+        (Ok(present), None) => (present == content).then_some(present),
+        (Err(_), _) => Some(content.to_vec()),
+    };
+    if let Some(merged) = merged {
+        return write_file(&path, merged).map(|()| (path, None));
+    }
+    let beside = path.with_added_extension("draft");
+    write_file(&beside, content)?;
+    let note = text!(
+        "You have edited {file} where the new draft differs too, so it is unchanged. The draft is in {beside}.",
+        file = shown(&path).display(),
+        beside = shown(&beside).display()
+    );
+    Ok((beside, Some(note)))
+}
+
+fn shown(path: &Path) -> &Path {
+    let inside = std::env::current_dir().ok().and_then(|here| path.strip_prefix(here).ok());
+    inside.map_or(path, |inside| if inside.as_os_str().is_empty() { Path::new(".") } else { inside })
+}
+
+fn print(screen: &Screen, draft: &Draft, folder: &Path, notes: &[Text]) {
+    let shown = shown(folder).display();
+    screen.print_prose(text!("Wrote {shown}, with these goals:"));
+    for (title, checks) in &draft.tasks {
+        screen.print_indented("  ", screen.paint(Style::Bold, title));
+        for check in checks {
+            screen.print_indented("    ", format!("- {}", check.for_language(screen.language)));
+        }
+    }
+    notes.iter().for_each(|note| screen.warn(note));
+    screen.print_prose(text!("Edit the page, and then test the lab: labkit lint {shown}"));
+}

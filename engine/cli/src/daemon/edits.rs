@@ -1,0 +1,67 @@
+//! Restarts a lab when its author saves one of its files. The work is replayed in the new version.
+
+use std::path::PathBuf;
+
+use labkit_lab::{LabFolder, Text, render_plain, text};
+use labkit_live::{Failure, LiveLab, Machine, Restart};
+use parking_lot::Mutex;
+
+use super::host::ThisMachine;
+use crate::course;
+use crate::edits::{POLL_INTERVAL, Stamp};
+
+/// The folder of a lab, and its state when the lab was last loaded. It outlives the lab's worlds.
+#[derive(Debug)]
+pub(super) struct Source {
+    folder: PathBuf,
+    stamp: Mutex<Stamp>,
+}
+
+pub(super) struct Edit {
+    pub lab: LabFolder,
+    pub restart: Restart,
+    pub notice: Text,
+}
+
+impl Source {
+    pub fn new(folder: PathBuf) -> Source {
+        Source { stamp: Mutex::new(Stamp::of(&folder)), folder }
+    }
+
+    pub fn has_changed(&self) -> bool {
+        *self.stamp.lock() != Stamp::of(&self.folder)
+    }
+
+    pub async fn wait_for_change(&self) {
+        while !self.has_changed() {
+            ThisMachine::new().sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    /// Loads the files again. Returns `None` if the lab goes on as it is; after an error, it has a warning for the author.
+    pub async fn reload(&self, running: &LiveLab) -> Option<Edit> {
+        *self.stamp.lock() = Stamp::of(&self.folder);
+        match self.try_reload(running).await {
+            Ok(edit) => edit,
+            Err(failure) => {
+                let language = running.options().language;
+                let problems = Text::plain(render_plain(&failure.diagnostics, language).trim_end());
+                let reason = if failure.diagnostics.is_empty() { failure.message } else { problems };
+                running.session().warn(text!("the lab still runs as it was before the last edit:\n{reason}"));
+                None
+            }
+        }
+    }
+
+    async fn try_reload(&self, running: &LiveLab) -> Result<Option<Edit>, Failure> {
+        let (lab, old) = (course::read_lab(&self.folder)?, &running.options().lab);
+        let looks_same =
+            lab.readme == old.readme && lab.skeletons == old.skeletons && lab.lab.picture == old.lab.picture;
+        if lab.digest() == old.digest() && looks_same {
+            return Ok(None);
+        }
+        let restart = running.continue_in(&lab).await?;
+        let notice = text!("the lab's files have changed, so it has restarted and repeated your work");
+        Ok(Some(Edit { lab, restart, notice }))
+    }
+}

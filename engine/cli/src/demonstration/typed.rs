@@ -1,0 +1,57 @@
+//! Notes the commands of the built-in kubectl during a demonstration, so that the solution shows them as they were typed.
+
+use std::fs::{self, OpenOptions};
+use std::io::Write;
+use std::path::Path;
+
+use labkit_draft::Typed;
+use labkit_lab::decode;
+use labkit_lab::steps::Step;
+use labkit_live::protocol::requests;
+
+use super::Stage;
+use crate::control::{ask_if_running, block_on, json_line};
+use crate::state::{LAB_VARIABLE, LabState, State};
+use crate::terminal::variable;
+
+/// Runs a command of kubectl, and returns its exit code. If it cannot be noted, the draft has its requests instead.
+pub fn noting(arguments: &[String], run: impl FnOnce() -> i32) -> i32 {
+    let name = variable(LAB_VARIABLE).unwrap_or_default();
+    let Some((stage, state)) = Stage::of_lab(&name).and_then(|stage| Some((stage, State::open().ok()?)))
+    else {
+        return run();
+    };
+    let lab = state.lab(&name);
+    let read = |name: &str| Some((name.to_owned(), decode(name, &fs::read(name).ok()?).ok()?));
+    let files = Typed::file_names(arguments)
+        .into_iter()
+        .filter(|name| Path::new(name).is_file())
+        .filter_map(read)
+        .collect();
+    let before = steps(&lab).len();
+    let code = run();
+    let steps = Vec::from_iter(steps(&lab).into_iter().skip(before));
+    if code == 0 && !steps.is_empty() {
+        let line = json_line(&Typed { arguments: arguments.to_vec(), files, steps });
+        let _ = OpenOptions::new()
+            .append(true)
+            .create(true)
+            .open(stage.typed_file())
+            .and_then(|mut file| file.write_all(&line));
+    }
+    code
+}
+
+fn steps(lab: &LabState) -> Vec<(u64, Step)> {
+    let snapshot = block_on(ask_if_running(lab, requests::Snapshot { name: None }));
+    snapshot.ok().flatten().map(|snapshot| snapshot.accepted_steps()).unwrap_or_default()
+}
+
+/// In a pipe, two commands run at once. The one that reads has the effect, and ends last.
+pub(super) fn read(file: &Path) -> Vec<Typed> {
+    let lines = fs::read_to_string(file).unwrap_or_default();
+    let typed = lines.lines().rev().filter_map(|line| serde_json::from_str::<Typed>(line).ok());
+    typed
+        .filter(|typed| !typed.arguments.iter().any(|word| word.starts_with("--dry-run") || word == "get"))
+        .collect()
+}

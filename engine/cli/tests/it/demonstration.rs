@@ -1,0 +1,69 @@
+//! Tests `labkit new lab --demonstrate`, and the edit loop of a running lab.
+
+use crate::home::{CommandOutput, Home};
+
+const PRICES: &str = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: prices}\ndata: {tea: '4'}\n";
+
+fn type_in(home: &Home, line: &str) -> CommandOutput {
+    home.run(&["shell", "shop-draft", "-c", line])
+}
+
+#[test]
+fn a_demonstration_becomes_a_lab_and_keeps_the_authors_edits() {
+    let home = Home::new();
+    home.write("prices.yaml", PRICES);
+    home.run(&["new", "lab", "shop", "--demonstrate"]).exits_with(0);
+    type_in(&home, "kubectl create deployment shop --image=nginx --replicas=0").exits_with(0);
+    type_in(&home, "labkit record").exits_with(2).err_has(&["--task"]);
+    type_in(&home, "kubectl create configmap undone && labkit record --task Undone && labkit undo")
+        .exits_with(0);
+    type_in(&home, "labkit record --task Mistyped").exits_with(0).out_has(&["Task 1"]);
+    type_in(&home, "labkit record --task 'Open the shop' && kubectl get pods && kubectl scale deployment shop --replicas=1").exits_with(0);
+    type_in(&home, "labkit record").exits_with(0).out_has(&["Deployment shop runs"]);
+    assert!(
+        home.read("shop/lab.yaml").contains("- kubectl: create deployment shop --image=nginx --replicas=0\n")
+    );
+    assert!(
+        home.read("shop/solution/submission.yaml")
+            .ends_with("steps:\n  - kubectl: scale deployment shop --replicas=1\n")
+    );
+
+    home.write("shop/lab.yaml", home.read("shop/lab.yaml").replace("kind: Lab\n", "# Mine\nkind: Lab\n"));
+    home.write("shop/README.md", "# My own page\n\n{{task open-shop}}\n");
+    let recorded =
+        type_in(&home, "labkit record --task Prices && kubectl apply -f prices.yaml && labkit record");
+    recorded.exits_with(0).err_has(&["README.md.draft"]);
+    assert!(
+        home.read("shop/lab.yaml").contains("# Mine\n") && home.read("shop/lab.yaml").contains("id: prices")
+    );
+    assert_eq!(home.read("shop/README.md"), "# My own page\n\n{{task open-shop}}\n");
+    assert_eq!(home.read("shop/solution/prices.yaml"), PRICES);
+    home.run(&["stop"]).exits_with(0);
+    home.run_in("shop", &["new", "lab", "shop", "--demonstrate"]).exits_with(2).err_has(&["belongs to"]);
+
+    home.write("shop/README.md", home.read("shop/README.md.draft"));
+    let linted = &home.json(&["lint", "shop", "--seeds", "1"])[0];
+    for findings in ["problems", "survivors", "findings"] {
+        assert_eq!(linted[findings], serde_json::json!([]), "{linted}");
+    }
+}
+
+#[test]
+fn a_running_lab_follows_its_files_and_keeps_the_work() {
+    let home = Home::new();
+    let lab = |value: &str| {
+        format!(
+            "cluster: {{etcd: {{members: 1}}}}\nsubmission: {{allow: [etcdctl]}}\ntasks:\n  - id: one\n    checks: [{{id: key, title: Key, points: 1, etcd: {{keys: [{{key: a, value: {value}}}]}}}}]\n"
+        )
+    };
+    home.write_lab("mine", &lab("first"));
+    home.run(&["start", "./mine"]).exits_with(0);
+    home.run(&["etcdctl", "put", "a", "second"]).exits_with(0);
+    home.run(&["check"]).exits_with(1);
+
+    home.write_lab("mine", &lab("second").replace("points", "pints"));
+    home.run(&["check"]).exits_with(1).err_has(&["before the last edit", "lab.yaml:", "pints"]);
+    home.write_lab("mine", &lab("second"));
+    home.run(&["check"]).exits_with(0).err_has(&["repeated your work"]);
+    home.run(&["stop"]).exits_with(0);
+}

@@ -1,0 +1,102 @@
+//! Tests homework that consists of plain manifests, in a lab that was drafted from a model solution.
+
+use std::collections::BTreeMap;
+
+use crate::home::Home;
+use crate::submission_forms::{utf16, zipped};
+
+const ASSIGNMENT: &str =
+    "# Menu\n\nIn the namespace `cafe`, run the Deployment `menu` with two replicas of nginx.\n";
+
+const NAMESPACE: &str = "apiVersion: v1\nkind: Namespace\nmetadata: {name: cafe}\n";
+
+const DEPLOYMENT: &str = "\
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: menu, namespace: cafe}
+spec:
+  replicas: 2
+  selector: {matchLabels: {app: menu}}
+  template:
+    metadata: {labels: {app: menu}}
+    spec:
+      containers: [{name: main, image: nginx}]
+";
+
+fn home_with_lab() -> Home {
+    let home = Home::new();
+    home.write("model/app.yaml", DEPLOYMENT);
+    home.write("model/namespace.yaml", NAMESPACE);
+    home.write("assignment.md", ASSIGNMENT);
+    let drafted = home.run(&["new", "lab", "menu", "--solution", "model", "--instructions", "assignment.md"]);
+    drafted.exits_with(0).out_has(&["Deployment menu", "2 pods of nginx"]);
+    home
+}
+
+#[test]
+fn a_class_gets_the_same_grade_in_every_form() {
+    let home = home_with_lab();
+    let both = format!("{DEPLOYMENT}---\n{NAMESPACE}");
+    home.write("class/one-file/lab.yaml", &both);
+    home.write("class/windows/과제.yml.txt", utf16(&both.replace('\n', "\r\n")));
+    home.write(
+        "class/archive.zip",
+        zipped(&[("k8s/a.yaml", DEPLOYMENT.as_bytes()), ("k8s/b.yaml", NAMESPACE.as_bytes())]),
+    );
+    for (file, content) in [
+        ("deploy/app.yaml", both.as_str()),
+        ("deploy/app.yaml~", "kind: ["),
+        (".git/config.yaml", "kind: ["),
+        ("README.md", "# My homework"),
+        ("screenshot.png", "\u{89}PNG"),
+    ] {
+        home.write(&format!("class/repository/{file}"), content);
+    }
+    home.write("class/broken/all.yaml", &both);
+    home.write("class/broken/notes.yaml", "apiVersion: v1\nkind: [\n");
+    home.write("class/too-few/app.yaml", both.replace("replicas: 2", "replicas: 1"));
+    home.write("class/link/namespace.yaml", NAMESPACE);
+    std::os::unix::fs::symlink(home.path().join("model/app.yaml"), home.path().join("class/link/app.yaml"))
+        .unwrap();
+
+    let graded = home.run(&["grade", "./menu", "class", "--format", "json"]).out;
+    let class: serde_json::Value = serde_json::from_str(&graded).unwrap();
+    let students = class["submissions"].as_array().unwrap().iter();
+    let points = BTreeMap::from_iter(
+        students.map(|one| (one["student"].as_str().unwrap(), one["points"].as_u64().unwrap())),
+    );
+    let expected = [
+        ("archive", 2),
+        ("broken", 2),
+        ("link", 0),
+        ("one-file", 2),
+        ("repository", 2),
+        ("too-few", 0),
+        ("windows", 2),
+    ];
+    assert_eq!(points, expected.into(), "{graded}");
+    assert!(graded.contains("notes.yaml:") && graded.contains("a link"), "{graded}");
+}
+
+#[test]
+fn a_student_sees_the_file_and_the_line() {
+    let home = home_with_lab();
+    home.write("mine/namespace.yaml", NAMESPACE);
+    home.write("mine/app.yaml", DEPLOYMENT.replace("replicas: 2", "replicas: 1"));
+    home.run(&["run", "./menu", "--submission", "mine"]).exits_with(1).out_has(&["app.yaml:5"]);
+    home.write("mine/app.yaml", DEPLOYMENT.replace("replicas:", "replica:"));
+    home.run(&["run", "./menu", "--submission", "mine"])
+        .exits_with(1)
+        .out_has(&["app.yaml:5", "unknown field"]);
+}
+
+#[test]
+fn manifests_serve_as_right_and_wrong_solutions() {
+    let home = home_with_lab();
+    let both = format!("{NAMESPACE}---\n{DEPLOYMENT}");
+    home.write("menu/right/other-label.yaml", both.replace("app: menu", "tier: front"));
+    home.write("menu/wrong/httpd/all.yaml", both.replace("nginx", "httpd"));
+    home.run(&["lint", "menu", "--quick"]).exits_with(0);
+    home.write("menu/wrong/same.zip", zipped(&[("all.yaml", both.as_bytes())]));
+    home.run(&["lint", "menu", "--quick"]).exits_with(1).out_has(&["wrong/same", "full marks"]);
+}

@@ -1,0 +1,105 @@
+//! Proposes who reaches whom.
+
+use labkit_api::json::Json;
+use labkit_lint::effect::workloads::{is_behind, keeps_running};
+use labkit_lint::effect::{Effect, is_same, kubectl_name, written};
+use labkit_text::text;
+use serde_json::{Value, json};
+
+use super::{Goal, Role};
+use crate::bench::Bench;
+
+/// Maximum number of workloads from which connections are tried.
+const CLIENTS_MAX: usize = 6;
+
+/// The ids of the goals about network policies.
+const BLOCKED: &str = "blocked";
+const STILL_OPEN: &str = "still-open";
+
+pub(super) fn propose(effect: &Effect) -> Vec<Goal> {
+    let objects = Vec::from_iter(effect.after.iter().filter_map(written));
+    let has_policy = effect.changes.iter().any(|change| change.kind() == "NetworkPolicy");
+    let is_given = |object: &Value| effect.before.iter().any(|earlier| is_same(earlier, object));
+    let mut goals = Vec::new();
+    for service in objects.iter().filter(|object| object["kind"] == "Service") {
+        let (backends, others): (Vec<&Value>, Vec<&Value>) = objects
+            .iter()
+            .filter(|object| keeps_running(object))
+            .partition(|workload| is_behind(workload, service));
+        let others = Vec::from_iter(others.into_iter().take(CLIENTS_MAX));
+        for port in service["spec"]["ports"].items().iter().filter(|port| port["protocol"] == "TCP") {
+            let reach = |client: &Value| {
+                let host = if client.namespace() == service.namespace() {
+                    service.name().to_owned()
+                } else {
+                    format!("{}.{}", service.name(), service.namespace())
+                };
+                json!({"from": kubectl_name(client), "to": format!("{host}:{}", port["port"])})
+            };
+            let goal = |id: &str, client: &Value, reach: Value| {
+                Goal::new(id, json!({"reach": reach})).naming(client, effect).naming(service, effect)
+            };
+            // A client that the student has to create would make this goal depend on another one. A policy may keep the
+            // pods behind a Service from reaching each other.
+            let independent = others
+                .iter()
+                .filter(|client| is_given(client))
+                .chain(backends.first().filter(|_| !has_policy));
+            let id = format!("{}-{}-reachable", service.name(), port["port"]);
+            goals.extend(independent.map(|client| goal(&id, client, reach(client))));
+            for client in others.iter().filter(|_| has_policy) {
+                let mut blocked = reach(client);
+                blocked["blocked"] = json!(true);
+                goals.push(goal(BLOCKED, client, blocked));
+                goals.push(Goal { role: Role::Guard, ..goal(STILL_OPEN, client, reach(client)) });
+            }
+        }
+    }
+    goals
+}
+
+/// Keeps one client for each port, and joins the connections that a policy blocks and those that it leaves open.
+pub(super) fn condensed(bench: &Bench, holding: Vec<Goal>) -> Vec<Goal> {
+    let (connections, mut others): (Vec<Goal>, Vec<Goal>) =
+        holding.into_iter().partition(|goal| goal.check.get("reach").is_some());
+    let has_new_block = connections.iter().any(|goal| goal.id == BLOCKED && !goal.holds_at_start);
+    let mut kept: Vec<Goal> = Vec::new();
+    for goal in connections
+        .iter()
+        .filter(|goal| ![BLOCKED, STILL_OPEN].contains(&goal.id.as_str()) && !goal.holds_at_start)
+    {
+        if kept.iter().all(|earlier| earlier.id != goal.id) {
+            kept.push(goal.clone());
+        }
+    }
+    let is_new = |goal: &&Goal| kept.iter().all(|earlier| earlier.check != goal.check);
+    for (id, title) in [
+        (BLOCKED, text!("The forbidden connections are blocked")),
+        (STILL_OPEN, text!("The allowed connections work")),
+    ] {
+        let parts = Vec::from_iter(connections.iter().filter(|goal| goal.id == id).filter(is_new));
+        let Some(&first) = parts.first() else { continue };
+        let mut joined =
+            Goal { holds_at_start: parts.iter().all(|goal| goal.holds_at_start), ..first.clone() };
+        joined.role = if id == BLOCKED && has_new_block { Role::Outcome } else { Role::Guard };
+        joined.names = parts.iter().flat_map(|goal| goal.names.clone()).collect();
+        if parts.len() > 1 {
+            let title = bench.written(&title.in_language(bench.demonstration.language));
+            joined.check =
+                json!({"title": title, "all": Vec::from_iter(parts.iter().map(|goal| &goal.check))});
+            joined.facts = parts.iter().map(|goal| fact(&goal.check["reach"])).collect();
+        }
+        others.push(joined);
+    }
+    others.extend(kept);
+    others
+}
+
+fn fact(reach: &Value) -> labkit_text::Text {
+    let (from, to) = (format!("`{}`", reach["from"].text()), format!("`{}`", reach["to"].text()));
+    if reach["blocked"] == true {
+        text!("connections from {from} to {to} are blocked")
+    } else {
+        text!("{from} can reach {to}")
+    }
+}

@@ -1,0 +1,125 @@
+//! Writes a lab from a demonstration of it.
+//!
+//! - `work`: the author's commands and files, as steps. `typed` has the commands of kubectl as they were typed.
+//! - `bench`: runs the lab while it is being written.
+//! - `cluster`: the smallest cluster that the lab needs.
+//! - `goals`: the checks of a task. `may_change`: its rule.
+//! - `page`: the instructions.
+//!
+//! Invariant: each check was seen to pass with the solution. Outcomes come first, and a check of a field is only added
+//! where they would let one of lint's mutants through. This crate opens no files.
+
+mod bench;
+mod cluster;
+mod goals;
+mod may_change;
+mod page;
+#[cfg(test)]
+mod tests;
+mod typed;
+mod work;
+
+use std::collections::BTreeMap;
+
+use labkit_lint::demands::Demands;
+use labkit_syntax::diagnostic::Diagnostic;
+use labkit_text::{Language, Text, text};
+use serde_json::Value;
+
+use bench::Bench;
+pub use cluster::for_demonstration;
+pub use page::title_of_name;
+pub use typed::Typed;
+pub use work::Work;
+
+/// The content of files, by their paths in the lab's folder.
+pub type LabFiles = BTreeMap<String, Vec<u8>>;
+
+#[derive(Debug, Clone)]
+pub struct Demonstration {
+    /// The name of the lab.
+    pub name: String,
+    pub language: Language,
+    /// The cluster that the author has chosen, as in `lab.yaml`.
+    pub cluster: Option<Value>,
+    pub tasks: Vec<DemonstratedTask>,
+}
+
+#[derive(Debug, Clone, Default)]
+pub struct DemonstratedTask {
+    pub title: String,
+    /// The task's text in Markdown. The goals then ask only for what it mentions.
+    pub instructions: Option<String>,
+    pub setup: Work,
+    pub solution: Work,
+}
+
+#[derive(Debug)]
+pub struct Draft {
+    pub files: LabFiles,
+    /// The title of each task, with the titles of its checks.
+    pub tasks: Vec<(String, Vec<Text>)>,
+    /// What the author should know about.
+    pub notes: Vec<Text>,
+}
+
+#[derive(Debug)]
+pub enum DraftError {
+    /// The author's files have mistakes.
+    Files(Vec<Diagnostic>),
+    Other(Text),
+}
+
+impl DemonstratedTask {
+    fn demands(&self) -> Demands {
+        self.instructions.as_deref().map(Demands::of_text).unwrap_or_default()
+    }
+}
+
+pub fn draft(demonstration: Demonstration) -> Result<Draft, DraftError> {
+    let mut bench = Bench::new(demonstration);
+    let mut notes = bench.leave_out_failing_steps()?;
+    notes.extend(cluster::shrink(&mut bench)?);
+    let mut sections = Vec::new();
+    for index in 0..bench.demonstration.tasks.len() {
+        let effect = bench.effect(index)?;
+        let task = bench.demonstration.tasks[index].clone();
+        let demands = task.demands();
+        let title = &task.title;
+        let nothing = || {
+            DraftError::Other(text!("the work in `{title}` changes nothing that labkit can write a goal for"))
+        };
+        let goals::Chosen { goals, has_only_fields } =
+            goals::choose(&bench, index, &effect, &demands)?.ok_or_else(nothing)?;
+        notes.extend(has_only_fields.then(|| {
+            text!("in labkit, the cluster behaves the same without the work in `{title}`, so its checks demand your own values. Declare what the images do, or loosen the checks.")
+        }));
+        bench.tasks[index].checks = goals::as_checks(&goals);
+        bench.tasks[index].may_change = may_change::of(&effect, &demands);
+        notes.extend(work::unchecked(&task));
+        sections.push(goals);
+    }
+    let lab = bench.load()?;
+    let mut files = bench.files();
+    let language = bench.demonstration.language;
+    files.insert(
+        language.markdown_file("README"),
+        page::write(&bench.demonstration, &lab, &sections).into_bytes(),
+    );
+    let titles = |task: &labkit_lab::Task| task.checks.iter().map(|check| check.title.clone()).collect();
+    let tasks = bench.demonstration.tasks.iter().zip(&lab.lab.tasks);
+    Ok(Draft { files, tasks: tasks.map(|(own, task)| (own.title.clone(), titles(task))).collect(), notes })
+}
+
+/// Turns words into an id: `repair-the-shop`.
+fn slug(words: &str) -> String {
+    let mut spaced = String::new();
+    for (letter, previous) in words.chars().zip(" ".chars().chain(words.chars())) {
+        if letter.is_ascii_uppercase() && previous.is_ascii_lowercase() {
+            spaced.push(' ');
+        }
+        spaced.push(letter.to_ascii_lowercase());
+    }
+    let words = spaced.split(|letter: char| !letter.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
+    Vec::from_iter(words).join("-")
+}

@@ -1,0 +1,125 @@
+//! Drafts small labs, lints them, and grades other solutions.
+
+use labkit_lab::grade::{grade, trusted};
+use labkit_lab::steps::Step;
+use labkit_lab::{LabFolder, Language, MemoryFiles, Submission, load_lab};
+use labkit_lint::executor::in_order;
+use labkit_lint::{LintOptions, lint_with};
+use serde_json::json;
+
+use crate::{DemonstratedTask, Demonstration, LabFiles, Typed, Work, draft};
+
+fn commands(lines: &[&str]) -> Work {
+    Work { steps: lines.iter().map(|line| json!({"kubectl": line})).collect(), files: LabFiles::new() }
+}
+
+fn manifests(yaml: &str) -> Work {
+    Work::of_manifests([("work.yaml".to_owned(), yaml.into())].into())
+}
+
+/// Drafts a lab with one task, in which lint must find nothing. Also returns its `lab.yaml`.
+#[track_caller]
+fn drafted(setup: Work, solution: Work, instructions: Option<&str>) -> (LabFolder, String) {
+    let task = DemonstratedTask {
+        title: "Do the work".to_owned(),
+        instructions: instructions.map(str::to_owned),
+        setup,
+        solution,
+    };
+    let demonstration =
+        Demonstration { name: "made".to_owned(), language: Language::En, cluster: None, tasks: vec![task] };
+    let files = draft(demonstration).unwrap().files;
+    let yaml = String::from_utf8(files["lab.yaml"].clone()).unwrap();
+    let lab = load_lab(&MemoryFiles(files), "").unwrap();
+    let options =
+        LintOptions { seeds: 1, mutants: true, probes: true, executor: &in_order, progress: &|_| {} };
+    let result = lint_with(&lab, options);
+    let is_clean = result.problems.is_empty()
+        && result.survivors.is_empty()
+        && result.findings.is_empty()
+        && result.silent_checks.is_empty();
+    assert!(is_clean, "{yaml}{result:#?}");
+    (lab, yaml)
+}
+
+fn passes(lab: &LabFolder, lines: &[&str]) -> bool {
+    let steps = serde_json::from_value(json!(commands(lines).steps)).unwrap();
+    grade(lab, &Submission { steps, ..Submission::new("made") }, &trusted("other", 1)).passed()
+}
+
+#[test]
+fn a_repair_is_graded_by_its_outcome() {
+    let setup = commands(&[
+        "create deployment web --image=nginx",
+        "expose deployment web --port=80 --target-port=8080",
+    ]);
+    let repair = r#"patch service web -p '{"spec":{"ports":[{"port":80,"targetPort":80}]}}'"#;
+    let (lab, yaml) = drafted(setup, commands(&[repair]), None);
+    assert!(
+        yaml.contains(r#"reach: {from: deployment/web, to: "web:80"}"#) && !yaml.contains("has:"),
+        "{yaml}"
+    );
+    assert!(passes(&lab, &["delete service web", "create service clusterip web --tcp=80"]));
+    assert!(!passes(&lab, &["rollout restart deployment web"]));
+}
+
+#[test]
+fn goals_ask_only_for_what_the_text_mentions() {
+    let solution = "
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec:
+  replicas: 2
+  selector: {matchLabels: {tier: front}}
+  template:
+    metadata: {labels: {tier: front}}
+    spec:
+      containers:
+        - {name: main, image: 'nginx:1.27', env: [{name: MODE, value: fast}], resources: {limits: {memory: 64Mi}}}
+";
+    let text = "Create the Deployment `web` with two replicas of nginx, and set `MODE` to `fast`.";
+    let (lab, yaml) = drafted(Work::default(), manifests(solution), Some(text));
+    assert!(yaml.contains("cluster: basic\n") && !yaml.contains("64Mi"), "{yaml}");
+    let create = "create deployment web --image=nginx --replicas=2";
+    assert!(passes(&lab, &[create, "set env deployment/web MODE=fast"]));
+    assert!(!passes(&lab, &[create]));
+}
+
+#[test]
+fn permissions_are_graded_by_what_they_allow() {
+    let grant = |role: &str, verbs: &str| {
+        [
+            format!("create role {role} --verb={verbs} --resource=pods"),
+            format!("create rolebinding {role} --role={role} --user=jane"),
+        ]
+    };
+    let works = |lab: &LabFolder, lines: [String; 2]| passes(lab, &lines.each_ref().map(String::as_str));
+    let solution = commands(&grant("reader", "get,list").each_ref().map(String::as_str));
+    let (lab, _) = drafted(Work::default(), solution, Some("Let jane get and list pods, and nothing else."));
+    assert!(works(&lab, grant("other-name", "list,get")));
+    assert!(!works(&lab, grant("reader", "get,list,delete")) && !works(&lab, grant("reader", "get")));
+}
+
+#[test]
+fn a_recording_keeps_the_typed_commands_and_leaves_out_looking_around() {
+    let step = |time: u64, step| (time, serde_json::from_value::<Step>(step).unwrap());
+    let path = "/api/v1/namespaces/shop/configmaps";
+    let post = |name: &str| json!({"request": {"method": "POST", "path": path, "body": {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}}}});
+    let look = json!({"exec": {"pod": "web", "command": ["curl", "localhost"]}});
+    let delete = json!({"request": {"method": "DELETE", "path": "/api/v1/namespaces/default/pods/web-7c5ddbdf54-x2x9k"}});
+    let recorded = [step(1, post("typed")), step(2, look), step(3, post("sent")), step(4, delete)];
+    let arguments = ["create", "configmap", "typed"].map(str::to_owned).to_vec();
+    let typed = Typed { arguments, files: Default::default(), steps: recorded[..1].to_vec() };
+    let work = Work::of_recording(&recorded, &[typed], false, &mut LabFiles::new());
+    let expected = json!([
+        {"kubectl": "create configmap typed -n shop"},
+        {"apply": {"file": "sent-configmap.yaml"}},
+        {"kubectl": "delete pods -l pod-template-hash=7c5ddbdf54"},
+    ]);
+    assert_eq!(json!(work.steps), expected);
+    assert_eq!(
+        work.files["sent-configmap.yaml"],
+        b"apiVersion: v1\nkind: ConfigMap\nmetadata: {name: sent, namespace: shop}\n"
+    );
+}

@@ -1,0 +1,68 @@
+//! The pods of a workload, and the objects that they refer to.
+
+use labkit_api::json::Json;
+use serde_json::Value;
+
+/// The fields with which a pod refers to another object: the kind, the field, and the field in it that has the name.
+const REFERENCES: [(&str, &str, &str); 7] = [
+    ("ConfigMap", "configMap", "name"),
+    ("ConfigMap", "configMapRef", "name"),
+    ("ConfigMap", "configMapKeyRef", "name"),
+    ("Secret", "secret", "secretName"),
+    ("Secret", "secretRef", "name"),
+    ("Secret", "secretKeyRef", "name"),
+    ("PersistentVolumeClaim", "persistentVolumeClaim", "claimName"),
+];
+
+/// An object in the namespace of the pod.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Reference<'a> {
+    pub kind: &'static str,
+    pub name: &'a str,
+}
+
+/// The JSON pointer of the pod, or of the template of the pods.
+pub fn pod_pointer(object: &Value) -> Option<&'static str> {
+    match object["kind"].text() {
+        "Pod" => Some(""),
+        "Deployment" | "StatefulSet" | "DaemonSet" | "ReplicaSet" | "Job" => Some("/spec/template"),
+        "CronJob" => Some("/spec/jobTemplate/spec/template"),
+        _ => None,
+    }
+}
+
+pub fn pod_of(object: &Value) -> Option<&Value> {
+    object.pointer(pod_pointer(object)?)
+}
+
+/// Whether the object has pods that are meant to keep running.
+pub fn keeps_running(object: &Value) -> bool {
+    pod_pointer(object).is_some() && !matches!(object["kind"].text(), "Job" | "CronJob")
+}
+
+/// Whether a Service selects the pods of a workload.
+pub fn is_behind(workload: &Value, service: &Value) -> bool {
+    let selector = service["spec"]["selector"].entries();
+    let has_labels =
+        |pod: &Value| selector.iter().all(|(key, value)| pod["metadata"]["labels"][*key] == **value);
+    workload.namespace() == service.namespace()
+        && !selector.is_empty()
+        && pod_of(workload).is_some_and(has_labels)
+}
+
+/// All references in a part of a pod.
+pub fn references(part: &Value) -> Vec<Reference<'_>> {
+    let own = REFERENCES.iter().filter_map(|(kind, field, name)| {
+        Some(Reference { kind, name: part.get(field)?.get(name)?.as_str()? })
+    });
+    let inner = part.items().iter().chain(part.entries().into_iter().map(|(_, field)| field));
+    own.chain(inner.flat_map(references)).collect()
+}
+
+/// The object behind a volume mount, or in a variable.
+pub fn reference_in<'a>(workload: &'a Value, item: &'a Value) -> Option<Reference<'a>> {
+    let volumes = pod_of(workload)?["spec"]["volumes"].items();
+    let volume =
+        volumes.iter().find(|volume| item.get("mountPath").is_some() && volume["name"] == item["name"]);
+    references(volume.unwrap_or(item)).into_iter().next()
+}

@@ -1,0 +1,154 @@
+//! Recovers the manifest of a stored object. Its `managedFields` tell which fields a person has written, and which a
+//! controller or admission has added.
+
+use labkit_api::Object;
+use labkit_api::json::{Json, controller_of};
+use labkit_api::patch::{LAST_APPLIED, merge_patch};
+use labkit_syntax::objects::built_in_kind;
+use labkit_syntax::template::escaped;
+use serde_json::{Map, Value, json};
+
+use super::identity;
+
+/// The field managers of the cluster itself.
+const COMPONENTS: [&str; 8] = [
+    "cloud-controller-manager",
+    "cluster",
+    "kube-apiserver",
+    "kube-controller-manager",
+    "kube-proxy",
+    "kube-scheduler",
+    "kubeadm",
+    "kubelet",
+];
+
+/// Annotations that kubectl keeps for itself.
+const BOOKKEEPING: [&str; 2] = [LAST_APPLIED, "kubectl.kubernetes.io/restartedAt"];
+
+/// Returns `None` for an object that a controller manages, or that is being deleted.
+pub fn written(stored: &Value) -> Option<Value> {
+    let metadata = &stored["metadata"];
+    let is_managed = controller_of(stored).is_some()
+        || matches!(stored["kind"].text(), "Event" | "Lease")
+        || metadata["annotations"].get("pv.kubernetes.io/provisioned-by").is_some();
+    if is_managed || metadata.get("deletionTimestamp").is_some() {
+        return None;
+    }
+    let entries = metadata["managedFields"].items();
+    let is_of_person =
+        |entry: &&Value| !COMPONENTS.contains(&entry["manager"].text()) && entry["subresource"] != "status";
+    let mut owned = json!({});
+    entries.iter().filter(is_of_person).for_each(|entry| merge_patch(&mut owned, &entry["fieldsV1"]));
+    let mut manifest = identity(stored);
+    if owned == json!({}) {
+        // An object with nothing but a name has no managed fields.
+        let may_be_empty = matches!(stored["kind"].text(), "ServiceAccount" | "ConfigMap");
+        let is_built_in = stored.name() == "default" || stored.namespace().starts_with("kube-");
+        return (entries.is_empty() && may_be_empty && !is_built_in).then_some(manifest);
+    }
+    merge_patch(&mut manifest, &owned_part(stored, &owned));
+    if stored["kind"] == "Namespace" {
+        manifest["metadata"]["labels"].remove("kubernetes.io/metadata.name");
+    }
+    for pointer in ["/metadata", "/spec/template/metadata"] {
+        manifest.pointer_mut(pointer).into_iter().for_each(tidy);
+    }
+    Some(manifest)
+}
+
+fn tidy(metadata: &mut Value) {
+    if let Some(annotations) = metadata.get_mut("annotations") {
+        for name in BOOKKEEPING {
+            annotations.remove(name);
+        }
+    }
+    if let Value::Object(fields) = metadata {
+        fields.retain(|_, field| !field.is_null() && *field != json!({}));
+    }
+}
+
+/// `owned` is in the format `FieldsV1`. An empty set stands for the whole value.
+fn owned_part(value: &Value, owned: &Value) -> Value {
+    let members = owned.entries();
+    match value {
+        _ if members.is_empty() => value.clone(),
+        Value::Object(fields) => {
+            let part = |(key, field): (&String, &Value)| {
+                Some((key.clone(), owned_part(field, owned.get(format!("f:{key}"))?)))
+            };
+            Value::Object(Map::from_iter(fields.iter().filter_map(part)))
+        }
+        Value::Array(items) => {
+            let part = |item: &Value| {
+                members
+                    .iter()
+                    .find(|(member, _)| is_member(item, member))
+                    .map(|(_, owned)| owned_part(item, owned))
+            };
+            items.iter().filter_map(part).collect()
+        }
+        _ => value.clone(),
+    }
+}
+
+/// `member` is `k:` with the keys of an item, or `v:` with its value.
+fn is_member(item: &Value, member: &str) -> bool {
+    let Some((form, json)) = member.split_once(':') else { return false };
+    let Ok(wanted) = serde_json::from_str::<Value>(json) else { return false };
+    if form == "k" {
+        wanted.entries().iter().all(|(key, value)| item[*key] == **value)
+    } else {
+        *item == wanted
+    }
+}
+
+/// Leaves out the fields that the API server would fill in again.
+pub fn without_defaults(manifest: &Value) -> Value {
+    let Some(whole) = with_defaults(manifest) else { return manifest.clone() };
+    let mut pointers = Vec::new();
+    collect_fields(manifest, "", &mut pointers);
+    let mut shortest = manifest.clone();
+    for (parent, key) in pointers {
+        let mut shorter = shortest.clone();
+        let removed = shorter.pointer_mut(&parent).and_then(|parent| parent.remove(&key));
+        if removed.is_some() && with_defaults(&shorter).as_ref() == Some(&whole) {
+            shortest = shorter;
+        }
+    }
+    shortest
+}
+
+fn with_defaults(manifest: &Value) -> Option<Value> {
+    let group = manifest["apiVersion"].text().split_once('/').map_or("", |(group, _)| group);
+    let kind = built_in_kind(&format!("{}.{group}", manifest["kind"].text().to_lowercase()))?;
+    let mut object = Object::from_value(manifest.clone()).ok()?;
+    kind.strategy.set_defaults(&mut object);
+    Some(without_blanks(object.into_value()))
+}
+
+fn without_blanks(value: Value) -> Value {
+    match value {
+        Value::Array(items) => items.into_iter().map(without_blanks).collect(),
+        Value::Object(fields) => {
+            let is_blank = |key: &str, field: &Value| {
+                field.is_null() || (*field == json!({}) && ["resources", "securityContext"].contains(&key))
+            };
+            let kept = fields.into_iter().filter(|(key, field)| !is_blank(key, field));
+            Value::Object(kept.map(|(key, field)| (key, without_blanks(field))).collect())
+        }
+        scalar => scalar,
+    }
+}
+
+/// Collects each field as the pointer of its parent and its key. A parent comes before its fields.
+fn collect_fields(value: &Value, pointer: &str, fields: &mut Vec<(String, String)>) {
+    for (key, field) in value.entries() {
+        if !pointer.is_empty() || !["apiVersion", "kind", "metadata", "data"].contains(&key) {
+            fields.push((pointer.to_owned(), key.to_owned()));
+            collect_fields(field, &format!("{pointer}/{}", escaped(key)), fields);
+        }
+    }
+    for (index, item) in value.items().iter().enumerate() {
+        collect_fields(item, &format!("{pointer}/{index}"), fields);
+    }
+}

@@ -1,0 +1,131 @@
+//! Mutants are solutions with one mistake. If a mutant gets full marks, no check covers that mistake.
+//!
+//! - `steps`: a step is left out or changed, or a question is answered wrongly.
+//! - `results`: an object that the steps write has a wrong field. `values` knows the mistakes in a field.
+//! - `programs`: a line of a program is changed.
+
+mod programs;
+mod results;
+mod steps;
+pub mod values;
+
+use std::collections::BTreeSet;
+
+use labkit_lab::files::load::LabFolder;
+use labkit_lab::files::submission::Submission;
+use labkit_lab::run::grade::{grade, steps_by_task, trusted};
+use labkit_lab::run::steps::Step;
+use labkit_text::{Text, text};
+
+use crate::executor::{self, Executor};
+use crate::lint::{Survivor, draws};
+use crate::probes::SEED;
+use crate::probes::actions::writes_to_api;
+use crate::probes::subject::Subject;
+
+pub(crate) use steps::only_reads;
+
+/// A solution with one mistake.
+#[derive(Debug, Clone)]
+struct Mutant {
+    /// `without-step-3`, `step-2.scale.replicas`, `no-answer.leader` or `wrong-answer.leader`.
+    id: String,
+    /// Description of the mistake.
+    what: Text,
+    submission: Submission,
+    /// The index of the step that has the mistake.
+    step: Option<usize>,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Mutated {
+    pub mutants: u64,
+    pub runs: u64,
+    pub survivors: Vec<Survivor>,
+    /// The checks that a mutant has failed, as `task/check`.
+    pub failed: BTreeSet<String>,
+    pub not_tried: Vec<Text>,
+}
+
+/// Whether a name in `equivalent` may be that of a mutant. Lint does not try each of them in every run.
+pub(crate) fn may_be_named(lab: &LabFolder, name: &str, has_tried: bool) -> bool {
+    let is_of_step = steps::generate(&lab.solution)
+        .iter()
+        .any(|mutant| mutant.id == name && !(has_tried && is_always_tried(lab, mutant)));
+    is_of_step || (!has_tried && (name.contains('/') || name.starts_with("program.")))
+}
+
+pub(crate) fn try_all(
+    lab: &LabFolder,
+    subjects: &[Subject<'_>],
+    seeds: u64,
+    executor: Executor<'_>,
+) -> Mutated {
+    let mut all = Mutated::default();
+    let mut covered = BTreeSet::new();
+    for subject in subjects {
+        let tried = results::try_all(subject, executor);
+        covered.extend(tried.is_covered.then_some(subject.index));
+        all.mutants += tried.mutants;
+        all.not_tried.extend(tried.not_tried);
+        let survivor = |(mutant, what)| Survivor { mutant, what, seeds: vec![SEED], because: None };
+        all.survivors.extend(tried.survivors.into_iter().map(survivor));
+    }
+    let by_task = steps_by_task(&lab.lab, &lab.solution.steps);
+    let tasks_of_steps =
+        Vec::from_iter(by_task.iter().flat_map(|(task, steps)| steps.iter().map(move |_| task)));
+    let is_covered =
+        |index: usize| covered.contains(tasks_of_steps[index]) && writes_to_api(&lab.solution.steps[index]);
+    let mut mutants = steps::generate(&lab.solution);
+    mutants.retain(|mutant| match mutant.step {
+        Some(index) if is_covered(index) => mutant.id.starts_with("without-"),
+        Some(index) => !steps::is_noise(&lab.solution.steps[index], &mutant.id),
+        // Only a person can tell whether a written answer is wrong.
+        None => mutant.id.split_once("-answer.").is_none_or(|(_, id)| lab.lab.written_question(id).is_none()),
+    });
+    let (of_programs, note) = programs::generate(lab);
+    mutants.extend(of_programs);
+    all.not_tried.extend(note.into_iter().chain(untouched_steps(&lab.solution.steps)));
+    let seeds_of = |mutant: &Mutant| {
+        let is_certain = mutant.id.starts_with("program.") || mutant.step.is_some_and(is_covered);
+        if is_certain && lab.lab.variants.is_empty() { 1 } else { seeds }
+    };
+    for graded in executor::map(executor, &mutants, |mutant| try_one(lab, mutant, seeds_of(mutant))) {
+        all.mutants += 1;
+        all.runs += graded.runs;
+        all.survivors.extend(graded.survivors);
+        all.failed.extend(graded.failed);
+    }
+    all
+}
+
+fn is_always_tried(lab: &LabFolder, mutant: &Mutant) -> bool {
+    let step = mutant.step.map(|index| &lab.solution.steps[index]);
+    step.is_none_or(|step| !steps::is_noise(step, &mutant.id) && !writes_to_api(step))
+}
+
+/// Grades a mutant on several seeds: if a mistake gets full marks on one seed, some students would get away with it.
+fn try_one(lab: &LabFolder, mutant: &Mutant, seeds: u64) -> Mutated {
+    let mut graded = Mutated::default();
+    let mut with_full_marks = Vec::new();
+    // A mistake in a step with `only` does not exist on every seed.
+    let affected = draws(lab)
+        .filter(|(_, drawn)| mutant.submission.with_variants(drawn) != lab.solution.with_variants(drawn));
+    for (seed, _) in affected.take(seeds as usize) {
+        let report = grade(lab, &mutant.submission, &trusted("mutant", seed));
+        graded.runs += 1;
+        graded.failed.extend(report.failed());
+        with_full_marks.extend((report.points >= report.points_max).then_some(seed));
+    }
+    if !with_full_marks.is_empty() {
+        let Mutant { id, what, .. } = mutant.clone();
+        graded.survivors.push(Survivor { mutant: id, what, seeds: with_full_marks, because: None });
+    }
+    graded
+}
+
+fn untouched_steps(steps: &[Step]) -> Option<Text> {
+    let has_command =
+        steps.iter().any(|step| (step.node.is_some() || step.exec.is_some()) && !only_reads(step));
+    has_command.then(|| text!("mistakes within the commands that run on a node or in a container"))
+}

@@ -1,0 +1,249 @@
+//! The mistakes that a student can make in one part of an object.
+
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use labkit_api::json::Json;
+use labkit_syntax::template::{escaped, plain_text};
+use labkit_text::{Text, text};
+use serde_json::{Value, json};
+
+use crate::demands::{Demands, Leaf, is_command, is_default, leaves, short_name_of_image};
+use crate::effect::workloads::reference_in;
+use crate::effect::{Effect, Part, replaced, title_of};
+
+/// Maximum number of mistakes in one part.
+const MISTAKES_MAX: usize = 5;
+
+/// The API server refuses an object without these.
+const REQUIRED: [&str; 9] =
+    ["accessModes", "apiGroups", "containerPort", "image", "name", "port", "roleRef", "schedule", "verbs"];
+
+/// The fields in a rule of a network policy that narrow it.
+const NARROWING: [&str; 6] = ["from", "to", "ports", "podSelector", "namespaceSelector", "except"];
+
+/// Words that make a port a part of a network policy.
+const POLICY_WORDS: [&str; 9] =
+    ["only", "allow", "polic", "traffic", "connect", "accept", "ingress", "허용", "만"];
+
+/// A way to get a part wrong.
+#[derive(Debug, Clone)]
+pub struct Mistake {
+    pub what: Text,
+    /// The place of the mistake, as a JSON pointer into the part.
+    pub pointer: String,
+    /// The object with the mistake. A number is tried both higher and lower, because a task may set only one bound. The
+    /// mistake is caught if one of these loses points.
+    pub manifests: Vec<Value>,
+}
+
+/// Whether an object does not do its job without a part, so that the text need not mention the part.
+pub fn is_essential(part: &Part<'_>) -> bool {
+    match part.change.kind() {
+        "Service" => matches!(part.key(), "selector" | "targetPort"),
+        "NetworkPolicy" => matches!(part.key(), "podSelector" | "ingress" | "egress"),
+        "PodDisruptionBudget" => part.key() == "selector",
+        "HorizontalPodAutoscaler" => part.key() == "scaleTargetRef",
+        "Ingress" => part.key() == "http",
+        "RoleBinding" | "ClusterRoleBinding" => matches!(part.key(), "subjects" | "roleRef"),
+        "Role" | "ClusterRole" => matches!(part.key(), "verbs" | "resources" | "resourceNames"),
+        _ => false,
+    }
+}
+
+/// Returns the mistakes, the largest first.
+pub fn mistakes(part: &Part<'_>, effect: &Effect, demands: &Demands) -> Vec<Mistake> {
+    let mut mistakes = Vec::from_iter(omission(part));
+    mistakes.extend(copied_value(part, effect, demands));
+    mistakes.extend(wider_policies(part, demands));
+    mistakes.extend(wider_bindings(part, demands));
+    mistakes.extend(other_permissions(part, demands));
+    let mut values = if is_essential(part) { essential_values(part) } else { Vec::new() };
+    if demands.ask_for(part) && values.is_empty() {
+        values = demands.values_in(part);
+    }
+    mistakes.extend(values.iter().filter_map(|leaf| other_value(part, leaf, demands)));
+    mistakes.truncate(MISTAKES_MAX);
+    mistakes
+}
+
+/// The values by which an essential part finds other objects.
+fn essential_values<'a>(part: &Part<'a>) -> Vec<Leaf<'a>> {
+    let mut values = leaves(part);
+    values.retain(|leaf| {
+        leaf.pointer.contains("/matchLabels/")
+            || part.key() == "selector"
+            || matches!(leaf.key, "name" | "number" | "targetPort")
+    });
+    values
+}
+
+fn mistake(part: &Part<'_>, what: Text, values: &[Value]) -> Mistake {
+    Mistake {
+        what,
+        pointer: String::new(),
+        manifests: values.iter().map(|value| part.replaced_by(value)).collect(),
+    }
+}
+
+pub(super) fn omission(part: &Part<'_>) -> Option<Mistake> {
+    let (object, name) = (title_of(&part.change.after), part.name());
+    if !part.before.is_null() {
+        return Some(mistake(
+            part,
+            text!("leaves {name} of {object} as it was"),
+            std::slice::from_ref(part.before),
+        ));
+    }
+    let is_needed = REQUIRED.contains(&part.key()) && !part.is_in_map();
+    let is_rule = part.parent() == "rules" && part.key() != "resourceNames";
+    (!is_needed && !is_rule && !is_default(part) && *part.after != json!({}))
+        .then(|| mistake(part, text!("{object} has no {name}"), &[Value::Null]))
+}
+
+fn copied_value(part: &Part<'_>, effect: &Effect, demands: &Demands) -> Option<Mistake> {
+    let source =
+        reference_in(&part.change.after, part.after).filter(|source| demands.mention(source.name))?;
+    let variable = json!({"name": part.after["name"], "value": part.value_of_variable(effect)?});
+    let what = text!(
+        "{object} has the value of {name} written out, instead of taking it from {source}",
+        object = title_of(&part.change.after),
+        name = part.after["name"].text(),
+        source = format!("{} {}", source.kind, source.name)
+    );
+    Some(mistake(part, what, &[variable]))
+}
+
+fn wider_policies(part: &Part<'_>, demands: &Demands) -> Vec<Mistake> {
+    fn collect(value: &Value, pointer: &str, found: &mut Vec<String>) {
+        for (key, field) in value.entries() {
+            let pointer = format!("{pointer}/{}", escaped(key));
+            let is_alone = key.ends_with("Selector") && value.entries().len() == 1;
+            if NARROWING.contains(&key) && !is_alone && *field != json!({}) {
+                found.push(pointer.clone());
+            }
+            collect(field, &pointer, found);
+        }
+        for (index, item) in value.items().iter().enumerate() {
+            collect(item, &format!("{pointer}/{index}"), found);
+        }
+    }
+    let mut pointers = Vec::new();
+    if part.change.kind() == "NetworkPolicy" {
+        collect(part.after, "", &mut pointers);
+    }
+    // A text may give a port for the sake of a Service.
+    let limits_port =
+        |leaf: &Leaf<'_>| leaf.key == "port" && demands.mention_near(&plain_text(leaf.value), &POLICY_WORDS);
+    let has_ports = leaves(part).iter().any(limits_port);
+    pointers.retain(|pointer| has_ports || !pointer.ends_with("/ports"));
+    let without = |pointer: &String| {
+        let what = text!(
+            "{object} has no {name}",
+            object = title_of(&part.change.after),
+            name = path(part, pointer)
+        );
+        Mistake {
+            pointer: pointer.clone(),
+            ..mistake(part, what, &[replaced(part.after, pointer, &Value::Null)])
+        }
+    };
+    pointers.iter().map(without).collect()
+}
+
+fn wider_bindings(part: &Part<'_>, demands: &Demands) -> Vec<Mistake> {
+    if part.key() != "roleRef"
+        || !part.change.is_creation()
+        || !demands.restrict()
+        || part.after["name"] == "cluster-admin"
+    {
+        return Vec::new();
+    }
+    let (binding, object) = (&part.change.after, title_of(&part.change.after));
+    let admin = json!({"apiGroup": part.after["apiGroup"], "kind": "ClusterRole", "name": "cluster-admin"});
+    let mut mistakes = vec![mistake(part, text!("{object} grants cluster-admin"), &[admin])];
+    if part.change.kind() == "RoleBinding" && part.after["kind"] == "ClusterRole" {
+        let everywhere = replaced(
+            &replaced(binding, "/kind", &json!("ClusterRoleBinding")),
+            "/metadata/namespace",
+            &Value::Null,
+        );
+        mistakes.push(Mistake {
+            what: text!("{object} is a ClusterRoleBinding"),
+            pointer: String::new(),
+            manifests: vec![everywhere],
+        });
+    }
+    mistakes
+}
+
+fn other_permissions(part: &Part<'_>, demands: &Demands) -> Vec<Mistake> {
+    if !part.change.kind().ends_with("Role") || !matches!(part.key(), "verbs" | "resources") {
+        return Vec::new();
+    }
+    let (object, name, items) = (title_of(&part.change.after), part.key(), part.after.items());
+    let mut mistakes = Vec::new();
+    if demands.restrict() && *part.after != json!(["*"]) {
+        mistakes.push(mistake(part, text!("{object} allows all {name}"), &[json!(["*"])]));
+    }
+    for item in items.iter().filter(|item| items.len() > 1 && demands.mention(item.text())) {
+        let fewer = Value::from_iter(items.iter().filter(|other| *other != item).cloned());
+        mistakes.push(mistake(
+            part,
+            text!("{object} lacks {item} in its {name}", item = item.text()),
+            &[fewer],
+        ));
+    }
+    mistakes
+}
+
+fn other_value(part: &Part<'_>, leaf: &Leaf<'_>, demands: &Demands) -> Option<Mistake> {
+    let others = match leaf.value {
+        _ if part.parent() == "rules" && part.after.is_array() => return None,
+        Value::Bool(flag) => vec![json!(!flag)],
+        Value::Number(number) => neighbours(number.as_u64()?).map(Value::from).collect(),
+        Value::String(_) if is_command(part) => vec![json!("true")],
+        Value::String(kind) if kind == "ClusterIP" => vec![json!("NodePort")],
+        Value::String(_) if part.is_encoded() => vec![BASE64_STANDARD.encode("other").into()],
+        Value::String(image) if leaf.key == "image" => vec![other_image(image, demands).into()],
+        Value::String(schedule) if leaf.key == "schedule" => {
+            vec![json!(if schedule == "0 0 1 1 *" { "0 0 2 1 *" } else { "0 0 1 1 *" })]
+        }
+        Value::String(value) => other_texts(value).into_iter().map(Value::from).collect(),
+        _ => return None,
+    };
+    let what = text!(
+        "{object} has {other} as its {name}",
+        object = title_of(&part.change.after),
+        other = if part.is_encoded() { "other".to_owned() } else { plain_text(others.first()?) },
+        name = path(part, &leaf.pointer)
+    );
+    let values = Vec::from_iter(others.iter().map(|other| replaced(part.after, &leaf.pointer, other)));
+    Some(Mistake { pointer: leaf.pointer.clone(), ..mistake(part, what, &values) })
+}
+
+fn neighbours(number: u64) -> impl Iterator<Item = u64> {
+    [number.saturating_add(1), number.saturating_sub(1)].into_iter().filter(|other| *other > 0)
+}
+
+/// An image that also runs, so that only a check of the image can tell them apart.
+fn other_image(image: &str, demands: &Demands) -> String {
+    let tag = image.rsplit('/').next().and_then(|name| name.split_once(':')).map(|(_, tag)| tag);
+    match tag {
+        Some(tag) if tag != "latest" && demands.mention(tag) => image.replace(&format!(":{tag}"), ":latest"),
+        _ if short_name_of_image(image) == "nginx" => "httpd".to_owned(),
+        _ => "nginx".to_owned(),
+    }
+}
+
+/// A quantity such as `500m` stays one.
+fn other_texts(value: &str) -> Vec<String> {
+    let unit = value.trim_start_matches(|letter: char| letter.is_ascii_digit());
+    match value[..value.len() - unit.len()].parse() {
+        Ok(number) if unit.len() <= 2 => neighbours(number).map(|other| format!("{other}{unit}")).collect(),
+        _ => vec![format!("{value}-other")],
+    }
+}
+
+fn path(part: &Part<'_>, pointer: &str) -> String {
+    let fields = pointer.split('/').filter(|field| !field.is_empty() && field.parse::<usize>().is_err());
+    fields.fold(part.name(), |path, field| format!("{path}.{}", field.replace("~1", "/")))
+}

@@ -1,0 +1,95 @@
+//! Finds misspelled names in checks: a name that occurs nowhere else, while a similar one does.
+
+use std::cell::OnceCell;
+use std::collections::BTreeSet;
+
+use labkit_api::json::Json;
+use labkit_lab::files::load::LabFolder;
+use labkit_lab::run::checks::Check;
+use labkit_lab::run::observation::Observation;
+use labkit_syntax::document::did_you_mean;
+use labkit_text::{Text, text};
+use serde_json::{Value, json};
+
+/// The fields of checks that name an object, a user or a component.
+const NAME_FIELDS: [&str; 5] = ["name", "namespace", "as", "by", "pod"];
+
+/// The fields of checks that name keys in etcd.
+const KEY_FIELDS: [&str; 2] = ["key", "prefix"];
+
+/// The fields of checks that act, and so may create what the check names.
+const ACTIONS: [&str; 2] = ["setup", "steps"];
+
+/// The fields of checks that have patterns, in which a name can belong to anything.
+const PATTERNS: [&str; 3] = ["fields", "container", "object"];
+
+pub(super) struct Names<'a> {
+    /// The lab's page, and all its steps.
+    written: String,
+    solved: &'a Observation,
+    words: OnceCell<BTreeSet<String>>,
+}
+
+impl<'a> Names<'a> {
+    pub fn new(lab: &LabFolder, solved: &'a Observation) -> Names<'a> {
+        let trials = Vec::from_iter(
+            lab.lab.checks().flat_map(Check::trials).map(|trial| [&trial.setup, &trial.steps]),
+        );
+        let others = Vec::from_iter(lab.right.values().chain(lab.wrong.values()));
+        let steps =
+            json!([Vec::from_iter(lab.lab.setup_steps()), trials, lab.solution, others, lab.lab.cluster]);
+        let written =
+            lab.readme.values().fold(steps.to_string().replace("\\n", " "), |text, page| text + page);
+        Names { written, solved, words: OnceCell::new() }
+    }
+
+    pub fn misspelled_in(&self, check: &Check) -> Option<Text> {
+        self.find(&json!(check))
+    }
+
+    fn find(&self, value: &Value) -> Option<Text> {
+        let in_field = |(key, field): (&str, &Value)| match field.as_str() {
+            _ if ACTIONS.contains(&key) || PATTERNS.contains(&key) => None,
+            Some(name) if NAME_FIELDS.contains(&key) => self.judge_name(name.rsplit(':').next()?),
+            Some(name) if KEY_FIELDS.contains(&key) => self.judge_key(name),
+            _ => self.find(field),
+        };
+        value
+            .entries()
+            .into_iter()
+            .find_map(in_field)
+            .or_else(|| value.items().iter().find_map(|item| self.find(item)))
+    }
+
+    fn judge_name(&self, name: &str) -> Option<Text> {
+        if words(name).count() != 1 || words(&self.written).any(|word| word == name) {
+            return None;
+        }
+        let known = self
+            .words
+            .get_or_init(|| words(&(self.solved.text() + &self.written)).map(str::to_owned).collect());
+        let letters = |word: &str| word.replace(char::is_numeric, "");
+        // A check may rule out the next name of a series, such as web-3.
+        let similar = did_you_mean(name, known.iter().map(String::as_str))
+            .filter(|similar| letters(similar) != letters(name))?;
+        (!known.contains(name)).then(|| misspelled(name, similar))
+    }
+
+    fn judge_key(&self, key: &str) -> Option<Text> {
+        let other = key.strip_prefix('/').map_or_else(|| format!("/{key}"), str::to_owned);
+        let is_known = |key: &str| {
+            [' ', '"', '`', '\''].iter().any(|before| self.written.contains(&format!("{before}{key}")))
+        };
+        (key.len() > 1 && !key.starts_with("/registry") && !is_known(key) && is_known(&other))
+            .then(|| misspelled(key, &other))
+    }
+}
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '-')
+        .filter(|word| !word.is_empty())
+}
+
+fn misspelled(name: &str, similar: &str) -> Text {
+    text!("`{name}` occurs nowhere else, but `{similar}` does")
+}

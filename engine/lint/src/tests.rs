@@ -1,0 +1,114 @@
+//! One small lab for each kind of hole that mutants of results and silent checks find.
+
+use labkit_lab::files::load::{LabFolder, load_lab};
+use labkit_lab::files::source::MemoryFiles;
+
+use crate::executor::in_order;
+use crate::{LintOptions, lint_with};
+
+const WEB: &str = "
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec:
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web}}
+    spec:
+      containers: [{name: main, image: nginx, readinessProbe: {tcpSocket: {port: 80}}, resources: {limits: {cpu: 1}}}]
+";
+
+/// Lints a lab whose solution is one manifest, and compares the names of all findings.
+#[track_caller]
+fn check(setup: &str, text: &str, checks: &str, solution: &str, expected: &[&str]) -> Vec<String> {
+    let lab = format!(
+        "apiVersion: labkit.dev/v1\nkind: Lab\nmetadata: {{name: made}}\ntitle: Made\nminutes: 1\ncluster: {{preset: standard, apiServer: {{flags: {{authorization-mode: 'Node,RBAC'}}}}}}\n\
+         setup: [{setup}]\ntasks: [{{id: t, checks: [{checks}]}}]\n"
+    );
+    let files = [
+        ("lab.yaml", lab),
+        ("README.md", format!("{{{{task t}}}}\n\n{text}\n")),
+        ("solution/a.yaml", solution.to_owned()),
+    ];
+    let files = MemoryFiles(files.map(|(path, text)| (path.to_owned(), text.into_bytes())).into());
+    let lab = load_lab(&files, "").and_then(LabFolder::with_valid_submissions).unwrap();
+    let options =
+        LintOptions { seeds: 1, mutants: true, probes: true, executor: &in_order, progress: &|_| {} };
+    let result = lint_with(&lab, options);
+    assert_eq!(result.problems, []);
+    let survivors = result.survivors.iter().map(|survivor| survivor.mutant.as_str());
+    let findings = result.findings.iter().map(|finding| finding.probe.as_str());
+    let silent = result.silent_checks.iter().map(|silent| silent.check.as_str());
+    assert_eq!(Vec::from_iter(survivors.chain(findings).chain(silent)), expected, "{result:#?}");
+    result.not_tried.into_iter().map(|reason| reason.en).collect()
+}
+
+#[test]
+fn a_field_needs_a_check_only_if_the_text_asks_for_it() {
+    let runs = "{id: c, points: 1, runs: {of: deployment/web, image: nginx}}";
+    let not_tried =
+        check("", "Run `web` with a readiness probe.", runs, WEB, &["deployment/web.readinessProbe"]);
+    assert!(not_tried[0].ends_with("deployment/web.image, deployment/web.limits.cpu"), "{not_tried:?}");
+}
+
+#[test]
+fn a_bare_pod_must_not_repair_a_service() {
+    let setup =
+        "{kubectl: create deployment web --image=nginx}, {kubectl: create service clusterip shop --tcp=80}";
+    let service = "{apiVersion: v1, kind: Service, metadata: {name: shop}, spec: {selector: {app: web}}}";
+    check(setup, "Repair it.", "{id: c, points: 1, runs: service/shop}", service, &["bare-pod.t"]);
+    check(
+        setup,
+        "Repair it.",
+        "{id: c, points: 1, runs: {of: service/shop, ownedBy: deployment/web}}",
+        service,
+        &[],
+    );
+}
+
+#[test]
+fn a_policy_must_be_checked_from_both_sides() {
+    let setup = "{kubectl: run web --image=nginx --port=80 --expose}, {kubectl: run friend --image=nginx}, {kubectl: run stranger --image=nginx}";
+    let policy = "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: web}, \
+                  spec: {podSelector: {}, ingress: [{from: [{podSelector: {matchLabels: {run: friend}}}]}]}}";
+    let blocked = "{id: c, points: 1, reach: {from: pod/stranger, to: 'web:80', blocked: true}}";
+    check(setup, "Admit only the friend.", blocked, policy, &["networkpolicy/web.ingress"]);
+}
+
+#[test]
+fn rules_that_cannot_fail_are_named() {
+    let checks = "{id: typo, title: Kept, points: 0, unchanged: {of: [configmap/prise]}}, \
+                  {id: kept, title: Kept, points: 0, unchanged: {of: [configmap/prices]}}, \
+                  {id: few, title: Few, points: 0, count: {of: secrets -n defualt, atMost: 1}}, \
+                  {id: true-anyway, title: Up, points: 0, up: etcd}, \
+                  {id: c, points: 1, has: configmap/menu}";
+    let menu = "{apiVersion: v1, kind: ConfigMap, metadata: {name: menu}}";
+    check(
+        "{kubectl: create configmap prices}",
+        "Create `menu`.",
+        checks,
+        menu,
+        &["t/typo", "t/few", "t/true-anyway"],
+    );
+}
+
+#[test]
+fn a_repair_must_keep_the_safeguards_that_the_text_names() {
+    let setup =
+        format!("{{apply: {{manifest: {}}}}}", serde_json::json!(WEB.replace("port: 80", "port: 81")));
+    let runs = "{id: c, points: 1, runs: {of: deployment/web, image: nginx}}";
+    check(&setup, "Repair `web`.", runs, WEB, &[]);
+    check(&setup, "Repair `web`, and keep its CPU limit.", runs, WEB, &["deployment/web.limits.cpu"]);
+}
+
+#[test]
+fn a_misspelled_user_is_named() {
+    let account = "{apiVersion: v1, kind: ServiceAccount, metadata: {name: robot}}";
+    let checks = |user: &str| {
+        format!(
+            "{{id: c, points: 1, has: sa/robot}}, {{id: only, points: 0, canOnly: {{as: 'system:serviceaccount:default:{user}'}}}}"
+        )
+    };
+    check("", "Create `robot`.", &checks("robot"), account, &[]);
+    check("", "Create `robot`.", &checks("robott"), account, &["t/only"]);
+}

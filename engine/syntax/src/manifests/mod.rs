@@ -1,0 +1,209 @@
+//! Reads the objects in a folder of manifests, as people write them: beside other files, in any order, and in any usual
+//! encoding. A broken document costs only its own object.
+
+mod origin;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use labkit_api::json::Json;
+use labkit_text::{Text, text};
+use serde_json::Value;
+
+use crate::diagnostic::Diagnostic;
+use crate::document::{Document, decode_leniently, parse_manifest};
+use crate::objects::is_built_in;
+
+pub use origin::Origin;
+
+/// Maximum number of objects in all manifests of a lab or a submission.
+pub const OBJECTS_MAX: usize = 2000;
+
+/// Maximum size of a manifest, in bytes.
+pub const MANIFEST_BYTES_MAX: usize = 1 << 20;
+
+/// The fields that only the API server sets. Manifests from `kubectl get -o yaml` have them.
+const ASSIGNED_METADATA: [&str; 5] =
+    ["resourceVersion", "uid", "creationTimestamp", "generation", "managedFields"];
+
+/// A file that may be a manifest. `content` is the reason if it cannot be read.
+#[derive(Debug, Clone)]
+pub struct ManifestFile {
+    pub path: String,
+    pub content: Result<Vec<u8>, Text>,
+}
+
+#[derive(Debug, Clone)]
+pub struct FoundObject {
+    pub value: Value,
+    pub origin: Arc<Origin>,
+}
+
+#[derive(Debug, Default)]
+pub struct Manifests {
+    /// In an order in which they can be created.
+    pub objects: Vec<FoundObject>,
+    /// The files and documents that cannot be read.
+    pub problems: Vec<Diagnostic>,
+    /// What else is left out, and why.
+    pub notes: Vec<Text>,
+}
+
+pub fn has_manifest_ending(name: &str) -> bool {
+    let name = name.to_lowercase();
+    // Windows hides the `.txt` that Notepad appends.
+    let name = name.strip_suffix(".txt").unwrap_or(&name);
+    [".yaml", ".yml", ".json"].iter().any(|ending| name.ends_with(ending))
+}
+
+impl Manifests {
+    /// If several files define an object, the last one counts.
+    pub fn read(files: &[ManifestFile]) -> Manifests {
+        let mut manifests = Manifests::default();
+        let charts: Vec<&str> =
+            files.iter().filter_map(|file| file.path.strip_suffix("Chart.yaml")).collect();
+        for chart in &charts {
+            manifests.notes.push(text!(
+                "{chart}Chart.yaml: labkit does not install Helm charts. Use the output of helm template"
+            ));
+        }
+        let is_of_chart = |file: &ManifestFile| {
+            charts.iter().filter_map(|chart| file.path.strip_prefix(chart)).any(|inside| {
+                inside == "Chart.yaml"
+                    || ["templates/", "charts/", "values"].iter().any(|part| inside.starts_with(part))
+            })
+        };
+        for file in files.iter().filter(|file| !is_of_chart(file)) {
+            manifests.add_file(file);
+            if manifests.objects.len() > OBJECTS_MAX {
+                let message = text!("the manifests contain more than {OBJECTS_MAX} objects in total");
+                return Manifests {
+                    problems: vec![Diagnostic::of_file(&file.path, message)],
+                    ..Manifests::default()
+                };
+            }
+        }
+        manifests.keep_last_definitions();
+        manifests
+    }
+
+    fn add_file(&mut self, file: &ManifestFile) {
+        let path = &file.path;
+        let is_json = path.to_lowercase().contains(".json");
+        let text = match &file.content {
+            Ok(bytes) if bytes.len() > MANIFEST_BYTES_MAX => {
+                Err(Diagnostic::of_file(path, text!("the file exceeds the limit of 1 MiB per manifest")))
+            }
+            Ok(bytes) => decode_leniently(path, bytes),
+            Err(reason) => Err(Diagnostic::of_file(path, reason.clone())),
+        };
+        let source: Arc<str> = match text {
+            Ok(text) => text.into(),
+            Err(problem) => return self.problems.push(problem),
+        };
+        if !source.contains("apiVersion") && !source.contains("kind:") {
+            // JSON files are usually the settings of other tools.
+            if !is_json && !source.trim().is_empty() {
+                self.notes.push(text!("{path} has no Kubernetes object, so it is not applied"));
+            }
+            return;
+        }
+        let mut start = 0;
+        let mut lines_before = 0;
+        for document in documents(&source) {
+            match parse_manifest(document) {
+                Ok(values) => {
+                    let positions = Document::parse(path, document).ok().map(Arc::new);
+                    for (pointer, value) in values.into_iter().flat_map(with_items) {
+                        let origin =
+                            Origin { file: path.clone(), lines_before, document: positions.clone(), pointer };
+                        self.add_object(value, origin, is_json);
+                    }
+                }
+                Err(error) => {
+                    let place = start + error.place.start..start + error.place.end;
+                    self.problems.push(Diagnostic::new(path, &source, place, error.message));
+                }
+            }
+            start += document.len();
+            lines_before += document.matches('\n').count();
+        }
+    }
+
+    fn add_object(&mut self, mut value: Value, origin: Origin, is_json: bool) {
+        let version = value["apiVersion"].text();
+        if version.starts_with("labkit.dev/") || (is_json && version.is_empty()) {
+            return;
+        }
+        if version.starts_with("kustomize.config.k8s.io/") {
+            let file = &origin.file;
+            return self.notes.push(text!(
+                "{file}: labkit does not build Kustomize overlays, and applies the other files as they are"
+            ));
+        }
+        if let Some(metadata) = value.get_mut("metadata") {
+            for field in ASSIGNED_METADATA {
+                metadata.remove(field);
+            }
+        }
+        value.remove("status");
+        self.objects.push(FoundObject { value, origin: Arc::new(origin) });
+    }
+
+    /// Also sorts the objects, so that neither the names of the files nor the order in them makes a difference.
+    fn keep_last_definitions(&mut self) {
+        let mut by_name: BTreeMap<_, FoundObject> = BTreeMap::new();
+        for (index, object) in std::mem::take(&mut self.objects).into_iter().enumerate() {
+            let value = &object.value;
+            let namespace = if value.namespace().is_empty() { "default" } else { value.namespace() };
+            let names = [value["kind"].text(), namespace, value.name()].map(str::to_owned);
+            let nameless = value.name().is_empty().then_some(index);
+            if let Some(earlier) = by_name.insert((stage(value), names, nameless), object.clone())
+                && earlier.value != object.value
+            {
+                self.notes.push(text!(
+                    "{kind} {name} is defined twice; {applied} is applied, and {other} is not",
+                    kind = value["kind"].text(),
+                    name = value.name(),
+                    applied = object.origin.place(""),
+                    other = earlier.origin.place("")
+                ));
+            }
+        }
+        self.objects = by_name.into_values().collect();
+    }
+}
+
+/// Splits a file before each `---`, as kubectl does.
+fn documents(text: &str) -> Vec<&str> {
+    let is_separator = |at: &usize| text[at + 3..].chars().next().is_none_or(char::is_whitespace);
+    let starts = text.match_indices("\n---").map(|(at, _)| at + 1).filter(is_separator);
+    let borders: Vec<usize> = [0].into_iter().chain(starts).chain([text.len()]).collect();
+    borders.windows(2).map(|pair| &text[pair[0]..pair[1]]).collect()
+}
+
+/// Returns the objects of a document, each with its JSON pointer.
+fn with_items(document: Value) -> Vec<(String, Value)> {
+    if !document["kind"].text().ends_with("List") || !document["items"].is_array() {
+        return vec![(String::new(), document)];
+    }
+    let items = document["items"].items().iter().enumerate();
+    items.map(|(index, item)| (format!("/items/{index}"), item.clone())).collect()
+}
+
+/// An object can depend on those of earlier stages. Admission comes last, because it may refuse the others.
+pub fn stage(object: &Value) -> u8 {
+    let version = object["apiVersion"].text();
+    match object["kind"].text() {
+        "Namespace" | "CustomResourceDefinition" => 0,
+        "PriorityClass" | "StorageClass" | "IngressClass" | "PersistentVolume" | "LimitRange"
+        | "ResourceQuota" => 1,
+        _ if version.starts_with("admissionregistration.k8s.io/") => 5,
+        "Pod" | "ReplicationController" => 3,
+        _ if version.starts_with("apps/") || version.starts_with("batch/") => 3,
+        _ if is_built_in(version) => 2,
+        _ => 4,
+    }
+}
