@@ -5,7 +5,7 @@ import { enhanceCode } from "./code.js";
 import { enhanceFrame } from "./frame.js";
 import { member } from "./membership.js";
 import { t } from "./messages.js";
-import { element, isCopy, isServedByLabkit, siteUrl } from "./page.js";
+import { element, isCopy, isServedByLabkit, siteUrl, stored } from "./page.js";
 import { showProgress } from "./progress.js";
 
 const isPrintPage = document.documentElement.classList.contains("print");
@@ -49,7 +49,8 @@ function mountModule(place) {
 }
 
 async function followEdits() {
-  if (!isCopy && !isPrintPage && (await isServedByLabkit())) (await import("./edits.js")).follow().catch(() => {});
+  if (isCopy || isPrintPage || !stored("labkit-token") || !(await isServedByLabkit())) return;
+  (await import("./edits.js")).follow().catch(() => {});
 }
 
 enhanceFrame();

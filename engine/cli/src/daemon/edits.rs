@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use labkit_lab::{LabFolder, Text, render_plain, text};
+use labkit_lab::{Diagnostic, LabFolder, Text, text};
 use labkit_live::{Failure, LiveLab, Machine, Restart};
 use parking_lot::Mutex;
 
@@ -44,9 +44,9 @@ impl Source {
         match self.try_reload(running).await {
             Ok(edit) => edit,
             Err(failure) => {
-                let language = running.options().language;
-                let problems = Text::plain(render_plain(&failure.diagnostics, language).trim_end());
-                let reason = if failure.diagnostics.is_empty() { failure.message } else { problems };
+                let problems = Vec::from_iter(failure.diagnostics.iter().map(as_line));
+                let reason =
+                    if problems.is_empty() { failure.message } else { Text::joined(&problems, "\n") };
                 running.session().warn(text!("the lab still runs as it was before the last edit:\n{reason}"));
                 None
             }
@@ -64,4 +64,10 @@ impl Source {
         let notice = text!("the lab's files have changed, so it has restarted and repeated your work");
         Ok(Some(Edit { lab, restart, notice }))
     }
+}
+
+/// A page shows a warning as prose, in which a caret would not line up.
+fn as_line(problem: &Diagnostic) -> Text {
+    let line = problem.message.map(|message| format!("{}:{}: {message}", problem.file, problem.line));
+    Text::joined(&Vec::from_iter([line].into_iter().chain(problem.help.clone())), "; ")
 }

@@ -182,7 +182,8 @@ impl Fields<'_> {
                 let value = part
                     .value_of_variable(self.effect)
                     .filter(|value| self.demands.mention(name) && self.demands.mention(value));
-                let variable = value.map(|value| self.runs(object, "env", json!({"env": {name: value}})));
+                let variable =
+                    value.map(|value| self.runs(object, &name.to_lowercase(), json!({"env": {name: value}})));
                 let goals = Vec::from_iter(variable.into_iter().chain(uses));
                 if goals.is_empty() { return None } else { goals }
             }

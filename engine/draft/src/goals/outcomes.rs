@@ -119,7 +119,7 @@ fn new_variables(change: &Change, objects: &[Value], effect: &Effect, demands: &
                 named.map(|variable| variable["name"].text()).or(has_all.then_some(part.key()))
             {
                 let check = json!({"runs": {"of": kubectl_name(workload), "env": {name: value}}});
-                goals.push(Goal::new(&format!("{}-env", stem(workload, effect)), check));
+                goals.push(Goal::new(&format!("{}-{}", stem(workload, effect), name.to_lowercase()), check));
             }
         }
     }
