@@ -56,6 +56,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("syntax", &["sim", "cluster", "kinds", "api", "text", "expr"]),
     ("results", &["syntax", "work", "cluster", "why", "api", "sim", "text"]),
     ("lab", &["syntax", "results", "work", "cluster", "why", "api", "sim", "flags", "text", "expr"]),
+    ("draft", &["syntax", "lab", "lint", "cluster", "api", "text"]),
     ("lint", &["syntax", "results", "lab", "api", "sim", "text"]),
     ("book", &["lab", "sim", "templates"]),
     ("live", &["work", "lab", "cluster", "sim"]),
@@ -66,8 +67,8 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "cli",
         &[
-            "work", "stamp", "book", "live", "class", "grader", "lint", "lab", "cluster", "kubectl", "sim",
-            "flags",
+            "work", "stamp", "book", "live", "class", "grader", "draft", "lint", "lab", "cluster", "kubectl",
+            "sim", "flags",
         ],
     ),
 ];

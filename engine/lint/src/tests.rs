@@ -112,3 +112,11 @@ fn a_misspelled_user_is_named() {
     check("", "Create `robot`.", &checks("robot"), account, &[]);
     check("", "Create `robot`.", &checks("robott"), account, &["t/only"]);
 }
+
+#[test]
+fn a_decoy_may_earn_only_partial_credit() {
+    let exists = "{id: exists, points: 1, has: deployment/web}";
+    let runs = "{id: runs, points: 1, runs: {of: deployment/web, image: nginx}}";
+    check("", "Run `web`.", exists, WEB, &["decoy.t"]);
+    check("", "Run `web`.", &format!("{exists}, {runs}"), WEB, &[]);
+}

@@ -148,7 +148,10 @@ fn the_tools_for_packet_rules_only_list_those_of_the_pods_namespace() {
                 "labkit: the simulated ipvsadm has no option -C. The real one may have it\n2\n",
             ),
             ("nft list table ip nat", "Error: No such file or directory\nlist table ip nat\n1\n"),
-            ("nft flush ruleset 2>&1 | grep -c 'supports only'", "1\n0\n"),
+            (
+                "nft flush ruleset 2>&1 | grep -c 'supports only'",
+                "1\n0\nlabkit: the simulated nft supports only nft list ruleset|tables|table ip TABLE|{chain|set|map} ip TABLE NAME\n",
+            ),
         ] {
             assert_eq!(cluster.exec("web", &["sh", "-c", &format!("{script}; echo $?")]).await, printed);
         }

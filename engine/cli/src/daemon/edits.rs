@@ -1,12 +1,13 @@
 //! Restarts a lab when its author saves one of its files. The work is replayed in the new version.
 
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use labkit_lab::{Diagnostic, LabFolder, Text, text};
-use labkit_live::{Failure, LiveLab, Machine, Restart};
+use labkit_live::{Failure, LiveLab, Restart};
 use parking_lot::Mutex;
+use tokio::sync::Notify;
 
-use super::host::ThisMachine;
 use crate::course;
 use crate::edits::{POLL_INTERVAL, Stamp};
 
@@ -15,6 +16,7 @@ use crate::edits::{POLL_INTERVAL, Stamp};
 pub(super) struct Source {
     folder: PathBuf,
     stamp: Mutex<Stamp>,
+    changed: Notify,
 }
 
 pub(super) struct Edit {
@@ -24,8 +26,22 @@ pub(super) struct Edit {
 }
 
 impl Source {
-    pub fn new(folder: PathBuf) -> Source {
-        Source { stamp: Mutex::new(Stamp::of(&folder)), folder }
+    /// Polls on a thread of its own, because a blocking task would keep the lab's clock from jumping.
+    pub fn watch(folder: PathBuf) -> Arc<Source> {
+        let source =
+            Arc::new(Source { stamp: Mutex::new(Stamp::of(&folder)), folder, changed: Notify::new() });
+        let watched = Arc::downgrade(&source);
+        // Without the thread, the next command still notices an edit.
+        let _ = std::thread::Builder::new().spawn(move || {
+            while let Some(source) = watched.upgrade() {
+                if source.has_changed() {
+                    source.changed.notify_one();
+                }
+                drop(source);
+                std::thread::sleep(POLL_INTERVAL);
+            }
+        });
+        source
     }
 
     pub fn has_changed(&self) -> bool {
@@ -33,9 +49,7 @@ impl Source {
     }
 
     pub async fn wait_for_change(&self) {
-        while !self.has_changed() {
-            ThisMachine::new().sleep(POLL_INTERVAL).await;
-        }
+        self.changed.notified().await;
     }
 
     /// Loads the files again. Returns `None` if the lab goes on as it is; after an error, it has a warning for the author.

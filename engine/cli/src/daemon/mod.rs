@@ -119,7 +119,7 @@ pub fn run(
     let (mut announce, mut before, language) = (Some(announce), None, options.live.language);
     let reporter = Reporter::start(&options);
     let writer = WorkWriter::start(options.saved.clone(), options.live.with_work(Work::clone));
-    let source = options.folder.clone().map(Source::new);
+    let source = options.folder.clone().map(Source::watch);
     let outcome = loop {
         let caller = before.as_ref().and_then(|before: &ResetState| before.caller.as_ref()?.try_clone().ok());
         let on_ready = |ready: &Ready| match (announce.take(), &caller) {
@@ -138,7 +138,7 @@ pub fn run(
         }
         let seed = options.snapshot.as_ref().and_then(|snapshot| snapshot.chance).unwrap_or(seed);
         let played = labkit_sim::run_with_secret(Pace::Wall, seed, secret, |world| {
-            live(world, options.clone(), &reporter, &writer, source.as_ref(), carried, on_ready)
+            live(world, options.clone(), &reporter, &writer, source.as_deref(), carried, on_ready)
         });
         match played {
             Ok(WorldEnd::Exited(exit)) => break Ok(exit),

@@ -59,6 +59,7 @@ fn a_running_lab_follows_its_files_and_keeps_the_work() {
     home.write_lab("mine", &lab("first"));
     home.run(&["start", "./mine"]).exits_with(0);
     home.run(&["etcdctl", "put", "a", "second"]).exits_with(0);
+    home.run(&["clock", "+1h"]).exits_with(0);
     home.run(&["check"]).exits_with(1);
 
     home.write_lab("mine", &lab("second").replace("points", "pints"));

@@ -38,9 +38,7 @@ fn the_good_lab_loads_without_problems() {
     let lab = load_lab(&good(), "good")
         .unwrap_or_else(|problems| panic!("{}", render_plain(&problems, Language::En)));
     assert_eq!(lab.lab.points_max(), 5);
-    let problems = crate::lint_lab(&lab, 2).problems;
-    let problems: Vec<&str> = problems.iter().map(|problem| problem.en.as_str()).collect();
-    assert_eq!(problems, ["a lab needs at least two wrong submissions, found 1"]);
+    assert_eq!(crate::lint_lab(&lab, 2).problems, []);
 }
 
 #[test]
@@ -121,12 +119,13 @@ fn malicious_files_are_refused() {
 
 #[test]
 fn a_missing_file_is_reported_by_name() {
-    for path in ["lab.yaml", "solution/submission.yaml"] {
-        let mut files = good();
-        files.0.remove(&format!("good/{path}"));
-        let problems = load_lab(&files, "good").and_then(LabFolder::with_valid_submissions).unwrap_err();
-        assert_eq!(problems[0].to_string(), format!("good/{path}:1:1: cannot read the file: no such file"));
-    }
+    let mut files = good();
+    files.0.remove("good/solution/submission.yaml");
+    let problems = crate::lint_lab(&load_lab(&files, "good").unwrap(), 1).problems;
+    assert!(problems[0].en.starts_with("there is no solution/"), "{problems:?}");
+    files.0.remove("good/lab.yaml");
+    let problems = load_lab(&files, "good").unwrap_err();
+    assert_eq!(problems[0].to_string(), "good/lab.yaml:1:1: cannot read the file: no such file");
 }
 
 /// Loads the good lab with one replacement in its lab.yaml.
@@ -181,11 +180,7 @@ fn a_single_readme_is_used_for_both_languages() {
         let lab = load_lab(&files, "good").unwrap();
         assert_eq!(Vec::from_iter(lab.readme.keys()), [&left]);
         assert_eq!(lab.readme_in(Language::En), lab.readme_in(Language::Ko));
-        assert_eq!(
-            crate::lint_lab(&lab, 1).problems.len(),
-            1,
-            "the only problem is the number of wrong submissions"
-        );
+        assert_eq!(crate::lint_lab(&lab, 1).problems, []);
     }
     let mut files = good();
     assert_eq!(load_lab(&files, "good").unwrap().readme.len(), 2);

@@ -187,10 +187,6 @@ fn checks_that_a_shortcut_passes_are_found() {
     lab.wrong = [("idle".to_owned(), wrong.clone()), ("idle-too".to_owned(), wrong)].into();
     assert_eq!(
         findings(&lint_lab(&lab, 1)),
-        [
-            "dry-run.one: dry runs pass one/sent",
-            "status.one: a patched status passes one/ready",
-            "decoy.one: an object with nothing but the right name and labels passes one/named, one/sent",
-        ]
+        ["dry-run.one: dry runs pass one/sent", "status.one: a patched status passes one/ready",]
     );
 }
