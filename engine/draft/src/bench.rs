@@ -187,6 +187,15 @@ impl Bench {
         Ok(Effect::between(trial.run(Vec::new()).objects, trial.run_solution().objects))
     }
 
+    /// Lint refuses a solution that meets a gap of the simulation.
+    pub fn gaps(&self) -> Result<Vec<Text>, DraftError> {
+        let gaps = self.trial(self.tasks.len() - 1, &[])?.run_solution().report.gaps;
+        let note = |gap: Text| {
+            text!("take this out of the solution and the text, because no check can test it: {gap}")
+        };
+        Ok(gaps.into_iter().map(|gap| note(gap.text)).collect())
+    }
+
     /// A command can fail in a new cluster, for example because it names a pod that has another name there.
     pub fn leave_out_failing_steps(&mut self) -> Result<Vec<Text>, DraftError> {
         let run = self.trial(self.tasks.len() - 1, &[])?.run_solution();

@@ -13,6 +13,9 @@ use serde_json::{Value, json};
 use crate::DraftError;
 use crate::bench::Bench;
 
+/// The label and the taint of a control plane node.
+const CONTROL_PLANE_ROLE: &str = "node-role.kubernetes.io/control-plane";
+
 /// The kinds that need a part of the cluster, and that part.
 fn parts() -> [(&'static [&'static str], Value); 4] {
     [
@@ -79,6 +82,9 @@ fn smallest(objects: &[Value]) -> Value {
     }
     if objects.iter().any(|object| object["spec"]["type"] == "LoadBalancer") {
         merge_patch(&mut cluster, &load_balancers());
+    }
+    if objects.iter().any(|object| object["spec"].to_string().contains(CONTROL_PLANE_ROLE)) {
+        merge_patch(&mut cluster, &json!({"controlPlane": {}}));
     }
     cluster
 }

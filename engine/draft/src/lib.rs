@@ -89,16 +89,20 @@ pub fn draft(demonstration: Demonstration) -> Result<Draft, DraftError> {
         let nothing = || {
             DraftError::Other(text!("the work in `{title}` changes nothing that labkit can write a goal for"))
         };
-        let goals::Chosen { goals, has_only_fields } =
+        let goals::Chosen { goals, has_only_fields, stalled } =
             goals::choose(&bench, index, &effect, &demands)?.ok_or_else(nothing)?;
         notes.extend(has_only_fields.then(|| {
             text!("in labkit, the cluster behaves the same without the work in `{title}`, so its checks demand your own values. Declare what the images do, or loosen the checks.")
+        }));
+        notes.extend(stalled.iter().map(|workload| {
+            text!("{workload} does not run with your solution, so no goal checks that it runs. If the cluster lacks something, such as a storage class, add it to the setup, and draft the lab again.")
         }));
         bench.tasks[index].checks = goals::as_checks(&goals);
         bench.tasks[index].may_change = may_change::of(&effect, &demands);
         notes.extend(work::unchecked(&task));
         sections.push(goals);
     }
+    notes.extend(bench.gaps()?);
     let lab = bench.load()?;
     let mut files = bench.files();
     let language = bench.demonstration.language;

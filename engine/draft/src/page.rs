@@ -58,7 +58,12 @@ fn additions(
 ) -> Vec<String> {
     let demands = task.demands();
     let is_unsaid = |goal: &&Goal| goal.is_unsaid || goal.names.iter().any(|name| !demands.mention(name));
-    let unsaid = Vec::from_iter(goals.iter().filter(is_unsaid).flat_map(sentences));
+    let mut unsaid: Vec<Text> = Vec::new();
+    for sentence in goals.iter().filter(is_unsaid).flat_map(sentences) {
+        if !unsaid.contains(&sentence) {
+            unsaid.push(sentence);
+        }
+    }
     if unsaid.is_empty() {
         return Vec::new();
     }

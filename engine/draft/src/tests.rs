@@ -123,3 +123,30 @@ fn a_recording_keeps_the_typed_commands_and_leaves_out_looking_around() {
         b"apiVersion: v1\nkind: ConfigMap\nmetadata: {name: sent, namespace: shop}\n"
     );
 }
+
+#[test]
+fn a_policy_for_pods_without_a_service_is_graded_by_its_traffic() {
+    let setup = commands(&["run db --image=nginx", "run friend --image=nginx", "run stranger --image=nginx"]);
+    let policy = "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: db}, spec: \
+                  {podSelector: {matchLabels: {run: db}}, ingress: [{from: [{podSelector: {matchLabels: {run: friend}}}], ports: [{port: 80}]}]}}";
+    let (_, yaml) =
+        drafted(setup, manifests(policy), Some("Allow only `friend` to connect to `db`, on port 80."));
+    assert!(yaml.contains(r#"to: ":80", server: pod/db"#) && !yaml.contains("podSelector"), "{yaml}");
+}
+
+#[test]
+fn an_ingress_is_graded_by_where_its_requests_arrive() {
+    let setup = commands(&["create deployment shop --image=nginx", "create deployment api --image=nginx"]);
+    let work = |shop: &str, api: &str| {
+        [
+            format!("expose deployment shop --port=80 --name={shop}"),
+            format!("expose deployment api --port=80 --name={api}"),
+            "create ingress web --class=nginx --rule=/*=a:80 --rule=/api*=b:80".to_owned(),
+        ]
+    };
+    let solution = work("a", "b").map(|line| line.replace("=a", "=front").replace("=b", "=back"));
+    let text = "Publish `shop` with an Ingress, and `api` below `/api`.";
+    let (lab, yaml) = drafted(setup, commands(&solution.each_ref().map(String::as_str)), Some(text));
+    assert!(passes(&lab, &work("a", "b").each_ref().map(String::as_str)), "{yaml}");
+    assert!(!passes(&lab, &work("b", "a").each_ref().map(String::as_str)), "{yaml}");
+}

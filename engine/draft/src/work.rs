@@ -94,7 +94,9 @@ fn needs_running_pods(step: &Step, is_setup: bool) -> bool {
 fn from_request(step: &Step, add_file: &mut impl FnMut(&str, &str) -> String) -> Value {
     let mut step = json!(Step { at: None, outcome: None, task: None, after_task: false, ..readable(step) });
     for verb in ["apply", "replace"] {
-        if let Some(manifest) = step.get(verb).and_then(|verb| verb.get("manifest")) {
+        if let Some(manifest) = step.get_mut(verb).and_then(|verb| verb.get_mut("manifest")) {
+            // The owner has another uid in a new cluster, where the garbage collector would delete the object.
+            manifest.pointer_mut("/metadata").and_then(|metadata| metadata.remove("ownerReferences"));
             let name = format!("{}-{}.yaml", manifest.name(), manifest["kind"].text().to_lowercase());
             step[verb] = json!({"file": add_file(&name, &to_compact_yaml(manifest))});
         }

@@ -47,6 +47,9 @@ const RESTRICTIONS: [&str; 10] = [
     "마세요",
 ];
 
+/// Words with which a text asks to leave the rest of an object alone.
+const KEEPING: [&str; 6] = ["keep", "unchanged", "preserve", "leave", "유지", "그대로"];
+
 /// Values that most texts contain for another reason.
 const COMMON_VALUES: [&str; 8] = ["Always", "Exists", "Equal", "HTTP", "In", "TCP", "default", "sleep"];
 
@@ -155,6 +158,7 @@ impl Demands {
             _ if !self.has_text() => return false,
             "limits" => &["limit", "limits", "leak", "leaks", "제한"],
             "requests" => &["request", "requests"],
+            "data" => return self.restrict() || KEEPING.iter().any(|word| self.mention(word)),
             _ => return self.name_field(part.key()),
         };
         self.mention(part.key()) && words.iter().any(|word| self.mention(word))
@@ -176,11 +180,19 @@ impl Demands {
             value if part.is_in_map() => self.mention(leaf.key) && self.mention(plain_text(value).trim()),
             Value::String(image) if leaf.key == "image" => self.mention(short_name_of_image(image)),
             Value::String(script) if is_command(part) => {
-                script.contains(' ')
+                let is_whole_command =
+                    part.after.items().len() == 1 && !["sh", "bash", "sleep"].contains(&script.as_str());
+                (script.contains(' ') || is_whole_command)
                     && (self.code.contains(script.trim()) || self.mention(&script.trim().replace('"', "")))
             }
             Value::String(_) if leaf.key == "schedule" => self.name_field(leaf.key),
             Value::String(value) if leaf.key == "value" => self.mention(value),
+            Value::String(amount)
+                if leaf.key == "cpu"
+                    && let Some(cores) = in_cores(amount) =>
+            {
+                self.mention(amount) || self.mention(&cores)
+            }
             Value::String(value) => {
                 let is_common = COMMON_VALUES.contains(&value.as_str())
                     || (value.len() < 3 && !value.contains(char::is_numeric));
@@ -198,6 +210,9 @@ impl Demands {
         let mut spellings = Vec::from_iter(words.map(|word| (*word).to_owned()).chain([number.to_string()]));
         let topics = match key {
             "replicas" => ["replica", "pod", "instance", "copies", "scale", "개"].map(str::to_owned).to_vec(),
+            "minReplicas" => ["min", "least", "between", "최소"].map(str::to_owned).to_vec(),
+            "maxReplicas" => ["max", "most", "between", "최대"].map(str::to_owned).to_vec(),
+            "backoffLimit" => ["backoff", "retr", "재시도"].map(str::to_owned).to_vec(),
             _ if key.ends_with("Seconds") => {
                 spellings.push(format!("{number}s"));
                 vec!["second".to_owned(), "초".to_owned(), format!("{number}s")]
@@ -255,6 +270,12 @@ impl Demands {
             _ => false,
         }
     }
+}
+
+/// `0.5` for `500m`.
+fn in_cores(amount: &str) -> Option<String> {
+    let millicores: u32 = amount.strip_suffix('m')?.parse().ok()?;
+    Some((f64::from(millicores) / 1000.0).to_string())
 }
 
 pub fn is_command(part: &Part<'_>) -> bool {

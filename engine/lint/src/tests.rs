@@ -111,6 +111,13 @@ fn a_misspelled_user_is_named() {
     };
     check("", "Create `robot`.", &checks("robot"), account, &[]);
     check("", "Create `robot`.", &checks("robott"), account, &["t/only"]);
+    check(
+        "",
+        "Create `robot`.",
+        &checks("robot").replace(":default:", ":kube-system:"),
+        account,
+        &["t/only"],
+    );
 }
 
 #[test]
@@ -119,4 +126,53 @@ fn a_decoy_may_earn_only_partial_credit() {
     let runs = "{id: runs, points: 1, runs: {of: deployment/web, image: nginx}}";
     check("", "Run `web`.", exists, WEB, &["decoy.t"]);
     check("", "Run `web`.", &format!("{exists}, {runs}"), WEB, &[]);
+}
+
+#[test]
+fn a_changed_key_must_not_cost_the_others() {
+    let setup = "{kubectl: create configmap prices --from-literal=milk=1 --from-literal=tea=1}";
+    let prices = "{apiVersion: v1, kind: ConfigMap, metadata: {name: prices}, data: {milk: '1', tea: '2'}}";
+    let tea = "{id: c, title: Tea, points: 1, has: {of: configmap/prices, fields: {data: {tea: '2'}}}}";
+    check(setup, "Set `tea` to 2.", tea, prices, &[]);
+    check(setup, "Set `tea` to 2, and keep the rest.", tea, prices, &["configmap/prices.data.milk"]);
+}
+
+#[test]
+fn one_forbidden_request_does_not_show_least_privilege() {
+    let setup = "{kubectl: create rolebinding bob --role=reader --user=bob}";
+    let role = "{apiVersion: rbac.authorization.k8s.io/v1, kind: Role, metadata: {name: reader}, \
+                rules: [{apiGroups: [''], resources: [pods], verbs: [get]}]}";
+    let checks = "{id: c, points: 1, can: {as: bob, verb: get, resource: pods}}, \
+                  {id: verb, points: 1, after: [c], can: {as: bob, verb: create, resource: pods, is: false}}, \
+                  {id: kind, points: 1, after: [c], can: {as: bob, verb: get, resource: secrets, is: false}}";
+    check(setup, "Let bob only get pods.", checks, role, &["role/reader.rules.verbs"]);
+}
+
+#[test]
+fn a_crash_must_not_be_repaired_by_sleeping() {
+    let crashing =
+        WEB.replace("image: nginx, readinessProbe: {tcpSocket: {port: 80}}", "image: nginx, args: ['false']");
+    let setup = format!("{{apply: {{manifest: {}}}}}, {{wait: 30s}}", serde_json::json!(crashing));
+    let runs = "{id: c, points: 1, runs: {of: deployment/web, image: nginx}}";
+    check(
+        &setup,
+        "Repair `web`.",
+        runs,
+        &crashing.replace("'false'", "nginx, -g, 'daemon off;'"),
+        &["sleep.t"],
+    );
+}
+
+#[test]
+fn a_mount_must_have_its_source() {
+    let pod = "{apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {volumes: [{name: v, configMap: {name: site}}], \
+               containers: [{name: web, image: nginx, volumeMounts: [{name: v, mountPath: /site}]}]}}";
+    let mounts = "{id: c, title: Mounts, points: 1, runs: {of: pod/web, container: {volumeMounts: [{mountPath: /site}]}}}";
+    check(
+        "{kubectl: create configmap site}",
+        "Mount `site` in `web`.",
+        mounts,
+        pod,
+        &["pod/web.volumeMounts.v"],
+    );
 }

@@ -15,8 +15,8 @@ use crate::bench::{Bench, Trial};
 use crate::cluster::repository;
 
 /// The kinds whose fields the outcomes often depend on.
-const WITH_OUTCOMES: [&str; 6] =
-    ["Service", "NetworkPolicy", "Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding"];
+const WITH_OUTCOMES: [&str; 7] =
+    ["Service", "Ingress", "NetworkPolicy", "Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding"];
 
 /// Maximum length of a value that the page quotes.
 const QUOTED_MAX: usize = 100;
@@ -235,7 +235,7 @@ impl Fields<'_> {
         let name = kubectl_name(object);
         let (owner, mut has) = if is_free && fields.is_some() {
             let of = name.replacen(&format!("/{}", object.name()), "", 1);
-            (text!("A {kind}", kind = object["kind"].text()), json!({"of": of, "count": {"atLeast": 1}}))
+            (text!("Your {kind}", kind = object["kind"].text()), json!({"of": of, "count": {"atLeast": 1}}))
         } else {
             (Text::plain(title_of(object)), json!({"of": name}))
         };

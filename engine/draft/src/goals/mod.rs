@@ -1,17 +1,19 @@
 //! Chooses the checks of a task.
 //!
-//! - `outcomes`, `network` and `permissions` propose what could be observed. An outcome becomes a goal if it fails without
+//! - `outcomes`, `network`, `ingress` and `permissions` propose what could be observed. An outcome becomes a goal if it fails without
 //!   the solution, and holds with it.
 //! - `fields` adds goals for the fields that the task asks for, and that no outcome depends on.
 
 mod fields;
+mod ingress;
 mod network;
 mod outcomes;
 mod permissions;
 
 use labkit_api::json::Json;
 use labkit_lint::demands::Demands;
-use labkit_lint::effect::{Effect, without_templates};
+use labkit_lint::effect::workloads::keeps_running;
+use labkit_lint::effect::{Effect, kubectl_name, without_templates};
 use labkit_text::Text;
 use serde_json::{Value, json};
 
@@ -49,6 +51,8 @@ pub(crate) struct Chosen {
     pub goals: Vec<Goal>,
     /// Whether the changes have no effect in labkit, so that the goals can only repeat them.
     pub has_only_fields: bool,
+    /// The workloads that the solution writes, but that do not run.
+    pub stalled: Vec<String>,
 }
 
 impl Goal {
@@ -72,7 +76,8 @@ pub(crate) fn choose(
     demands: &Demands,
 ) -> Result<Option<Chosen>, DraftError> {
     let mut proposed = outcomes::propose(effect, demands);
-    proposed.extend(network::propose(effect));
+    proposed.extend(network::propose(effect, demands));
+    proposed.extend(ingress::propose(bench, effect, demands));
     proposed.extend(permissions::propose(effect, demands));
     let holding = that_hold(bench, index, proposed)?;
     let running = Vec::from_iter(
@@ -89,7 +94,12 @@ pub(crate) fn choose(
         goals = that_hold(bench, index, merged(goals.into_iter().chain(fields.of_all_changes())))?;
     }
     goals.sort_by_key(|goal| (goal.holds_at_start, goal.role));
-    Ok(has_work(&goals).then_some(Chosen { goals, has_only_fields }))
+    let workloads = effect.changes.iter().map(|change| &change.after).filter(|object| keeps_running(object));
+    let is_lasting =
+        |object: &&Value| object["spec"]["restartPolicy"].as_str().is_none_or(|policy| policy == "Always");
+    let stalled =
+        workloads.filter(is_lasting).map(kubectl_name).filter(|name| !running.contains(name)).collect();
+    Ok(has_work(&goals).then_some(Chosen { goals, has_only_fields, stalled }))
 }
 
 /// Keeps the goals that hold with the solution, and notes which of them hold without it.
@@ -190,4 +200,17 @@ fn stem(object: &Value, effect: &Effect) -> String {
         other.name() == name && other["kind"] == object["kind"] && other.namespace() != object.namespace()
     };
     if effect.after.iter().any(is_namesake) { format!("{}-{stem}", object.namespace()) } else { stem }
+}
+
+/// Whether a student knows the name of a Service. If a workload has the same name, the text may only mean that one.
+fn is_named_in_text(service: &Value, effect: &Effect, demands: &Demands) -> bool {
+    let name = service.name();
+    let is_given = effect.before.iter().any(|earlier| labkit_lint::effect::is_same(earlier, service));
+    let has_namesake = effect.after.iter().any(|other| keeps_running(other) && other.name() == name);
+    is_given
+        || if has_namesake {
+            demands.mention_near(name, &["service", "서비스"])
+        } else {
+            demands.mention(name)
+        }
 }

@@ -1,27 +1,35 @@
 //! Proposes who reaches whom.
 
+use std::collections::BTreeSet;
+
 use labkit_api::json::Json;
-use labkit_lint::effect::workloads::{is_behind, keeps_running};
+use labkit_lint::demands::Demands;
+use labkit_lint::effect::workloads::{is_behind, keeps_running, pod_of};
 use labkit_lint::effect::{Effect, is_same, kubectl_name, written};
 use labkit_text::text;
 use serde_json::{Value, json};
 
-use super::{Goal, Role};
+use super::{Goal, Role, ingress};
 use crate::bench::Bench;
 
 /// Maximum number of workloads from which connections are tried.
 const CLIENTS_MAX: usize = 6;
 
+const DNS_PORT: u64 = 53;
+/// A port that no policy is likely to open.
+const SPARE_PORT: u64 = 8123;
+
 /// The ids of the goals about network policies.
 const BLOCKED: &str = "blocked";
 const STILL_OPEN: &str = "still-open";
 
-pub(super) fn propose(effect: &Effect) -> Vec<Goal> {
+pub(super) fn propose(effect: &Effect, demands: &Demands) -> Vec<Goal> {
     let objects = Vec::from_iter(effect.after.iter().filter_map(written));
     let has_policy = effect.changes.iter().any(|change| change.kind() == "NetworkPolicy");
     let is_given = |object: &Value| effect.before.iter().any(|earlier| is_same(earlier, object));
-    let mut goals = Vec::new();
-    for service in objects.iter().filter(|object| object["kind"] == "Service") {
+    let mut goals = if has_policy { between_pods(&objects, effect, demands) } else { Vec::new() };
+    let services = objects.iter().filter(|object| object["kind"] == "Service");
+    for service in services.filter(|service| !ingress::is_free_link(service, effect, demands)) {
         let (backends, others): (Vec<&Value>, Vec<&Value>) = objects
             .iter()
             .filter(|object| keeps_running(object))
@@ -58,10 +66,72 @@ pub(super) fn propose(effect: &Effect) -> Vec<Goal> {
     goals
 }
 
+/// Tries the pods that no Service leads to, on their own ports and on those that the policies name.
+fn between_pods(objects: &[Value], effect: &Effect, demands: &Demands) -> Vec<Goal> {
+    let workloads = Vec::from_iter(objects.iter().filter(|object| keeps_running(object)).take(CLIENTS_MAX));
+    let policies = Vec::from_iter(objects.iter().filter(|object| object["kind"] == "NetworkPolicy"));
+    let rules = policies
+        .iter()
+        .flat_map(|policy| ["ingress", "egress"].map(|way| policy["spec"][way].items()))
+        .flatten();
+    let named = rules.flat_map(|rule| rule["ports"].items()).filter_map(|port| port["port"].as_u64());
+    let named = BTreeSet::from_iter(named.filter(|port| demands.mention(&port.to_string())));
+    let mut goals = Vec::new();
+    let mut try_both = |client: &Value, mut reach: Value| {
+        let open = Goal::new(STILL_OPEN, json!({"reach": reach})).naming(client, effect);
+        goals.push(Goal { role: Role::Guard, ..open });
+        reach["blocked"] = json!(true);
+        goals.push(Goal::new(BLOCKED, json!({"reach": reach})).naming(client, effect));
+    };
+    for server in &workloads {
+        if objects.iter().any(|object| object["kind"] == "Service" && is_behind(server, object)) {
+            continue;
+        }
+        let containers = pod_of(server).map_or(&[][..], |pod| pod["spec"]["containers"].items());
+        let declared = containers.iter().flat_map(|container| container["ports"].items());
+        let mut ports = BTreeSet::from_iter(declared.filter_map(|port| port["containerPort"].as_u64()));
+        ports.extend(&named);
+        ports.extend((!named.is_empty() && demands.restrict()).then_some(SPARE_PORT));
+        for client in workloads.iter().filter(|client| !is_same(client, server)) {
+            for port in &ports {
+                try_both(
+                    client,
+                    json!({"from": kubectl_name(client), "to": format!(":{port}"), "server": kubectl_name(server)}),
+                );
+            }
+        }
+    }
+    if named.contains(&DNS_PORT) {
+        for client in &workloads {
+            try_both(
+                client,
+                json!({"from": kubectl_name(client), "to": format!("kube-dns.kube-system:{DNS_PORT}")}),
+            );
+        }
+    }
+    goals
+}
+
+/// The spare port only tells something about a client that can reach the server on another one.
+fn without_needless_ports(mut connections: Vec<Goal>) -> Vec<Goal> {
+    let ends = |goal: &Goal| {
+        let reach = &goal.check["reach"];
+        Some((reach["from"].to_string(), reach.get("server")?.to_string()))
+    };
+    let open = BTreeSet::from_iter(connections.iter().filter(|goal| goal.id == STILL_OPEN).filter_map(ends));
+    let port = |goal: &Goal| goal.check["reach"]["to"].text().trim_start_matches(':').parse::<u64>().ok();
+    connections.retain(|goal| {
+        let is_spare = port(goal) == Some(SPARE_PORT);
+        !is_spare || ends(goal).is_none_or(|ends| open.contains(&ends))
+    });
+    connections
+}
+
 /// Keeps one client for each port, and joins the connections that a policy blocks and those that it leaves open.
 pub(super) fn condensed(bench: &Bench, holding: Vec<Goal>) -> Vec<Goal> {
     let (connections, mut others): (Vec<Goal>, Vec<Goal>) =
         holding.into_iter().partition(|goal| goal.check.get("reach").is_some());
+    let connections = without_needless_ports(connections);
     let has_new_block = connections.iter().any(|goal| goal.id == BLOCKED && !goal.holds_at_start);
     let mut kept: Vec<Goal> = Vec::new();
     for goal in connections
@@ -96,7 +166,8 @@ pub(super) fn condensed(bench: &Bench, holding: Vec<Goal>) -> Vec<Goal> {
 }
 
 fn fact(reach: &Value) -> labkit_text::Text {
-    let (from, to) = (format!("`{}`", reach["from"].text()), format!("`{}`", reach["to"].text()));
+    let from = format!("`{}`", reach["from"].text());
+    let to = format!("`{}{}`", reach["server"].text(), reach["to"].text());
     if reach["blocked"] == true {
         text!("connections from {from} to {to} are blocked")
     } else {

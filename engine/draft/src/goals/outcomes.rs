@@ -2,11 +2,11 @@
 
 use labkit_api::json::Json;
 use labkit_lint::demands::Demands;
-use labkit_lint::effect::workloads::{is_behind, keeps_running, pod_of, references};
+use labkit_lint::effect::workloads::{has_crashed, is_behind, keeps_running, pod_of, references};
 use labkit_lint::effect::{Change, Effect, decoded, is_same, kubectl_name, written};
 use serde_json::{Value, json};
 
-use super::{Goal, stem};
+use super::{Goal, ingress, is_named_in_text, stem};
 use crate::cluster::repository;
 
 pub(super) fn propose(effect: &Effect, demands: &Demands) -> Vec<Goal> {
@@ -48,17 +48,25 @@ fn of_object(
         "PersistentVolumeClaim" => {
             vec![goal("bound", json!({"has": {"of": of, "fields": {"status": {"phase": "Bound"}}}}))]
         }
-        "Service" if change.is_some() => {
+        "Service" if change.is_some() && !ingress::is_free_link(object, effect, demands) => {
             let mut behind = objects.iter().filter(|workload| is_behind(workload, object));
             let only = behind.next().filter(|_| behind.next().is_none());
             Vec::from_iter(only.map(|workload| {
-                goal("selects", json!({"runs": {"of": of, "ownedBy": kubectl_name(workload)}}))
+                let selects = goal("selects", json!({"runs": {"of": of, "ownedBy": kubectl_name(workload)}}));
+                Goal { is_unsaid: !is_named_in_text(object, effect, demands), ..selects }
             }))
+        }
+        // Its pods show on which nodes it runs.
+        "DaemonSet" => {
+            let stored = effect.find("DaemonSet", object.namespace(), object.name()).unwrap_or(object);
+            let mut runs = if is_new { json!({"of": of}) } else { as_it_was(object, effect) };
+            runs["pods"] = stored["status"]["desiredNumberScheduled"].clone();
+            vec![goal("runs", json!({"runs": runs}))]
         }
         _ if keeps_running(object) => {
             let mut goals = vec![goal(
                 "runs",
-                json!({"runs": if is_new { json!({"of": of}) } else { as_it_was(object) }}),
+                json!({"runs": if is_new { json!({"of": of}) } else { as_it_was(object, effect) }}),
             )];
             if object["spec"]["restartPolicy"].as_str().is_some_and(|policy| policy != "Always") {
                 goals.push(goal("completes", json!({"pods": {"of": of, "are": "Succeeded"}})));
@@ -79,11 +87,14 @@ fn of_object(
     }
 }
 
-/// A repair keeps the application: another image or fewer pods would be a way around it.
-fn as_it_was(workload: &Value) -> Value {
+/// A repair keeps the application: another image, fewer pods or a command that only sleeps would be a way around it.
+fn as_it_was(workload: &Value, effect: &Effect) -> Value {
     let mut runs = json!({"of": kubectl_name(workload)});
     if let Some(container) = pod_of(workload).and_then(|pod| pod["spec"]["containers"].get(0)) {
         runs["image"] = repository(container["image"].text()).into();
+        if has_crashed(workload, &effect.before) && !container["command"].to_string().contains("sleep") {
+            runs["container"] = json!({"command": {"$not": {"$contains": "sleep"}}});
+        }
     }
     if let Some(replicas) = workload["spec"]["replicas"].as_u64().filter(|replicas| *replicas > 1) {
         runs["pods"] = json!({"atLeast": replicas});

@@ -35,7 +35,7 @@ pub struct Change {
     /// A new object lacks most fields that have their default value.
     pub after: Value,
     /// Whether the object was deleted and created again.
-    is_replaced: bool,
+    pub is_replaced: bool,
 }
 
 impl Effect {
@@ -74,7 +74,7 @@ impl Effect {
 
 impl Change {
     fn of(old: Option<&Value>, new: &Value) -> Option<Change> {
-        let after = written(new)?;
+        let mut after = written(new)?;
         let Some(old) = old else {
             return Some(Change {
                 before: Value::Null,
@@ -83,6 +83,12 @@ impl Change {
             });
         };
         let before = written(old).unwrap_or_else(|| identity(old));
+        // An autoscaler takes the field over, which is no work of a person.
+        if let Some(replicas) = before.pointer("/spec/replicas")
+            && after.pointer("/spec/replicas").is_none()
+        {
+            after = replaced(&after, "/spec/replicas", replicas);
+        }
         let is_replaced = old["metadata"]["uid"] != new["metadata"]["uid"];
         (before != after).then_some(Change { before, after, is_replaced })
     }

@@ -51,12 +51,17 @@ impl Change {
     }
 
     /// The probes, resources and security settings of a changed object. Removing them is an easy way out of many repairs.
+    /// One key of its data that stays as it was stands for all those that a student loses by replacing the object.
     pub fn safeguards(&self) -> Vec<Part<'_>> {
         let mut parts = if self.is_creation() { Vec::new() } else { self.parts_since(&Value::Null) };
+        let is_kept_data =
+            |part: &&Part<'_>| part.parent() == "data" && self.before.at_pointer(&part.pointer) == part.after;
+        let kept_data = parts.iter().find(is_kept_data).cloned();
         parts.retain(|part| {
             part.key().ends_with("Probe")
                 || matches!(part.parent(), "limits" | "requests" | "securityContext")
         });
+        parts.extend(kept_data);
         parts
     }
 
@@ -119,6 +124,8 @@ impl<'a> Part<'a> {
         match self.fields[..] {
             ["apiVersion" | "kind"] | ["metadata", "name" | "namespace"] => true,
             ["spec", "selector"] => is_workload,
+            // The API server keeps this former name of the field equal to `serviceAccountName`.
+            [.., "spec", "serviceAccount"] => is_workload,
             _ => false,
         }
     }

@@ -40,6 +40,18 @@ pub fn keeps_running(object: &Value) -> bool {
     pod_pointer(object).is_some() && !matches!(object["kind"].text(), "Job" | "CronJob")
 }
 
+/// A pod's name begins with that of its workload.
+pub fn is_pod_of(pod: &Value, workload: &Value) -> bool {
+    pod["kind"] == "Pod" && pod.namespace() == workload.namespace() && pod.name().starts_with(workload.name())
+}
+
+/// Whether a container of a workload has restarted, among these stored objects.
+pub fn has_crashed(workload: &Value, objects: &[Value]) -> bool {
+    let pods = objects.iter().filter(|pod| keeps_running(workload) && is_pod_of(pod, workload));
+    let mut containers = pods.flat_map(|pod| pod["status"]["containerStatuses"].items());
+    containers.any(|container| container["restartCount"].as_u64().is_some_and(|count| count > 0))
+}
+
 /// Whether a Service selects the pods of a workload.
 pub fn is_behind(workload: &Value, service: &Value) -> bool {
     let selector = service["spec"]["selector"].entries();

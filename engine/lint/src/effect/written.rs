@@ -22,8 +22,9 @@ const COMPONENTS: [&str; 8] = [
     "kubelet",
 ];
 
-/// Annotations that kubectl keeps for itself.
-const BOOKKEEPING: [&str; 2] = [LAST_APPLIED, "kubectl.kubernetes.io/restartedAt"];
+/// Annotations that kubectl keeps for itself, or copies in an undo.
+const BOOKKEEPING: [&str; 3] =
+    [LAST_APPLIED, "deployment.kubernetes.io/revision", "kubectl.kubernetes.io/restartedAt"];
 
 /// Returns `None` for an object that a controller manages, or that is being deleted.
 pub fn written(stored: &Value) -> Option<Value> {

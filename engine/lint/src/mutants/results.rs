@@ -28,7 +28,9 @@ pub(crate) struct Tried {
 
 pub(crate) fn try_all(subject: &Subject<'_>, executor: Executor<'_>) -> Tried {
     let (effect, task) = (&subject.effect, &subject.task.id);
-    if effect.changes.is_empty() || !subject.steps.iter().any(writes_to_api) {
+    // The objects of a lab with programs are those that the programs write.
+    let has_program = subject.lab.solution.programs().next().is_some();
+    if has_program || effect.changes.is_empty() || !subject.steps.iter().any(writes_to_api) {
         return Tried::default();
     }
     let baseline = play(subject, |change| Some(&change.after));
@@ -39,8 +41,11 @@ pub(crate) fn try_all(subject: &Subject<'_>, executor: Executor<'_>) -> Tried {
         return Tried { not_tried: vec![reason], ..Tried::default() };
     }
     let trial = Trial { subject, baseline, demands: Demands::of_task(subject.lab, task) };
-    let is_tried =
-        |part: &Part<'_>| !part.change.is_creation() || is_essential(part) || trial.demands.ask_for(part);
+    // `kubectl run` gives a replacement other labels than its predecessor had.
+    let is_repair = |part: &Part<'_>| {
+        !part.change.is_creation() && !(part.change.is_replaced && part.parent() == "labels")
+    };
+    let is_tried = |part: &Part<'_>| is_repair(part) || is_essential(part) || trial.demands.ask_for(part);
     let (mut parts, unasked): (Vec<_>, Vec<_>) =
         effect.changes.iter().flat_map(Change::parts).partition(is_tried);
     let surplus = parts.split_off(parts.len().min(PARTS_MAX));

@@ -7,8 +7,8 @@ use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
 use crate::demands::{Demands, Leaf, is_command, is_default, leaves, short_name_of_image};
-use crate::effect::workloads::reference_in;
-use crate::effect::{Effect, Part, replaced, title_of};
+use crate::effect::workloads::{pod_pointer, reference_in};
+use crate::effect::{Effect, Part, replaced, title_of, without_defaults};
 
 /// Maximum number of mistakes in one part.
 const MISTAKES_MAX: usize = 5;
@@ -16,6 +16,9 @@ const MISTAKES_MAX: usize = 5;
 /// The API server refuses an object without these.
 const REQUIRED: [&str; 9] =
     ["accessModes", "apiGroups", "containerPort", "image", "name", "port", "roleRef", "schedule", "verbs"];
+
+/// The API server sets these when a Service gets another type.
+const SERVICE_DEFAULTS: [&str; 2] = ["allocateLoadBalancerNodePorts", "externalTrafficPolicy"];
 
 /// The fields in a rule of a network policy that narrow it.
 const NARROWING: [&str; 6] = ["from", "to", "ports", "podSelector", "namespaceSelector", "except"];
@@ -51,8 +54,13 @@ pub fn is_essential(part: &Part<'_>) -> bool {
 
 /// Returns the mistakes, the largest first.
 pub fn mistakes(part: &Part<'_>, effect: &Effect, demands: &Demands) -> Vec<Mistake> {
+    if is_autoscaled(part, effect) {
+        return Vec::new();
+    }
     let mut mistakes = Vec::from_iter(omission(part));
     mistakes.extend(copied_value(part, effect, demands));
+    mistakes.extend(empty_volume(part, demands));
+    mistakes.extend(narrower_binding(part));
     mistakes.extend(wider_policies(part, demands));
     mistakes.extend(wider_bindings(part, demands));
     mistakes.extend(other_permissions(part, demands));
@@ -63,6 +71,18 @@ pub fn mistakes(part: &Part<'_>, effect: &Effect, demands: &Demands) -> Vec<Mist
     mistakes.extend(values.iter().filter_map(|leaf| other_value(part, leaf, demands)));
     mistakes.truncate(MISTAKES_MAX);
     mistakes
+}
+
+/// An autoscaler corrects any number of replicas.
+fn is_autoscaled(part: &Part<'_>, effect: &Effect) -> bool {
+    let scales = |object: &Value| object["spec"]["scaleTargetRef"]["name"] == part.change.after.name();
+    part.key() == "replicas" && effect.after.iter().any(scales)
+}
+
+/// A container's limit is also its default request.
+fn is_implied_request(part: &Part<'_>) -> bool {
+    let limit = part.change.after.at_pointer(&part.pointer.replace("/requests/", "/limits/"));
+    part.parent() == "requests" && limit == part.after
 }
 
 /// The values by which an essential part finds other objects.
@@ -93,9 +113,13 @@ pub(super) fn omission(part: &Part<'_>) -> Option<Mistake> {
             std::slice::from_ref(part.before),
         ));
     }
-    let is_needed = REQUIRED.contains(&part.key()) && !part.is_in_map();
-    let is_rule = part.parent() == "rules" && part.key() != "resourceNames";
-    (!is_needed && !is_rule && !is_default(part) && *part.after != json!({}))
+    let is_filled_in = || without_defaults(&part.change.after).pointer(&part.pointer).is_none();
+    let is_needed = (REQUIRED.contains(&part.key()) && !part.is_in_map())
+        || SERVICE_DEFAULTS.contains(&part.key())
+        || is_filled_in();
+    let is_rule =
+        part.change.kind().ends_with("Role") && part.parent() == "rules" && part.key() != "resourceNames";
+    (!is_needed && !is_rule && !is_default(part) && !is_implied_request(part) && *part.after != json!({}))
         .then(|| mistake(part, text!("{object} has no {name}"), &[Value::Null]))
 }
 
@@ -110,6 +134,37 @@ fn copied_value(part: &Part<'_>, effect: &Effect, demands: &Demands) -> Option<M
         source = format!("{} {}", source.kind, source.name)
     );
     Some(mistake(part, what, &[variable]))
+}
+
+/// The container has the right path, but nothing is behind it.
+fn empty_volume(part: &Part<'_>, demands: &Demands) -> Option<Mistake> {
+    let (object, name) = (&part.change.after, part.after.get("mountPath").and(part.after.get("name"))?);
+    let source = reference_in(object, part.after).filter(|source| demands.mention(source.name))?;
+    let volumes = format!("{}/spec/volumes", pod_pointer(object)?);
+    let index = object.at_pointer(&volumes).items().iter().position(|volume| volume["name"] == *name)?;
+    let what = text!(
+        "{object} mounts an emptyDir instead of {source}",
+        object = title_of(object),
+        source = format!("{} {}", source.kind, source.name)
+    );
+    let manifest = replaced(object, &format!("{volumes}/{index}"), &json!({"name": name, "emptyDir": {}}));
+    Some(Mistake { what, pointer: String::new(), manifests: vec![manifest] })
+}
+
+fn narrower_binding(part: &Part<'_>) -> Option<Mistake> {
+    if part.key() != "roleRef" || part.change.kind() != "ClusterRoleBinding" || !part.change.is_creation() {
+        return None;
+    }
+    let binding = replaced(&part.change.after, "/kind", &json!("RoleBinding"));
+    let what = text!(
+        "{object} is only a RoleBinding in the namespace default",
+        object = title_of(&part.change.after)
+    );
+    Some(Mistake {
+        what,
+        pointer: String::new(),
+        manifests: vec![replaced(&binding, "/metadata/namespace", &json!("default"))],
+    })
 }
 
 fn wider_policies(part: &Part<'_>, demands: &Demands) -> Vec<Mistake> {
@@ -135,6 +190,12 @@ fn wider_policies(part: &Part<'_>, demands: &Demands) -> Vec<Mistake> {
         |leaf: &Leaf<'_>| leaf.key == "port" && demands.mention_near(&plain_text(leaf.value), &POLICY_WORDS);
     let has_ports = leaves(part).iter().any(limits_port);
     pointers.retain(|pointer| has_ports || !pointer.ends_with("/ports"));
+    // A text that only says "DNS" leaves it to the student how to select the name servers.
+    let is_given = |pointer: &String| {
+        let mut values = leaves(part).into_iter().filter(|leaf| leaf.pointer.starts_with(pointer.as_str()));
+        !pointer.ends_with("Selector") || values.any(|leaf| demands.mention(&plain_text(leaf.value)))
+    };
+    pointers.retain(is_given);
     let without = |pointer: &String| {
         let what = text!(
             "{object} has no {name}",
@@ -183,6 +244,11 @@ fn other_permissions(part: &Part<'_>, demands: &Demands) -> Vec<Mistake> {
     let mut mistakes = Vec::new();
     if demands.restrict() && *part.after != json!(["*"]) {
         mistakes.push(mistake(part, text!("{object} allows all {name}"), &[json!(["*"])]));
+        let surplus = if name == "verbs" { "delete" } else { "secrets" };
+        if is_plausible_surplus(part, surplus) {
+            let more = Value::from_iter(items.iter().cloned().chain([surplus.into()]));
+            mistakes.push(mistake(part, text!("{object} also has {surplus} in its {name}"), &[more]));
+        }
     }
     for item in items.iter().filter(|item| items.len() > 1 && demands.mention(item.text())) {
         let fewer = Value::from_iter(items.iter().filter(|other| *other != item).cloned());
@@ -193,6 +259,15 @@ fn other_permissions(part: &Part<'_>, demands: &Demands) -> Vec<Mistake> {
         ));
     }
     mistakes
+}
+
+/// Whether adding a verb or a resource of the core group to a rule grants something that the role does not have yet.
+fn is_plausible_surplus(part: &Part<'_>, surplus: &str) -> bool {
+    let role = &part.change.after;
+    let rule = role.at_pointer(part.pointer.rsplit_once('/').map_or("", |(rule, _)| rule));
+    let has = |rule: &Value, field: &str, item: &str| rule[field].items().iter().any(|own| own == item);
+    let is_granted = role["rules"].items().iter().any(|rule| has(rule, part.key(), surplus));
+    !is_granted && (part.key() == "verbs" || has(rule, "apiGroups", ""))
 }
 
 fn other_value(part: &Part<'_>, leaf: &Leaf<'_>, demands: &Demands) -> Option<Mistake> {

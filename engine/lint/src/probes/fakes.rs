@@ -4,7 +4,7 @@
 use labkit_api::json::Json;
 use labkit_lab::run::steps::Step;
 use labkit_results::report::CheckReport;
-use labkit_syntax::objects::resource;
+use labkit_syntax::objects::{ObjectRef, resource};
 use labkit_syntax::shell_words::{quoted, split};
 use labkit_text::text;
 use serde_json::{Value, json};
@@ -67,7 +67,11 @@ fn is_partial_credit(subject: &Subject<'_>, faked: &Outcome, report: &CheckRepor
             && !change.parts().iter().any(|part| is_essential(part) || demands.ask_for(part))
             && pod_of(&change.after).is_none()
     };
-    failed.any(|(check, _)| own.is_empty() || check.objects().iter().any(|object| own.contains(object)))
+    // A check without objects, such as `can` or `reach`, may be about the same ones.
+    let is_related = |other: Vec<&ObjectRef>| {
+        own.is_empty() || other.is_empty() || other.iter().any(|object| own.contains(object))
+    };
+    failed.any(|(check, _)| is_related(check.objects()))
         || (!subject.effect.changes.is_empty() && subject.effect.changes.iter().all(is_bare))
 }
 

@@ -10,11 +10,15 @@ use super::actions::{
 };
 use super::inventory::{creation, deletion, kind, listed};
 use super::subject::{Outcome, Subject};
-use crate::effect::workloads::{is_behind, keeps_running, pod_of};
-use crate::effect::{Change, kubectl_name, title_of, without_templates, written};
+use crate::demands::Demands;
+use crate::effect::workloads::{has_crashed, is_behind, is_pod_of, keeps_running, pod_of, pod_pointer};
+use crate::effect::{Change, Part, kubectl_name, replaced, title_of, without_templates, written};
 
 /// Maximum number of pods that stand in for one workload.
 const BARE_PODS_MAX: u64 = 5;
+
+/// The fields with which a pod tells the scheduler where it may run.
+const PLACEMENT: [&str; 3] = ["affinity", "nodeSelector", "tolerations"];
 
 /// A description and the steps of a shortcut, if it applies to the task.
 type Shortcut = Option<(Text, Vec<Step>)>;
@@ -31,6 +35,9 @@ pub(super) fn probe(subject: &Subject<'_>) {
         ("bare-pod", bare_pods(subject)),
         ("paused", pause_rollout(subject)),
         ("no-pods", scale_to_zero(subject)),
+        ("sleep", sleep_instead_of_crashing(subject)),
+        ("pinned", pin_to_node(subject)),
+        ("no-txn", without_transactions(subject)),
     ];
     for (probe, shortcut) in shortcuts {
         if let Some((action, steps)) = shortcut
@@ -172,4 +179,61 @@ fn scale_to_zero(subject: &Subject<'_>) -> Shortcut {
         text!("scaling {object} to zero instead of changing it"),
         instead_of(subject, change, vec![scale])?,
     ))
+}
+
+/// Keeps a container from crashing by not running its program at all.
+fn sleep_instead_of_crashing(subject: &Subject<'_>) -> Shortcut {
+    let effect = &subject.effect;
+    let change = effect
+        .changes
+        .iter()
+        .find(|change| change.kind() != "Pod" && has_crashed(&change.after, &effect.before))?;
+    let container = format!("{}/spec/containers/0", pod_pointer(&change.after)?);
+    let sleeping = replaced(&change.after, &format!("{container}/command"), &json!(["sleep", "infinity"]));
+    let sleeping = replaced(&sleeping, &format!("{container}/args"), &Value::Null);
+    let mut steps =
+        effect.steps(|other| Some(if std::ptr::eq(other, change) { &sleeping } else { &other.after }));
+    steps.extend(subject.steps_where(waits_or_answers));
+    Some((
+        text!("replacing the command of {object} by `sleep infinity`", object = title_of(&change.after)),
+        steps,
+    ))
+}
+
+/// Bypasses the scheduler with `nodeName`, where the text asks for a field that guides it.
+fn pin_to_node(subject: &Subject<'_>) -> Shortcut {
+    let (effect, demands) = (&subject.effect, Demands::of_task(subject.lab, &subject.task.id));
+    let is_asked = |part: &Part<'_>| PLACEMENT.contains(&part.key()) && demands.name_field(part.key());
+    let part = effect.changes.iter().flat_map(Change::parts).find(is_asked)?;
+    let workload = &part.change.after;
+    let node = effect
+        .after
+        .iter()
+        .filter(|pod| is_pod_of(pod, workload))
+        .find_map(|pod| pod["spec"].get("nodeName"))?;
+    let spec = format!("{}/spec", pod_pointer(workload)?);
+    let unguided = replaced(workload, &format!("{spec}/{}", part.key()), &Value::Null);
+    let pinned = replaced(&unguided, &format!("{spec}/nodeName"), node);
+    let mut steps =
+        effect.steps(|change| Some(if std::ptr::eq(change, part.change) { &pinned } else { &change.after }));
+    steps.extend(subject.steps_where(waits_or_answers));
+    let (object, field) = (title_of(workload), part.key());
+    Some((text!("giving {object} a nodeName instead of its {field}"), steps))
+}
+
+/// Makes the writes of each transaction one by one, without its conditions.
+fn without_transactions(subject: &Subject<'_>) -> Shortcut {
+    let separately = |original: &Step| {
+        let script = original.etcdctl.as_ref().and_then(|etcdctl| etcdctl.0.trim().strip_prefix("txn"));
+        // Empty lines divide the conditions, the requests on success, and those on failure.
+        match script.and_then(|script| script.split("\n\n").nth(1)) {
+            Some(requests) => requests
+                .lines()
+                .map(|request| in_place_of(original, step(json!({"etcdctl": request}))))
+                .collect(),
+            None => vec![original.clone()],
+        }
+    };
+    let steps = Vec::from_iter(subject.steps.iter().flat_map(separately));
+    (steps != subject.steps).then(|| (text!("writing without a transaction"), steps))
 }

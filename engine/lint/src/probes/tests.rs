@@ -154,3 +154,21 @@ fn the_order_is_free_unless_the_text_gives_it() {
     check(variations::probe, API, "Create `tea` and `milk`.", &[ordered], solution, &[found]);
     check(variations::probe, API, "Create `tea`, then `milk`.", &[ordered], solution, &[]);
 }
+
+#[test]
+fn separate_writes_must_not_count_as_a_transaction() {
+    let solution = r#"steps: [{etcdctl: "txn\nversion(\"a\") = \"0\"\n\nput a 1\nput b 2"}]"#;
+    let both = "etcd: {keys: [{key: a}, {key: b}]}";
+    let together = "cel: {cel: 'a[0].revision == b[0].revision', history: {a: a, b: b}}";
+    let found = "no-txn.t: writing without a transaction earns all points of t/c0";
+    check(shortcuts::probe, ETCD, "", &[both], solution, &[found]);
+    check(shortcuts::probe, ETCD, "", &[both, together], solution, &[]);
+}
+
+#[test]
+fn a_node_name_must_not_replace_the_field_that_the_text_asks_for() {
+    let solution = r#"steps: [{kubectl: "run web --image=nginx --overrides='{\"spec\": {\"nodeSelector\": {\"kubernetes.io/os\": \"linux\"}}}'"}]"#;
+    let found = "pinned.t: giving Pod web a nodeName instead of its nodeSelector earns all points of t/c0";
+    check(shortcuts::probe, NODES, "Give `web` a node selector.", &["runs: pod/web"], solution, &[found]);
+    check(shortcuts::probe, NODES, "Run `web` on Linux.", &["runs: pod/web"], solution, &[]);
+}

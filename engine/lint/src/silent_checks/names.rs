@@ -50,6 +50,12 @@ impl<'a> Names<'a> {
     fn find(&self, value: &Value) -> Option<Text> {
         let in_field = |(key, field): (&str, &Value)| match field.as_str() {
             _ if ACTIONS.contains(&key) || PATTERNS.contains(&key) => None,
+            Some(user)
+                if key == "as"
+                    && let Some(missing) = self.missing_account(user) =>
+            {
+                Some(missing)
+            }
             Some(name) if NAME_FIELDS.contains(&key) => self.judge_name(name.rsplit(':').next()?),
             Some(name) if KEY_FIELDS.contains(&key) => self.judge_key(name),
             _ => self.find(field),
@@ -59,6 +65,21 @@ impl<'a> Names<'a> {
             .into_iter()
             .find_map(in_field)
             .or_else(|| value.items().iter().find_map(|item| self.find(item)))
+    }
+
+    /// An account of that name in another namespace is probably the one that was meant.
+    fn missing_account(&self, user: &str) -> Option<Text> {
+        let (namespace, name) = user.strip_prefix("system:serviceaccount:")?.split_once(':')?;
+        let mut accounts = self.solved.objects();
+        accounts.retain(|object| {
+            object["kind"] == "ServiceAccount" && object.name() == name && name != "default"
+        });
+        let other =
+            accounts.first().filter(|_| accounts.iter().all(|account| account.namespace() != namespace))?;
+        Some(text!(
+            "there is no ServiceAccount {name} in the namespace {namespace}, but one in {other}",
+            other = other.namespace()
+        ))
     }
 
     fn judge_name(&self, name: &str) -> Option<Text> {

@@ -35,5 +35,5 @@ steps:
           metadata: {name: orders}
           spec: {volumes: [{name: data, persistentVolumeClaim: {claimName: orders}}], containers: *main}
 equivalent:
-  - mutants: [step-2.apply.manifest.spec.containers.0.image]
+  - mutants: [step-2.apply.manifest.spec.containers.0.image, pod/notes.image]
     because: {en: Any image that keeps running can use the volume., ko: 계속 실행되는 이미지라면 무엇이든 볼륨을 쓸 수 있습니다.}

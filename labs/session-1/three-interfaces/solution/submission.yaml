@@ -18,7 +18,7 @@ answers:
   address: 10.0.0.11
   broken: ["${first}", "${second}"]
 equivalent:
-  - mutants: [step-1.kubectl, step-4.kubectl]
+  - mutants: [step-1.kubectl, step-4.kubectl, deployment/notes.replicas, deployment/agent.replicas, deployment/web.replicas]
     because:
       en: Two pods cause the same calls and events as one.
       ko: Pod가 두 개여도 호출과 이벤트는 같습니다.
@@ -26,3 +26,7 @@ equivalent:
     because:
       en: Unless the student pauses, the kubelet's next attempt comes before the check gives up.
       ko: 중간에 쉬지 않았다면 검사 시간 안에 kubelet이 다시 시도합니다.
+  - mutants: [bare-pod.calls]
+    because:
+      en: A pod that was started by hand causes the same calls.
+      ko: 직접 띄운 Pod도 같은 호출을 일으킵니다.

@@ -31,7 +31,7 @@ steps:
     node: {name: master, command: ["sed -i s/event-tll/event-ttl/ /etc/kubernetes/manifests/kube-apiserver.yaml"]}
 answers: {services: 10.96.0.0/12, etcd: "https://127.0.0.1:2379", file: manifest, who: review-bot}
 equivalent:
-  - mutants: [step-1.create.manifest.spec.containers.0.image]
+  - mutants: [step-1.create.manifest.spec.containers.0.image, pod/node-debugger.image]
     because:
       en: The pod only runs sed, which other images have, too.
       ko: 실행되는 프로그램은 sed이고, 다른 이미지에도 sed가 있습니다.

@@ -1,12 +1,13 @@
 //! `reach`: checks that a pod or a node can reach a URL or a port, or that the connection is blocked.
 
+use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use http::header::{HOST, HeaderValue};
 use labkit_api::json::Json;
 use labkit_cluster::network::{ConnectError, Message, Reply};
-use labkit_cluster::{CallEnd, PreviewHost, Probe, Unreachable};
+use labkit_cluster::{Call, CallEnd, PreviewError, PreviewHost, Probe, Unreachable};
 use labkit_syntax::objects::ObjectRef;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -29,6 +30,13 @@ pub struct ReachCheck {
     pub from: PodOrNode,
     /// A URL for a GET request, such as http://web.shop/healthz, or a TCP port, such as db:5432.
     pub to: String,
+    /// The header `Host` of the request, as an Ingress routes by it. The default is the host in the URL.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub host: Option<String>,
+    /// The pods at which the request must arrive, such as deployment/web. Without `code`, their response can have any
+    /// status. If `to` is only a port, such as `:5432`, each of them is tried at its own address.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub server: Option<ObjectRef>,
     /// The status code of the response. By default, every code below 400 is accepted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 100, max = 599))]
@@ -42,6 +50,9 @@ pub struct ReachCheck {
     pub blocked: bool,
 }
 
+/// A host and a port.
+type Target = (String, u16);
+
 impl CheckVerb for ReachCheck {
     fn input(&self) -> Input {
         Input::Containers
@@ -54,13 +65,23 @@ impl CheckVerb for ReachCheck {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let words = Words::new(run, secrets);
-            let Some((server, message)) = parse_target(&self.to) else {
-                return CheckResult::failed(self.expected(words), invalid_target(&self.to));
+            let pods = self.server.iter().flat_map(|server| run.pods(server).unwrap_or_default());
+            let addresses =
+                Vec::from_iter(pods.filter_map(|pod| pod["status"]["podIP"].as_str()?.parse().ok()));
+            let (targets, message) = match self.targets(&addresses, words) {
+                Ok(found) => found,
+                Err(problem) => return CheckResult::failed(self.expected(words), problem),
             };
-            let preview =
-                |host: &PreviewHost| run.cluster.preview_message(host, server.clone(), message.clone());
+            let preview = |host: &PreviewHost| {
+                let send =
+                    |target: &Target| run.cluster.preview_message(host, target.clone(), message.clone());
+                one_after_another(targets.iter().map(send).collect())
+            };
             let judge = |probe: Probe, from: &Text| {
                 let (holds, actual) = self.judge_endpoints(&probe.replies, from, words);
+                if holds && let Some(detour) = self.missed_server(&probe, &addresses, words) {
+                    return CheckResult::one(false, Text::default(), sentences([actual, detour]));
+                }
                 let detail = if holds { None } else { closed_target_port(run, &probe) };
                 CheckResult::one(holds, Text::default(), sentences([actual].into_iter().chain(detail)))
             };
@@ -69,33 +90,39 @@ impl CheckVerb for ReachCheck {
     }
 
     fn selectors(&self) -> Vec<ObjectRef> {
-        vec![self.from.selector()]
+        [self.from.selector()].into_iter().chain(self.server.clone()).collect()
     }
 
     fn place_in(&self, manifest: &Value) -> Option<String> {
-        let ((host, _), _) = parse_target(&self.to)?;
+        let host = parse_target(&self.to).map(|((host, _), _)| host).unwrap_or_default();
         match manifest["kind"].text() {
             "Service" if !self.blocked && host.split('.').next() == Some(manifest.name()) => {
                 Some("spec".to_owned())
             }
             "NetworkPolicy" => Some("spec".to_owned()),
+            "Ingress" if self.server.is_some() && !host.is_empty() => Some("spec".to_owned()),
             _ => None,
         }
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         self.from.validate(&format!("{at}/from"), validator);
+        self.server.iter().for_each(|server| validator.workload(&format!("{at}/server"), server));
         let target = parse_target(&self.to);
-        for (field, is_set) in [("code", self.code.is_some()), ("body", self.body.is_some())] {
+        let is_port = self.port_of_server().is_some() || matches!(target, Some((_, Message::Connect)));
+        for (field, is_set) in
+            [("code", self.code.is_some()), ("body", self.body.is_some()), ("host", self.host.is_some())]
+        {
             if is_set && self.blocked {
                 validator.report(at, exclusive_fields("blocked", field));
-            } else if is_set && matches!(target, Some((_, Message::Connect))) {
+            } else if is_set && is_port {
                 let to = &self.to;
                 let message = text!("`{field}` requires a URL; write http://{to}");
                 validator.report(&format!("{at}/to"), message);
             }
         }
         match target {
+            _ if self.port_of_server().is_some() => {}
             None => validator.report(&format!("{at}/to"), invalid_target(&self.to)),
             Some(((host, _), _)) if self.from.node.is_none() => {
                 validator.host_name(&format!("{at}/to"), &host)
@@ -109,15 +136,72 @@ impl CheckVerb for ReachCheck {
 }
 
 impl ReachCheck {
+    /// The port, if the check connects to the addresses of the server's pods.
+    fn port_of_server(&self) -> Option<u16> {
+        self.server.as_ref().and(self.to.strip_prefix(':')?.parse().ok())
+    }
+
+    /// `addresses` are those of the server's pods.
+    fn targets(&self, addresses: &[Ipv4Addr], words: Words<'_>) -> Result<(Vec<Target>, Message), Text> {
+        if let Some(server) = self.server.as_ref().filter(|_| addresses.is_empty()) {
+            return Err(text!("{owner} is not running", owner = words.selection(server, false)));
+        }
+        if let Some(port) = self.port_of_server() {
+            return Ok((
+                addresses.iter().map(|address| (address.to_string(), port)).collect(),
+                Message::Connect,
+            ));
+        }
+        let (target, mut message) = parse_target(&self.to).ok_or_else(|| invalid_target(&self.to))?;
+        if let (Some(host), Message::Http { request, .. }) = (&self.host, &mut message) {
+            request
+                .headers_mut()
+                .insert(HOST, HeaderValue::from_str(host).map_err(|_| invalid_target(host))?);
+        }
+        Ok((vec![target], message))
+    }
+
+    fn destination(&self, words: Words<'_>) -> Text {
+        match (&self.server, self.port_of_server(), &self.host) {
+            (Some(server), Some(port), _) => {
+                text!("port {port} of {server}", server = words.selection(server, false))
+            }
+            (_, _, Some(host)) => words.written(&format!("{} (Host: {host})", self.to)),
+            _ => words.written(&self.to),
+        }
+    }
+
+    fn missed_server(&self, probe: &Probe, addresses: &[Ipv4Addr], words: Words<'_>) -> Option<Text> {
+        let server = words.selection(self.server.as_ref()?, false);
+        let is_served = |call: &Call| {
+            addresses.contains(&call.route.packet.destination)
+                && !matches!(call.end, CallEnd::Failed(_) | CallEnd::Open)
+        };
+        let may_miss = self.blocked || self.port_of_server().is_some();
+        (!may_miss && !probe.calls.iter().any(is_served))
+            .then(|| text!("the request does not arrive at {server}"))
+    }
+
     fn expected(&self, words: Words<'_>) -> Text {
-        let (from, to) = (self.from.description(words), &self.to);
+        let from = self.from.description(words);
+        let to = if self.server.is_some() || self.host.is_some() {
+            self.destination(words)
+        } else {
+            Text::plain(&self.to)
+        };
+        let server = self.server.as_ref().filter(|_| !self.blocked && self.port_of_server().is_none());
+        let arrival = server
+            .map(|server| text!("the request arrives at {server}", server = words.selection(server, false)));
         let first = match self.code {
             _ if self.blocked => text!("connections from {from} to {to} are blocked"),
             Some(status) => text!("{from} gets the status {status} from {to}"),
             None => text!("{from} can reach {to}"),
         };
         sentences(
-            [first].into_iter().chain(self.body.as_ref().map(|body| body.expected(&text!("the response")))),
+            [first]
+                .into_iter()
+                .chain(arrival)
+                .chain(self.body.as_ref().map(|body| body.expected(&text!("the response")))),
         )
     }
 
@@ -137,13 +221,15 @@ impl ReachCheck {
     }
 
     fn judge(&self, result: &Result<Reply, Unreachable>, from: &Text, words: Words<'_>) -> (bool, Text) {
-        let to = words.written(&self.to);
+        let to = self.destination(words);
         match result {
             Ok(Reply::Http(response)) => {
                 let (status, body) = (response.status(), String::from_utf8_lossy(response.body()));
                 let conditions = self.body.clone().unwrap_or_default();
                 let holds = !self.blocked
-                    && self.code.map_or(status.as_u16() < 400, |code| code == status.as_u16())
+                    && self.code.map_or(status.as_u16() < 400 || self.server.is_some(), |code| {
+                        code == status.as_u16()
+                    })
                     && conditions.holds(&body);
                 let got = text!("{from} gets the status {status} from {to}");
                 (holds, sentences([got, conditions.found(&text!("the response"), &body, words)]))
@@ -155,6 +241,18 @@ impl ReachCheck {
             }
         }
     }
+}
+
+async fn one_after_another(
+    previews: Vec<BoxFuture<'static, Result<Probe, PreviewError>>>,
+) -> Result<Probe, PreviewError> {
+    let mut all = Probe { replies: Vec::new(), calls: Vec::new() };
+    for preview in previews {
+        let probe = preview.await?;
+        all.replies.extend(probe.replies);
+        all.calls.extend(probe.calls);
+    }
+    Ok(all)
 }
 
 /// Says where the student's own Service has sent a refused request. For one of the lab's, that would solve the puzzle.
@@ -189,7 +287,7 @@ fn failure(why: Unreachable) -> Text {
 }
 
 /// Returns the host and the port of a URL or of `HOST:PORT`, and the message to send there.
-fn parse_target(to: &str) -> Option<((String, u16), Message)> {
+fn parse_target(to: &str) -> Option<(Target, Message)> {
     let uri: http::Uri = to.parse().ok()?;
     let authority = uri.authority().filter(|authority| !authority.host().is_empty())?;
     let (has_tls, default_port) = match uri.scheme_str() {
