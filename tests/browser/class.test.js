@@ -139,7 +139,9 @@ test("any page sends the work that release 0.1.0 has left unsent", async () => {
 
 /** Downloads the gradebook, and returns one of its cells. @param {Student} staff @param {string} id @param {string} lab */
 async function gradeOf(staff, id, lab) {
+  await staff.press("Grades");
   const gradebook = await staff.download(() => staff.press("Download the gradebook"));
+  await staff.press("Room");
   const [header, ...rows] = gradebook.split(/\r?\n/);
   const column = header.split(",").findIndex((name) => name.includes(lab));
   return Number(rows.find((row) => row.includes(id))?.split(",")[column] ?? assert.fail(gradebook));
@@ -353,8 +355,9 @@ test(
     await staff.press("Exam times");
     await staff.press("Close in one minute");
     await student.sees(".lab-exam-banner", "Less than 1 minute is");
-    await staff.press("Students");
+    await staff.press("Find a student");
     await staff.page.locator("dialog").getByRole("button", { name: "Student id5" }).click();
+    await staff.press("Link, extra time and more…");
     await staff.page.getByLabel("Extra minutes in exams").fill("10");
     await staff.press("Set the extra time");
     await student.sees(".lab-countdown", /^10:\d\d left/);
@@ -506,7 +509,7 @@ test("the wall shows a workshop of 30 and of 300", THOROUGH, async (context) => 
   await look(staff, "wall-votes");
   await staff.press("Close");
   await staff.press("Link to join");
-  await staff.sees(".wall-link", workshop.join);
+  await staff.sees(".wall-link", /:\d+\/\w{3}-\w{3}$/);
   await page.locator(".wall-join img").evaluate((/** @type {HTMLImageElement} */ image) => image.decode());
   await look(staff, "wall-join");
   await staff.press("Close");

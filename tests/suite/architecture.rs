@@ -61,7 +61,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("book", &["lab", "sim", "templates"]),
     ("live", &["work", "lab", "cluster", "sim"]),
     ("grader", &["work", "lab", "sim", "templates"]),
-    ("class", &["work", "grader", "lab"]),
+    ("class", &["work", "grader", "lab", "syntax"]),
     ("stamp", &[]),
     ("web", &["stamp", "live", "lab", "sim"]),
     (

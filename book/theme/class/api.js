@@ -3,6 +3,8 @@
 import { classUrl } from "../book/membership.js";
 import { language, t } from "../book/messages.js";
 
+/** @typedef {Omit<RequestInit, "body"> & { body?: string | Blob, server?: URL }} RequestOptions */
+
 const TIMEOUT_MS = 10_000;
 /** A large body gets more time, as on a slow network. */
 const BYTES_PER_MS = 20;
@@ -18,17 +20,20 @@ export class RequestError extends Error {
 /** @param {unknown} error */
 export const statusOf = (error) => (error instanceof RequestError ? error.status : 0);
 
+/** @param {RequestOptions["body"]} body */
+const bytesOf = (body) => (body instanceof Blob ? body.size : (body?.length ?? 0));
+
 const unreachable = () => new RequestError(t("The class server cannot be reached."), 0);
 
 /**
  * Sends a request, and rejects with a `RequestError` unless it succeeds.
- * @param {string} token @param {string} path @param {RequestInit & { body?: string }} [options]
+ * @param {string} token @param {string} path @param {RequestOptions} [options]
  */
 export async function request(token, path, options = {}, type = "application/json") {
-  const response = await fetch(new URL(`class/${path}`, classUrl), {
+  const response = await fetch(new URL(`class/${path}`, options.server ?? classUrl), {
     headers: { Authorization: `Bearer ${token}`, "Accept-Language": language, "Content-Type": type },
     cache: "no-store",
-    signal: AbortSignal.timeout(TIMEOUT_MS + Math.ceil((options.body?.length ?? 0) / BYTES_PER_MS)),
+    signal: AbortSignal.timeout(TIMEOUT_MS + Math.ceil(bytesOf(options.body) / BYTES_PER_MS)),
     ...options,
   }).catch(() => Promise.reject(unreachable()));
   if (response.ok) return response;

@@ -1,16 +1,15 @@
-// The dialogs of the wall: announcements, the workshop's link, the times of an exam, and the students.
+// The dialogs of the wall: announcements, the workshop's link, and the students in the room.
 
 import { localized, t } from "../book/messages.js";
 import { element } from "../book/page.js";
-import { formatDuration } from "../lab/clock.js";
 import { button, openDialog } from "../lab/controls.js";
-import { form, formatTime, linkField, redraw } from "./parts.js";
+import { form, formatTime, redraw, showFailure } from "./parts.js";
 import { byName, isPresent, MARKS } from "./staff.js";
+import { manageStudent } from "./term/student.js";
 
-/** @import { WallLab, WallStudent } from "./protocol" */
+/** @import { WallStudent } from "./protocol" */
 /** @import { Staff } from "./staff.js" */
 
-const MINUTE_MS = 60_000;
 const STUDENTS_SHOWN = 50;
 
 /** Redraws a dialog with the wall. @param {Staff} staff @param {HTMLDialogElement} dialog @param {() => void} draw */
@@ -34,73 +33,11 @@ export async function showJoinLink(staff) {
   const code = await (await staff.get("qr.svg")).blob();
   const image = element("img", { src: URL.createObjectURL(code), alt: t("QR code of the link") });
   const joined = element("p", { role: "status" });
-  const link = element("p", { class: "wall-link" }, staff.wall.joinLink ?? "");
+  const link = element("p", { class: "wall-link" }, (staff.wall.shortLink ?? "").replace(/^http:\/\//, ""));
   const dialog = openDialog(t("Join the class"), image, link, joined);
   dialog.classList.add("wall-large", "wall-join");
   dialog.addEventListener("close", () => URL.revokeObjectURL(image.src));
   keepDrawn(staff, dialog, () => redraw(joined, t("Joined: {count}", { count: staff.wall.students.length })));
-}
-
-/** Describes an exam without anybody's extra time. @param {NonNullable<WallLab["exam"]>} exam @param {number} nowMs */
-export function examState({ opens, closes }, nowMs) {
-  const until = (/** @type {string} */ time) => formatDuration(Date.parse(time) - nowMs + 999);
-  if (!opens) return { isOpen: false, text: t("Not open yet") };
-  if (Date.parse(opens) > nowMs) return { isOpen: false, text: t("Opens in {time}", { time: until(opens) }) };
-  if (closes && Date.parse(closes) <= nowMs) return { isOpen: false, text: t("Closed") };
-  return { isOpen: true, text: closes ? t("{time} left", { time: until(closes) }) : t("Open", { context: "exam" }) };
-}
-
-/** @param {Staff} staff */
-export function manageExam(staff) {
-  const { name: lab, title, exam } = staff.lab ?? {};
-  if (!exam) return;
-  const iso = (/** @type {number | null} */ ms) => (ms === null ? null : new Date(ms).toISOString());
-  /** @param {number | null} opensMs @param {number | null} closesMs */
-  const schedule = (opensMs, closesMs) =>
-    staff.post("exam", { lab, opens: iso(opensMs), closes: iso(closesMs) }).then(() => dialog.close());
-  const [opensMs, closesMs] = [exam.opens, exam.closes].map((time) => (time ? Date.parse(time) : null));
-  const minutes = numberInput(exam.minutes, 1);
-  const openNow = () => schedule(staff.nowMs, staff.nowMs + minutes.valueAsNumber * MINUTE_MS);
-  const actions = examState(exam, staff.nowMs).isOpen
-    ? [
-        closesMs
-          ? form([], t("Give everybody five more minutes"), () => schedule(opensMs, closesMs + 5 * MINUTE_MS), "")
-          : "",
-        // The students get the last warning, and their pages have time to send the work.
-        form(
-          [],
-          t("Close in one minute"),
-          () => schedule(opensMs, Math.min(closesMs ?? Infinity, staff.nowMs + MINUTE_MS)),
-          "",
-        ),
-      ]
-    : [form([element("label", {}, t("Duration in minutes"), minutes)], t("Open now"), openNow)];
-  const inputs = [opensMs, closesMs].map(timeInput);
-  const labels = [t("Opens"), t("Closes")].map((label, index) => element("label", {}, label, inputs[index]));
-  const save = () => {
-    const [opens, closes] = inputs.map(({ value }) => (value ? new Date(value).getTime() : null));
-    return schedule(opens, closes);
-  };
-  const note = t("The server's time is {time}. To give one student extra time, choose Students.", {
-    time: formatTime(staff.wall.now),
-  });
-  const dialog = openDialog(
-    localized(title),
-    element("p", {}, note),
-    element("div", { class: "class-row" }, ...actions),
-    form(labels, t("Set the times"), save, ""),
-  );
-  dialog.classList.add("class-wide");
-}
-
-/** @param {number} value @param {number} least */
-const numberInput = (value, least) =>
-  element("input", { type: "number", value: `${value}`, min: `${least}`, max: "1440", required: "" });
-
-/** The field takes a local time without a zone. @param {number | null} ms */
-function timeInput(ms) {
-  const local = ms && new Date(ms - new Date(ms).getTimezoneOffset() * MINUTE_MS).toISOString().slice(0, 19);
-  return element("input", { type: "datetime-local", step: "1", value: local || "" });
 }
 
 /** @param {Staff} staff */
@@ -139,7 +76,7 @@ export function listStudents(staff) {
       );
   };
   search.addEventListener("input", draw);
-  const dialog = openDialog(t("Students"), element("label", {}, t("Name or ID"), search), list);
+  const dialog = openDialog(t("Find a student"), element("label", {}, t("Name or ID"), search), list);
   dialog.classList.add("class-wide");
   keepDrawn(staff, dialog, draw);
 }
@@ -165,6 +102,7 @@ function describe(staff, student) {
         pointsMax: staff.lab?.pointsMax,
       }),
     work && t("Last received: {time}", { time: formatTime(work.received) }),
+    student.hasTimeUntil && t("Has time until {time}", { time: formatTime(student.hasTimeUntil) }),
     work?.isLate && t("Sent too late"),
     work?.otherVersions && t("Attempts: {count}", { count: work.otherVersions + 1 }),
   ];
@@ -175,51 +113,17 @@ function describe(staff, student) {
 export function showStudent(staff, key) {
   const student = staff.wall.students.find((student) => student.key === key);
   if (!student) return;
-  const result = element("div", { role: "status" });
-  const minutes = numberInput(student.extraMinutes, 0);
-  const giveTime = async () => {
-    await staff.post("extra", { key, minutes: minutes.valueAsNumber });
-    result.replaceChildren(
-      element("p", { class: "notice" }, t("Extra time: {minutes} min", { minutes: minutes.value })),
-    );
-  };
-  /** @param {string} path @param {string} text */
-  const showLink = async (path, text) => {
-    /** @type {import("./protocol").Link} */
-    const { link } = await staff.post(path, { key });
-    result.replaceChildren(element("p", {}, text), linkField(link));
-  };
-  const askToRevoke = () => {
-    const text = t("The link stops working at once, on all of the student's computers. The work is kept.");
-    const revoke = () => showLink("revoke", t("Give the student this new link."));
-    result.replaceChildren(
-      element("p", { class: "notice warning" }, text),
-      form([], t("Revoke and make a new link"), revoke),
-    );
-    result.querySelector("button")?.focus();
-  };
+  const lower = () => staff.post("hand", { key }).then(() => dialog.close());
+  const manage = () => manageStudent(staff, key).then(() => dialog.close(), showFailure);
   const actions = [
-    student.work ? button(t("Open a copy of the cluster"), () => staff.openCopy(key), "primary") : "",
-    student.secondsWithHand === null
-      ? ""
-      : form([], t("Lower the hand"), () => staff.post("hand", { key }).then(() => dialog.close()), ""),
-    form(
-      [],
-      t("Personal link"),
-      () => showLink("link", t("Whoever has this link can work in the student's name.")),
-      "",
-    ),
-    button(t("Revoke the link…"), askToRevoke),
+    staff.canOpenCopy(student) ? button(t("Open a copy of the cluster"), () => staff.openCopy(key), "primary") : "",
+    student.secondsWithHand === null ? "" : form([], t("Lower the hand"), lower, ""),
+    staff.isInstructor && !staff.hidesNames ? button(t("Link, extra time and more…"), manage) : "",
   ];
-  const hasExam = staff.wall.labs.some(({ exam }) => exam);
   const dialog = openDialog(
     staff.nameOf(student),
     element("ul", {}, ...describe(staff, student)),
     element("div", { class: "class-row" }, ...actions),
-    ...(hasExam
-      ? [form([element("label", {}, t("Extra minutes in exams"), minutes)], t("Set the extra time"), giveTime, "")]
-      : []),
-    result,
   );
   dialog.classList.add("class-wide");
 }

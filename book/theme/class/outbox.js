@@ -121,6 +121,17 @@ export async function postLines(lab, work, { sent, reply }, { keepalive = false 
   return read(await request(TOKEN, `records/${lab}${queryOf(base)}`, options, RECORDS_TYPE));
 }
 
+/** Sends all work to the class at a new address. @param {URL} server */
+export async function sendAllTo(server) {
+  for (const lab of (await listEntries()).keys()) {
+    const body = textOf(openWork.get(lab) ?? (await readWork(keyOf(lab))), 0);
+    // Work that the server refuses would not have counted at the former address either.
+    await request(TOKEN, `records/${lab}`, { method: "POST", body, server }, RECORDS_TYPE).catch((error) => {
+      if (!isFinal(error) && statusOf(error) !== 403) throw error;
+    });
+  }
+}
+
 /** Sends the work that a page of release 0.1.0 has left unsent. @param {string} lab @param {Entry} entry */
 async function sendJournals(lab, entry) {
   let { revision } = entry.journal;

@@ -1,6 +1,6 @@
 // A member's view of the class: exams, announcements, the work that is not sent, the personal link, and leaving.
 
-import { classUrl, MEMBER_KEY, storagePath } from "../book/membership.js";
+import { classUrl, MEMBER_KEY, member, storagePath } from "../book/membership.js";
 import { localized, plural, t } from "../book/messages.js";
 import { bookUrl, element, store } from "../book/page.js";
 import { lacksEngine } from "../engine/edition.js";
@@ -8,10 +8,13 @@ import { button, openDialog, prose } from "../lab/controls.js";
 import { mergeWork } from "../lab/saved-work.js";
 import { copiesOf, deleteWork, keyOf, listWork, readWork, transact } from "../lab/storage.js";
 import { missingEngineNotice } from "../lab/unavailable.js";
+import { post } from "./api.js";
+import { rememberClass } from "./move.js";
 import { isClassLab, isDelivered, listEntries, markAllUnsent, NO_WORK, stateOf } from "./outbox.js";
-import { examBook, form, formatTime, linkField, linkToLab, redraw } from "./parts.js";
+import { ownGrades } from "./own-grades.js";
+import { examBook, forgetExamPages, form, formatTime, linkField, linkToLab, redraw, setText } from "./parts.js";
 import { follow, sendWork, status } from "./pulse.js";
-import { examAction, REVOKED, STATES } from "./student.js";
+import { examAction, HAS_LEFT, isUnreachable, moveButton, REVOKED, STATES } from "./student.js";
 
 /** The beginning of the keys of work that was done without joining. */
 const GUEST_PREFIX = `labkit:${classUrl.pathname}`;
@@ -19,7 +22,13 @@ const GUEST_PREFIX = `labkit:${classUrl.pathname}`;
 /** @param {import("../book/membership.js").Member} member */
 export async function overview({ token, id, name }) {
   const [news, guestWork] = [element("div", {}), element("div", {})];
-  follow(() => redraw(news, ...describeClass()));
+  const [heading, number] = [element("h2", {}), element("p", { class: "muted" })];
+  follow(() => {
+    const current = status.pulse?.student ?? { id, name };
+    setText(heading, t("You have joined as {name}", { name: current.name || current.id }));
+    setText(number, current.id === current.name ? "" : t("Student ID: {id}", { id: current.id }));
+    redraw(news, ...describeClass());
+  });
   offerGuestWork(guestWork);
   const link = `${classUrl}#join=${token}`;
   const labs = element(
@@ -30,8 +39,8 @@ export async function overview({ token, id, name }) {
   return element(
     "div",
     { class: "class-card" },
-    element("h2", {}, t("You have joined as {name}", { name })),
-    element("p", { class: "muted" }, id === name ? "" : t("Student ID: {id}", { id })),
+    heading,
+    number,
     (await lacksEngine()) ? terminalSteps(link) : "",
     element(
       "div",
@@ -40,6 +49,7 @@ export async function overview({ token, id, name }) {
       button(t("Leave on this computer"), () => askToLeave(link)),
     ),
     guestWork,
+    ownGrades(token),
     news,
     element("h3", {}, t("Personal link")),
     element(
@@ -99,7 +109,10 @@ function describeClass() {
     .toSorted((one, other) => Date.parse(other.at) - Date.parse(one.at))
     .map(({ at, text }) => [element("span", {}, text, element("small", {}, formatTime(at)))]);
   return [
-    problem && element("p", { class: "notice warning" }, problem),
+    problem && element("p", { class: "notice warning" }, problem, " ", isUnreachable() ? moveButton() : ""),
+    status.pulse?.student.hasLeft
+      ? element("p", { class: "notice warning" }, `${t("You are no longer in this class")}. ${HAS_LEFT}`)
+      : "",
     ...list(t("Exams"), examRows),
     ...list(t("Announcements"), texts),
     ...list(t("Your work"), labs),
@@ -156,6 +169,9 @@ async function askToLeave(link) {
 async function leave() {
   // Other tabs reload now, which stops their labs.
   store(MEMBER_KEY, null);
+  rememberClass(null);
+  status.isRevoked = true;
+  await Promise.allSettled([post(member?.token ?? "", "leave", {}), forgetExamPages()]);
   const unsent = [...(await listEntries())].filter(([, entry]) => !isDelivered(entry)).map(([lab]) => keyOf(lab));
   for (const key of Object.keys(localStorage)) if (key.includes(storagePath)) store(key, null);
   try {

@@ -7,12 +7,16 @@ import { lacksEngine } from "../engine/edition.js";
 import { button, messageOf, prose } from "../lab/controls.js";
 import { missingEngineNotice } from "../lab/unavailable.js";
 import { post, statusOf } from "./api.js";
+import { classId, rememberClass } from "./move.js";
 import { form, loadClassStyle, loadDialogStyle } from "./parts.js";
 
 /** @import { Welcome } from "./protocol" */
 
 /** Session storage keeps a link for a reload or another language, but not for the next user of this computer. */
 const LINK_KEY = `${MEMBER_KEY}:link`;
+
+/** A workshop's code is much shorter than a token. */
+const CODE_LENGTH_MAX = 7;
 
 const forgetLink = () => inSession((storage) => storage.removeItem(LINK_KEY));
 
@@ -52,12 +56,13 @@ async function invite(card, token) {
   } catch (error) {
     const isDead = statusOf(error) === 401;
     if (isDead) forgetLink();
-    const retry = isDead ? "" : button(t("Try again"), () => invite(card, token));
+    const again = isDead ? "" : button(t("Try again"), () => invite(card, token));
+    const retry = token.length <= CODE_LENGTH_MAX ? codeForm(card) : again;
     return card.replaceChildren(element("p", { class: "notice failed", role: "alert" }, messageOf(error)), retry);
   }
   if (member) {
     // A new link for the same student replaces a revoked one.
-    if ("id" in reply && reply.id === member.id) return join(reply);
+    if ("id" in reply && reply.id === member.id && (classId() ?? reply.class) === reply.class) return join(reply);
     const text = t(
       "This browser has already joined as {name}. If that is not you, leave the class below, and then join.",
       { name: member.name },
@@ -79,6 +84,12 @@ async function invite(card, token) {
   name.focus();
 }
 
+/** @param {HTMLElement} card */
+function codeForm(card) {
+  const code = element("input", { required: "", pattern: "[A-Za-z0-9]{3}[\\- ]?[A-Za-z0-9]{3}", autocomplete: "off" });
+  return form([element("label", {}, t("Code of the workshop"), code)], t("Try again"), () => invite(card, code.value));
+}
+
 /** @param {Welcome} reply */
 function join(reply) {
   if ("needsName" in reply) return;
@@ -86,6 +97,7 @@ function join(reply) {
   if (!store(MEMBER_KEY, JSON.stringify({ token, id, name }))) {
     throw new Error(t("The browser does not let this page save data."));
   }
+  rememberClass(reply.class);
   forgetLink();
   location.reload();
 }

@@ -1,10 +1,11 @@
-// The side of the wall: raised hands, the checks at which students are stuck, wrong answers, and votes.
+// The side of the wall: raised hands, who still has time, the checks at which students are stuck, wrong answers, and votes.
 
 import { localized, t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { button, openDialog, prose } from "../lab/controls.js";
-import { redraw } from "./parts.js";
-import { byName, showFailure } from "./staff.js";
+import { timeUntil, withOwnTime } from "./exam-times.js";
+import { redraw, showFailure } from "./parts.js";
+import { byName } from "./staff.js";
 
 /** @import { Poll, WallStudent } from "./protocol" */
 
@@ -23,7 +24,7 @@ export class Panels {
   }
 
   draw() {
-    const panels = [this.#hands(), this.#stuck(), this.#wrongAnswers(), this.#votes()].filter(Boolean);
+    const panels = [this.#hands(), this.#ownTime(), this.#stuck(), this.#wrongAnswers(), this.#votes()].filter(Boolean);
     const calm = element(
       "p",
       { class: "wall-calm" },
@@ -54,6 +55,16 @@ export class Panels {
       return element("li", { class: "wall-hand" }, staff.chip(student), wait, lower);
     });
     return panel(t("Raised hands"), raised.length, rows, "hand");
+  }
+
+  #ownTime() {
+    const staff = this.#staff;
+    const students = withOwnTime(staff);
+    const rows = students.slice(0, ROWS_MAX).map((student) => {
+      const left = element("small", {}, t("{time} left", { time: timeUntil(staff, student.hasTimeUntil ?? "") }));
+      return element("li", { class: "wall-hand" }, staff.chip(student), left);
+    });
+    return panel(t("Still have time"), students.length, rows, "votes");
   }
 
   #stuck() {

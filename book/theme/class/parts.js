@@ -3,7 +3,7 @@
 import { classUrl } from "../book/membership.js";
 import { dateAndTime, language, t } from "../book/messages.js";
 import { element, loadStyle } from "../book/page.js";
-import { button, messageOf } from "../lab/controls.js";
+import { button, messageOf, openDialog } from "../lab/controls.js";
 
 export const classPage = new URL(`${language}/students/class.html`, classUrl).href;
 
@@ -18,6 +18,21 @@ export const linkToLab = (lab, page = document) =>
 
 /** @param {string} lab */
 export const examBook = (lab) => new URL(`class/exam/${lab}/${language}/index.html`, classUrl).href;
+
+/** The next user of this browser must not be able to read an exam from its cache. */
+export async function forgetExamPages() {
+  // A page without HTTPS has no caches.
+  for (const name of (await globalThis.caches?.keys()) ?? []) {
+    const cache = await caches.open(name);
+    const pages = (await cache.keys()).filter(({ url }) => url.startsWith(`${classUrl}class/exam/`));
+    await Promise.all(pages.map((page) => cache.delete(page)));
+  }
+}
+
+/** @param {unknown} error */
+export function showFailure(error) {
+  openDialog(t("That did not work"), element("p", { class: "notice failed" }, messageOf(error)));
+}
 
 /** @param {string} time */
 export const formatTime = (time) => dateAndTime(new Date(time));

@@ -3,6 +3,7 @@
 import { member } from "../book/membership.js";
 import { messageOf } from "../lab/controls.js";
 import { post, statusOf } from "./api.js";
+import { rememberClass } from "./move.js";
 import { compareReceipts, listEntries, send } from "./outbox.js";
 
 /** @import { Pulse, PulseRequest, Vote } from "./protocol" */
@@ -18,6 +19,8 @@ export const status = {
   /** Why the last pulse has failed, and the last attempt to send work. */
   problems: { pulse: "", work: "" },
   isRevoked: false,
+  /** The number of pulses in a row that no class server has answered. */
+  missedPulses: 0,
   /** The lab that runs in this page. @type {string | undefined} */
   lab: undefined,
   /** A change that the server does not know yet. @type {boolean | undefined} */
@@ -98,8 +101,11 @@ export const sendPulse = inTurn("pulse", async () => {
   } catch (error) {
     // A vote that the server refuses must not block all later pulses.
     if ([400, 413].includes(statusOf(error))) votes.shift();
+    status.missedPulses = statusOf(error) === 0 ? status.missedPulses + 1 : 0;
     throw error;
   }
+  status.missedPulses = 0;
+  rememberClass(pulse.class);
   status.pulse = pulse;
   pulsedAtMs = performance.now();
   if (vote) votes.shift();

@@ -2,12 +2,12 @@
 
 import { language, localized, t } from "../book/messages.js";
 import { element, store, stored } from "../book/page.js";
-import { icon, messageOf, openDialog } from "../lab/controls.js";
+import { icon } from "../lab/controls.js";
 import { copyLink } from "../lab/link.js";
 import { post, read, request } from "./api.js";
-import { examBook, linkToLab } from "./parts.js";
+import { examBook, linkToLab, showFailure } from "./parts.js";
 
-/** @import { Wall, WallStudent } from "./protocol" */
+/** @import { StaffCalls, Wall, WallStudent } from "./protocol" */
 
 /** A page sends a pulse every five seconds, but none while its student reads another tab. */
 const AWAY_SECONDS = 90;
@@ -19,7 +19,12 @@ export class Staff {
   wall = {
     now: "",
     course: { en: "", ko: "" },
+    assistant: null,
     joinLink: null,
+    shortLink: null,
+    problems: [],
+    moved: null,
+    grading: { revision: 0, isCurrent: true, toReview: 0, toMark: 0 },
     lab: "",
     labs: [],
     students: [],
@@ -30,6 +35,8 @@ export class Staff {
   /** Without a choice, the server shows the busiest lab. */
   chosenLab = "";
   hidesNames = stored(NAMES_KEY) !== null;
+  /** The number of changes that this page has made. */
+  changes = 0;
   /** @type {Set<() => void>} */
   followers = new Set();
   #token;
@@ -50,16 +57,43 @@ export class Staff {
     return Date.parse(this.wall.now) + performance.now() - this.#repliedAtMs;
   }
 
-  /** @param {string} path @param {RequestInit & { body?: string }} [options] */
+  get isInstructor() {
+    return this.wall.assistant === null;
+  }
+
+  /** Returns the number and the title of a lab. @param {string} name */
+  titleOf(name) {
+    const lab = this.wall.labs.find((lab) => lab.name === name);
+    return lab ? `${lab.number} ${localized(lab.title)}`.trim() : name;
+  }
+
+  /** @param {string} path @param {import("./api.js").RequestOptions} [options] */
   get(path, options) {
     return request(this.#token, `staff/${path}`, options);
   }
 
-  /** Changes something, and shows the result. @param {string} path @param {object} body */
+  /**
+   * @template {keyof StaffCalls} Path
+   * @param {Path} path @param {StaffCalls[Path]["request"]} body @returns {Promise<StaffCalls[Path]["reply"]>}
+   */
+  ask(path, body) {
+    return post(this.#token, `staff/${path}`, body);
+  }
+
+  /**
+   * Changes something, and shows the result.
+   * @template {keyof StaffCalls} Path
+   * @param {Path} path @param {StaffCalls[Path]["request"]} body
+   */
   async post(path, body) {
-    const reply = await post(this.#token, `staff/${path}`, body);
-    await this.refresh().catch(() => {});
+    const reply = await this.ask(path, body);
+    await this.showChange();
     return reply;
+  }
+
+  async showChange() {
+    this.changes++;
+    await this.refresh().catch(() => {});
   }
 
   /** Withdraws the cookie that opens the exams. No later request may set it again. */
@@ -88,7 +122,7 @@ export class Staff {
     this.notify();
   }
 
-  /** @param {WallStudent} student */
+  /** @param {{ name: string, id: string }} student */
   nameOf({ name, id }) {
     return this.hidesNames ? t("A student") : name || id;
   }
@@ -118,7 +152,7 @@ export class Staff {
       this.nameOf(student),
       MARKS[state],
       localized(work?.check),
-      work && t("Open a copy of the cluster"),
+      this.canOpenCopy(student) && t("Open a copy of the cluster"),
     ];
     const title = details.filter(Boolean).join("\n");
     const attributes = {
@@ -137,14 +171,20 @@ export class Staff {
     );
   }
 
+  /** An assistant opens no exam. @param {WallStudent} student */
+  canOpenCopy({ work }) {
+    return work !== null && (this.isInstructor || !this.lab?.exam);
+  }
+
   /** Opens a copy of a student's cluster in another tab. @param {string} key */
-  async openCopy(key) {
-    const { lab } = this.wall;
+  async openCopy(key, lab = this.wall.lab) {
     // A browser allows a new tab only right after the click.
     const tab = open("about:blank");
     try {
       const journal = await (await this.get(`work/${encodeURIComponent(key)}/${lab}`)).text();
-      const link = await copyLink(await findPage(lab), journal);
+      const page = await findPage(lab);
+      if (this.hidesNames) page.searchParams.set("anonymous", "");
+      const link = await copyLink(page, journal);
       if (!tab) throw new Error(t("Allow this page to open new tabs."));
       tab.opener = null;
       tab.location.replace(link);
@@ -171,11 +211,6 @@ export const markOf = (state) =>
   state === "hand" ? icon("hand") : state === "done" ? icon("check") : state === "stuck" ? element("b", {}, "!") : "";
 
 export const byName = new Intl.Collator(language, { numeric: true }).compare;
-
-/** @param {unknown} error */
-export function showFailure(error) {
-  openDialog(t("That did not work"), element("p", { class: "notice failed" }, messageOf(error)));
-}
 
 /** Returns the address of a lab's page, which for an exam is in a book of its own. @param {string} lab */
 async function findPage(lab) {

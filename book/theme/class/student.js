@@ -5,12 +5,15 @@ import { localized, t } from "../book/messages.js";
 import { element, siteUrl, store, stored } from "../book/page.js";
 import { formatDuration } from "../lab/clock.js";
 import { button } from "../lab/controls.js";
-import { classPage, examBook, linkToLab, loadClassStyle, redraw, setText } from "./parts.js";
+import { askForAddress } from "./move.js";
+import { classPage, examBook, linkToLab, loadClassStyle, loadDialogStyle, redraw, setText } from "./parts.js";
 import { castVote, follow, remaining, sendPulse, startPulse, status } from "./pulse.js";
 
 /** Older announcements, and exams that open later, are only on the page of the class. */
 const NEWS_SECONDS = 2 * 60 * 60;
 const NEWS_COUNT_MAX = 3;
+/** A shorter outage is not worth a notice. */
+const MISSED_PULSES_MAX = 3;
 const DISMISSED_KEY = `labkit-dismissed:${storagePath}`;
 
 const dismissed = new Set(JSON.parse(stored(DISMISSED_KEY) ?? "[]"));
@@ -26,7 +29,8 @@ export async function start() {
   for (const type of ["storage", "pageshow"]) addEventListener(type, checkMember);
   document.addEventListener("predicted", ({ target }) => vote(/** @type {Element} */ (target)));
   startPulse();
-  await loadClassStyle();
+  // Nothing can be loaded any more once the class has moved.
+  await Promise.all([loadClassStyle(), loadDialogStyle()]);
   const name = element(
     "a",
     { class: "button quiet class-name", href: classPage },
@@ -38,6 +42,7 @@ export async function start() {
   const showNews = () => redraw(news, ...listNews(showNews));
   follow(() => {
     name.classList.toggle("troubled", Boolean(status.problems.pulse || status.problems.work));
+    setText(name.children[0], status.pulse?.student.name || (member?.name ?? ""));
     showNews();
     const place = document.querySelector(".lab-start");
     if (status.pulse?.records?.[place?.getAttribute("data-lab") ?? ""]) {
@@ -107,10 +112,16 @@ function listNews(onDismiss) {
   const open = (/** @type {string} */ href) =>
     element("a", { class: "button small", href }, t("Open", { context: "verb" }));
   if (status.isRevoked) return [item("problem", t("Your work is not being sent"), REVOKED, open(classPage))];
-  const { now = "", announcements = [], exams = [] } = status.pulse ?? {};
+  const { now = "", announcements = [], exams = [], released = [], student } = status.pulse ?? {};
+  const outage = t("Your work is saved in this browser, and is sent when the server is back.");
   const isNear = (/** @type {import("./protocol").Exam} */ { state, secondsUntilOpen: seconds }) =>
     !isExamBook && (state === "open" || (state === "scheduled" && seconds && seconds < NEWS_SECONDS));
   return [
+    isUnreachable() ? item("problem server", t("The class server cannot be reached."), outage, moveButton()) : "",
+    student?.hasLeft ? item("problem left", t("You are no longer in this class"), HAS_LEFT) : "",
+    released.length > 0 && !isExamBook
+      ? item(`grades ${released}`, t("Grades"), t("Your instructor has released grades."), open(classPage))
+      : "",
     ...exams
       .filter(isNear)
       .map((exam) =>
@@ -123,6 +134,14 @@ function listNews(onDismiss) {
       .map(({ id, at, text }) => item(`${id} ${at}`, t("Announcement"), text)),
   ];
 }
+
+export const isUnreachable = () => status.missedPulses >= MISSED_PULSES_MAX;
+
+export const moveButton = () => button(t("New address…"), askForAddress, "small");
+
+export const HAS_LEFT = t(
+  "Your work is still saved, but you get no exams. If that is a mistake, tell your instructor.",
+);
 
 export const REVOKED = t(
   "Your link is no longer valid. Ask your instructor for a new one. Your work stays in this browser.",

@@ -1,28 +1,33 @@
-// The instructor's wall: the whole class on one screen, for a projector. It shows what the students' computers report.
+// The wall. Its first page is the room: the whole class on one screen, for a projector, as the students' computers report it.
+// The pages for the term are in term/.
 
 import { localized, t } from "../book/messages.js";
 import { element, loadStyle } from "../book/page.js";
 import { lacksEngine } from "../engine/edition.js";
-import { button, download, menu, messageOf, prose } from "../lab/controls.js";
+import { button, menu, messageOf, prose } from "../lab/controls.js";
 import { missingEngineNotice } from "../lab/unavailable.js";
 import { statusOf } from "./api.js";
-import { announce, examState, listStudents, manageExam, showJoinLink, showStudent } from "./dialogs.js";
+import { announce, listStudents, showJoinLink, showStudent } from "./dialogs.js";
+import { examClock, manageExam } from "./exam-times.js";
 import { Lanes } from "./lanes.js";
 import { Panels } from "./panels.js";
-import { redraw, setText } from "./parts.js";
-import { isPresent, MARKS, markOf, Staff, showFailure } from "./staff.js";
+import { forgetExamPages, redraw, setText, showFailure } from "./parts.js";
+import { isPresent, MARKS, markOf, Staff } from "./staff.js";
+import { Pages } from "./term/pages.js";
 
 const INTERVAL_MS = 2000;
 const ANNOUNCEMENT_MS = 15 * 60_000;
 
 /** @param {string} token @param {() => void} forgetToken */
 export async function showWall(token, forgetToken) {
-  await loadStyle(new URL("wall.css", import.meta.url));
+  await Promise.all(["wall.css", "term/term.css"].map((path) => loadStyle(new URL(path, import.meta.url))));
   const staff = new Staff(token);
   const [lanes, panels] = [new Lanes(staff), new Panels(staff)];
   const problem = element("p", { class: "wall-problem", role: "alert" });
   const announcement = element("p", { class: "wall-announcement" });
-  const head = header(staff, forgetToken);
+  const pages = new Pages(staff);
+  const notices = element("div", { class: "wall-notices" });
+  const head = header(staff, pages, forgetToken);
   if (await lacksEngine()) {
     const advice = t(
       "Students work in a terminal, with `labkit join LINK` and `labkit shell LAB`. You cannot open copies of their clusters.",
@@ -34,9 +39,11 @@ export async function showWall(token, forgetToken) {
     { class: "wall" },
     head.element,
     problem,
+    notices,
     announcement,
     lanes.element,
     panels.element,
+    pages.element,
     footer(),
   );
   document.documentElement.classList.add("walled");
@@ -53,7 +60,11 @@ export async function showWall(token, forgetToken) {
   }
   staff.followers.add(() => {
     if (isPressed) return;
+    wall.classList.toggle("in-room", pages.isRoom);
     head.draw();
+    pages.draw();
+    redraw(notices, ...listNotices(staff, pages.isRoom));
+    if (!pages.isRoom) return;
     const recent = staff.wall.announcements.filter(({ at }) => staff.nowMs - Date.parse(at) < ANNOUNCEMENT_MS);
     setText(announcement, recent.sort((one, other) => Date.parse(one.at) - Date.parse(other.at)).at(-1)?.text ?? "");
     lanes.draw();
@@ -62,7 +73,7 @@ export async function showWall(token, forgetToken) {
   wall.addEventListener("click", ({ target }) => {
     const key = target instanceof Element && target.closest("[data-student]")?.getAttribute("data-student");
     if (!key) return;
-    if (staff.wall.students.some((student) => student.key === key && student.work)) staff.openCopy(key);
+    if (staff.wall.students.some((student) => student.key === key && staff.canOpenCopy(student))) staff.openCopy(key);
     else showStudent(staff, key);
   });
 
@@ -80,8 +91,25 @@ export async function showWall(token, forgetToken) {
   await poll();
 }
 
-/** @param {Staff} staff @param {() => void} forgetToken */
-function header(staff, forgetToken) {
+/** A message can name students, so the projector gets only its first part. @param {Staff} staff @param {boolean} isRoom */
+function listNotices(staff, isRoom) {
+  const { problems, moved } = staff.wall;
+  const dismiss = button(t("Dismiss"), () => staff.post("moved", {}).catch(showFailure), "small");
+  const notices = problems.map((problem) => {
+    const sentence = localized(problem).replace(/^./, (letter) => letter.toUpperCase());
+    const [head, details = ""] = sentence.split(/: (.*)/s);
+    return element(
+      "div",
+      { class: "notice failed" },
+      element("strong", {}, head),
+      isRoom ? "" : element("pre", {}, details),
+    );
+  });
+  return [...notices, moved ? element("p", { class: "notice warning" }, localized(moved), " ", dismiss) : ""];
+}
+
+/** @param {Staff} staff @param {Pages} pages @param {() => void} forgetToken */
+function header(staff, pages, forgetToken) {
   const [course, title] = [element("p", {}), element("h1", {}, t("Class wall"))];
   const [present, clock] = [element("strong", {}), element("strong", { role: "timer" })];
   const figures = element(
@@ -100,18 +128,22 @@ function header(staff, forgetToken) {
   const join = button(t("Link to join"), () => showJoinLink(staff).catch(showFailure));
   const leave = async () => {
     forgetToken();
-    await staff.leave().catch(console.warn);
+    await Promise.allSettled([staff.leave(), forgetExamPages()]);
     location.reload();
   };
   const controls = element(
     "div",
     { class: "wall-controls" },
-    labs,
-    exam,
-    join,
-    button(t("Announce"), () => announce(staff)),
-    button(t("Students"), () => listStudents(staff)),
-    gradebookButton(staff),
+    pages.tabs,
+    element(
+      "div",
+      { class: "wall-room-controls" },
+      labs,
+      exam,
+      join,
+      button(t("Announce"), () => announce(staff)),
+      button(t("Find a student"), () => listStudents(staff)),
+    ),
     names,
     document.getElementById("switch-theme") ?? "",
     document.querySelector(".language-switch") ?? "",
@@ -122,21 +154,19 @@ function header(staff, forgetToken) {
       button(t("Close the wall"), leave, "quiet"),
     ),
   );
-  const showClock = () => setText(clock, staff.lab?.exam ? examState(staff.lab.exam, staff.nowMs).text : "");
+  const showClock = () => setText(clock, staff.lab?.exam ? examClock(staff, staff.lab.exam) : "");
   setInterval(showClock, 250);
 
   const draw = () => {
     const { wall, lab } = staff;
-    const titleOf = (/** @type {import("./protocol").WallLab} */ { number, title }) =>
-      `${number ?? ""} ${localized(title)}`.trim();
-    setText(course, localized(wall.course));
-    if (lab) setText(title, titleOf(lab));
+    setText(course, [localized(wall.course), wall.assistant].filter(Boolean).join(" · "));
+    if (lab) setText(title, pages.isRoom ? staff.titleOf(lab.name) : pages.title);
     document.title = `${t("Class wall")}: ${title.textContent}`;
     setText(present, `${wall.students.filter(isPresent).length} / ${wall.students.length}`);
     names.ariaPressed = String(staff.hidesNames);
-    exam.hidden = !lab?.exam;
+    exam.hidden = !lab?.exam || !staff.isInstructor;
     join.hidden = !wall.joinLink;
-    const options = wall.labs.map((lab) => element("option", { value: lab.name }, titleOf(lab)));
+    const options = wall.labs.map((lab) => element("option", { value: lab.name }, staff.titleOf(lab.name)));
     redraw(labs, element("option", { value: "" }, t("Follow the class")), ...options);
     if (labs.value !== staff.chosenLab) labs.value = staff.chosenLab;
     showClock();
@@ -148,26 +178,6 @@ const switchFullScreen = () =>
   (document.fullscreenElement ? document.exitFullscreen() : document.documentElement.requestFullscreen()).catch(
     showFailure,
   );
-
-/** @param {Staff} staff */
-function gradebookButton(staff) {
-  const label = t("Download the gradebook");
-  const save = async () => {
-    if (made.ariaBusy) return;
-    made.ariaBusy = "true";
-    made.children[0].textContent = t("Replaying the work…");
-    try {
-      // This can take minutes.
-      download("gradebook.csv", await (await staff.get("gradebook.csv", { signal: null })).blob());
-    } catch (error) {
-      showFailure(error);
-    }
-    made.ariaBusy = null;
-    made.children[0].textContent = label;
-  };
-  const made = button(label, save);
-  return made;
-}
 
 function footer() {
   const legend = Object.entries(MARKS).map(([state, text]) =>

@@ -1,6 +1,7 @@
 // Prepares offline visits: stores this page and the files that labs need, or the whole book, and installs the service
 // worker.
 
+import { classUrl, member } from "../book/membership.js";
 import { bookUrl, store, stored } from "../book/page.js";
 import { loadModule } from "./download.js";
 import { fetchEdition, siteUrl } from "./edition.js";
@@ -14,6 +15,8 @@ const COMPLETE = new URL("assets/engine/complete", siteUrl);
 
 /** Rejects if the browser has no storage for this site. */
 export async function storeBook() {
+  // An instructor can open an exam before the students may.
+  if (!member && siteUrl.href !== classUrl.href) return;
   const { id, assets } = await fetchEdition();
   const cache = await openCache(id);
   const loaded = performance.getEntriesByType("resource").map(({ name }) => name);

@@ -6,6 +6,8 @@
 /** A stored file is used if the server has not answered after this time. */
 const PATIENCE_MS = 4000;
 
+const GATEWAY_ERRORS = [502, 503, 504];
+
 const site = new URL("./", location.href);
 
 self.addEventListener("fetch", (untyped) => {
@@ -13,6 +15,8 @@ self.addEventListener("fetch", (untyped) => {
   const { method, url, headers } = event.request;
   // The replies of a class server belong to one student, and an old one is worse than none.
   if (headers.has("Authorization")) return;
+  // An exam has a worker of its own, which only the members of its class install.
+  if (url.startsWith(`${site.href}class/exam/`)) return;
   // download.js stores the module.
   if (method === "GET" && url.startsWith(site.href) && !url.endsWith(".bin")) event.respondWith(respond(event.request));
 });
@@ -30,7 +34,9 @@ async function respond(request) {
   const stored = (await cache?.match(url)) ?? (await cache?.match(alias));
   if (!stored) return fresh;
   const patience = new Promise((resolve) => setTimeout(resolve, PATIENCE_MS, stored));
-  return Promise.race([fresh.catch(() => stored), patience]);
+  // A proxy answers like this for a server that has stopped.
+  const usable = fresh.then((response) => (GATEWAY_ERRORS.includes(response.status) ? stored : response));
+  return Promise.race([usable.catch(() => stored), patience]);
 }
 
 /** Opens the cache that offline.js has created. */

@@ -54,7 +54,9 @@ function keepAddress() {
 
 /** Creates the line that marks a copy. @param {Copy} copy */
 export function copyMark({ student, savedAt }) {
-  const origin = element("span", {}, [student, dateAndTime(new Date(savedAt))].filter(Boolean).join(" · "));
+  // The wall asks for this while it hides the names.
+  const name = new URLSearchParams(location.search).has("anonymous") ? "" : student;
+  const origin = element("span", {}, [name, dateAndTime(new Date(savedAt))].filter(Boolean).join(" · "));
   const rule = element("span", {}, t("Nothing here is saved or can be submitted."));
   return element(
     "p",

@@ -240,6 +240,8 @@ export type FromPage = {
   lab?: string | null;
   language: string;
   student?: string | null;
+  /** Whether the page sends the work to a class server. */
+  isInClass?: boolean;
   /** The lines that the page has stored, or the journal in a link. A host with its own storage ignores it. */
   work?: string | null;
   /** A random ID that the browser keeps. */

@@ -118,6 +118,7 @@ export class Session {
       lab: this.lab,
       language,
       student: this.isCopy ? null : studentId(this.#host),
+      isInClass: this.isInClass,
       work: this.#lines() || this.#linked,
       computer: this.work?.computer ?? drawComputerId(),
       storageKey: this.work ? keyOf(this.lab) : null,

@@ -67,7 +67,8 @@ export async function mount(place) {
     session.querySelector(".label")?.append(save);
     session.querySelector("ol")?.before(status);
   }
-  place.append(problems, latest, submitCard(input), backupCard(host, refresh), offlineCard());
+  const sent = element("p", { class: "notice" }, t("Your work goes to the class server, so you submit no file."));
+  place.append(problems, latest, member ? sent : submitCard(input), backupCard(host, refresh), offlineCard());
   input.addEventListener("change", refresh);
   for (const type of ["focus", "pageshow"]) addEventListener(type, refresh);
   await refresh();

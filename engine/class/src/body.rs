@@ -6,6 +6,7 @@ use std::time::Duration;
 use bytes::{Buf, BufMut, Bytes};
 use futures::{Stream, StreamExt};
 use labkit_lab::text;
+use serde::de::DeserializeOwned;
 use tokio::sync::{Semaphore, SemaphorePermit};
 use warp::http::StatusCode;
 
@@ -85,6 +86,11 @@ impl AsRef<[u8]> for Body {
     fn as_ref(&self) -> &[u8] {
         &self.bytes
     }
+}
+
+/// An empty body stands for an object without fields.
+pub(crate) fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, Refusal> {
+    Ok(serde_json::from_slice(if body.is_empty() { b"{}" } else { body })?)
 }
 
 fn share_of(budget: &'static Semaphore, bytes: usize) -> Option<SemaphorePermit<'static>> {

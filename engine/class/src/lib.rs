@@ -1,32 +1,40 @@
-//! The class server: a mailbox for the students' work, with a wall for the instructor.
+//! The class server: a mailbox for the students' work, with a wall from which the instructor runs a whole term.
 //!
 //! - [`Folder`]: the class on disk. `work`: merges and stores a student's work.
-//! - [`Room`]: the running class. `students` and `staff`: their requests. `wall`: what the instructor sees.
-//! - `routes`: HTTP, with its guards. [`protocol`]: the requests and replies. `body`: their limits.
+//! - [`Room`]: the running class, with a `session` for each student. `roster` and `policy`: the two files that it follows.
+//! - `background`: notices changes, and keeps the gradebook current through the [`Host`].
+//! - `students` and `staff`: their requests. `routes`: HTTP, with its guards. [`protocol`]: the requests and replies.
+//! - `code`: the short code of a workshop. `body` and `token_bucket`: limits.
 //! - [`site`]: the files of a book. [`Listener`]: connections and TLS.
 //!
 //! Invariants: work is acknowledged only once it is on the disk. The folder is the only state that matters, and
-//! `labkit grade --all` reads it without a server. The server replays nothing, does not choose which work counts, and logs no
-//! request. No path is made from a student's text.
+//! `labkit grade --all` reads it without a server. The server replays nothing itself, does not choose which work counts, and
+//! logs no request. No path is made from a student's text.
 #![expect(
     clippy::disallowed_methods,
     reason = "the server runs no simulation, and its clock is the real one"
 )]
 
+mod background;
 mod body;
+mod code;
 mod folder;
 mod listener;
+mod policy;
 pub mod protocol;
 mod refusal;
 mod room;
+mod roster;
 mod routes;
+mod secrets;
+mod session;
 mod site;
 mod staff;
 mod students;
-mod wall;
+mod token_bucket;
 mod work;
 
-pub use folder::{Folder, Seat};
+pub use folder::{Author, Change, Folder};
 pub use listener::Listener;
-pub use room::{ClassLab, Course, Room};
+pub use room::{ClassLab, Course, Host, Room};
 pub use site::site;

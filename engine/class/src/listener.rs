@@ -1,12 +1,15 @@
 //! Accepts connections, with or without TLS, and closes those that send nothing.
 
+use std::convert::Infallible;
 use std::io;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use hyper::body::Incoming;
 use hyper::server::conn::http1;
+use hyper::service::{Service, service_fn};
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
 use rustls::ServerConfig;
@@ -18,6 +21,7 @@ use tokio_rustls::TlsAcceptor;
 use warp::filters::BoxedFilter;
 use warp::reply::Response;
 
+use crate::background;
 use crate::room::Room;
 use crate::routes::routes;
 
@@ -75,12 +79,15 @@ impl Listener {
     }
 
     /// Serves a class until the process ends. No shutdown is needed, because every reply follows its write.
-    pub fn serve(self, room: Room) -> ! {
-        let (routes, connections) = (routes(Arc::new(room)), Arc::new(Semaphore::new(CONNECTIONS_MAX)));
+    pub fn serve(self, room: Room) -> io::Result<Infallible> {
+        let room = Arc::new(room);
+        background::start(&room)?;
+        let routes = routes(room);
+        let connections = Arc::new(Semaphore::new(CONNECTIONS_MAX));
         self.runtime.block_on(async {
             loop {
                 let permit = Arc::clone(&connections).acquire_owned().await;
-                let Ok((stream, _)) = self.socket.accept().await else {
+                let Ok((stream, peer)) = self.socket.accept().await else {
                     // The process has no file descriptors left.
                     tokio::time::sleep(Duration::from_millis(100)).await;
                     continue;
@@ -89,12 +96,12 @@ impl Listener {
                 let (routes, tls) = (routes.clone(), self.tls.clone());
                 tokio::spawn(async move {
                     match tls {
-                        None => serve(stream, routes).await,
+                        None => serve(stream, peer, routes).await,
                         Some(tls) => {
                             if let Ok(Ok(stream)) =
                                 tokio::time::timeout(IDLE_TIMEOUT, tls.accept(stream)).await
                             {
-                                serve(stream, routes).await;
+                                serve(stream, peer, routes).await;
                             }
                         }
                     }
@@ -105,10 +112,18 @@ impl Listener {
     }
 }
 
-async fn serve(stream: impl AsyncRead + AsyncWrite + Unpin, routes: BoxedFilter<(Response,)>) {
+async fn serve(
+    stream: impl AsyncRead + AsyncWrite + Unpin,
+    peer: SocketAddr,
+    routes: BoxedFilter<(Response,)>,
+) {
     let mut builder = http1::Builder::new();
     builder.timer(TokioTimer::new()).header_read_timeout(IDLE_TIMEOUT).max_buf_size(BUFFER_MAX);
+    let routes = TowerToHyperService::new(warp::service(routes));
+    let service = service_fn(|mut request: hyper::Request<Incoming>| {
+        request.extensions_mut().insert(peer);
+        routes.call(request)
+    });
     // A broken connection concerns only its client.
-    let _ =
-        builder.serve_connection(TokioIo::new(stream), TowerToHyperService::new(warp::service(routes))).await;
+    let _ = builder.serve_connection(TokioIo::new(stream), service).await;
 }

@@ -36,6 +36,32 @@ impl Refusal {
         Refusal::new(StatusCode::FORBIDDEN, text!("The exam has not opened yet."))
     }
 
+    pub fn wrong_code() -> Refusal {
+        Refusal::new(
+            StatusCode::UNAUTHORIZED,
+            text!("This is not the code of the workshop. Check how you have typed it."),
+        )
+    }
+
+    pub fn too_many_codes() -> Refusal {
+        let message = text!("Too many wrong codes were tried. Try again in a moment, or scan the QR code.");
+        Refusal::new(StatusCode::TOO_MANY_REQUESTS, message)
+    }
+
+    pub fn conflict(message: Text) -> Refusal {
+        Refusal::new(StatusCode::CONFLICT, message)
+    }
+
+    /// Fails if somebody else has changed a value since the sender has seen it.
+    pub fn unless_unchanged<T: PartialEq>(current: &T, seen: &T, wanted: &T) -> Result<(), Refusal> {
+        if current == seen || current == wanted {
+            return Ok(());
+        }
+        Err(Refusal::conflict(text!(
+            "Somebody else has changed this in the meantime, so yours was not saved. To replace theirs, save again."
+        )))
+    }
+
     pub fn busy() -> Refusal {
         Refusal::new(StatusCode::TOO_MANY_REQUESTS, text!("Too many requests. Try again in a moment."))
     }

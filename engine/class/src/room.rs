@@ -1,148 +1,144 @@
-//! The running class: its course, and what the server remembers about each student.
+//! The running class: its course, its settings, and a session for each student.
 
 use std::collections::BTreeMap;
 use std::io;
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
 use jiff::{SignedDuration, Timestamp};
-use labkit_grader::Student;
-use labkit_grader::class_work::EXAM_GRACE;
-use labkit_lab::{Lab, Language, Release, Text};
+use labkit_grader::KnownLab;
+use labkit_grader::class_folder::{Member, Window};
+use labkit_lab::{Lab, Language, Text, text};
 use parking_lot::Mutex;
 
-use crate::folder::{ExamTimes, Folder, KEY_LENGTH, Seat, Settings, digest, is_same_token, secret};
+use crate::background::Grader;
+use crate::code::{self, Guess, Guesses};
+use crate::folder::{Author, Change, Folder, Settings};
+use crate::policy::Policy;
 use crate::refusal::Refusal;
-use crate::work::{Cache, Store, Summary};
+use crate::secrets::{is_same_token, key_of};
+use crate::session::Session;
+use crate::token_bucket::{Rate, TokenBucket};
+use crate::work::{Store, Summary};
 
-/// The requests that one link can send in a second, and at once.
-const RATE: f64 = 10.0;
-const BURST: f64 = 100.0;
+/// The largest number of students in a workshop.
+pub(crate) const WORKSHOP_MAX: usize = 2000;
+
+/// The program that runs the server. It builds books and grades in other processes.
+pub trait Host: Send + Sync {
+    /// Shows a warning to the instructor.
+    fn warn(&self, warning: Text);
+
+    /// Brings the folder's gradebook up to date.
+    fn grade(&self, language: Language) -> Result<(), Text>;
+
+    /// If the course has changed or a lab has been released since the last call, builds the books and returns the course.
+    fn changed_course(&self) -> Option<Result<Course, Text>>;
+}
 
 pub struct Course {
     pub title: Text,
-    pub labs: Vec<ClassLab>,
-    /// Shows a warning to the instructor.
-    pub warn: Box<dyn Fn(Text) + Send + Sync>,
-    /// Grades the folder, and returns `gradebook.csv`.
-    pub grade: Box<dyn Fn(Language) -> Result<Vec<u8>, Text> + Send + Sync>,
+    /// It changes whenever the students' copy of the course does.
+    pub edition: String,
+    pub labs: Vec<Arc<ClassLab>>,
 }
 
 #[derive(Debug)]
 pub struct ClassLab {
-    pub number: String,
+    pub known: KnownLab,
     pub lab: Lab,
     pub is_exam: bool,
+    /// Whether the students' book lacks it.
+    pub is_withheld: bool,
 }
 
 pub struct Room {
     pub(crate) folder: Folder,
-    pub(crate) course: Course,
-    settings: Mutex<Settings>,
-    desks: Mutex<BTreeMap<String, Arc<Mutex<Desk>>>>,
-    /// Held while a workshop's participant is added.
-    pub(crate) joining: Mutex<Allowance>,
-    /// Held while the folder is graded.
-    pub(crate) grading: Mutex<()>,
+    pub(crate) host: Box<dyn Host>,
+    course: Mutex<Arc<Course>>,
+    settings: Mutex<Arc<Settings>>,
+    sessions: Mutex<BTreeMap<String, Arc<Mutex<Session>>>>,
+    /// The last policy without a mistake.
+    pub(crate) policy: Mutex<Arc<Policy>>,
+    /// Held while the policy's file is read or written.
+    pub(crate) editing_policy: Mutex<()>,
+    pub(crate) grader: Grader,
+    pub(crate) problems: Mutex<BTreeMap<Subject, Text>>,
+    /// Limits how fast participants are added to a workshop.
+    pub(crate) joining: Mutex<TokenBucket>,
+    guesses: Mutex<Guesses>,
 }
 
-/// What the server remembers about a student. Only the work survives a restart.
-#[derive(Debug)]
-pub(crate) struct Desk {
-    pub seat: Seat,
-    /// By lab. A lab is missing until its work is first needed.
-    work: BTreeMap<String, Cache>,
-    pub seen: Option<Timestamp>,
-    pub hand: Option<Timestamp>,
-    pub open_lab: Option<String>,
-    /// By the key of the quiz.
-    pub votes: BTreeMap<String, Vote>,
-    allowance: Allowance,
-}
-
-#[derive(Debug)]
-pub(crate) struct Vote {
-    pub question: String,
-    pub choice: String,
-    pub at: Timestamp,
+/// What a problem on the wall is about.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Subject {
+    Roster,
+    Policy,
+    Course,
+    Grading,
 }
 
 /// Who has sent a request.
 pub(crate) enum Caller {
-    Staff,
-    /// Somebody with the workshop's link, who has no name yet.
+    /// The instructor or an assistant.
+    Staff(Author),
+    /// Somebody with the workshop's link or code, who has no name yet.
     Guest,
-    Student(Arc<Mutex<Desk>>),
-}
-
-/// A token bucket.
-#[derive(Debug)]
-pub(crate) struct Allowance {
-    left: f64,
-    most: f64,
-    at: Instant,
-}
-
-impl Allowance {
-    fn new(most: f64) -> Allowance {
-        Allowance { left: most, most, at: Instant::now() }
-    }
-
-    pub fn take(&mut self) -> Result<(), Refusal> {
-        self.left = (self.left + RATE * self.at.elapsed().as_secs_f64()).min(self.most);
-        self.at = Instant::now();
-        if self.left < 1.0 {
-            return Err(Refusal::busy());
-        }
-        self.left -= 1.0;
-        Ok(())
-    }
+    /// `link` is the member whose link was used. It differs from that of the session if the two were merged.
+    Student { session: Arc<Mutex<Session>>, link: Box<Member> },
 }
 
 impl ClassLab {
     pub(crate) fn name(&self) -> &str {
-        &self.lab.metadata.name
+        &self.known.name
     }
 }
 
 impl Room {
-    /// The largest number of students in a workshop.
-    pub(crate) const WORKSHOP_MAX: usize = 2000;
-
-    /// Opens a class at an address. A new class without a roster is a workshop.
-    pub fn open(folder: Folder, course: Course, roster: &[Student], url: &str) -> io::Result<Room> {
-        let mut settings = folder.settings()?;
-        let before = serde_json::to_vec(&settings)?;
-        if settings.staff_token.is_empty() {
-            (settings.staff_token, settings.workshop_token) = (secret(), Some(secret()));
-        }
-        settings.workshop_token.take_if(|_| !roster.is_empty());
-        settings.url = url.to_owned();
-        // A server must be able to start on a full disk, so it writes only what has changed.
-        let has_changed = serde_json::to_vec(&settings)? != before;
-        let last_release = settings.made_with.replace(Release::current());
-        if has_changed {
-            folder.store_settings(&settings)?;
-        } else if last_release != settings.made_with {
-            // If this fails, the next write of the settings records the release.
-            let _ = folder.store_settings(&settings);
-        }
-        folder.enroll(roster)?;
-        folder.write_links().or_else(|error| if has_changed { Err(error) } else { Ok(()) })?;
-        let joining = Mutex::new(Allowance::new(Room::WORKSHOP_MAX as f64));
-        Ok(Room {
+    /// Opens a class at an address. `language` is that of the gradebook's files.
+    pub fn open(
+        folder: Folder,
+        host: Box<dyn Host>,
+        course: Course,
+        url: &str,
+        language: Language,
+    ) -> io::Result<Room> {
+        folder.tidy()?;
+        let stored = folder.settings()?;
+        let mut settings = stored.clone().served_at(url, !folder.members()?.all.is_empty());
+        complete_exams(&mut settings, &course);
+        // A server must be able to start on a full disk, unless its links would be wrong.
+        let is_needed = (&stored.url, &stored.staff_token) != (&settings.url, &settings.staff_token);
+        folder.store_settings(&settings).or_else(|error| if is_needed { Err(error) } else { Ok(()) })?;
+        folder.write_links().or_else(|error| if is_needed { Err(error) } else { Ok(()) })?;
+        let now = Instant::now();
+        let room = Room {
+            grader: Grader::new(&folder, language),
             folder,
-            course,
-            settings: Mutex::new(settings),
-            desks: Mutex::default(),
-            joining,
-            grading: Mutex::default(),
-        })
+            host,
+            course: Mutex::new(Arc::new(course)),
+            settings: Mutex::new(Arc::new(settings)),
+            sessions: Mutex::default(),
+            policy: Mutex::default(),
+            editing_policy: Mutex::default(),
+            problems: Mutex::default(),
+            joining: Mutex::new(TokenBucket::full(
+                Rate { per_second: 10.0, burst: WORKSHOP_MAX as f64 },
+                now,
+            )),
+            guesses: Mutex::new(Guesses::new(now)),
+        };
+        room.reload_roster();
+        room.reload_policy();
+        let (_, damage) = room.sessions()?;
+        damage.into_iter().chain(room.notice_of_move()).for_each(|warning| room.host.warn(warning));
+        Ok(room)
     }
 
     pub fn wall_link(&self) -> String {
         let settings = self.settings();
-        format!("{}#staff={}", settings.url, settings.staff_token)
+        settings.staff_link(&settings.staff_token)
     }
 
     pub fn workshop_link(&self) -> Option<String> {
@@ -150,128 +146,178 @@ impl Room {
         Some(settings.join_link(settings.workshop_token.as_ref()?))
     }
 
-    pub(crate) fn settings(&self) -> Settings {
-        self.settings.lock().clone()
+    /// The workshop's address with its code, which people can type.
+    pub fn short_link(&self) -> Option<String> {
+        let settings = self.settings();
+        Some(format!("{}{}", settings.url, settings.workshop_code.as_ref()?))
     }
 
-    /// Changes the settings. They stay as they were if they cannot be stored.
-    pub(crate) fn change_settings(&self, change: impl FnOnce(&mut Settings)) -> io::Result<()> {
+    pub(crate) fn notice_of_move(&self) -> Option<Text> {
+        let settings = self.settings();
+        let (former, url) = (settings.former_url.as_ref()?, &settings.url);
+        let advice = if settings.workshop_token.is_some() {
+            text!(
+                "Show the new link. A participant who joins again under the same name can be merged on the wall, under Students."
+            )
+        } else {
+            text!("Send the students their new links, which are in links.csv.")
+        };
+        Some(text!(
+            "The class has moved from {former} to {url}, so the links with the former address no longer work. The students keep their work. {advice} A page that is still open asks for the new address, and takes its unsent work along."
+        ))
+    }
+
+    pub(crate) fn settings(&self) -> Arc<Settings> {
+        Arc::clone(&self.settings.lock())
+    }
+
+    /// Changes the settings. They stay as they were if the change is refused or cannot be stored.
+    pub(crate) fn change_settings<T>(
+        &self,
+        change: impl FnOnce(&mut Settings) -> Result<T, Refusal>,
+    ) -> Result<T, Refusal> {
         let mut settings = self.settings.lock();
-        let mut changed = settings.clone();
-        change(&mut changed);
+        let mut changed = Settings::clone(&settings);
+        let result = change(&mut changed)?;
         self.folder.store_settings(&changed)?;
-        *settings = changed;
-        Ok(())
+        *settings = Arc::new(changed);
+        Ok(result)
     }
 
-    pub(crate) fn lab(&self, name: &str) -> Result<&ClassLab, Refusal> {
-        self.course.labs.iter().find(|lab| lab.name() == name).ok_or_else(Refusal::not_found)
+    /// Records a change that has been made. The grades may depend on it.
+    pub(crate) fn record(&self, change: Change) {
+        if let Err(error) = self.folder.record(change) {
+            let name = self.folder.changes_file();
+            self.host.warn(text!(
+                "cannot write {name}: {error}",
+                name = name.display(),
+                error = Text::of_io_error(&error)
+            ));
+        }
+        self.grader.grade_now();
     }
 
-    pub(crate) fn store<'a>(&'a self, desk: &'a mut Desk, lab: &'a ClassLab) -> Store<'a> {
+    /// Shows a problem on the wall and in the terminal, or takes it off the wall.
+    pub(crate) fn set_problem(&self, subject: Subject, problem: Option<Text>) {
+        let mut problems = self.problems.lock();
+        match problem {
+            Some(problem) if problems.get(&subject) == Some(&problem) => {}
+            Some(problem) => {
+                self.host.warn(problem.clone());
+                problems.insert(subject, problem);
+            }
+            None => drop(problems.remove(&subject)),
+        }
+    }
+
+    pub(crate) fn course(&self) -> Arc<Course> {
+        Arc::clone(&self.course.lock())
+    }
+
+    pub(crate) fn replace_course(&self, course: Course) {
+        *self.course.lock() = Arc::new(course);
+        // A summary describes the work by the tasks of its lab.
+        self.known_sessions().iter().for_each(|session| session.lock().work.clear());
+    }
+
+    pub(crate) fn lab(&self, name: &str) -> Result<Arc<ClassLab>, Refusal> {
+        self.course().labs.iter().find(|lab| lab.name() == name).cloned().ok_or_else(Refusal::not_found)
+    }
+
+    pub(crate) fn store<'a>(&'a self, session: &'a mut Session, lab: &'a ClassLab) -> Store<'a> {
         Store {
-            folder: self.folder.of_student(desk.seat.key()),
+            folder: session.member.folder(self.folder.path()),
             lab: lab.name(),
             is_exam: lab.is_exam,
             tasks: &lab.lab.tasks,
-            cache: desk.work.entry(lab.name().to_owned()).or_default(),
-            warn: &*self.course.warn,
+            cache: session.work.entry(lab.name().to_owned()).or_default(),
+            warn: Box::new(|warning| self.host.warn(warning)),
         }
     }
 
     /// Returns `None` if the student has no work in the lab. Unreadable work is reported, and does not stop the wall.
-    pub(crate) fn summary<'a>(&self, desk: &'a mut Desk, lab: &ClassLab) -> Option<&'a Summary> {
-        if !desk.work.contains_key(lab.name()) {
-            self.store(desk, lab).refresh();
+    pub(crate) fn summary<'a>(&self, session: &'a mut Session, lab: &ClassLab) -> Option<&'a Summary> {
+        if !session.work.contains_key(lab.name()) {
+            self.store(session, lab).refresh();
         }
-        desk.work.get(lab.name())?.summary.as_deref()
+        session.work.get(lab.name())?.summary.as_deref()
     }
 
     /// Finds the owner of a token, and counts the request.
-    pub(crate) fn caller(&self, token: &str) -> Result<Caller, Refusal> {
-        {
-            let settings = self.settings.lock();
-            if is_same_token(&settings.staff_token, token) {
-                return Ok(Caller::Staff);
-            }
-            if settings.workshop_token.as_ref().is_some_and(|own| is_same_token(own, token)) {
-                return Ok(Caller::Guest);
-            }
+    pub(crate) fn caller(&self, token: &str, address: Option<IpAddr>) -> Result<Caller, Refusal> {
+        let settings = self.settings();
+        if is_same_token(&settings.staff_token, token) {
+            return Ok(Caller::Staff(Author::Instructor));
         }
-        let seat = self.folder.seat(token.get(..KEY_LENGTH).unwrap_or_default())?;
-        let seat = seat.filter(|seat| is_same_token(&seat.token, token)).ok_or_else(Refusal::dead_link)?;
-        let desk = self.desk_of(seat);
-        desk.lock().allowance.take()?;
-        Ok(Caller::Student(desk))
+        if let Some(assistant) = settings.assistants.iter().find(|own| is_same_token(&own.token, token)) {
+            return Ok(Caller::Staff(Author::Assistant(assistant.name.clone())));
+        }
+        if settings.workshop_token.as_ref().is_some_and(|own| is_same_token(own, token)) {
+            return Ok(Caller::Guest);
+        }
+        if let Some((own, typed)) = settings.workshop_code.as_ref().zip(code::parse(token)) {
+            return match self.guesses.lock().judge(own, &typed, address, Instant::now()) {
+                Guess::Right => Ok(Caller::Guest),
+                Guess::Wrong => Err(Refusal::wrong_code()),
+                Guess::OverLimit => Err(Refusal::too_many_codes()),
+            };
+        }
+        let link = self.folder.member(key_of(token))?;
+        let link =
+            link.filter(|member| is_same_token(&member.token, token)).ok_or_else(Refusal::dead_link)?;
+        let session = self.session_behind(&link)?;
+        if !session.lock().requests.take(Instant::now()) {
+            return Err(Refusal::busy());
+        }
+        Ok(Caller::Student { session, link: Box::new(link) })
     }
 
-    /// Returns a student's desk with the seat as it is on the disk.
-    pub(crate) fn desk_of(&self, seat: Seat) -> Arc<Mutex<Desk>> {
-        let new = || {
-            Arc::new(Mutex::new(Desk {
-                seat: seat.clone(),
-                work: BTreeMap::new(),
-                seen: None,
-                hand: None,
-                open_lab: None,
-                votes: BTreeMap::new(),
-                allowance: Allowance::new(BURST),
-            }))
+    /// Returns the session that a member's link leads to.
+    pub(crate) fn session_behind(&self, link: &Member) -> Result<Arc<Mutex<Session>>, Refusal> {
+        let member = match &link.merged_into {
+            Some(key) => self.folder.member(key)?.ok_or_else(Refusal::dead_link)?,
+            None => link.clone(),
         };
-        let shared = Arc::clone(self.desks.lock().entry(seat.key().to_owned()).or_insert_with(new));
-        let mut desk = shared.lock();
-        // Another token may mean that the student was forgotten and has joined again.
-        if desk.seat.token != seat.token {
-            desk.work.clear();
-        }
-        desk.seat = seat;
-        drop(desk);
-        shared
+        Ok(self.session_of(member))
     }
 
-    /// Returns the desks of all students, and drops those of students who were forgotten.
-    pub(crate) fn desks(&self) -> io::Result<Vec<Arc<Mutex<Desk>>>> {
-        let keys = self.folder.keys()?;
-        self.desks.lock().retain(|key, _| keys.binary_search(key).is_ok());
-        Ok(self.folder.seats()?.into_iter().map(|seat| self.desk_of(seat)).collect())
+    /// Returns a student's session with the member as it is on the disk.
+    pub(crate) fn session_of(&self, member: Member) -> Arc<Mutex<Session>> {
+        let new = || Arc::new(Mutex::new(Session::new(member.clone())));
+        let session = Arc::clone(self.sessions.lock().entry(member.key().to_owned()).or_insert_with(new));
+        session.lock().update(member);
+        session
     }
 
-    /// Returns the start and the end of an exam for a student with this extra time. `None` until it is scheduled.
-    pub(crate) fn exam_times(&self, lab: &ClassLab, extra_minutes: u32) -> Option<(Timestamp, Timestamp)> {
-        let ExamTimes { opens, closes } = *self.settings.lock().exams.get(lab.name())?;
-        let after =
-            |time: Timestamp, minutes: u32| time.checked_add(SignedDuration::from_mins(minutes.into())).ok();
-        Some((opens?, after(closes.or_else(|| after(opens?, lab.lab.minutes))?, extra_minutes)?))
+    /// Returns the sessions of all members, with warnings about damaged files. Drops those of forgotten students.
+    pub(crate) fn sessions(&self) -> io::Result<(Vec<Arc<Mutex<Session>>>, Vec<Text>)> {
+        let known = Vec::from_iter(self.sessions.lock().keys().cloned());
+        let members = self.folder.members()?;
+        let is_gone = |key: &&String| members.all.binary_search_by_key(&key.as_str(), Member::key).is_err();
+        known.iter().filter(is_gone).for_each(|key| drop(self.sessions.lock().remove(key)));
+        Ok((members.all.into_iter().map(|member| self.session_of(member)).collect(), members.damage))
     }
 
-    /// Returns the last moment at which a student's work in an exam is on time.
-    pub(crate) fn exam_due(&self, lab: &ClassLab, seat: &Seat) -> Option<Timestamp> {
-        if !lab.is_exam {
+    /// Returns the sessions without reading the disk.
+    pub(crate) fn known_sessions(&self) -> Vec<Arc<Mutex<Session>>> {
+        self.sessions.lock().values().cloned().collect()
+    }
+
+    /// Returns a student's current or next time in an exam, else the last one.
+    pub(crate) fn exam_window(&self, lab: &ClassLab, member: &Member, now: Timestamp) -> Option<Window> {
+        if !lab.is_exam || member.has_left() {
             return None;
         }
-        let (_, closes) = self.exam_times(lab, seat.extra_minutes)?;
-        closes.checked_add(EXAM_GRACE).ok()
-    }
-
-    pub(crate) fn has_opened(&self, lab: &ClassLab) -> bool {
-        self.exam_times(lab, 0).is_some_and(|(opens, _)| opens <= Timestamp::now())
-    }
-
-    /// Decides whether the files of an exam are served to the holder of a token or of a [`pass`].
-    pub(crate) fn admit_to_exam(&self, lab: &str, credential: &str) -> Result<(), Refusal> {
-        let fits = |token: &str| is_same_token(token, credential) || is_same_token(&pass(token), credential);
-        let lab = self.lab(lab).ok().filter(|lab| lab.is_exam);
-        if fits(&self.settings.lock().staff_token) {
-            return lab.map(drop).ok_or_else(Refusal::not_found);
-        }
-        let seat = self.folder.seat(credential.get(..KEY_LENGTH).unwrap_or_default())?;
-        seat.filter(|seat| fits(&seat.token)).ok_or_else(Refusal::dead_link)?;
-        lab.filter(|lab| self.has_opened(lab)).map(drop).ok_or_else(Refusal::not_open)
+        self.settings().exams.get(lab.name())?.window_at(member, now)
     }
 }
 
-/// Derives the value of the cookie that opens an exam's pages. Browsers send a cookie to every port of a host, so it must
-/// open nothing else.
-pub(crate) fn pass(token: &str) -> String {
-    format!("{}{}", token.get(..KEY_LENGTH).unwrap_or_default(), digest(token.as_bytes(), 32))
+/// An earlier release stored no end for an exam that lasts as long as its lab.
+fn complete_exams(settings: &mut Settings, course: &Course) {
+    for lab in &course.labs {
+        if let Some(exam) = settings.exams.get_mut(lab.name()) {
+            let duration = SignedDuration::from_mins(lab.lab.minutes.into());
+            exam.closes = exam.closes.or_else(|| exam.opens?.checked_add(duration).ok());
+        }
+    }
 }

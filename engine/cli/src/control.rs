@@ -197,7 +197,7 @@ pub fn select_lab(selector: &LabSelector) -> Result<LabState, Failure> {
 /// Finds the lab that a command is for: the named one, else the lab of this terminal (`LABKIT_LAB`, set by the lab's
 /// env file), else the only running lab. If the terminal's lab has ended, no other lab is selected: a second `labkit
 /// stop` must not stop a different lab. Clusters of `labkit up` count only if no other lab is running.
-fn find_lab(selector: &LabSelector) -> Result<LabState, Failure> {
+pub fn find_lab(selector: &LabSelector) -> Result<LabState, Failure> {
     let state = State::open()?;
     let (wanted, own) = (selector.name.as_deref(), variable(LAB_VARIABLE));
     let mut running = state.running();

@@ -159,7 +159,14 @@ impl Outline {
         let found = self.labs().find(|(number, lab)| *number == wanted || lab.name() == wanted);
         found.map(|(_, lab)| lab).ok_or_else(|| {
             let message = text!("there is no lab {wanted} in this course");
-            Failure::usage(message).next(self.suggestion(wanted))
+            let update = text!("if your instructor has just released it, run labkit join --update");
+            let is_of_class = self
+                .folder
+                .as_deref()
+                .and_then(Path::parent)
+                .is_some_and(crate::joined::handout::is_unpacked);
+            let advice = [self.suggestion(wanted)].into_iter().chain(is_of_class.then_some(update));
+            Failure::usage(message).next(Text::joined(&Vec::from_iter(advice), "; "))
         })
     }
 

@@ -67,6 +67,18 @@ impl Acceptance {
         Ok(files)
     }
 
+    pub fn describe(&self) -> Text {
+        match self.version {
+            Some(_) => text!("accepted a version that did not count"),
+            None => text!("withdrew an accepted version"),
+        }
+    }
+
+    /// Stores the decision beside a student's work in the folder of a class.
+    pub fn store_in_class(&self, student_folder: &Path) -> io::Result<()> {
+        self.store(&path_in_class(student_folder, &self.lab))
+    }
+
     /// Writes or removes one of [`Acceptance::files`].
     pub fn store(&self, file: &Path) -> io::Result<()> {
         match self.version {

@@ -14,14 +14,11 @@ use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 
-use jiff::{SignedDuration, Timestamp};
+use jiff::SignedDuration;
 use labkit_lab::{Language, Text, text};
 use labkit_work::{
     Changes, FileError, HomeFiles, Journal, Merged, Origin, Placement, Receipt, Work, WorkError, WorkFile,
 };
-use serde::Deserialize;
-
-use crate::class_folder::{SETTINGS, STUDENT};
 
 /// The time for work that was sent in the last moment of an exam to arrive.
 pub const EXAM_GRACE: SignedDuration = SignedDuration::from_secs(5);
@@ -53,25 +50,6 @@ struct JournalFile {
     lab: String,
     path: PathBuf,
     is_from_conflict: bool,
-}
-
-/// The parts of the server's files that determine the end of an exam.
-#[derive(Deserialize)]
-struct Settings {
-    #[serde(default)]
-    exams: BTreeMap<String, ExamTimes>,
-}
-
-#[derive(Deserialize)]
-struct ExamTimes {
-    closes: Option<Timestamp>,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Enrollment {
-    #[serde(default)]
-    extra_minutes: u32,
 }
 
 pub fn work_file(student_folder: &Path, lab: &str) -> WorkFile {
@@ -136,15 +114,6 @@ pub fn import(
     // The order of arrival decides, whatever the clocks of the student's computers say.
     changes.extend(work.replace_files_of(computer, &journal.files, journal.header.at));
     Ok(changes)
-}
-
-/// Returns the last moment at which a student's work in an exam is on time, with today's schedule and extra minutes.
-pub fn exam_end(class_folder: &Path, student_folder: &Path, lab: &str) -> io::Result<Option<Timestamp>> {
-    let settings: Settings = serde_json::from_slice(&fs::read(class_folder.join(SETTINGS))?)?;
-    let Some(closes) = settings.exams.get(lab).and_then(|exam| exam.closes) else { return Ok(None) };
-    let enrollment: Enrollment = serde_json::from_slice(&fs::read(student_folder.join(STUDENT))?)?;
-    let extra_time = SignedDuration::from_mins(enrollment.extra_minutes.into());
-    Ok(closes.checked_add(extra_time + EXAM_GRACE).ok())
 }
 
 fn read_records(file: &WorkFile, lab: &str) -> io::Result<ClassWork> {

@@ -14,6 +14,7 @@ use std::path::{Path, PathBuf};
 
 use labkit_lab::{Diagnostic, Text, text};
 
+use crate::class_folder::ClassTerms;
 use crate::download::{Download, Upload};
 use crate::gradebook::KnownLab;
 use crate::roster::Roster;
@@ -31,6 +32,8 @@ pub struct CourseDownloads {
     pub ignored: Vec<PathBuf>,
     /// Folders and archives that cannot be graded.
     pub warnings: Vec<Text>,
+    /// `None` unless the work is in the folder of a class.
+    pub class: Option<ClassTerms>,
 }
 
 /// An entry of the folder that is not named after a lab.

@@ -4,7 +4,7 @@
 //! - [`SubmissionFiles`]: finds a submission in a folder or an archive. [`Download`]: lists those of a class.
 //!   [`CourseDownloads`]: sorts many downloads by lab. [`find_sources`] and [`FoundHomework`]: find programs
 //!   and manifests without a `submission.yaml`.
-//!   [`class_folder`] and [`class_work`]: the work that a class server has received.
+//!   [`class_folder`] and [`class_work`]: the students of a class server, and the work that it has received.
 //! - [`Roster`]: reads the list of students. [`Class`]: finds the student of each submission.
 //! - [`Assignment`]: chooses the variants that a submission is graded with.
 //! - `terms`: a student's deadline and penalty, and the instructor's decision.
@@ -50,8 +50,9 @@ pub use class::{Class, StudentSubmission};
 pub use course_downloads::CourseDownloads;
 pub use download::{ClassError, Download};
 pub use gradebook::{
-    AnswerSheet, Change, Context, Grade, Gradebook, GradedLab, KnownLab, LabVersion, LoweredGrade, Mark,
-    Marks, RepeatCommand, Review, Row, Rules, Status, StoredGradebook, Ungraded, WrittenFiles, WrittenMark,
+    Answer, AnswerSheet, Change, Concern, Context, Feedback, Grade, Gradebook, GradedLab, KnownLab,
+    LabVersion, LoweredGrade, Mark, Marking, Marks, Overview, Remedy, RepeatCommand, Review, Row, Rules,
+    Status, StoredGradebook, Ungraded, WrittenFiles, WrittenMark,
 };
 pub use grading::{Event, Grading, Outdated};
 pub use history::counted_submission;

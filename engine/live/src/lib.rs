@@ -19,6 +19,7 @@
 pub mod arguments;
 pub mod commands;
 mod failure;
+mod finish;
 pub mod help;
 mod home;
 mod host;
@@ -34,6 +35,7 @@ mod screen;
 mod workstation;
 
 pub use failure::{Exit, Failure, Outcome};
+pub use finish::finish_advice;
 pub use host::{BestScore, BestScores, Host, Machine};
 pub use lab::{Computer, Ending, LiveLab, LiveOptions, StartPoint};
 pub use paste::{PasteResult, paste};

@@ -72,6 +72,8 @@ pub struct Screen {
     pub is_terminal: bool,
     /// Whether the command runs on the simulated workstation, which cannot start labs or grade files.
     pub is_workstation: bool,
+    /// Whether a class server receives the work, so that the student submits nothing.
+    pub is_in_class: bool,
     pub color: bool,
     pub color_errors: bool,
 }
@@ -87,6 +89,7 @@ impl Screen {
             height: 24,
             is_terminal: false,
             is_workstation: false,
+            is_in_class: false,
             color: false,
             color_errors: false,
         }

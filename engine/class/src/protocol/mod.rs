@@ -1,17 +1,15 @@
 //! The bodies of the requests below `class/`, and of their replies. The page's types are generated from them.
 //!
+//! - `students`: pages and terminals. `wall`: the live view of the room. `term`: the other pages of the wall.
+//!
 //! Invariant: released pages and terminals read these replies, so no field is removed or renamed.
 
-mod staff;
 mod students;
+mod term;
 #[cfg(test)]
 mod typescript;
+mod wall;
 
-pub(crate) use staff::{
-    AnnounceRequest, ChoiceCount, Done, ExamRequest, ExtraTimeRequest, Link, Poll, StudentRequest, Wall,
-    WallExam, WallLab, WallStudent, WallTask, WallWork, WrongAnswer,
-};
-pub use students::{
-    Acknowledgement, Announcement, Exam, ExamState, JoinRequest, JournalStored, Pulse, PulseRequest, Refused,
-    Vote, Welcome,
-};
+pub use students::*;
+pub(crate) use term::*;
+pub(crate) use wall::*;

@@ -16,7 +16,7 @@ mod tests;
 use std::borrow::Cow;
 use std::fs::{self, File};
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use labkit_grader::class_work::{self, ClassWork};
 use labkit_lab::{Task, Text, text};
@@ -38,7 +38,7 @@ pub(crate) struct Store<'a> {
     pub tasks: &'a [Task],
     pub cache: &'a mut Cache,
     /// Tells the instructor about a damaged file.
-    pub warn: &'a dyn Fn(Text),
+    pub warn: Box<dyn Fn(Text) + 'a>,
 }
 
 /// What the server remembers about the work between requests.
@@ -71,6 +71,14 @@ impl Store<'_> {
         }
     }
 
+    /// Adds the work of another member, with its times of arrival.
+    pub fn absorb(&mut self, other_folder: &Path) -> Result<(), Refusal> {
+        let other = class_work::read(other_folder, self.lab)?;
+        let mut open = self.open(0)?;
+        let changes = open.work.merge(&other.work)?;
+        self.commit(&open, &changes)
+    }
+
     fn open(&mut self, body_bytes: usize) -> io::Result<OpenWork> {
         let mut bytes = body_bytes as u64;
         for path in class_work::files(&self.folder, self.lab)? {
@@ -79,7 +87,7 @@ impl Store<'_> {
         let share = Share::take(bytes);
         let ClassWork { work, damage, needs_rewrite } = class_work::read(&self.folder, self.lab)?;
         if damage != self.cache.reported_damage {
-            damage.iter().cloned().for_each(self.warn);
+            damage.iter().cloned().for_each(&self.warn);
             self.cache.reported_damage = damage;
         }
         if Revision::of(&work) != self.cache.revisions.last().copied() {

@@ -9,7 +9,7 @@ use serde::de::{self, DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::value::RawValue;
 
-use crate::folder::digest;
+use crate::secrets::digest;
 
 /// Maximum size of a field that is parsed into many small values, in bytes.
 const FIELD_BYTES_MAX: usize = 1 << 20;

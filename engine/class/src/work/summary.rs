@@ -23,6 +23,8 @@ pub(crate) struct Summary {
     pub journal_revision: String,
     /// The receipt of the latest entry.
     pub receipt: Receipt,
+    /// When the first entry arrived.
+    pub began: Timestamp,
     /// The most points that the student's computers have claimed.
     pub points: u32,
     pub attempts: usize,
@@ -61,6 +63,7 @@ impl Summary {
             revision,
             journal_revision: snapshot.revision(&work.files_of(JOURNAL_COMPUTER)),
             receipt,
+            began: work.entries().filter_map(|(id, _)| work.receipt(id)).fold(receipt, Ord::min).received,
             points: points_reached(work, tasks)?,
             attempts: work.history().len(),
             task,

@@ -67,7 +67,9 @@ impl Server {
             is_exam: self.receipt.due.is_some(),
             tasks: &self.tasks,
             cache: &mut self.cache,
-            warn: &|warning| self.warnings.borrow_mut().push(warning.for_language(Language::En).to_owned()),
+            warn: Box::new(|warning| {
+                self.warnings.borrow_mut().push(warning.for_language(Language::En).to_owned())
+            }),
         };
         answer(&mut store, self.receipt)
     }

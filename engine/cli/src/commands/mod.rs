@@ -43,6 +43,7 @@ use labkit_live::{Outcome, Screen};
 
 use crate::arguments::Global;
 use crate::control::block_on;
+use crate::joined::Membership;
 use host::ThisComputer;
 use new::NewCommand;
 
@@ -303,6 +304,7 @@ pub enum Command {
 /// Runs the command of the command line, or [`home`] if there is none.
 pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
     let global = &arguments.global;
+    let screen = &Screen { is_in_class: Membership::applies_here(global), ..screen.clone() };
     let Some(command) = arguments.command else { return home::run(screen, global) };
     match command {
         Command::Tour(arguments) => tour::run(screen, global, &arguments),

@@ -33,7 +33,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &NextArguments) -> Outco
     if checked.exam.is_some() || is_unread || checked.tasks.iter().any(|task| !task.begun) {
         return next_task();
     }
-    let following = lab_after(global, &place.name)?;
+    let following = lab_after(screen, global, &place.name)?;
     if !is_solved && !arguments.skip {
         let question = next::confirm_skip(screen, &host, &checked, checked.tasks.len() - 1);
         if !block_on(async { Ok(question.await) })? {
@@ -55,7 +55,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &NextArguments) -> Outco
 }
 
 /// Returns the next lab of the course. Fails if there is none, or if it is an exam.
-fn lab_after(global: &Global, name: &str) -> Result<String, Failure> {
+fn lab_after(screen: &Screen, global: &Global, name: &str) -> Result<String, Failure> {
     if drills::number_of(name).is_some() {
         return Err(
             Failure::usage(text!("this is the last task")).next(text!("for another drill, run labkit drill"))
@@ -65,7 +65,7 @@ fn lab_after(global: &Global, name: &str) -> Result<String, Failure> {
     let mut names = outline.labs().map(|(_, lab)| lab.name()).skip_while(|listed| *listed != name);
     let Some(wanted) = names.nth(1) else {
         let message = text!("the course in this folder has no lab after {name}");
-        return Err(Failure::usage(message).next(text!("when you have finished, run labkit submit")));
+        return Err(Failure::usage(message).next(labkit_live::finish_advice(screen.is_in_class)));
     };
     if course::find(global, wanted)?.folder.lab.mode().has_time_limit() {
         let message = text!("{wanted} is an exam, and starting it starts its time limit");

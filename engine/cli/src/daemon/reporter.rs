@@ -159,7 +159,7 @@ impl Reports {
                 exam.map(|exam| Deadline { seconds_left: exam.seconds_left, minutes: exam.minutes });
             pending.deadline = deadline.map(|deadline| (deadline, real_time::now()));
         }
-        class.note_announcements(&pulse);
+        class.note_pulse(&pulse);
         let standing = LabWork { class, is_exam, saved: self.saved.clone() }.send(&pulse)?;
         if self.is_online == Some(false) {
             class.send_all(&pulse)?;

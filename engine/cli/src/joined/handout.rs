@@ -18,10 +18,15 @@ const FILES_MAX: usize = 10_000;
 /// Maximum size of all files together, in bytes.
 const TOTAL_MAX: usize = 128 << 20;
 
+/// Whether `labkit join` has made a folder.
+pub fn is_unpacked(folder: &Path) -> bool {
+    folder.join(DIGESTS).is_file()
+}
+
 /// Fails if the folder has files, but no handout.
 pub fn require_free(folder: &Path) -> Result<(), Failure> {
     let is_empty = fs::read_dir(folder).is_ok_and(|mut entries| entries.next().is_none());
-    if !folder.exists() || is_empty || folder.join(DIGESTS).is_file() {
+    if !folder.exists() || is_empty || is_unpacked(folder) {
         return Ok(());
     }
     Err(Failure::usage(text!("{shown} already exists", shown = folder.display()))

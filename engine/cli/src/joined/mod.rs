@@ -15,10 +15,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::{fs, io};
 
 use labkit_lab::{Mode, Text, text};
+use labkit_live::arguments::LabSelector;
 use labkit_live::{Failure, Screen};
 use serde::{Deserialize, Serialize};
 
-use crate::course::SelectedLab;
+use crate::arguments::Global;
+use crate::control;
+use crate::course::{self, SelectedLab};
 use crate::course_key::CourseKey;
 use crate::files::{cannot_read, cannot_write, write_atomically};
 use crate::saved::SavedWork;
@@ -45,6 +48,12 @@ pub struct Membership {
     /// The announcements that a command or a lab has received.
     #[serde(default)]
     pub announced: BTreeSet<u64>,
+    /// Identifies the class at any address. `None` until a server has sent it.
+    #[serde(default)]
+    pub class: Option<String>,
+    /// The edition of the course that was fetched last.
+    #[serde(default)]
+    pub edition: Option<String>,
 }
 
 impl Membership {
@@ -80,15 +89,28 @@ impl Membership {
         write_atomically(&file, &bytes, 0o600).map_err(|error| cannot_write(&file, &error))
     }
 
-    /// Records that the student has got the announcements of a pulse. After an error, they are only shown again.
-    pub fn note_announcements(&self, pulse: &Pulse) {
+    /// Records that the student has got the announcements of a pulse, and the identity of the class. After an error, the
+    /// announcements are only shown again.
+    pub fn note_pulse(&self, pulse: &Pulse) {
         let ids: BTreeSet<u64> = pulse.announcements.iter().map(|announcement| announcement.id).collect();
-        if !ids.is_subset(&self.announced) {
+        if !ids.is_subset(&self.announced) || self.class != pulse.class {
             let _ = Membership::change(|all| {
-                let own = all.iter_mut().filter(|own| own.is_for(&self.course));
-                own.for_each(|own| own.announced.clone_from(&ids));
+                for own in all.iter_mut().filter(|own| own.is_for(&self.course)) {
+                    own.announced.clone_from(&ids);
+                    own.class.clone_from(&pulse.class);
+                }
             });
         }
+    }
+
+    /// Whether the course of this folder or of this terminal's lab is that of a class.
+    pub fn applies_here(global: &Global) -> bool {
+        let all = Membership::all().unwrap_or_default();
+        let of_lab = || Some(control::find_lab(&LabSelector { name: None }).ok()?.occupant()?.owner.course);
+        let is_joined = |course: Option<CourseKey>| {
+            course.is_some_and(|course| all.iter().any(|own| own.is_for(&course)))
+        };
+        !all.is_empty() && is_joined(of_lab().or_else(|| course::key_of(global).ok()))
     }
 
     pub fn student(&self) -> Student {

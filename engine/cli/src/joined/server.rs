@@ -21,6 +21,9 @@ const HANDOUT_TIMEOUT: Duration = Duration::from_secs(120);
 /// Maximum size of a reply, in bytes.
 const REPLY_MAX: usize = 64 << 20;
 
+/// The number of letters in a workshop's code.
+const CODE_LENGTH: usize = 6;
+
 /// It has no `Debug`, so that the token cannot reach a log.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Server {
@@ -37,6 +40,8 @@ pub struct Server {
 #[derive(Deserialize)]
 pub struct Welcome {
     pub course: Text,
+    /// Identifies the class at any address. Earlier releases send none.
+    pub class: Option<String>,
     /// `None` if a workshop needs a name.
     #[serde(flatten)]
     pub seat: Option<Seat>,
@@ -56,6 +61,21 @@ pub struct Pulse {
     /// The revision of each lab that has work. A server of release 0.1.0 does not send this.
     pub records: Option<BTreeMap<String, String>>,
     pub exams: Vec<Exam>,
+    pub class: Option<String>,
+    pub student: Option<WhoAmI>,
+    /// It changes whenever a lab is released or changed.
+    pub edition: Option<String>,
+    /// The labs whose grades the student can see.
+    #[serde(default)]
+    pub released: Vec<String>,
+}
+
+/// The student as the class knows them now.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct WhoAmI {
+    pub id: String,
+    pub has_left: bool,
 }
 
 #[derive(Deserialize, Serialize)]
@@ -118,11 +138,12 @@ impl Pulse {
 }
 
 impl Server {
-    /// Parses `URL#join=TOKEN`. An error does not repeat the link.
+    /// Parses `URL#join=TOKEN`, or a workshop's `HOST/CODE`. An error does not repeat the link.
     pub fn of_link(link: &str, language: Language) -> Result<Server, Failure> {
         let is_word =
             |token: &str| token.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
-        let parsed = link.trim().split_once("#join=").and_then(|(url, token)| {
+        let link = in_full(link.trim());
+        let parsed = link.split_once("#join=").and_then(|(url, token)| {
             let uri: Uri = url.parse().ok()?;
             let scheme = uri.scheme_str().filter(|scheme| ["http", "https"].contains(scheme))?;
             let host = uri.authority().filter(|host| !host.as_str().contains('@'))?;
@@ -168,6 +189,11 @@ impl Server {
     pub fn fetch(&self, lab: &str) -> Result<Vec<u8>, Failure> {
         let reply = self.send(Method::GET, &format!("records/{lab}"), Vec::new(), WORK_TIMEOUT)?;
         self.accept(reply).map(Response::into_body)
+    }
+
+    /// Returns the reply to a GET request below `class/`.
+    pub fn read<T: DeserializeOwned>(&self, path: &str) -> Result<T, Failure> {
+        self.parse(self.send(Method::GET, path, Vec::new(), WORK_TIMEOUT)?)
     }
 
     /// Returns the ZIP file of the course, or of an exam.
@@ -223,7 +249,7 @@ impl Server {
             } else if let Some(variable) = self.proxy_variable() {
                 text!("check your network; labkit does not use the proxy in {variable}, so if you need it to reach the server, open your link in a browser")
             } else {
-                text!("check your network, then try again")
+                text!("check your network, then try again; if the class has a new address, run labkit join with your new link")
             };
             Failure::failed(text!("cannot reach the class server at {url}: {error}", url = self.url, error = error.to_string()))
                 .next(next)
@@ -236,6 +262,16 @@ impl Server {
         let mut names =
             [own, "all_proxy"].into_iter().flat_map(|name| [name.to_owned(), name.to_uppercase()]);
         names.find(|name| std::env::var_os(name).is_some_and(|value| !value.is_empty()))
+    }
+}
+
+/// Undoes the escapes of a mail filter, and completes a link that was typed from a projector.
+fn in_full(link: &str) -> String {
+    let is_code = |word: &str| word.replace('-', "").len() == CODE_LENGTH;
+    match link.rsplit_once('/').filter(|(_, last)| is_code(last) && !link.contains('#')) {
+        Some((url, code)) if url.contains("://") => format!("{url}/#join={code}"),
+        Some((url, code)) => format!("http://{url}/#join={code}"),
+        None => link.replacen("%23join", "#join", 1).replacen("#join%3D", "#join=", 1),
     }
 }
 
@@ -260,6 +296,8 @@ mod tests {
             root(" https://example.edu/k8s/index.html#join=a1\n").unwrap(),
             "https://example.edu/k8s/"
         );
+        assert_eq!(root("192.0.2.1:8080/kx7-4mp").unwrap(), "http://192.0.2.1:8080/");
+        assert_eq!(root("https://example.edu/k8s/%23join%3Da1").unwrap(), "https://example.edu/k8s/");
         for link in [
             "example.edu/#join=a1",
             "ftp://a/#join=a1",

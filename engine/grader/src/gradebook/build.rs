@@ -38,8 +38,13 @@ impl Gradebook {
         }
         let time_zone = rules.time_zone.clone().unwrap_or(TimeZone::UTC);
         let repeat_command = context.repeat_command.clone();
-        let mut gradebook = Gradebook { labs, rows, warnings, time_zone, repeat_command };
-        let unused = gradebook.unused_rules(rules).chain(context.sheet.unused_rows(&gradebook.rows));
+        let is_of_class = context.class.is_some();
+        let settled = context.class.as_ref().map(|class| class.settled.clone()).unwrap_or_default();
+        let mut gradebook =
+            Gradebook { labs, rows, warnings, time_zone, repeat_command, is_of_class, settled };
+        // A class keeps the marks of all answers that have ever counted.
+        let unused_rows = if is_of_class { None } else { context.sheet.unused_rows(&gradebook.rows) };
+        let unused = gradebook.unused_rules(rules).chain(unused_rows);
         let unused: Vec<Text> = unused.collect();
         gradebook.warnings.extend(unused);
         gradebook
@@ -128,7 +133,10 @@ fn mark(
     let (column, mut deadlines) =
         (PlatformColumn::of(lab, roster, rules), Deadlines::new(name, &lab.class.submissions, rules));
     let earlier = context.previous.iter().flat_map(|previous| previous.grades_of(name));
-    let earlier: BTreeMap<&str, (&Grade, u32)> = earlier.collect();
+    let mut earlier: BTreeMap<&str, (&Grade, u32)> = earlier.collect();
+    for (id, grade) in earlier.clone() {
+        earlier.entry(roster.current_id(id)).or_insert(grade);
+    }
     let submitted = rows.iter().filter(|row| row.grades[index].submission.is_some()).count();
     let (mut is_export_old, mut has_changed) = (false, false);
     for Row { student, grades, .. } in rows.iter_mut() {
@@ -139,7 +147,8 @@ fn mark(
             deadlines.set_penalty(graded, exception, grade);
             score(lab, graded, grade);
         } else if grade.status == Status::Absent {
-            let is_due = deadlines.has_passed(exception, column.receipt(student), context.now);
+            let is_due = deadlines.has_passed(exception, column.receipt(student), context.now)
+                && !has_sitting_ahead(name, student, context);
             // An override can bring in a lab that the class has not begun.
             grade.status =
                 if is_due && (submitted > 0 || lab.due.is_some()) { Status::Absent } else { Status::NotDue };
@@ -179,6 +188,13 @@ fn mark(
     }
     warnings.extend(column.warnings(name));
     Marked { warnings, is_export_old, has_changed, has_worksheet: !column.worksheets.is_empty() }
+}
+
+/// Whether a student can still take an exam that others have taken.
+fn has_sitting_ahead(lab: &str, student: &Student, context: &Context) -> bool {
+    let end =
+        context.class.as_ref().and_then(|class| class.exam_ends.get(&(lab.to_owned(), student.id.clone())));
+    end.zip(context.now).is_some_and(|(end, now)| end.is_none_or(|end| now < end))
 }
 
 /// Sets the status, the points and the score of a submission, whose penalty and written answers are known.

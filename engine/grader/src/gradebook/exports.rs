@@ -23,7 +23,7 @@ pub(super) const PLATFORMS: [(Platform, &str); 3] =
 pub(super) struct Export {
     pub name: String,
     pub text: String,
-    /// Whether worksheets have the same grades.
+    /// Whether worksheets have the same grades, or the course may use another platform.
     pub is_alternative: bool,
     /// Whether the platform's grades are known, so that the file leaves out those that somebody else has entered.
     pub is_compared: bool,
@@ -79,11 +79,19 @@ impl Gradebook {
             let has_cell = |grade: &Grade| {
                 grade.is_exported() || (platform == Platform::Canvas && grade.status == Status::Excused)
             };
-            let tables = if is_used { tables(name, &columns, &rows, &has_cell) } else { Vec::new() };
+            // Nothing tells which platform a class with a plain roster uses.
+            let is_offered = self.is_of_class && platform != Platform::Brightspace;
+            // A student who was added on the wall is not in Canvas.
+            let needs_canvas_id = self.is_of_class && is_used && platform == Platform::Canvas;
+            let known = rows.iter().filter(|row| !needs_canvas_id || !row.student.canvas_id.is_empty());
+            let known = Vec::from_iter(known.copied());
+            let tables =
+                if is_used || is_offered { tables(name, &columns, &known, &has_cell) } else { Vec::new() };
             let has_export = roster.assignments.iter().any(|assignment| assignment.platform == platform);
             files.extend(tables.iter().map(|table| {
-                let is_alternative = platform == Platform::Moodle
-                    && table.columns.iter().all(|column| !column.platform.worksheets.is_empty());
+                let has_worksheets =
+                    table.columns.iter().all(|column| !column.platform.worksheets.is_empty());
+                let is_alternative = !is_used || (platform == Platform::Moodle && has_worksheets);
                 let is_compared = is_alternative || has_export;
                 Export { name: table.file_name.clone(), text: format(table), is_alternative, is_compared }
             }));

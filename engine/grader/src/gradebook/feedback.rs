@@ -6,7 +6,8 @@ use std::path::PathBuf;
 
 use labkit_lab::report::Platform;
 use labkit_lab::{CheckReport, GradedSubmission, Language, Outcome, Text, Verdict, text};
-use serde::Serialize;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 
 use super::exports::PLATFORMS;
 use super::{Grade, Gradebook, GradedLab, Row, Status};
@@ -23,38 +24,39 @@ const TEMPLATES: [(&str, &str); 2] = [
 /// The contents of files, by path or by name.
 type Files<N> = Vec<(N, Vec<u8>)>;
 
-/// The content of a page.
-#[derive(Serialize)]
+/// What a student reads about a grade.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-struct Feedback<'a> {
+pub struct Feedback {
     language: String,
-    title: &'a str,
+    pub title: String,
     student: String,
-    score: String,
+    /// Such as `7 / 10`.
+    pub score: String,
     /// How the score was computed.
-    parts: Vec<String>,
-    notes: Vec<&'a str>,
-    written: Vec<Written<'a>>,
-    missed: Vec<Check<'a>>,
-    passed: Vec<Check<'a>>,
+    pub parts: Vec<String>,
+    pub notes: Vec<String>,
+    pub written: Vec<AnswerFeedback>,
+    pub missed: Vec<CheckFeedback>,
+    passed: Vec<CheckFeedback>,
     command: String,
 }
 
-#[derive(Serialize)]
-struct Written<'a> {
-    question: &'a str,
-    answer: &'a str,
-    points: String,
-    comment: &'a str,
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+pub struct AnswerFeedback {
+    pub question: String,
+    answer: String,
+    pub points: String,
+    pub comment: String,
 }
 
-#[derive(Serialize)]
-struct Check<'a> {
-    title: &'a str,
-    points: String,
-    expected: &'a str,
-    found: &'a str,
-    hint: Option<&'a str>,
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+pub struct CheckFeedback {
+    pub title: String,
+    pub points: String,
+    expected: String,
+    pub found: String,
+    hint: Option<String>,
 }
 
 impl Gradebook {
@@ -63,7 +65,7 @@ impl Gradebook {
         let pages = labkit_templates::templates(&TEMPLATES[..1], language);
         let mut texts = labkit_templates::templates(&TEMPLATES[1..], language);
         texts.register_escape_fn(handlebars::no_escape);
-        let render = |feedback: &Feedback<'_>, as_text: bool| {
+        let render = |feedback: &Feedback, as_text: bool| {
             let rendered =
                 if as_text { texts.render("text", feedback) } else { pages.render("page", feedback) };
             rendered.expect("the templates are checked by a test").into_bytes()
@@ -115,11 +117,12 @@ fn name_in_zip(graded: &GradedSubmission) -> Option<(&'static str, String)> {
     Some((prefix, name))
 }
 
-impl<'a> Feedback<'a> {
+impl Feedback {
     /// Describes the submission of one student or of a team. A team's page shows nothing that applies to only some members.
-    fn of(lab: &'a GradedLab, index: usize, rows: &[&'a Row], language: Language) -> Feedback<'a> {
+    pub(super) fn of(lab: &GradedLab, index: usize, rows: &[&Row], language: Language) -> Feedback {
         let grade = &rows[0].grades[index];
-        let graded = lab.submission(grade).expect("feedback is for a submission");
+        let nothing = GradedSubmission::absent("", lab.class.points_max, Vec::new());
+        let graded = lab.submission(grade).unwrap_or(&nothing);
         let (mut score, mut parts) = (grade.score.unwrap_or(0.0), lab.parts(grade));
         let mut most = lab.points_max();
         if rows.iter().any(|row| lab.parts(&row.grades[index]) != parts) {
@@ -132,15 +135,15 @@ impl<'a> Feedback<'a> {
             if row.student.name.is_empty() { row.student.id.clone() } else { row.student.name.clone() }
         };
         let answers = graded.work.iter().flat_map(|work| work.written.values());
-        let written = grade.written.iter().zip(answers).map(|(mark, answer)| Written {
-            question: answer.question.for_language(language),
-            answer: &answer.text,
+        let written = grade.written.iter().zip(answers).map(|(mark, answer)| AnswerFeedback {
+            question: answer.question.in_language(language),
+            answer: answer.text.clone(),
             points: format!(
                 "{}/{}",
                 mark.points.map_or("–".to_owned(), |points| points.to_string()),
                 mark.points_max
             ),
-            comment: &mark.comment,
+            comment: mark.comment.clone(),
         });
         let checks = graded.checks().map(|(_, check)| check).filter(|_| graded.outcome == Outcome::Graded);
         let checks = checks.filter(|check| check.instructor_points.is_none() || !check.verdict.is_good());
@@ -149,27 +152,28 @@ impl<'a> Feedback<'a> {
             graded.problems.iter().filter(|_| graded.outcome != Outcome::Graded).map(String::as_str);
         Feedback {
             language: language.code().to_owned(),
-            title: lab.class.title.for_language(language),
+            title: lab.class.title.in_language(language),
             student: rows.iter().map(name).collect::<Vec<_>>().join(", "),
             score: format!("{score} / {most}"),
             parts: parts.iter().map(|part| part.in_language(language)).collect(),
-            notes: refusals.chain(graded.notes(language)).collect(),
+            notes: refusals.chain(graded.notes(language)).map(str::to_owned).collect(),
             written: written.collect(),
-            missed: missed.into_iter().map(|check| Check::of(check, language)).collect(),
-            passed: passed.into_iter().map(|check| Check::of(check, language)).collect(),
+            missed: missed.into_iter().map(|check| CheckFeedback::of(check, language)).collect(),
+            passed: passed.into_iter().map(|check| CheckFeedback::of(check, language)).collect(),
             command: format!("labkit run {} --submission submission.yaml", lab.class.lab),
         }
     }
 }
 
-impl<'a> Check<'a> {
-    fn of(check: &'a CheckReport, language: Language) -> Check<'a> {
-        Check {
-            title: check.title.for_language(language),
+impl CheckFeedback {
+    fn of(check: &CheckReport, language: Language) -> CheckFeedback {
+        let expected = if check.verdict == Verdict::Skipped { "" } else { check.expected_in(language) };
+        CheckFeedback {
+            title: check.title.in_language(language),
             points: check.score(language),
-            expected: if check.verdict == Verdict::Skipped { "" } else { check.expected_in(language) },
-            found: check.actual_in(language),
-            hint: check.hint.as_ref().map(|hint| hint.for_language(language)),
+            expected: expected.to_owned(),
+            found: check.actual_in(language).to_owned(),
+            hint: check.hint.as_ref().map(|hint| hint.in_language(language)),
         }
     }
 }
@@ -181,7 +185,7 @@ impl GradedLab {
             let (points, most) = (graded.points, graded.points_max);
             text!("The checks earned {points} of {most} points.")
         });
-        let written = self.class.instructor_points.map(|most| {
+        let written = self.class.instructor_points.filter(|_| checks.is_some()).map(|most| {
             let points =
                 grade.written.iter().filter_map(|mark| mark.points).fold(0.0, |sum, points| sum + points);
             text!("The written answers earned {points} of {most} points.")

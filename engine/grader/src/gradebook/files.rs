@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use super::exports::{Export, PLATFORMS};
 use super::{
     AnswerSheet, Change, Grade, Gradebook, KnownLab, LabVersion, LoweredGrade, Marks, Review, Row, Rules,
-    Status, versions,
+    Status, WrittenMark, versions,
 };
 use crate::results::write_together;
 use crate::roster::{Enrollment, Roster, Student};
@@ -103,6 +103,11 @@ impl StoredGradebook {
         self.students.iter().filter_map(move |row| {
             Some((row.student.id.as_str(), (row.grades.get(index?)?, self.labs[index?].points_max)))
         })
+    }
+
+    /// Returns the marks of all written answers.
+    pub(super) fn written_marks(&self) -> impl Iterator<Item = &WrittenMark> {
+        self.students.iter().flat_map(|row| &row.grades).flat_map(Grade::all_marks)
     }
 
     pub fn marks(&self) -> Marks {
@@ -240,7 +245,10 @@ impl Gradebook {
     /// Explains everything in a row that is not simply the points of a replay.
     pub fn notes(&self, row: &Row, has_roster: bool, language: Language) -> Vec<String> {
         let is_stranger = row.student.enrollment == Enrollment::Unlisted && has_roster;
-        let enrollment = is_stranger.then(|| text!("not on the roster").in_language(language));
+        let has_left = self.is_of_class && row.student.enrollment == Enrollment::ListedEarlier;
+        let enrollment = is_stranger.then(|| text!("not on the roster"));
+        let enrollment = enrollment.or_else(|| has_left.then(|| text!("has left the class")));
+        let enrollment = enrollment.map(|note| note.in_language(language));
         let grades = self.labs.iter().zip(&row.grades).filter_map(|(lab, grade)| {
             let graded = lab.submission(grade);
             let as_played = graded.and_then(|graded| graded.points_as_played);

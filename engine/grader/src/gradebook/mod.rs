@@ -6,6 +6,7 @@
 //! - [`changes`]: compares the grades with those of the previous run. [`review`]: lists what needs a person.
 //! - [`versions`]: lists better work that does not count. [`pending`]: lists the failures of the grader.
 //! - [`lowered`]: lists the grades that an upgrade has lowered.
+//! - [`overview`]: what the class server shows of it.
 //! - [`files`]: the gradebook as CSV and JSON. [`exports`]: the files that platforms import. [`feedback`]: what students
 //!   read. [`platform`]: the grades that a platform already has.
 //!
@@ -19,6 +20,7 @@ mod exports;
 mod feedback;
 mod files;
 mod lowered;
+mod overview;
 mod pending;
 mod platform;
 mod review;
@@ -28,23 +30,28 @@ mod tests;
 mod versions;
 mod written;
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use labkit_lab::{ClassReport, GradedSubmission, Language, Text, text};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::class_folder::ClassTerms;
 use crate::roster::Student;
 
 pub use changes::{Change, Mark, Marks};
+pub use feedback::Feedback;
 pub use files::{StoredGradebook, WrittenFiles};
 pub use lowered::LoweredGrade;
+pub use overview::{Answer, Overview};
 pub use pending::Ungraded;
-pub use review::Review;
+pub use review::{Concern, Remedy, Review};
 pub use rules::{KnownLab, Rules};
 pub use versions::RepeatCommand;
-pub use written::{AnswerSheet, WrittenMark};
+pub use written::{AnswerSheet, Marking, WrittenMark};
 
 /// The grades of all students for all labs. `labkit grade` builds one in every run, even for a single lab.
 #[derive(Debug, Clone)]
@@ -58,6 +65,10 @@ pub struct Gradebook {
     /// For the times in messages.
     time_zone: TimeZone,
     repeat_command: Option<RepeatCommand>,
+    /// Whether the work is in the folder of a class.
+    is_of_class: bool,
+    /// The ids of the concerns that the instructor has settled on the wall.
+    settled: BTreeSet<String>,
 }
 
 /// What a gradebook depends on besides the results, the roster and the policy.
@@ -71,6 +82,8 @@ pub struct Context {
     pub may_replace_zeros: bool,
     /// `None` if the run stores no results.
     pub repeat_command: Option<RepeatCommand>,
+    /// `None` unless the work is in the folder of a class.
+    pub class: Option<ClassTerms>,
 }
 
 /// The results of a lab, from this run and from earlier runs into the same folder.
@@ -158,7 +171,7 @@ pub struct Grade {
 }
 
 /// How a grade was determined.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum Status {
     Graded,

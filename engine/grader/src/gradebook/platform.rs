@@ -72,7 +72,12 @@ impl<'a> PlatformColumn<'a> {
         in_worksheet.or_else(|| {
             self.assignments.iter().rev().find_map(|own| {
                 let most = own.points_max.unwrap_or(f64::from(lab.points_max()));
-                Some((own.grades.get(&id_key(&student.id))?, most, own.platform == Platform::Canvas))
+                let mut ids = [&student.id].into_iter().chain(&student.former_ids);
+                Some((
+                    ids.find_map(|id| own.grades.get(&id_key(id)))?,
+                    most,
+                    own.platform == Platform::Canvas,
+                ))
             })
         })
     }

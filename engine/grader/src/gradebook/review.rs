@@ -4,12 +4,49 @@ use std::collections::BTreeMap;
 
 use labkit_lab::grade::other_version_warning;
 use labkit_lab::{GradedSubmission, Language, Outcome, Text, text};
-use serde::Serialize;
+use labkit_sim::seed::fnv1a;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 
 use super::pending::remedy;
 use super::{AnswerSheet, Grade, Gradebook, GradedLab, LoweredGrade, Row, Status};
 use crate::roster::Enrollment;
 use crate::roster::table::parse_number;
+
+/// A reason to look at a student's grade in a lab.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct Concern {
+    pub lab: String,
+    /// Several students only if their work may be copied.
+    pub students: Vec<String>,
+    pub reason: Text,
+    pub affects_grade: bool,
+    pub remedy: Option<Remedy>,
+}
+
+/// What resolves a concern, apart from an override.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "kind", rename_all = "camelCase")]
+pub enum Remedy {
+    /// Points for a written answer.
+    Mark,
+    /// Counting a version of the work.
+    Accept { version: String },
+    /// No longer counting a version that was accepted.
+    Withdraw,
+}
+
+impl Concern {
+    pub(super) fn new(lab: &GradedLab, row: &Row, reason: Text) -> Concern {
+        let students = vec![row.student.id.clone()];
+        Concern { lab: lab.class.lab.clone(), students, reason, affects_grade: true, remedy: None }
+    }
+
+    /// It changes with the reason, so a concern that was settled returns if there is something new to it.
+    pub fn id(&self) -> String {
+        format!("{:016x}", fnv1a(format!("{}\0{:?}\0{}", self.lab, self.students, self.reason.en).as_bytes()))
+    }
+}
 
 /// Students whose grades in a lab need a look for the same reason.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -34,38 +71,9 @@ impl Gradebook {
     /// Possible copies are not included, because [`labkit_lab::ClassReport::copies`] lists them with their evidence.
     pub fn reviews(&self, language: Language) -> Vec<Review> {
         let mut found: BTreeMap<(bool, usize, String), Vec<String>> = BTreeMap::new();
-        let has_roster = self.has_roster();
-        for (index, lab) in self.labs.iter().enumerate() {
-            let explained = lab.class.submissions.iter().filter(|graded| graded.outcome == Outcome::Absent);
-            let explained: BTreeMap<&String, &String> =
-                explained.filter_map(|graded| Some((&graded.student, graded.problems.first()?))).collect();
-            for row in self.rows.iter().filter(|row| row.grades[index].status != Status::Overridden) {
-                let grade = &row.grades[index];
-                let (mut urgent, others) =
-                    match lab.submission(grade).filter(|_| grade.status != Status::Excused) {
-                        Some(graded) => {
-                            (urgent(lab, row, grade, graded, has_roster, language), remarks(graded, language))
-                        }
-                        None => (
-                            Vec::from_iter(
-                                explained
-                                    .get(&row.student.id)
-                                    .filter(|_| grade.status == Status::Absent)
-                                    .copied()
-                                    .cloned(),
-                            ),
-                            Vec::new(),
-                        ),
-                    };
-                urgent.extend(in_platform(grade).map(|reason| reason.in_language(language)));
-                for (is_remark, reason) in urgent
-                    .into_iter()
-                    .map(|reason| (false, reason))
-                    .chain(others.into_iter().map(|reason| (true, reason)))
-                {
-                    found.entry((is_remark, index, reason)).or_default().push(row.student.id.clone());
-                }
-            }
+        for (index, concern) in self.grade_concerns().filter(|(_, concern)| !self.is_settled(concern)) {
+            let group = (!concern.affects_grade, index, concern.reason.in_language(language));
+            found.entry(group).or_default().extend(concern.students);
         }
         let review = |((is_remark, index, reason), students): ((bool, usize, String), _)| Review {
             lab: self.labs[index].class.lab.clone(),
@@ -79,6 +87,57 @@ impl Gradebook {
         reviews.sort_by_key(|review| !review.affects_grade);
         reviews
     }
+
+    pub(super) fn is_settled(&self, concern: &Concern) -> bool {
+        self.settled.contains(&concern.id())
+    }
+
+    /// Returns the concerns that do not come from the history of the work, each with the index of its lab.
+    pub(super) fn grade_concerns(&self) -> impl Iterator<Item = (usize, Concern)> {
+        let has_roster = self.has_roster();
+        self.labs.iter().enumerate().flat_map(move |(index, lab)| {
+            let absent = lab.class.submissions.iter().filter(|graded| graded.outcome == Outcome::Absent);
+            let explained: BTreeMap<&String, &String> =
+                absent.filter_map(|graded| Some((&graded.student, graded.problems.first()?))).collect();
+            let rows = self.rows.iter().filter(move |row| row.grades[index].status != Status::Overridden);
+            rows.flat_map(move |row| {
+                let grade = &row.grades[index];
+                let mut concerns = match lab.submission(grade).filter(|_| grade.status != Status::Excused) {
+                    Some(graded) => of_submission(lab, row, grade, graded, has_roster),
+                    None => {
+                        let why = explained.get(&row.student.id).filter(|_| grade.status == Status::Absent);
+                        Vec::from_iter(why.map(|why| Concern::new(lab, row, Text::plain(*why))))
+                    }
+                };
+                concerns.extend(in_platform(grade).map(|reason| Concern::new(lab, row, reason)));
+                concerns.into_iter().map(move |concern| (index, concern))
+            })
+        })
+    }
+}
+
+fn of_submission(
+    lab: &GradedLab,
+    row: &Row,
+    grade: &Grade,
+    graded: &GradedSubmission,
+    has_roster: bool,
+) -> Vec<Concern> {
+    let concern = |reason: Text| Concern::new(lab, row, reason);
+    let mut concerns = Vec::from_iter(failure(graded).map(concern));
+    concerns.extend(unmarked(grade).map(|reason| Concern { remedy: Some(Remedy::Mark), ..concern(reason) }));
+    concerns.extend(urgent(lab, row, grade, graded, has_roster).map(concern));
+    concerns.extend(remarks(graded).map(|reason| Concern { affects_grade: false, ..concern(reason) }));
+    concerns
+}
+
+fn unmarked(grade: &Grade) -> Option<Text> {
+    let mark = grade.written.iter().find(|mark| mark.valid_points().is_none())?;
+    let (file, most) = (AnswerSheet::FILE, mark.points_max);
+    Some(match mark.points {
+        Some(points) => text!("{file} gives {points} points for an answer that has only {most}"),
+        None => text!("a written answer needs points in {file}"),
+    })
 }
 
 fn urgent(
@@ -87,35 +146,31 @@ fn urgent(
     grade: &Grade,
     graded: &GradedSubmission,
     has_roster: bool,
-    language: Language,
-) -> Vec<String> {
-    let (file, points, most) = (AnswerSheet::FILE, graded.points, graded.points_max);
-    let unmarked = grade.written.iter().find(|mark| mark.valid_points().is_none()).map(|mark| {
-        match (mark.points, mark.points_max) {
-            (Some(points), most) => text!("{file} gives {points} points for an answer that has only {most}"),
-            (None, _) => text!("a written answer needs points in {file}"),
-        }
-    });
+) -> impl Iterator<Item = Text> {
+    let (points, most) = (graded.points, graded.points_max);
     let now = grade.score.map(|score| lab.percent(score));
     let best =
         grade.earlier_percents.iter().copied().reduce(f64::max).zip(now).filter(|(best, now)| best > now);
     let fallen = best.map(|(best, now)| text!("the score has fallen from {best}% to {now}%"));
-    let lowered = LoweredGrade::of(lab, grade).map(|lowered| lowered.describe(language));
+    let lowered =
+        LoweredGrade::of(lab, grade).map(|lowered| in_each_language(|language| lowered.describe(language)));
     let reasons = [
-        failure(graded, language),
-        unmarked,
         grade.is_penalty_estimated.then(|| text!("Canvas marks the submission as late but reports no time, so the penalty is an estimate; look up the time in SpeedGrader, and add an override with `submitted`")),
         (has_roster && row.student.enrollment == Enrollment::Unlisted).then(|| text!("not on the roster")),
         graded.is_outdated.then(|| text!("{points}/{most} is from an earlier version of the lab; grade the submission again, or add an override")),
         graded.points_as_played.map(|points| text!("{points} points with the variants of another id")),
         lowered.or(fallen),
     ];
-    reasons.into_iter().flatten().map(|reason| reason.in_language(language)).collect()
+    reasons.into_iter().flatten()
 }
 
-fn failure(graded: &GradedSubmission, language: Language) -> Option<Text> {
+fn in_each_language(write: impl Fn(Language) -> Text) -> Text {
+    Text::from_fn(Language::built_in(), |language| write(language).in_language(language))
+}
+
+fn failure(graded: &GradedSubmission) -> Option<Text> {
     let failure = graded.failure()?;
-    let outcome = failure.outcome.word(language);
+    let outcome = Text::from_fn(Language::built_in(), |language| failure.outcome.word(language));
     let why = failure.problem;
     let reason = if graded.outcome == Outcome::Graded {
         let points = graded.points;
@@ -146,10 +201,10 @@ fn in_platform(grade: &Grade) -> Option<Text> {
 }
 
 /// The notes and warnings of a report, without those that [`urgent`] covers or that every student has after an edit of the lab.
-fn remarks(graded: &GradedSubmission, language: Language) -> Vec<String> {
-    let other_version = other_version_warning();
+fn remarks(graded: &GradedSubmission) -> impl Iterator<Item = Text> {
     let is_covered = graded.is_outdated || graded.points_as_played.is_some();
-    let notes =
-        graded.notes(language).filter(|note| !is_covered && *note != other_version.for_language(language));
-    notes.map(str::to_owned).collect()
+    let on_the_way = graded.problems.iter().filter(|_| graded.outcome == Outcome::Graded).map(Text::plain);
+    let other_version = other_version_warning();
+    let notes = on_the_way.chain(graded.warnings.iter().cloned());
+    notes.filter(move |note| !is_covered && note.en != other_version.en)
 }

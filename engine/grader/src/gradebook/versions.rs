@@ -5,7 +5,7 @@ use jiff::Timestamp;
 use labkit_lab::report::{Source, UnconfirmedClaim, UncountedReason};
 use labkit_lab::{GradedSubmission, Language, Outcome, Text, shell_quoted, text};
 
-use super::{Gradebook, Review};
+use super::{Concern, Gradebook, Remedy, Review};
 
 /// The command that repeats this run.
 #[derive(Debug, Clone)]
@@ -18,41 +18,58 @@ pub struct RepeatCommand {
 impl Gradebook {
     /// Returns one item for each student and reason. [`Gradebook::reviews`] includes them.
     pub fn version_reviews(&self, language: Language) -> Vec<Review> {
-        let mut reviews = Vec::new();
-        for (lab, row, graded) in self.unsettled() {
-            let name = &lab.class.lab;
-            let review = |reason: Text, command: Option<String>| Review {
-                lab: name.clone(),
-                reason: reason.in_language(language),
-                students: vec![row.student.id.clone()],
-                affects_grade: true,
-                command,
-            };
+        let open = self.version_concerns().filter(|(_, concern)| !self.is_settled(concern));
+        open.filter_map(|(graded, concern)| self.with_command(graded, concern, language)).collect()
+    }
+
+    pub(super) fn version_concerns(&self) -> impl Iterator<Item = (&GradedSubmission, Concern)> {
+        self.unsettled().flat_map(|(lab, row, graded)| {
+            let concern = |reason: Text| Concern::new(lab, row, reason);
             let choice = graded.choice.clone().unwrap_or_default();
-            let work = format!("{name}/{}", graded.student);
-            if let Some(uncounted) = choice.uncounted {
-                let reason = self.describe(uncounted.reason, graded);
-                let command = self.command(graded, "--accept", &format!("{work}@{}", uncounted.version));
+            let uncounted = choice.uncounted.map(|uncounted| Concern {
+                remedy: Some(Remedy::Accept { version: uncounted.version.to_string() }),
+                ..concern(self.describe(uncounted.reason, graded))
+            });
+            let accepted = choice.accepted.map(|_| Concern {
+                affects_grade: false,
+                remedy: Some(Remedy::Withdraw),
+                ..concern(text!("you have accepted a version of this work"))
+            });
+            let differing = difference(graded, choice.unconfirmed).map(|reason| Concern {
+                affects_grade: graded.points < graded.points_max,
+                ..concern(reason)
+            });
+            [uncounted, accepted, differing].into_iter().flatten().map(move |concern| (graded, concern))
+        })
+    }
+
+    /// Returns `None` for a concern that only a command makes worth listing, if there is none.
+    fn with_command(
+        &self,
+        graded: &GradedSubmission,
+        concern: Concern,
+        language: Language,
+    ) -> Option<Review> {
+        let Concern { lab, students, reason, affects_grade, remedy } = concern;
+        let work = format!("{lab}/{}", graded.student);
+        let (advice, command) = match remedy {
+            Some(Remedy::Accept { version }) => {
+                let command = self.command(graded, "--accept", &format!("{work}@{version}"));
                 let advice = match (&command, &self.repeat_command) {
                     (Some(_), _) => text!("To accept it, run:"),
                     (None, Some(_)) => text!("To accept it, grade the folder of the class again."),
                     (None, None) => text!("To accept it, grade again with --out."),
                 };
-                reviews.push(review(Text::joined(&[reason, advice], ". "), command));
+                (Some(advice), command)
             }
-            if choice.accepted.is_some()
-                && let Some(command) = self.command(graded, "--withdraw", &work)
-            {
-                let reason =
-                    text!("you have accepted a version of this work. To withdraw that decision, run:");
-                reviews.push(Review { affects_grade: false, ..review(reason, Some(command)) });
-            }
-            if let Some(reason) = difference(graded, choice.unconfirmed) {
-                let affects_grade = graded.points < graded.points_max;
-                reviews.push(Review { affects_grade, ..review(reason, None) });
-            }
-        }
-        reviews
+            Some(Remedy::Withdraw) => (
+                Some(text!("To withdraw that decision, run:")),
+                Some(self.command(graded, "--withdraw", &work)?),
+            ),
+            Some(Remedy::Mark) | None => (None, None),
+        };
+        let reason = Text::joined([&reason].into_iter().chain(&advice), ". ").in_language(language);
+        Some(Review { lab, reason, students, affects_grade, command })
     }
 
     fn command(&self, graded: &GradedSubmission, flag: &str, value: &str) -> Option<String> {

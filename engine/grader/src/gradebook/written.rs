@@ -1,30 +1,43 @@
 //! `written-answers.csv`, in which the instructor enters points and comments for the written answers of the whole class.
 //!
 //! A row is identified by a digest of the lab, the question and the answer. So sorting the rows changes nothing, the
-//! members of a team share a row, and a changed answer needs new points.
+//! members of a team share a row, and a changed answer needs new points. A class keeps its marks in its own folder, where the
+//! wall and every sheet of the class meet.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::path::Path;
 
 use labkit_lab::report::csv::{id_cell, line};
 use labkit_lab::{Diagnostic, GradedSubmission, Language, Text, text};
 use labkit_sim::seed::fnv1a;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Grade, Gradebook, Row};
+use super::{Grade, Gradebook, Row, StoredGradebook};
+use crate::class_folder::{MARKS, lock, read_json, write_synced};
 use crate::roster::table::{Record, SEPARATORS, Table, parse_number};
 
+const TITLE_ROWS_MAX: usize = 5;
 const HEADER: [&str; 8] = ["lab", "question", "student", "answer", "points", "points_max", "comment", "key"];
 
 /// The points and comments that the instructor has entered, by key.
-#[derive(Debug, Default)]
-pub struct AnswerSheet(BTreeMap<String, (Option<f64>, String)>);
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct AnswerSheet(BTreeMap<String, Marking>);
+
+/// The points and the comment for one answer.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct Marking {
+    pub points: Option<f64>,
+    pub comment: String,
+}
 
 /// The instructor's verdict on a written answer.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct WrittenMark {
     pub question: String,
-    key: String,
+    pub(super) key: String,
     /// As entered, so possibly above the maximum.
     pub points: Option<f64>,
     pub points_max: u32,
@@ -32,13 +45,17 @@ pub struct WrittenMark {
 }
 
 impl WrittenMark {
+    fn marking(&self) -> Marking {
+        Marking { points: self.points, comment: self.comment.clone() }
+    }
+
     pub(super) fn valid_points(&self) -> Option<f64> {
         self.points.filter(|points| *points <= f64::from(self.points_max))
     }
 }
 
 impl Grade {
-    fn all_marks(&self) -> impl Iterator<Item = &WrittenMark> {
+    pub(super) fn all_marks(&self) -> impl Iterator<Item = &WrittenMark> {
         self.written.iter().chain(&self.earlier_written)
     }
 }
@@ -50,11 +67,16 @@ impl AnswerSheet {
     pub fn read(file: &str, bytes: &[u8]) -> Result<AnswerSheet, Vec<Diagnostic>> {
         let table = Table::decode(file, bytes).map_err(|problem| vec![problem])?;
         let with_columns = SEPARATORS.into_iter().find_map(|separator| {
-            let records = table.records(separator);
-            let column =
-                |name: &str| records.first()?.cells.iter().position(|cell| cell.eq_ignore_ascii_case(name));
-            let columns = [column("key")?, column("points")?, column("comment")?].map(Some);
-            Some((records, columns))
+            let mut records = table.records(separator);
+            let columns_of = |record: &Record| {
+                let column =
+                    |name: &str| record.cells.iter().position(|cell| cell.eq_ignore_ascii_case(name));
+                Some([column("key")?, column("points")?, column("comment")?].map(Some))
+            };
+            // A title or Excel's `sep=` may come first.
+            let mut first = records.iter().take(TITLE_ROWS_MAX + 1).enumerate();
+            let (header, columns) = first.find_map(|(index, record)| Some((index, columns_of(record)?)))?;
+            Some((records.split_off(header), columns))
         });
         let Some((records, [key, points, comment])) = with_columns else {
             let problem = Diagnostic::of_file(
@@ -84,9 +106,51 @@ impl AnswerSheet {
                 .strip_prefix('\'')
                 .filter(|rest| rest.starts_with(['=', '+', '-', '@']))
                 .unwrap_or(comment);
-            sheet.0.insert(row.cell(key).to_lowercase(), (points, plain.to_owned()));
+            sheet.0.insert(row.cell(key).to_lowercase(), Marking { points, comment: plain.to_owned() });
         }
         if problems.is_empty() { Ok(sheet) } else { Err(problems) }
+    }
+
+    pub fn of_class(class: &Path) -> io::Result<AnswerSheet> {
+        Ok(read_json(&class.join(MARKS))?.unwrap_or_default())
+    }
+
+    /// Changes the marks of a class, while nobody else does.
+    pub fn change_in_class<T>(class: &Path, change: impl FnOnce(&mut AnswerSheet) -> T) -> io::Result<T> {
+        let _lock = lock(class, "marks")?;
+        let before = AnswerSheet::of_class(class)?;
+        let mut sheet = before.clone();
+        let result = change(&mut sheet);
+        if sheet != before {
+            write_synced(&class.join(MARKS), &serde_json::to_vec_pretty(&sheet)?)?;
+        }
+        Ok(result)
+    }
+
+    pub fn get(&self, key: &str) -> Marking {
+        self.0.get(key).cloned().unwrap_or_default()
+    }
+
+    pub fn set(&mut self, key: &str, marking: Marking) {
+        self.0.insert(key.to_owned(), marking);
+    }
+
+    /// Adds what was entered into a spreadsheet since the run that wrote it, and the marks that only that run knows. Returns
+    /// their number. An empty row changes nothing, because the answer may have been marked on the wall in the meantime.
+    pub fn take_over(&mut self, spreadsheet: &AnswerSheet, previous: Option<&StoredGradebook>) -> usize {
+        let marks = previous.into_iter().flat_map(StoredGradebook::written_marks);
+        let written = BTreeMap::from_iter(marks.map(|mark| (&mark.key, mark.marking())));
+        let unknown = written
+            .iter()
+            .map(|(key, marking)| (*key, marking))
+            .filter(|(key, _)| !self.0.contains_key(*key));
+        let edited = spreadsheet.0.iter().filter(|(key, marking)| written.get(key) != Some(marking));
+        let mut new =
+            BTreeMap::from_iter(unknown.chain(edited).filter(|(_, marking)| **marking != Marking::default()));
+        new.retain(|key, marking| self.0.get(*key) != Some(marking));
+        let count = new.len();
+        self.0.extend(new.into_iter().map(|(key, marking)| (key.clone(), marking.clone())));
+        count
     }
 
     /// Returns the marks for a submission's answers. Those of the previous gradebook replace missing rows.
@@ -101,8 +165,8 @@ impl AnswerSheet {
             // The letter keeps a spreadsheet from reading the key as a number.
             let key = format!("k{:016x}", fnv1a(format!("{lab}\0{question}\0{}", answer.text).as_bytes()));
             let stored = earlier.into_iter().flat_map(Grade::all_marks).find(|mark| mark.key == key);
-            let stored = stored.map(|mark| (mark.points, mark.comment.clone()));
-            let (points, comment) = self.0.get(&key).cloned().or(stored).unwrap_or_default();
+            let marking = self.0.get(&key).cloned().or(stored.map(WrittenMark::marking));
+            let Marking { points, comment } = marking.unwrap_or_default();
             WrittenMark { question: question.clone(), key, points, points_max: answer.points_max, comment }
         });
         marks.collect()
@@ -113,7 +177,7 @@ impl AnswerSheet {
         let mut marks: Vec<WrittenMark> = earlier.all_marks().cloned().collect();
         marks.retain(|mark| current.iter().all(|other| other.key != mark.key));
         for mark in &mut marks {
-            if let Some((points, comment)) = self.0.get(&mark.key) {
+            if let Some(Marking { points, comment }) = self.0.get(&mark.key) {
                 mark.points = *points;
                 mark.comment.clone_from(comment);
             }
@@ -131,7 +195,7 @@ impl AnswerSheet {
             .map(|mark| &mark.key)
             .collect();
         let count =
-            self.0.iter().filter(|(key, (points, _))| points.is_some() && !used.contains(key)).count();
+            self.0.iter().filter(|(key, marking)| marking.points.is_some() && !used.contains(key)).count();
         let file = AnswerSheet::FILE;
         (count > 0).then(|| text!("{file}: the points in some rows ({count}) no longer count, because the answer was replaced or the key was edited"))
     }

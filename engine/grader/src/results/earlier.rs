@@ -61,7 +61,11 @@ impl Results {
         let options = |made_with: &MadeWith| (made_with.scripts, made_with.replay_only);
         let mut submissions = Vec::new();
         let mut reports = Vec::new();
-        for stored in self.stored_reports(fresh.map(String::as_str))? {
+        let fresh = BTreeSet::from_iter(fresh.map(String::as_str));
+        for stored in self.stored_reports(fresh.iter().copied())? {
+            if fresh.contains(current_member_id(&stored, roster)) {
+                continue;
+            }
             let Some((stored, copy)) = self.latest_copy(stored) else { continue };
             if options(&stored.made_with) == options(&self.made_with)
                 && let Some(submitted) = kept_submission(&stored, &copy, roster, rules)
@@ -117,7 +121,13 @@ impl Results {
         let (mut merge, mut kept) = (Merge::default(), BTreeMap::new());
         for stored in self.stored_reports(graded.iter().map(String::as_str))? {
             let student = stored.graded.student.clone();
-            let successor = by_origin.get(&origin(&student, stored.graded.source.as_ref()));
+            let member_id = current_member_id(&stored, roster);
+            let is_renamed_member = member_id != student;
+            let successor = if is_renamed_member {
+                by_origin.get(&(member_id.to_owned(), None))
+            } else {
+                by_origin.get(&origin(&student, stored.graded.source.as_ref()))
+            };
             let unnumbered = || {
                 by_origin.range((student.clone(), None)..).next().filter(|((name, _), _)| *name == student)
             };
@@ -133,7 +143,7 @@ impl Results {
             };
             let successor = successor
                 .filter(|successor| stored.graded.outcome != Outcome::Graded || !is_pending(successor));
-            match successor.filter(|own| self.is_same_submission(&stored, own)) {
+            match successor.filter(|own| is_renamed_member || self.is_same_submission(&stored, own)) {
                 _ if graded.contains(student.as_str()) => {}
                 Some(own) => {
                     if let Some(renamed) =
@@ -197,6 +207,12 @@ impl Results {
             .filter(|path| path.exists())
             .try_for_each(fs::remove_file)
     }
+}
+
+/// The instructor can correct the ID of a class's member, or merge two members.
+fn current_member_id<'a>(stored: &'a StoredReport, roster: &'a Roster) -> &'a str {
+    let GradedSubmission { student, source, .. } = &stored.graded;
+    if source.as_ref().is_some_and(Source::is_of_class) { roster.current_id(student) } else { student }
 }
 
 /// Describes the copy of a submission. Returns `None` for a report of the first releases, which lacks the student's ids.

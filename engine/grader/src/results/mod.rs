@@ -410,6 +410,11 @@ fn no_newer_time() -> Text {
     )
 }
 
+/// Returns the path of a student's JSON report in the folder of a gradebook.
+pub(crate) fn report_in_course(out: &Path, lab: &str, student: &str) -> PathBuf {
+    out.join(lab_folder::folder_name(lab)).join("reports").join(format!("{}.json", file_name(student)))
+}
+
 /// Reads the picture of a student's run from the folder of a lab.
 pub(crate) fn read_picture(folder: &Path, student: &str) -> Option<String> {
     fs::read_to_string(picture_path(folder, student)).ok()

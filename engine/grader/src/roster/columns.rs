@@ -189,6 +189,7 @@ impl Columns {
             section: readable(row.cell(self.section).as_ref()),
             team: readable(row.cell(self.team).as_ref()),
             enrollment: Enrollment::Listed,
+            former_ids: Vec::new(),
         };
         student.with_id()
     }

@@ -24,7 +24,7 @@ pub(crate) use assignment::Assignment;
 use file::{PROBLEMS_MAX, RosterEntry, RosterFile};
 use student::name_keys;
 pub use student::{Enrollment, Student};
-pub(crate) use student::{contains_name, id_key, is_same_alias, team_key};
+pub(crate) use student::{contains_name, id_key, is_same_alias, is_same_name, team_key};
 pub(crate) use worksheet::Worksheet;
 
 #[derive(Debug, Default)]
@@ -113,12 +113,33 @@ impl Roster {
         count
     }
 
-    /// Adds a student whom no file lists, and returns the student's id on the roster.
-    pub(crate) fn enroll(&mut self, student: Student) -> String {
-        let known = student.identifiers().chain([&student.id]).find_map(|id| self.by_id(id));
-        let index =
-            known.unwrap_or_else(|| self.insert(Student { enrollment: Enrollment::Listed, ..student }));
-        self.students[index].id.clone()
+    /// Replaces the students by the members of a class. `places` has the new index of each current student.
+    pub(crate) fn replace_students(
+        &mut self,
+        students: impl Iterator<Item = Student>,
+        places: &[Option<usize>],
+    ) {
+        let Roster { mut receipts, worksheets, assignments, is_of_brightspace, .. } = std::mem::take(self);
+        for receipt in receipts.values_mut() {
+            receipt.student = receipt.student.and_then(|index| places[index]);
+        }
+        *self = Roster { receipts, worksheets, assignments, is_of_brightspace, ..Roster::default() };
+        for student in students {
+            let key = student.key();
+            let index = self.insert(student);
+            // Another member may still have this ID as a login or an address.
+            self.by_id.insert(key, index);
+        }
+        for (index, student) in self.students.iter().enumerate() {
+            for former in &student.former_ids {
+                self.by_id.entry(id_key(former)).or_insert(index);
+            }
+        }
+    }
+
+    /// Returns the ID that a student has now.
+    pub(crate) fn current_id<'a>(&'a self, id: &'a str) -> &'a str {
+        self.by_id(id).map_or(id, |index| &self.students[index].id)
     }
 
     /// Returns a warning if the id of a student of an earlier run now belongs to someone else.
@@ -187,8 +208,7 @@ impl Roster {
             self.by_id.entry(id_key(id)).or_insert(index);
         }
         student.complete(other);
-        // Moodle lists a student's groups in one cell.
-        let sections = student.section.split(", ").map(|section| (false, section));
+        let sections = student.sections().map(|section| (false, section));
         for (is_team, name) in
             sections.chain([(true, student.team.as_str())]).filter(|(_, name)| !team_key(name).is_empty())
         {

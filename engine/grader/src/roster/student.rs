@@ -32,6 +32,9 @@ pub struct Student {
     #[serde(skip_serializing_if = "String::is_empty")]
     pub team: String,
     pub enrollment: Enrollment,
+    /// The IDs that a member of a class has had before.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub former_ids: Vec<String>,
 }
 
 /// Whether a student is on the roster.
@@ -48,7 +51,7 @@ pub enum Enrollment {
 
 impl Student {
     /// Sets `id` from the other fields.
-    pub(crate) fn with_id(self) -> Student {
+    pub fn with_id(self) -> Student {
         let id = self.identifiers().chain([&self.canvas_id, &self.name]).find(|id| !id.is_empty());
         Student { id: id.cloned().unwrap_or_default(), ..self }
     }
@@ -60,6 +63,19 @@ impl Student {
 
     pub fn has_id(&self, id: &str) -> bool {
         self.identifiers().chain([&self.id]).any(|own| id_key(own) == id_key(id))
+    }
+
+    pub fn had_id(&self, id: &str) -> bool {
+        self.former_ids.iter().any(|former| id_key(former) == id_key(id))
+    }
+
+    /// Moodle lists a student's groups in one cell.
+    pub fn sections(&self) -> impl Iterator<Item = &str> {
+        self.section.split(", ").filter(|section| !section.is_empty())
+    }
+
+    pub(crate) fn is_in_section(&self, name: &str) -> bool {
+        self.sections().any(|section| id_key(section) == id_key(name))
     }
 
     /// The identifiers that no other student can have.
@@ -74,13 +90,17 @@ impl Student {
 
     /// Everything that the student may have passed to `labkit start --student`, with `id` first.
     pub(crate) fn aliases(&self) -> Vec<String> {
-        let others = self.identifiers().map(String::as_str).chain([self.mailbox(), &self.name]);
+        let others = self
+            .identifiers()
+            .chain(&self.former_ids)
+            .map(String::as_str)
+            .chain([self.mailbox(), &self.name]);
         let others = others.filter(|alias| !alias.is_empty() && *alias != self.id);
         [self.id.as_str()].into_iter().chain(others).map(str::to_owned).collect()
     }
 
     /// Whether both have an identifier of the same kind, and it differs.
-    pub(super) fn contradicts(&self, other: &Student) -> bool {
+    pub(crate) fn contradicts(&self, other: &Student) -> bool {
         let differ = |a: &str, b: &str| !a.is_empty() && !b.is_empty() && id_key(a) != id_key(b);
         differ(&self.number, &other.number)
             || differ(&self.login, &other.login)
@@ -118,6 +138,10 @@ pub(super) fn name_keys(name: &str) -> BTreeSet<String> {
     let words = plain_words(name);
     let firsts = 0..words.len().min(WORDS_MAX);
     firsts.map(|first| [&words[first..], &words[..first]].concat().concat()).collect()
+}
+
+pub(crate) fn is_same_name(a: &str, b: &str) -> bool {
+    !name_keys(a).is_disjoint(&name_keys(b))
 }
 
 /// Returns the name of a team as Canvas spells it in the name of a file: `Team Blue` is `teamblue`.

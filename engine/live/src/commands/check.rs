@@ -5,6 +5,7 @@ use labkit_lab::{Text, Verdict, text};
 
 use super::{exam, lesson};
 use crate::failure::Outcome;
+use crate::finish::nothing_to_submit;
 use crate::layout::{NO_BREAK, pad};
 use crate::protocol::replies::{CheckResults, CheckView, LostPoints, Question, SetbackView};
 use crate::protocol::{Client, requests};
@@ -334,6 +335,9 @@ pub(super) fn task_done() -> Text {
 
 /// What to do when every task is complete.
 pub fn all_done(screen: &Screen) -> Text {
+    if screen.is_in_class {
+        return Text::joined(&[text!("All done."), nothing_to_submit()], " ");
+    }
     if screen.is_workstation {
         return text!("All done. Next: labkit submit.");
     }
@@ -341,7 +345,12 @@ pub fn all_done(screen: &Screen) -> Text {
 }
 
 /// What to do at the end of a lab in which the student has left a task unfinished.
-pub(super) fn retry_or_submit(number: usize) -> Text {
+pub(super) fn retry_or_submit(screen: &Screen, number: usize) -> Text {
+    if screen.is_in_class {
+        return text!(
+            "Task {number} is still unfinished. To retry it, run labkit reset --task {number}. Your work in the other tasks is kept."
+        );
+    }
     text!(
         "Task {number} is still unfinished. To retry it, run labkit reset --task {number}. Your work in the other tasks is kept. Otherwise, run labkit submit."
     )
@@ -376,17 +385,19 @@ fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
         !checked.can_earn_more(task) && task.checks.iter().any(|check| checked.is_out_of_tries(check));
     let text = match index + 1 == checked.tasks.len() {
         false if checked.is_waiting => task_done(),
-        true if is_stuck || checked.is_last_task_solved() => {
-            checked.task_to_retry().map_or_else(|| text!("Next: labkit submit"), retry_or_submit)
-        }
+        true if is_stuck || checked.is_last_task_solved() => match checked.task_to_retry() {
+            Some(number) => retry_or_submit(screen, number),
+            None if screen.is_in_class => nothing_to_submit(),
+            None => text!("Next: labkit submit"),
+        },
         false if is_stuck => text!("Next: labkit next"),
         _ if checked.is_attempted => text!(
             "If you are stuck, run labkit hint. If a command has gone wrong, labkit undo takes it back."
         ),
-        true => text!(
+        true if !screen.is_in_class => text!(
             "Run labkit task to read the task again, or labkit hint if you are stuck. You can run labkit submit even if some checks still fail."
         ),
-        false => text!(
+        _ => text!(
             "Run labkit task to read the task again, or labkit hint if you are stuck. Check again after each step, or run labkit watch to check continuously."
         ),
     };

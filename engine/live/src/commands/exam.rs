@@ -2,8 +2,9 @@
 
 use std::cmp::Ordering;
 
-use labkit_lab::text;
+use labkit_lab::{Text, text};
 
+use crate::finish::nothing_to_submit;
 use crate::layout::format_duration;
 use crate::protocol::replies::{CheckResults, ExamView, ExportedSubmission};
 use crate::screen::{Screen, Style};
@@ -34,10 +35,14 @@ pub fn print_rules(screen: &Screen, exam: &ExamView) {
     if exam.is_practice {
         return screen.print_prose(text!("There are no checks or hints, and the time keeps running if you stop the lab. When you have repaired this drill, or to skip it, run `labkit next`. To return to a drill, run `labkit goto NUMBER`. After an interruption, continue with `labkit drill --exam`."));
     }
-    if exam.attempt > 1 {
+    if exam.attempt > 1 && !screen.is_in_class {
         screen.print_prose(text!("The time of your previous attempt is up, and your instructor will see that this is a new one. To submit the previous attempt instead, run labkit restore previous, and then labkit submit."));
     }
-    screen.print_prose(text!("There are no checks or hints, and the time keeps running if you pause, reset or stop the lab. `labkit check` shows the current task, `labkit next` begins the next one, and `labkit submit` writes your submission."));
+    screen.print_prose(if screen.is_in_class {
+        text!("There are no checks or hints, and the time keeps running if you pause, reset or stop the lab. `labkit check` shows the current task, and `labkit next` begins the next one. Your work goes to the class server as you go.")
+    } else {
+        text!("There are no checks or hints, and the time keeps running if you pause, reset or stop the lab. `labkit check` shows the current task, `labkit next` begins the next one, and `labkit submit` writes your submission.")
+    });
     screen.print_prose(if exam.allows_undo {
         text!("`labkit undo` takes back a command. Only your last work is graded.")
     } else {
@@ -76,12 +81,17 @@ pub(super) fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
     if checked.exam.is_some_and(|exam| exam.is_practice) {
         return screen.wrap("", text!("To read the ticket again, run labkit task. To go on, run labkit next. To return to a drill, run labkit goto NUMBER."));
     }
-    let next = if checked.exam.is_some_and(|exam| exam.any_order) {
+    let is_in_any_order = checked.exam.is_some_and(|exam| exam.any_order);
+    let next = if is_in_any_order && screen.is_in_class {
+        text!("To open another task, run labkit goto NUMBER.")
+    } else if is_in_any_order {
         text!(
             "To open another task, run labkit goto NUMBER. When you have finished all of them, run labkit submit."
         )
     } else if index + 1 < checked.tasks.len() {
         text!("When you have finished this task, run labkit next. To return to it, you have to reset it.")
+    } else if screen.is_in_class {
+        Text::joined(&[text!("This is the last task."), nothing_to_submit()], " ")
     } else {
         text!("This is the last task. When you have finished it, run labkit submit.")
     };
@@ -95,6 +105,9 @@ fn time_is_up(screen: &Screen, exam: &ExamView) -> Vec<String> {
     if exam.is_practice {
         return screen
             .wrap("", text!("Your actions are no longer recorded. For your report, run labkit next."));
+    }
+    if screen.is_in_class {
+        return screen.wrap("", text!("Your actions are no longer recorded. The last work that reached the class server in time counts."));
     }
     let text = text!(
         "Your actions are no longer recorded. To submit the work that you did in time, run labkit submit."

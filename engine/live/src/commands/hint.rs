@@ -31,7 +31,9 @@ pub fn page(screen: &Screen, hints: &Hints) -> Vec<String> {
         page.extend(screen.wrap("  ", &hint.text));
     }
     let more = match (hints.given.is_empty(), hints.left) {
-        _ if hints.is_complete => hints.task_to_retry.map_or_else(|| all_done(screen), retry_or_submit),
+        _ if hints.is_complete => {
+            hints.task_to_retry.map_or_else(|| all_done(screen), |number| retry_or_submit(screen, number))
+        }
         (true, 0) => {
             text!("There are no hints for the remaining checks. Run labkit check to see why they fail.")
         }

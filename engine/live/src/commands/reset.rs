@@ -58,7 +58,7 @@ fn exam_warning(exam: &ExamView, is_one_task: bool) -> Text {
         )
     } else if exam.seconds_left == 0 && !exam.is_practice {
         text!(
-            "The time for this exam is up. If you reset it, labkit submit will no longer contain the work that you did in time. Reset the whole exam?"
+            "The time for this exam is up. If you reset it, the lab no longer has the work that you did in time. Reset the whole exam?"
         )
     } else {
         text!(

@@ -239,7 +239,7 @@ pub(super) async fn next(live: &LiveLab) -> Result<CheckResults, Failure> {
     let next = live.with_host_timeout(live.session.next()).await?;
     next.map_err(|error| {
         Failure::usage(error).next(match live.session.mode().shows_results() {
-            false => text!("when you have finished, run labkit submit"),
+            false => crate::finish_advice(live.options().is_in_class),
             true => text!("labkit check shows your progress"),
         })
     })?;

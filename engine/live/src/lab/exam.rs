@@ -75,8 +75,12 @@ pub(super) fn no_undo() -> Failure {
 /// Fails if the lab is an exam whose time is up.
 pub(super) fn require_time(live: &LiveLab) -> Result<(), Failure> {
     if live.exam().is_some_and(|exam| exam.seconds_left == 0) {
-        return Err(Failure::failed(text!("the time for this exam is up"))
-            .next(text!("to submit the work that you did in time, run labkit submit")));
+        let next = if live.options().is_in_class {
+            crate::finish_advice(true)
+        } else {
+            text!("to submit the work that you did in time, run labkit submit")
+        };
+        return Err(Failure::failed(text!("the time for this exam is up")).next(next));
     }
     Ok(())
 }

@@ -24,6 +24,8 @@ pub struct LiveOptions {
     /// Language of the person who started the lab.
     pub language: Language,
     pub pace: TaskPace,
+    /// Whether a class server receives the work, so that the student submits nothing.
+    pub is_in_class: bool,
     pub(crate) disk: WorkstationDisk,
     pub(super) work: Arc<Mutex<OpenWork>>,
 }
@@ -36,6 +38,7 @@ impl LiveOptions {
             student: watch::Sender::new(student),
             language,
             pace: TaskPace::Auto,
+            is_in_class: false,
             disk: WorkstationDisk::default(),
             work: Arc::new(Mutex::new(work)),
         }

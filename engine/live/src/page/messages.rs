@@ -21,6 +21,9 @@ pub struct Start {
     pub lab: Option<String>,
     pub language: Language,
     pub student: Option<String>,
+    /// Whether the page sends the work to a class server.
+    #[serde(default)]
+    pub is_in_class: bool,
     /// The lines that the page has stored, or the journal in a link. A host with its own storage ignores it.
     pub work: Option<String>,
     /// A random ID that the browser keeps.

@@ -55,6 +55,7 @@ impl Standalone {
         let outbox = Outbox { sender: channel.to_page.clone(), language: start.language };
         let mut options = LiveOptions::new(lab, start.student.clone(), start.language);
         options.pace = TaskPace::Student;
+        options.is_in_class = start.is_in_class;
         let host = PageStorage { options, machine, outbox, saves: watch::Sender::new(0) };
         let mut lab =
             Standalone { host, channel, restart: Restart::default(), secret, exam: None, notes: Vec::new() };

@@ -175,6 +175,7 @@ impl Labkit {
         Screen {
             json: early.json,
             is_workstation: true,
+            is_in_class: self.lab.options().is_in_class,
             width: usize::from(width).max(24),
             height: height.into(),
             is_terminal: is_terminal(&call.io.stdout),

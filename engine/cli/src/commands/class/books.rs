@@ -1,15 +1,14 @@
 //! Builds what a class serves: the students' book and handout, and the same for each exam.
 //!
-//! They are built by labkit's own commands in other processes, so that the server does not keep their memory. A restart
-//! reuses them unless the course, labkit or the released labs have changed.
+//! A restart reuses them unless the course, labkit or the released labs have changed.
 
 use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{Command, Output, Stdio};
 
 use labkit_class::Folder;
-use labkit_lab::{LabEntry, Text, files_below, text};
+use labkit_lab::{LabEntry, Release, Text, files_below, text};
 use labkit_live::{Exit, Failure, Screen};
 use labkit_sim::seed::fnv1a;
 use zip::ZipWriter;
@@ -19,6 +18,11 @@ use crate::arguments::Global;
 use crate::course::{self, OpenCourse};
 use crate::files::{FolderFiles, cannot_write, executable};
 use crate::progress_bar::Progress;
+
+/// The file that says what the books were built from.
+const INPUTS: &str = "inputs";
+const FOLDERS_OF_PAGES: [&str; 3] = ["chapters", "locales", "drills"];
+const ENDINGS_OF_PAGES: [&str; 10] = ["md", "yaml", "yml", "png", "jpg", "jpeg", "gif", "svg", "webp", "pdf"];
 
 /// This program, with the course of the class.
 pub struct Labkit {
@@ -44,84 +48,112 @@ impl Labkit {
     }
 }
 
-/// Runs a command, and returns its messages if it has produced nothing. A score below full marks is no failure.
-pub fn output(mut command: Command) -> Result<(), Text> {
-    let output = command.output().map_err(|error| Text::of_io_error(&error))?;
-    let messages = String::from_utf8_lossy(&output.stderr);
+/// Returns the messages of a command if it has produced nothing. A score below full marks is no failure.
+pub fn messages(output: io::Result<Output>) -> Result<(), Text> {
+    let output = output.map_err(|error| Text::of_io_error(&error))?;
     match output.status.code() {
         Some(0) => Ok(()),
         Some(code) if code != Exit::Usage as i32 && !output.stdout.is_empty() => Ok(()),
-        _ => Err(Text::plain(messages.trim())),
+        _ => Err(Text::plain(String::from_utf8_lossy(&output.stderr).trim())),
     }
 }
 
-pub fn exams(course: &OpenCourse) -> Vec<&str> {
-    course.loaded.course.entries().filter(|entry| entry.exam).map(LabEntry::name).collect()
+pub struct Books {
+    pub labkit: Labkit,
+    pub folder: Folder,
+    pub engine: Option<PathBuf>,
 }
 
-pub fn build(
-    screen: &Screen,
-    labkit: &Labkit,
-    course: &OpenCourse,
-    folder: &Folder,
-    engine: Option<&Path>,
-) -> Result<(), Failure> {
-    let (stamp, inputs) = (folder.book().with_file_name("inputs"), inputs(labkit, course, engine));
-    if fs::read_to_string(&stamp).is_ok_and(|earlier| earlier == inputs) {
-        return Ok(());
-    }
-    let progress = Progress::spinning(screen);
-    progress.set_message(text!("writing the book"));
-    let site = stamp.parent().unwrap_or(folder.path());
-    let unwritable = |error| cannot_write(site, &error);
-    let _ = fs::remove_dir_all(site);
-    fs::create_dir_all(folder.exams()).map_err(unwritable)?;
-    let run = |mut command: Command, words: &[&str], out: &Path| {
-        command.args(["--lang", screen.language.code()]).args(words).arg("--out").arg(out);
-        command.args(
-            engine
-                .filter(|_| words[0] == "book")
-                .iter()
-                .flat_map(|engine| ["--engine".as_ref(), engine.as_os_str()]),
+impl Books {
+    /// The earlier books are served until the new ones are complete.
+    pub fn build(&self, screen: &Screen, course: &OpenCourse, edition: &str) -> Result<(), Failure> {
+        let version =
+            |path: &Path| path.metadata().map(|metadata| (metadata.len(), metadata.modified().ok())).ok();
+        let inputs = format!(
+            "{:?} {:?} {edition}",
+            version(&self.labkit.program),
+            self.engine.as_deref().map(version)
         );
-        output(command).map_err(Failure::usage)
-    };
-    let handouts = tempfile::tempdir_in(site).map_err(unwritable)?;
-    let practice = handouts.path().join(".practice");
-    run(labkit.with_course(), &["book", "build", "--student"], &folder.book())?;
-    run(labkit.with_course(), &["pack", "--student"], &practice)?;
-    pack(&practice, &folder.book().join("class/handout.zip")).map_err(unwritable)?;
-    for exam in exams(course) {
-        let (handout, book) = (handouts.path().join(exam), folder.exams().join(exam));
-        run(labkit.with_course(), &["pack", "--exam", exam], &handout)?;
-        run(labkit.with(Some(&handout.join("labs"))), &["book", "build", "--student"], &book)?;
-        pack(&handout, &book.join("handout.zip")).map_err(unwritable)?;
+        let site = self.folder.site();
+        if fs::read_to_string(site.join(INPUTS)).is_ok_and(|earlier| earlier == inputs) {
+            return Ok(());
+        }
+        let progress = Progress::spinning(screen);
+        progress.set_message(text!("writing the book"));
+        let (new, old) = (site.with_extension("new"), site.with_extension("old"));
+        let unwritable = |error| cannot_write(&site, &error);
+        for leftover in [&new, &old] {
+            let _ = fs::remove_dir_all(leftover);
+        }
+        self.write(screen, course, &new)?;
+        fs::write(new.join(INPUTS), inputs).map_err(unwritable)?;
+        if site.exists() {
+            fs::rename(&site, &old).map_err(unwritable)?;
+        }
+        fs::rename(&new, &site).map_err(unwritable)?;
+        let _ = fs::remove_dir_all(old);
+        Ok(())
     }
-    fs::write(&stamp, inputs).map_err(unwritable)
+
+    fn write(&self, screen: &Screen, course: &OpenCourse, site: &Path) -> Result<(), Failure> {
+        let unwritable = |error| cannot_write(site, &error);
+        let (labkit, book, exams) = (&self.labkit, site.join("book"), site.join("exams"));
+        fs::create_dir_all(&exams).map_err(unwritable)?;
+        let run = |mut command: Command, words: &[&str], out: &Path| {
+            command.args(["--lang", screen.language.code()]).args(words).arg("--out").arg(out);
+            if words[0] == "book"
+                && let Some(engine) = &self.engine
+            {
+                command.arg("--engine").arg(engine);
+            }
+            messages(command.output()).map_err(Failure::usage)
+        };
+        let handouts = tempfile::tempdir_in(site).map_err(unwritable)?;
+        let practice = handouts.path().join(".practice");
+        run(labkit.with_course(), &["book", "build", "--student"], &book)?;
+        run(labkit.with_course(), &["pack", "--student"], &practice)?;
+        pack(&practice, &book.join("class/handout.zip")).map_err(unwritable)?;
+        for exam in course.loaded.course.entries().filter(|entry| entry.exam).map(LabEntry::name) {
+            let (handout, book) = (handouts.path().join(exam), exams.join(exam));
+            run(labkit.with_course(), &["pack", "--exam", exam], &handout)?;
+            run(labkit.with(Some(&handout.join("labs"))), &["book", "build", "--student"], &book)?;
+            pack(&handout, &book.join("handout.zip")).map_err(unwritable)?;
+        }
+        Ok(())
+    }
+
+    /// Returns a digest of the course's files, and of which labs are released now.
+    pub fn edition(&self, course: &OpenCourse) -> String {
+        let source = course::files(self.labkit.course.as_deref());
+        // The folder of the class may be inside the course's, so only the labs and the pages count.
+        let labs = course.labs().map(|(_, lab)| lab.dir.to_string_lossy().into_owned());
+        let pages = source.list("").into_iter().filter(|name| {
+            FOLDERS_OF_PAGES.contains(&name.as_str())
+                || source.read(name).is_ok_and(|bytes| is_for_the_book(name, &bytes))
+        });
+        let sessions = course.loaded.course.sessions.iter().map(|session| session.id.clone());
+        // The built-in course changes only with labkit.
+        let paths = labs.chain(pages).chain(sessions).filter(|_| self.labkit.course.is_some());
+        let files = paths.flat_map(|path| {
+            let own = source.read(&path).map(|bytes| (path.clone(), bytes));
+            files_below(source.as_ref(), &path).0.into_iter().chain(own)
+        });
+        let digests = files.flat_map(|(path, bytes)| [fnv1a(path.as_bytes()), fnv1a(&bytes)]);
+        let now = crate::real_time::date();
+        let withheld = course.loaded.course.entries().map(|entry| u8::from(entry.is_withheld(now)));
+        let release = Release::current().to_string().into_bytes();
+        format!(
+            "{:016x}",
+            fnv1a(&Vec::from_iter(digests.flat_map(u64::to_le_bytes).chain(withheld).chain(release)))
+        )
+    }
 }
 
-/// Describes everything that the books depend on.
-fn inputs(labkit: &Labkit, course: &OpenCourse, engine: Option<&Path>) -> String {
-    let version =
-        |path: &Path| path.metadata().map(|metadata| (metadata.len(), metadata.modified().ok())).ok();
-    let entries = course.loaded.course.entries();
-    let withheld: Vec<bool> = entries.map(|entry| entry.is_withheld(crate::real_time::date())).collect();
-    let source = course::files(labkit.course.as_deref());
-    // The folder of the class may be inside the course's, so only the labs and the pages count.
-    let labs = course.labs().map(|(_, lab)| lab.dir.to_string_lossy().into_owned());
-    let pages = source.list("").into_iter().filter(|name| {
-        source.list(name).is_empty() || ["chapters", "locales", "drills"].contains(&name.as_str())
-    });
-    let sessions = course.loaded.course.sessions.iter().map(|session| session.id.clone());
-    let files = labs.chain(pages).chain(sessions).flat_map(|path| {
-        let own = source.read(&path).map(|bytes| (path.clone(), bytes));
-        files_below(source.as_ref(), &path).0.into_iter().chain(own)
-    });
-    let digests: Vec<u8> = files
-        .flat_map(|(path, bytes)| [fnv1a(path.as_bytes()), fnv1a(&bytes)])
-        .flat_map(u64::to_le_bytes)
-        .collect();
-    format!("{:?} {:?} {withheld:?} {:x}", version(&labkit.program), engine.map(version), fnv1a(&digests))
+/// An instructor keeps the roster, the policy and logs beside `course.yaml`, too.
+fn is_for_the_book(name: &str, bytes: &[u8]) -> bool {
+    let ending = name.rsplit_once('.').map(|(_, ending)| ending.to_lowercase()).unwrap_or_default();
+    let is_policy = ending != "md" && String::from_utf8_lossy(bytes).contains("GradingPolicy");
+    ENDINGS_OF_PAGES.contains(&ending.as_str()) && !name.starts_with('.') && !is_policy
 }
 
 fn pack(folder: &Path, out: &Path) -> io::Result<()> {

@@ -1,13 +1,14 @@
 //! `labkit class`: serves a class, and changes its students while the server runs or not.
 
 mod books;
+mod host;
 mod serve;
 
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use labkit_class::{Folder, Seat};
-use labkit_grader::class_folder::SETTINGS;
+use labkit_class::{Author, Folder};
+use labkit_grader::class_folder::{Member, SETTINGS};
 use labkit_lab::text;
 use labkit_live::help::examples;
 use labkit_live::{Exit, Failure, Outcome, Screen};
@@ -20,7 +21,8 @@ use crate::files::{cannot_read, cannot_write, check_release};
 pub enum ClassCommand {
     /// Serve the students' book, and store their work in a folder.
     ///
-    /// With a roster, each student gets a personal link. Without one, the class is a workshop with one link for all.
+    /// With a roster, each student gets a personal link. Without one, the class is a workshop with one link for all. The
+    /// wall has the gradebook, the deadlines and the exams.
     #[command(after_help = examples(&[
         "labkit class serve workshop --listen 0.0.0.0:8080",
         "labkit class serve fall --roster roster.csv --url https://example.edu/k8s/",
@@ -52,17 +54,23 @@ pub fn run(screen: &Screen, global: &Global, command: ClassCommand) -> Outcome {
     match command {
         ClassCommand::Serve(arguments) => return serve::run(screen, global, &arguments),
         ClassCommand::Link(arguments) => {
-            let (folder, seat) = arguments.find()?;
-            print_link(folder.link(&seat).map_err(|error| cannot_read(&arguments.dir, &error))?);
+            let (folder, member) = arguments.find()?;
+            print_link(folder.link(&member).map_err(|error| cannot_read(&arguments.dir, &error))?);
         }
         ClassCommand::Revoke(arguments) => {
-            let (folder, seat) = arguments.find()?;
-            print_link(folder.revoke(&seat).map_err(|error| cannot_write(&arguments.dir, &error))?);
+            let (folder, member) = arguments.find()?;
+            print_link(
+                folder
+                    .revoke(member.key(), &Author::Command)
+                    .map_err(|error| cannot_write(&arguments.dir, &error))?,
+            );
         }
         ClassCommand::Forget(arguments) => {
-            let (folder, seat) = arguments.find()?;
-            folder.forget(&seat).map_err(|error| cannot_write(&arguments.dir, &error))?;
-            let id = &seat.student.id;
+            let (folder, member) = arguments.find()?;
+            folder
+                .forget(member.key(), &Author::Command)
+                .map_err(|error| cannot_write(&arguments.dir, &error))?;
+            let id = &member.student.id;
             if screen.json {
                 screen.print_json(&json!({"forgotten": id}));
             } else {
@@ -74,18 +82,20 @@ pub fn run(screen: &Screen, global: &Global, command: ClassCommand) -> Outcome {
 }
 
 impl StudentArguments {
-    fn find(&self) -> Result<(Folder, Seat), Failure> {
+    fn find(&self) -> Result<(Folder, Member), Failure> {
         let (dir, id) = (self.dir.display(), &self.student);
         check_release(&self.dir.join(SETTINGS))?;
         let folder = Folder::existing(&self.dir).ok_or_else(|| {
             Failure::usage(text!("{dir} is not the folder of a class")).next("labkit class serve DIR")
         })?;
-        let (seat, links) =
-            (folder.find(id).map_err(|error| cannot_read(&self.dir, &error))?, folder.links());
+        let (member, links) = (
+            folder.members().map_err(|error| cannot_read(&self.dir, &error))?.find(id).cloned(),
+            folder.links(),
+        );
         let missing = || {
             Failure::usage(text!("the class has no student {id}"))
                 .next(text!("{links} lists the students", links = links.display()))
         };
-        Ok((folder, seat.ok_or_else(missing)?))
+        Ok((folder, member.ok_or_else(missing)?))
     }
 }

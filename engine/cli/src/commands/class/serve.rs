@@ -4,32 +4,34 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use labkit_class::{ClassLab, Course, Folder, Listener, Room};
-use labkit_grader::class_folder::{POLICY, SETTINGS, is_class_folder};
-use labkit_grader::{CourseDownloads, KnownLab, Roster};
-use labkit_lab::{Language, Text, text};
+use labkit_class::{Folder, Listener, Room};
+use labkit_grader::KnownLab;
+use labkit_grader::class_folder::{SETTINGS, enrolled};
+use labkit_lab::{Text, text};
 use labkit_live::{Failure, Outcome, Screen, Style};
 use serde_json::json;
 
-use super::books::{self, Labkit};
+use super::host::ClassHost;
 use crate::arguments::Global;
 use crate::commands::book::module;
 use crate::commands::grade::inputs::{read_policy, read_rosters};
 use crate::course::{self, OpenCourse};
-use crate::files::{cannot_create, cannot_read, cannot_write, check_release, write_atomically};
+use crate::files::{cannot_create, cannot_read, cannot_write, check_release};
 
 #[derive(Debug, Args)]
 pub struct ServeArguments {
     /// The folder for the students' work. It is created if it does not exist.
     dir: PathBuf,
-    /// The list of students: a CSV file from your learning platform or a spreadsheet. Can be repeated.
+    /// The list of students: a CSV file from your learning platform or a spreadsheet. The class follows its changes. Can be
+    /// repeated [default: DIR/roster.csv, if it exists].
     #[arg(long, value_name = "FILE")]
     roster: Vec<PathBuf>,
-    /// A YAML file with weights, deadlines, late penalties and overrides.
+    /// A YAML file with weights, deadlines, late penalties and overrides. The wall edits this file [default:
+    /// DIR/grading.yaml].
     #[arg(long, value_name = "FILE")]
     policy: Option<PathBuf>,
     /// The address and port to listen on. Use 0.0.0.0:8080 to let other computers connect.
-    #[arg(long, value_name = "ADDRESS", default_value = "127.0.0.1:8080")]
+    #[arg(long, value_name = "ADDRESS", default_value = "127.0.0.1:8080", value_parser = parse_address)]
     listen: SocketAddr,
     /// The address at which students reach the class, if it has a name or is behind a proxy.
     #[arg(long)]
@@ -49,27 +51,35 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ServeArguments) -> Outc
     let (course, dir) = (course::open(global)?, &arguments.dir);
     check_release(&dir.join(SETTINGS))?;
     let has_engine = module::find(arguments.engine.as_deref())?.is_some();
-    let listed = read_rosters(&arguments.roster)?;
+    // A server must come back after a crash, so a mistake in a file that the class already follows only shows on the wall.
+    if Folder::existing(dir).is_none_or(|folder| !folder.follows_rosters(&arguments.roster)) {
+        read_rosters(&arguments.roster)?;
+    }
     crate::open_files::raise_limit();
     let listener = listen(arguments)?;
-    let address = listener.address().map_err(|error| Failure::failed(text!("cannot serve: {error}")))?;
+    let cannot_serve =
+        |error| Failure::failed(text!("cannot serve: {error}", error = Text::of_io_error(&error)));
+    let address = listener.address().map_err(cannot_serve)?;
     let url = url(arguments, address)?;
     let folder = Folder::create(dir).map_err(|error| cannot_create(dir, &error))?;
     let lock = folder.lock().map_err(|error| cannot_write(dir, &error))?;
     let _lock =
         lock.ok_or_else(|| Failure::usage(text!("another server is using {dir}", dir = dir.display())))?;
-    keep_policy(arguments, &course)?;
-    let labkit = Labkit::new(global)?;
+    check_policy(arguments, &course, &folder)?;
+    link_files(screen, arguments, &folder).map_err(|error| cannot_write(dir, &error))?;
     if !has_engine {
         screen.warn(text!("this build of labkit has no engine for browsers, so students can work only in a terminal, with labkit join LINK and labkit shell LAB; to add the engine, run ./scripts/install in labkit's repository, and serve the class with the installed labkit"));
     }
-    books::build(screen, &labkit, &course, &folder, arguments.engine.as_deref())?;
+    let (host, course) = ClassHost::start(screen, global, course, folder.clone(), arguments.engine.clone())?;
     let links = folder.links();
-    let room =
-        Room::open(folder.clone(), class_course(screen, &course, labkit, folder), listed.students(), &url);
+    let room = Room::open(folder, Box::new(host), course, &url, screen.language);
     let room = room.map_err(|error| cannot_write(dir, &error))?;
     if screen.json {
-        screen.print(json!({"address": address, "wall": room.wall_link(), "join": room.workshop_link(), "links": links}).to_string());
+        let (wall, join, short) = (room.wall_link(), room.workshop_link(), room.short_link());
+        screen.print(
+            json!({"address": address, "wall": wall, "join": join, "shortLink": short, "links": links})
+                .to_string(),
+        );
     } else {
         print_links(screen, &room, &links);
     }
@@ -78,7 +88,15 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ServeArguments) -> Outc
     } else if url.starts_with("http:") {
         screen.warn(text!("without HTTPS, others on the network can read the links and the work; for an exam, use --tls-cert or a proxy"));
     }
-    listener.serve(room)
+    let Err(error) = listener.serve(room);
+    Err(cannot_serve(error))
+}
+
+fn parse_address(typed: &str) -> Result<SocketAddr, String> {
+    let address = typed.replacen("localhost:", "127.0.0.1:", 1).parse();
+    address.map_err(|_| {
+        "write an address and a port, such as 0.0.0.0:8080 for all networks of this computer".to_owned()
+    })
 }
 
 fn listen(arguments: &ServeArguments) -> Result<Listener, Failure> {
@@ -119,45 +137,34 @@ fn own_address() -> IpAddr {
     routed.map_or(Ipv4Addr::LOCALHOST.into(), |address| address.ip())
 }
 
-/// Checks the policy, and copies it into the folder, where later starts and `labkit grade` find it.
-fn keep_policy(arguments: &ServeArguments, course: &OpenCourse) -> Result<(), Failure> {
-    let (dir, kept) = (&arguments.dir, arguments.dir.join(POLICY));
-    let Some(path) = arguments.policy.as_ref().or(Some(&kept).filter(|kept| kept.is_file())) else {
+/// Refuses a policy with a mistake, unless the class has a good version of it.
+fn check_policy(arguments: &ServeArguments, course: &OpenCourse, folder: &Folder) -> Result<(), Failure> {
+    let own = Some(folder.policy()).filter(|own| own.is_file());
+    let Some(path) = arguments.policy.clone().or(own).filter(|path| !folder.follows_policy(path)) else {
         return Ok(());
     };
-    let labs: Vec<KnownLab> = course.labs().map(|(number, lab)| KnownLab::new(number, lab)).collect();
-    let mut roster: Roster = read_rosters(&arguments.roster)?;
-    if is_class_folder(dir) {
-        CourseDownloads::of_class(dir, &labs, &mut roster).map_err(|error| cannot_read(dir, &error))?;
-    }
-    read_policy(path, &labs, &roster)?;
-    let text = std::fs::read(path).map_err(|error| cannot_read(path, &error))?;
-    if std::fs::read(&kept).ok().as_ref() != Some(&text) {
-        write_atomically(&kept, &text, 0o600).map_err(|error| cannot_write(&kept, &error))?;
-    }
-    Ok(())
+    let labs = Vec::from_iter(course.labs().map(|(number, lab)| KnownLab::new(number, lab)));
+    let mut roster = read_rosters(&arguments.roster).unwrap_or_default();
+    enrolled(folder.path(), &mut roster).map_err(|error| cannot_read(folder.path(), &error))?;
+    read_policy(&path, &labs, &roster).map(drop)
 }
 
-fn class_course(screen: &Screen, course: &OpenCourse, labkit: Labkit, folder: Folder) -> Course {
-    let exams = books::exams(course);
-    let labs = course.labs().map(|(number, lab)| ClassLab {
-        number: number.to_owned(),
-        lab: lab.with_placeholders().lab,
-        is_exam: exams.contains(&lab.name()),
-    });
-    let grade = move |language: Language| {
-        let (out, mut command) = (folder.gradebook(), labkit.with_course());
-        command
-            .args(["--lang", language.code(), "grade", "--resume", "--all"])
-            .arg(folder.path())
-            .arg("--out")
-            .arg(&out);
-        books::output(command)?;
-        std::fs::read(out.join("gradebook.csv")).map_err(|error| cannot_read(&out, &error).message)
-    };
-    let screen = screen.clone();
-    let warn = Box::new(move |warning: Text| screen.warn(warning));
-    Course { title: course.loaded.course.title.clone(), labs: labs.collect(), warn, grade: Box::new(grade) }
+/// Makes the files on the command line the class's roster and policy.
+fn link_files(screen: &Screen, arguments: &ServeArguments, folder: &Folder) -> std::io::Result<()> {
+    let mut set_aside = Vec::new();
+    if !arguments.roster.is_empty() {
+        set_aside = folder.link_rosters(&arguments.roster)?;
+    }
+    if let Some(policy) = &arguments.policy {
+        set_aside.extend(folder.link_policy(policy)?);
+    }
+    for path in set_aside {
+        screen.warn(text!(
+            "the class had a different file, which no longer applies; it is kept as {path}",
+            path = path.display()
+        ));
+    }
+    Ok(())
 }
 
 fn print_links(screen: &Screen, room: &Room, links: &Path) {
@@ -167,6 +174,9 @@ fn print_links(screen: &Screen, room: &Room, links: &Path) {
         Some(link) => screen
             .print(text!("The link for all participants: {link}", link = screen.paint(Style::Cyan, link))),
         None => screen.print(text!("Each student's personal link is in {links}", links = links.display())),
+    }
+    if let Some(link) = room.short_link() {
+        screen.print(text!("The same link, to type: {link}", link = screen.paint(Style::Cyan, link)));
     }
     screen.print(text!("Serving the class (press Ctrl-C to stop)"));
 }

@@ -39,6 +39,12 @@ pub fn store(arguments: &GradeArguments, inputs: &Inputs) -> Result<(), Failure>
     }
     for (decision, file) in writes {
         decision.store(&file).map_err(|error| cannot_write(&file, &error))?;
+        if inputs.context.class.is_some() {
+            let key = file.parent().and_then(Path::file_name).unwrap_or_default().to_string_lossy();
+            let (class, work) = (arguments.submissions(), Some((&*key, decision.lab.as_str())));
+            super::class::record(class, work, decision.describe())
+                .map_err(|error| cannot_write(class, &error))?;
+        }
     }
     Ok(())
 }

@@ -98,6 +98,9 @@ pub struct GradeArguments {
     /// Number of seconds to wait for a worker to respond [default: four times the time limit, plus 30].
     #[arg(long = "patience", value_name = "SECONDS", hide = true)]
     pub answer_timeout: Option<u64>,
+    /// Grade for a class server: with the last good policy, with an overview for the wall, and only while the server runs.
+    #[arg(long, hide = true, requires_all = ["all", "out"])]
+    pub for_wall: bool,
     /// Number of submissions that one worker process grades before a new process replaces it.
     #[arg(long, value_name = "N", hide = true, default_value_t = 200)]
     pub renewed_after: usize,

@@ -62,7 +62,11 @@ impl CourseRun {
         let changes = marks.changes(&gradebook);
         let written = inputs.gradebook_folder.as_ref().map(|out| {
             let written = gradebook.write(out, &inputs.roster, &inputs.rules, &changes, run.screen.language);
-            written.map_err(|error| not_written(out, &error))
+            let written = written.map_err(|error| not_written(out, &error))?;
+            if run.arguments.for_wall {
+                gradebook.write_overview(out, &inputs.warnings).map_err(|error| not_written(out, &error))?;
+            }
+            Ok(written)
         });
         let own_folder = classes.first().and_then(|(_, folder, _)| folder.as_ref());
         let folder = inputs.gradebook_folder.as_ref().or(own_folder);

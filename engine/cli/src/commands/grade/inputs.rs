@@ -5,7 +5,7 @@ use std::fs::File;
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
-use labkit_grader::class_folder::{POLICY, is_class_folder};
+use labkit_grader::class_folder::is_class_folder;
 use labkit_grader::{
     AnswerSheet, Class, Context, CourseDownloads, Download, KnownLab, Roster, Rules, StoredGradebook,
     TABLE_BYTES_MAX, readable,
@@ -15,6 +15,7 @@ use labkit_live::{Failure, Screen};
 
 use super::accept::repeat_command;
 use super::arguments::GradeArguments;
+use super::class;
 use super::failures::{missing_input, no_class, no_downloads};
 use crate::arguments::Global;
 use crate::course;
@@ -70,8 +71,11 @@ impl Inputs {
             None => inputs
                 .course_downloads(path, course.iter().flat_map(|course| course.labs()).map(|(_, lab)| lab))?,
         };
-        let of_class = Some(path.join(POLICY)).filter(|policy| is_class_folder(path) && policy.is_file());
-        let policy = arguments.policy.clone().or(of_class);
+        let mut policy = arguments.policy.clone();
+        if inputs.context.class.is_some() {
+            policy = class::policy(arguments, &mut inputs.warnings);
+            class::share_marks(path, &mut inputs.context, &mut inputs.warnings)?;
+        }
         inputs.continue_gradebook(policy.is_some())?;
         if let Some(path) = &policy {
             inputs.rules = read_policy(path, &inputs.known_labs, &inputs.roster)?;
@@ -169,6 +173,7 @@ impl Inputs {
         found.read_receipts(&mut self.roster).map_err(Failure::diagnostics)?;
         self.skip(&found.ignored);
         self.warnings.append(&mut found.warnings);
+        self.context.class = found.class.take();
         Ok(labs.filter_map(|lab| found.by_lab.remove(lab.name()).map(|own| (lab.clone(), own))).collect())
     }
 

@@ -2,6 +2,7 @@
 
 mod accept;
 mod arguments;
+mod class;
 mod copies;
 mod failures;
 mod gradebook;
@@ -76,6 +77,7 @@ fn grade(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Result
         return Ok(kubernetes::write(screen, global, arguments, lab.as_ref()));
     }
     upgrade::check_folders(arguments)?;
+    let _lock = class::lock_gradebook(arguments)?;
     let inputs = Inputs::read(screen, global, arguments, lab)?;
     for (lab, _) in inputs.classes.iter().filter(|(lab, _)| lab.invalid.contains_key("solution")) {
         let name = lab.name();
@@ -109,7 +111,10 @@ fn grade(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Result
         return Ok(finished.and(Ok(if has_bug { Exit::Bug } else { Exit::Passed })));
     }
     let course = CourseRun::finish(&run, labs, &marks)?;
-    course.print(&run);
+    // The server takes any output for a sign that the gradebook was written.
+    if !arguments.for_wall || course.written.is_ok() {
+        course.print(&run);
+    }
     let exit = course.exit();
     Ok(course.written.and(course.report).and(course.lowered).and(finished).and(Ok(exit)))
 }

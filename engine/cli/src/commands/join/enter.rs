@@ -29,8 +29,9 @@ pub fn run(screen: &Screen, global: &Global, link: &str, arguments: &JoinArgumen
     };
     let welcome = server.join(None)?;
     let (title, url) = (welcome.course, server.url.clone());
-    // The address of a lecturer's laptop can change, so a class is also recognized by its title.
-    let earlier = known.iter().find(|class| class.title == title);
+    // The address of a lecturer's laptop can change. A server of an earlier release is recognized by its title.
+    let is_same = |class: &&Membership| class.class.is_some() && class.class == welcome.class;
+    let earlier = known.iter().find(is_same).or_else(|| known.iter().find(|class| class.title == title));
     let before = earlier.map(|class| folder(class).to_owned()).filter(|folder| folder.join("labs").is_dir());
     let out = arguments.out.clone().or(before).unwrap_or_else(|| folder_name(&title));
     handout::require_free(&out)?;
@@ -45,10 +46,24 @@ pub fn run(screen: &Screen, global: &Global, link: &str, arguments: &JoinArgumen
     let course = fetch_course(screen, global, &server, &out)?;
     let seat = match welcome.seat {
         Some(seat) => seat,
-        None => take_seat(screen, &server, earlier, arguments.name.as_deref())?,
+        None => {
+            // A token is sent only to the class that has issued it.
+            let own = earlier.filter(|class| is_same(class) || class.server.url == server.url);
+            take_seat(screen, &server, own, arguments.name.as_deref())?
+        }
     };
     let (id, name, server) = (seat.id, seat.name, Server { token: seat.token, ..server });
-    let class = Membership { server, id, name, title, course, announced: Default::default() };
+    let edition = server.pulse(None, None).ok().and_then(|pulse| pulse.edition);
+    let class = Membership {
+        server,
+        id,
+        name,
+        title,
+        course,
+        announced: Default::default(),
+        class: welcome.class,
+        edition,
+    };
     replace_member(screen, &class)?;
     if screen.json {
         return overview::run(screen, &class);
@@ -111,10 +126,9 @@ fn take_seat(
     earlier: Option<&Membership>,
     name: Option<&str>,
 ) -> Result<Seat, Failure> {
-    // A token is sent only to the server that has issued it.
-    let own =
-        earlier.filter(|class| class.server.url == server.url && name.is_none_or(|name| name == class.name));
-    if let Some(seat) = own.and_then(|class| class.server.join(None).ok()?.seat) {
+    let own = earlier.filter(|class| name.is_none_or(|name| name == class.name));
+    let at_this_address = |class: &Membership| Server { token: class.server.token.clone(), ..server.clone() };
+    if let Some(seat) = own.and_then(|class| at_this_address(class).join(None).ok()?.seat) {
         return Ok(seat);
     }
     let name = name.map(str::to_owned).or_else(|| ask_name(screen));

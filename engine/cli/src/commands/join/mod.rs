@@ -1,6 +1,7 @@
 //! `labkit join`: connects this computer to a class server, and acts on a class that it has joined.
 
 mod enter;
+mod grades;
 mod keep;
 mod overview;
 
@@ -42,6 +43,9 @@ pub struct JoinArguments {
     /// Fetch an exam that has opened, and start or continue it.
     #[arg(long, value_name = "LAB", group = "action")]
     exam: Option<String>,
+    /// Show your deadlines, and the grades that your instructor has released.
+    #[arg(long, group = "action")]
+    grades: bool,
     /// Raise your hand, or lower it if it is raised.
     #[arg(long, group = "action")]
     hand: bool,
@@ -75,11 +79,14 @@ pub fn run(screen: &Screen, global: &Global, arguments: &JoinArguments) -> Outco
         return take_exam(screen, global, &class, lab);
     } else if arguments.leave {
         return leave(screen, &class);
+    } else if arguments.grades {
+        return grades::run(screen, &class);
     } else if arguments.show_link {
         let link = class.server.link();
         screen.print(if screen.json { json!({ "link": link }).to_string() } else { link });
         return Ok(Exit::Passed);
     } else if arguments.update {
+        class.edition = class.server.pulse(None, None)?.edition;
         class.course = enter::fetch_course(screen, global, &class.server, folder(&class))?;
         enter::remember(&class)?;
     } else if arguments.hand {

@@ -34,7 +34,7 @@ pub fn run(screen: &Screen, class: &Membership) -> Outcome {
     }
     class.work_kept_apart().into_iter().for_each(|warning| screen.warn(warning));
     let pulse = reached?;
-    class.note_announcements(&pulse);
+    class.note_pulse(&pulse);
     sent?;
     if let Err(outdated) = pulse.revisions() {
         screen.warn(outdated.message);
@@ -62,7 +62,9 @@ fn standings(
 }
 
 fn print(screen: &Screen, class: &Membership, labs: &BTreeMap<String, Standing>, pulse: Option<&Pulse>) {
-    let (id, url, folder) = (printable(&class.id), &class.server.url, folder(class).display());
+    let student = pulse.and_then(|pulse| pulse.student.as_ref());
+    let id = printable(student.map_or(&class.id, |student| &student.id));
+    let (url, folder) = (&class.server.url, folder(class).display());
     screen.print_prose(screen.paint(Style::Bold, printable(&screen.localize(&class.title))));
     screen.print_prose(text!("You have joined {url} as {id}. The course is in {folder}."));
     for (lab, standing) in labs {
@@ -70,6 +72,17 @@ fn print(screen: &Screen, class: &Membership, labs: &BTreeMap<String, Standing>,
         screen.print_indented("  ", screen.paint(style, standing.line(lab)));
     }
     let Some(pulse) = pulse else { return };
+    let has_new_labs =
+        class.edition.as_ref().zip(pulse.edition.as_ref()).is_some_and(|(own, latest)| own != latest);
+    let news = [
+        student
+            .is_some_and(|student| student.has_left)
+            .then(|| text!("You are no longer in this class. If that is a mistake, tell your instructor.")),
+        has_new_labs
+            .then(|| text!("The course has new or changed labs. To fetch them, run labkit join --update.")),
+        (!pulse.released.is_empty()).then(|| text!("To see your grades, run labkit join --grades.")),
+    ];
+    news.into_iter().flatten().for_each(|line| screen.print_prose(screen.paint(Style::Cyan, line)));
     pulse.exams.iter().for_each(|exam| screen.print_prose(screen.paint(Style::Cyan, describe(exam))));
     for announcement in &pulse.announcements {
         screen.print_prose(text!("From your instructor: {text}", text = printable(&announcement.text)));

@@ -130,6 +130,7 @@ impl StartPlan {
         let mut live =
             LiveOptions::new(lab, self.student.clone().filter(|id| !id.is_empty()), screen.language);
         live.pace = self.pace.into();
+        live.is_in_class = crate::joined::Membership::of(&course).is_some();
         // The secret has a file of its own, so that the files with the work contain none.
         let computer = Computer { id: self.loaded.computer, secret: None, lab_argument };
         live.open_work(self.loaded.work, computer, real_time::date());

@@ -33,12 +33,12 @@ impl AnswerLimit {
         let tries = match self.tries_left(wrong) {
             Some(0) if self.survives_reset => {
                 return text!(
-                    "No tries are left. Continue without these points (labkit next, or labkit submit in the last task)."
+                    "No tries are left. Continue without these points (labkit next opens the next task)."
                 );
             }
             Some(0) => {
                 return text!(
-                    "No tries are left. Continue without these points (labkit next, or labkit submit in the last task), or start the lab over with labkit reset."
+                    "No tries are left. Continue without these points (labkit next opens the next task), or start the lab over with labkit reset."
                 );
             }
             Some(count) if wrong == 0 => Some(text!("You have {count} try." | "You have {count} tries.")),

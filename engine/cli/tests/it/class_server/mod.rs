@@ -1,4 +1,7 @@
-//! `labkit class serve`: links, stored work, exams, and what each link may do.
+//! `labkit class serve`: links, stored work and exams. `roles`: what each link may do. `term`: the wall's pages.
+
+mod roles;
+mod term;
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
@@ -191,26 +194,13 @@ fn released_work_survives_a_second_computer_a_reset_a_crash_and_a_full_disk() {
 }
 
 #[test]
-fn a_link_opens_only_its_own_routes_and_an_exam_only_in_its_time() {
+fn an_exam_opens_only_in_its_time_and_only_for_a_valid_link() {
     let home = course(true);
     let server = Server::start(&home, "--roster roster.csv --url https://example.edu/k8s");
     let (ara, bomi, staff) = (token_of(&home, "1001"), token_of(&home, "1002"), server.token("wall"));
     let (key, schedule) = (&ara[..16], |opens: &str, closes: &str| {
         json!({"lab": "secret", "opens": opens, "closes": closes}).to_string()
     });
-    for request in [
-        "GET staff/wall",
-        "GET staff/gradebook.csv",
-        &format!("GET staff/work/{key}/secret"),
-        "POST staff/exam",
-        "POST staff/link",
-    ] {
-        assert_eq!(
-            [&bomi, key, ""].map(|token| server.send(token, request, "{}").status),
-            [403, 401, 401],
-            "{request}"
-        );
-    }
     assert_eq!(server.send(&format!("{key}{}", &bomi[16..]), "GET work/secret", "").status, 401);
 
     let head = server.send(&ara, "POST pulse", "").head;
@@ -272,6 +262,7 @@ fn a_link_opens_only_its_own_routes_and_an_exam_only_in_its_time() {
     let new = token(&home.run(&["class", "revoke", "class", "1001"]).exits_with(0).out);
     assert_eq!([server.send(&ara, "POST pulse", "").status, page("class/exam/secret/").status], [401, 401]);
     assert_eq!(server.send(&new, "GET work/secret", "").status, 200);
+    home.write("roster.csv", "id,name\n1002,Bomi\n");
     home.run(&["class", "forget", "class", "1001"]).exits_with(0);
     assert_eq!(server.send(&new, "GET work/secret", "").status, 401);
     let found = isolated("grep").args(["-rl", "Ara</b>", "class"]).current_dir(home.path()).output().unwrap();
@@ -288,7 +279,12 @@ fn a_workshop_takes_any_name_and_refuses_floods() {
     let (first, second) = (join(), join());
     assert_eq!([&first["id"], &second["id"]], ["../김 민수", "../김 민수 (2)"]);
     let (first, second) = (first["token"].as_str().unwrap(), second["token"].as_str().unwrap());
-    assert_eq!(server.send(&shared, "POST pulse", "").status, 403);
+    let code = server.printed["shortLink"].as_str().unwrap().rsplit('/').next().unwrap().to_lowercase();
+    let typed = server.send_with("accept: text/html", &format!("GET /{code}"), "");
+    assert!(typed.head.contains(&format!("location: ./#join={}", code.to_uppercase())), "{}", typed.head);
+    assert_eq!(server.ask(&code, "POST join", "{}")["needsName"], true);
+    assert!((0..1000).any(|_| server.send("000000", "POST join", "{}").status == 429));
+    assert_eq!(server.ask(&shared, "POST join", "{}")["needsName"], true, "the QR code still works");
     server.ask(&staff, "POST staff/announce", r#"{"text": "Break"}"#);
     let pulse =
         r#"{"lab": "secret", "hand": true, "vote": {"quiz": "q", "question": "Why?", "choice": "a"}}"#;

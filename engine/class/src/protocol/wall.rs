@@ -1,58 +1,75 @@
-//! The messages between the wall and the server.
+//! The messages of the wall's live view.
 
 use jiff::Timestamp;
+use labkit_grader::class_folder::Sitting;
 use labkit_lab::Text;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Announcement;
 
 /// `POST staff/announce`
-#[derive(Deserialize)]
+#[derive(Deserialize, JsonSchema)]
 pub(crate) struct AnnounceRequest {
     pub text: String,
 }
 
 /// `POST staff/hand`, `staff/link` and `staff/revoke`
-#[derive(Deserialize)]
+#[derive(Deserialize, JsonSchema)]
 pub(crate) struct StudentRequest {
     pub key: String,
 }
 
 /// `POST staff/exam`
-#[derive(Deserialize)]
+#[derive(Deserialize, JsonSchema)]
 pub(crate) struct ExamRequest {
     pub lab: String,
+    #[schemars(with = "Option<String>")]
     pub opens: Option<Timestamp>,
+    #[schemars(with = "Option<String>")]
     pub closes: Option<Timestamp>,
 }
 
+/// `POST staff/sitting`. A sitting with the id 0 is new, and one without sections and students is removed.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct SittingRequest {
+    pub lab: String,
+    pub sitting: Sitting,
+}
+
 /// `POST staff/extra`
-#[derive(Deserialize)]
+#[derive(Deserialize, JsonSchema)]
 pub(crate) struct ExtraTimeRequest {
     pub key: String,
     pub minutes: u32,
 }
 
-/// The reply to a request that has no result.
-#[derive(Serialize)]
-pub(crate) struct Done {}
+/// A request without arguments, or a reply without a result.
+#[derive(Serialize, Deserialize, JsonSchema)]
+pub(crate) struct Empty {}
 
 /// The reply to `POST staff/link` and `staff/revoke`.
-#[derive(Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Serialize, JsonSchema)]
 pub(crate) struct Link {
     pub link: String,
 }
 
 /// The reply to `GET staff/wall?lab=LAB`.
-#[derive(Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Wall {
-    #[cfg_attr(test, schemars(with = "String"))]
+    #[schemars(with = "String")]
     pub now: Timestamp,
     pub course: Text,
+    /// The name of the assistant whose link this is.
+    pub assistant: Option<String>,
     pub join_link: Option<String>,
+    pub short_link: Option<String>,
+    /// Mistakes in files, and failures. Assistants get none.
+    pub problems: Vec<Text>,
+    /// Explains a new address, until the instructor dismisses it.
+    pub moved: Option<Text>,
+    pub grading: Grading,
     pub lab: String,
     pub labs: Vec<WallLab>,
     pub students: Vec<WallStudent>,
@@ -61,8 +78,18 @@ pub(crate) struct Wall {
     pub announcements: Vec<Announcement>,
 }
 
-#[derive(Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+/// The state of the gradebook.
+#[derive(Serialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Grading {
+    /// It changes with each run of the grader.
+    pub revision: u64,
+    pub is_current: bool,
+    pub to_review: usize,
+    pub to_mark: usize,
+}
+
+#[derive(Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct WallLab {
     pub name: String,
@@ -75,25 +102,23 @@ pub(crate) struct WallLab {
     pub exam: Option<WallExam>,
 }
 
-#[derive(Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Serialize, JsonSchema)]
 pub(crate) struct WallTask {
     pub id: String,
     pub title: Text,
 }
 
-#[derive(Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Serialize, JsonSchema)]
 pub(crate) struct WallExam {
-    #[cfg_attr(test, schemars(with = "Option<String>"))]
+    #[schemars(with = "Option<String>")]
     pub opens: Option<Timestamp>,
-    #[cfg_attr(test, schemars(with = "Option<String>"))]
+    #[schemars(with = "Option<String>")]
     pub closes: Option<Timestamp>,
     pub minutes: u32,
+    pub sittings: Vec<Sitting>,
 }
 
-#[derive(Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct WallStudent {
     pub key: String,
@@ -103,11 +128,14 @@ pub(crate) struct WallStudent {
     pub seconds_with_hand: Option<i64>,
     pub open_lab: Option<String>,
     pub extra_minutes: u32,
+    pub sections: Vec<String>,
+    /// The end of the student's time, while the student can work in this exam.
+    #[schemars(with = "Option<String>")]
+    pub has_time_until: Option<Timestamp>,
     pub work: Option<WallWork>,
 }
 
-#[derive(Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct WallWork {
     /// The index of the current task.
@@ -122,29 +150,26 @@ pub(crate) struct WallWork {
     pub hints: u32,
     /// The number of attempts besides the current one.
     pub other_versions: usize,
-    #[cfg_attr(test, schemars(with = "String"))]
+    #[schemars(with = "String")]
     pub received: Timestamp,
     pub is_late: bool,
 }
 
-#[derive(Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Serialize, JsonSchema)]
 pub(crate) struct WrongAnswer {
     pub question: Text,
     pub answer: String,
     pub count: usize,
 }
 
-#[derive(Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Serialize, JsonSchema)]
 pub(crate) struct Poll {
     pub quiz: String,
     pub question: String,
     pub choices: Vec<ChoiceCount>,
 }
 
-#[derive(Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Serialize, JsonSchema)]
 pub(crate) struct ChoiceCount {
     pub choice: String,
     pub count: usize,

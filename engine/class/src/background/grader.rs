@@ -1,0 +1,106 @@
+//! Keeps the gradebook current. A change by the staff is graded at once. New work arrives all the time, so it waits for a
+//! pause that grows with the time that a run takes.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use labkit_grader::Overview;
+use labkit_lab::{Language, Text, text};
+use parking_lot::{Condvar, Mutex};
+
+use crate::folder::Folder;
+use crate::room::{Room, Subject};
+
+const PAUSE_MIN: Duration = Duration::from_secs(10);
+/// The pause is this many times as long as the last run.
+const PAUSE_FACTOR: u32 = 3;
+/// A run that has failed is repeated after this time, because the cause may be outside the class.
+const RETRY_PAUSE: Duration = Duration::from_secs(60);
+
+pub(crate) struct Grader {
+    state: Mutex<State>,
+    changed: Condvar,
+}
+
+struct State {
+    /// The number of changes so far, and of those that the last run has seen.
+    changes: u64,
+    graded: u64,
+    is_urgent: bool,
+    language: Language,
+    overview: Arc<Overview>,
+    /// Why the last run has failed.
+    failure: Option<Text>,
+}
+
+impl Grader {
+    pub fn new(folder: &Folder, language: Language) -> Grader {
+        // The first run replaces an overview that cannot be read.
+        let overview = Arc::new(Overview::read(&folder.gradebook()).unwrap_or_default());
+        let state = State { changes: 1, graded: 0, is_urgent: true, language, overview, failure: None };
+        Grader { state: Mutex::new(state), changed: Condvar::new() }
+    }
+
+    pub fn grade_soon(&self) {
+        self.state.lock().changes += 1;
+        self.changed.notify_all();
+    }
+
+    pub fn grade_now(&self) {
+        let mut state = self.state.lock();
+        state.changes += 1;
+        state.is_urgent = true;
+        self.changed.notify_all();
+    }
+
+    pub fn overview(&self) -> Arc<Overview> {
+        Arc::clone(&self.state.lock().overview)
+    }
+
+    /// Returns a number that changes with each run, and whether nothing has happened since that run began.
+    pub fn progress(&self) -> (u64, bool) {
+        let state = self.state.lock();
+        (state.graded, state.graded == state.changes)
+    }
+
+    /// Waits until the gradebook's files have everything up to now, in this language.
+    pub fn catch_up(&self, language: Language) -> Result<(), Text> {
+        let mut state = self.state.lock();
+        state.language = language;
+        state.changes += 1;
+        state.is_urgent = true;
+        let wanted = state.changes;
+        self.changed.notify_all();
+        self.changed.wait_while(&mut state, |state| state.graded < wanted);
+        state.failure.clone().map_or(Ok(()), Err)
+    }
+
+    /// Returns the number of changes that the next run sees, and its language.
+    fn wait_for_turn(&self, pause: Duration) -> (u64, Language) {
+        let mut state = self.state.lock();
+        self.changed.wait_while_for(&mut state, |state| !state.is_urgent, pause);
+        if state.failure.is_some() {
+            state.changes += 1;
+        }
+        self.changed.wait_while(&mut state, |state| state.graded == state.changes);
+        state.is_urgent = false;
+        (state.changes, state.language)
+    }
+}
+
+pub(super) fn run(room: &Room) -> ! {
+    let mut pause = Duration::ZERO;
+    loop {
+        let (changes, language) = room.grader.wait_for_turn(pause);
+        let start = Instant::now();
+        let read = || Overview::read(&room.folder.gradebook()).map_err(|error| Text::of_io_error(&error));
+        let result = room.host.grade(language).and_then(|()| read());
+        pause = (PAUSE_FACTOR * start.elapsed()).max(if result.is_ok() { PAUSE_MIN } else { RETRY_PAUSE });
+        let problem = |why: &Text| text!("the gradebook is out of date, because grading has failed: {why}");
+        room.set_problem(Subject::Grading, result.as_ref().err().map(problem));
+        let mut state = room.grader.state.lock();
+        state.graded = changes;
+        state.failure = result.map(|overview| state.overview = Arc::new(overview)).err();
+        room.grader.changed.notify_all();
+    }
+}

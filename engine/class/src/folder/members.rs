@@ -1,0 +1,99 @@
+//! Writes the members and their links. Commands do so while a server runs, so each change holds a lock on the disk.
+
+use std::fs::{self, File};
+use std::io;
+
+use labkit_grader::class_folder::{Member, Members, STUDENT, WORK, lock, write_synced};
+use labkit_lab::report::csv::{id_cell, line};
+use labkit_lab::text;
+
+use super::{Author, Change, EARLIER_GRADEBOOK, Folder};
+use crate::secrets::{new_token, secret};
+
+impl Folder {
+    pub fn members(&self) -> io::Result<Members> {
+        Members::read(&self.0)
+    }
+
+    /// The file is read for every request, so that another process can revoke a link.
+    pub(crate) fn member(&self, key: &str) -> io::Result<Option<Member>> {
+        Member::read(&self.0, key)
+    }
+
+    pub(crate) fn lock_members(&self) -> io::Result<File> {
+        lock(&self.0, "members")
+    }
+
+    /// Stores a member. A new one gets a token. The caller holds the lock.
+    pub(crate) fn store_member(&self, member: &mut Member) -> io::Result<()> {
+        if member.token.is_empty() {
+            member.token = new_token();
+            fs::create_dir(member.folder(&self.0))?;
+            File::open(self.0.join(WORK))?.sync_all()?;
+        }
+        write_synced(&member.folder(&self.0).join(STUDENT), &serde_json::to_vec_pretty(member)?)
+    }
+
+    pub fn link(&self, member: &Member) -> io::Result<String> {
+        Ok(self.settings()?.join_link(&member.token))
+    }
+
+    /// Replaces a student's link, and those of the members that were merged into the student. Returns the new one.
+    pub fn revoke(&self, key: &str, by: &Author) -> io::Result<String> {
+        let _lock = self.lock_members()?;
+        let mut link = String::new();
+        for mut member in self.with_merged(key)? {
+            member.token = member.key().to_owned() + &secret();
+            self.store_member(&mut member)?;
+            if member.key() == key {
+                link = self.link(&member)?;
+            }
+        }
+        self.write_links()?;
+        self.record(Change::new(by, text!("replaced the link")).of_student(key))?;
+        Ok(link)
+    }
+
+    /// Deletes a student with all work and all recorded changes, and the gradebook, which the server makes again.
+    pub fn forget(&self, key: &str, by: &Author) -> io::Result<()> {
+        let _locks = (self.lock_members()?, lock(&self.0, "gradebook")?);
+        let members = self.with_merged(key)?;
+        for member in &members {
+            // The link is dead before the work goes.
+            fs::remove_file(member.folder(&self.0).join(STUDENT))?;
+            fs::remove_dir_all(member.folder(&self.0))?;
+        }
+        let gradebooks = [self.gradebook(), self.0.join(EARLIER_GRADEBOOK)];
+        gradebooks.iter().filter(|folder| folder.exists()).try_for_each(fs::remove_dir_all)?;
+        self.write_links()?;
+        self.forget_changes(&Vec::from_iter(members.iter().map(Member::key)))?;
+        self.record(Change::new(by, text!("deleted a student and all of the student's work")))
+    }
+
+    fn with_merged(&self, key: &str) -> io::Result<Vec<Member>> {
+        let mut members = self.members()?.all;
+        members.retain(|member| member.key() == key || member.merged_into.as_deref() == Some(key));
+        Ok(members)
+    }
+
+    /// Lists the links of the students who are in the class.
+    pub(crate) fn write_links(&self) -> io::Result<()> {
+        let settings = self.settings()?;
+        let members = self.members()?;
+        let mut present = Vec::from_iter(members.distinct().filter(|member| !member.has_left()));
+        present.sort_by_key(|member| &member.student.id);
+        let rows = present.iter().map(|Member { student, token, .. }| {
+            line(&[
+                id_cell(&student.id),
+                student.name.clone(),
+                student.email.clone(),
+                settings.join_link(token),
+            ])
+        });
+        let table = format!("\u{feff}id,name,email,link\r\n{}", String::from_iter(rows));
+        if fs::read(self.links()).is_ok_and(|there| there == table.as_bytes()) {
+            return Ok(());
+        }
+        write_synced(&self.links(), table.as_bytes())
+    }
+}

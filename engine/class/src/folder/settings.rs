@@ -1,0 +1,97 @@
+//! `class.json`. Only the server writes it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+
+use labkit_grader::class_folder::{ExamSchedule, SETTINGS, read_json, write_synced};
+use labkit_lab::Release;
+use serde::{Deserialize, Serialize};
+
+use super::Folder;
+use crate::code::new_code;
+use crate::protocol::Announcement;
+use crate::secrets::secret;
+
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub(crate) struct Settings {
+    /// The release that last served the class.
+    pub made_with: Option<Release>,
+    /// Identifies the class at any address. It is no secret.
+    pub id: String,
+    /// The address of the book as the students reach it, with a last slash.
+    pub url: String,
+    /// The address before a move, until the instructor has read about it.
+    pub former_url: Option<String>,
+    pub staff_token: String,
+    pub assistants: Vec<Assistant>,
+    /// Both are `None` if the class has a roster.
+    pub workshop_token: Option<String>,
+    pub workshop_code: Option<String>,
+    pub exams: BTreeMap<String, ExamSchedule>,
+    pub announcements: Vec<Announcement>,
+    /// The labs whose grades the students see.
+    pub released: BTreeSet<String>,
+    /// The ids of the entries to review that the instructor has settled.
+    pub settled: BTreeSet<String>,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) struct Assistant {
+    pub name: String,
+    pub token: String,
+}
+
+impl Settings {
+    /// Prepares the settings for a start at an address. A new class is a workshop until it gets a roster.
+    pub fn served_at(mut self, url: &str, has_students: bool) -> Settings {
+        if self.staff_token.is_empty() {
+            self.staff_token = secret();
+            self.workshop_token = Some(secret());
+        }
+        if self.id.is_empty() {
+            self.id = secret();
+        }
+        if self.workshop_token.is_some() {
+            self.workshop_code.get_or_insert_with(new_code);
+        }
+        let earlier = std::mem::replace(&mut self.url, url.to_owned());
+        if has_students && earlier != url {
+            self.former_url = Some(self.former_url.take().unwrap_or(earlier)).filter(|former| former != url);
+        }
+        self.made_with = Some(Release::current());
+        self
+    }
+
+    pub fn join_link(&self, token: &str) -> String {
+        format!("{}#join={token}", self.url)
+    }
+
+    pub fn staff_link(&self, token: &str) -> String {
+        format!("{}#staff={token}", self.url)
+    }
+}
+
+impl Folder {
+    pub(crate) fn settings(&self) -> io::Result<Settings> {
+        Ok(read_json(&self.0.join(SETTINGS))?.unwrap_or_default())
+    }
+
+    pub(crate) fn store_settings(&self, settings: &Settings) -> io::Result<()> {
+        write_synced(&self.0.join(SETTINGS), &serde_json::to_vec_pretty(settings)?)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_move_is_remembered_until_the_class_is_back_at_its_address() {
+        let first = Settings::default().served_at("a", false);
+        let moved = first.clone().served_at("b", true).served_at("c", true);
+        assert_eq!((moved.former_url.as_deref(), &moved.id), (Some("a"), &first.id));
+        assert_eq!(moved.served_at("a", true).former_url, None);
+        assert_eq!(first.served_at("b", false).former_url, None, "nobody has a link yet");
+    }
+}

@@ -1,0 +1,110 @@
+//! The roster and the policy of a class. If the instructor keeps them elsewhere, the folder has symbolic links to them
+//! instead of copies, so that there is only one of each.
+
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use labkit_grader::class_folder::{GOOD_POLICY, POLICY, roster_file, roster_files, write_synced};
+
+use super::Folder;
+
+impl Folder {
+    pub fn policy(&self) -> PathBuf {
+        self.0.join(POLICY)
+    }
+
+    pub(crate) fn good_policy(&self) -> PathBuf {
+        self.0.join(GOOD_POLICY)
+    }
+
+    /// Whether the class already follows this policy, and has a good version of it to fall back on.
+    pub fn follows_policy(&self, file: &Path) -> bool {
+        is_same_file(&self.policy(), file) && self.good_policy().is_file()
+    }
+
+    pub fn follows_rosters(&self, files: &[PathBuf]) -> bool {
+        let own = roster_files(&self.0);
+        own.len() == files.len() && own.iter().zip(files).all(|(own, file)| is_same_file(own, file))
+    }
+
+    /// Makes a file the policy. Returns the new path of a different policy that the folder had.
+    pub fn link_policy(&self, file: &Path) -> io::Result<Option<PathBuf>> {
+        link(&self.policy(), file)
+    }
+
+    /// Makes these files the rosters. Returns the new paths of different rosters that the folder had.
+    pub fn link_rosters(&self, files: &[PathBuf]) -> io::Result<Vec<PathBuf>> {
+        let mut set_aside = Vec::new();
+        for surplus in roster_files(&self.0).iter().skip(files.len()) {
+            set_aside.extend(remove(surplus, None)?);
+        }
+        for (index, file) in files.iter().enumerate() {
+            set_aside.extend(link(&roster_file(&self.0, index), file)?);
+        }
+        Ok(set_aside)
+    }
+
+    /// Replaces the content of the roster or the policy. A link stays one, unless its target is gone.
+    pub(crate) fn write_source(path: &Path, bytes: &[u8]) -> io::Result<()> {
+        let Ok(target) = path.canonicalize() else { return write_synced(path, bytes) };
+        let permissions = target.metadata()?.permissions();
+        write_synced(&target, bytes)?;
+        fs::set_permissions(target, permissions)
+    }
+}
+
+fn is_same_file(one: &Path, other: &Path) -> bool {
+    one.canonicalize().is_ok_and(|one| other.canonicalize().is_ok_and(|other| one == other))
+}
+
+fn link(place: &Path, file: &Path) -> io::Result<Option<PathBuf>> {
+    if is_same_file(place, file) {
+        return Ok(None);
+    }
+    let target = file.canonicalize()?;
+    let set_aside = remove(place, Some(&fs::read(&target)?))?;
+    let folder = place.with_file_name("").canonicalize()?;
+    std::os::unix::fs::symlink(relative(&folder, &target), place)?;
+    Ok(set_aside)
+}
+
+/// A file of the folder itself may have edits from the wall, so it is kept unless it equals its successor.
+fn remove(place: &Path, successor: Option<&[u8]>) -> io::Result<Option<PathBuf>> {
+    let Ok(metadata) = place.symlink_metadata() else { return Ok(None) };
+    if metadata.is_symlink() || Some(&fs::read(place)?[..]) == successor {
+        return fs::remove_file(place).map(|()| None);
+    }
+    let kept = place.with_added_extension("replaced");
+    fs::rename(place, &kept)?;
+    Ok(Some(kept))
+}
+
+/// A relative link stays valid if the class moves together with its files.
+fn relative(folder: &Path, target: &Path) -> PathBuf {
+    let shared = folder.components().zip(target.components()).take_while(|(one, other)| one == other).count();
+    let up = folder.components().skip(shared).map(|_| Path::new(".."));
+    up.chain(target.components().skip(shared).map(|part| Path::new(part.as_os_str()))).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_wall_and_the_instructor_edit_the_same_file() {
+        let home = tempfile::tempdir().unwrap();
+        let folder = Folder::create(&home.path().join("fall")).unwrap();
+        let own = home.path().join("mine.yaml");
+        fs::write(&own, "mine").unwrap();
+        Folder::write_source(&folder.policy(), b"from the wall").unwrap();
+        let set_aside = folder.link_policy(&own).unwrap().unwrap();
+        assert_eq!(fs::read_to_string(set_aside).unwrap(), "from the wall");
+        assert_eq!(fs::read_link(folder.policy()).unwrap(), Path::new("../mine.yaml"));
+        Folder::write_source(&folder.policy(), b"edited").unwrap();
+        assert_eq!(
+            (fs::read_to_string(&own).unwrap().as_str(), folder.link_policy(&own).unwrap()),
+            ("edited", None)
+        );
+    }
+}

@@ -1,0 +1,117 @@
+//! Follows the grading policy, and changes it for the wall.
+//!
+//! - `terms`: the parts of the policy that the wall shows and changes. `yaml`: changes one entry of the file.
+//!
+//! Invariant: the wall never writes a policy with a mistake, and never writes over one.
+
+mod terms;
+mod yaml;
+
+use std::fs;
+use std::io::ErrorKind;
+use std::sync::Arc;
+
+use labkit_grader::class_folder::{describe_problems, enrolled, shown_path, write_synced};
+use labkit_grader::{KnownLab, Roster, Rules};
+use labkit_lab::policy::GradingPolicy;
+use labkit_lab::{MemoryFiles, PolicyFile, Text, text};
+use labkit_syntax::document::Document;
+
+pub(crate) use yaml::Edit;
+
+use crate::folder::{Author, Change, Folder};
+use crate::refusal::Refusal;
+use crate::room::{Room, Subject};
+
+const EMPTY: &str = "apiVersion: labkit.dev/v1\nkind: GradingPolicy\n";
+
+/// A policy without a mistake.
+#[derive(Default)]
+pub(crate) struct Policy {
+    /// Empty if the class has no policy.
+    source: String,
+    typed: Option<GradingPolicy>,
+    pub rules: Rules,
+}
+
+impl Policy {
+    fn parse(name: &str, bytes: &[u8], labs: &[KnownLab], roster: &Roster) -> Result<Policy, Text> {
+        let source = Document::text(name, bytes).map_err(|problem| describe_problems(&[problem]))?;
+        let files = MemoryFiles([(name.to_owned(), bytes.to_vec())].into());
+        let file = PolicyFile::load(&files, name).map_err(|problems| describe_problems(&problems))?;
+        let rules = Rules::resolve(&file, labs, roster).map_err(|problems| describe_problems(&problems))?;
+        Ok(Policy { source, typed: Some(file.policy().clone()), rules })
+    }
+}
+
+impl Room {
+    pub(crate) fn reload_policy(&self) {
+        let _editing = self.editing_policy.lock();
+        let problem = self.read_policy().err().map(|problem| {
+            let good =
+                fs::read(self.folder.good_policy()).ok().and_then(|bytes| self.parse_policy(&bytes).ok());
+            good.into_iter().for_each(|good| *self.policy.lock() = Arc::new(good));
+            text!("the policy cannot be used, so its last good version stays in force: {problem}")
+        });
+        self.set_problem(Subject::Policy, problem);
+    }
+
+    /// Applies the edits that `decide` returns for the current policy.
+    pub(crate) fn edit_policy(
+        &self,
+        decide: impl FnOnce(&Policy) -> Result<Vec<Edit>, Refusal>,
+    ) -> Result<(), Refusal> {
+        let _editing = self.editing_policy.lock();
+        if self.folder.policy().exists() {
+            let unusable = |problem| Refusal::conflict(text!("Correct the policy's file first: {problem}"));
+            self.read_policy().map_err(unusable)?;
+        }
+        let policy = self.policy.lock().clone();
+        let source = if policy.source.is_empty() { EMPTY } else { &policy.source };
+        let edited = decide(&policy)?.iter().fold(source.to_owned(), |source, edit| edit.apply(&source));
+        let new = self.parse_policy(edited.as_bytes()).map_err(Refusal::invalid)?;
+        Folder::write_source(&self.folder.policy(), edited.as_bytes())?;
+        self.adopt_policy(new)?;
+        self.set_problem(Subject::Policy, None);
+        Ok(())
+    }
+
+    fn read_policy(&self) -> Result<(), Text> {
+        let path = self.folder.policy();
+        let bytes = match fs::read(&path) {
+            Ok(bytes) => bytes,
+            Err(error) if error.kind() == ErrorKind::NotFound && !self.folder.good_policy().exists() => {
+                return Ok(());
+            }
+            Err(error) => {
+                return Err(text!(
+                    "cannot read {name}: {error}",
+                    name = shown_path(&path),
+                    error = Text::of_io_error(&error)
+                ));
+            }
+        };
+        if self.adopt_policy(self.parse_policy(&bytes)?).map_err(|error| Text::of_io_error(&error))? {
+            self.record(Change::new(&Author::File, text!("changed the policy")));
+        }
+        Ok(())
+    }
+
+    /// Returns whether it differs from the last good one.
+    fn adopt_policy(&self, policy: Policy) -> std::io::Result<bool> {
+        let kept = self.folder.good_policy();
+        let is_new = fs::read(&kept).ok().as_deref() != Some(policy.source.as_bytes());
+        if is_new {
+            write_synced(&kept, policy.source.as_bytes())?;
+        }
+        *self.policy.lock() = Arc::new(policy);
+        Ok(is_new)
+    }
+
+    fn parse_policy(&self, bytes: &[u8]) -> Result<Policy, Text> {
+        let labs = Vec::from_iter(self.course().labs.iter().map(|lab| lab.known.clone()));
+        let mut roster = Roster::default();
+        enrolled(self.folder.path(), &mut roster).map_err(|error| Text::of_io_error(&error))?;
+        Policy::parse(&shown_path(&self.folder.policy()), bytes, &labs, &roster)
+    }
+}

@@ -1,0 +1,158 @@
+//! Reads the penalty, the deadlines and the overrides from a policy, and decides how a change of them is written.
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use labkit_grader::class_folder::Member;
+use labkit_grader::{KnownLab, Rules};
+use labkit_lab::policy::{LabPolicy, LatePenalty, Override};
+use serde_json::{Value, json};
+
+use super::{Edit, Policy};
+use crate::protocol::{Exception, LabTerms};
+
+impl Policy {
+    pub fn penalty(&self) -> Option<LatePenalty> {
+        self.typed.as_ref()?.late
+    }
+
+    pub fn overrides(&self) -> &[Override] {
+        self.typed.as_ref().map_or(&[], |policy| &policy.overrides)
+    }
+
+    pub fn lab_terms(&self, lab: &KnownLab) -> LabTerms {
+        let own = self.entry_of(lab).map(|(_, own)| own);
+        LabTerms {
+            due: own.and_then(|own| self.rules.time(own.due.as_ref()?)),
+            weight: own.and_then(|own| own.weight),
+        }
+    }
+
+    pub fn exception(&self, own: &Override) -> Exception {
+        Exception {
+            points: own.points,
+            excused: own.excused,
+            due: own.due.as_ref().and_then(|due| self.rules.time(due)),
+            reason: own.reason.clone(),
+        }
+    }
+
+    /// Returns the index of a student's override in a lab.
+    pub fn override_of(&self, member: &Member, lab: &KnownLab) -> Option<usize> {
+        let find = |is_own: &dyn Fn(&str) -> bool| {
+            self.overrides().iter().position(|own| lab.is_called(&own.lab) && is_own(&own.student.0))
+        };
+        find(&|id| member.student.has_id(id)).or_else(|| find(&|id| member.student.had_id(id)))
+    }
+
+    pub fn set_penalty(penalty: Option<LatePenalty>) -> Vec<Edit> {
+        let fields = penalty.map(|late| {
+            let mut fields = json!({"percentPerDay": number(late.percent_per_day)});
+            late.percent_max.into_iter().for_each(|most| fields["percentMax"] = number(most));
+            if late.grace_minutes > 0 {
+                fields["graceMinutes"] = late.grace_minutes.into();
+            }
+            fields
+        });
+        vec![Edit::Section("late", fields.unwrap_or_default())]
+    }
+
+    /// `zone` is the time zone of the instructor's browser.
+    pub fn set_lab_terms(&self, lab: &KnownLab, terms: &LabTerms, zone: &str) -> Vec<Edit> {
+        let (due, of_zone) = self.written_time(terms.due, zone);
+        let key = self.entry_of(lab).map_or(&lab.name, |(key, _)| key).clone();
+        let fields = json!({"due": due, "weight": terms.weight.map(number)});
+        of_zone.into_iter().chain([Edit::Entry { section: "labs", key, fields }]).collect()
+    }
+
+    pub fn set_exception(
+        &self,
+        member: &Member,
+        lab: &KnownLab,
+        exception: Option<&Exception>,
+        zone: &str,
+    ) -> Vec<Edit> {
+        let index = self.override_of(member, lab);
+        let Some(exception) = exception else {
+            return vec![Edit::Item { section: "overrides", index, fields: Value::Null }];
+        };
+        let (due, of_zone) = self.written_time(exception.due, zone);
+        let mut fields = json!({
+            "student": member.student.id,
+            "lab": lab.name,
+            "points": exception.points.map(number),
+            "excused": exception.excused.then_some(true),
+            "due": due,
+            "reason": exception.reason.as_deref().map(str::trim).filter(|reason| !reason.is_empty()),
+        });
+        if exception.points.is_some() || exception.excused {
+            fields["submitted"] = Value::Null;
+        }
+        of_zone.into_iter().chain([Edit::Item { section: "overrides", index, fields }]).collect()
+    }
+
+    fn entry_of(&self, lab: &KnownLab) -> Option<(&String, &LabPolicy)> {
+        self.typed.as_ref()?.labs.iter().find(|(name, _)| lab.is_called(name))
+    }
+
+    /// Writes a time in the policy's zone. A policy without one gets the instructor's.
+    fn written_time(&self, time: Option<Timestamp>, browser_zone: &str) -> (Option<String>, Option<Edit>) {
+        let Some(time) = time else { return (None, None) };
+        let own = self.typed.as_ref().and_then(|policy| policy.time_zone.as_deref());
+        let known = Rules::time_zone_named(own.unwrap_or(browser_zone));
+        let name = if known.is_some() { browser_zone } else { "UTC" };
+        let written = time.to_zoned(known.unwrap_or(TimeZone::UTC)).strftime("%F %R").to_string();
+        (Some(written), own.is_none().then(|| Edit::Section("timeZone", name.into())))
+    }
+}
+
+/// Writes 2 instead of 2.0.
+fn number(value: f64) -> Value {
+    if value.fract() == 0.0 { json!(value as i64) } else { json!(value) }
+}
+
+#[cfg(test)]
+mod tests {
+    use labkit_grader::{Roster, Student};
+
+    use super::*;
+
+    fn web() -> KnownLab {
+        KnownLab { name: "web".to_owned(), number: "1.2".to_owned(), points_max: 10, programs: Vec::new() }
+    }
+
+    fn parse(source: &str) -> Policy {
+        Policy::parse("policy", source.as_bytes(), &[web()], &Roster::default()).unwrap()
+    }
+
+    fn edited(policy: &Policy, edits: Vec<Edit>) -> Policy {
+        parse(&edits.iter().fold(policy.source.clone(), |source, edit| edit.apply(&source)))
+    }
+
+    #[test]
+    fn a_deadline_is_written_in_the_zone_of_the_policy() {
+        let terms = LabTerms { due: "2027-03-01T14:59:00Z".parse().ok(), weight: Some(1.5) };
+        let empty = parse(super::super::EMPTY);
+        let first = edited(&empty, empty.set_lab_terms(&web(), &terms, "Asia/Seoul"));
+        assert!(
+            first
+                .source
+                .ends_with("timeZone: Asia/Seoul\nlabs: {web: {due: \"2027-03-01 23:59\", weight: 1.5}}\n"),
+            "{}",
+            first.source
+        );
+        assert_eq!(first.lab_terms(&web()), terms);
+        assert_eq!(edited(&first, first.set_lab_terms(&web(), &terms, "Europe/Berlin")).source, first.source);
+    }
+
+    #[test]
+    fn an_override_is_found_by_a_former_id_and_by_the_number_of_the_lab() {
+        let policy =
+            parse(&format!("{}overrides:\n  - {{student: 1, lab: '1.2', points: 3}}\n", super::super::EMPTY));
+        let student = Student { id: "7".to_owned(), former_ids: vec!["1".to_owned()], ..Student::default() };
+        let member = Member { student, ..Member::default() };
+        let excused = Exception { excused: true, reason: Some("ill: #1".to_owned()), ..Exception::default() };
+        let changed = edited(&policy, policy.set_exception(&member, &web(), Some(&excused), "UTC"));
+        assert_eq!(Vec::from_iter(changed.overrides().iter().map(|own| changed.exception(own))), [excused]);
+        assert_eq!(edited(&changed, changed.set_exception(&member, &web(), None, "UTC")).overrides(), []);
+    }
+}

@@ -1,0 +1,232 @@
+//! Changes one entry of a YAML file, and leaves the other lines and their comments as they are. If the file has a layout in
+//! which that does not work, the entry's section is written again, or else the whole file.
+
+use std::ops::Range;
+
+use labkit_syntax::document::{Document, Part, to_compact_yaml};
+use labkit_syntax::template::escaped;
+use serde_json::{Value, json};
+
+/// Null removes what it is set to.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) enum Edit {
+    /// Sets a field at the top of the file.
+    Section(&'static str, Value),
+    /// Sets some fields of an entry in a mapping.
+    Entry { section: &'static str, key: String, fields: Value },
+    /// Sets some fields of an item in a list, which is appended if it has no index.
+    Item { section: &'static str, index: Option<usize>, fields: Value },
+}
+
+impl Edit {
+    /// `source` is valid YAML with a mapping.
+    pub fn apply(&self, source: &str) -> String {
+        let Ok(document) = Document::parse("", source) else { return source.to_owned() };
+        let mut wanted = content(&document);
+        let entry = self.change(&mut wanted);
+        let section = self.section();
+        let lines = Lines { document: &document, lines: source.lines().collect() };
+        let whole_section = match &wanted[section] {
+            Value::Null => String::new(),
+            value => to_compact_yaml(&json!({section: value})),
+        };
+        let attempts = [self.in_place(&lines, &entry), lines.with(&format!("/{section}"), &whole_section)];
+        let is_right = |text: &String| Document::parse("", text).is_ok_and(|read| content(&read) == wanted);
+        attempts.into_iter().flatten().find(is_right).unwrap_or_else(|| to_compact_yaml(&wanted))
+    }
+
+    fn section(&self) -> &'static str {
+        match self {
+            Edit::Section(section, _) | Edit::Entry { section, .. } | Edit::Item { section, .. } => section,
+        }
+    }
+
+    /// Returns the new entry or item.
+    fn change(&self, whole: &mut Value) -> Value {
+        let section = &mut whole[self.section()];
+        let mut entry = Value::Null;
+        match self {
+            Edit::Section(_, value) => *section = value.clone(),
+            Edit::Entry { key, fields, .. } => {
+                entry = with_fields(&section[key], fields);
+                *section = with_fields(section, &json!({key: entry}));
+            }
+            Edit::Item { index, fields, .. } => {
+                let mut items = section.as_array().cloned().unwrap_or_default();
+                let index = index.unwrap_or(items.len());
+                items.resize(items.len().max(index + 1), Value::Null);
+                entry = with_fields(&items[index], fields);
+                items[index] = entry.clone();
+                items.retain(|item| !item.is_null());
+                *section = if items.is_empty() { Value::Null } else { items.into() };
+            }
+        }
+        *whole = with_fields(whole, &json!({}));
+        entry
+    }
+
+    fn in_place(&self, lines: &Lines<'_>, entry: &Value) -> Option<String> {
+        let (pointer, text) = match self {
+            Edit::Section(..) => return None,
+            Edit::Entry { section, key, .. } => {
+                (format!("/{section}/{}", escaped(key)), to_compact_yaml(&json!({key: entry})))
+            }
+            Edit::Item { section, index, .. } => {
+                // The item takes the place of a key of the same width.
+                let text = to_compact_yaml(&json!({"x": entry})).replacen("x:", "-", 1);
+                (format!("/{section}/{}", index.unwrap_or(usize::MAX)), text)
+            }
+        };
+        lines.with(&pointer, if entry.is_null() { "" } else { &text })
+    }
+}
+
+/// Returns null instead of an empty mapping.
+fn with_fields(mapping: &Value, fields: &Value) -> Value {
+    let Some(fields) = fields.as_object() else { return Value::Null };
+    let mut all = mapping.as_object().cloned().unwrap_or_default();
+    all.extend(fields.clone());
+    all.retain(|_, value| !value.is_null());
+    if all.is_empty() { Value::Null } else { all.into() }
+}
+
+/// A lab's number such as 2.10 and an ID such as 0104 keep their spelling.
+fn content(document: &Document) -> Value {
+    let (mut value, spellings) = (document.value(), document.spellings());
+    for (index, item) in
+        value.get_mut("overrides").and_then(Value::as_array_mut).into_iter().flatten().enumerate()
+    {
+        for field in ["student", "lab"] {
+            if let spelling @ Value::String(_) = &spellings["overrides"][index][field] {
+                item[field] = spelling.clone();
+            }
+        }
+    }
+    value
+}
+
+struct Lines<'a> {
+    document: &'a Document,
+    lines: Vec<&'a str>,
+}
+
+impl Lines<'_> {
+    /// Replaces the lines of the entry at a pointer, or adds them after the last entry beside it.
+    fn with(&self, pointer: &str, text: &str) -> Option<String> {
+        let value = self.document.value();
+        let (range, indent) = if value.pointer(pointer).is_some() {
+            self.of_entry(pointer)
+        } else {
+            let (parent, _) = pointer.rsplit_once('/')?;
+            let last = match value.pointer(parent)? {
+                Value::Array(items) => items.len().checked_sub(1)?.to_string(),
+                mapping => escaped(mapping.as_object()?.keys().next_back()?),
+            };
+            let (range, indent) = self.of_entry(&format!("{parent}/{last}"));
+            (range.end..range.end, indent)
+        };
+        let mut new = Vec::from_iter(text.lines().map(|line| format!("{:indent$}{line}", "")));
+        let comments = self.lines[range.clone()].iter().filter_map(|line| comment_of(line));
+        new.first_mut()
+            .into_iter()
+            .for_each(|first| first.extend(comments.clone().map(|comment| format!(" {comment}"))));
+        let lines = self.lines[..range.start].iter().copied().chain(new.iter().map(String::as_str));
+        Some(lines.chain(self.lines[range.end..].iter().copied()).flat_map(|line| [line, "\n"]).collect())
+    }
+
+    /// Returns the lines of an entry, and their indentation.
+    fn of_entry(&self, pointer: &str) -> (Range<usize>, usize) {
+        let start =
+            self.document.source[..self.document.locate(pointer, Part::Key).start].matches('\n').count();
+        let indent_of = |line: &str| line.len() - line.trim_start().len();
+        let is_item = |line: &str| line.trim_start().starts_with("- ");
+        let (first, mut end) = (self.lines[start], start + 1);
+        for (index, line) in self.lines.iter().enumerate().skip(end) {
+            if line.trim().is_empty() || line.trim_start().starts_with('#') {
+                continue;
+            }
+            // The items of a list may be as far left as its key.
+            let is_inside =
+                indent_of(line) + usize::from(is_item(line) && !is_item(first)) > indent_of(first);
+            if !is_inside {
+                break;
+            }
+            end = index + 1;
+        }
+        (start..end, indent_of(first))
+    }
+}
+
+fn comment_of(line: &str) -> Option<&str> {
+    let (code, _) = line.rsplit_once(" #")?;
+    let is_quoted = ['"', '\''].iter().any(|quote| code.matches(*quote).count() % 2 == 1);
+    (!is_quoted).then(|| &line[code.len() + 1..])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const POLICY: &str = "\
+# Fall
+labs:
+  web: {due: 2027-03-01, teams: true} # moved once
+  # The hard one
+  dns:
+    weight: 2
+
+overrides:
+- {student: 0104, lab: 2.10, excused: true}
+- student: 7
+  lab: web
+  points: 1
+# End
+";
+
+    #[track_caller]
+    fn check(source: &str, edit: Edit, old: &str, new: &str) {
+        assert_eq!(edit.apply(source), source.replacen(old, new, 1));
+    }
+
+    fn lab(key: &str, fields: Value) -> Edit {
+        Edit::Entry { section: "labs", key: key.to_owned(), fields }
+    }
+
+    fn exception(index: Option<usize>, fields: Value) -> Edit {
+        Edit::Item { section: "overrides", index, fields }
+    }
+
+    #[test]
+    fn only_the_lines_of_the_entry_change() {
+        check(
+            POLICY,
+            lab("web", json!({"due": null, "weight": 3})),
+            "due: 2027-03-01, teams: true",
+            "teams: true, weight: 3",
+        );
+        check(POLICY, lab("dns", json!({"weight": null})), "  dns:\n    weight: 2\n", "");
+        check(
+            POLICY,
+            lab("new", json!({"weight": 0})),
+            "    weight: 2\n",
+            "    weight: 2\n  new: {weight: 0}\n",
+        );
+        check(
+            POLICY,
+            exception(Some(1), json!({"points": 2})),
+            "student: 7\n  lab: web\n  points: 1",
+            "{student: 7, lab: web, points: 2}",
+        );
+        check(POLICY, exception(None, json!({"lab": "a"})), "# End", "- {lab: a}\n# End");
+        check(POLICY, exception(Some(1), Value::Null), "- student: 7\n  lab: web\n  points: 1\n", "");
+        check(POLICY, Edit::Section("timeZone", json!("UTC")), "# End", "timeZone: UTC\n# End");
+    }
+
+    #[test]
+    fn a_section_on_one_line_is_written_again() {
+        let source = "a: 1 # mine\noverrides: [{student: 0104, lab: 2.10}]\n";
+        let new = r#"[{student: "0104", lab: "2.10"}, {lab: a}]"#;
+        check(source, exception(None, json!({"lab": "a"})), "[{student: 0104, lab: 2.10}]", new);
+        check("{a: 1}\n", lab("web", json!({"weight": 2})), "{a: 1}", "a: 1\nlabs: {web: {weight: 2}}");
+    }
+}

@@ -1,0 +1,139 @@
+//! The routes below `class/`. Each kind of caller has a list of its own, and everything else is refused.
+
+use std::fs;
+
+use jiff::Timestamp;
+use labkit_grader::class_folder::Member;
+use warp::Reply;
+use warp::reply::{Response, with_header};
+
+use super::exams::with_pass;
+use super::replies::{json, typed};
+use super::{Request, language, token};
+use crate::body::{Body, parse};
+use crate::protocol::Empty;
+use crate::refusal::Refusal;
+use crate::room::{Caller, ClassLab, Room};
+use crate::session::Session;
+use crate::staff::{Access, Staff, calls};
+
+const CSV: &str = "text/csv; charset=utf-8";
+
+pub(super) fn answer(
+    room: &Room,
+    caller: Caller,
+    request: &Request,
+    body: &[u8],
+    received: Timestamp,
+) -> Result<Response, Refusal> {
+    match caller {
+        Caller::Guest => match (request.method.as_str(), request.path.as_str()) {
+            ("POST", "join") => Ok(json(&room.join(parse(body)?)?)),
+            _ => Err(Refusal::not_allowed()),
+        },
+        Caller::Student { session, link } => {
+            answer_student(room, &mut session.lock(), &link, request, body, received)
+        }
+        Caller::Staff(author) => {
+            answer_staff(&Staff { room, author, language: language(&request.headers) }, request, body)
+        }
+    }
+}
+
+fn answer_student(
+    room: &Room,
+    session: &mut Session,
+    link: &Member,
+    request: &Request,
+    body: &[u8],
+    received: Timestamp,
+) -> Result<Response, Refusal> {
+    let path = Vec::from_iter(request.path.as_str().split('/'));
+    let base = request.query.base.as_deref();
+    Ok(match (request.method.as_str(), &path[..]) {
+        ("POST", ["join"]) => with_pass(room, &link.token, json(&room.welcome(link, &session.member))),
+        ("POST", ["pulse"]) => with_pass(room, &link.token, json(&room.pulse(session, parse(body)?))),
+        ("POST", ["leave"]) => with_pass(room, "", json(&Empty {})),
+        ("POST", ["records", lab]) => {
+            let lab = room.lab(lab)?;
+            let receipt = room.admit_work(session, &lab, received)?;
+            let stored = room.store(session, &lab).receive_records(body, base, receipt);
+            // A part of the work may have been stored although the rest was refused.
+            room.grader.grade_soon();
+            json(&stored?)
+        }
+        ("PUT", ["work", lab]) => {
+            let lab = room.lab(lab)?;
+            let receipt = room.admit_work(session, &lab, received)?;
+            let stored = room.store(session, &lab).receive_journal(body, base, receipt)?;
+            room.grader.grade_soon();
+            json(&stored)
+        }
+        ("GET", ["records", lab]) => {
+            typed(Body::reply(room.store(session, &*room.lab(lab)?).records()?)?, "application/jsonl")
+        }
+        ("GET", ["work", lab]) => latest_journal(room, session, &*room.lab(lab)?)?,
+        ("GET", ["grades"]) => json(&room.own_grades(&session.member)),
+        ("GET", ["feedback", lab]) => {
+            json(&room.own_feedback(&session.member, lab, language(&request.headers))?)
+        }
+        _ => return Err(Refusal::not_allowed()),
+    })
+}
+
+fn answer_staff(staff: &Staff<'_>, request: &Request, body: &[u8]) -> Result<Response, Refusal> {
+    let room = staff.room;
+    let path = request.path.as_str().strip_prefix("staff/").ok_or_else(Refusal::not_allowed)?;
+    if request.method == "POST"
+        && let Some(call) = calls().into_iter().find(|call| call.path == path)
+    {
+        staff.require(call.access)?;
+        return Ok(typed((call.run)(staff, body)?, "application/json"));
+    }
+    let path = Vec::from_iter(path.split('/'));
+    Ok(match (request.method.as_str(), &path[..]) {
+        ("GET", ["wall"]) => {
+            let wall = json(&staff.wall(request.query.lab.as_deref())?);
+            with_pass(room, token(&request.headers).unwrap_or_default(), wall)
+        }
+        ("GET", ["work", key, lab]) => {
+            let lab =
+                Some(room.lab(lab)?).filter(|lab| staff.may_open(lab)).ok_or_else(Refusal::not_allowed)?;
+            latest_journal(room, &mut room.session_of(staff.member(key)?).lock(), &lab)?
+        }
+        ("GET", ["qr.svg"]) => typed(staff.qr_code()?, "image/svg+xml"),
+        // The next user of a lecture hall's computer must not be able to read the exams.
+        ("POST", ["leave"]) => with_pass(room, "", json(&Empty {})),
+        _ => answer_with_files(staff, request, &path, body)?,
+    })
+}
+
+fn answer_with_files(
+    staff: &Staff<'_>,
+    request: &Request,
+    path: &[&str],
+    body: &[u8],
+) -> Result<Response, Refusal> {
+    staff.require(Access::InstructorOnly)?;
+    let folder = &staff.room.folder;
+    Ok(match (request.method.as_str(), path) {
+        ("GET", ["gradebook.csv"]) => typed(staff.file("gradebook.csv")?, CSV),
+        ("GET", ["file"]) => typed(staff.file(&request.query.name)?, "application/octet-stream"),
+        ("GET", ["links.csv"]) => {
+            // Participants who have joined a workshop since the last change are not in the file yet.
+            let _lock = folder.lock_members()?;
+            folder.write_links()?;
+            typed(fs::read(folder.links())?, CSV)
+        }
+        ("POST", ["roster.csv"]) => {
+            json(&staff.replace_roster(request.query.index, body, request.query.preview)?)
+        }
+        _ => return Err(Refusal::not_allowed()),
+    })
+}
+
+fn latest_journal(room: &Room, session: &mut Session, lab: &ClassLab) -> Result<Response, Refusal> {
+    let (revision, journal) = room.store(session, lab).journal()?;
+    let response = typed(Body::reply(journal)?, "application/json");
+    Ok(with_header(response, "x-revision", revision).into_response())
+}

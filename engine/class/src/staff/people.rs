@@ -1,0 +1,286 @@
+//! Lists, corrects, drops and merges students, and replaces the roster.
+
+use std::collections::BTreeMap;
+use std::fs;
+
+use labkit_grader::class_folder::{
+    Field, Member, describe_problems, follow_roster, roster_file, roster_files, shown_path,
+};
+use labkit_grader::{Enrollment, Roster, Student, class_work};
+use labkit_lab::text;
+
+use super::Staff;
+use crate::folder::Folder;
+use crate::protocol::{
+    CorrectRequest, DropRequest, Empty, Link, MergeRequest, People, Person, RosterEffect, StudentRequest,
+};
+use crate::refusal::Refusal;
+use crate::roster::{describe_change, effect};
+use crate::students::tidy;
+
+/// Maximum length of an ID, a name, an email address and a section, in characters.
+const FIELD_LENGTH_MAX: usize = 200;
+
+pub(super) fn list(staff: &Staff<'_>, _: Empty) -> Result<People, Refusal> {
+    let folder = &staff.room.folder;
+    let rosters = Vec::from_iter(roster_files(folder.path()).iter().map(|path| shown_path(path)));
+    let members = folder.members()?;
+    let members = Vec::from_iter(members.distinct());
+    let person = |(member, namesake): (&&Member, Option<String>)| {
+        let Student { id, name, email, section, former_ids, enrollment, .. } = member.student.clone();
+        let is_added = enrollment == Enrollment::Unlisted && !rosters.is_empty();
+        Person {
+            key: member.key().to_owned(),
+            id,
+            name,
+            email,
+            section,
+            former_ids,
+            extra_minutes: member.extra_minutes,
+            has_left: member.has_left(),
+            differs_from_roster: !member.has_left() && (is_added || member.row.is_some()),
+            namesake,
+        }
+    };
+    let students = members.iter().zip(namesakes(&members)).map(person).collect();
+    let assistants =
+        staff.room.settings().assistants.iter().map(|assistant| assistant.name.clone()).collect();
+    Ok(People { rosters, students, assistants })
+}
+
+/// Finds those who may be there twice: a participant who has joined again, or a student whose row was not recognized.
+fn namesakes(members: &[&Member]) -> Vec<Option<String>> {
+    let plain_name = |member: &Member| {
+        let name = &member.student.name;
+        let numbered = name.strip_suffix(')').and_then(|name| name.rsplit_once(" ("));
+        numbered
+            .filter(|(_, number)| number.parse::<u32>().is_ok())
+            .map_or(name.as_str(), |(name, _)| name)
+            .to_lowercase()
+    };
+    // The one who stays is on the roster, or else has the name without a number.
+    let rank = |member: &Member| {
+        (member.student.enrollment != Enrollment::Listed, member.has_left(), member.student.name.len())
+    };
+    let mut first: BTreeMap<String, &Member> = BTreeMap::new();
+    for member in members.iter().filter(|member| !member.student.name.is_empty()) {
+        let known = first.entry(plain_name(member)).or_insert(member);
+        if rank(member) < rank(known) {
+            *known = member;
+        }
+    }
+    let namesake = |member: &&Member| {
+        let other = first.get(&plain_name(member))?;
+        (other.key() != member.key() && member.student.enrollment != Enrollment::Listed)
+            .then(|| other.key().to_owned())
+    };
+    members.iter().map(namesake).collect()
+}
+
+pub(super) fn correct(staff: &Staff<'_>, request: CorrectRequest) -> Result<Empty, Refusal> {
+    let CorrectRequest { key, id, name, email, section } = request;
+    let mut fields = Vec::new();
+    for (field, typed) in
+        [(Field::Id, id), (Field::Name, name), (Field::Email, email), (Field::Section, section)]
+    {
+        fields.extend(
+            typed.map(|typed| tidy(&typed, FIELD_LENGTH_MAX)).transpose()?.map(|value| (field, value)),
+        );
+    }
+    let folder = &staff.room.folder;
+    let Some(key) = key else {
+        let _lock = folder.lock_members()?;
+        let others = folder.members()?.all;
+        let mut member = Member::unlisted(new_student(&fields, &others)?, others.iter());
+        folder.store_member(&mut member)?;
+        staff.room.session_of(member.clone());
+        folder.write_links()?;
+        staff.room.record(staff.change(text!("added the student")).of_student(member.key()));
+        return Ok(Empty {});
+    };
+    staff.change_member(&key, |member| {
+        fields.iter().for_each(|(field, value)| member.correct(*field, value));
+        require_own_ids(&member.student, member.key(), &folder.members()?.all)
+    })
+}
+
+fn new_student(fields: &[(Field, String)], others: &[Member]) -> Result<Student, Refusal> {
+    let value = |wanted: Field| {
+        fields.iter().find(|(field, _)| *field == wanted).map(|(_, value)| value.clone()).unwrap_or_default()
+    };
+    let student = Student {
+        number: value(Field::Id),
+        name: value(Field::Name),
+        email: value(Field::Email),
+        section: value(Field::Section),
+        ..Student::default()
+    };
+    let student = student.with_id();
+    require_own_ids(&student, "", others)?;
+    Ok(student)
+}
+
+fn require_own_ids(student: &Student, key: &str, members: &[Member]) -> Result<(), Refusal> {
+    if student.id.is_empty() {
+        return Err(Refusal::invalid(text!("A student needs an ID or a name.")));
+    }
+    for id in [&student.id, &student.email].into_iter().filter(|id| !id.is_empty()) {
+        let mut others = members.iter().filter(|other| other.key() != key && other.merged_into.is_none());
+        if let Some(other) = others.find(|other| other.student.has_id(id)) {
+            let name = &other.student.name;
+            return Err(Refusal::conflict(text!(
+                "{id} already belongs to {name}. If they are one person, merge the two."
+            )));
+        }
+    }
+    Ok(())
+}
+
+pub(super) fn set_dropped(staff: &Staff<'_>, request: DropRequest) -> Result<Empty, Refusal> {
+    staff.change_member(&request.key, |member| {
+        member.is_dropped = request.is_dropped;
+        // The roster must not drop the student again.
+        if !request.is_dropped && member.student.enrollment == Enrollment::ListedEarlier {
+            member.student.enrollment = Enrollment::Unlisted;
+        }
+        Ok(())
+    })
+}
+
+/// Both links lead to the student who stays. The other one's files are kept as they are.
+pub(super) fn merge(staff: &Staff<'_>, request: MergeRequest) -> Result<Empty, Refusal> {
+    let (room, folder) = (staff.room, &staff.room.folder);
+    let _lock = folder.lock_members()?;
+    let (mut other, mut kept) = (staff.member(&request.key)?, staff.member(&request.into)?);
+    if other.key() == kept.key() {
+        return Err(Refusal::invalid(text!("Choose two different students.")));
+    }
+    if other.student.enrollment == Enrollment::Listed && kept.student.enrollment != Enrollment::Listed {
+        std::mem::swap(&mut other, &mut kept);
+    }
+    let (session, other_folder) = (room.session_of(kept.clone()), other.folder(folder.path()));
+    for lab in class_work::labs(&other_folder)? {
+        let unknown = |_| {
+            Refusal::conflict(text!(
+                "{id} has work for {lab}, which is not in this course",
+                id = other.student.id
+            ))
+        };
+        room.store(&mut session.lock(), &*room.lab(&lab).map_err(unknown)?).absorb(&other_folder)?;
+    }
+    let what = text!("merged {id} into this student", id = other.student.id);
+    kept.absorb(&mut other);
+    folder.store_member(&mut kept)?;
+    for mut earlier in
+        folder.members()?.all.into_iter().filter(|own| own.merged_into.as_deref() == Some(other.key()))
+    {
+        earlier.merged_into.clone_from(&other.merged_into);
+        folder.store_member(&mut earlier)?;
+    }
+    folder.store_member(&mut other)?;
+    room.change_settings(|settings| {
+        let named = settings
+            .exams
+            .values_mut()
+            .flat_map(|exam| &mut exam.sittings)
+            .flat_map(|sitting| &mut sitting.students);
+        named.filter(|key| *key == other.key()).for_each(|key| kept.key().clone_into(key));
+        Ok(())
+    })?;
+    folder.write_links()?;
+    room.record(staff.change(what).of_student(kept.key()));
+    Ok(Empty {})
+}
+
+pub(super) fn link(staff: &Staff<'_>, request: StudentRequest) -> Result<Link, Refusal> {
+    Ok(Link { link: staff.room.settings().join_link(&staff.member(&request.key)?.token) })
+}
+
+pub(super) fn revoke(staff: &Staff<'_>, request: StudentRequest) -> Result<Link, Refusal> {
+    Ok(Link { link: staff.room.folder.revoke(staff.member(&request.key)?.key(), &staff.author)? })
+}
+
+impl Staff<'_> {
+    pub(super) fn change_member(
+        &self,
+        key: &str,
+        change: impl FnOnce(&mut Member) -> Result<(), Refusal>,
+    ) -> Result<Empty, Refusal> {
+        let folder = &self.room.folder;
+        let _lock = folder.lock_members()?;
+        let before = self.member(key)?;
+        let mut member = before.clone();
+        change(&mut member)?;
+        folder.store_member(&mut member)?;
+        self.room.session_of(member.clone());
+        folder.write_links()?;
+        if let Some(what) = describe_change(&before, &member) {
+            self.room.record(self.change(what).of_student(key));
+        }
+        // The policy's overrides refer to IDs.
+        self.room.reload_policy();
+        Ok(Empty {})
+    }
+
+    /// Replaces the roster with this index, or adds one after the last.
+    pub fn replace_roster(
+        &self,
+        index: usize,
+        bytes: &[u8],
+        is_preview: bool,
+    ) -> Result<RosterEffect, Refusal> {
+        let folder = &self.room.folder;
+        let files = roster_files(folder.path());
+        if index > files.len() {
+            return Err(Refusal::not_found());
+        }
+        let mut roster = Roster::default();
+        for own in 0..files.len().max(index + 1) {
+            let content = if own == index { bytes.to_vec() } else { fs::read(&files[own])? };
+            let name = shown_path(&roster_file(folder.path(), own));
+            roster.add(&name, &content).map_err(|problems| Refusal::invalid(describe_problems(&problems)))?;
+        }
+        if is_preview {
+            let before = folder.members()?.all;
+            return Ok(effect(&before, &follow_roster(before.clone(), roster.students()).members));
+        }
+        Folder::write_source(&roster_file(folder.path(), index), bytes)?;
+        self.room.record(self.change(text!("replaced the roster")));
+        self.room.follow(roster.students(), &self.author)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn member(key: char, id: &str, name: &str, enrollment: Enrollment) -> Member {
+        let student = Student { id: id.to_owned(), name: name.to_owned(), enrollment, ..Student::default() };
+        Member { student, token: key.to_string().repeat(48), ..Member::default() }
+    }
+
+    #[test]
+    fn namesakes_on_the_roster_are_two_people() {
+        let members = [
+            member('a', "kim (2)", "kim (2)", Enrollment::Unlisted),
+            member('b', "Kim", "Kim", Enrollment::Unlisted),
+            member('c', "1", "Lee", Enrollment::ListedEarlier),
+            member('d', "2", "Lee", Enrollment::Listed),
+            member('e', "3", "Lee", Enrollment::Listed),
+        ];
+        let found = namesakes(&Vec::from_iter(&members));
+        assert_eq!(found, [Some("b".repeat(16)), None, Some("d".repeat(16)), None, None]);
+    }
+
+    #[test]
+    fn a_new_student_needs_an_id_of_their_own() {
+        let others = [member('a', "0104", "Ara", Enrollment::Listed)];
+        let status = |field, value: &str| {
+            new_student(&[(field, value.to_owned())], &others).err().map(|refusal| refusal.status.as_u16())
+        };
+        assert_eq!(
+            [status(Field::Id, "104"), status(Field::Section, "A"), status(Field::Name, "Ara")],
+            [Some(409), Some(400), None]
+        );
+    }
+}

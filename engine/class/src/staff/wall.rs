@@ -1,0 +1,225 @@
+//! The content of the wall. Apart from the times, it is what the students' computers report.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use labkit_grader::class_folder::{ExamSchedule, Window};
+use labkit_lab::{Text, text};
+
+use super::{Staff, answers};
+use crate::folder::Author;
+use crate::protocol::{
+    ChoiceCount, Empty, Grading, Poll, Wall, WallExam, WallLab, WallStudent, WallTask, WallWork, WrongAnswer,
+};
+use crate::refusal::Refusal;
+use crate::room::ClassLab;
+use crate::session::{Session, Vote};
+
+/// A student counts as active in a lab for this long after a request.
+const ACTIVE_SECONDS: i64 = 60;
+/// Maximum number of wrong answers, of quizzes, and of the choices of a quiz.
+const WRONG_ANSWERS_MAX: usize = 12;
+const QUIZZES_MAX: usize = 3;
+const CHOICES_MAX: usize = 8;
+
+/// The votes on one quiz.
+#[derive(Default)]
+struct Tally {
+    question: String,
+    latest: Timestamp,
+    choices: BTreeMap<String, usize>,
+}
+
+impl Staff<'_> {
+    /// Describes one lab. By default, that is the one in which most students are active.
+    pub fn wall(&self, wanted: Option<&str>) -> Result<Wall, Refusal> {
+        let room = self.room;
+        let (mut sessions, damage) = room.sessions()?;
+        sessions.retain(|session| {
+            let member = &session.lock().member;
+            member.merged_into.is_none() && !member.has_left()
+        });
+        let (course, now) = (room.course(), Timestamp::now());
+        let mut active: BTreeMap<String, usize> = BTreeMap::new();
+        for session in sessions.iter().map(|session| session.lock()) {
+            let is_active = session.seen.is_some_and(|seen| seconds(seen, now) < ACTIVE_SECONDS);
+            if is_active && let Some(lab) = &session.open_lab {
+                *active.entry(lab.clone()).or_default() += 1;
+            }
+        }
+        let count = |lab: &ClassLab| active.get(lab.name()).copied().unwrap_or(0);
+        let busiest = || {
+            course.labs.iter().min_by_key(|lab| Reverse(count(lab))).cloned().ok_or_else(Refusal::not_found)
+        };
+        let lab = wanted.map_or_else(busiest, |name| room.lab(name))?;
+        let mut students = Vec::new();
+        let mut wrong = BTreeMap::new();
+        let mut tallies: BTreeMap<String, Tally> = BTreeMap::new();
+        for mut session in sessions.iter().map(|session| session.lock()) {
+            students.push(self.describe_student(&mut session, &lab, now));
+            for pair in
+                room.summary(&mut session, &lab).into_iter().flat_map(|summary| &summary.wrong_answers)
+            {
+                *wrong.entry(pair.clone()).or_insert(0) += 1;
+            }
+            for (quiz, vote) in &session.votes {
+                tallies.entry(quiz.clone()).or_default().add(vote);
+            }
+        }
+        students.sort_by(|one, other| one.name.cmp(&other.name));
+        let (problems, moved) = self.notices(damage);
+        Ok(Wall {
+            now,
+            course: course.title.clone(),
+            assistant: if let Author::Assistant(name) = &self.author { Some(name.clone()) } else { None },
+            join_link: room.workshop_link(),
+            short_link: room.short_link(),
+            problems,
+            moved,
+            grading: self.grading(),
+            lab: lab.name().to_owned(),
+            labs: course.labs.iter().map(|lab| self.describe_lab(lab, count(lab))).collect(),
+            students,
+            wrong_answers: if self.may_open(&lab) { wrong_answers(&lab, wrong) } else { Vec::new() },
+            votes: polls(tallies),
+            announcements: room.settings().announcements.clone(),
+        })
+    }
+
+    /// An assistant learns nothing about the content of an exam.
+    pub fn may_open(&self, lab: &ClassLab) -> bool {
+        !lab.is_exam || self.is_instructor()
+    }
+
+    /// Returns the problems, and the notice of a new address.
+    fn notices(&self, damage: Vec<Text>) -> (Vec<Text>, Option<Text>) {
+        if !self.is_instructor() {
+            return (Vec::new(), None);
+        }
+        let problems = self.room.problems.lock().values().cloned().chain(damage).collect();
+        (problems, self.room.notice_of_move())
+    }
+
+    fn grading(&self) -> Grading {
+        let (revision, is_current) = self.room.grader.progress();
+        let (overview, settings) = (self.room.grader.overview(), self.room.settings());
+        let open = overview
+            .concerns
+            .iter()
+            .filter(|concern| concern.affects_grade && !settings.settled.contains(&concern.id()));
+        // The grader reports damaged marks.
+        let questions = answers::questions(self, Empty {}).unwrap_or_default();
+        let to_review = if self.is_instructor() { open.count() } else { 0 };
+        Grading {
+            revision,
+            is_current,
+            to_review,
+            to_mark: questions.iter().map(|question| question.unmarked).sum(),
+        }
+    }
+
+    fn describe_lab(&self, class_lab: &ClassLab, active: usize) -> WallLab {
+        let lab = &class_lab.lab;
+        let tasks = lab.tasks.iter().zip(1..).map(|(task, number)| {
+            if !self.may_open(class_lab) {
+                return WallTask { id: number.to_string(), title: text!("Task {number}") };
+            }
+            WallTask {
+                id: task.id.clone(),
+                title: task.title.clone().unwrap_or_else(|| task.id.as_str().into()),
+            }
+        });
+        let exam = class_lab.is_exam.then(|| {
+            let ExamSchedule { opens, closes, sittings } =
+                self.room.settings().exams.get(class_lab.name()).cloned().unwrap_or_default();
+            WallExam { opens, closes, minutes: lab.minutes, sittings }
+        });
+        WallLab {
+            name: class_lab.name().to_owned(),
+            number: class_lab.known.number.clone(),
+            title: lab.title.clone(),
+            points_max: lab.points_max(),
+            active,
+            tasks: tasks.collect(),
+            exam,
+        }
+    }
+
+    fn describe_student(&self, session: &mut Session, lab: &ClassLab, now: Timestamp) -> WallStudent {
+        let work = self.describe_work(session, lab, now);
+        let member = &session.member;
+        let window = self.room.exam_window(lab, member, now);
+        WallStudent {
+            key: member.key().to_owned(),
+            id: member.student.id.clone(),
+            name: member.student.name.clone(),
+            seconds_since_seen: session.seen.map(|seen| seconds(seen, now)),
+            seconds_with_hand: session.hand.map(|raised| seconds(raised, now)),
+            open_lab: session.open_lab.clone(),
+            extra_minutes: member.extra_minutes,
+            sections: member.student.sections().map(str::to_owned).collect(),
+            has_time_until: window
+                .filter(|window| (window.opens..window.closes).contains(&now))
+                .map(|window| window.closes),
+            work,
+        }
+    }
+
+    fn describe_work(&self, session: &mut Session, lab: &ClassLab, now: Timestamp) -> Option<WallWork> {
+        let due = self.room.exam_window(lab, &session.member, now).map(Window::due);
+        let summary = self.room.summary(session, lab)?;
+        let open_check = if lab.is_exam { None } else { summary.open_check };
+        let check = open_check.and_then(|index| lab.lab.tasks.get(summary.task)?.checks.get(index));
+        Some(WallWork {
+            task: summary.task,
+            done: summary.done.clone(),
+            points: summary.points.min(lab.lab.points_max()),
+            check: check.map(|check| check.title.clone()),
+            seconds_since_progress: seconds(summary.progressed, now),
+            hints: summary.hints,
+            other_versions: summary.attempts.saturating_sub(1),
+            received: summary.receipt.received,
+            is_late: summary.is_late(due),
+        })
+    }
+}
+
+impl Tally {
+    fn add(&mut self, vote: &Vote) {
+        self.question.clone_from(&vote.question);
+        self.latest = self.latest.max(vote.at);
+        *self.choices.entry(vote.choice.clone()).or_default() += 1;
+    }
+}
+
+fn seconds(since: Timestamp, now: Timestamp) -> i64 {
+    now.duration_since(since).as_secs().max(0)
+}
+
+/// Returns the entries with the highest counts first.
+fn commonest<T>(counts: BTreeMap<T, usize>) -> impl Iterator<Item = (T, usize)> {
+    let mut counts = Vec::from_iter(counts);
+    counts.sort_by_key(|(_, count)| Reverse(*count));
+    counts.into_iter()
+}
+
+fn wrong_answers(lab: &ClassLab, wrong: BTreeMap<(String, String), usize>) -> Vec<WrongAnswer> {
+    let checks = || lab.lab.tasks.iter().flat_map(|task| &task.checks);
+    let known = commonest(wrong).filter_map(|((question, answer), count)| {
+        let check = checks().find(|check| check.answer.as_ref().is_some_and(|own| own.id == question))?;
+        Some(WrongAnswer { question: check.title.clone(), answer, count })
+    });
+    known.take(WRONG_ANSWERS_MAX).collect()
+}
+
+/// Returns the quizzes with the latest votes first.
+fn polls(tallies: BTreeMap<String, Tally>) -> Vec<Poll> {
+    let mut tallies = Vec::from_iter(tallies);
+    tallies.sort_by_key(|(_, tally)| Reverse(tally.latest));
+    let poll = |(quiz, tally): (String, Tally)| {
+        let choices = commonest(tally.choices).map(|(choice, count)| ChoiceCount { choice, count });
+        Poll { quiz, question: tally.question, choices: choices.take(CHOICES_MAX).collect() }
+    };
+    tallies.into_iter().take(QUIZZES_MAX).map(poll).collect()
+}

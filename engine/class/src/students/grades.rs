@@ -1,0 +1,68 @@
+//! What a student sees of the gradebook: the deadlines, and the grades that the instructor has released.
+
+use jiff::Timestamp;
+use labkit_grader::class_folder::Member;
+use labkit_grader::{Feedback, Overview, Row};
+use labkit_lab::Language;
+
+use crate::protocol::{Cell, OwnGrade, OwnGrades};
+use crate::refusal::Refusal;
+use crate::room::{ClassLab, Room};
+
+impl Room {
+    /// The feedback of an exam would give it away to a student who has a sitting ahead.
+    pub(super) fn is_released_to(&self, member: &Member, lab: &ClassLab, now: Timestamp) -> bool {
+        self.settings().released.contains(lab.name())
+            && self.exam_window(lab, member, now).is_none_or(|window| window.due() < now)
+    }
+
+    pub(crate) fn own_grades(&self, member: &Member) -> OwnGrades {
+        let (overview, policy, now) = (self.grader.overview(), self.policy.lock().clone(), Timestamp::now());
+        let row = row_of(&overview, member);
+        let mut labs = Vec::new();
+        for lab in &self.course().labs {
+            let column = overview.labs.iter().position(|own| own.name == lab.name());
+            let grade = row.zip(column).map(|(row, column)| Cell::from(&row.grades[column]));
+            let grade = if self.is_released_to(member, lab, now) { grade } else { None };
+            let due = if lab.is_withheld { None } else { policy.rules.due(lab.name(), &member.student.id) };
+            if grade.is_some() || due.is_some() {
+                let (title, points_max) = (lab.lab.title.clone(), lab.known.points_max);
+                labs.push(OwnGrade { lab: lab.name().to_owned(), title, due, points_max, grade });
+            }
+        }
+        let is_shown = |name: &String| labs.iter().any(|own| own.lab == *name && own.grade.is_some());
+        let is_complete = overview.labs.iter().all(|lab| !lab.is_counted || is_shown(&lab.name));
+        let total_percent = if is_complete { row.and_then(|row| row.total_percent) } else { None };
+        OwnGrades { labs, total_percent }
+    }
+
+    pub(crate) fn own_feedback(
+        &self,
+        member: &Member,
+        lab: &str,
+        language: Language,
+    ) -> Result<Feedback, Refusal> {
+        if !self.is_released_to(member, &*self.lab(lab)?, Timestamp::now()) {
+            return Err(Refusal::not_allowed());
+        }
+        self.feedback(member, lab, language)
+    }
+
+    pub(crate) fn feedback(
+        &self,
+        member: &Member,
+        lab: &str,
+        language: Language,
+    ) -> Result<Feedback, Refusal> {
+        let overview = self.grader.overview();
+        let column = overview.labs.iter().position(|own| own.name == lab);
+        let (row, column) = row_of(&overview, member).zip(column).ok_or_else(Refusal::not_found)?;
+        Ok(overview.feedback(&self.folder.gradebook(), row, column, language)?)
+    }
+}
+
+/// Until the next run of the grader, an ID that was just corrected may be that of another student's row.
+fn row_of<'a>(overview: &'a Overview, member: &Member) -> Option<&'a Row> {
+    let own = &member.student;
+    overview.rows.iter().find(|row| row.student.id == own.id && row.student.former_ids == own.former_ids)
+}

@@ -1,0 +1,109 @@
+//! Gives the class server its course and its grades. labkit's own commands do that work in other processes, so that the
+//! server neither keeps their memory nor runs a student's work.
+
+use std::io::ErrorKind;
+use std::path::PathBuf;
+use std::process::{Command, Stdio};
+use std::sync::Arc;
+
+use labkit_class::{ClassLab, Course, Folder, Host};
+use labkit_grader::class_folder::describe_problems;
+use labkit_grader::{KnownLab, class_work};
+use labkit_lab::{Language, Text};
+use labkit_live::{Failure, Screen};
+use parking_lot::Mutex;
+
+use super::books::{self, Books, Labkit};
+use crate::arguments::Global;
+use crate::course::{self, OpenCourse};
+
+pub struct ClassHost {
+    screen: Screen,
+    global: Global,
+    books: Books,
+    /// The last course that could be loaded, and the edition at the last look.
+    seen: Mutex<(OpenCourse, String)>,
+}
+
+impl ClassHost {
+    /// Builds the books, and returns the course with them.
+    pub fn start(
+        screen: &Screen,
+        global: &Global,
+        course: OpenCourse,
+        folder: Folder,
+        engine: Option<PathBuf>,
+    ) -> Result<(ClassHost, Course), Failure> {
+        let books = Books { labkit: Labkit::new(global)?, folder, engine };
+        let edition = books.edition(&course);
+        books.build(screen, &course, &edition)?;
+        let served = class_course(&course, &edition);
+        let seen = Mutex::new((course, edition));
+        Ok((ClassHost { screen: screen.clone(), global: global.clone(), books, seen }, served))
+    }
+
+    fn reload(&self, seen: &mut (OpenCourse, String)) -> Result<Course, Failure> {
+        let course = course::open(&self.global)?;
+        *seen = (course, String::new());
+        let (course, edition) = seen;
+        *edition = self.books.edition(course);
+        self.books.build(&self.screen, course, edition)?;
+        Ok(class_course(course, edition))
+    }
+
+    fn has_work(&self) -> bool {
+        let folder = &self.books.folder;
+        let members = folder.members().map(|members| members.all).unwrap_or_default();
+        members
+            .iter()
+            .any(|member| !class_work::labs(&member.folder(folder.path())).is_ok_and(|labs| labs.is_empty()))
+    }
+}
+
+impl Host for ClassHost {
+    fn warn(&self, warning: Text) {
+        self.screen.warn(warning);
+    }
+
+    fn grade(&self, language: Language) -> Result<(), Text> {
+        if !self.has_work() {
+            return Ok(());
+        }
+        let (folder, mut command) = (&self.books.folder, self.books.labkit.with_course());
+        command.args(["--lang", language.code(), "grade", "--for-wall", "--resume"]);
+        command.arg("--all").arg(folder.path()).arg("--out").arg(folder.gradebook());
+        // The students' requests come first. A small container may lack `nice`.
+        let mut nicely = Command::new("nice");
+        nicely.args(["-n", "19"]).arg(command.get_program()).args(command.get_args()).stdin(Stdio::null());
+        match nicely.output() {
+            Err(error) if error.kind() == ErrorKind::NotFound => books::messages(command.output()),
+            output => books::messages(output),
+        }
+    }
+
+    fn changed_course(&self) -> Option<Result<Course, Text>> {
+        let mut seen = self.seen.lock();
+        let edition = self.books.edition(&seen.0);
+        if std::mem::replace(&mut seen.1, edition) == seen.1 {
+            return None;
+        }
+        let describe = |Failure { message, diagnostics, .. }| {
+            if Vec::is_empty(&diagnostics) { message } else { describe_problems(&diagnostics) }
+        };
+        Some(self.reload(&mut seen).map_err(describe))
+    }
+}
+
+fn class_course(course: &OpenCourse, edition: &str) -> Course {
+    let now = crate::real_time::date();
+    let labs = course.labs().map(|(number, lab)| {
+        let entry = course.loaded.course.entries().find(|entry| entry.name() == lab.name());
+        Arc::new(ClassLab {
+            known: KnownLab::new(number, lab),
+            lab: lab.with_placeholders().lab,
+            is_exam: entry.is_some_and(|entry| entry.exam),
+            is_withheld: entry.is_some_and(|entry| entry.is_withheld(now)),
+        })
+    });
+    Course { title: course.loaded.course.title.clone(), edition: edition.to_owned(), labs: labs.collect() }
+}

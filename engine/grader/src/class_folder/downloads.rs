@@ -1,0 +1,131 @@
+//! Lists the students and the work of a class for grading.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::path::{Path, PathBuf};
+
+use jiff::Timestamp;
+use labkit_lab::report::{Platform, Source};
+use labkit_lab::{Text, text};
+use serde::Deserialize;
+
+use super::{
+    ExamSchedule, Member, Members, SETTINGS, describe_problems, follow_roster, read_json, read_roster,
+};
+use crate::class_work;
+use crate::course_downloads::CourseDownloads;
+use crate::download::{Download, Upload};
+use crate::gradebook::KnownLab;
+use crate::roster::{Enrollment, Roster, Student};
+
+/// What the grades of a class depend on besides the work, the roster and the policy.
+#[derive(Debug, Default)]
+pub struct ClassTerms {
+    /// Whether a release that keeps marks in the folder has served it.
+    pub keeps_marks: bool,
+    /// The ids of the entries to review that the instructor has settled.
+    pub(crate) settled: BTreeSet<String>,
+    /// The end of each exam, by lab and student. It is `None` if only others have a sitting yet.
+    pub(crate) exam_ends: BTreeMap<(String, String), Option<Timestamp>>,
+}
+
+/// The part of `class.json` that grading needs.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Settings {
+    id: Option<String>,
+    exams: BTreeMap<String, ExamSchedule>,
+    settled: BTreeSet<String>,
+}
+
+/// Returns the distinct members as they are with the roster, and makes them its students. An empty `roster` is replaced by
+/// the class's own. Also returns warnings about damaged files.
+pub fn enrolled(class: &Path, roster: &mut Roster) -> io::Result<(Vec<Member>, Vec<Text>)> {
+    let Members { all, damage: mut warnings } = Members::read(class)?;
+    if roster.students().is_empty() {
+        match read_roster(class) {
+            Ok(own) => *roster = own,
+            Err(problems) => warnings.push(text!(
+                "the roster cannot be used, so the students stay as they were: {problems}",
+                problems = describe_problems(&problems)
+            )),
+        }
+    }
+    let (members, of_rows) = if roster.students().is_empty() {
+        (all, Vec::new())
+    } else {
+        let enrolled = follow_roster(all, roster.students());
+        (enrolled.members, enrolled.of_rows)
+    };
+    let distinct = Vec::from_iter(members.iter().filter(|member| member.merged_into.is_none()).cloned());
+    let by_id = BTreeMap::from_iter(distinct.iter().enumerate().map(|(index, own)| (&own.student.id, index)));
+    let place_of = |index: &usize| match &members[*index].merged_into {
+        Some(key) => distinct.iter().position(|member| member.key() == key),
+        None => by_id.get(&members[*index].student.id).copied(),
+    };
+    let student = |member: &Member| Student {
+        enrollment: if member.has_left() { Enrollment::ListedEarlier } else { Enrollment::Listed },
+        ..member.student.clone()
+    };
+    roster.replace_students(distinct.iter().map(student), &Vec::from_iter(of_rows.iter().map(place_of)));
+    Ok((distinct, warnings))
+}
+
+impl CourseDownloads {
+    /// Lists the work in the folder of a class, and makes its members the students of the roster.
+    pub fn of_class(path: &Path, labs: &[KnownLab], roster: &mut Roster) -> io::Result<CourseDownloads> {
+        let settings: Settings = read_json(&path.join(SETTINGS))?.unwrap_or_default();
+        let (members, warnings) = enrolled(path, roster)?;
+        let mut course = CourseDownloads { warnings, ..CourseDownloads::default() };
+        let mut terms = ClassTerms {
+            keeps_marks: settings.id.is_some(),
+            settled: settings.settled,
+            ..ClassTerms::default()
+        };
+        for member in &members {
+            let id = &member.student.id;
+            for (lab, exam) in &settings.exams {
+                let end = exam.due(member);
+                if end.is_some() || !exam.sittings.is_empty() {
+                    terms.exam_ends.insert((lab.clone(), id.clone()), end);
+                }
+            }
+            // A server has not seen this row of the roster yet.
+            if member.token.is_empty() {
+                continue;
+            }
+            let folder = std::path::absolute(member.folder(path))?;
+            for lab in class_work::labs(&folder)? {
+                if labs.iter().all(|known| known.name != lab) {
+                    course.warnings.push(text!("{id} has work for {lab}, which is not in this course"));
+                    continue;
+                }
+                let due = settings.exams.get(&lab).and_then(|exam| exam.due(member));
+                let upload = upload(folder.clone(), &lab, id, due)?;
+                let downloads = course.by_lab.entry(lab).or_insert_with(|| vec![Download::default()]);
+                downloads[0].uploads.extend(upload);
+            }
+        }
+        course.class = Some(terms);
+        Ok(course)
+    }
+}
+
+/// Describes a student's work in one lab. Its time is known only when a version has been chosen.
+fn upload(folder: PathBuf, lab: &str, student: &str, due: Option<Timestamp>) -> io::Result<Option<Upload>> {
+    let source = Source {
+        name: student.to_owned(),
+        platform: Some(Platform::Class),
+        due: due.map(|end| end.to_string()),
+        ..Source::default()
+    };
+    let mut files = class_work::files(&folder, lab)?;
+    // The file with the work that counts comes first: the history, or else the journal of release 0.1.0.
+    files.sort_by_key(|file| {
+        (file.parent() != Some(&folder), file.extension().is_some_and(|ending| ending == "json"))
+    });
+    let mut files = files.into_iter();
+    let Some(first) = files.next() else { return Ok(None) };
+    let beside = files.map(PathBuf::into_os_string).collect();
+    Ok(Some(Upload { beside, class_folders: vec![folder], ..Upload::new(source, first) }))
+}

@@ -1,0 +1,114 @@
+//! Decides when a student takes an exam.
+
+use jiff::{SignedDuration, Timestamp};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::Member;
+use crate::class_work::EXAM_GRACE;
+
+/// The times of one exam.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ExamSchedule {
+    /// The times for the students who are in no other sitting.
+    pub opens: Option<Timestamp>,
+    pub closes: Option<Timestamp>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub sittings: Vec<Sitting>,
+}
+
+/// Other times for some sections or students, such as a make-up.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Sitting {
+    pub id: u32,
+    #[schemars(with = "String")]
+    pub opens: Timestamp,
+    #[schemars(with = "String")]
+    pub closes: Timestamp,
+    pub sections: Vec<String>,
+    /// The keys of students.
+    pub students: Vec<String>,
+}
+
+/// The time in which one student can work, including the extra time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Window {
+    pub opens: Timestamp,
+    pub closes: Timestamp,
+}
+
+impl Window {
+    /// The last moment at which work is on time.
+    pub fn due(self) -> Timestamp {
+        self.closes.checked_add(EXAM_GRACE).unwrap_or(self.closes)
+    }
+}
+
+impl ExamSchedule {
+    /// Returns the student's windows in their order: those of the sittings that name the student, else those of the
+    /// student's section, else the common one.
+    pub fn windows(&self, member: &Member) -> Vec<Window> {
+        let of_sittings = |applies: &dyn Fn(&Sitting) -> bool| {
+            let own = self.sittings.iter().filter(|sitting| applies(sitting));
+            Vec::from_iter(own.map(|sitting| (sitting.opens, sitting.closes)))
+        };
+        let choices = [
+            of_sittings(&|sitting| sitting.students.iter().any(|key| key == member.key())),
+            of_sittings(&|sitting| {
+                sitting.sections.iter().any(|section| member.student.is_in_section(section))
+            }),
+            Vec::from_iter(self.opens.zip(self.closes)),
+        ];
+        let extra_time = SignedDuration::from_mins(member.extra_minutes.into());
+        let times = choices.into_iter().find(|times| !times.is_empty()).unwrap_or_default();
+        let window = |(opens, closes): (Timestamp, Timestamp)| Window {
+            opens,
+            closes: closes.checked_add(extra_time).unwrap_or(closes),
+        };
+        let mut windows = Vec::from_iter(times.into_iter().map(window));
+        windows.sort();
+        windows
+    }
+
+    /// Returns the window that is open, else the next one, else the last one.
+    pub fn window_at(&self, member: &Member, now: Timestamp) -> Option<Window> {
+        let windows = self.windows(member);
+        windows.iter().find(|window| now < window.closes).or(windows.last()).copied()
+    }
+
+    /// The last moment at which any of the student's work is on time.
+    pub fn due(&self, member: &Member) -> Option<Timestamp> {
+        self.windows(member).into_iter().map(Window::due).max()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Student;
+
+    fn hour(hour: i64) -> Timestamp {
+        Timestamp::from_second(3600 * hour).unwrap()
+    }
+
+    #[test]
+    fn a_student_has_only_the_most_specific_sittings() {
+        let sitting = |opens, sections: &[&str], students: &[&str]| Sitting {
+            id: 0,
+            opens: hour(opens),
+            closes: hour(opens + 1),
+            sections: sections.iter().map(ToString::to_string).collect(),
+            students: students.iter().map(|key| key.repeat(16)).collect(),
+        };
+        let sittings = vec![sitting(3, &["B"], &[]), sitting(7, &[], &["c"]), sitting(5, &[], &["c"])];
+        let schedule = ExamSchedule { opens: Some(hour(1)), closes: Some(hour(2)), sittings };
+        let closes = |key: &str, section: &str, extra_minutes, now| {
+            let student = Student { section: section.to_owned(), ..Student::default() };
+            let member = Member { student, token: key.repeat(48), extra_minutes, ..Member::default() };
+            schedule.window_at(&member, hour(now)).map(|window| window.closes)
+        };
+        assert_eq!(closes("a", "A", 0, 9), Some(hour(2)));
+        assert_eq!(closes("b", "Lab 1, b", 60, 0), Some(hour(5)));
+        assert_eq!([0, 6, 9].map(|now| closes("c", "B", 0, now)), [6, 8, 8].map(|end| Some(hour(end))));
+    }
+}

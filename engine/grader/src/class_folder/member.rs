@@ -1,0 +1,133 @@
+//! A student of a class. The key identifies the student for good: the number, the name and the link can all change.
+
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use labkit_lab::{Text, text};
+use serde::{Deserialize, Serialize};
+
+use super::{LINKS, STUDENT, WORK, read_json};
+use crate::roster::table::Table;
+use crate::roster::{Enrollment, Student};
+
+/// Length of a key, in hexadecimal digits.
+pub const KEY_LENGTH: usize = 16;
+
+/// The content of `student.json`.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Member {
+    /// Its `enrollment` says whether a roster lists the student, has listed the student, or never has.
+    pub student: Student,
+    /// The key, followed by a secret.
+    pub token: String,
+    #[serde(default)]
+    pub extra_minutes: u32,
+    /// The ID under which the student's computers keep their work, if it is not the current one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub work_id: Option<String>,
+    /// The student's row in the roster, if the instructor has corrected it on the wall.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub row: Option<Student>,
+    /// Whether the instructor has dropped the student on the wall.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_dropped: bool,
+    /// The key of the member who has taken over the work and the link.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub merged_into: Option<String>,
+}
+
+/// All members of a class, sorted by key.
+#[derive(Debug, Default)]
+pub struct Members {
+    pub all: Vec<Member>,
+    /// Names each damaged file.
+    pub damage: Vec<Text>,
+}
+
+impl Member {
+    pub fn key(&self) -> &str {
+        self.token.get(..KEY_LENGTH).unwrap_or_default()
+    }
+
+    pub fn folder(&self, class: &Path) -> PathBuf {
+        class.join(WORK).join(self.key())
+    }
+
+    /// It never changes, and no other member has it. It also selects the student's variants.
+    pub fn work_id(&self) -> &str {
+        self.work_id.as_deref().unwrap_or(&self.student.id)
+    }
+
+    /// Whether the student was dropped, on the wall or from the roster.
+    pub fn has_left(&self) -> bool {
+        self.is_dropped || self.student.enrollment == Enrollment::ListedEarlier
+    }
+
+    /// Returns `None` if no member has this key.
+    pub fn read(class: &Path, key: &str) -> io::Result<Option<Member>> {
+        if !is_key(key) {
+            return Ok(None);
+        }
+        read_json(&class.join(WORK).join(key).join(STUDENT))
+            .or_else(|error| Member::of_links(class, key).map(Some).ok_or(error))
+    }
+
+    /// Recovers a member from the list of links.
+    fn of_links(class: &Path, key: &str) -> Option<Member> {
+        let bytes = fs::read(class.join(LINKS)).ok()?;
+        Table::decode(LINKS, &bytes).ok()?.records(b',').into_iter().find_map(|record| {
+            let [id, name, email, link] = <[String; 4]>::try_from(record.cells).ok()?;
+            let token = link.rsplit_once("#join=").filter(|(_, token)| token.starts_with(key))?.1.to_owned();
+            Some(Member {
+                student: Student { id, name, email, ..Student::default() },
+                token,
+                ..Member::default()
+            })
+        })
+    }
+}
+
+impl Members {
+    /// A damaged file concerns only its student.
+    pub fn read(class: &Path) -> io::Result<Members> {
+        let names = fs::read_dir(class.join(WORK))?
+            .flatten()
+            .filter_map(|entry| entry.file_name().into_string().ok());
+        let mut keys = Vec::from_iter(names);
+        keys.sort();
+        let mut members = Members::default();
+        for key in keys {
+            match read_json::<Member>(&class.join(WORK).join(&key).join(STUDENT)) {
+                Ok(member) => members.all.extend(member.filter(|member| member.key() == key)),
+                Err(error) => {
+                    let (error, recovered) = (error.to_string(), Member::of_links(class, &key));
+                    members.damage.push(match &recovered {
+                        Some(member) => text!(
+                            "a file is damaged, so the link and the name of {id} are taken from {LINKS}; check the student's extra time: {error}",
+                            id = member.student.id
+                        ),
+                        None => text!("a file is damaged, so its student is left out; restore it from a backup: {error}"),
+                    });
+                    members.all.extend(recovered);
+                }
+            }
+        }
+        Ok(members)
+    }
+
+    /// The members who were not merged into others.
+    pub fn distinct(&self) -> impl Iterator<Item = &Member> {
+        self.all.iter().filter(|member| member.merged_into.is_none())
+    }
+
+    /// Finds a student by the ID, the login or the email address, or else by an earlier ID.
+    pub fn find(&self, id: &str) -> Option<&Member> {
+        let current = self.distinct().find(|member| member.student.has_id(id));
+        current.or_else(|| self.distinct().find(|member| member.student.had_id(id)))
+    }
+}
+
+fn is_key(name: &str) -> bool {
+    name.len() == KEY_LENGTH && name.bytes().all(|byte| byte.is_ascii_hexdigit())
+}

@@ -1,0 +1,115 @@
+//! The folder of a class, as the class server and `labkit grade` both read it. They share this code, so they cannot
+//! disagree about who is in the class, when an exam ends, or which policy applies.
+//!
+//! ```text
+//! class.json                the class's identity, its tokens, the times of exams and the instructor's decisions
+//! roster.csv                the roster, or a link to it; further ones are roster-2.csv and so on
+//! grading.yaml              the policy, or a link to it
+//! marks.json                the points and comments for written answers
+//! changes.jsonl             who has changed what
+//! links.csv                 each student's link
+//! gradebook/                the results that the server keeps current
+//! work/KEY/student.json     a student
+//! work/KEY/LAB.work.jsonl   the work in one lab, which `class_work` reads
+//! ```
+//!
+//! - `member`: a student's identity. `enrollment`: how the members follow the roster.
+//! - `exams`: who takes an exam when. `downloads`: the work, for grading.
+
+mod downloads;
+mod enrollment;
+mod exams;
+mod member;
+
+use std::fs::{self, File};
+use std::io::{self, ErrorKind};
+use std::path::{Path, PathBuf};
+
+use labkit_lab::{Diagnostic, Language, Text};
+
+pub use downloads::{ClassTerms, enrolled};
+pub use enrollment::{Enrolled, Field, follow_roster};
+pub use exams::{ExamSchedule, Sitting, Window};
+pub use member::{KEY_LENGTH, Member, Members};
+
+use crate::roster::Roster;
+
+/// The file that marks the folder of a class.
+pub const SETTINGS: &str = "class.json";
+pub const POLICY: &str = "grading.yaml";
+/// A copy of the last policy that had no mistake.
+pub const GOOD_POLICY: &str = ".grading.yaml";
+pub const MARKS: &str = "marks.json";
+pub const LINKS: &str = "links.csv";
+pub const GRADEBOOK: &str = "gradebook";
+/// The folder with a folder for each student, and the file in it that names the student.
+pub const WORK: &str = "work";
+pub const STUDENT: &str = "student.json";
+
+pub fn is_class_folder(path: &Path) -> bool {
+    path.join(SETTINGS).is_file() && path.join(WORK).is_dir()
+}
+
+/// `index` counts from 0.
+pub fn roster_file(class: &Path, index: usize) -> PathBuf {
+    class.join(if index == 0 { "roster.csv".to_owned() } else { format!("roster-{}.csv", index + 1) })
+}
+
+/// Lists the rosters, including links whose target is missing.
+pub fn roster_files(class: &Path) -> Vec<PathBuf> {
+    (0..).map(|index| roster_file(class, index)).take_while(|path| path.symlink_metadata().is_ok()).collect()
+}
+
+/// Reads the rosters. The result is empty if the class has none.
+pub fn read_roster(class: &Path) -> Result<Roster, Vec<Diagnostic>> {
+    let mut roster = Roster::default();
+    for path in roster_files(class) {
+        let name = shown_path(&path);
+        let bytes = fs::read(&path).map_err(|error| vec![Diagnostic::unreadable(&name, &error)])?;
+        roster.add(&name, &bytes)?;
+    }
+    Ok(roster)
+}
+
+/// Returns the file that a person would edit: the target, if the path is a link.
+pub fn shown_path(path: &Path) -> String {
+    let target = fs::read_link(path).ok().map(|target| path.with_file_name("").join(target));
+    target.map_or(path.to_owned(), |target| target.canonicalize().unwrap_or(target)).display().to_string()
+}
+
+/// Describes the first mistakes in a file, with their lines.
+pub fn describe_problems(problems: &[Diagnostic]) -> Text {
+    const SHOWN_MAX: usize = 3;
+    let describe = |language| {
+        String::from_iter(problems.iter().take(SHOWN_MAX).map(|problem| problem.render_plain(language)))
+    };
+    Text::from_fn(Language::built_in(), |language| describe(language).trim_end().to_owned())
+}
+
+/// Waits until no other thread or process has the lock with this name, and holds it until the file is closed.
+pub fn lock(class: &Path, name: &str) -> io::Result<File> {
+    let file = File::create(class.join(format!(".{name}.lock")))?;
+    file.lock()?;
+    Ok(file)
+}
+
+/// Replaces a file, and returns once that survives a power failure. A failure leaves the file as it was.
+pub fn write_synced(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    // The error of a temporary file names its path, which students need not see.
+    let mut file = tempfile::NamedTempFile::new_in(folder).map_err(|error| io::Error::from(error.kind()))?;
+    io::Write::write_all(file.as_file_mut(), bytes)?;
+    file.as_file().sync_all()?;
+    file.persist(path)?;
+    File::open(folder)?.sync_all()
+}
+
+/// Returns `None` if there is no such file. An error names it.
+pub fn read_json<T: serde::de::DeserializeOwned>(path: &Path) -> io::Result<Option<T>> {
+    let named = |error: &dyn std::fmt::Display| io::Error::other(format!("{}: {error}", path.display()));
+    match fs::read(path) {
+        Ok(bytes) => serde_json::from_slice(&bytes).map(Some).map_err(|error| named(&error)),
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        Err(error) => Err(named(&error)),
+    }
+}

@@ -1,0 +1,154 @@
+//! What the class server keeps of a gradebook. It has the grades, but not the reports, so it stays small for a whole term.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::path::Path;
+
+use labkit_lab::{ClassReport, GradedSubmission, Language, Text, text};
+use serde::{Deserialize, Serialize};
+
+use super::{Concern, Feedback, Grade, Gradebook, GradedLab, Remedy, Row, Status};
+use crate::class_folder::read_json;
+use crate::results::{report_in_course, write_together};
+
+const FILE: &str = ".overview.json";
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct Overview {
+    pub labs: Vec<OverviewLab>,
+    /// Each has one grade for each lab.
+    pub rows: Vec<Row>,
+    /// Includes those that are settled.
+    pub concerns: Vec<Concern>,
+    pub answers: Vec<Answer>,
+    pub warnings: Vec<Text>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub struct OverviewLab {
+    pub name: String,
+    pub title: Text,
+    points_of_checks: u32,
+    instructor_points: Option<u32>,
+    /// Whether the lab counts toward the totals.
+    pub is_counted: bool,
+}
+
+/// A written answer. Students who have written the same text share it.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Answer {
+    pub lab: String,
+    /// The id of the question, and its text.
+    pub question: String,
+    pub title: Text,
+    /// Identifies the answer in an [`super::AnswerSheet`].
+    pub key: String,
+    pub text: String,
+    pub points_max: u32,
+    pub students: Vec<String>,
+}
+
+impl OverviewLab {
+    pub fn points_max(&self) -> u32 {
+        self.points_of_checks + self.instructor_points.unwrap_or(0)
+    }
+}
+
+impl Gradebook {
+    /// `warnings` are those of the run, which the gradebook does not have itself.
+    pub fn write_overview(&self, out: &Path, warnings: &[Text]) -> io::Result<()> {
+        let lab = |lab: &GradedLab| OverviewLab {
+            name: lab.class.lab.clone(),
+            title: lab.class.title.clone(),
+            points_of_checks: lab.class.points_max,
+            instructor_points: lab.class.instructor_points,
+            is_counted: lab.is_due && lab.weight > 0.0,
+        };
+        let of_grades = self.grade_concerns().map(|(_, concern)| concern);
+        let of_versions = self.version_concerns().map(|(_, concern)| concern);
+        // The wall has a page of its own for written answers.
+        let concerns = of_versions.chain(of_grades).filter(|concern| concern.remedy != Some(Remedy::Mark));
+        let mut concerns = Vec::from_iter(concerns.chain(self.labs.iter().flat_map(copies)));
+        concerns.sort_by_key(|concern| !concern.affects_grade);
+        let overview = Overview {
+            labs: self.labs.iter().map(lab).collect(),
+            rows: self.rows.clone(),
+            concerns,
+            answers: self.labs.iter().enumerate().flat_map(|(index, lab)| self.answers(index, lab)).collect(),
+            warnings: [warnings, &self.warnings].concat(),
+        };
+        write_together(&[(out.join(FILE), serde_json::to_vec(&overview)?)]).map(drop)
+    }
+
+    fn answers(&self, index: usize, lab: &GradedLab) -> impl Iterator<Item = Answer> {
+        let mut answers = BTreeMap::new();
+        for row in &self.rows {
+            let grade = &row.grades[index];
+            let work = lab.submission(grade).and_then(|graded| graded.work.as_ref());
+            for (mark, answer) in
+                grade.written.iter().zip(work.into_iter().flat_map(|work| work.written.values()))
+            {
+                let shared = answers.entry((&mark.question, &mark.key)).or_insert_with(|| Answer {
+                    lab: lab.class.lab.clone(),
+                    question: mark.question.clone(),
+                    title: answer.question.clone(),
+                    key: mark.key.clone(),
+                    text: answer.text.clone(),
+                    points_max: mark.points_max,
+                    students: Vec::new(),
+                });
+                shared.students.push(row.student.id.clone());
+            }
+        }
+        answers.into_values()
+    }
+}
+
+fn copies(lab: &GradedLab) -> impl Iterator<Item = Concern> {
+    lab.class.copies().into_iter().map(|finding| {
+        let evidence = Vec::from_iter(finding.evidence.iter().map(|evidence| evidence.text()));
+        let reason = text!("possible copies: {evidence}", evidence = Text::joined(&evidence, "; "));
+        Concern {
+            lab: lab.class.lab.clone(),
+            students: finding.students,
+            reason,
+            affects_grade: false,
+            remedy: None,
+        }
+    })
+}
+
+impl Overview {
+    /// It is empty before the first run.
+    pub fn read(out: &Path) -> io::Result<Overview> {
+        Ok(read_json(&out.join(FILE))?.unwrap_or_default())
+    }
+
+    /// Explains the grade in the lab with this index. `out` is the folder of the gradebook.
+    pub fn feedback(&self, out: &Path, row: &Row, index: usize, language: Language) -> io::Result<Feedback> {
+        #[derive(Deserialize)]
+        struct StoredReport {
+            graded: GradedSubmission,
+        }
+        let (lab, grade) = (&self.labs[index], &row.grades[index]);
+        let report: Option<StoredReport> = read_json(&report_in_course(out, &lab.name, &row.student.id))?;
+        let has_counted_work = !matches!(grade.status, Status::Absent | Status::NotDue);
+        let graded = report.map(|report| report.graded).filter(|_| has_counted_work);
+        let grade = Grade { submission: graded.as_ref().map(|_| 0), ..grade.clone() };
+        let class = ClassReport {
+            lab: lab.name.clone(),
+            title: lab.title.clone(),
+            points_max: lab.points_of_checks,
+            instructor_points: lab.instructor_points,
+            submissions: Vec::from_iter(graded),
+            not_reached: Vec::new(),
+        };
+        let has_score = grade.score.is_some();
+        let row = Row { student: row.student.clone(), grades: vec![grade], total_percent: None };
+        let mut feedback = Feedback::of(&GradedLab::new(class, None), 0, &[&row], language);
+        if !has_score {
+            feedback.score = row.grades[0].status.word(language);
+        }
+        Ok(feedback)
+    }
+}
