@@ -283,8 +283,8 @@ test("a revoked link stops sending, and the new link sends what has waited", THO
   const old = await room.linkOf("id6");
   await staff.page.goto(room.wall);
   await staff.press("Students");
-  await staff.page.getByLabel("Name or ID").fill("ID6");
-  await staff.page.locator("dialog").getByRole("button", { name: "Student id6" }).click();
+  await staff.page.locator(".wall").getByLabel("Search").fill("ID6");
+  await staff.press("Student id6");
   await staff.press("Revoke the link…");
   await staff.press("Revoke and make a new link");
   const link = await staff.page.locator("dialog input[readonly]").inputValue();

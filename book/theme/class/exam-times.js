@@ -4,7 +4,7 @@ import { localized, plural, t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { formatDuration } from "../lab/clock.js";
 import { button, openDialog } from "../lab/controls.js";
-import { choice, labelled, MINUTE_MS, numberInput, timeInput, timeOf, withId } from "./fields.js";
+import { choice, labelled, MINUTE_MS, nameList, numberInput, timeInput, timeOf, withId } from "./fields.js";
 import { form, formatTime, redraw } from "./parts.js";
 import { byName } from "./staff.js";
 
@@ -60,7 +60,7 @@ export function manageExam(staff) {
     return element(
       "li",
       {},
-      element("span", {}, audience(staff, sitting), times),
+      element("div", {}, audience(staff, sitting), times),
       button(t("Change"), () => edit(sitting), "small"),
     );
   });
@@ -70,7 +70,7 @@ export function manageExam(staff) {
   const dialog = openDialog(
     localized(title),
     element("p", {}, note),
-    ...timeForms(staff, exam, exam.minutes, schedule),
+    ...timeForms(staff, exam, exam.minutes, schedule, t("Set the times")),
     element("h3", {}, t("Other sittings")),
     element("ul", { class: "class-list" }, ...sittings),
     element(
@@ -84,30 +84,32 @@ export function manageExam(staff) {
 
 /**
  * @param {Staff} staff @param {{ opens: string | null, closes: string | null }} times @param {number} duration
- * @param {(opens: string | null, closes: string | null) => Promise<void>} schedule
+ * @param {(opens: string | null, closes: string | null) => Promise<void>} schedule @param {string} saveLabel
  */
-function timeForms(staff, times, duration, schedule) {
+function timeForms(staff, times, duration, schedule, saveLabel) {
   const closesMs = Date.parse(times.closes ?? "");
   const minutes = numberInput(duration, { min: "1", max: "1440", step: "1", required: "" });
   const openNow = () => schedule(iso(staff.nowMs), iso(staff.nowMs + minutes.valueAsNumber * MINUTE_MS));
   const extend = () => schedule(times.opens, iso(closesMs + 5 * MINUTE_MS));
   // The students get the last warning, and their pages have time to send the work.
   const closeSoon = () => schedule(times.opens, iso(Math.min(closesMs, staff.nowMs + MINUTE_MS)));
+  // Opening would discard the times that are set, so it is the main action only without them.
+  const [openClass, saveClass] = times.opens ? ["", "primary"] : ["primary", ""];
   const actions = isOpen(staff, times)
     ? [form([], t("Give everybody five more minutes"), extend, ""), form([], t("Close in one minute"), closeSoon, "")]
-    : [form([labelled(t("Duration in minutes"), minutes)], t("Open now"), openNow)];
-  const [opens, closes] = [times.opens, times.closes].map((time) => timeInput(time, { step: "1" }));
+    : [form([labelled(t("Duration in minutes"), minutes)], t("Open now"), openNow, openClass)];
+  const [opens, closes] = [times.opens, times.closes].map((time) => timeInput(time));
   const fields = [labelled(t("Opens"), opens), labelled(t("Closes"), closes)];
   return [
     element("div", { class: "class-row" }, ...actions),
-    form(fields, t("Set the times"), () => schedule(timeOf(opens), timeOf(closes)), ""),
+    form(fields, saveLabel, () => schedule(timeOf(opens), timeOf(closes)), saveClass),
   ];
 }
 
 /** @param {Staff} staff @param {Sitting} sitting */
 function audience(staff, { sections, students }) {
   const named = staff.wall.students.filter(({ key }) => students.includes(key)).map((student) => staff.nameOf(student));
-  return [...sections.map((name) => t("Section {name}", { name })), ...named].join(", ");
+  return nameList([...sections.map((name) => t("Section {name}", { name })), ...named.sort(byName)]);
 }
 
 /** @param {Staff} staff @param {string} lab @param {WallExam} exam @param {Sitting} [sitting] */
@@ -170,7 +172,7 @@ function editSitting(staff, lab, exam, sitting) {
       button(t("Add all who have not started"), addAbsent),
     ),
     list,
-    ...timeForms(staff, sitting ?? { opens: null, closes: null }, exam.minutes, save),
+    ...timeForms(staff, sitting ?? { opens: null, closes: null }, exam.minutes, save, t("Save")),
     sitting
       ? form([], t("Remove the sitting"), () => save(sitting.opens, sitting.closes, { sections: [], students: [] }), "")
       : element("div"),

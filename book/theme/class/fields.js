@@ -1,8 +1,11 @@
 // The fields of the wall's forms.
 
+import { t } from "../book/messages.js";
 import { element } from "../book/page.js";
 
 export const MINUTE_MS = 60_000;
+
+const NAMES_MAX = 4;
 
 export const TIME_ZONE = Intl.DateTimeFormat().resolvedOptions().timeZone;
 
@@ -22,13 +25,19 @@ export function timeInput(time, attributes = {}) {
   const local = date && new Date(date.getTime() - date.getTimezoneOffset() * MINUTE_MS).toISOString();
   return element("input", {
     type: "datetime-local",
-    value: local?.slice(0, "step" in attributes ? 19 : 16) ?? "",
+    value: local?.slice(0, 16) ?? "",
+    "data-exact": time ?? "",
     ...attributes,
   });
 }
 
-/** @param {HTMLInputElement} input */
-export const timeOf = (input) => (input.value ? new Date(input.value).toISOString() : null);
+/** A time that was not edited keeps the seconds that its field does not show. @param {HTMLInputElement} input */
+export function timeOf(input) {
+  if (!input.value) return null;
+  const time = new Date(input.value);
+  if (input.dataset.exact && time.getTime() === Date.parse(input.defaultValue)) return input.dataset.exact;
+  return time.toISOString();
+}
 
 /** @param {string} label @param {[value: string, text: string][]} options */
 export const choice = (label, options) =>
@@ -36,3 +45,11 @@ export const choice = (label, options) =>
 
 /** @param {{ id: string, name: string }} student */
 export const withId = ({ id, name }) => (name && name !== id ? `${name} (${id})` : id);
+
+/** Lists names, and folds away all but the first few. @param {string[]} names */
+export function nameList(names) {
+  const rest = names.slice(NAMES_MAX);
+  const summary = element("summary", {}, t("Show more ({count})", { count: rest.length }));
+  const more = rest.length > 0 ? element("details", {}, summary, rest.join(", ")) : "";
+  return element("div", { class: "term-names" }, names.slice(0, NAMES_MAX).join(", "), more);
+}

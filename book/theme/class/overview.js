@@ -21,13 +21,14 @@ const GUEST_PREFIX = `labkit:${classUrl.pathname}`;
 
 /** @param {import("../book/membership.js").Member} member */
 export async function overview({ token, id, name }) {
-  const [news, guestWork] = [element("div", {}), element("div", {})];
+  const [news, work, guestWork] = [element("div", {}), element("div", {}), element("div", {})];
   const [heading, number] = [element("h2", {}), element("p", { class: "muted" })];
   follow(() => {
     const current = status.pulse?.student ?? { id, name };
     setText(heading, t("You have joined as {name}", { name: current.name || current.id }));
     setText(number, current.id === current.name ? "" : t("Student ID: {id}", { id: current.id }));
     redraw(news, ...describeClass());
+    redraw(work, ...describeWork());
   });
   offerGuestWork(guestWork);
   const link = `${classUrl}#join=${token}`;
@@ -49,8 +50,9 @@ export async function overview({ token, id, name }) {
       button(t("Leave on this computer"), () => askToLeave(link)),
     ),
     guestWork,
-    ownGrades(token),
     news,
+    ownGrades(token),
+    work,
     element("h3", {}, t("Personal link")),
     element(
       "p",
@@ -87,9 +89,8 @@ function list(title, rows) {
   return rows.length > 0 ? [element("h3", {}, title), element("ul", { class: "class-list" }, ...items)] : [];
 }
 
-function describeClass() {
-  const { exams = [], announcements = [], records } = status.pulse ?? {};
-  const problem = status.isRevoked ? REVOKED : status.problems.work || status.problems.pulse;
+function describeWork() {
+  const { exams = [], records } = status.pulse ?? {};
   const labs = [...new Set([...Object.keys(records ?? {}), ...status.entries.keys()])].map((lab) => {
     const [label, kind] = STATES[stateOf(status.entries.get(lab) ?? NO_WORK)];
     const [page, exam] = [linkToLab(lab), exams.find((exam) => exam.lab === lab)];
@@ -100,6 +101,12 @@ function describeClass() {
       element("span", { class: `badge ${kind}` }, label),
     ];
   });
+  return list(t("Your work"), labs);
+}
+
+function describeClass() {
+  const { exams = [], announcements = [] } = status.pulse ?? {};
+  const problem = status.isRevoked ? REVOKED : status.problems.work || status.problems.pulse;
   const examRows = exams.map((exam) => {
     const times = [exam.opens, exam.closes].map((time) => (time ? formatTime(time) : "")).join(" – ");
     const when = exam.opens ? element("small", {}, times) : "";
@@ -115,7 +122,6 @@ function describeClass() {
       : "",
     ...list(t("Exams"), examRows),
     ...list(t("Announcements"), texts),
-    ...list(t("Your work"), labs),
   ];
 }
 

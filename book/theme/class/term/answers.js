@@ -45,7 +45,8 @@ export function answersPage(staff) {
       questions.find((one) => idOf(one) === select.value) ??
       questions.find(({ unmarked }) => unmarked > 0) ??
       questions[0];
-    const label = (/** @type {Question} */ { lab, title }) => `${staff.titleOf(lab)}: ${localized(title)}`;
+    const label = (/** @type {Question} */ { lab, title }) =>
+      `${staff.titleOf(lab)}: ${localized(title).replaceAll("`", "")}`;
     redraw(select, ...questions.map((question) => element("option", { value: idOf(question) }, label(question))));
     controls.hidden = !chosen;
     if (!chosen) return setText(heading, t("There are no written answers to mark."));

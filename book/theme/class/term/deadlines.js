@@ -8,7 +8,7 @@ import { choice, labelled, numberInput, numberOf, TIME_ZONE, timeInput, timeOf, 
 import { form, formatTime, setText, showFailure } from "../parts.js";
 import { byName } from "../staff.js";
 import { showGrade } from "./grade.js";
-import { rowButton, Table, toolbar } from "./table.js";
+import { rowButton, Table, timeCell, toolbar } from "./table.js";
 
 /** @import { Exception, LatePenalty, PolicyLab, PolicyOverride } from "../protocol" */
 /** @import { Staff } from "../staff.js" */
@@ -78,7 +78,7 @@ function describeException({ points, excused, due, reason }) {
 function labRow(staff, lab) {
   const { due, weight } = lab.terms;
   const change = () => rowButton(lab.name, t("Change"), () => editTerms(staff, lab));
-  return { text: "", cells: () => [staff.titleOf(lab.name), due ? formatTime(due) : "–", `${weight ?? 1}`, change()] };
+  return { text: "", cells: () => [staff.titleOf(lab.name), due ? timeCell(due) : "–", `${weight ?? 1}`, change()] };
 }
 
 /** @param {Staff} staff @param {PolicyOverride} own @returns {import("./table.js").Row} */
@@ -144,12 +144,14 @@ function chooseGrade(staff) {
     t("Student"),
     students.map((one) => [one.key, withId(one)]),
   );
+  student.required = true;
+  student.selectedIndex = -1;
   const lab = choice(
     t("Lab"),
     staff.wall.labs.map(({ name }) => [name, staff.titleOf(name)]),
   );
   const proceed = async () => {
-    if (student.selectedIndex >= 0) await showGrade(staff, students[student.selectedIndex], lab.value, "due");
+    await showGrade(staff, students[student.selectedIndex], lab.value, "due");
     dialog.close();
   };
   const dialog = openDialog(

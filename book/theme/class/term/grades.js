@@ -68,7 +68,8 @@ function tableRow(staff, labs, { student, section, hasLeft, cells, totalPercent 
       open,
       `quiet ${cell.status}`,
     );
-    const mark = cell.status === "overridden" ? t("set") : cell.daysLate > 0 ? t("late") : "";
+    const isLate = cell.daysLate > 0 && cell.status !== "excused";
+    const mark = cell.status === "overridden" ? t("set") : isLate ? t("late") : "";
     if (mark) made.append(element("span", { class: "badge warning" }, mark));
     made.disabled = student.key === null;
     return made;
@@ -98,7 +99,7 @@ function showFiles(staff, files) {
   const rows = files
     .filter((name) => name !== "gradebook.csv")
     .map((name) =>
-      element("li", {}, element("code", {}, name.replace(/.*\//, "")), downloadButton(staff, name, t("Download"))),
+      element("li", {}, element("span", {}, name.replace(/.*\//, "")), downloadButton(staff, name, t("Download"))),
     );
   const text = t(
     "Import every file that is named after your platform. With its export of the grades as the roster, labkit fills in your existing assignments, and leaves the grades that you entered by hand.",

@@ -4,7 +4,7 @@ import { t } from "../../book/messages.js";
 import { element } from "../../book/page.js";
 import { button, chooseFiles, download, openDialog } from "../../lab/controls.js";
 import { read } from "../api.js";
-import { labelled } from "../fields.js";
+import { labelled, nameList } from "../fields.js";
 import { form, linkField, redraw, showFailure } from "../parts.js";
 import { byName } from "../staff.js";
 import { addStudent, manageStudent } from "./student.js";
@@ -12,8 +12,6 @@ import { rowButton, Table, toolbar } from "./table.js";
 
 /** @import { Person, RosterEffect } from "../protocol" */
 /** @import { Staff } from "../staff.js" */
-
-const NAMES_MAX = 20;
 
 /** @param {Staff} staff @returns {import("./pages.js").Page} */
 export function peoplePage(staff) {
@@ -82,10 +80,13 @@ async function previewRoster(staff, index, path, file) {
     staff.get(`roster.csv?index=${index}&preview=${preview}`, { method: "POST", body: file }).then(read);
   const { added, changed, left } = await send(true);
   /** @param {string} title @param {string[]} names */
-  const part = (title, names) => {
-    const listed = names.slice(0, NAMES_MAX).join(", ") + (names.length > NAMES_MAX ? ", …" : "");
-    return element("p", {}, element("strong", {}, `${title}: ${names.length}`), " ", listed);
-  };
+  const part = (title, names, classes = "") =>
+    element(
+      "div",
+      { class: `term-effect ${classes}` },
+      element("strong", {}, `${title}: ${names.length}`),
+      nameList(names.toSorted(byName)),
+    );
   const apply = async () => {
     await send(false);
     await staff.showChange();
@@ -98,7 +99,7 @@ async function previewRoster(staff, index, path, file) {
     file.name,
     part(t("New", { context: "students" }), added),
     part(t("Corrected"), changed),
-    part(t("Dropped"), left),
+    part(t("Dropped"), left, left.length > 0 ? "drops" : ""),
     element("p", { class: "muted" }, consequence),
     form([], t("Use this roster"), apply),
   );

@@ -3,7 +3,7 @@
 import { localized, t } from "../../book/messages.js";
 import { element } from "../../book/page.js";
 import { button, prose } from "../../lab/controls.js";
-import { withId } from "../fields.js";
+import { nameList, withId } from "../fields.js";
 import { showFailure } from "../parts.js";
 import { showGrade } from "./grade.js";
 import { rowButton, Table, toolbar } from "./table.js";
@@ -14,6 +14,7 @@ import { rowButton, Table, toolbar } from "./table.js";
 /** @param {Staff} staff @returns {import("./pages.js").Page} */
 export function reviewsPage(staff) {
   const table = new Table(t("Nothing needs your review."));
+  table.element.classList.add("term-reviews");
   const settled = button(t("Show the settled entries"), () => {
     settled.ariaPressed = String(settled.ariaPressed !== "true");
     load().catch(showFailure);
@@ -33,13 +34,14 @@ export function reviewsPage(staff) {
 
 /** @param {Staff} staff @param {ToReview} entry @returns {import("./table.js").Row} */
 function row(staff, entry) {
-  const [names, lab] = [entry.students.map(withId).join(", "), staff.titleOf(entry.lab)];
+  const names = entry.students.map(withId);
+  const lab = staff.titleOf(entry.lab);
   const reason = localized(entry.reason).replace(/^./, (letter) => letter.toUpperCase());
   const remark = () => (entry.affectsGrade ? "" : element("span", { class: "badge" }, t("Remark")));
   return {
-    text: `${names} ${lab} ${reason}`,
+    text: [...names, lab, reason].join(" "),
     cells: () => [
-      names,
+      nameList(names),
       lab,
       element("span", {}, remark(), " ", ...prose(reason)),
       element("div", { class: "term-actions" }, ...actions(staff, entry)),

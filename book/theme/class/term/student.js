@@ -42,7 +42,7 @@ export function addStudent(staff) {
     t("Add a student"),
     detailsForm(staff, undefined, () => dialog.close()),
   );
-  dialog.classList.add("class-wide");
+  dialog.classList.add("class-wide", "term-student");
 }
 
 /** @param {Staff} staff @param {string} key */

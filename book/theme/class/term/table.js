@@ -3,7 +3,7 @@
 import { t } from "../../book/messages.js";
 import { element } from "../../book/page.js";
 import { button } from "../../lab/controls.js";
-import { redraw } from "../parts.js";
+import { formatTime, redraw } from "../parts.js";
 
 const ROWS_STEP = 100;
 
@@ -74,6 +74,9 @@ export function rowButton(key, label, onClick, classes = "small") {
 
 /** @param {(Node | string)[]} controls */
 export const toolbar = (...controls) => element("div", { class: "term-toolbar" }, ...controls);
+
+/** @param {string} time */
+export const timeCell = (time) => element("time", { datetime: time }, formatTime(time));
 
 /** Creates a name with a line of details below it. @param {Node | string} name @param {string} details */
 export const twoLines = (name, details) => element("div", {}, name, element("small", {}, details));
