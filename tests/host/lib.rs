@@ -84,7 +84,9 @@ pub fn has(program: &str) -> bool {
 pub fn installed_client(variable: &str) -> Option<String> {
     let path = env::var(variable).ok();
     if path.is_none() {
-        skip(&format!("{variable} is not set: ./tests/run --thorough sets it if it can install the client"));
+        skip(&format!(
+            "{variable} is not set: ./tests/run sets it if it can install the client, for some only with --thorough"
+        ));
     }
     path
 }

@@ -56,19 +56,20 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("syntax", &["sim", "cluster", "kinds", "api", "text", "expr"]),
     ("results", &["syntax", "work", "cluster", "why", "api", "sim", "text"]),
     ("lab", &["syntax", "results", "work", "cluster", "why", "api", "sim", "flags", "text", "expr"]),
+    ("operator", &["lab", "cluster", "sim"]),
     ("draft", &["syntax", "lab", "lint", "cluster", "api", "text"]),
     ("lint", &["syntax", "results", "lab", "api", "sim", "text"]),
     ("book", &["lab", "sim", "templates"]),
     ("live", &["work", "lab", "cluster", "sim"]),
-    ("grader", &["work", "lab", "sim", "templates"]),
+    ("grader", &["work", "operator", "lab", "sim", "templates"]),
     ("class", &["work", "grader", "lab", "syntax"]),
     ("stamp", &[]),
     ("web", &["stamp", "live", "lab", "sim"]),
     (
         "cli",
         &[
-            "work", "stamp", "book", "live", "class", "grader", "draft", "lint", "lab", "cluster", "kubectl",
-            "sim", "flags",
+            "work", "stamp", "book", "live", "class", "grader", "draft", "lint", "operator", "lab",
+            "cluster", "kubectl", "sim", "flags",
         ],
     ),
 ];

@@ -18,6 +18,8 @@ const DISMISSED_KEY = `labkit-dismissed:${storagePath}`;
 
 const dismissed = new Set(JSON.parse(stored(DISMISSED_KEY) ?? "[]"));
 const isExamBook = siteUrl.href !== classUrl.href;
+/** The edition of the course when this page was opened. @type {string | undefined} */
+let ownEdition;
 
 export async function start() {
   if (isExamBook && location.hash === "#exam") {
@@ -112,13 +114,17 @@ function listNews(onDismiss) {
   const open = (/** @type {string} */ href) =>
     element("a", { class: "button small", href }, t("Open", { context: "verb" }));
   if (status.isRevoked) return [item("problem", t("Your work is not being sent"), REVOKED, open(classPage))];
-  const { now = "", announcements = [], exams = [], released = [], student } = status.pulse ?? {};
+  const { now = "", announcements = [], exams = [], released = [], student, edition } = status.pulse ?? {};
+  ownEdition ??= edition;
+  const changed = t("Reload this page to get the new version. Your work stays.");
+  const reload = button(t("Reload"), () => location.reload(), "small");
   const outage = t("Your work is saved in this browser, and is sent when the server is back.");
   const isNear = (/** @type {import("./protocol").Exam} */ { state, secondsUntilOpen: seconds }) =>
     !isExamBook && (state === "open" || (state === "scheduled" && seconds && seconds < NEWS_SECONDS));
   return [
     isUnreachable() ? item("problem server", t("The class server cannot be reached."), outage, moveButton()) : "",
     student?.hasLeft ? item("problem left", t("You are no longer in this class"), HAS_LEFT) : "",
+    edition !== ownEdition ? item(`edition ${edition}`, t("The course has changed"), changed, reload) : "",
     released.length > 0 && !isExamBook
       ? item(`grades ${released}`, t("Grades"), t("Your instructor has released grades."), open(classPage))
       : "",

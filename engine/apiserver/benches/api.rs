@@ -116,7 +116,7 @@ fn serve(file: &str) {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("loopback has a free port");
         let url = format!("https://{}", listener.local_addr().expect("it is bound"));
         let tls = edge::ServerTls::new(&leaf, authority.cert_pem()).expect("the authority is valid");
-        component.spawn(edge::serve(world.clone(), server.transport(), listener, tls));
+        component.spawn(edge::serve(world.clone(), server.transport(), listener, tls, None));
         let admin = kubeconfig("labkit", &url, authority.cert_pem(), "kubernetes-admin", &admin);
         std::fs::write(file, admin).expect("the file is ours");
         println!("ready");

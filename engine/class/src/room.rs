@@ -61,6 +61,8 @@ pub struct Room {
     sessions: Mutex<BTreeMap<String, Arc<Mutex<Session>>>>,
     /// The last policy without a mistake.
     pub(crate) policy: Mutex<Arc<Policy>>,
+    /// Held while the settings are written, so that their readers do not wait for the disk.
+    editing_settings: Mutex<()>,
     /// Held while the policy's file is read or written.
     pub(crate) editing_policy: Mutex<()>,
     pub(crate) grader: Grader,
@@ -121,6 +123,7 @@ impl Room {
             settings: Mutex::new(Arc::new(settings)),
             sessions: Mutex::default(),
             policy: Mutex::default(),
+            editing_settings: Mutex::default(),
             editing_policy: Mutex::default(),
             problems: Mutex::default(),
             joining: Mutex::new(TokenBucket::full(
@@ -176,11 +179,11 @@ impl Room {
         &self,
         change: impl FnOnce(&mut Settings) -> Result<T, Refusal>,
     ) -> Result<T, Refusal> {
-        let mut settings = self.settings.lock();
-        let mut changed = Settings::clone(&settings);
+        let _editing = self.editing_settings.lock();
+        let mut changed = Settings::clone(&self.settings());
         let result = change(&mut changed)?;
         self.folder.store_settings(&changed)?;
-        *settings = Arc::new(changed);
+        *self.settings.lock() = Arc::new(changed);
         Ok(result)
     }
 

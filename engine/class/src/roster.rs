@@ -49,6 +49,7 @@ impl Room {
             }
         }
         self.folder.write_links()?;
+        self.move_overrides(before.all.iter().zip(&after));
         if let count @ 1.. = effect.added.len() {
             self.record(Change::new(by, text!("added {count} student" | "added {count} students")));
         }

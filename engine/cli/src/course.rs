@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use labkit_grader::{FoundHomework, SubmissionFiles, find_sources};
+use labkit_grader::{FoundHomework, SubmissionFiles, find_command, find_sources};
 use labkit_lab::drills::{self, Drills};
 use labkit_lab::translations::install_catalogues;
 use labkit_lab::{
@@ -446,6 +446,11 @@ pub fn submission(screen: &Screen, path: &Path, found: &SelectedLab) -> Result<S
         let message = text!("there is no folder {shown}");
         return Err(Failure::usage(message).next(submission_help()));
     };
+    if let Some(Ok(controller)) = find_command(&whole, &[], &found.folder) {
+        let (file, command) = (controller.command.file, controller.command.run.join(" "));
+        let failure = Failure::usage(text!("{file} runs in real time, so it is not replayed"));
+        return Err(failure.next(format!("labkit trial --lab {} -- {command}", found.folder.name())));
+    }
     if let Some(sources) = find_sources(&whole, &[], &found.folder) {
         let (submission, notes) = sources.map_err(|problem| Failure::usage(text!("{shown}: {problem}")))?;
         notes.iter().for_each(|note| screen.print_error(note));

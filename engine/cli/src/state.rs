@@ -100,6 +100,10 @@ impl State {
     }
 
     /// The history of the store in the last run.
+    pub fn last_trials_file(&self) -> PathBuf {
+        self.last_run_file().with_file_name("last-trials.json")
+    }
+
     pub fn last_store_file(&self) -> PathBuf {
         self.root.join("last-run-store.bin")
     }

@@ -407,7 +407,7 @@ impl Link {
 }
 
 /// Returns a server that answers every request with this error.
-fn refusing(status: Box<Status>) -> Transport {
+pub fn refusing(status: Box<Status>) -> Transport {
     Transport::new(tower::service_fn(move |_| {
         let response = http::Response::builder()
             .status(status.code)
@@ -418,7 +418,7 @@ fn refusing(status: Box<Status>) -> Transport {
 
 /// Delivers items in order, with several in flight at once. A slow link therefore delays each item by the same time,
 /// and the delays do not add up.
-fn in_flight<S, F>(items: S, deliver: impl Fn(S::Item) -> F) -> impl Stream<Item = F::Output>
+pub fn in_flight<S, F>(items: S, deliver: impl Fn(S::Item) -> F) -> impl Stream<Item = F::Output>
 where
     S: Stream + Unpin,
     F: Future,

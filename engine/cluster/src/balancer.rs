@@ -14,6 +14,7 @@ use tokio::sync::oneshot;
 use tower::ServiceExt;
 
 use crate::link_faults::LinkFaults;
+use crate::outside::Outside;
 
 /// HAProxy's defaults: a check every two seconds. Three failures in a row mark a server as down, two successes as up.
 const CHECK_PERIOD: Duration = Duration::from_secs(2);
@@ -27,6 +28,7 @@ const CHECK_PATH: &str = "/readyz?exclude=etcd&exclude=etcd-readiness";
 pub struct Balancer {
     inner: Arc<Mutex<Inner>>,
     pub(crate) faults: Arc<LinkFaults>,
+    pub(crate) outside: Arc<Outside>,
 }
 
 #[derive(Default)]
@@ -158,5 +160,20 @@ impl ApiServers for Balancer {
 
     fn faults(&self) -> Option<Arc<dyn RequestFaults>> {
         (!self.faults.is_idle()).then(|| self.faults.clone() as _)
+    }
+}
+
+#[cfg(feature = "edge")]
+impl labkit_apiserver::edge::OutsideClients for Balancer {
+    fn identify(
+        &self,
+        request: &labkit_client::Request,
+        sent: &labkit_client::HttpRequest,
+    ) -> labkit_apiserver::edge::Sender {
+        self.outside.identify(request, sent)
+    }
+
+    fn faults(&self) -> Option<Arc<dyn RequestFaults>> {
+        ApiServers::faults(self)
     }
 }

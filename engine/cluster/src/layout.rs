@@ -200,7 +200,9 @@ pub(crate) fn node_of(spec: &ClusterSpec, target: &Target) -> Option<String> {
         Target::Kubelet(node) | Target::KubeProxy(node) | Target::Plugin(_, node) | Target::Node(node) => {
             return Some(node.clone());
         }
-        Target::CloudControllerManager | Target::Cloud | Target::Program { .. } => return None,
+        Target::CloudControllerManager | Target::Cloud | Target::Program { .. } | Target::Client(_) => {
+            return None;
+        }
     };
     control_plane_nodes(spec).into_iter().nth(index)
 }

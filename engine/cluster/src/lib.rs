@@ -10,7 +10,7 @@
 //!   connections from and to pods. `connections`: messages between containers. `calls`: how they ended.
 //! - `container_programs`: the list of the programs that need the cluster, such as CoreDNS and `kubectl`.
 //!   `api_connection`: the connection from such a program to an API server. `pod_stores`: etcd in pods.
-//! - `loaded_programs`: students' programs as components.
+//! - `loaded_programs`: students' programs as components. `outside` and `commands`: the same for processes on this computer.
 //! - `node_plugins`: the workers' runtimes and plugins as components.
 //! - `policy_agent`: starts the processes that enforce network policies.
 //! - `metrics_server`: creates the objects of the metrics server for `metricsServer: {}`.
@@ -39,6 +39,7 @@ mod boot;
 mod calls;
 mod cloud;
 pub mod cluster;
+mod commands;
 mod connections;
 mod container_programs;
 mod control_plane;
@@ -57,6 +58,7 @@ mod metrics_server;
 mod node_plugins;
 #[cfg(feature = "edge")]
 mod node_ports;
+mod outside;
 mod pod_network;
 mod pod_stores;
 mod policy_agent;
@@ -83,7 +85,8 @@ pub use gaps::ObjectGap;
 pub use image::ClusterImage;
 pub use kubeconfig::renew_kubeconfig;
 pub use kubelet_ports::SessionObserver;
-pub use link_faults::{WriteEffect, WriteFault};
+pub use link_faults::{WriteEffect, WriteFault, is_housekeeping};
+pub use outside::{Access, Launched, Launcher, Process, ProcessState};
 pub use preview::{CommandOutput, PreviewError, PreviewHost, Probe, Unreachable};
 #[cfg(feature = "edge")]
 pub use serve::{ServeError, ServeOptions, ServedEndpoints};

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use http::Method;
 use labkit_api::resource_path::{self, ResourcePath};
-use labkit_client::{Disturbance, Request, RequestFaults};
+use labkit_client::{Caller, Disturbance, Request, RequestFaults};
 use labkit_sim::Rng;
 use labkit_text::Text;
 use parking_lot::Mutex;
@@ -40,7 +40,7 @@ pub enum WriteEffect {
 pub struct WriteFault {
     pub target: String,
     pub effect: WriteEffect,
-    /// A plural name. Without it, all resources, except for the Events and Leases of built-in components.
+    /// A plural name. Without it, all resources, except for the Events and Leases of built-in components and outside clients.
     pub resource: Option<String>,
     /// Only this one of the selected writes, counted from 1.
     pub number: Option<u32>,
@@ -122,7 +122,12 @@ impl RequestFaults for LinkFaults {
         let segments = Vec::from_iter(resource_path::segments(request.uri().path()));
         let path = ResourcePath::parse(&segments).filter(|_| request.method() != Method::GET)?;
         let State { rules, sentences, program_writes, .. } = &mut *self.0.lock();
-        let of_program = program_writes.as_mut().filter(|_| from.starts_with("program/")).map(|count| {
+        let is_program = from.starts_with("program/");
+        let is_routine = match request.extensions().get::<Caller>() {
+            Some(_) => is_housekeeping(path.resource),
+            None => !is_program && ["events", "leases"].contains(&path.resource),
+        };
+        let of_program = program_writes.as_mut().filter(|_| is_program && !is_routine).map(|count| {
             *count += 1;
             *count
         });
@@ -131,8 +136,7 @@ impl RequestFaults for LinkFaults {
         for (targets, action) in rules.values_mut() {
             let Action::Writes { fault, seen, rng, strike } = action else { continue };
             let Some(writer) = targets.iter().find(|target| target.component() == from) else { continue };
-            let is_routine =
-                ["events", "leases"].contains(&path.resource) && !matches!(writer, Target::Program { .. });
+
             if fault.resource.as_ref().map_or(is_routine, |own| !is_resource(own, path.resource)) {
                 continue;
             }
@@ -163,6 +167,13 @@ impl RequestFaults for LinkFaults {
         };
         self.0.lock().rules.values().map(of_rule).sum()
     }
+}
+
+/// Whether the libraries of operators write this resource by themselves, beside the operator's own work.
+pub fn is_housekeeping(plural: &str) -> bool {
+    ["events", "leases"].contains(&plural)
+        || plural.ends_with("reviews") && plural.contains("subject")
+        || plural == "tokenreviews"
 }
 
 /// Compares plural names, with or without their groups.

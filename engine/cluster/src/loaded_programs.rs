@@ -68,8 +68,10 @@ impl Cluster {
         let has_account = self.spec().programs.contains_key(name) || spec.service_account.is_some();
         let user = if has_account { spec.user(name) } else { administrator() };
         let client = self.client_as(replica.name(), user).with_user_agent(name);
-        let running =
-            replica.spawn(self.programs().run(name, &replica, client, labkit_apiserver::resources()));
+        let running = match self.inner.balancer.outside.command(name) {
+            Some(command) => replica.spawn(command.clone().run(self.programs().clone(), replica.clone())),
+            None => replica.spawn(self.programs().run(name, &replica, client, labkit_apiserver::resources())),
+        };
         let (cluster, target) = (self.clone(), target.clone());
         self.supervisor().spawn(async move {
             if running.await.is_ok() && replica.state() != ComponentState::Killed {

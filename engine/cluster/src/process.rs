@@ -132,6 +132,7 @@ async fn start_process(cluster: &Cluster, target: &Target) -> Result<(), BootErr
             cluster.run_replica(name, target, new_component(&cluster.inner.world, target));
             Ok(())
         }
+        Target::Client(_) => Ok(()),
         Target::Node(node) => {
             cluster.set_instance_running(node, true)?;
             machine(cluster, node).power_on();
@@ -181,7 +182,8 @@ pub(crate) async fn end(cluster: &Cluster, target: &Target) {
         | Target::Kubelet(_)
         | Target::KubeProxy(_)
         | Target::Plugin(..)
-        | Target::Program { .. } => {
+        | Target::Program { .. }
+        | Target::Client(_) => {
             end_component(cluster, target).await;
         }
     }

@@ -193,7 +193,8 @@ impl Cluster {
                     | Target::KubeProxy(_)
                     | Target::Plugin(..)
                     | Target::Node(_)
-                    | Target::Program { .. } => {}
+                    | Target::Program { .. }
+                    | Target::Client(_) => {}
                 }
             }
             let serving = self.inner.serving.lock();
@@ -230,7 +231,12 @@ impl Cluster {
             let tls = cluster.api_server_tls(index).ok()?;
             Some((server, transport, tls))
         };
-        let balance = labkit_apiserver::edge::load_balance(world.clone(), Box::new(pick), listener);
+        let balance = labkit_apiserver::edge::load_balance(
+            world.clone(),
+            Box::new(pick),
+            listener,
+            Arc::new(self.inner.balancer.clone()),
+        );
         world.component("loadBalancer").spawn(balance);
         Ok(port)
     }
@@ -327,6 +333,7 @@ impl Cluster {
             transport,
             listener,
             tls,
+            Some(Arc::new(self.inner.balancer.clone())),
         )));
         Ok(())
     }

@@ -29,6 +29,8 @@ pub enum Target {
         name: String,
         component: String,
     },
+    /// A client on this computer, such as `client/kopf`, by the name in its User-Agent. Faults affect only its link.
+    Client(String),
 }
 
 impl fmt::Display for Target {
@@ -45,6 +47,7 @@ impl fmt::Display for Target {
             Target::Plugin(plugin, node) => f.write_str(&plugin.component(node)),
             Target::Node(node) => write!(f, "node/{node}"),
             Target::Program { component, .. } => f.write_str(component),
+            Target::Client(name) => write!(f, "client/{name}"),
         }
     }
 }

@@ -14,14 +14,13 @@ use std::path::{Path, PathBuf};
 
 use labkit_lab::{Diagnostic, Text, text};
 
-use crate::class_folder::ClassTerms;
 use crate::download::{Download, Upload};
-use crate::gradebook::KnownLab;
+use crate::gradebook::{ClassTerms, KnownLab};
 use crate::roster::Roster;
 use crate::roster::table::TABLE_BYTES_MAX;
 use crate::submission_files::manifests::labs_with_manifests;
 use crate::submission_files::names::{readable, student_of_file};
-use crate::submission_files::sources::programs_at;
+use crate::submission_files::sources::files_at;
 
 /// The downloads of a course.
 #[derive(Debug, Default)]
@@ -253,7 +252,7 @@ fn labs_in<'a>(upload: &Upload, labs: &'a [KnownLab], with_handout: bool) -> BTr
     let outlines = upload.survey().into_iter().filter(|outline| with_handout || !outline.is_handed_out);
     let named = outlines
         .filter_map(|outline| outline.lab.as_deref().and_then(find).or_else(|| find(&outline.folder)));
-    let programs = programs_at(&upload.path, &upload.beside, labs.iter().flat_map(|lab| &lab.programs));
+    let programs = files_at(&upload.path, &upload.beside, labs.iter().flat_map(|lab| &lab.programs));
     let with_source = labs.iter().filter(|lab| lab.programs.iter().any(|name| programs.contains(&name)));
     let with_manifests =
         labs_with_manifests(&upload.path, &upload.beside, labs.iter().map(|lab| lab.name.as_str()));

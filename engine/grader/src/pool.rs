@@ -19,10 +19,12 @@ use labkit_work::Version;
 use nix::sys::signal::Signal;
 
 use crate::class::StudentSubmission;
+use crate::commands::{Job, grade_in_process};
 use crate::history::{Assessment, Response, assess};
 use crate::kept::Kept;
 use crate::limits::Limits;
-use crate::protocol::{ANSWER_MAX, Answer, GradeRequest, Origin, Replay, WithProgram};
+use crate::protocol::{ANSWER_MAX, Answer, CommandWork, GradeRequest, Origin, Replay, WithProgram};
+use crate::sandbox::command::SandboxedCommand;
 use crate::sandbox::{Sandbox, ScriptResult, has_extra_processes};
 
 /// How often to check for an interruption while waiting.
@@ -120,6 +122,8 @@ pub struct Pool {
     /// Without a sandbox, submissions with a script are refused.
     pub sandbox: Option<Sandbox>,
     pub isolation: Isolation,
+    /// The folders that a controller in another language needs beside the system's.
+    pub tools: Vec<PathBuf>,
 }
 
 impl Pool {
@@ -209,6 +213,14 @@ impl Pool {
                     *worker = Some(own);
                     let result = self.grade_alone(request, *found, problems, interrupted, refused)?;
                     return result.map(Response::Result).ok_or(Stop::Interrupted);
+                }
+                WorkerReply::Answer(Answer::Command(work)) => {
+                    own.graded += 1;
+                    *worker = Some(own);
+                    return self
+                        .grade_command(&work, submitted, interrupted)
+                        .map(Response::Result)
+                        .ok_or(Stop::Interrupted);
                 }
                 WorkerReply::Answer(Answer::History(history)) if version.is_none() => {
                     own.graded += 1;
@@ -303,6 +315,42 @@ impl Pool {
         }))
     }
 
+    /// Returns `None` when interrupted.
+    fn grade_command(
+        &self,
+        work: &CommandWork,
+        submitted: &StudentSubmission,
+        interrupted: &AtomicBool,
+    ) -> Option<GradeResult> {
+        let Isolation::Sandbox(sandbox) = &self.isolation else {
+            let why = text!(
+                "the submission is not at fault. A controller in another language is graded only in a sandbox, so the instructor must grade it again with one"
+            );
+            return Some(self.failed(Outcome::NoSandbox, &why));
+        };
+        let job = |folder: &std::path::Path| Job {
+            program: work.program.clone(),
+            student: submitted.student.clone(),
+            seed: submitted.seed,
+            command: SandboxedCommand {
+                labkit: self.program.clone(),
+                work: folder.to_owned(),
+                run: work.run.clone(),
+                tools: self.tools.clone(),
+                private: sandbox.private.clone(),
+                memory_mib: self.limits.memory_mib,
+            },
+        };
+        let mut process = Command::new(&self.program);
+        process.args(&self.arguments).arg("--command").args(&self.lab).process_group(0);
+        match grade_in_process(process, work, job, self.language, interrupted) {
+            Ok(answer) => answer.map(|answer| self.to_result(answer, work.notes.clone())),
+            Err(error) => Some(
+                self.failed(Outcome::EngineBug, &text!("the trials of the command did not end: {error}")),
+            ),
+        }
+    }
+
     /// Returns a worker's reply, and the factor by which the submission's time limit is multiplied.
     fn ask(
         &self,
@@ -392,6 +440,7 @@ impl Pool {
             | Answer::Kept(_)
             | Answer::Long(_)
             | Answer::Script(_)
+            | Answer::Command(_)
             | Answer::Program(_) => {
                 let message = text!("the grading process sent an unexpected response");
                 self.failed(Outcome::EngineBug, &message)

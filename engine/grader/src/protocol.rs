@@ -1,6 +1,7 @@
 //! The protocol between the grader and its worker processes: one JSON document per line, requests on the worker's
 //! stdin, answers on its stdout.
 
+use std::collections::BTreeMap;
 use std::ffi::OsString;
 
 use labkit_lab::copies::Fingerprint;
@@ -62,6 +63,18 @@ pub struct WithProgram {
     pub fingerprint: Fingerprint,
 }
 
+/// A controller in another language.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct CommandWork {
+    /// The program that it stands for, and the command that the lab names for it.
+    pub program: String,
+    pub run: Vec<String>,
+    /// The text files, by their paths below the folder of the main one.
+    pub files: BTreeMap<String, String>,
+    /// Notes for the student about the submitted files.
+    pub notes: Vec<String>,
+}
+
 /// The result of replaying a submission.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Replay {
@@ -92,6 +105,7 @@ pub enum Answer {
     /// The submission is this script. It must be run first.
     Script(String),
     Program(Box<WithProgram>),
+    Command(Box<CommandWork>),
     /// The submission is invalid, with the problems and their positions.
     Refused(Vec<String>),
     /// There is no report, with the outcome and its reasons.

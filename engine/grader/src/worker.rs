@@ -20,9 +20,10 @@ use crate::history::{SavedWork, Unreadable};
 use crate::html::player;
 use crate::kept::Kept;
 use crate::limits::{self, Limits};
-use crate::protocol::{Answer, GradeRequest, Origin, Replay, WithProgram};
+use crate::protocol::{Answer, CommandWork, GradeRequest, Origin, Replay, WithProgram};
 use crate::results::content::is_forbidden;
 use crate::submission_files::SubmissionFiles;
+use crate::submission_files::commands::find_command;
 use crate::submission_files::manifests::FoundHomework;
 use crate::submission_files::names::readable;
 use crate::submission_files::sources::{find_sources, student_programs};
@@ -147,6 +148,15 @@ fn read(
             keep(kept);
         }
         return Ok((read_version(lab, &saved, request, language)?, Vec::new()));
+    }
+    if let Some(found) = find_command(&folder, beside, lab) {
+        let found = found.map_err(|problem| Answer::Refused(vec![problem.in_language(language)]))?;
+        let kept =
+            found.files.iter().map(|(path, text)| (path.clone(), (path.into(), text.clone().into_bytes())));
+        keep(Kept::of(&kept.collect()));
+        let notes = found.notes.iter().map(|note| note.in_language(language)).collect();
+        let work = CommandWork { program: found.program, run: found.command.run, files: found.files, notes };
+        return Err(Answer::Command(Box::new(work)));
     }
     if let Some(found) = find_sources(&folder, beside, lab) {
         let (submission, notes) =

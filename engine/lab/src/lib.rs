@@ -58,4 +58,4 @@ pub use run::session::snapshot::Snapshot;
 pub use run::session::{Session, boot_cluster};
 pub use run::webhooks::WebhookAnswer;
 pub use run::work_summary::{summarize_work, written_answers};
-pub use run::{checks, faults, session, steps};
+pub use run::{checks, faults, real_time, session, steps};

@@ -37,7 +37,7 @@ mod workstation;
 pub use failure::{Exit, Failure, Outcome};
 pub use finish::finish_advice;
 pub use host::{BestScore, BestScores, Host, Machine};
-pub use lab::{Computer, Ending, LiveLab, LiveOptions, StartPoint};
+pub use lab::{Computer, Ending, LiveLab, LiveOptions, StartPoint, trial_view};
 pub use paste::{PasteResult, paste};
 pub use protocol::Client;
 pub use restart::{Restart, grading_digest};

@@ -9,7 +9,7 @@ use futures::future::BoxFuture;
 use jiff::Timestamp;
 use labkit_cluster::client::{Input, Output, Session};
 use labkit_cluster::node::SessionOptions;
-use labkit_cluster::{Cluster, Gap, Gaps};
+use labkit_cluster::{Gap, Gaps};
 use labkit_lab::page::{Block, Kind, Page, Reader, by_task};
 use labkit_lab::{GradeOptions, LabFolder, Language, Pasted, Report, Submission, Text};
 use labkit_sim::World;
@@ -40,7 +40,7 @@ pub fn paste(world: World, lab: &LabFolder) -> BoxFuture<'_, Option<PasteResult>
     Box::pin(async move {
         let options = LiveOptions::new(lab.clone(), None, Language::En);
         let page = lab.readme_in(Language::En)?;
-        let cluster = Cluster::boot(&world, &lab.lab.cluster).await.ok()?;
+        let cluster = options.boot_cluster(&world, None).await.ok()?;
         let (session, _) = options.start_session(cluster, None).await;
         let live = Arc::new(LiveLab::new(session.clone(), options, Forgetful));
         let gaps = Gaps::silent();

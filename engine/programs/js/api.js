@@ -118,7 +118,11 @@
         return watched(uses, { name: `api.${name}`, stack: new Error().stack, since }, run(...values));
       };
     /** @type {(request: object) => Promise<unknown>} */
-    const read = (request) => Promise.resolve(freeze(ask({ type: "read", request })));
+    const read = (request) => {
+      const found = freeze(ask({ type: "read", request }));
+      // The list itself is the program's own, so that it can be sorted.
+      return Promise.resolve(Array.isArray(found) ? [...found] : found);
+    };
     /** @type {(verb: string, body: (object: any, other: any) => unknown) => unknown} */
     const write = (verb, body) =>
       method(verb, (object, other) => request({ verb, ...target(object, `api.${verb}`), body: body(object, other) }));

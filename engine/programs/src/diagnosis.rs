@@ -147,7 +147,11 @@ pub(crate) fn warnings(source: &str) -> Vec<Text> {
     // The source is searched because the engine has no hook for `==`, and a parser would be larger than the engine.
     static COMPARISON: LazyLock<Regex> = LazyLock::new(|| {
         let field = format!(r"\.({OBJECTS}|{LISTS})");
-        let pattern = format!(r"[!=]==?\s*[\[{{]|{field}\s*[!=]==?\s*[\w?.]+{field}\s*($|[^\w?.\[])");
+        let end = r"\s*($|[^\w?.\[])";
+        // A condition's `status` is a text, so a variable counts only beside the status of an object.
+        let with_status =
+            format!(r"\bstatus\s*[!=]==?\s*\w+\??\.status{end}|\w\.status\s*[!=]==?\s*status{end}");
+        let pattern = format!(r"[!=]==?\s*[\[{{]|{field}\s*[!=]==?\s*[\w?.]+{field}{end}|{with_status}");
         Regex::new(&pattern).expect("the pattern is valid")
     });
     static MEMBERSHIP: LazyLock<Regex> = LazyLock::new(|| {
@@ -156,6 +160,16 @@ pub(crate) fn warnings(source: &str) -> Vec<Text> {
     });
     static FROM_THE_END: LazyLock<Regex> =
         LazyLock::new(|| Regex::new(r"[\w)\]]\[-\d+\]").expect("the pattern is valid"));
+    static COPY: LazyLock<Regex> =
+        LazyLock::new(|| Regex::new(r"(\w+) = structuredClone\((\w+)\)").expect("the pattern is valid"));
+    let copies = Vec::from_iter(COPY.captures_iter(source).take(100).map(|found| found.extract::<2>().1));
+    let compares_copy = |code: &str| {
+        let words = Vec::from_iter(code.split([' ', '(', ')', ';']).filter(|word| !word.is_empty()));
+        words.windows(3).any(|words| {
+            ["==", "===", "!=", "!=="].contains(&words[1])
+                && (copies.contains(&[words[0], words[2]]) || copies.contains(&[words[2], words[0]]))
+        })
+    };
     let declarations = source.split("async function ").skip(1);
     let asynchronous =
         Vec::from_iter(declarations.filter_map(|rest| Some(rest.split_once('(')?.0)).take(100));
@@ -164,7 +178,7 @@ pub(crate) fn warnings(source: &str) -> Vec<Text> {
     };
     let of_line = |(number, line): (usize, &str)| {
         let code = line.split("//").next().filter(|code| !code.trim_start().starts_with(['*', '/']))?;
-        let message = if COMPARISON.is_match(code) {
+        let message = if COMPARISON.is_match(code) || compares_copy(code) {
             text!("== and != compare the identity of objects and lists, not their content. Use equal(a, b).")
         } else if MEMBERSHIP.is_match(code) {
             text!(
@@ -226,6 +240,9 @@ mod tests {
                 .len(),
             2
         );
+        let of_copies = ["if (copy != site) {", "if (site.status !== status) {", "status === site?.status"];
+        let with_copy = |line| format!("const copy = structuredClone(site);\n{line}");
+        assert_eq!(of_copies.map(|line| warnings(&with_copy(line)).len()), [1; 3]);
         assert_eq!(right.map(|line| warnings(line).len()), [0; 5]);
     }
 }

@@ -31,7 +31,7 @@ mod webhook;
 pub use limits::{SOURCE_BYTES_MAX, too_large};
 pub use log::{LogLine, Note};
 pub use registry::{Program, Programs};
-pub use spec::{ProgramSpec, Role};
+pub use spec::{CommandSpec, ProgramSpec, Role};
 
 /// The content of `labkit.d.ts`.
 pub const TYPES: &str = include_str!("../js/labkit.d.ts");

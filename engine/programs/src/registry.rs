@@ -107,6 +107,19 @@ impl Programs {
         self.entries.lock().get(name)?.log.locked().end.clone()
     }
 
+    /// Adds a line to the log of a program that runs outside of labkit.
+    pub fn print(&self, name: &str, replica: &Component, line: &str) {
+        let log = self.entries.lock()[name].log.clone();
+        log.print(replica, diagnosis::printable(line));
+    }
+
+    /// Notes why a program that runs outside of labkit is not started again.
+    pub fn note_end(&self, name: &str, replica: &Component, reason: Text) {
+        let log = self.entries.lock()[name].log.clone();
+        log.error(replica, reason.clone());
+        log.locked().end = Some(reason);
+    }
+
     /// Runs a replica of a loaded program in the component `replica`. Returns if the program cannot go on. `built_in`
     /// lists the kinds that need no discovery.
     pub fn run(

@@ -33,6 +33,21 @@ pub struct ProgramSpec {
     /// The file in the lab's folder from which students start.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub skeleton: Option<String>,
+    /// Lets students submit a controller in another language. The grader runs it in a sandbox, in real time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub command: Option<CommandSpec>,
+}
+
+/// `{file: websites.py, run: [python3, websites.py]}`
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CommandSpec {
+    /// The file that students submit. The lab's folder has the skeleton under this name.
+    #[schemars(regex(pattern = r"^[\w-]+\.\w+$"))]
+    pub file: String,
+    /// The program to run and its arguments. It runs in the folder of the student's file.
+    #[schemars(length(min = 1))]
+    pub run: Vec<String>,
 }
 
 /// The role of a program.
@@ -83,6 +98,11 @@ impl ProgramSpec {
         UserInfo::new(&format!("system:serviceaccount:{namespace}:{account}"), &groups)
     }
 
+    /// Whether a process outside of labkit can take the program's place.
+    pub fn can_be_command(&self) -> bool {
+        self.role == Role::Controller && self.replicas.is_none_or(|count| count == 1)
+    }
+
     /// Returns the kinds in the program's cache, each of them once.
     pub fn cached_kinds(&self) -> Vec<&str> {
         let of_role: &[&str] = if self.role == Role::Scheduler { &["Pod", "Node"] } else { &[] };
@@ -110,6 +130,8 @@ impl ProgramSpec {
             Some(text!("a controller needs `for`, the kind that it reconciles"))
         } else if !is_controller && (self.kind.is_some() || !self.owns.is_empty()) {
             Some(text!("only a controller has `for` and `owns`; use `watches`"))
+        } else if self.command.is_some() && !self.can_be_command() {
+            Some(text!("only a controller with one replica can have `command`"))
         } else {
             None
         }

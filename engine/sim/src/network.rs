@@ -14,6 +14,9 @@ use tokio::sync::oneshot;
 use crate::seed::Rng;
 use crate::trace::{Payload, RecordId, Trace};
 
+/// Linux's shortest timeout for a retransmission.
+const RETRANSMISSION_PAUSE: Duration = Duration::from_millis(200);
+
 /// Identifies a rule, for its removal.
 pub type RuleId = u64;
 
@@ -186,6 +189,17 @@ impl Network {
         let delivery = self.inner.lock().delivery(from, to);
         self.wait_for_delivery(delivery).await;
         Ok(())
+    }
+
+    /// Like [`Network::pass`], but sends a lost message again, as TCP does. So it arrives after the link is healed.
+    pub async fn pass_reliably(&self, from: &str, to: &str) {
+        loop {
+            let delivery = self.inner.lock().delivery(from, to);
+            match delivery {
+                Delivery::After(_) => return self.wait_for_delivery(delivery).await,
+                Delivery::Lost => Box::pin(tokio::time::sleep(RETRANSMISSION_PAUSE)).await,
+            }
+        }
     }
 
     pub fn has_rules(&self) -> bool {

@@ -15,7 +15,12 @@ cluster:
   apiServer: {}
   controllerManager: {flags: {controllers: garbage-collector-controller, leader-elect: "false"}}
   programs:
-    websites: {role: controller, for: Website, owns: [Deployment, Secret], skeleton: websites.js}
+    websites:
+      role: controller
+      for: Website
+      owns: [Deployment, Secret]
+      skeleton: websites.js
+      command: {file: websites.py, run: [kopf, run, --standalone, --all-namespaces, websites.py]}
 setup:
   - &definition
     apply: {file: website-crd.yaml}

@@ -38,7 +38,7 @@ impl LiveServer {
         let url = format!("https://{}", listener.local_addr().unwrap());
         let tls = ServerTls::new(&leaf, authority.cert_pem()).unwrap();
         let transport = cluster.server.transport();
-        cluster.component.spawn(labkit_apiserver::edge::serve(world.clone(), transport, listener, tls));
+        cluster.component.spawn(labkit_apiserver::edge::serve(world.clone(), transport, listener, tls, None));
         let home = tempfile::tempdir().unwrap();
         let config = home.path().join("admin.conf");
         std::fs::write(&config, kubeconfig("labkit", &url, authority.cert_pem(), "kubernetes-admin", &admin))

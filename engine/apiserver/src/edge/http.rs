@@ -15,8 +15,10 @@ use hyper::body::Incoming;
 use hyper::upgrade::OnUpgrade;
 use jiff::fmt::rfc2822::DateTimePrinter;
 use labkit_api::Status;
-use labkit_client::link::{HttpRequest, WatchEventRecord};
-use labkit_client::{Body, Caller, Chunk, ReadInServer, RemoteAddress, Request, Response, Transport};
+use labkit_client::link::{HttpRequest, WatchEventRecord, refusing};
+use labkit_client::{
+    Body, Caller, Chunk, Disturbance, ReadInServer, RemoteAddress, Request, Response, Transport,
+};
 use labkit_sim::{RecordId, World, caused_by};
 use parking_lot::Mutex;
 use tower::ServiceExt;
@@ -24,6 +26,7 @@ use tower::util::BoxCloneSyncService;
 use warp::filters::path::FullPath;
 use warp::{Filter, Reply};
 
+use super::clients::{Lost, OutsideClients, Way};
 use super::websocket::UpgradeRequest;
 use crate::audit;
 use crate::auth::authn::client_certificate::ClientCertificate;
@@ -41,6 +44,7 @@ struct HttpsServer {
     /// Name of the server's component in the trace.
     server: Arc<str>,
     transport: Transport,
+    clients: Option<Arc<dyn OutsideClients>>,
 }
 
 /// Data that the connection attaches to each request.
@@ -52,8 +56,13 @@ struct Connection {
 }
 
 /// Wraps the transport in an HTTP service.
-pub(super) fn service(world: World, server: Arc<str>, transport: Transport) -> Service {
-    let edge = HttpsServer { world, server, transport };
+pub(super) fn service(
+    world: World,
+    server: Arc<str>,
+    transport: Transport,
+    clients: Option<Arc<dyn OutsideClients>>,
+) -> Service {
+    let edge = HttpsServer { world, server, transport, clients };
     let query = warp::query::raw().or(warp::any().map(String::new)).unify();
     let certificate = warp::ext::optional::<ClientCertificate>();
     let address = warp::ext::optional::<RemoteAddress>();
@@ -103,17 +112,13 @@ impl HttpsServer {
                 return error_response(&crate::storage::error::timeout(why));
             }
         };
-        self.world.clock().acceleration_ended().await;
-        // The guard keeps the clock from being fast-forwarded while a request is handled. Streams take no guard,
-        // because they can last for hours.
-        let streams = query.contains("watch=") || query.contains("follow=");
-        let in_flight = (!streams).then(|| self.world.clock().external_request());
         let target =
             if query.is_empty() { path.as_str().to_owned() } else { format!("{}?{query}", path.as_str()) };
         let Ok(mut request) = http::Request::builder().method(method).uri(target).body(body.freeze()) else {
             return http::Response::builder().status(400).body("".into()).expect("the status is valid");
         };
         *request.headers_mut() = headers;
+        self.world.clock().acceleration_ended().await;
         let audit_id = audit::id::ensure(&self.world, &mut request);
         request.extensions_mut().insert(ReadInServer);
         request.extensions_mut().insert(address.unwrap_or_default());
@@ -123,7 +128,6 @@ impl HttpsServer {
         request.extensions_mut().insert(Caller::default());
         let clock = self.world.clock().clone();
         let mut response = self.handle_with_trace(request, &name, offer).await;
-        drop(in_flight);
         let headers = response.headers_mut();
         headers.insert(audit::id::AUDIT_ID, audit_id);
         headers.entry(CACHE_CONTROL).or_insert(HeaderValue::from_static("no-cache, private"));
@@ -143,26 +147,63 @@ impl HttpsServer {
         offer: UpgradeRequest,
     ) -> warp::reply::Response {
         let mut sent = HttpRequest::of(&request, user);
-        if self.world.trace().keeps_bodies() {
+        let way = self.clients.clone().map(|clients| {
+            let sender = clients.identify(&request, &sent);
+            Way { world: self.world.clone(), clients, sender, server: self.server.clone() }
+        });
+        let client = name_in_trace(way.as_ref(), &mut sent);
+        let (mut refusal, mut loss) = (None, None);
+        if let Some(way) = &way {
+            match way.carry_request(&request).await {
+                Some(Disturbance::Refuse(status)) => refusal = Some(refusing(status)),
+                Some(Disturbance::LoseReply(after)) => loss = Some(after),
+                Some(Disturbance::Before(_)) | None => {}
+            }
+        }
+        // A replay has no faults for outside clients, so it must not repeat a request that one has refused.
+        if self.world.trace().keeps_bodies() && refusal.is_none() {
             sent = sent.with_full_request(&request);
         }
-        let client: Arc<str> = match &*sent.user_agent {
-            "" => "client".into(),
-            _ => sent.user_agent.clone(),
-        };
+        let transport = refusal.unwrap_or_else(|| self.transport.clone());
+        let response = self.handle(transport, request, &client, &sent).await;
+        if let Some(after) = loss {
+            after.await;
+            let mut lost = warp::reply::Response::default();
+            lost.extensions_mut().insert(Lost);
+            return lost;
+        }
+        if let Some(way) = &way {
+            way.carry_response().await;
+        }
+        self.reply(response, way, client, sent.user_agent, offer)
+    }
+
+    async fn handle(
+        &self,
+        transport: Transport,
+        request: Request,
+        client: &str,
+        sent: &HttpRequest,
+    ) -> Response {
+        // The guard keeps the clock from being fast-forwarded while a request is handled. Streams take no guard,
+        // because they can last for hours.
+        let query = request.uri().query().unwrap_or_default();
+        let streams = query.contains("watch=") || query.contains("follow=");
+        let _in_flight = (!streams).then(|| self.world.clock().external_request());
         let trace = self.world.trace();
-        let id = trace.record_caused(&client, &self.server, None, sent.clone());
-        let Ok(response) = caused_by(Some(id), self.transport.clone().oneshot(request)).await;
+        let id = trace.record_caused(client, &self.server, None, sent.clone());
+        let Ok(response) = caused_by(Some(id), transport.oneshot(request)).await;
         let code = response.status();
         if sent.method != Method::GET || !code.is_success() {
-            trace.record_caused(&self.server, &client, Some(id), sent.answered(code));
+            trace.record_caused(&self.server, client, Some(id), sent.answered(code));
         }
-        self.reply(response, client, sent.user_agent, offer)
+        response
     }
 
     fn reply(
         self,
         response: Response,
+        way: Option<Way>,
         client: Arc<str>,
         user_agent: Arc<str>,
         offer: UpgradeRequest,
@@ -175,6 +216,10 @@ impl HttpsServer {
                 warp::reply::stream(SyncStream(Mutex::new(Box::pin(pieces)))).into_response()
             }
             Body::Stream(chunks) => {
+                let chunks = match way {
+                    Some(way) => way.carry_stream(chunks).boxed(),
+                    None => chunks,
+                };
                 let bytes = chunks.map(move |chunk| {
                     self.record_watch_event(&chunk, &client, &user_agent);
                     Ok::<_, Infallible>(chunk.bytes)
@@ -195,6 +240,17 @@ impl HttpsServer {
         let note = WatchEventRecord { note: chunk.note.clone()?, user_agent: user_agent.clone() };
         Some(self.world.trace().record_caused(&self.server, client, chunk.cause, note))
     }
+}
+
+/// A client has the name in its User-Agent, unless it runs as a program, which has its own name in both places.
+fn name_in_trace(way: Option<&Way>, sent: &mut HttpRequest) -> Arc<str> {
+    if let Some(Way { sender, .. }) = way
+        && let Some(program) = &sender.program
+    {
+        sent.user_agent = program.clone();
+        return sender.component.clone();
+    }
+    if sent.user_agent.is_empty() { "client".into() } else { sent.user_agent.clone() }
 }
 
 /// Reads the whole body. Returns `None` if it exceeds the size limit or the connection breaks.

@@ -13,6 +13,7 @@ use labkit_sim::{Component, World};
 use tokio::net::{TcpListener, TcpStream};
 use tokio_rustls::TlsAcceptor;
 
+use super::clients::{Lost, OutsideClients};
 use super::http::{self, Service};
 use super::server_tls::ServerTls;
 use crate::auth::authn::client_certificate::ClientCertificate;
@@ -32,10 +33,11 @@ pub fn serve(
     transport: Transport,
     listener: TcpListener,
     tls: ServerTls,
+    clients: Option<Arc<dyn OutsideClients>>,
 ) -> BoxFuture<'static, ()> {
     Box::pin(async move {
         let server = own_name();
-        let service = http::service(world.clone(), server, transport.clone());
+        let service = http::service(world.clone(), server, transport.clone(), clients);
         loop {
             let stream = accept(&listener).await;
             labkit_sim::spawn(connection(
@@ -54,12 +56,22 @@ type PickServer = dyn Fn() -> Option<(Component, Transport, ServerTls)> + Send;
 
 /// A layer 4 load balancer: passes each connection to the server that `pick` returns with its TLS configuration, and runs
 /// it in that server's component. Closes the connection if `pick` returns `None`.
-pub fn load_balance(world: World, pick: Box<PickServer>, listener: TcpListener) -> BoxFuture<'static, ()> {
+pub fn load_balance(
+    world: World,
+    pick: Box<PickServer>,
+    listener: TcpListener,
+    clients: Arc<dyn OutsideClients>,
+) -> BoxFuture<'static, ()> {
     Box::pin(async move {
         loop {
             let stream = accept(&listener).await;
             if let Some((server, transport, tls)) = pick() {
-                let service = http::service(world.clone(), server.name().into(), transport.clone());
+                let service = http::service(
+                    world.clone(),
+                    server.name().into(),
+                    transport.clone(),
+                    Some(clients.clone()),
+                );
                 server.spawn(connection(world.clone(), tls, stream, service, transport));
             }
         }
@@ -103,7 +115,15 @@ async fn connection(world: World, tls: ServerTls, stream: TcpStream, service: Se
             request.extensions_mut().insert(certificate.clone());
         }
         let mut service = service.clone();
-        async move { tower::Service::call(&mut service, request).await }
+        async move {
+            let Ok(response) = tower::Service::call(&mut service, request).await;
+            // After an error, hyper closes the connection, or resets the stream.
+            if response.extensions().get::<Lost>().is_some() {
+                Err("the response is lost")
+            } else {
+                Ok(response)
+            }
+        }
     });
     // ALPN selects the HTTP version. Detecting it from the first bytes would wait forever on a connection that sends
     // nothing.

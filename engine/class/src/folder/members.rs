@@ -3,7 +3,7 @@
 use std::fs::{self, File};
 use std::io;
 
-use labkit_grader::class_folder::{Member, Members, STUDENT, WORK, lock, write_synced};
+use labkit_grader::class_folder::{Member, Members, STUDENT, STUDENT_COPY, WORK, lock, write_synced};
 use labkit_lab::report::csv::{id_cell, line};
 use labkit_lab::text;
 
@@ -31,7 +31,10 @@ impl Folder {
             fs::create_dir(member.folder(&self.0))?;
             File::open(self.0.join(WORK))?.sync_all()?;
         }
-        write_synced(&member.folder(&self.0).join(STUDENT), &serde_json::to_vec_pretty(member)?)
+        let (folder, json) = (member.folder(&self.0), serde_json::to_vec_pretty(member)?);
+        // The copy comes first, so that it never has a link that was revoked.
+        fs::write(folder.join(STUDENT_COPY), &json)?;
+        write_synced(&folder.join(STUDENT), &json)
     }
 
     pub fn link(&self, member: &Member) -> io::Result<String> {

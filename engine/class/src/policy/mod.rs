@@ -11,10 +11,10 @@ use std::fs;
 use std::io::ErrorKind;
 use std::sync::Arc;
 
-use labkit_grader::class_folder::{describe_problems, enrolled, shown_path, write_synced};
+use labkit_grader::class_folder::{Member, describe_problems, enrolled, shown_path, write_synced};
 use labkit_grader::{KnownLab, Roster, Rules};
 use labkit_lab::policy::GradingPolicy;
-use labkit_lab::{MemoryFiles, PolicyFile, Text, text};
+use labkit_lab::{Diagnostic, MemoryFiles, PolicyFile, Text, text};
 use labkit_syntax::document::Document;
 
 pub(crate) use yaml::Edit;
@@ -31,16 +31,30 @@ pub(crate) struct Policy {
     /// Empty if the class has no policy.
     source: String,
     typed: Option<GradingPolicy>,
+    /// For each override, the current ID of its student.
+    students: Vec<String>,
     pub rules: Rules,
 }
 
 impl Policy {
-    fn parse(name: &str, bytes: &[u8], labs: &[KnownLab], roster: &Roster) -> Result<Policy, Text> {
+    /// Also returns the problems that leave the other entries usable.
+    fn parse_leniently(
+        name: &str,
+        bytes: &[u8],
+        labs: &[KnownLab],
+        roster: &Roster,
+    ) -> Result<(Policy, Vec<Diagnostic>), Text> {
         let source = Document::text(name, bytes).map_err(|problem| describe_problems(&[problem]))?;
         let files = MemoryFiles([(name.to_owned(), bytes.to_vec())].into());
         let file = PolicyFile::load(&files, name).map_err(|problems| describe_problems(&problems))?;
-        let rules = Rules::resolve(&file, labs, roster).map_err(|problems| describe_problems(&problems))?;
-        Ok(Policy { source, typed: Some(file.policy().clone()), rules })
+        let (rules, problems) = Rules::resolve_leniently(&file, labs, roster);
+        let students =
+            file.policy().overrides.iter().map(|own| roster.current_id(&own.student.0).to_owned()).collect();
+        Ok((Policy { source, typed: Some(file.policy().clone()), students, rules }, problems))
+    }
+
+    fn without_problems((policy, problems): (Policy, Vec<Diagnostic>)) -> Result<Policy, Text> {
+        if problems.is_empty() { Ok(policy) } else { Err(describe_problems(&problems)) }
     }
 }
 
@@ -49,8 +63,8 @@ impl Room {
         let _editing = self.editing_policy.lock();
         let problem = self.read_policy().err().map(|problem| {
             let good =
-                fs::read(self.folder.good_policy()).ok().and_then(|bytes| self.parse_policy(&bytes).ok());
-            good.into_iter().for_each(|good| *self.policy.lock() = Arc::new(good));
+                fs::read(self.folder.good_policy()).ok().and_then(|bytes| self.parse_leniently(&bytes).ok());
+            good.into_iter().for_each(|(good, _)| *self.policy.lock() = Arc::new(good));
             text!("the policy cannot be used, so its last good version stays in force: {problem}")
         });
         self.set_problem(Subject::Policy, problem);
@@ -74,6 +88,18 @@ impl Room {
         self.adopt_policy(new)?;
         self.set_problem(Subject::Policy, None);
         Ok(())
+    }
+
+    /// Lets the overrides of each member whose ID has changed name the new one, because somebody else may get the old one.
+    pub(crate) fn move_overrides<'a>(&self, changes: impl Iterator<Item = (&'a Member, &'a Member)>) {
+        let moved = Vec::from_iter(changes.filter(|(before, after)| before.student.id != after.student.id));
+        if !moved.is_empty()
+            && self.folder.policy().exists()
+            && let Err(refusal) = self.edit_policy(|policy| Ok(policy.with_new_ids(&moved)))
+        {
+            self.host.warn(text!("the overrides still name the former IDs: {why}", why = refusal.message));
+        }
+        self.reload_policy();
     }
 
     fn read_policy(&self) -> Result<(), Text> {
@@ -109,9 +135,13 @@ impl Room {
     }
 
     fn parse_policy(&self, bytes: &[u8]) -> Result<Policy, Text> {
+        Policy::without_problems(self.parse_leniently(bytes)?)
+    }
+
+    fn parse_leniently(&self, bytes: &[u8]) -> Result<(Policy, Vec<Diagnostic>), Text> {
         let labs = Vec::from_iter(self.course().labs.iter().map(|lab| lab.known.clone()));
         let mut roster = Roster::default();
         enrolled(self.folder.path(), &mut roster).map_err(|error| Text::of_io_error(&error))?;
-        Policy::parse(&shown_path(&self.folder.policy()), bytes, &labs, &roster)
+        Policy::parse_leniently(&shown_path(&self.folder.policy()), bytes, &labs, &roster)
     }
 }

@@ -38,10 +38,24 @@ impl Policy {
 
     /// Returns the index of a student's override in a lab.
     pub fn override_of(&self, member: &Member, lab: &KnownLab) -> Option<usize> {
-        let find = |is_own: &dyn Fn(&str) -> bool| {
-            self.overrides().iter().position(|own| lab.is_called(&own.lab) && is_own(&own.student.0))
+        let mut overrides = self.overrides().iter().zip(&self.students);
+        overrides.position(|(own, student)| lab.is_called(&own.lab) && member.student.has_id(student))
+    }
+
+    /// `moved` has each member before and after a change.
+    pub(super) fn with_new_ids(&self, moved: &[(&Member, &Member)]) -> Vec<Edit> {
+        let edit = |(index, own): (usize, &Override)| {
+            let id = &own.student.0;
+            let (_, after) = moved
+                .iter()
+                .find(|(before, after)| before.student.has_id(id) && !after.student.has_id(id))?;
+            Some(Edit::Item {
+                section: "overrides",
+                index: Some(index),
+                fields: json!({"student": after.student.id}),
+            })
         };
-        find(&|id| member.student.has_id(id)).or_else(|| find(&|id| member.student.had_id(id)))
+        self.overrides().iter().enumerate().filter_map(edit).collect()
     }
 
     pub fn set_penalty(penalty: Option<LatePenalty>) -> Vec<Edit> {
@@ -121,7 +135,9 @@ mod tests {
     }
 
     fn parse(source: &str) -> Policy {
-        Policy::parse("policy", source.as_bytes(), &[web()], &Roster::default()).unwrap()
+        Policy::parse_leniently("policy", source.as_bytes(), &[web()], &Roster::default())
+            .and_then(Policy::without_problems)
+            .unwrap()
     }
 
     fn edited(policy: &Policy, edits: Vec<Edit>) -> Policy {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fs;
+use std::sync::Arc;
 
 use labkit_grader::class_folder::{
     Field, Member, describe_problems, follow_roster, roster_file, roster_files, shown_path,
@@ -15,6 +16,7 @@ use crate::protocol::{
     CorrectRequest, DropRequest, Empty, Link, MergeRequest, People, Person, RosterEffect, StudentRequest,
 };
 use crate::refusal::Refusal;
+use crate::room::ClassLab;
 use crate::roster::{describe_change, effect};
 use crate::students::tidy;
 
@@ -158,6 +160,16 @@ pub(super) fn merge(staff: &Staff<'_>, request: MergeRequest) -> Result<Empty, R
     if other.student.enrollment == Enrollment::Listed && kept.student.enrollment != Enrollment::Listed {
         std::mem::swap(&mut other, &mut kept);
     }
+    let (policy, course) = (room.policy.lock().clone(), room.course());
+    let has_two = |lab: &&Arc<ClassLab>| {
+        [&kept, &other].iter().all(|own| policy.override_of(own, &lab.known).is_some())
+    };
+    if let Some(lab) = course.labs.iter().find(has_two) {
+        let lab = lab.name();
+        return Err(Refusal::conflict(text!(
+            "Both have an override for {lab}. Remove one of them first, under Deadlines."
+        )));
+    }
     let (session, other_folder) = (room.session_of(kept.clone()), other.folder(folder.path()));
     for lab in class_work::labs(&other_folder)? {
         let unknown = |_| {
@@ -188,6 +200,7 @@ pub(super) fn merge(staff: &Staff<'_>, request: MergeRequest) -> Result<Empty, R
         Ok(())
     })?;
     folder.write_links()?;
+    room.reload_policy();
     room.record(staff.change(what).of_student(kept.key()));
     Ok(Empty {})
 }
@@ -217,8 +230,7 @@ impl Staff<'_> {
         if let Some(what) = describe_change(&before, &member) {
             self.room.record(self.change(what).of_student(key));
         }
-        // The policy's overrides refer to IDs.
-        self.room.reload_policy();
+        self.room.move_overrides([(&before, &member)].into_iter());
         Ok(Empty {})
     }
 

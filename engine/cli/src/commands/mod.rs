@@ -23,6 +23,7 @@ mod next;
 mod node;
 mod pack;
 mod record;
+mod relay;
 mod resume;
 mod run;
 mod schema;
@@ -32,6 +33,7 @@ mod stop;
 mod submit;
 mod timeline;
 mod tour;
+mod trial;
 mod up;
 mod watch;
 
@@ -299,6 +301,9 @@ pub enum Command {
     /// Grade the submissions that `labkit grade` sends to this process.
     #[command(hide = true)]
     GradeWorker(grade::WorkerArguments),
+    /// Run a command in the grader's sandbox, and connect it to its cluster.
+    #[command(hide = true)]
+    Relay(relay::RelayArguments),
 }
 
 /// Runs the command of the command line, or [`home`] if there is none.
@@ -352,6 +357,10 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
             drill::exam::next(screen, global)
         }
         Command::Lab(LabCommand::Next(arguments)) => next::run(screen, global, &arguments),
+        Command::Lab(LabCommand::Trial(arguments)) if arguments.outside.is_given() => {
+            trial::run(screen, global, &arguments)
+        }
+        Command::Relay(arguments) => relay::run(&arguments),
         Command::Announce(selector) => next::announce(screen, &selector),
         Command::Lab(LabCommand::Submit(arguments)) => submit::run(screen, global, &arguments),
         Command::Lab(LabCommand::Goto(arguments)) if drill::exam::is_current(&arguments.selector) => {

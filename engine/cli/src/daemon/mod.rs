@@ -20,7 +20,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use labkit_cluster::{Cluster, ComponentInfo, ServedEndpoints};
-use labkit_lab::{LabFolder, Query, Snapshot, Text, boot_cluster, text};
+use labkit_lab::{LabFolder, Query, Snapshot, Text, text};
 use labkit_live::layout::millis;
 use labkit_live::protocol::replies::{ExamView, Moved, Ready};
 use labkit_live::protocol::{ErrorReply, Reply};
@@ -187,7 +187,7 @@ async fn live(
     let variants = options.live.variant_seed(options.snapshot.as_ref());
     let booted = async {
         let began = real_time::now();
-        let cluster = boot_cluster(&world, &lab.lab.cluster, options.snapshot.as_ref()).await?;
+        let cluster = options.live.boot_cluster(&world, options.snapshot.as_ref()).await?;
         let ports = match &before {
             Some(before) => Ports::of(&before.served),
             None => Ports::last_used(&options.saved),

@@ -59,6 +59,8 @@ struct Reports {
     announced: Option<BTreeSet<u64>>,
     /// `None` before the first report.
     is_online: Option<bool>,
+    /// The edition of the course that the server had at the last report.
+    edition: Option<String>,
 }
 
 impl Reporter {
@@ -67,8 +69,15 @@ impl Reporter {
         let (news, (is_running, ended)) = (Arc::new(News::default()), channel());
         let (lab, saved) = (options.place.name.clone(), options.saved.clone());
         if let Some(owner) = options.place.occupant().map(|occupant| occupant.owner) {
-            let mut reports =
-                Reports { news: news.clone(), lab, owner, saved, announced: None, is_online: None };
+            let mut reports = Reports {
+                news: news.clone(),
+                lab,
+                owner,
+                saved,
+                announced: None,
+                is_online: None,
+                edition: None,
+            };
             let mut pause = if reports.owner.mode == Mode::Exam { reports.report() } else { Duration::ZERO };
             #[expect(
                 clippy::disallowed_methods,
@@ -153,6 +162,12 @@ impl Reports {
                 pending
                     .notes
                     .push(text!("from your instructor: {text}", text = printable(&announcement.text)));
+            }
+            let earlier = std::mem::replace(&mut self.edition, pulse.edition.clone());
+            if earlier.is_some() && earlier != pulse.edition && class.edition != pulse.edition {
+                pending.notes.push(text!(
+                    "The course has new or changed labs. To fetch them, run labkit join --update."
+                ));
             }
             let exam = pulse.exam(&self.lab).filter(|exam| is_exam && exam.state != ExamState::Scheduled);
             let deadline =

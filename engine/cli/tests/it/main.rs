@@ -40,6 +40,7 @@ mod live;
 mod names;
 mod new_course;
 mod node;
+mod operators;
 mod pack;
 mod playground;
 mod port_forward;

@@ -142,3 +142,19 @@ fn restoring_the_work_of_another_student_warns_a_script() {
     home.run(&["student", "KIM"]).exits_with(0);
     assert_eq!(home.run(&["restore", "export"]).exits_with(0).err, "");
 }
+
+#[test]
+fn a_live_cluster_has_the_students_variants() {
+    let home = Home::new();
+    let cluster = "cluster: {etcd: {members: '${members}'}}\nvariants: {members: {choice: [1, 3]}}\n";
+    let task = "tasks:\n  - id: count\n    checks: [{id: members, title: Members, points: 1, answer: {id: members, equals: 'int(${members})'}}]\n";
+    home.write_lab("secret", &[cluster, task].concat());
+    let files = ["lab.yaml", "README.md", "start/submission.yaml"]
+        .map(|name| (name.to_owned(), home.read(&format!("secret/{name}")).into_bytes()));
+    let lab = load_lab(&MemoryFiles(files.into()), "").unwrap();
+    let has_three =
+        |id: &String| lab.draw_variants(Seed(starting_seed("secret", Some(id)))).1["members"] == 3;
+    let student = (0..).map(|number| format!("s{number}")).find(has_three).unwrap();
+    home.run(&["start", "./secret", "--student", &student]).exits_with(0);
+    home.run(&["status"]).exits_with(0).out_has(&["etcd-3"]);
+}

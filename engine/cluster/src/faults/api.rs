@@ -27,6 +27,11 @@ pub(super) fn inject_writes(cluster: &Cluster, fault: &WriteFault) -> Result<(St
     if let Some(wrong) = fault.probability.filter(|probability| !(0.0..=1.0).contains(probability)) {
         return Err(FaultError::BadProbability(wrong));
     }
+    if matches!(fault.effect, WriteEffect::Crash | WriteEffect::Pause)
+        && let Ok(client @ Target::Client(_)) = cluster.resolve(&fault.target)
+    {
+        return Err(FaultError::Outside(client));
+    }
     let rng = Box::new(cluster.world().draw("api fault").rng);
     // The cluster owns its faults.
     let inner = Arc::downgrade(&cluster.inner);
@@ -78,7 +83,8 @@ impl Cluster {
 
 fn strike(cluster: Cluster, &Hit { fault, writer, number, request, path }: &Hit<'_>) -> (Disturbance, Text) {
     let sentence = sentence(fault, number, writer, &describe(&cluster, request, path));
-    let (trace, name, text) = (cluster.world().trace().clone(), writer.component(), sentence.clone());
+    let name = if let Target::Client(name) = writer { name.clone() } else { writer.component() };
+    let (trace, text) = (cluster.world().trace().clone(), sentence.clone());
     let record = move || trace.record(&name, &name, Note { kind: "Fault", text });
     let disturbance = match disturbance(cluster, writer.clone(), fault, request.uri().path()) {
         // In a timeline, the fault follows its write.
@@ -147,7 +153,10 @@ async fn edit(cluster: Cluster, path: String) {
 
 /// Describes a write as a program would call it: `create Secret shop`, `updateStatus Website shop`, `bind Pod web`.
 fn describe(cluster: &Cluster, request: &Request, path: &ResourcePath<'_>) -> String {
-    let body: Value = serde_json::from_slice(request.body()).unwrap_or_default();
+    let body = || serde_json::from_slice(request.body()).ok();
+    // Clients in Go send built-in kinds as protobuf.
+    let body: Value =
+        body().or_else(|| labkit_api::protobuf::decode(request.body()).ok()).unwrap_or_default();
     let name = Some(path.name).filter(|name| !name.is_empty()).or(body["metadata"]["name"].as_str());
     let verb = path.verb(request.method().as_str(), false).map_or("write", |verb| verb.as_str());
     let (verb, status) = match path.subresource {

@@ -11,7 +11,7 @@ pub(super) fn inject(
     target: &str,
     by: SignedDuration,
 ) -> Result<(String, Remedy), FaultError> {
-    let target = cluster.resolve(target)?;
+    let target = cluster.resolve_inside(target)?;
     let component = match &target {
         // A machine and its kubelet share one clock.
         Target::Node(node) => Target::Kubelet(node.clone()).component(),

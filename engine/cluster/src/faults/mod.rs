@@ -81,6 +81,7 @@ pub enum FaultError {
     NoPower { target: Target, node: String },
     WrongKind { verb: &'static str, wants: Text, target: Target },
     NotOnNetwork(Target),
+    Outside(Target),
     BadLink(String),
     BadProbability(f64),
     NoCertificates,
@@ -106,6 +107,9 @@ impl FaultError {
             Self::WrongKind { verb, wants, target } => text!("{verb} needs {wants}, not {target}"),
             Self::NotOnNetwork(target) => text!(
                 "a link needs a component on the network, such as kubelet/... or node/..., not {target}"
+            ),
+            Self::Outside(target) => text!(
+                "{target} runs outside the cluster, so faults can affect only its requests; to crash it, use labkit trial -- COMMAND"
             ),
             Self::BadLink(link) => {
                 text!("a link is written `etcd1 | etcd2, etcd3`: two or more groups, not {link:?}")
@@ -211,7 +215,7 @@ impl Cluster {
     /// Starts a stopped or killed component. Returns its full name.
     pub fn start<'a>(&'a self, target: &'a str) -> BoxFuture<'a, Result<Target, FaultError>> {
         Box::pin(async move {
-            let target = self.resolve(target)?;
+            let target = self.resolve_inside(target)?;
             if self.is_up(&target) {
                 return Err(FaultError::AlreadyRunning(target));
             }
@@ -245,14 +249,24 @@ impl Cluster {
         }
         let targets = self.targets();
         let found = targets.iter().find(|target| target.has_name(text));
-        found.cloned().ok_or_else(|| {
-            let known = self.roles().into_iter().chain(targets.iter().map(Target::to_string)).collect();
+        let outside = &self.inner.balancer.outside;
+        found.cloned().or_else(|| outside.client(text)).ok_or_else(|| {
+            let names = targets.into_iter().chain(outside.clients()).map(|target| target.to_string());
+            let known = self.roles().into_iter().chain(names).collect();
             FaultError::UnknownTarget { target: text.to_owned(), known }
         })
     }
 
+    /// Like [`Cluster::resolve`], for a fault that needs the component's process.
+    fn resolve_inside(&self, text: &str) -> Result<Target, FaultError> {
+        match self.resolve(text)? {
+            client @ Target::Client(_) => Err(FaultError::Outside(client)),
+            target => Ok(target),
+        }
+    }
+
     fn running(&self, text: &str) -> Result<Target, FaultError> {
-        let target = self.resolve(text)?;
+        let target = self.resolve_inside(text)?;
         if self.is_up(&target) { Ok(target) } else { Err(FaultError::NotRunning(target)) }
     }
 

@@ -15,19 +15,8 @@ use super::{
 use crate::class_work;
 use crate::course_downloads::CourseDownloads;
 use crate::download::{Download, Upload};
-use crate::gradebook::KnownLab;
+use crate::gradebook::{ClassTerms, KnownLab};
 use crate::roster::{Enrollment, Roster, Student};
-
-/// What the grades of a class depend on besides the work, the roster and the policy.
-#[derive(Debug, Default)]
-pub struct ClassTerms {
-    /// Whether a release that keeps marks in the folder has served it.
-    pub keeps_marks: bool,
-    /// The ids of the entries to review that the instructor has settled.
-    pub(crate) settled: BTreeSet<String>,
-    /// The end of each exam, by lab and student. It is `None` if only others have a sitting yet.
-    pub(crate) exam_ends: BTreeMap<(String, String), Option<Timestamp>>,
-}
 
 /// The part of `class.json` that grading needs.
 #[derive(Default, Deserialize)]
@@ -68,6 +57,7 @@ pub fn enrolled(class: &Path, roster: &mut Roster) -> io::Result<(Vec<Member>, V
         ..member.student.clone()
     };
     roster.replace_students(distinct.iter().map(student), &Vec::from_iter(of_rows.iter().map(place_of)));
+    roster.member_keys = distinct.iter().map(|own| (own.student.id.clone(), own.key().to_owned())).collect();
     Ok((distinct, warnings))
 }
 

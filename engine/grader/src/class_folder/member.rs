@@ -6,7 +6,7 @@ use std::{fs, io};
 use labkit_lab::{Text, text};
 use serde::{Deserialize, Serialize};
 
-use super::{LINKS, STUDENT, WORK, read_json};
+use super::{LINKS, STUDENT, STUDENT_COPY, WORK, read_json};
 use crate::roster::table::Table;
 use crate::roster::{Enrollment, Student};
 
@@ -70,10 +70,15 @@ impl Member {
             return Ok(None);
         }
         read_json(&class.join(WORK).join(key).join(STUDENT))
-            .or_else(|error| Member::of_links(class, key).map(Some).ok_or(error))
+            .or_else(|error| Member::recover(class, key).map(Some).ok_or(error))
     }
 
-    /// Recovers a member from the list of links.
+    /// Earlier releases have written no copy.
+    fn recover(class: &Path, key: &str) -> Option<Member> {
+        let copy = read_json(&class.join(WORK).join(key).join(STUDENT_COPY));
+        copy.ok().flatten().or_else(|| Member::of_links(class, key))
+    }
+
     fn of_links(class: &Path, key: &str) -> Option<Member> {
         let bytes = fs::read(class.join(LINKS)).ok()?;
         Table::decode(LINKS, &bytes).ok()?.records(b',').into_iter().find_map(|record| {
@@ -101,10 +106,10 @@ impl Members {
             match read_json::<Member>(&class.join(WORK).join(&key).join(STUDENT)) {
                 Ok(member) => members.all.extend(member.filter(|member| member.key() == key)),
                 Err(error) => {
-                    let (error, recovered) = (error.to_string(), Member::of_links(class, &key));
+                    let (error, recovered) = (error.to_string(), Member::recover(class, &key));
                     members.damage.push(match &recovered {
                         Some(member) => text!(
-                            "a file is damaged, so the link and the name of {id} are taken from {LINKS}; check the student's extra time: {error}",
+                            "a file is damaged, so {id} is restored from a copy; check the student's extra time: {error}",
                             id = member.student.id
                         ),
                         None => text!("a file is damaged, so its student is left out; restore it from a backup: {error}"),

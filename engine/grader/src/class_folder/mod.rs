@@ -22,16 +22,17 @@ mod exams;
 mod member;
 
 use std::fs::{self, File};
-use std::io::{self, ErrorKind};
+use std::io;
 use std::path::{Path, PathBuf};
 
 use labkit_lab::{Diagnostic, Language, Text};
 
-pub use downloads::{ClassTerms, enrolled};
+pub use downloads::enrolled;
 pub use enrollment::{Enrolled, Field, follow_roster};
 pub use exams::{ExamSchedule, Sitting, Window};
 pub use member::{KEY_LENGTH, Member, Members};
 
+pub use crate::json_file::read_json;
 use crate::roster::Roster;
 
 /// The file that marks the folder of a class.
@@ -45,6 +46,7 @@ pub const GRADEBOOK: &str = "gradebook";
 /// The folder with a folder for each student, and the file in it that names the student.
 pub const WORK: &str = "work";
 pub const STUDENT: &str = "student.json";
+pub const STUDENT_COPY: &str = ".student.json";
 
 pub fn is_class_folder(path: &Path) -> bool {
     path.join(SETTINGS).is_file() && path.join(WORK).is_dir()
@@ -102,14 +104,4 @@ pub fn write_synced(path: &Path, bytes: &[u8]) -> io::Result<()> {
     file.as_file().sync_all()?;
     file.persist(path)?;
     File::open(folder)?.sync_all()
-}
-
-/// Returns `None` if there is no such file. An error names it.
-pub fn read_json<T: serde::de::DeserializeOwned>(path: &Path) -> io::Result<Option<T>> {
-    let named = |error: &dyn std::fmt::Display| io::Error::other(format!("{}: {error}", path.display()));
-    match fs::read(path) {
-        Ok(bytes) => serde_json::from_slice(&bytes).map(Some).map_err(|error| named(&error)),
-        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(named(&error)),
-    }
 }

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
+use labkit_lab::grade::other_version_warning;
 use labkit_lab::report::Platform;
 use labkit_lab::{CheckReport, GradedSubmission, Language, Outcome, Text, Verdict, text};
 use schemars::JsonSchema;
@@ -150,13 +151,16 @@ impl Feedback {
         let (passed, missed): (Vec<_>, Vec<_>) = checks.partition(|check| check.verdict.is_good());
         let refusals =
             graded.problems.iter().filter(|_| graded.outcome != Outcome::Graded).map(String::as_str);
+        // After a correction of the lab, every student has this note, and it is meant for the instructor.
+        let other_version = other_version_warning();
+        let notes = graded.notes(language).filter(|note| *note != other_version.for_language(language));
         Feedback {
             language: language.code().to_owned(),
             title: lab.class.title.in_language(language),
             student: rows.iter().map(name).collect::<Vec<_>>().join(", "),
             score: format!("{score} / {most}"),
             parts: parts.iter().map(|part| part.in_language(language)).collect(),
-            notes: refusals.chain(graded.notes(language)).map(str::to_owned).collect(),
+            notes: refusals.chain(notes).map(str::to_owned).collect(),
             written: written.collect(),
             missed: missed.into_iter().map(|check| CheckFeedback::of(check, language)).collect(),
             passed: passed.into_iter().map(|check| CheckFeedback::of(check, language)).collect(),
@@ -186,6 +190,9 @@ impl GradedLab {
             text!("The checks earned {points} of {most} points.")
         });
         let written = self.class.instructor_points.filter(|_| checks.is_some()).map(|most| {
+            if grade.written.iter().any(|mark| mark.points.is_none()) {
+                return text!("The written answers are not fully marked yet.");
+            }
             let points =
                 grade.written.iter().filter_map(|mark| mark.points).fold(0.0, |sum, points| sum + points);
             text!("The written answers earned {points} of {most} points.")

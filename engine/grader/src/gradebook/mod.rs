@@ -15,6 +15,7 @@
 
 mod build;
 mod changes;
+mod class_terms;
 pub(crate) mod deadlines;
 mod exports;
 mod feedback;
@@ -39,10 +40,10 @@ use labkit_lab::{ClassReport, GradedSubmission, Language, Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::class_folder::ClassTerms;
 use crate::roster::Student;
 
 pub use changes::{Change, Mark, Marks};
+pub use class_terms::ClassTerms;
 pub use feedback::Feedback;
 pub use files::{StoredGradebook, WrittenFiles};
 pub use lowered::LoweredGrade;

@@ -8,7 +8,7 @@ use labkit_lab::{ClassReport, GradedSubmission, Language, Text, text};
 use serde::{Deserialize, Serialize};
 
 use super::{Concern, Feedback, Grade, Gradebook, GradedLab, Remedy, Row, Status};
-use crate::class_folder::read_json;
+use crate::json_file::read_json;
 use crate::results::{report_in_course, write_together};
 
 const FILE: &str = ".overview.json";

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use labkit_lab::grade::other_version_warning;
+use labkit_lab::report::Source;
 use labkit_lab::{GradedSubmission, Language, Outcome, Text, text};
 use labkit_sim::seed::fnv1a;
 use schemars::JsonSchema;
@@ -151,7 +152,11 @@ fn urgent(
     let now = grade.score.map(|score| lab.percent(score));
     let best =
         grade.earlier_percents.iter().copied().reduce(f64::max).zip(now).filter(|(best, now)| best > now);
-    let fallen = best.map(|(best, now)| text!("the score has fallen from {best}% to {now}%"));
+    // In a class, no work replaces better work. If a late score falls, the instructor has set a deadline or a penalty.
+    let is_by_policy = grade.penalty_percent > 0.0 && graded.source.as_ref().is_some_and(Source::is_of_class);
+    let fallen = best
+        .filter(|_| !is_by_policy)
+        .map(|(best, now)| text!("the score has fallen from {best}% to {now}%"));
     let lowered =
         LoweredGrade::of(lab, grade).map(|lowered| in_each_language(|language| lowered.describe(language)));
     let reasons = [

@@ -8,7 +8,7 @@ use labkit_lab::policy::{LatePenalty, Override};
 use labkit_lab::{Diagnostic, LabFolder, PolicyFile, Text, did_you_mean, text};
 
 use crate::roster::{Roster, id_key};
-use crate::submission_files::sources::student_programs;
+use crate::submission_files::sources::program_files;
 use crate::time::WrittenTime;
 
 /// A lab that a policy or a download may refer to.
@@ -19,7 +19,7 @@ pub struct KnownLab {
     pub number: String,
     /// Including the points for written answers.
     pub points_max: u32,
-    /// The names of the programs that students write.
+    /// The names of the files with the programs that students write.
     pub programs: Vec<String>,
 }
 
@@ -29,7 +29,7 @@ impl KnownLab {
             name: lab.name().to_owned(),
             number: number.to_owned(),
             points_max: lab.lab.points_max() + lab.lab.instructor_points(),
-            programs: student_programs(lab),
+            programs: program_files(lab),
         }
     }
 
@@ -148,6 +148,17 @@ impl Rules {
     }
 
     pub fn resolve(file: &PolicyFile, labs: &[KnownLab], roster: &Roster) -> Result<Rules, Vec<Diagnostic>> {
+        let (rules, problems) = Rules::resolve_leniently(file, labs, roster);
+        if problems.is_empty() { Ok(rules) } else { Err(problems) }
+    }
+
+    /// Returns the rules without the entries that name a missing lab, and all problems. A class's last good policy is read
+    /// like this, because the course may have changed since.
+    pub fn resolve_leniently(
+        file: &PolicyFile,
+        labs: &[KnownLab],
+        roster: &Roster,
+    ) -> (Rules, Vec<Diagnostic>) {
         let policy = file.policy();
         let mut validator = Validator { file, labs, roster, time_zone: None, problems: Vec::new() };
         validator.time_zone = policy.time_zone.as_deref().map(|name| validator.time_zone(name));
@@ -198,7 +209,7 @@ impl Rules {
             rules.owners.insert(upload.clone(), student.0.clone());
         }
         rules.time_zone = validator.time_zone;
-        if validator.problems.is_empty() { Ok(rules) } else { Err(validator.problems) }
+        (rules, validator.problems)
     }
 }
 

@@ -60,6 +60,11 @@ impl Grade {
     }
 }
 
+/// In a spreadsheet, an apostrophe keeps a comment from being taken for a formula.
+fn without_apostrophe(comment: &str) -> &str {
+    comment.strip_prefix('\'').filter(|rest| rest.starts_with(['=', '+', '-', '@'])).unwrap_or(comment)
+}
+
 impl AnswerSheet {
     pub const FILE: &str = "written-answers.csv";
 
@@ -101,12 +106,10 @@ impl AnswerSheet {
                     ),
                 );
             }
-            // An apostrophe keeps a comment from being taken for a formula.
-            let plain = comment
-                .strip_prefix('\'')
-                .filter(|rest| rest.starts_with(['=', '+', '-', '@']))
-                .unwrap_or(comment);
-            sheet.0.insert(row.cell(key).to_lowercase(), Marking { points, comment: plain.to_owned() });
+            sheet.0.insert(
+                row.cell(key).to_lowercase(),
+                Marking { points, comment: without_apostrophe(comment).to_owned() },
+            );
         }
         if problems.is_empty() { Ok(sheet) } else { Err(problems) }
     }
@@ -144,7 +147,12 @@ impl AnswerSheet {
             .iter()
             .map(|(key, marking)| (*key, marking))
             .filter(|(key, _)| !self.0.contains_key(*key));
-        let edited = spreadsheet.0.iter().filter(|(key, marking)| written.get(key) != Some(marking));
+        let is_as_written = |key: &String, marking: &Marking| {
+            written.get(key).is_some_and(|own| {
+                own.points == marking.points && without_apostrophe(&own.comment) == marking.comment
+            })
+        };
+        let edited = spreadsheet.0.iter().filter(|(key, marking)| !is_as_written(key, marking));
         let mut new =
             BTreeMap::from_iter(unknown.chain(edited).filter(|(_, marking)| **marking != Marking::default()));
         new.retain(|key, marking| self.0.get(*key) != Some(marking));

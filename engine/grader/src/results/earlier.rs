@@ -9,11 +9,15 @@ use std::{fs, io};
 use labkit_lab::report::Source;
 use labkit_lab::{ClassReport, GradedSubmission, Outcome, student_seed, text};
 
-use super::{MadeWith, Results, StoredReport, read_json, upgrade};
+use super::{MadeWith, Results, StoredReport, upgrade};
 use crate::class::StudentSubmission;
 use crate::gradebook::{GradedLab, Rules};
+use crate::json_file::read_if_valid;
 use crate::roster::{Roster, Student};
 use crate::terms::Terms;
+
+/// The file that says which member of a class had each ID in the last run.
+pub(super) const MEMBER_KEYS: &str = "reports/.members";
 
 /// What [`Results::merge`] has done.
 #[derive(Debug, Default)]
@@ -29,7 +33,7 @@ impl Results {
     pub(super) fn separate_namesakes(&self, submissions: &mut [StudentSubmission]) {
         for submitted in submissions.iter_mut().filter(|submitted| !submitted.is_on_roster) {
             let Some(Source { platform, number: Some(number), .. }) = &submitted.source else { continue };
-            let stored: Option<StoredReport> = read_json(&self.report(&submitted.student, "json"));
+            let stored: Option<StoredReport> = read_if_valid(&self.report(&submitted.student, "json"));
             let other = stored.and_then(|stored| stored.graded.source);
             if other.is_some_and(|other| other.platform == *platform && other.number.as_ref() != Some(number))
             {
@@ -39,9 +43,24 @@ impl Results {
         submissions.sort_by(|a, b| a.student.cmp(&b.student));
     }
 
+    /// Removes the reports of each ID that another member of the class has got since the last run. The work itself is in
+    /// the class, and is graded again under its student's new ID.
+    pub fn forget_reassigned_ids(&self, roster: &Roster) -> io::Result<()> {
+        let (path, keys) = (self.folder().join(MEMBER_KEYS), &roster.member_keys);
+        let before: BTreeMap<String, String> = read_if_valid(&path).unwrap_or_default();
+        if keys.is_empty() || before == *keys {
+            return Ok(());
+        }
+        // A row of the roster has no key until a server has seen it.
+        let mut reassigned =
+            before.iter().filter(|(id, old)| !old.is_empty() && keys.get(*id).is_some_and(|new| new != *old));
+        reassigned.try_for_each(|(id, _)| self.remove_reports(id))?;
+        self.replace(&path, Some(&serde_json::to_vec(keys)?))
+    }
+
     /// Returns the summary that the previous run has written.
     pub fn earlier_summary(&self) -> Option<ClassReport> {
-        read_json(&self.folder().join("summary.json"))
+        read_if_valid(&self.folder().join("summary.json"))
     }
 
     /// Returns the kept submissions that must be graded again, apart from those of the students in `class`: the lab, labkit
@@ -101,7 +120,7 @@ impl Results {
         paths.retain(|path| {
             path.extension().is_some_and(|ending| ending == "json") && !skipped.contains(path)
         });
-        let stored = paths.into_iter().filter_map(|path| read_json::<StoredReport>(&path));
+        let stored = paths.into_iter().filter_map(|path| read_if_valid::<StoredReport>(&path));
         Ok(stored.filter(|stored| stored.made_with.lab == self.made_with.lab))
     }
 

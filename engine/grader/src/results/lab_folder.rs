@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
 
-use super::read_json;
+use crate::json_file::read_if_valid;
 
 /// File with the name of the lab that uses the folder. It exists until grading ends.
 const CLAIM: &str = ".labkit-lab";
@@ -79,13 +79,13 @@ fn lab_of(folder: &Path) -> Option<String> {
     struct StoredReport {
         made_with: Named,
     }
-    let of_summary = || read_json(&folder.join("summary.json")).map(|Named { lab }| lab);
+    let of_summary = || read_if_valid(&folder.join("summary.json")).map(|Named { lab }| lab);
     let of_reports = || {
         let names = fs::read_dir(folder.join("reports")).ok()?.flatten().map(|entry| entry.path());
         let mut reports: Vec<PathBuf> =
             names.filter(|path| path.extension().is_some_and(|e| e == "json")).collect();
         reports.sort();
-        reports.iter().find_map(|path| read_json(path)).map(|StoredReport { made_with }| made_with.lab)
+        reports.iter().find_map(|path| read_if_valid(path)).map(|StoredReport { made_with }| made_with.lab)
     };
     let of_claim = || fs::read_to_string(folder.join(CLAIM)).ok();
     of_summary().or_else(of_reports).or_else(of_claim)

@@ -25,7 +25,6 @@ use labkit_lab::{
     ClassReport, GradedSubmission, LabFolder, Language, Release, Report, Text, starting_seed, text,
 };
 use labkit_sim::seed::fnv1a;
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tempfile::TempPath;
@@ -33,6 +32,7 @@ use tempfile::TempPath;
 use crate::acceptance;
 use crate::class::{StudentSubmission, add_class_ids};
 use crate::gradebook::Rules;
+use crate::json_file::read_if_valid;
 use crate::kept::Kept;
 use crate::terms::Terms;
 use crate::variants::Claim;
@@ -221,6 +221,7 @@ impl Results {
 
     /// Removes the lab's folder if nothing was written into it.
     pub fn remove_if_empty(&self) {
+        let _ = fs::remove_file(self.folder().join(earlier::MEMBER_KEYS));
         let _ = fs::remove_dir(self.folder().join("reports")).and_then(|()| fs::remove_dir(self.folder()));
     }
 
@@ -233,7 +234,7 @@ impl Results {
         reports: &Reports<'_>,
     ) -> io::Result<()> {
         let zip = reports.kept.map(Kept::zip);
-        let stored: Option<StoredReport> = read_json(&self.report(&graded.student, "json"));
+        let stored: Option<StoredReport> = read_if_valid(&self.report(&graded.student, "json"));
         if let Some(stored) = &stored {
             if self.keeps_grade(stored, submitted, graded) {
                 let json = self.report_json(submitted, graded, reports, None);
@@ -296,7 +297,7 @@ impl Results {
     pub(crate) fn earlier_grade(&self, submitted: &StudentSubmission) -> EarlierGrade {
         let path = self.report(&submitted.student, "json");
         let Some(StoredReport { made_with, submission_digest, aliases, claim, terms, mut graded, .. }) =
-            read_json(&path)
+            read_if_valid(&path)
         else {
             return EarlierGrade::Missing;
         };
@@ -446,11 +447,6 @@ fn prepare(path: &Path, content: &[u8], mode: u32) -> io::Result<TempPath> {
     let mut file = tempfile::Builder::new().permissions(Permissions::from_mode(mode)).tempfile_in(folder)?;
     file.write_all(content)?;
     Ok(file.into_temp_path())
-}
-
-/// Returns `None` if the file is missing or has another format.
-fn read_json<T: DeserializeOwned>(path: &Path) -> Option<T> {
-    serde_json::from_slice(&fs::read(path).ok()?).ok()
 }
 
 /// Derives a file name from a student's name. Letters and digits of any script, `-`, `_`, `.` and blanks stay, and

@@ -8,10 +8,11 @@ use labkit_lab::Outcome;
 use labkit_lab::report::Source;
 use labkit_sim::seed::fnv1a;
 
-use super::{Results, file_name, read_json};
+use super::{Results, file_name};
 use crate::acceptance;
 use crate::class::{SeparateUpload, StudentSubmission};
 use crate::gradebook::Rules;
+use crate::json_file::read_if_valid;
 use crate::terms::Terms;
 
 /// The folder beside `reports/`.
@@ -26,7 +27,7 @@ impl Results {
         if !copy.is_file() {
             return Ok(());
         }
-        let source: Source = read_json(&self.upload_path(student, "json")).unwrap_or_default();
+        let source: Source = read_if_valid(&self.upload_path(student, "json")).unwrap_or_default();
         let share = rules.share_of_upload(&self.made_with.lab, student, &source);
         let accepted = acceptance::read(&acceptance::path_in_results(self.folder(), student))?;
         let mut content = fs::read(&copy)?;
@@ -46,7 +47,7 @@ impl Results {
 
     /// Copies the student's latest submission if it is a file, before the work from the class replaces its report.
     fn set_upload_aside(&self, student: &str) -> io::Result<()> {
-        let Some(stored) = read_json(&self.report(student, "json")) else { return Ok(()) };
+        let Some(stored) = read_if_valid(&self.report(student, "json")) else { return Ok(()) };
         let Some((report, copy)) = self.latest_copy(stored) else { return Ok(()) };
         let source = report.graded.source.unwrap_or_default();
         if source.is_of_class() || report.graded.outcome == Outcome::Refused {

@@ -6,8 +6,9 @@ use std::path::PathBuf;
 
 use labkit_lab::{GradedSubmission, Outcome};
 
-use super::{Results, StoredReport, file_name, read_json};
+use super::{Results, StoredReport, file_name};
 use crate::class::StudentSubmission;
+use crate::json_file::read_if_valid;
 
 /// The folder beside `reports/`.
 const WAITING: &str = ".waiting";
@@ -67,7 +68,7 @@ impl Results {
     }
 
     pub(super) fn waiting_report(&self, student: &str) -> Option<StoredReport> {
-        read_json(&self.waiting_path(student, "json"))
+        read_if_valid(&self.waiting_path(student, "json"))
     }
 
     /// Returns the report of a student's latest submission of which there is a copy, and the path of that copy.

@@ -29,6 +29,8 @@ pub(crate) use worksheet::Worksheet;
 
 #[derive(Debug, Default)]
 pub struct Roster {
+    /// In a class: the key of the member who has each ID.
+    pub(crate) member_keys: BTreeMap<String, String>,
     students: Vec<Student>,
     by_id: BTreeMap<String, usize>,
     by_canvas_id: BTreeMap<String, usize>,
@@ -138,7 +140,7 @@ impl Roster {
     }
 
     /// Returns the ID that a student has now.
-    pub(crate) fn current_id<'a>(&'a self, id: &'a str) -> &'a str {
+    pub fn current_id<'a>(&'a self, id: &'a str) -> &'a str {
         self.by_id(id).map_or(id, |index| &self.students[index].id)
     }
 

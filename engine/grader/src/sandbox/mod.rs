@@ -10,10 +10,10 @@
 //! written in C. That worker has a copy of the lab without the solutions.
 //!
 //! - [`error`]: explains why a sandbox cannot be created.
-//! - [`usage`]: measures the resources that all processes of a sandbox use.
+//! - [`command`]: runs a controller in another language, which reaches only its cluster.
 
+pub mod command;
 mod error;
-mod usage;
 
 use std::ffi::OsString;
 use std::fs;
@@ -26,11 +26,11 @@ use std::thread;
 use std::time::Duration;
 
 use labkit_lab::{MemoryFiles, Outcome, Text, text};
+use labkit_operator::process_tree::Usage;
 use tempfile::{NamedTempFile, TempDir};
 
 use crate::limits::Limits;
 pub use error::SandboxError;
-use usage::Usage;
 
 /// How often to check the limits, and for an interruption.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -106,8 +106,8 @@ pub struct Sandbox {
     lab: String,
     /// The files and folders of the script's working directory.
     handout: TempDir,
-    /// The instructor's files and folders that lie in one of the [`SYSTEM_FOLDERS`], as in `/usr/src/app`.
-    hidden: Vec<PathBuf>,
+    /// The instructor's files and folders. They may lie in one of the [`SYSTEM_FOLDERS`], as in `/usr/src/app`.
+    pub(crate) private: Vec<PathBuf>,
     limits: Limits,
 }
 
@@ -141,12 +141,22 @@ fn bubblewrap() -> Command {
     command
 }
 
+fn hide(command: &mut Command, paths: &[PathBuf]) {
+    for path in paths {
+        if path.is_dir() {
+            command.arg("--tmpfs").arg(path).arg("--remount-ro").arg(path);
+        } else {
+            command.args(["--ro-bind", "/dev/null"]).arg(path);
+        }
+    }
+}
+
 /// Whether the sandbox of a worker has more processes than the worker and bubblewrap need.
 pub(crate) fn has_extra_processes(sandbox: &Child) -> bool {
     Usage::of_tree(sandbox.id(), WORKER_PROCESSES_MAX).processes > WORKER_PROCESSES_MAX
 }
 
-fn write_copy(files: &MemoryFiles) -> io::Result<TempDir> {
+pub(crate) fn write_copy(files: &MemoryFiles) -> io::Result<TempDir> {
     let folder = TempDir::new()?;
     for (path, bytes) in &files.0 {
         let path = folder.path().join(path);
@@ -156,9 +166,11 @@ fn write_copy(files: &MemoryFiles) -> io::Result<TempDir> {
     Ok(folder)
 }
 
-/// Returns the outermost of the paths that a sandbox would show.
-fn in_system_folders(mut paths: Vec<PathBuf>) -> Vec<PathBuf> {
-    paths.retain(|path| SYSTEM_FOLDERS.iter().any(|folder| path.starts_with(folder)));
+/// Returns the outermost of the paths that a sandbox with the system's folders and with `tools` would show.
+fn shown(paths: &[PathBuf], tools: &[PathBuf]) -> Vec<PathBuf> {
+    let folders = || SYSTEM_FOLDERS.iter().map(Path::new).chain(tools.iter().map(PathBuf::as_path));
+    let mut paths = paths.to_vec();
+    paths.retain(|path| folders().any(|folder| path.starts_with(folder)));
     paths.sort();
     paths.dedup_by(|inner, outer| inner.starts_with(outer));
     paths
@@ -180,8 +192,8 @@ impl Sandbox {
             return Err(SandboxError::failed(&probe));
         }
         let handout = write_copy(handout).map_err(|error| SandboxError::not_copied(&error))?;
-        let hidden = in_system_folders(private.iter().filter_map(|path| path.canonicalize().ok()).collect());
-        Ok(Sandbox { program: program.to_owned(), lab: lab.to_owned(), handout, hidden, limits })
+        let private = private.iter().filter_map(|path| path.canonicalize().ok()).collect();
+        Ok(Sandbox { program: program.to_owned(), lab: lab.to_owned(), handout, private, limits })
     }
 
     /// Runs a script and returns the resulting submission, or the reason if there is none. Returns `None` when
@@ -293,13 +305,7 @@ impl Sandbox {
             let entry = entry?;
             command.arg("--ro-bind").arg(entry.path()).arg(Path::new("/tmp/work").join(entry.file_name()));
         }
-        for path in &self.hidden {
-            if path.is_dir() {
-                command.arg("--tmpfs").arg(path).arg("--remount-ro").arg(path);
-            } else {
-                command.args(["--ro-bind", "/dev/null"]).arg(path);
-            }
-        }
+        hide(&mut command, &shown(&self.private, &[]));
         Ok(command)
     }
 
@@ -360,7 +366,9 @@ mod tests {
     #[test]
     fn a_course_in_a_system_folder_is_hidden() {
         let paths = ["/usr/src/app/labs/class", "/home/me/class", "/usr/src/roster.csv", "/usr/src/app/labs"];
-        let hidden = in_system_folders(paths.map(PathBuf::from).to_vec());
+        let hidden = shown(&paths.map(PathBuf::from), &[]);
         assert_eq!(hidden, ["/usr/src/app/labs", "/usr/src/roster.csv"].map(PathBuf::from));
+        let solutions = [PathBuf::from("/srv/tools/solutions")];
+        assert_eq!(shown(&solutions, &["/srv/tools".into()]), solutions);
     }
 }

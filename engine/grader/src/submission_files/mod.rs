@@ -5,11 +5,12 @@
 //! - [`file_tree`]: a folder on disk or in an archive; [`archive`]: a ZIP file.
 //! - [`survey`]: lists the labs that a student's files are for.
 //! - [`sources`]: finds programs that are submitted as plain source files, and [`manifests`] homework that is only
-//!   manifests. [`located`] lists the files for both.
+//!   manifests. [`located`] lists the files for both, and for [`commands`], which finds a controller in another language.
 //!
 //! Invariants: an error names the files that were found instead. Nothing is unpacked to the disk.
 
 mod archive;
+pub mod commands;
 pub mod file_tree;
 mod located;
 pub mod manifests;

@@ -62,16 +62,24 @@ pub fn find_sources(
     (!sources.is_empty()).then(|| assemble(lab, &programs, &sources, takes_any_name))
 }
 
-/// Returns those of the programs that have a file of their name at a path, outside a handout.
-pub fn programs_at<'a>(
+/// Returns the names of the files in which students submit a lab's programs.
+pub fn program_files(lab: &LabFolder) -> Vec<String> {
+    let sources = student_programs(lab).into_iter().map(|name| format!("{name}.js"));
+    sources.chain(lab.command_files.keys().cloned()).collect()
+}
+
+/// Returns those of the names that a file at a path has, outside a handout.
+pub fn files_at<'a>(
     path: &Path,
     beside: &[OsString],
-    programs: impl Iterator<Item = &'a String>,
+    names: impl Iterator<Item = &'a String>,
 ) -> Vec<&'a String> {
-    let mut programs: Vec<&String> = programs.collect();
-    let files = if programs.is_empty() { Vec::new() } else { list(path, beside) };
-    programs.retain(|name| files.iter().any(|found| !found.is_in_lab && is_file_of(name, &found.file)));
-    programs
+    let mut names: Vec<&String> = names.collect();
+    let files = if names.is_empty() { Vec::new() } else { located::list(path, beside, |_| true) };
+    names.retain(|name| {
+        files.iter().any(|found| !found.is_in_lab && match_name(name, found.file.name()).is_some())
+    });
+    names
 }
 
 pub fn is_source(name: &str) -> bool {

@@ -40,6 +40,10 @@ pub struct Lab {
     /// Values that differ from student to student, used as `${name}`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub variants: BTreeMap<String, Variant>,
+    /// Values that differ between the runs of a program's trials, used there as `${name}`. The first run has the first choice
+    /// or the lowest number, and each seed has other values.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub inputs: BTreeMap<String, Variant>,
     /// Restrictions on a student's submission.
     #[serde(default)]
     pub submission: SubmissionRules,

@@ -7,8 +7,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// The seeds of a live lab are 1 to this number.
-pub(crate) const LIVE_SEEDS: u64 = 2;
-pub(crate) const GRADING_SEEDS: u64 = 5;
+pub const LIVE_SEEDS: u64 = 2;
+pub const GRADING_SEEDS: u64 = 5;
 
 /// A fault is tried at no more than this number of writes, which are spread evenly.
 const WRITES_MAX: usize = 12;
@@ -58,20 +58,28 @@ pub(crate) enum Mishap {
 
 /// One run of a trial. The default is the undisturbed one.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct Case {
-    /// 0, unless the mishaps were drawn at random.
+pub struct Case {
+    /// 0, unless the mishaps and the inputs were drawn.
     pub seed: u64,
-    pub mishaps: Vec<Mishap>,
+    pub(crate) mishaps: Vec<Mishap>,
+}
+
+impl Case {
+    /// Returns the run with the same inputs and no faults. If it fails too, it is easier to understand.
+    pub fn without_faults(&self) -> Option<Case> {
+        (self.seed > 0 && !self.mishaps.is_empty()).then(|| Case { seed: self.seed, mishaps: Vec::new() })
+    }
 }
 
 impl Baseline {
-    /// Returns a case for each single mishap, and then one for each seed from 1 to `seeds` that gives a new combination.
-    pub fn cases(&self, faults: &[ProgramFault], seeds: u64) -> Vec<Case> {
+    /// Returns a case for each single mishap, and then one for each seed from 1 to `seeds` that gives a new combination,
+    /// or has inputs.
+    pub fn cases(&self, faults: &[ProgramFault], seeds: u64, has_inputs: bool) -> Vec<Case> {
         let mishaps = faults.iter().flat_map(|fault| self.mishaps(*fault));
         let mut cases = Vec::from_iter(mishaps.map(|mishap| Case { seed: 0, mishaps: vec![mishap] }));
         for case in (1..=seeds).map(|seed| self.random_case(faults, seed)) {
             let repeats = |other: &Case| case.mishaps.iter().all(|mishap| other.mishaps.contains(mishap));
-            if case.mishaps.len() > 1 && !cases.iter().any(repeats) {
+            if has_inputs || (case.mishaps.len() > 1 && !cases.iter().any(repeats)) {
                 cases.push(case);
             }
         }
@@ -146,7 +154,7 @@ mod tests {
     fn a_live_lab_delays_all_owned_kinds_together() {
         let watched = ["websites", "deployments", "secrets"].map(str::to_owned).to_vec();
         let baseline = Baseline { watched, writes: vec![false, false, true], ..Baseline::default() };
-        let cases = baseline.cases(&[ProgramFault::StaleCache, ProgramFault::ServerError], LIVE_SEEDS);
+        let cases = baseline.cases(&[ProgramFault::StaleCache, ProgramFault::ServerError], LIVE_SEEDS, false);
         let both =
             ["deployments", "secrets"].map(|resource| Mishap::StaleCache { resource: resource.to_owned() });
         assert!(cases.iter().any(|case| case.mishaps == both), "{cases:?}");

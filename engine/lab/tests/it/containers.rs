@@ -101,6 +101,12 @@ fn reach_tries_every_endpoint_and_tells_a_blocked_connection_from_other_failures
                     false,
                     "echo-1",
                 ),
+                ("reach: {from: {pod: client}, to: 'http://echo/', server: pods -l app=echo}", true, "200"),
+                (
+                    "reach: {from: {pod: client}, to: 'http://echo/', server: pod/echo-1}",
+                    false,
+                    "only some requests",
+                ),
                 ("reach: {from: {pod: client}, to: 'http://echo/echo?code=503'}", false, "503"),
                 ("reach: {from: {pod: client}, to: 'http://echo/echo?code=503', code: 503}", true, "503"),
                 ("reach: {from: {labelSelector: app=echo}, to: 'localhost:8080'}", true, "can reach"),

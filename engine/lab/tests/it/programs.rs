@@ -325,3 +325,51 @@ fn faults_of_the_api_also_hit_built_in_components() {
     assert!(output[11].starts_with("api needs a client of the API server"), "{output:?}");
     assert_eq!(report.points, 1);
 }
+
+/// The controller copies only names of up to four letters. The trial does not repeat the lab's definition.
+#[test]
+fn seeds_draw_inputs_and_a_trial_inherits_the_definitions() {
+    let lab = |name: &str| {
+        let cluster = format!("{{{STORE}, programs: {{copier: {{role: controller, for: Note}}}}}}");
+        let inputs = format!("inputs: {{name: {name}, kind: {{choice: [plain, skipped]}}}}");
+        let setup = r"
+  - apply:
+      manifest:
+        apiVersion: apiextensions.k8s.io/v1
+        kind: CustomResourceDefinition
+        metadata: {name: notes.example.com}
+        spec:
+          group: example.com
+          scope: Namespaced
+          names: {kind: Note, plural: notes}
+          versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]";
+        let tasks = r#"
+  - id: copy
+    checks:
+      - id: copied
+        title: Copied
+        points: 1
+        trial:
+          program: copier
+          does: We created a Note.
+          faults: [serverError]
+          steps:
+            - create: {manifest: {apiVersion: example.com/v1, kind: Note, metadata: {name: "${name}"}}}
+            - {only: {kind: skipped}, kubectl: create configmap bystander}
+          checks: [{title: It has a copy, has: "configmap/${name}"}]"#;
+        lab_from_yaml(&format!("{cluster}\n{inputs}"), setup, tasks, " []")
+    };
+    let source = "async function reconcile(key, api) {
+        if (key.name.length < 5 && !(await api.live.get('ConfigMap', key))) await api.create({ kind: 'ConfigMap', metadata: key });
+    }";
+    let said = |lab: LabFolder| {
+        let submission = Submission::of_program(lab.name(), "copier", source.to_owned());
+        let report = labkit_lab::grade(&lab, &submission, &labkit_lab::grade::trusted("mine", 1));
+        (report.points, report.tasks[0].checks[0].actual.clone())
+    };
+    assert_eq!(said(lab("{word: [3, 4]}")).0, 1);
+    let (points, actual) = said(lab("{choice: [shop, blog, wiki, archive]}"));
+    assert_eq!(points, 0);
+    assert!(actual.contains(r#"The inputs of seed 3: kind = "skipped", name = "archive"."#), "{actual}");
+    assert!(!actual.contains("500"), "the run without faults is reported: {actual}");
+}

@@ -42,9 +42,8 @@ pub(crate) fn try_all(subject: &Subject<'_>, executor: Executor<'_>) -> Tried {
     }
     let trial = Trial { subject, baseline, demands: Demands::of_task(subject.lab, task) };
     // `kubectl run` gives a replacement other labels than its predecessor had.
-    let is_repair = |part: &Part<'_>| {
-        !part.change.is_creation() && !(part.change.is_replaced && part.parent() == "labels")
-    };
+    let is_new_label = |part: &Part<'_>| part.change.is_replaced && part.parent() == "labels";
+    let is_repair = |part: &Part<'_>| !part.change.is_creation() && !is_new_label(part);
     let is_tried = |part: &Part<'_>| is_repair(part) || is_essential(part) || trial.demands.ask_for(part);
     let (mut parts, unasked): (Vec<_>, Vec<_>) =
         effect.changes.iter().flat_map(Change::parts).partition(is_tried);

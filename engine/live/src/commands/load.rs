@@ -17,6 +17,8 @@ use crate::screen::{Screen, Style};
 /// A larger file exceeds the limit of a source in any encoding.
 const FILE_BYTES_MAX: usize = 4 * SOURCE_BYTES_MAX;
 
+const OTHER_LANGUAGES: [&str; 9] = ["cs", "go", "java", "kt", "py", "rb", "rs", "sh", "ts"];
+
 #[derive(Debug, Args)]
 pub struct LoadArguments {
     /// The JavaScript file [default: PROGRAM.js].
@@ -43,6 +45,14 @@ pub async fn run(screen: &Screen, host: &dyn CommandHost, arguments: &LoadArgume
     }
     let source = decode_source(&file, &bytes).map_err(Failure::usage)?;
     let loaded = lab.ask(requests::Load { name: Some(name), file: file.clone(), source }).await?;
+    let is_other_language =
+        |ending: &std::ffi::OsStr| OTHER_LANGUAGES.iter().any(|own| ending.eq_ignore_ascii_case(own));
+    if loaded.error.is_some() && path.extension().is_some_and(is_other_language) {
+        let failure = Failure::usage(text!("labkit load runs only JavaScript, so it cannot load {file}"));
+        return Err(
+            failure.next(text!("to test a controller in another language, run labkit trial -- COMMAND"))
+        );
+    }
     if screen.json {
         screen.print_json(&loaded);
     } else {

@@ -182,11 +182,17 @@ pub enum LabCommand {
     /// A trial is a check that tries something in a second cluster, such as deleting a pod. This command shows its
     /// steps, its results and its timeline. If no name is given and no trial of the current task has failed, it lists
     /// the trials.
+    ///
+    /// With `-- COMMAND`, it tests an operator in any language. It starts the command with a kubeconfig of its own, disturbs
+    /// each of its writes, and runs the checks of a lab. With --samples, it needs no lab, and compares each run with an
+    /// undisturbed one.
     #[command(after_help = examples(&[
         "labkit trial",
         "labkit trial --list",
         "labkit trial drain --component worker1",
         "labkit trial crashes --seed 7",
+        "labkit trial --lab 8.1 -- kopf run -A websites.py",
+        "labkit trial --definitions config/crd --samples config/samples -- ./bin/manager",
     ]))]
     Trial(trial::TrialArguments),
     /// Tell why an object is stuck, or why it was created, changed, restarted or deleted.
@@ -357,7 +363,10 @@ async fn dispatch(screen: &Screen, command: LabCommand, host: &dyn CommandHost) 
             });
             raft::run(screen, &*host.cluster(&arguments.selector), verb).await
         }
-        LabCommand::Trial(arguments) => trial::run(screen, &*host.lab(&arguments.selector), &arguments).await,
+        LabCommand::Trial(arguments) => {
+            arguments.outside.refuse()?;
+            trial::run(screen, &*host.lab(&arguments.selector), &arguments).await
+        }
         LabCommand::Why(arguments) => why::run(screen, &*host.cluster(&arguments.selector), &arguments).await,
         LabCommand::Explain(arguments) => {
             explain::run(screen, &*host.cluster(&arguments.selector), arguments.verb).await

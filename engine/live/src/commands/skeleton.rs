@@ -17,7 +17,7 @@ use crate::screen::Screen;
 
 #[derive(Debug, Args)]
 pub struct SkeletonArguments {
-    /// The name of the program [default: the lab's only program].
+    /// The name of the program, or the file of its skeleton in another language [default: the lab's only program].
     pub program: Option<String>,
     /// Print the skeleton instead of writing files.
     #[arg(long)]
@@ -33,10 +33,13 @@ pub async fn run(screen: &Screen, host: &dyn CommandHost, arguments: &SkeletonAr
     let lab = &*host.cluster(&arguments.selector);
     let programs = lab.ask(requests::Programs {}).await?;
     let wanted = arguments.program.as_deref();
+    if let Some((file, source)) = wanted.and_then(|file| programs.command_files.get_key_value(file)) {
+        return write_for_command(screen, host, file, source, arguments.print);
+    }
     let (name, source) =
         if arguments.running { select_running(&programs, wanted)? } else { select(&programs, wanted)? };
     let file = file_of(&name);
-    let is_written = !arguments.print && write(host, Path::new(&file), &source)?;
+    let is_written = !arguments.print && write_with_types(host, Path::new(&file), &source)?;
     if screen.json {
         screen.print_json(&json!({"name": name, "file": file, "written": is_written, "source": source}));
     } else if arguments.print {
@@ -46,6 +49,31 @@ pub async fn run(screen: &Screen, host: &dyn CommandHost, arguments: &SkeletonAr
     } else {
         screen.print_prose(text!(
             "Kept your own {file}. To see the skeleton, run labkit skeleton {name} --print"
+        ));
+    }
+    Ok(Exit::Passed)
+}
+
+fn write_for_command(
+    screen: &Screen,
+    host: &dyn CommandHost,
+    file: &str,
+    source: &str,
+    prints: bool,
+) -> Outcome {
+    let is_written = !prints && write(host, Path::new(file), source)?;
+    if screen.json {
+        screen.print_json(&json!({"file": file, "written": is_written, "source": source}));
+    } else if prints {
+        screen.print(source);
+    } else if is_written {
+        screen.print_prose(text!(
+            "Wrote {file}. To test it, run labkit trial -- COMMAND, as the lab's page describes."
+        ));
+    } else {
+        screen.print_prose(text!(
+            "Kept your own {file}. To see the skeleton, run labkit skeleton {name} --print",
+            name = file
         ));
     }
     Ok(Exit::Passed)
@@ -74,9 +102,13 @@ fn select_running(programs: &Programs, wanted: Option<&str>) -> Result<(String, 
     }
 }
 
-/// Writes the types and the skeleton. Returns false if the file exists with another content, which is kept.
-fn write(host: &dyn CommandHost, file: &Path, source: &str) -> Result<bool, Failure> {
+fn write_with_types(host: &dyn CommandHost, file: &Path, source: &str) -> Result<bool, Failure> {
     host.write_file(Path::new(TYPES_FILE), TYPES)?;
+    write(host, file, source)
+}
+
+/// Returns false if the file exists with another content, which is kept.
+fn write(host: &dyn CommandHost, file: &Path, source: &str) -> Result<bool, Failure> {
     match host.read_file(file, source.len())? {
         Some(present) => Ok(present == source.as_bytes()),
         None => host.write_file(file, source).map(|()| true),

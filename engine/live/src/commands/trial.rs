@@ -1,12 +1,15 @@
 //! `labkit trial`: shows the run of a trial, or lists the trials.
 
+use std::ffi::OsString;
+use std::path::PathBuf;
+
 use clap::Args;
 use labkit_lab::{Query, Report, text};
 
 use super::check::{check_lines, detail_rows, hanging, status_label};
 use super::timeline::{MessageFilter, print_messages};
 use crate::arguments::LabSelector;
-use crate::failure::{Exit, Outcome};
+use crate::failure::{Exit, Failure, Outcome};
 use crate::protocol::replies::{CheckView, TrialView};
 use crate::protocol::{Client, requests};
 use crate::screen::{Screen, Style};
@@ -19,7 +22,7 @@ pub struct TrialArguments {
     /// List the trials of the tasks that you have begun.
     #[arg(long, conflicts_with_all = ["trial", "object", "seed", "component", "limit"])]
     pub list: bool,
-    /// Run the trial of a program with the random faults of this seed.
+    /// Run the trial of a program with the random faults and the inputs of this seed.
     #[arg(long, value_name = "N", requires = "trial")]
     pub seed: Option<u64>,
     /// Show only messages about this object, such as pod/web. Use key/NAME for an etcd key.
@@ -33,6 +36,57 @@ pub struct TrialArguments {
     pub limit: Option<usize>,
     #[command(flatten)]
     pub selector: LabSelector,
+    #[command(flatten)]
+    pub outside: CommandArguments,
+}
+
+/// The arguments for testing a process of this computer.
+#[derive(Debug, Args)]
+#[command(next_help_heading = "Options for a command")]
+pub struct CommandArguments {
+    /// Run the lab's trials against this command, in the place of its controller.
+    #[arg(last = true, value_name = "COMMAND", conflicts_with_all = ["list", "object", "component", "limit"])]
+    pub command: Vec<OsString>,
+    /// Show a run that the last command has failed.
+    #[arg(long, conflicts_with_all = ["command", "list", "seed"])]
+    pub last: bool,
+    /// Without a lab: a file or a folder with sample objects. Each further one is applied as the next step.
+    #[arg(long, value_name = "PATH", requires = "command", conflicts_with_all = ["trial", "seed"])]
+    pub samples: Vec<PathBuf>,
+    /// Without a lab: a file or a folder with what must exist first, such as CustomResourceDefinitions. Can be repeated.
+    #[arg(long, value_name = "PATH", requires = "samples")]
+    pub definitions: Vec<PathBuf>,
+    /// Without a lab: do not compare this field, such as status.attempts. Can be repeated.
+    #[arg(long, value_name = "FIELD", requires = "samples")]
+    pub ignore: Vec<String>,
+    /// Without a lab: a step of an undisturbed run ends when nothing has changed for this long [default: 10].
+    #[arg(long, value_name = "SECONDS", requires = "samples", value_parser = clap::value_parser!(u64).range(1..=600))]
+    pub settle: Option<u64>,
+    /// Stop waiting for a result when nothing has changed for this long [default: 65].
+    #[arg(long, value_name = "SECONDS", requires = "command", value_parser = clap::value_parser!(u64).range(1..=600))]
+    pub patience: Option<u64>,
+    /// The most runs at the same time. Each has its own cluster and process [default: 24].
+    #[arg(long, value_name = "N", requires = "command", value_parser = clap::value_parser!(u16).range(1..=200))]
+    pub jobs: Option<u16>,
+    /// Also write the results to this file, as JUnit XML.
+    #[arg(long, value_name = "FILE", requires = "command")]
+    pub junit: Option<PathBuf>,
+}
+
+impl CommandArguments {
+    /// Whether the command needs the student's own computer.
+    pub fn is_given(&self) -> bool {
+        self.last || !self.command.is_empty()
+    }
+
+    pub(super) fn refuse(&self) -> Result<(), Failure> {
+        let refusal = Failure::usage(text!("this terminal is simulated, so it cannot run your own programs"));
+        if self.is_given() {
+            Err(refusal.next(text!("install labkit, and run this command on your computer")))
+        } else {
+            Ok(())
+        }
+    }
 }
 
 pub async fn run(screen: &Screen, lab: &dyn Client, arguments: &TrialArguments) -> Outcome {

@@ -49,6 +49,7 @@ pub use ending::Ending;
 pub use moves::StartPoint;
 pub use open_work::Computer;
 pub use options::LiveOptions;
+pub use trials::trial_view;
 
 /// Real time after which a request fails while the lab's time is paused.
 const PAUSED_TIMEOUT: Duration = Duration::from_secs(4);

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use jiff::Timestamp;
-use labkit_cluster::Cluster;
 use labkit_cluster::node::WorkstationDisk;
+use labkit_cluster::{BootError, Cluster};
 use labkit_lab::session::TaskPace;
 use labkit_lab::{ExamAttempt, LabFolder, Language, Session, Snapshot, Text, starting_seed, text};
-use labkit_sim::watch;
+use labkit_sim::{Seed, World, watch};
 use labkit_work::Work;
 use parking_lot::Mutex;
 
@@ -61,6 +61,16 @@ impl LiveOptions {
             || starting_seed(self.lab.name(), self.student().as_deref()),
             |snapshot| snapshot.seed,
         )
+    }
+
+    /// Boots the cluster with the student's variants, as a graded run does.
+    pub async fn boot_cluster(
+        &self,
+        world: &World,
+        snapshot: Option<&Snapshot>,
+    ) -> Result<Cluster, BootError> {
+        let spec = self.lab.draw_variants(Seed(self.variant_seed(snapshot))).0.cluster;
+        labkit_lab::boot_cluster(world, &spec, snapshot).await
     }
 
     /// Returns advice for a student whose work has the variants of `seed`, unless they are those of the student's ID.

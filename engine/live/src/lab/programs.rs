@@ -19,7 +19,14 @@ pub(super) fn list(live: &LiveLab) -> Programs {
     let running = live.session.cluster().programs();
     let sources =
         names.iter().filter_map(|name| Some((name.clone(), running.source(name)?.to_string()))).collect();
-    Programs { has_tasks, names, sources, skeletons: live.options.lab.skeletons.clone() }
+    let lab = &live.options.lab;
+    Programs {
+        has_tasks,
+        names,
+        sources,
+        skeletons: lab.skeletons.clone(),
+        command_files: lab.command_files.clone(),
+    }
 }
 
 pub(super) async fn load(live: &LiveLab, request: &Load) -> Result<ProgramLoad, Failure> {

@@ -1,6 +1,6 @@
 //! Lists the trials of the tasks that have begun, and opens the run of one.
 
-use labkit_lab::checks::{Check, Ground, TrialCheck};
+use labkit_lab::checks::{Check, TrialCheck};
 use labkit_lab::session::OpenedTrial;
 use labkit_lab::{CheckReport, Text, Verdict, text};
 use serde_json::json;
@@ -65,23 +65,35 @@ async fn repeat(live: &LiveLab, found: &Found<'_>, request: &requests::Trial) ->
         return Err(failure.next(text!("labkit check shows your progress")));
     }
     // The trial has its own clock, so it also runs while the lab is paused.
-    let OpenedTrial { report, problem, picture, does } = live
+    let opened = live
         .session
         .trial(check, trial, request.query.clone(), request.seed)
         .await
         .map_err(Failure::failed)?;
     let has_open_question = task.checks.iter().any(|it| it.question.is_some() && !it.verdict.is_good());
+    let picture = request.picture.then(|| json!(opened.picture));
+    Ok(TrialView { picture, ..trial_view(check, trial, opened, has_open_question) })
+}
+
+/// Returns a run without its picture.
+pub fn trial_view(
+    check: &Check,
+    trial: &TrialCheck,
+    opened: OpenedTrial,
+    has_open_question: bool,
+) -> TrialView {
+    let OpenedTrial { report, problem, does, .. } = opened;
     let final_view = |(check, report): (&Check, &CheckReport)| CheckView {
         can_still_pass: false,
         ..checks::check_view(check, report, has_open_question)
     };
     let checks = trial.checks.iter().zip(report.checks().map(|(_, check)| check)).map(final_view).collect();
-    Ok(TrialView {
-        id: view.id.clone(),
-        title: view.title.clone(),
+    TrialView {
+        id: check.id.clone(),
+        title: check.title.clone(),
         does,
-        is_fresh: is_program || trial.on == Some(Ground::Fresh),
-        is_program,
+        is_fresh: trial.is_fresh(),
+        is_program: trial.program.is_some(),
         checks,
         problem,
         steps: report.steps,
@@ -89,6 +101,6 @@ async fn repeat(live: &LiveLab, found: &Found<'_>, request: &requests::Trial) ->
         timeline: report.timeline,
         left_out: report.left_out,
         bugs: report.bugs,
-        picture: request.picture.then(|| json!(picture)),
-    })
+        picture: None,
+    }
 }

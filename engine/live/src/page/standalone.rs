@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_lab::session::TaskPace;
-use labkit_lab::{ExamAttempt, FILE_BYTES_MAX, LabFolder, Mode, Session, Snapshot, Text, boot_cluster, text};
+use labkit_lab::{ExamAttempt, FILE_BYTES_MAX, LabFolder, Mode, Session, Snapshot, Text, text};
 use labkit_sim::{Pace, World, watch};
 use labkit_work::Work;
 
@@ -158,7 +158,7 @@ impl Standalone {
         if !lab.mode().has_tasks() {
             world.trace().keep(LiveLab::RECORDS_WITHOUT_TASKS);
         }
-        let cluster = boot_cluster(world, &lab.cluster, snapshot).await?;
+        let cluster = self.host.options.boot_cluster(world, snapshot).await?;
         let flags = lab.cluster.controller_manager.as_ref().map(|spec| &spec.flags);
         if !lab.mode().has_tasks() && flags.is_some_and(|flags| flags.contains_key(PROVISIONER_FLAG)) {
             world.clock().run_accelerated(cluster.install_storage_class()).await?;

@@ -103,6 +103,7 @@ mod tests {
             names,
             sources: Default::default(),
             skeletons: BTreeMap::new(),
+            command_files: BTreeMap::new(),
         };
         match (programs.select_for_file(name, file), expected) {
             (Ok(found), Ok(expected)) => assert_eq!(found, expected),

@@ -9,7 +9,7 @@ use jiff::Timestamp;
 use labkit_cluster::client::{Input, Output};
 use labkit_cluster::shell::Editor;
 use labkit_lab::session::TaskPace;
-use labkit_lab::{LabFolder, Language, boot_cluster};
+use labkit_lab::{LabFolder, Language};
 use labkit_live::protocol::replies::HistoryView;
 use labkit_live::protocol::requests;
 use labkit_live::{Computer, Ending, LiveLab, LiveOptions, StartPoint};
@@ -69,7 +69,7 @@ impl Laptop {
         let point = std::mem::replace(&mut self.next, StartPoint::Latest);
         let snapshot = options.begin(point, NOW).unwrap().snapshot;
         labkit_sim::run(Pace::Virtual, 1, |world| async move {
-            let cluster = boot_cluster(&world, &self.lab.lab.cluster, snapshot.as_ref()).await.unwrap();
+            let cluster = options.boot_cluster(&world, snapshot.as_ref()).await.unwrap();
             let (session, trouble) = options.start_session(cluster, snapshot.as_ref()).await;
             assert_eq!(trouble, [""; 0]);
             LiveOptions::limit_time(&session, snapshot.as_ref(), None, || NOW);

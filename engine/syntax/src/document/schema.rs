@@ -133,6 +133,13 @@ impl Explainer {
                     {
                         problem.with_help(text!("put it in quotes"))
                     }
+                    _ if error
+                        .instance()
+                        .as_str()
+                        .is_some_and(|text| text.parse::<f64>().is_ok_and(f64::is_finite)) =>
+                    {
+                        problem.with_help(text!("a number in quotes is text; remove the quotes"))
+                    }
                     _ => problem,
                 }
             }

@@ -43,7 +43,8 @@ impl ClassHost {
     }
 
     fn reload(&self, seen: &mut (OpenCourse, String)) -> Result<Course, Failure> {
-        let course = course::open(&self.global)?;
+        // The edition covers only the labs that have loaded, so it would not change when a new one is corrected.
+        let course = course::open(&self.global).inspect_err(|_| seen.1.clear())?;
         *seen = (course, String::new());
         let (course, edition) = seen;
         *edition = self.books.edition(course);

@@ -86,6 +86,10 @@ pub struct GradeArguments {
     /// Run submitted programs without a sandbox. Use this only in a container or on a machine that holds nothing of value.
     #[arg(long)]
     pub unsandboxed_programs: bool,
+    /// A folder that submitted controllers in other languages can read, such as a virtual environment of Python. Its bin/ is
+    /// in their PATH. Can be repeated.
+    #[arg(long, value_name = "DIR", conflicts_with = "on")]
+    pub tools: Vec<PathBuf>,
     /// Ignore self-reported observations from the student's own run, and grade only the replayed run.
     #[arg(long)]
     pub replay_only: bool,
@@ -166,4 +170,7 @@ pub struct WorkerArguments {
     pub time_limit: u64,
     #[arg(long)]
     pub memory: u64,
+    /// Run the trials of one controller in another language.
+    #[arg(long)]
+    pub command: bool,
 }

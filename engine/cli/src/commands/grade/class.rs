@@ -3,7 +3,7 @@
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
-use labkit_grader::class_folder::{GOOD_POLICY, GRADEBOOK, POLICY, is_class_folder, lock, shown_path};
+use labkit_grader::class_folder::{GOOD_POLICY, GRADEBOOK, MARKS, POLICY, is_class_folder, lock, shown_path};
 use labkit_grader::{AnswerSheet, Context};
 use labkit_lab::{Text, text};
 use labkit_live::Failure;
@@ -54,7 +54,17 @@ pub fn policy(arguments: &GradeArguments, warnings: &mut Vec<Text>) -> Option<Pa
 /// Replaces the sheet of `--out` by the marks of the class, which get its new entries first.
 pub fn share_marks(class: &Path, context: &mut Context, warnings: &mut Vec<Text>) -> Result<(), Failure> {
     let take_over = |marks: &mut AnswerSheet| marks.take_over(&context.sheet, context.previous.as_ref());
-    let mut marks = AnswerSheet::of_class(class).map_err(|error| cannot_read(class, &error))?;
+    let mut marks = AnswerSheet::of_class(class).or_else(|error| {
+        let damaged = class.join(format!("{MARKS}.damaged"));
+        fs::read(class.join(MARKS))
+            .and_then(|_| fs::rename(class.join(MARKS), &damaged))
+            .map_err(|_| cannot_read(class, &error))?;
+        let damaged = damaged.display();
+        warnings.push(text!(
+            "{damaged} is damaged, so the marks of the last gradebook apply; check the latest ones"
+        ));
+        Ok::<_, Failure>(AnswerSheet::default())
+    })?;
     let has_new = take_over(&mut marks) > 0;
     // A folder of an earlier release stays as it is until it is served again.
     let keeps_marks = context.class.as_ref().is_some_and(|terms| terms.keeps_marks);

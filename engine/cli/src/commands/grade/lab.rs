@@ -20,7 +20,7 @@ use super::inputs::Inputs;
 use super::sandboxes;
 use crate::arguments::Global;
 use crate::course;
-use crate::files::{cannot_write, executable};
+use crate::files::{cannot_read, cannot_write, executable};
 use crate::progress_bar::Progress;
 
 /// One invocation of `labkit grade`.
@@ -206,6 +206,7 @@ impl Run<'_> {
         };
         let results = Results::open(out, lab, submissions, &inputs.rules, options)
             .map_err(|error| cannot_write(out, &error))?;
+        results.forget_reassigned_ids(&inputs.roster).map_err(|error| cannot_write(out, &error))?;
         if let Some(other) = results.other_lab() {
             let (out, own, lab) = (out.display(), results.folder().display(), lab.name());
             screen.print_error(text!(
@@ -268,6 +269,10 @@ fn pool(
         (format!("--memory={}", arguments.memory), format!("--time-limit={}", arguments.time_limit));
     let words = ["--lang", screen.language.code(), "grade-worker", &memory, &seconds];
     let course_flag = global.course.iter().flat_map(|course| ["--course".into(), course.into()]);
+    let tools = arguments
+        .tools
+        .iter()
+        .map(|folder| folder.canonicalize().map_err(|error| cannot_read(folder, &error)));
     Ok(Pool {
         arguments: words.into_iter().map(OsString::from).collect(),
         lab: [OsString::from(lab)].into_iter().chain(course_flag).collect(),
@@ -285,6 +290,7 @@ fn pool(
         replay_only: arguments.replay_only,
         full_reports: arguments.full_reports,
         sandbox: sandbox.transpose()?,
+        tools: tools.collect::<Result<_, _>>()?,
         isolation: sandboxes::for_programs(screen, global, arguments, (lab, folder), limits)?,
     })
 }

@@ -139,16 +139,23 @@ fn check_finished(arguments: &GradeArguments, labs: &[LabRun]) -> Result<(), Fai
 
 /// `labkit grade-worker`: grades the submissions that the pool sends.
 pub fn worker(screen: &Screen, global: &Global, arguments: &WorkerArguments) -> Outcome {
-    let worker =
-        Worker::restrict_process(Limits { cpu_seconds: arguments.time_limit, memory_mib: arguments.memory });
-    let served = worker.serve(&course::find(global, &arguments.lab)?.folder, screen.language);
+    let limits = Limits { cpu_seconds: arguments.time_limit, memory_mib: arguments.memory };
+    let worker = (!arguments.command).then(|| Worker::restrict_process(limits));
+    let lab = course::find(global, &arguments.lab)?.folder;
+    let served = match worker {
+        Some(worker) => worker.serve(&lab, screen.language),
+        None => {
+            crate::open_files::raise_limit();
+            labkit_grader::serve_command(&lab, screen.language)
+        }
+    };
     served
         .map(|()| Exit::Passed)
         .map_err(|error| Failure::failed(text!("lost the connection to the grader: {error}")))
 }
 
 /// Returns a flag that Ctrl-C, SIGTERM and SIGHUP set. A second signal ends the process at once.
-fn install_interrupt_flag() -> Result<Arc<AtomicBool>, Failure> {
+pub(super) fn install_interrupt_flag() -> Result<Arc<AtomicBool>, Failure> {
     use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
     let interrupted = Arc::new(AtomicBool::new(false));
     let unable = |error| Failure::failed(text!("cannot listen for Ctrl-C: {error}"));

@@ -104,7 +104,41 @@ fn students_stay_themselves_through_corrections_drops_and_merges() {
     assert!(term.wall()["moved"]["en"].as_str().unwrap().contains("links.csv"));
     assert!(term.order("changes", json!({})).to_string().contains("student.json"));
     assert_eq!(term.server.ask(&one, "POST pulse", "")["student"]["id"], "2001");
+    assert_eq!(term.server.ask(&one, "POST join", "")["id"], "1001");
     assert_eq!(term.wall()["students"].as_array().unwrap().len(), 3, "the roster does not undo the drop");
+}
+
+#[test]
+fn grades_and_overrides_stay_with_their_students_when_numbers_change_hands() {
+    let term = Term::start("--roster roster.csv");
+    term.order("override", json!({"key": term.key("1001"), "lab": "essay", "exception": {"points": 12, "excused": false}, "timeZone": "UTC"}));
+    term.has_grades(&[
+        "0104: ,,,,,0",
+        "1001: 10,12,,8,9,73.33",
+        "1002: 9,,6,10,10,75",
+        "1003: 10,EX,10,,,40",
+    ]);
+    let (one, three) = (term.key("1001"), term.key("1003"));
+    assert_eq!(
+        term.status("merge", json!({"key": one, "into": three})),
+        409,
+        "both have an override for essay"
+    );
+
+    let roster = term.home.read("roster.csv");
+    term.home
+        .write("roster.csv", roster.replace("1001,", "X,").replace("1003,", "1001,").replace("X,", "1003,"));
+    wait_for("the overrides are moved", || {
+        term.home.read("class/grading.yaml").contains(r#"student: "1003", lab: essay, points"#)
+    });
+    term.home.write("class/marks.json", "{");
+    term.order("announce", json!({"text": "Hello"}));
+    term.has_grades(&[
+        "0104: ,,,,,0",
+        "1001: 10,EX,10,,,40",
+        "1002: 9,,6,10,10,75",
+        "1003: 10,12,,8,9,73.33",
+    ]);
 }
 
 #[test]

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use labkit_cluster::node::UnknownImages;
 use serde_json::Value;
 
+use super::inputs::{self, WrittenTrial};
 use crate::files::lab::{ApiVersion, Lab, Task};
 use crate::files::variants::Secrets;
 use crate::run::checks::Check;
@@ -37,7 +38,10 @@ impl Lab {
         let mut lab = self.with_defaults();
         let settling =
             if lab.api_version == ApiVersion::V1 { Settling::OutcomesAndPods } else { Settling::Outcomes };
+        let has_programs = !lab.cluster.programs.is_empty();
+        let mut definitions = inputs::definitions(lab.setup.iter().filter(|_| has_programs));
         for (index, task) in lab.tasks.iter_mut().enumerate() {
+            definitions.extend(inputs::definitions(task.setup.iter().filter(|_| has_programs)));
             let written = &document["tasks"][index];
             let secrets_of = |part: &Value| {
                 Secrets::of(part, &[&document["title"], &written["title"], &part["title"]], variants)
@@ -45,6 +49,18 @@ impl Lab {
             for (index, check) in task.checks.iter_mut().enumerate() {
                 check.secrets = secrets_of(&written["checks"][index]);
                 check.complete(settling);
+                if let Some(trial) = check.trial.as_mut().filter(|trial| trial.program.is_some()) {
+                    inputs::inherit(trial, &definitions);
+                    let written = WrittenTrial {
+                        check: written["checks"][index].clone(),
+                        inputs: lab.inputs.clone(),
+                        variants: variants.clone(),
+                        definitions: definitions.clone(),
+                    };
+                    if let Some(with_inputs) = written.into_trial() {
+                        *trial = with_inputs;
+                    }
+                }
             }
             if let Some(rule) = task.rule_of_changes(secrets_of(&written["mayChange"])) {
                 task.rule = Some(rule.title.clone());

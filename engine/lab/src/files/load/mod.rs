@@ -7,6 +7,7 @@ mod drills;
 mod handout;
 mod images;
 mod inline;
+mod inputs;
 mod instructions;
 mod manifests;
 mod names;
@@ -36,7 +37,7 @@ use crate::files::lab::{Lab, Metadata};
 use crate::files::source::{Files, join};
 use crate::files::submission::Submission;
 use crate::files::translations::choose;
-use crate::files::variants::{self, Variant};
+use crate::files::variants;
 use crate::text::{Language, Text, text};
 
 pub use built_in::{BuiltInCourse, Lock, renamed_copy, with_built_in};
@@ -65,6 +66,8 @@ pub struct LabFolder {
     pub readme: BTreeMap<Language, String>,
     /// The sources from which students start, by the names of the programs.
     pub skeletons: BTreeMap<String, String>,
+    /// The skeletons for the commands of programs, by the names of their files.
+    pub command_files: BTreeMap<String, String>,
     /// Empty if the lab has no `start/`.
     pub start: Submission,
     /// Empty in the copy for students.
@@ -162,6 +165,7 @@ impl LabFolder {
             objectives: Vec::new(),
             cluster,
             variants: BTreeMap::new(),
+            inputs: BTreeMap::new(),
             submission: Default::default(),
             hides_faults: false,
             any_order: false,
@@ -177,6 +181,7 @@ impl LabFolder {
             lab,
             readme: BTreeMap::new(),
             skeletons: BTreeMap::new(),
+            command_files: BTreeMap::new(),
             start: Submission::new(name),
             solution: Submission::new(name),
             is_students_copy: false,
@@ -421,6 +426,8 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
     let (readme, of_readme) = readme::load(files, folder, &loaded.typed);
     problems.extend(of_readme);
     let skeletons = programs::skeletons(files, folder, (&loaded.document, &loaded.typed), &mut problems);
+    let command_files =
+        programs::command_files(files, folder, (&loaded.document, &loaded.typed), &mut problems);
     let low = variants::samples(&loaded.typed.variants).remove(0);
     let lab: Lab = serde_json::from_value(with_variants(&document, &low))
         .expect("the lab was valid before its files were embedded");
@@ -437,6 +444,7 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
         lab,
         readme,
         skeletons,
+        command_files,
         start,
         solution,
         is_students_copy,
@@ -460,8 +468,7 @@ fn read_lab(files: &dyn Files, path: &str) -> Result<LoadedFile<Lab>, Vec<Diagno
     if reader::is_validated(files, path, FileKind::Lab) {
         return Ok(first);
     }
-    let variants: &BTreeMap<String, Variant> = &first.typed.variants;
-    for sample in variants::samples(variants).into_iter().skip(1) {
+    for sample in variants::samples(&variants::parse_valid(&first.value)).into_iter().skip(1) {
         reader::deserialize::<Lab>(&first.document, &first.value, Some(FileKind::Lab), &sample)?;
     }
     Ok(first)
@@ -483,9 +490,13 @@ fn version_of(mut played: Value) -> String {
     format!("{:016x}", labkit_sim::seed::fnv1a(played.to_string().as_bytes()))
 }
 
-/// Fills variant values into a lab or a task.
+/// Fills variant values and the first inputs into a lab or a task.
 fn with_variants(document: &Value, values: &BTreeMap<String, Value>) -> Value {
     let mut value = document.clone();
+    if let Some(tasks) = value.get_mut("tasks").filter(|_| document["inputs"].is_object()) {
+        let inputs = variants::draw_inputs(&variants::parse_field(document, "inputs"), 0);
+        template::substitute(tasks, &inputs, Pass::First);
+    }
     for (name, field) in value.as_object_mut().into_iter().flatten() {
         match (name.as_str(), field) {
             // The expressions in a setup step are evaluated when the step runs.

@@ -16,6 +16,6 @@ pub(super) fn known_names(lab: &Lab) -> KnownNames {
         earlier_faults: earlier_faults.map(|fault| fault.id.clone()).collect(),
         loads: loads.filter_map(|step| step.id.clone()).collect(),
         answers: owned(lab.answer_ids()),
-        variants: lab.variants.keys().cloned().collect(),
+        variants: lab.variants.keys().chain(lab.inputs.keys()).cloned().collect(),
     }
 }

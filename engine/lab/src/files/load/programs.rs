@@ -44,3 +44,24 @@ pub(super) fn skeletons(
     });
     skeletons.collect()
 }
+
+/// Returns the skeletons for the commands of programs, by the names of their files.
+pub(super) fn command_files(
+    files: &dyn Files,
+    folder: &str,
+    (document, lab): (&Document, &Lab),
+    problems: &mut Vec<Diagnostic>,
+) -> BTreeMap<String, String> {
+    let mut skeletons = BTreeMap::new();
+    for (name, program) in &lab.cluster.programs {
+        let Some(command) = &program.command else { continue };
+        match read_source(files, folder, &command.file) {
+            Ok(source) => drop(skeletons.insert(command.file.clone(), source)),
+            Err(problem) => {
+                let at = format!("/cluster/programs/{name}/command/file");
+                problems.push(document.problem(&at, Part::Value, problem));
+            }
+        }
+    }
+    skeletons
+}

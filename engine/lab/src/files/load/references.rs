@@ -17,6 +17,7 @@ use crate::files::drills::Cause;
 use crate::files::kubeadm;
 use crate::files::lab::{ApiVersion, Lab, SubmissionRules};
 use crate::files::submission::Submission;
+use crate::run::program_cases::GRADING_SEEDS;
 use crate::run::steps::Step;
 use crate::run::verbs::{RequestTarget, Validator};
 use crate::text::{Text, text};
@@ -164,7 +165,7 @@ impl Validator<'_> {
         }
         self.submission_rules(lab, value);
         self.variants(lab);
-        self.templates(value);
+        self.templates(value, lab);
         self.steps("/setup", &lab.setup, lab, false);
         self.steps("/submission/earlier", &lab.submission.earlier, lab, false);
         let step_ids = lab
@@ -218,10 +219,23 @@ impl Validator<'_> {
     }
 
     fn variants(&mut self, lab: &Lab) {
-        for (name, variant) in &lab.variants {
-            let pointer = format!("/variants/{}", escaped(name));
+        let variants = lab.variants.iter().map(|variant| ("variants", variant));
+        for (field, (name, variant)) in variants.chain(lab.inputs.iter().map(|input| ("inputs", input))) {
+            let pointer = format!("/{field}/{}", escaped(name));
+            if field == "inputs" && lab.variants.contains_key(name) {
+                self.report(&pointer, text!("duplicate `{name}`"));
+            }
+            let most = GRADING_SEEDS + 1;
+            if field == "inputs" && variant.choice.as_ref().is_some_and(|choices| choices.len() as u64 > most)
+            {
+                self.report(
+                    &pointer,
+                    text!("`{name}`: grading tries only {most} choices; use several inputs"),
+                );
+            }
             if variant.duration.is_some_and(|[low, high]| low > high)
                 || variant.integer.is_some_and(|[low, high]| low > high)
+                || variant.word.is_some_and(|[low, high]| low > high)
             {
                 self.report(&pointer, text!("`{name}`: the minimum is greater than the maximum"));
             }
@@ -232,9 +246,12 @@ impl Validator<'_> {
     }
 
     /// Validates all templates. Outside the setup steps, only variants are available.
-    fn templates(&mut self, value: &Value) {
+    fn templates(&mut self, value: &Value, lab: &Lab) {
         let mut found = Vec::new();
         labkit_syntax::template::expressions(value, "", &mut found);
+        for (pointer, name) in found.iter().filter(|(_, name)| lab.inputs.contains_key(name)) {
+            self.use_of_input(pointer, name, lab);
+        }
         // A check validates the expressions in its sentences.
         found.retain(|(pointer, _)| match Vec::from_iter(pointer.split('/'))[..] {
             [.., "checks" | "all" | "any", _, "says", _] | [.., "program", "source"] => false,
@@ -267,6 +284,22 @@ impl Validator<'_> {
         }
     }
 
+    fn use_of_input(&mut self, pointer: &str, name: &str, lab: &Lab) {
+        let trial = || match Vec::from_iter(pointer.split('/'))[..] {
+            [_, "tasks", task, "checks", check, "trial", ..] => lab
+                .tasks
+                .get(task.parse::<usize>().ok()?)?
+                .checks
+                .get(check.parse::<usize>().ok()?)?
+                .trial
+                .as_ref(),
+            _ => None,
+        };
+        if trial().is_none_or(|trial| trial.program.is_none()) {
+            self.report(pointer, text!("`{name}` is an input, so only the trial of a program can use it"));
+        }
+    }
+
     pub(super) fn steps(&mut self, pointer: &str, steps: &[Step], lab: &Lab, is_submitted: bool) {
         for (index, step) in steps.iter().enumerate() {
             let at = format!("{pointer}/{index}");
@@ -291,8 +324,12 @@ impl Validator<'_> {
     fn only(&mut self, at: &str, step: &Step, lab: &Lab) {
         for (name, values) in step.conditions() {
             let at = format!("{at}/only/{}", escaped(name));
-            let Some(variant) = lab.variants.get(name) else {
-                let names: Vec<&str> = lab.variants.keys().map(String::as_str).collect();
+            if lab.inputs.contains_key(name) {
+                self.use_of_input(&at, name, lab);
+            }
+            let Some(variant) = lab.variants.get(name).or(lab.inputs.get(name)) else {
+                let names: Vec<&str> =
+                    lab.variants.keys().chain(lab.inputs.keys()).map(String::as_str).collect();
                 self.report_unknown(&at, Part::Key, &text!("variant"), name, &names);
                 continue;
             };

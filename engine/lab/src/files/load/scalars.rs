@@ -30,7 +30,8 @@ pub(super) fn content(document: &Document) -> Value {
     if let Some(answers) = value.get_mut("answers") {
         keep_as_written(answers, &spellings["answers"]);
     }
-    read_choices(&mut value, &spellings);
+    read_choices(&mut value, &spellings, "variants");
+    read_choices(&mut value, &spellings, "inputs");
     value
 }
 
@@ -153,13 +154,13 @@ fn read_step(step: &mut Value, spellings: &Value) {
 }
 
 /// Keeps the choices of each variant as they are written, unless the lab uses the variant as a fraction.
-fn read_choices(lab: &mut Value, spellings: &Value) {
-    let Some(variants) = spellings["variants"].as_object() else { return };
+fn read_choices(lab: &mut Value, spellings: &Value, field: &str) {
+    let Some(variants) = spellings[field].as_object() else { return };
     let mut uses = Vec::new();
     expressions(lab, "", &mut uses);
     uses.retain(|(pointer, _)| FRACTIONS.iter().any(|field| pointer.ends_with(field)));
     for (name, spellings) in variants.iter().filter(|(name, _)| uses.iter().all(|(_, used)| used != *name)) {
-        let variant = lab.get_mut("variants").and_then(|variants| variants.get_mut(name));
+        let variant = lab.get_mut(field).and_then(|variants| variants.get_mut(name));
         if let Some(choices) = variant.and_then(|variant| variant.get_mut("choice")) {
             keep_as_written(choices, &spellings["choice"]);
         }

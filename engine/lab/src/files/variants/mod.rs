@@ -25,7 +25,7 @@ pub use templates::{template_names, template_values};
 /// A pseudorandom value, derived from the names of the lab and the student.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
-#[schemars(extend("x-one-of-fields" = {"what": "variant", "fields": ["duration", "choice", "integer"]}))]
+#[schemars(extend("x-one-of-fields" = {"what": "variant", "fields": ["duration", "choice", "integer", "word"]}))]
 pub struct Variant {
     /// A duration in this range, with millisecond precision.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -37,11 +37,17 @@ pub struct Variant {
     /// An integer in this range, including both bounds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub integer: Option<[i64; 2]>,
+    /// An invented word of lowercase letters, whose length is in this range.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub word: Option<[u8; 2]>,
 }
 
 impl Variant {
     fn sample_value(&self, index: usize) -> Value {
         let end = index % 2;
+        if let Some(lengths) = self.word {
+            return invent_word(lengths[end].into(), index as u64).into();
+        }
         if let Some(ends) = self.duration {
             return Value::from(ends[end].to_string());
         }
@@ -54,6 +60,9 @@ impl Variant {
 
     fn draw(&self, seed: Seed) -> Value {
         let between = |low: u64, high: u64| low + seed.0 % (high.saturating_sub(low) + 1).max(1);
+        if let Some([low, high]) = self.word {
+            return invent_word(between(low.into(), high.into()), seed.0).into();
+        }
         if let Some([low, high]) = self.duration {
             let drawn = Duration::from_millis(between(millis(low.0), millis(high.0)));
             return Value::from(format_duration(drawn));
@@ -66,6 +75,30 @@ impl Variant {
         let index = usize::try_from(between(0, choices.len().saturating_sub(1) as u64)).unwrap_or(0);
         choices.get(index).cloned().unwrap_or(Value::Null)
     }
+}
+
+/// Consonants and vowels take turns, so that the word can be pronounced.
+fn invent_word(length: u64, seed: u64) -> String {
+    let letter = |index: u64| {
+        let letters: &[u8] = if index.is_multiple_of(2) { b"bdfgklmnprstvz" } else { b"aeiou" };
+        let drawn = mix_bits(seed.wrapping_add(mix_bits(index + 1))) % letters.len() as u64;
+        char::from(letters[drawn as usize])
+    };
+    (0..length).map(letter).collect()
+}
+
+/// Returns the inputs for the run of a trial. Seed 0 has the first values. The others go through the choices in their
+/// order, so that a few seeds try all of them.
+pub(crate) fn draw_inputs(inputs: &BTreeMap<String, Variant>, seed: u64) -> BTreeMap<String, Value> {
+    let of_input = |(name, input): (&String, &Variant)| {
+        let value = if input.choice.is_some() || (seed == 0 && input.word.is_none()) {
+            input.sample_value(usize::try_from(seed).unwrap_or_default())
+        } else {
+            input.draw(Seed(mix_bits(Seed(seed).derive(&format!("input/{name}")).0)))
+        };
+        (name.clone(), value)
+    };
+    inputs.iter().map(of_input).collect()
 }
 
 /// Draws the value of each variant from a seed.
@@ -85,9 +118,13 @@ pub(crate) fn samples(variants: &BTreeMap<String, Variant>) -> Vec<BTreeMap<Stri
     (0..count).map(sample).collect()
 }
 
-/// Reads the variants of a file that may have errors elsewhere. Invalid variants are skipped.
+/// Reads the variants and the inputs of a file that may have errors elsewhere. Invalid ones are skipped.
 pub(crate) fn parse_valid(lab: &Value) -> BTreeMap<String, Variant> {
-    let variants = lab.get("variants").and_then(Value::as_object);
+    parse_field(lab, "inputs").into_iter().chain(parse_field(lab, "variants")).collect()
+}
+
+pub(crate) fn parse_field(lab: &Value, field: &str) -> BTreeMap<String, Variant> {
+    let variants = lab.get(field).and_then(Value::as_object);
     let read =
         |(name, value): (&String, &Value)| Some((name.clone(), serde_json::from_value(value.clone()).ok()?));
     variants.into_iter().flatten().filter_map(read).collect()
@@ -153,6 +190,21 @@ mod tests {
         assert_eq!(replace_word("1 /v1/web-1 12 1", "1", "N"), "N /v1/web-N 12 N");
         assert_eq!(replace_word("a-7-b", "7-", "N-"), "a-N-b");
         assert_eq!(replace_word("a b", "", "N"), "a b");
+    }
+
+    #[test]
+    fn seeds_go_through_the_choices_of_an_input_and_invent_words() {
+        let inputs = json!({"size": {"choice": [2, 0, 7]}, "name": {"word": [4, 9]}});
+        let inputs = serde_json::from_value(inputs).unwrap();
+        let draws = Vec::from_iter((0..6).map(|seed| draw_inputs(&inputs, seed)));
+        assert_eq!(
+            Vec::from_iter(draws.iter().map(|drawn| drawn["size"].as_i64().unwrap())),
+            [2, 0, 7, 2, 0, 7]
+        );
+        let words =
+            std::collections::BTreeSet::from_iter(draws.iter().map(|drawn| drawn["name"].as_str().unwrap()));
+        assert_eq!(words.len(), 6);
+        assert!(words.iter().all(|word| (4..=9).contains(&word.len())), "{words:?}");
     }
 
     #[test]

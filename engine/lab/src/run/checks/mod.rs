@@ -52,7 +52,7 @@ pub use during::During;
 pub use may_change::MAY_CHANGE;
 pub use selection::Selection;
 pub use trace::MessagePattern;
-pub use trial::{Ground, NodeFile, TrialCheck};
+pub use trial::{Ground, Inputs, NodeFile, TrialCheck};
 
 /// The period that `throughout` and `sometime` cover: the whole task.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -75,9 +75,18 @@ impl PodOrNode {
 
     /// For example `container proxy in Pod web`.
     pub(super) fn description(&self, words: Words<'_>) -> Text {
+        self.described(words, |owner| text!("each {owner}"))
+    }
+
+    /// Like [`Self::description`], for a check that one of the pods is enough for.
+    pub(super) fn description_of_any(&self, words: Words<'_>) -> Text {
+        self.described(words, |owner| text!("any {owner}"))
+    }
+
+    fn described(&self, words: Words<'_>, of_several: fn(Text) -> Text) -> Text {
         let objects = self.singular(words);
         let is_one = self.pod.is_some() || self.node.is_some();
-        let owner = if is_one { objects } else { text!("each {owner}", owner = objects) };
+        let owner = if is_one { objects } else { of_several(objects) };
         match &self.container {
             Some(name) => words.field(&owner, &format!("containers[name={name}]")),
             None => owner,

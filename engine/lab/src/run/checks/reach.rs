@@ -177,9 +177,15 @@ impl ReachCheck {
             addresses.contains(&call.route.packet.destination)
                 && !matches!(call.end, CallEnd::Failed(_) | CallEnd::Open)
         };
-        let may_miss = self.blocked || self.port_of_server().is_some();
-        (!may_miss && !probe.calls.iter().any(is_served))
-            .then(|| text!("the request does not arrive at {server}"))
+        if self.blocked || self.port_of_server().is_some() {
+            return None;
+        }
+        // A Service gives one reply for each endpoint.
+        match probe.calls.iter().filter(|call| is_served(call)).count() {
+            0 => Some(text!("the request does not arrive at {server}")),
+            served if served < probe.replies.len() => Some(text!("only some requests arrive at {server}")),
+            _ => None,
+        }
     }
 
     fn expected(&self, words: Words<'_>) -> Text {

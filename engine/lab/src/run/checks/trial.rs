@@ -50,6 +50,29 @@ pub struct TrialCheck {
     /// The checks, which need no points. All of them must pass. For them, the task begins before the first step.
     #[schemars(length(min = 1))]
     pub checks: Vec<Check>,
+    /// Set if the trial uses inputs. The other fields then have the first values.
+    #[serde(skip)]
+    pub inputs: Option<Inputs>,
+}
+
+/// Makes the trial for a seed.
+#[derive(Clone)]
+pub struct Inputs {
+    /// Differs whenever the trials differ.
+    pub(crate) description: Arc<str>,
+    pub(crate) draw: Arc<dyn Fn(u64) -> TrialCheck + Send + Sync>,
+}
+
+impl std::fmt::Debug for Inputs {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&self.description)
+    }
+}
+
+impl PartialEq for Inputs {
+    fn eq(&self, other: &Inputs) -> bool {
+        self.description == other.description
+    }
 }
 
 /// The cluster of a trial.
@@ -75,6 +98,17 @@ pub struct NodeFile {
 }
 
 impl TrialCheck {
+    /// Returns the trial with the inputs of a seed, ready to run.
+    pub(crate) fn prepared(&self, seed: u64, secrets: &Secrets) -> TrialCheck {
+        let drawn = self.inputs.as_ref().filter(|_| seed > 0).map(|inputs| (inputs.draw)(seed));
+        let mut trial = drawn.unwrap_or_else(|| self.clone());
+        trial
+            .checks
+            .iter_mut()
+            .for_each(|check| (check.secrets, check.is_in_trial) = (secrets.clone(), true));
+        trial
+    }
+
     pub fn is_fresh(&self) -> bool {
         self.on == Some(Ground::Fresh) || self.program.is_some()
     }

@@ -21,7 +21,7 @@ mod snapshot_submission;
 #[cfg(test)]
 mod solution_tests;
 mod thinning;
-mod trial;
+pub(crate) mod trial;
 mod tries;
 mod views;
 mod why;

@@ -29,7 +29,7 @@ const SUMMARY_LINES_MAX: usize = 50;
 const FRAMES_MAX: usize = 150;
 
 /// The run of a trial. Its times count from the first step, or from the start of its program.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct OpenedTrial {
     /// The steps, faults, messages and bugs, and one task with the trial's checks.
     pub report: Report,
@@ -87,6 +87,17 @@ impl View {
     fn of(trial: &TrialCheck) -> View {
         if trial.program.is_some() { View::Programs } else { View::Summary }
     }
+}
+
+/// Opens the run of a command, which cannot be repeated. Also returns the messages of all components.
+pub(crate) async fn open_with_messages(
+    outcome: Outcome,
+    secrets: &Secrets,
+) -> (OpenedTrial, Vec<TimelineEntry>) {
+    let all = open(outcome.clone(), View::Matching(Query::default()), false).await.report.timeline;
+    let mut opened = open(outcome, View::Programs, false).await;
+    opened.mask(secrets);
+    (opened, all)
 }
 
 async fn open(outcome: Outcome, view: View, hides_states: bool) -> OpenedTrial {

@@ -2,6 +2,7 @@
 //! The student's cluster is only read, without a message.
 
 mod program;
+mod tested;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,14 +18,14 @@ use crate::files::lab::Task;
 use crate::files::variants::Secrets;
 use crate::run::checks::{Check, NodeFile, TrialCheck};
 use crate::run::play::{await_reaction, begin_checks, run_step, run_unlisted};
-use crate::run::program_cases::Case;
 use crate::run::state::Run;
 use crate::run::state::trials::{Origin, TrialRun, TrialStart};
+use crate::run::steps::Step;
 use crate::run::verbs::CheckResult;
 use crate::run::verdicts::{judge_at_end, verdicts};
 use crate::text::{Text, text};
-use program::Tested;
 pub(crate) use program::{failed_version, start_with_seed};
+pub(crate) use tested::{Tested, baseline};
 
 /// The longest time for the steps and checks of a trial, in its own world.
 const MINUTES_MAX: u64 = 15;
@@ -33,6 +34,7 @@ const MINUTES_MAX: u64 = 15;
 const RUNS_MAX: usize = 3;
 
 /// The end of a trial.
+#[derive(Clone)]
 pub(crate) struct Outcome {
     /// The trial's cluster, unless it did not boot.
     pub run: Option<Arc<Run>>,
@@ -135,13 +137,12 @@ pub(crate) async fn carry_out<T: Send + 'static>(
     secrets: &Secrets,
     finish: impl FnOnce(TrialCheck, Outcome) -> futures::future::BoxFuture<'static, T> + Send + 'static,
 ) -> Option<T> {
-    let (world, mut trial) = (run.cluster.world(), trial.clone());
-    trial.checks.iter_mut().for_each(|check| (check.secrets, check.is_in_trial) = (secrets.clone(), true));
-    let seed = match &start.origin {
+    let world = run.cluster.world();
+    let (seed, trial) = match &start.origin {
         // With the same seed, the copy would generate the names and uids that its objects already have.
-        Origin::Cluster(_) => world.seed().derive("trial").0,
+        Origin::Cluster(_) => (world.seed().derive("trial").0, trial.prepared(0, secrets)),
         // A program has the same verdict for every student and in every run.
-        Origin::Program { case, .. } => case.seed,
+        Origin::Program { case, .. } => (case.seed, trial.prepared(case.seed, secrets)),
     };
     let body = |world| {
         async move {
@@ -182,19 +183,24 @@ async fn play(world: &World, start: &TrialStart, trial: &TrialCheck) -> Outcome 
         }
     };
     let run = Run::of_trial(cluster);
-    world.trace().keep_bodies();
     start.answers.iter().for_each(|(id, answer)| run.answer(id, answer.clone()));
-    let events: Vec<_> = trial.checks.iter().flat_map(Check::events).collect();
-    if !events.is_empty() {
-        run.keep_events(events);
-    }
     let tested = match &start.origin {
         Origin::Cluster(_) => None,
         Origin::Program { name, program, case, .. } => Some(Tested { run: &run, name, program, case }),
     };
+    play_in(&run, trial, tested).await
+}
+
+/// Runs a trial in a cluster that has booted.
+pub(crate) async fn play_in(run: &Arc<Run>, trial: &TrialCheck, tested: Option<Tested<'_>>) -> Outcome {
+    run.cluster.world().trace().keep_bodies();
+    let events: Vec<_> = trial.checks.iter().flat_map(Check::events).collect();
+    if !events.is_empty() {
+        run.keep_events(events);
+    }
     let limit = Duration::from_secs(MINUTES_MAX * 60);
     let mut is_played_out = false;
-    let checks = steps_and_checks(&run, trial, tested.as_ref(), &mut is_played_out);
+    let checks = steps_and_checks(run, trial, tested.as_ref(), &mut is_played_out);
     let checks = tokio::time::timeout(limit, checks).await;
     let too_long =
         |_| Err(text!("the trial had not ended after {MINUTES_MAX} minutes, so labkit stopped it"));
@@ -208,7 +214,7 @@ async fn play(world: &World, start: &TrialStart, trial: &TrialCheck) -> Outcome 
     let mut does = vec![trial.does.clone()];
     does.extend((!is_played_out).then(|| text!("That was the plan, but the run did not get that far.")));
     does.extend(tested.iter().flat_map(Tested::happened));
-    Outcome { run: Some(run), checks, does: Text::joined(&does, " "), lasting_error }
+    Outcome { run: Some(run.clone()), checks, does: Text::joined(&does, " "), lasting_error }
 }
 
 async fn boot(world: &World, origin: &Origin, trial: &TrialCheck) -> Result<Cluster, Text> {
@@ -228,6 +234,16 @@ async fn boot(world: &World, origin: &Origin, trial: &TrialCheck) -> Result<Clus
     Ok(cluster)
 }
 
+pub(crate) async fn set_up(run: &Arc<Run>, steps: &[Step]) -> Result<(), Text> {
+    for step in steps {
+        let verb = step.verb().0;
+        run_unlisted(run, step)
+            .await
+            .map_err(|error| text!("the setup of the trial failed: {verb}: {error}"))?;
+    }
+    Ok(())
+}
+
 /// Sets `is_played_out` when the last step other than a wait begins, unless an earlier one has waited in vain.
 async fn steps_and_checks(
     run: &Arc<Run>,
@@ -235,12 +251,7 @@ async fn steps_and_checks(
     tested: Option<&Tested<'_>>,
     is_played_out: &mut bool,
 ) -> Result<Vec<CheckReport>, Text> {
-    for step in &trial.setup {
-        let verb = step.verb().0;
-        run_unlisted(run, step)
-            .await
-            .map_err(|error| text!("the setup of the trial failed: {verb}: {error}"))?;
-    }
+    set_up(run, &trial.setup).await?;
     let task = Task { checks: trial.checks.clone(), ..Task::default() };
     run.begin_task();
     let watches = begin_checks(run, &task, Duration::MAX);
@@ -270,15 +281,24 @@ async fn steps_and_checks(
                 });
             }
         }
+        if let Some(tested) = tested.filter(|_| step.wait.is_some() || step.fast_forward.is_some()) {
+            tested.catch_up().await;
+        }
     }
+    let judge = async || verdicts(&task, judge_at_end(run, &task, &watches).await);
+    let have_passed = |checks: &[CheckReport]| checks.iter().all(|check| check.verdict.is_good());
     match tested {
         Some(tested) => tested.settle().await,
         None if task.has_check_that_settles() => await_reaction(run).await,
         None => {}
     }
-    let checks = verdicts(&task, judge_at_end(run, &task, &watches).await);
-    let has_passed = checks.iter().all(|check| check.verdict.is_good());
-    if let Some(tested) = tested.filter(|tested| trial.quiet && has_passed && *tested.case == Case::default())
+    let mut checks = judge().await;
+    if let Some(tested) = tested.filter(|tested| tested.is_command()) {
+        tested.settle_again(have_passed(&checks)).await?;
+        checks = judge().await;
+    }
+    if let Some(tested) =
+        tested.filter(|tested| trial.quiet && have_passed(&checks) && tested.case.mishaps.is_empty())
     {
         tested.stay_quiet().await?;
     }
@@ -286,13 +306,16 @@ async fn steps_and_checks(
 }
 
 /// Says what was done and what followed.
-fn result_of(trial: &TrialCheck, Outcome { run, checks, does, lasting_error }: Outcome) -> CheckResult {
+pub(crate) fn result_of(
+    trial: &TrialCheck,
+    Outcome { run, checks, does, lasting_error }: Outcome,
+) -> CheckResult {
     let bug = run.as_ref().and_then(|run| run.cluster.world().bugs().pop());
     let done = |followed: Text| match trial.is_fresh() {
         true => text!("a trial in a new cluster: {does} Result: {followed}"),
         false => text!("a trial in a copy of your cluster: {does} Result: {followed}"),
     };
-    let secrets = &trial.checks[0].secrets;
+    let secrets = trial.checks.first().map(|check| check.secrets.clone()).unwrap_or_default();
     let programs = run.as_ref().map(|run| run.cluster.programs()).zip(trial.program.as_ref());
     let has_error =
         lasting_error.is_some() || programs.is_some_and(|(programs, name)| programs.end(name).is_some());

@@ -3,34 +3,20 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
 
 use futures::FutureExt;
-use labkit_cluster::client::HttpRequest;
-use labkit_cluster::programs::{Program, Role};
-use labkit_cluster::{Fault, WriteFault};
-use labkit_results::request_info::RequestInfo;
-use labkit_sim::{ComponentState, RecordId};
+use labkit_cluster::programs::Program;
+use labkit_sim::seed::fnv1a;
 use parking_lot::Mutex;
 
-use super::{Outcome, carry_out, key_of, result_of, stopped_unexpectedly};
+use super::{Outcome, baseline, carry_out, key_of, result_of, stopped_unexpectedly};
 use crate::files::variants::Secrets;
 use crate::run::checks::{Check, TrialCheck};
-use crate::run::program_cases::{Baseline, Case, Mishap};
+use crate::run::program_cases::{Baseline, Case};
 use crate::run::state::Run;
 use crate::run::state::trials::{Origin, TrialStart};
 use crate::run::verbs::CheckResult;
 use crate::text::{Text, text};
-
-const STALE_SECONDS: u64 = 5;
-const DOWN_SECONDS: u64 = 10;
-
-/// The checks begin when the program has not written for this number of ticks, or after `SETTLE_TICKS_MAX`.
-const TICK: Duration = Duration::from_secs(5);
-const SETTLED_TICKS: u32 = 3;
-const SETTLE_TICKS_MAX: u32 = 12;
-
-const QUIET_TIME: Duration = Duration::from_secs(60);
 
 /// The verdicts of this process, by all that they depend on. A live lab replays its work, and `lint` repeats it.
 static VERDICTS: Mutex<BTreeMap<String, (Case, CheckResult)>> = Mutex::new(BTreeMap::new());
@@ -102,7 +88,8 @@ pub(super) async fn evaluate(
     secrets: &Secrets,
 ) -> (Arc<TrialStart>, CheckResult) {
     let seeds = run.trials.seeds();
-    let key = format!("{undisturbed:?} {} {secrets:?} {seeds}", serde_json::json!(trial));
+    let inputs = trial.inputs.as_ref().map(|inputs| fnv1a(inputs.description.as_bytes()));
+    let key = format!("{undisturbed:?} {} {secrets:?} {seeds} {inputs:?}", serde_json::json!(trial));
     let known = VERDICTS.lock().get(&key).cloned();
     let (case, result) = match known {
         Some(known) => known,
@@ -123,14 +110,33 @@ async fn try_cases(
     seeds: u64,
 ) -> (Case, CheckResult) {
     let (result, baseline) = try_case(run, start.clone(), trial, secrets).await;
-    let cases = if result.holds() { baseline.cases(&trial.faults, seeds) } else { Vec::new() };
-    for case in cases {
-        let (result, _) = try_case(run, with_case(start, case.clone()), trial, secrets).await;
-        if !result.holds() {
-            return (case, result);
+    let cases = baseline.cases(&trial.faults, seeds, trial.inputs.is_some());
+    for case in cases.into_iter().filter(|_| result.holds()) {
+        if let Some(failure) = simplest_failure(run, start, trial, secrets, case).await {
+            return failure;
         }
     }
     (Case::default(), result)
+}
+
+/// Tries a case. If its inputs fail without its faults too, returns that run.
+async fn simplest_failure(
+    run: &Run,
+    start: &TrialStart,
+    trial: &TrialCheck,
+    secrets: &Secrets,
+    case: Case,
+) -> Option<(Case, CheckResult)> {
+    let failure = async |case: Case| {
+        let (result, _) = try_case(run, with_case(start, case.clone()), trial, secrets).await;
+        (!result.holds()).then_some((case, result))
+    };
+    let simpler = case.without_faults().filter(|_| trial.inputs.is_some());
+    let found = failure(case).await?;
+    match simpler {
+        Some(simpler) => failure(simpler).await.or(Some(found)),
+        None => Some(found),
+    }
 }
 
 /// Returns the start of the run with a seed.
@@ -140,10 +146,12 @@ pub(crate) async fn start_with_seed(
     secrets: &Secrets,
     seed: u64,
 ) -> Result<Arc<TrialStart>, Text> {
-    let name = trial.program.as_ref().filter(|_| !trial.faults.is_empty());
+    let name = trial.program.as_ref().filter(|_| !trial.faults.is_empty() || trial.inputs.is_some());
     let undisturbed = start(run, name.ok_or_else(|| text!("this trial has no seeds"))?)?;
     let (_, baseline) = try_case(run, undisturbed.clone(), trial, secrets).await;
-    Ok(with_case(&undisturbed, baseline.random_case(&trial.faults, seed)))
+    let case = baseline.random_case(&trial.faults, seed);
+    let failure = simplest_failure(run, &undisturbed, trial, secrets, case.clone()).await;
+    Ok(with_case(&undisturbed, failure.map_or(case, |(case, _)| case)))
 }
 
 fn with_case(start: &TrialStart, case: Case) -> Arc<TrialStart> {
@@ -168,143 +176,4 @@ async fn try_case(
     tried.unwrap_or_else(|| {
         (CheckResult::failed(Text::default(), stopped_unexpectedly()), Baseline::default())
     })
-}
-
-fn baseline(run: &Run, trial: &TrialCheck) -> Baseline {
-    let mut baseline = Baseline::default();
-    for request in requests(run, trial.program.as_deref().unwrap_or_default(), 0) {
-        let info = RequestInfo::of(request.method.as_str(), &request.target);
-        match info.verb {
-            "watch" if !baseline.watched.iter().any(|own| own == info.plural) => {
-                baseline.watched.push(info.plural.to_owned())
-            }
-            "watch" | "get" | "list" => {}
-            verb => baseline.writes.push(verb == "update"),
-        }
-    }
-    let waits = |index: usize| trial.steps[index].wait.is_some();
-    baseline
-        .step_groups
-        .extend((0..trial.steps.len()).filter(|&index| !waits(index) && (index == 0 || waits(index - 1))));
-    baseline
-}
-
-/// Returns the requests of a program after a record.
-fn requests(run: &Run, name: &str, after: RecordId) -> Vec<HttpRequest> {
-    let records = run.cluster.world().trace().since(after);
-    let of_programs = records.iter().filter(|record| record.from.starts_with("program/"));
-    let requests = of_programs.filter_map(|record| record.payload_as::<HttpRequest>());
-    requests.filter(|request| *request.user_agent == *name).cloned().collect()
-}
-
-/// A program in the cluster of one run.
-pub(super) struct Tested<'a> {
-    pub run: &'a Arc<Run>,
-    pub name: &'a str,
-    pub program: &'a Program,
-    pub case: &'a Case,
-}
-
-impl Tested<'_> {
-    pub async fn start(&self) -> Result<(), Text> {
-        self.run.cluster.start_program(self.name, self.program.clone()).await;
-        let target = format!("program/{}", self.name);
-        for mishap in &self.case.mishaps {
-            let fault = match mishap.clone() {
-                Mishap::Write { number, effect } => {
-                    let (target, number) = (target.clone(), Some(number));
-                    Fault::Api(WriteFault {
-                        target,
-                        effect,
-                        number,
-                        resource: None,
-                        probability: None,
-                        by: None,
-                    })
-                }
-                Mishap::StaleCache { resource } => {
-                    let by = Duration::from_secs(STALE_SECONDS);
-                    Fault::StaleCache { target: target.clone(), resource: Some(resource), by }
-                }
-                Mishap::Downtime { .. } => continue,
-            };
-            // The fault lasts as long as the cluster.
-            drop(self.run.cluster.inject(&fault).await.map_err(|error| error.text())?);
-        }
-        tokio::time::sleep(Duration::from_secs(1)).await;
-        Ok(())
-    }
-
-    pub async fn before_step(&self, step: usize) {
-        if !self.case.mishaps.contains(&Mishap::Downtime { step }) {
-            return;
-        }
-        for (index, replica) in self.run.cluster.replicas_of(self.name).into_iter().enumerate() {
-            let (run, id) = (self.run.clone(), format!("downtime-{step}-{index}"));
-            // The replica may be down already.
-            if run.inject(&id, "kill", &Fault::Kill(replica.to_string())).await.is_err() {
-                run.forget_failed_fault(&id);
-                continue;
-            }
-            self.run.component().spawn(async move {
-                tokio::time::sleep(Duration::from_secs(DOWN_SECONDS)).await;
-                drop(run.heal(&id).await);
-            });
-        }
-    }
-
-    /// Waits until the program has done its work, so that a late mistake is seen, too.
-    pub async fn settle(&self) {
-        let (cluster, mut quiet_ticks) = (&self.run.cluster, 0);
-        for _ in 0..SETTLE_TICKS_MAX {
-            if quiet_ticks == SETTLED_TICKS || self.program.spec.role == Role::Process {
-                return;
-            }
-            let seen = self.run.last_message();
-            tokio::time::sleep(TICK).await;
-            let mut replicas = self
-                .program
-                .spec
-                .components(self.name)
-                .into_iter()
-                .filter_map(|name| cluster.world().find(&name));
-            let is_quiet = replicas.all(|replica| replica.state() == ComponentState::Running)
-                && self.first_write(seen).is_none();
-            quiet_ticks = if is_quiet { quiet_ticks + 1 } else { 0 };
-        }
-    }
-
-    /// Restarts the program, which makes it look at every object. Fails if it then writes.
-    pub async fn stay_quiet(&self) -> Result<(), Text> {
-        let seen = self.run.last_message();
-        self.run.cluster.start_program(self.name, self.program.clone()).await;
-        tokio::time::sleep(QUIET_TIME).await;
-        self.first_write(seen).map_or(Ok(()), |HttpRequest { method, target, .. }| {
-            Err(text!(
-                "when all was well, we restarted the program, and it sent a write although nothing had changed: {method} {target}",
-                target = target.to_string()
-            ))
-        })
-    }
-
-    fn first_write(&self, after: RecordId) -> Option<HttpRequest> {
-        requests(self.run, self.name, after).into_iter().find(|request| request.method != http::Method::GET)
-    }
-
-    /// Says which faults this run has had.
-    pub fn happened(&self) -> Vec<Text> {
-        let name = self.name;
-        let lasting = self.case.mishaps.iter().filter_map(|mishap| match mishap {
-            Mishap::Write { .. } => None,
-            Mishap::StaleCache { resource } => Some(text!(
-                "Every change to {resource} reached the program's cache {STALE_SECONDS} seconds late."
-            )),
-            Mishap::Downtime { step } => {
-                let step =
-                    self.run.steps().get(*step)?.with_objects().lines().next().unwrap_or_default().to_owned();
-                Some(text!("{name} was down for {DOWN_SECONDS} seconds, from just before `{step}`."))
-            }
-        });
-        lasting.chain(self.run.cluster.disturbed_writes()).collect()
-    }
 }

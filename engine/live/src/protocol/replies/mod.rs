@@ -263,6 +263,9 @@ pub struct Programs {
     pub names: Vec<String>,
     /// The sources to start from, by program.
     pub skeletons: BTreeMap<String, String>,
+    /// The skeletons in other languages, by the names of their files.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub command_files: BTreeMap<String, String>,
     /// The sources that are running, by program.
     #[serde(default)]
     pub sources: BTreeMap<String, String>,

@@ -1,0 +1,69 @@
+//! Keeps the runs that a command has failed. They used real time, so labkit cannot repeat them.
+
+use std::path::PathBuf;
+
+use async_trait::async_trait;
+use labkit_cluster::TimelineEntry;
+use labkit_lab::real_time::Finding;
+use labkit_lab::text;
+use labkit_live::protocol::replies::{TrialView, Trials};
+use labkit_live::protocol::{Request, TypedRequest};
+use labkit_live::{Client, Failure, trial_view};
+use labkit_operator::{Findings, TrialFinding};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::files::{cannot_write, write_atomically};
+use crate::state::State;
+
+#[derive(Serialize, Deserialize)]
+struct FailedRun {
+    view: TrialView,
+    /// Those of all components.
+    messages: Vec<TimelineEntry>,
+}
+
+fn file() -> Result<PathBuf, Failure> {
+    Ok(State::open()?.last_trials_file())
+}
+
+pub fn store(findings: &Findings) -> Result<(), Failure> {
+    let failed = |TrialFinding { check, finding }: &TrialFinding| {
+        let Finding::Decided(attempt) = finding else { return None };
+        let (opened, messages) = attempt.opened.clone()?;
+        Some(FailedRun { view: trial_view(check, check.trial.as_ref()?, opened, false), messages })
+    };
+    let runs = serde_json::to_vec(&Vec::from_iter(findings.trials.iter().filter_map(failed)))
+        .expect("a run is plain data");
+    let file = file()?;
+    write_atomically(&file, &runs, 0o600).map_err(|error| cannot_write(&file, &error))
+}
+
+/// Answers the requests of `labkit trial` from the stored runs.
+pub struct LastTrials;
+
+#[async_trait]
+impl Client for LastTrials {
+    async fn send(&self, request: Request) -> Result<Value, Failure> {
+        let Request::Trial(request) = request else {
+            return Err(Failure::bug(format!("the last trials cannot answer {request:?}")));
+        };
+        let stored = std::fs::read(file()?).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
+        let runs: Vec<FailedRun> = stored.unwrap_or_default();
+        let ids = Vec::from_iter(runs.iter().map(|run| run.view.id.as_str())).join(", ");
+        let Some(run) = runs.into_iter().find(|run| request.id.as_ref().is_none_or(|id| *id == run.view.id))
+        else {
+            return Err(match ids.as_str() {
+                "" => Failure::usage(text!("no command has failed a trial")).next("labkit trial --help"),
+                ids => Failure::usage(text!("the last command has failed only these trials: {ids}")),
+            });
+        };
+        let view = match &request.query {
+            Some(query) => {
+                TrialView { timeline: query.filter(run.messages), left_out: Vec::new(), ..run.view }
+            }
+            None => run.view,
+        };
+        Ok(request.reply(Trials { trials: Vec::new(), opened: Some(view) }))
+    }
+}

@@ -1,0 +1,172 @@
+//! `labkit trial -- COMMAND`: tests a process of this computer as an operator. `last`: keeps the runs that it has failed.
+
+mod last;
+
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use labkit_lab::files::load::manifest_files;
+use labkit_lab::manifests::Manifests;
+use labkit_lab::real_time::{Finding, LIVE_SEEDS, Samples, Scenario};
+use labkit_lab::{LabFolder, Report, Verdict, shell_quoted, text};
+use labkit_live::commands::trial::{self, CommandArguments, TrialArguments};
+use labkit_live::{Exit, Failure, Outcome, Screen, Style};
+use labkit_operator::{
+    Bench, BenchOptions, Findings, JOBS, LocalCommand, PATIENCE_SECONDS, Selection, compare, try_lab,
+};
+use labkit_sim::Seed;
+
+use super::grade::install_interrupt_flag;
+use crate::arguments::Global;
+use crate::control::{block_on, find_lab};
+use crate::files::{FolderFiles, cannot_read, write_file};
+use crate::progress_bar::Progress;
+use crate::{course, open_files};
+
+const SETTLE_SECONDS: u64 = 10;
+
+pub fn run(screen: &Screen, global: &Global, arguments: &TrialArguments) -> Outcome {
+    let options = &arguments.outside;
+    let Some((program, rest)) = options.command.split_first() else {
+        return block_on(trial::run(screen, &last::LastTrials, arguments));
+    };
+    let command = LocalCommand::new(program.clone(), rest.to_vec()).map_err(Failure::usage)?;
+    let interrupted = install_interrupt_flag()?;
+    open_files::raise_limit();
+    let progress = Progress::spinning(screen);
+    let show_progress = |sentence| progress.set_detail(sentence);
+    let bench = Bench::new(BenchOptions {
+        launcher: Arc::new(command),
+        jobs: options.jobs.map_or(JOBS, usize::from),
+        patience: Duration::from_secs(options.patience.unwrap_or(PATIENCE_SECONDS)),
+        interrupted: &interrupted,
+        progress: &show_progress,
+    });
+    let announce =
+        || progress.set_message(text!("The trials run in real time, which can take a few minutes."));
+    let mut findings = if options.samples.is_empty() {
+        let (lab, _) = lab(global, arguments)?.draw_variants(Seed(1));
+        let selection = Selection {
+            trial: arguments.trial.as_deref(),
+            seeds: LIVE_SEEDS,
+            seed: arguments.seed,
+            program: None,
+        };
+        announce();
+        try_lab(&bench, &lab, selection).map_err(|why| Failure::usage(why).next(without_lab()))?
+    } else {
+        let scenario = scenario(screen, options)?;
+        announce();
+        compare(&bench, &scenario)
+    };
+    drop(bench);
+    drop(progress);
+    if interrupted.load(Ordering::Relaxed) {
+        return Err(Failure::failed(text!("interrupted")));
+    }
+    findings.report.submission = program.to_string_lossy().into_owned();
+    last::store(&findings)?;
+    if screen.json {
+        screen.print(findings.report.to_json());
+    } else {
+        print(screen, &findings, options.samples.is_empty() && arguments.trial.is_none());
+    }
+    if let Some(file) = &options.junit {
+        write_file(file, findings.report.to_junit())?;
+    }
+    Ok(if findings.trials.iter().all(|trial| trial.finding.has_passed()) {
+        Exit::Passed
+    } else {
+        Exit::Failed
+    })
+}
+
+fn without_lab() -> labkit_lab::Text {
+    text!(
+        "name a lab, as in --lab 8.1, or test without one: labkit trial --definitions FILE --samples FILE -- COMMAND"
+    )
+}
+
+/// The lab need not be running.
+fn lab(global: &Global, arguments: &TrialArguments) -> Result<LabFolder, Failure> {
+    let name = match &arguments.selector.name {
+        Some(name) => name.clone(),
+        None => find_lab(&arguments.selector).map_err(|failure| failure.next(without_lab()))?.name,
+    };
+    let lab = course::find(global, &name)?.folder;
+    course::require_checks(&lab)?;
+    Ok(lab)
+}
+
+fn scenario(screen: &Screen, options: &CommandArguments) -> Result<Scenario, Failure> {
+    let read_all =
+        |paths: &[PathBuf]| paths.iter().map(|path| read(screen, path)).collect::<Result<Vec<_>, _>>();
+    let settling_time = Duration::from_secs(options.settle.unwrap_or(SETTLE_SECONDS));
+    Ok(Scenario::new(
+        &read_all(&options.definitions)?,
+        &read_all(&options.samples)?,
+        settling_time,
+        options.ignore.clone(),
+    ))
+}
+
+fn read(screen: &Screen, path: &std::path::Path) -> Result<Samples, Failure> {
+    let whole = path.canonicalize().map_err(|error| cannot_read(path, &error))?;
+    let (folder, name) =
+        (whole.parent().unwrap_or(&whole), whole.file_name().unwrap_or_default().to_string_lossy());
+    let Manifests { objects, problems, notes } =
+        Manifests::read(&manifest_files(&FolderFiles::new(folder), "", &name));
+    if !problems.is_empty() {
+        return Err(Failure::diagnostics(problems));
+    }
+    notes.into_iter().for_each(|note| screen.warn(note));
+    let path = path.display().to_string();
+    if objects.is_empty() {
+        return Err(Failure::usage(text!("{shown} has no manifest that can be applied", shown = path)));
+    }
+    Ok(Samples { path, objects: objects.into_iter().map(|object| object.value).collect() })
+}
+
+fn print(screen: &Screen, Findings { report, trials }: &Findings, shows_points: bool) {
+    screen.print_prose(screen.paint(Style::Bold, &report.title));
+    let mut reported = Vec::new();
+    for ((_, check), trial) in report.checks().zip(trials) {
+        let (mark, style) = match (&trial.finding, check.verdict) {
+            (Finding::Undecided(_), _) => ("?", Style::Yellow),
+            (_, Verdict::Skipped) => ("-", Style::Dim),
+            (finding, _) if finding.has_passed() => ("✓", Style::Green),
+            _ => ("✗", Style::Red),
+        };
+        let (title, id) =
+            (screen.localize(&check.title), screen.paint(Style::Dim, format!("({})", check.id)));
+        screen.print(format!("  {} {title} {id}", screen.paint(style, mark)));
+        if trial.finding.has_passed() {
+            continue;
+        }
+        // A command that does not start fails all trials with the same output, which is indented.
+        let actual = screen.localize(check.actual_text());
+        let (output, sentences): (Vec<&str>, Vec<&str>) =
+            actual.lines().partition(|line| line.starts_with("  "));
+        let output = output.join("\n");
+        screen.print_indented(
+            "      ",
+            if reported.contains(&output) && !output.is_empty() { sentences[0] } else { &actual },
+        );
+        reported.push(output);
+        if mark == "✗" {
+            let command = format!("labkit trial --last {}", shell_quoted(&check.id));
+            screen.print(format!("      {}", screen.paint(Style::Cyan, command)));
+        }
+    }
+    screen.print("");
+    if shows_points {
+        let Report { points, points_max, .. } = report;
+        screen.print_prose(text!("{points}/{points_max} points. Grading also tries three more seeds."));
+    }
+    report
+        .warnings
+        .iter()
+        .for_each(|warning| screen.print_prose(screen.paint(Style::Dim, text!("Note: {warning}"))));
+}

@@ -1,0 +1,124 @@
+//! Starts a student's controller in another language. The sandbox has the student's files, the system's programs and the
+//! instructor's tools. Its network has one port, which leads to the cluster of its run. labkit stays outside, so the
+//! controller can neither read the checks nor write its own report.
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::{env, fs, io};
+
+use labkit_lab::{Text, text};
+use labkit_operator::{Access, Launched, Launcher, Surroundings, relay, start};
+use serde::{Deserialize, Serialize};
+
+use super::{LABKIT, SYSTEM_FOLDERS, bubblewrap, hide, shown};
+
+const SYSTEM_PATH: [&str; 3] = ["/usr/local/bin", "/usr/bin", "/bin"];
+
+/// The folder with the kubeconfig and the socket, in the sandbox.
+const ACCESS: &str = "/opt/labkit/access";
+
+/// A student's files, and the sandbox for them.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct SandboxedCommand {
+    /// The labkit executable.
+    pub labkit: PathBuf,
+    /// The folder with the student's files.
+    pub work: PathBuf,
+    pub run: Vec<String>,
+    /// Further folders that the sandbox shows, such as a virtual environment of Python.
+    pub tools: Vec<PathBuf>,
+    /// The instructor's files and folders, which the sandbox never shows.
+    pub private: Vec<PathBuf>,
+    pub memory_mib: u64,
+}
+
+impl SandboxedCommand {
+    fn path(&self) -> Vec<PathBuf> {
+        self.tools.iter().map(|folder| folder.join("bin")).chain(SYSTEM_PATH.map(PathBuf::from)).collect()
+    }
+
+    /// Fails if the grader's machine lacks the program, which is not the student's fault.
+    pub fn require_program(&self) -> Result<(), Text> {
+        let program = &self.run[0];
+        if program.contains('/') || self.path().iter().any(|folder| folder.join(program).is_file()) {
+            return Ok(());
+        }
+        Err(text!(
+            "the submission is not at fault. The lab runs it with {program}, which the sandbox lacks. The instructor must install it, or pass its folder as --tools, and grade again"
+        ))
+    }
+
+    fn start(&self, access: &Access) -> io::Result<Launched> {
+        let folder = tempfile::tempdir()?;
+        fs::write(folder.path().join("kubeconfig"), &access.kubeconfig)?;
+        relay::serve(&folder.path().join("socket"), access.server)?;
+        let mut command = bubblewrap();
+        // /tmp is kept in memory, so it may use at most half of the limit.
+        command.args([
+            "--size",
+            &((self.memory_mib << 20) / 2).to_string(),
+            "--tmpfs",
+            "/tmp",
+            "--dir",
+            "/tmp/home",
+        ]);
+        let interpreters = self.tools.iter().flat_map(|tool| interpreter_of(tool));
+        let tools = Vec::from_iter(interpreters.chain(self.tools.clone()));
+        for tool in &tools {
+            command.arg("--ro-bind").arg(tool).arg(tool);
+        }
+        hide(&mut command, &shown(&self.private, &tools));
+        for (path, inside) in [(&*self.labkit, LABKIT), (&*self.work, "/tmp/work"), (folder.path(), ACCESS)] {
+            command.arg("--ro-bind").arg(path).arg(inside);
+        }
+        command.args(["--remount-ro", "/", "--chdir", "/tmp/work"]);
+        command.args(["--setenv", "PATH"]).arg(env::join_paths(self.path()).map_err(io::Error::other)?);
+        let kubeconfig = format!("{ACCESS}/kubeconfig");
+        let variables = [
+            ("HOME", "/tmp/home"),
+            ("KUBECONFIG", &kubeconfig),
+            ("LANG", "C.UTF-8"),
+            ("PYTHONUNBUFFERED", "1"),
+            ("USER", "student"),
+        ];
+        for (name, value) in variables {
+            command.args(["--setenv", name, value]);
+        }
+        command
+            .args(["--", LABKIT, "relay", &access.server.to_string(), &format!("{ACCESS}/socket"), "--"])
+            .args(&self.run);
+        start(&without_environment(&command), Surroundings { folder, memory_mib: Some(self.memory_mib) })
+    }
+}
+
+/// The sandbox can read the environment of bubblewrap itself in /proc.
+fn without_environment(bubblewrap: &Command) -> Command {
+    let mut command = Command::new(bubblewrap.get_program());
+    command.args(bubblewrap.get_args());
+    for (name, _) in env::vars_os().filter(|(name, _)| name != "PATH") {
+        command.env_remove(name);
+    }
+    command
+}
+
+/// A virtual environment of Python only links to its interpreter. Returns the folders with that program and its libraries,
+/// but not their parent, which can be the instructor's home.
+fn interpreter_of(tool: &Path) -> Vec<PathBuf> {
+    let settings = fs::read_to_string(tool.join("pyvenv.cfg")).unwrap_or_default();
+    let Some(home) = settings.lines().find_map(|line| line.strip_prefix("home = ")) else {
+        return Vec::new();
+    };
+    let real =
+        tool.join("bin/python").canonicalize().ok().and_then(|python| Some(python.parent()?.to_owned()));
+    let programs = [PathBuf::from(home)].into_iter().chain(real);
+    let folders = programs.flat_map(|folder| [folder.with_file_name("lib"), folder]);
+    let is_missing = |folder: &PathBuf| !SYSTEM_FOLDERS.iter().any(|own| folder.starts_with(own));
+    folders.filter(|folder| folder.is_dir() && is_missing(folder)).collect()
+}
+
+impl Launcher for SandboxedCommand {
+    fn launch(&self, access: &Access) -> Result<Launched, Text> {
+        self.start(access)
+            .map_err(|error| text!("the sandbox did not start: {error}", error = Text::of_io_error(&error)))
+    }
+}

@@ -1,0 +1,110 @@
+//! Finds a controller in another language: the file that the lab names, with the files beside it.
+
+use std::collections::BTreeMap;
+use std::ffi::OsString;
+use std::path::Path;
+
+use labkit_lab::programs::CommandSpec;
+use labkit_lab::{LabFolder, Text, decode_leniently, text};
+
+use super::located::{self, Located};
+use super::names::match_name;
+use super::sources::find_sources;
+use super::survey::survey;
+use super::{display_path, list_paths, unreadable};
+
+const FILE_BYTES_MAX: u64 = 1 << 20;
+const OTHER_FILES_MAX: usize = 50;
+
+#[derive(Debug)]
+pub struct FoundCommand {
+    pub program: String,
+    pub command: CommandSpec,
+    /// By their paths below the folder of the main file, which has the name that the lab expects.
+    pub files: BTreeMap<String, String>,
+    pub notes: Vec<Text>,
+}
+
+/// Returns `None` if there is no such file, or if the student has also submitted work in JavaScript or from a running lab.
+pub fn find_command(path: &Path, beside: &[OsString], lab: &LabFolder) -> Option<Result<FoundCommand, Text>> {
+    let (program, command) =
+        lab.lab.cluster.programs.iter().find_map(|(name, spec)| Some((name, spec.command.as_ref()?)))?;
+    let all = located::list(path, beside, |_| true);
+    let skeleton = lab.command_files.get(&command.file);
+    let mut candidates = candidates(&all, &command.file);
+    candidates.retain(|found| !read(found).is_ok_and(|text| Some(&text) == skeleton));
+    if candidates.is_empty() || has_other_work(path, beside, lab) {
+        return None;
+    }
+    let main = *candidates.iter().max_by_key(|found| match_name(&command.file, found.file.name()))?;
+    if candidates.iter().any(|other| other.file.folder() != main.file.folder() && read(other) != read(main)) {
+        let (names, file) = (list_paths(candidates.iter().map(|found| &found.file)), &command.file);
+        return Some(Err(text!(
+            "several files could be the controller: {names}; submit only one, as {file}"
+        )));
+    }
+    Some(read(main).map(|text| {
+        let (mut files, notes) = files_beside(&all, main);
+        files.insert(command.file.clone(), text);
+        FoundCommand { program: program.clone(), command: command.clone(), files, notes }
+    }))
+}
+
+fn extension(name: &str) -> Option<String> {
+    Some(name.rsplit_once('.')?.1.to_lowercase())
+}
+
+/// Returns the files with the wanted name. If there is none, a single file in that language will do.
+fn candidates<'a>(all: &'a [Located], wanted: &str) -> Vec<&'a Located> {
+    let named = Vec::from_iter(all.iter().filter(|found| match_name(wanted, found.file.name()).is_some()));
+    let of_language =
+        Vec::from_iter(all.iter().filter(|found| extension(found.file.name()) == extension(wanted)));
+    if named.is_empty() && of_language.len() == 1 { of_language } else { named }
+}
+
+fn has_other_work(path: &Path, beside: &[OsString], lab: &LabFolder) -> bool {
+    let is_changed = |source: &String| lab.skeletons.values().all(|skeleton| skeleton != source);
+    let sources =
+        find_sources(path, beside, lab).and_then(Result::ok).map(|(submission, _)| submission.steps);
+    let mut sources = sources.iter().flatten().filter_map(|step| step.program.as_ref()?.source.as_ref());
+    sources.any(is_changed) || survey(path, beside).iter().any(|outline| outline.is_work_for(lab.name()))
+}
+
+/// Returns the modules and the manifests in the folder of the main file and below it, and notes about those that are left out.
+fn files_beside(all: &[Located], main: &Located) -> (BTreeMap<String, String>, Vec<Text>) {
+    let folder = &main.file.path[..main.file.path.len() - main.file.name().len()];
+    let is_wanted = |path: &&str| {
+        let is_plain =
+            path.split('/').all(|part| !part.is_empty() && !part.starts_with('.') && part != "site-packages");
+        let ending = extension(path);
+        is_plain
+            && (ending == extension(main.file.name())
+                || ending.is_some_and(|ending| ["json", "yaml", "yml"].contains(&&*ending)))
+    };
+    let others = all.iter().filter(|found| found.file != main.file);
+    let mut others =
+        others.filter_map(|found| Some((found.file.path.strip_prefix(folder).filter(is_wanted)?, found)));
+    let (mut files, mut notes) = (BTreeMap::new(), Vec::new());
+    for (path, found) in others.by_ref().take(OTHER_FILES_MAX) {
+        match read(found) {
+            Ok(text) => drop(files.insert(path.to_owned(), text)),
+            Err(problem) => notes.push(problem),
+        }
+    }
+    notes.extend(
+        others
+            .next()
+            .map(|_| text!("the controller got only the first {OTHER_FILES_MAX} of the files beside it")),
+    );
+    (files, notes)
+}
+
+fn read(Located { tree, file, .. }: &Located) -> Result<String, Text> {
+    let name = display_path(&file.path);
+    let text = match tree.read(&file.at, FILE_BYTES_MAX + 1) {
+        Ok(bytes) if bytes.len() as u64 > FILE_BYTES_MAX => Err(text!("the file is larger than 1 MiB")),
+        Ok(bytes) => decode_leniently(&name, &bytes).map_err(|problem| problem.message),
+        Err(error) => Err(unreadable(&error)),
+    };
+    text.map_err(|problem| text!("{name}: {problem}"))
+}

@@ -1,0 +1,120 @@
+//! Runs the trials of a lab's controller against a command.
+
+use std::sync::OnceLock;
+
+use labkit_cluster::Cluster;
+use labkit_lab::checks::Check;
+use labkit_lab::real_time::{Case, Finding, Subject};
+use labkit_lab::{Lab, Report, Task, Text, text};
+
+use crate::bench::{Bench, Stage, in_parallel};
+use crate::findings::Findings;
+
+/// The trials and the runs to try.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Selection<'a> {
+    /// By default, the first controller that has trials.
+    pub program: Option<&'a str>,
+    /// Only the trial with this id.
+    pub trial: Option<&'a str>,
+    /// The seeds from 1 to this number are tried.
+    pub seeds: u64,
+    /// Only the undisturbed run and that of this seed.
+    pub seed: Option<u64>,
+}
+
+/// `lab` has its variants filled in. The report has only the selected trials, but the points of the whole lab as its maximum.
+pub fn try_lab(bench: &Bench<'_>, lab: &Lab, selection: Selection<'_>) -> Result<Findings, Text> {
+    let subject = subject(bench, lab, selection)?;
+    let tasks = selected_tasks(lab, &subject.name, selection.trial)?;
+    let stage = Stage { cluster: lab.cluster.clone(), subject };
+    let checks =
+        Vec::from_iter(tasks.iter().flat_map(|task| task.checks.iter().map(move |check| (task, check))));
+    let have_passed = Vec::from_iter(checks.iter().map(|_| OnceLock::new()));
+    let findings = in_parallel(checks.iter().zip(&have_passed), |((task, check), has_passed)| {
+        let _fallback = FailsUnlessSet(has_passed);
+        let mut awaited = checks.iter().zip(&have_passed).filter(|((other_task, other), _)| {
+            let is_named = |name: &String| {
+                *name == other.id && other_task.id == task.id
+                    || *name == format!("{}/{}", other_task.id, other.id)
+            };
+            check.after.iter().any(is_named)
+        });
+        let may_run = awaited.all(|(_, has_passed)| *has_passed.wait());
+        let finding = if may_run { try_check(bench, &stage, check, selection) } else { Finding::NotTried };
+        has_passed.get_or_init(|| finding.has_passed());
+        finding
+    });
+    let report = Report {
+        lab: lab.metadata.name.clone(),
+        title: lab.title.clone(),
+        points_max: lab.points_max(),
+        warnings: bench.warnings(),
+        ..Report::default()
+    };
+    Ok(Findings::new(report, &tasks, findings))
+}
+
+/// After a panic in one trial, the trials that wait for it must not wait for ever.
+struct FailsUnlessSet<'a>(&'a OnceLock<bool>);
+
+impl Drop for FailsUnlessSet<'_> {
+    fn drop(&mut self) {
+        self.0.get_or_init(|| false);
+    }
+}
+
+fn program_of(check: &Check) -> Option<&str> {
+    check.trial.as_ref()?.program.as_deref()
+}
+
+fn subject(bench: &Bench<'_>, lab: &Lab, selection: Selection<'_>) -> Result<Subject, Text> {
+    let is_selected = |check: &&Check| selection.trial.is_some_and(|id| id == check.id);
+    let tried = lab.checks().filter(is_selected).chain(lab.checks()).filter_map(program_of);
+    let mut programs =
+        selection.program.into_iter().chain(tried).map(|name| (name, &lab.cluster.programs[name]));
+    let (name, spec) = programs.find(|(_, spec)| spec.can_be_command()).ok_or_else(|| {
+        text!(
+            "the lab {lab} has no trials of a controller, so it cannot test a command",
+            lab = lab.metadata.name
+        )
+    })?;
+    Ok(Subject { name: name.to_owned(), spec: spec.clone(), patience: bench.options.patience })
+}
+
+/// Returns the tasks with only the selected trials. These do not wait for a check that is left out.
+fn selected_tasks(lab: &Lab, program: &str, id: Option<&str>) -> Result<Vec<Task>, Text> {
+    let mut tasks = lab.tasks.clone();
+    for Task { checks, .. } in &mut tasks {
+        checks.retain(|check| program_of(check) == Some(program) && id.is_none_or(|id| id == check.id));
+        let ids = Vec::from_iter(checks.iter().map(|check| check.id.clone()));
+        for check in checks {
+            check.after.retain(|name| name.contains('/') || ids.contains(name));
+        }
+    }
+    tasks.retain(|task| !task.checks.is_empty());
+    if tasks.is_empty() {
+        let ids =
+            lab.checks().filter(|check| program_of(check) == Some(program)).map(|check| check.id.as_str());
+        let (id, ids) = (id.unwrap_or_default(), Vec::from_iter(ids).join(", "));
+        return Err(text!("there is no trial `{id}`; there are {ids}"));
+    }
+    Ok(tasks)
+}
+
+fn try_check(bench: &Bench<'_>, stage: &Stage, check: &Check, selection: Selection<'_>) -> Finding {
+    let trial = check.trial.as_ref().expect("only trials are selected");
+    let play = async |cluster: Cluster, case: &Case| stage.subject.attempt(cluster, check, case).await;
+    let undisturbed = match bench.try_case(stage, &Case::default(), &play) {
+        Finding::Decided(attempt) if attempt.has_passed() => attempt,
+        other => return other,
+    };
+    let cases = match selection.seed {
+        Some(seed) => vec![undisturbed.case_of_seed(trial, seed)],
+        None => undisturbed.cases(trial, selection.seeds),
+    };
+    // A run with one fault is easier to understand, so the seeds come after those.
+    let (seeded, single): (Vec<Case>, Vec<Case>) = cases.into_iter().partition(|case| case.seed > 0);
+    let failure = [single, seeded].iter().find_map(|cases| bench.first_failure(stage, cases, &play));
+    failure.unwrap_or(Finding::Decided(undisturbed))
+}

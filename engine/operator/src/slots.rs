@@ -1,0 +1,68 @@
+//! Limits the runs that go on at once. Most of a run is waiting, so many can, but only as many start as there are processors.
+
+use parking_lot::{Condvar, Mutex};
+
+#[derive(Debug)]
+pub(crate) struct Slots {
+    state: Mutex<State>,
+    changed: Condvar,
+}
+
+#[derive(Debug)]
+struct State {
+    running: usize,
+    running_max: usize,
+    starting: usize,
+    starting_max: usize,
+}
+
+/// The permission for one run.
+pub(crate) struct Slot<'a> {
+    slots: &'a Slots,
+    is_starting: bool,
+    /// Whether other runs were allowed beside this one.
+    pub is_shared: bool,
+}
+
+impl Slots {
+    pub fn new(running_max: usize) -> Slots {
+        let starting_max = std::thread::available_parallelism().map_or(1, usize::from);
+        Slots {
+            state: Mutex::new(State { running: 0, running_max, starting: 0, starting_max }),
+            changed: Condvar::new(),
+        }
+    }
+
+    pub fn acquire(&self) -> Slot<'_> {
+        let mut state = self.state.lock();
+        self.changed.wait_while(&mut state, |state| {
+            state.running >= state.running_max || state.starting >= state.starting_max
+        });
+        state.running += 1;
+        state.starting += 1;
+        Slot { slots: self, is_starting: true, is_shared: state.running_max > 1 }
+    }
+
+    /// Returns whether that is fewer than before.
+    pub fn allow_at_most(&self, runs: usize) -> bool {
+        let running_max = &mut self.state.lock().running_max;
+        std::mem::replace(running_max, runs.min(*running_max)) > runs
+    }
+}
+
+impl Slot<'_> {
+    pub fn note_started(&mut self) {
+        if std::mem::take(&mut self.is_starting) {
+            self.slots.state.lock().starting -= 1;
+            self.slots.changed.notify_all();
+        }
+    }
+}
+
+impl Drop for Slot<'_> {
+    fn drop(&mut self) {
+        self.note_started();
+        self.slots.state.lock().running -= 1;
+        self.slots.changed.notify_all();
+    }
+}
