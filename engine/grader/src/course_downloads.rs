@@ -277,7 +277,7 @@ mod tests {
             name: name.to_owned(),
             number: number.to_owned(),
             points_max: 1,
-            programs: vec![format!("{name}-controller")],
+            programs: vec![format!("{name}-controller.js")],
         };
         let labs = [("dns", "1.1"), ("web", "1.2")].map(lab);
         let course = CourseDownloads::open(dir.path(), &labs, &Roster::default()).unwrap();

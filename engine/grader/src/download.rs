@@ -5,6 +5,7 @@ use std::ffi::OsString;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use labkit_lab::LabFolder;
 use labkit_lab::report::{Platform, Source};
 
 use crate::gradescope_export::{METADATA, METADATA_MAX, Metadata};
@@ -60,6 +61,8 @@ struct Folder {
     /// Path within `tree`.
     at: PathBuf,
     entries: Vec<Entry>,
+    /// Those that count beside [`SUBMISSION_ENDINGS`].
+    endings: Vec<String>,
 }
 
 /// Why a folder cannot be graded.
@@ -80,7 +83,17 @@ impl From<io::Error> for ClassError {
 impl Download {
     /// Finds the submissions in a folder or ZIP file: those of a class, or a single one. `student` names its student.
     pub fn open(path: &Path, lab: &str, student: Option<&str>) -> Result<Download, ClassError> {
-        let folder = Folder::open(path)?;
+        Download::of_folder(Folder::open(path)?, lab, student)
+    }
+
+    /// Like [`Download::open`]. If the lab takes a controller in another language, a file such as `kim.py` counts, too.
+    pub fn of_lab(path: &Path, lab: &LabFolder, student: Option<&str>) -> Result<Download, ClassError> {
+        let endings =
+            lab.command_files.keys().filter_map(|file| Some(file[file.rfind('.')?..].to_lowercase()));
+        Download::of_folder(Folder { endings: endings.collect(), ..Folder::open(path)? }, lab.name(), student)
+    }
+
+    fn of_folder(folder: Folder, lab: &str, student: Option<&str>) -> Result<Download, ClassError> {
         if folder.is_single_submission(lab, student.is_some())? {
             let source =
                 student.map_or_else(|| folder.source(), |student| named(&readable(student.as_ref())));
@@ -165,7 +178,7 @@ impl Folder {
             at = PathBuf::new();
         }
         let entries = tree.entries(&at)?;
-        Ok(Folder { path, tree, at, entries })
+        Ok(Folder { path, tree, at, entries, endings: Vec::new() })
     }
 
     /// Whether the folder is a single submission. If the student is named, every folder without submissions counts as
@@ -207,7 +220,7 @@ impl Folder {
                 break;
             }
             if self.is_class(&at, &entries)? {
-                return Ok(Folder { path, tree: self.tree, at, entries });
+                return Ok(Folder { path, at, entries, ..self });
             }
         }
         Ok(self)
@@ -222,11 +235,12 @@ impl Folder {
             entry.kind == EntryKind::File
                 && (name.ends_with(".zip")
                     || is_source(&name)
+                    || self.has_own_ending(&name)
                     || is_submission_file(&self.tree, &at.join(&entry.name)))
         };
         Ok(entries.iter().any(has_owner)
             || has_submissions(&self.tree, at)?
-            || is_in_several_folders(&self.tree, at, is_source)?
+            || is_in_several_folders(&self.tree, at, |name| is_source(name) || self.has_own_ending(name))?
             || entries.iter().filter(is_own).take(2).count() > 1
             || self.repeats_objects(at, entries))
     }
@@ -273,7 +287,9 @@ impl Folder {
                     upload.source.upload = Some(name.clone());
                 }
                 upload.sequence = upload.sequence.max(sequence);
-            } else if entry.kind == EntryKind::File && has_submission_ending(&name) {
+            } else if entry.kind == EntryKind::File
+                && (has_submission_ending(&name) || self.has_own_ending(&name))
+            {
                 let mut upload = Upload::new(named(student_of_file(&name)), path);
                 if has_several_authors && is_submission_name(&name) {
                     upload.name_after_its_author();
@@ -287,6 +303,10 @@ impl Folder {
         uploads.extend(by_student.into_values());
         mark_hidden_names(&mut uploads);
         Ok(Download { uploads, ignored })
+    }
+
+    fn has_own_ending(&self, name: &str) -> bool {
+        self.endings.iter().any(|ending| name.to_lowercase().ends_with(ending))
     }
 
     fn gradescope_metadata(&self) -> io::Result<BTreeMap<String, Metadata>> {

@@ -16,9 +16,16 @@ cluster:
   apiServer: {}
   programs:
     databases: {role: controller, for: Database, skeleton: databases.js}
-setup: &setup
+inputs:
+  # The Database beside default/orders has the same name, the same namespace, or neither.
+  namespace: {choice: [staging, default, default-2]}
+  name: {choice: [orders, orders-2, order]}
+  outage: {choice: [none, provider]}
+  finalizer: {choice: [billing.example/invoice, shop.example/instance-backup, billing.example/instance]}
+setup:
   - create: {file: kinds.yaml}
-  - create:
+  - &other-team
+    create:
       manifest: {apiVersion: cloud.example/v1, kind: Instance, metadata: {name: db-analytics, labels: {team: analytics}}}
 tasks:
   - id: create
@@ -37,14 +44,14 @@ tasks:
         trial:
           program: databases
           does:
-            en: We created a Database orders in each of the namespaces default and staging.
-            ko: 네임스페이스 default와 staging에 Database orders를 하나씩 만들었습니다.
-          setup: *setup
+            en: We created the Databases default/orders and ${namespace}/${name}.
+            ko: Database 두 개(default/orders, ${namespace}/${name})를 만들었습니다.
+          setup: [*other-team]
           steps:
-            - create: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: staging}}}
+            - apply: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: "${namespace}"}}}
             - &create-orders
               create: {manifest: {apiVersion: shop.example/v1, kind: Database, metadata: {name: orders}}}
-            - create: {manifest: {apiVersion: shop.example/v1, kind: Database, metadata: {name: orders, namespace: staging}}}
+            - create: {manifest: {apiVersion: shop.example/v1, kind: Database, metadata: {name: "${name}", namespace: "${namespace}"}}}
           faults: [crash, lostReply]
           quiet: true
           checks:
@@ -69,11 +76,11 @@ tasks:
                     - en: "A Database has no status.instanceId."
                       ko: "status.instanceId가 없는 Database가 있습니다."
                 - cel: "[one, other].map(d, d.status.instanceId).sort() == instances.map(i, i.metadata.name).sort()"
-                  objects: {one: Database/orders, other: Database/orders -n staging, instances: *instances}
+                  objects: {one: Database/orders, other: "Database/${name} -n ${namespace}", instances: *instances}
                   says:
                     - when: "one.status.instanceId == other.status.instanceId"
-                      en: "default/orders and staging/orders share the instance ${one.status.instanceId}; each needs its own."
-                      ko: "default/orders와 staging/orders가 같은 인스턴스(${one.status.instanceId})를 씁니다. 각자 하나씩 있어야 합니다."
+                      en: "default/orders and ${namespace}/${name} share the instance ${one.status.instanceId}; each needs its own."
+                      ko: "두 Database(default/orders, ${namespace}/${name})가 같은 인스턴스(${one.status.instanceId})를 씁니다. 각자 하나씩 있어야 합니다."
                     - en: "The Databases name ${one.status.instanceId} and ${other.status.instanceId}, but the program's instances are ${instances.map(i, i.metadata.name)}."
                       ko: "Database에 기록된 ID는 ${one.status.instanceId}, ${other.status.instanceId}인데, 프로그램의 인스턴스는 ${instances.map(i, i.metadata.name)}입니다."
             - &analytics
@@ -104,9 +111,9 @@ tasks:
         trial:
           program: databases
           does:
-            en: We created the Database orders, gave your program 2 minutes to create its instance, and deleted the Database.
-            ko: Database orders를 만들고, 프로그램이 인스턴스를 만들 때까지 최대 2분을 기다린 뒤 Database를 지웠습니다.
-          setup: *setup
+            en: We created the Database orders, gave your program 2 minutes to create its instance, and deleted the Database. If the input outage is provider, the provider then answered 429 for 2 seconds.
+            ko: Database orders를 만들고, 프로그램이 인스턴스를 만들 때까지 최대 2분을 기다린 뒤 Database를 지웠습니다. outage 입력이 provider인 실행에서는 그 뒤 2초 동안 프로바이더가 429로 응답했습니다.
+          setup: [*other-team]
           # If a wait times out, the checks say why.
           mayFail: true
           steps:
@@ -116,9 +123,13 @@ tasks:
                 until: {cel: "orders != null && orders.?status.?instanceId.orValue('') != ''", objects: {orders: Database/orders}}
                 atMost: 2m
             - wait: 2s
+            - only: &outage {outage: provider}
+              fault: {id: busy, api: {target: program/databases, effect: tooManyRequests, resource: instances}}
             - &delete-orders
               delete: {kind: Database, name: orders}
-          faults: [downtime, serverError]
+            - {only: *outage, fastForward: 2s}
+            - {only: *outage, heal: busy}
+          faults: [downtime, serverError, tooManyRequests]
           checks:
             - &created
               title: {en: The Database gets an instance, ko: Database에 인스턴스가 생긴다}
@@ -152,7 +163,7 @@ tasks:
           does:
             en: We created the Database orders, and deleted it half a second later.
             ko: Database orders를 만들고 0.5초 뒤에 지웠습니다.
-          setup: *setup
+          setup: [*other-team]
           # A crashed program restarts after a second, so the deletion falls into that gap.
           steps: [*create-orders, wait: 500ms, *delete-orders]
           faults: [crash]
@@ -173,9 +184,9 @@ tasks:
         trial:
           program: databases
           does:
-            en: We created orders with the finalizer audit.example/log, added billing.example/invoice 2 seconds later, gave your program time to create the instance, and deleted orders.
-            ko: 파이널라이저 audit.example/log가 있는 orders를 만들고, 2초 뒤에 billing.example/invoice를 추가하고, 프로그램이 인스턴스를 만들 시간을 준 뒤 orders를 지웠습니다.
-          setup: *setup
+            en: We created orders with the finalizer audit.example/log, added ${finalizer} 2 seconds later, gave your program time to create the instance, and deleted orders.
+            ko: 파이널라이저 audit.example/log가 있는 orders를 만들고, 2초 뒤에 ${finalizer} 파이널라이저를 추가하고, 프로그램이 인스턴스를 만들 시간을 준 뒤 orders를 지웠습니다.
+          setup: [*other-team]
           mayFail: true
           steps:
             - &create-audited
@@ -184,7 +195,7 @@ tasks:
             - wait: 2s
             - kubectl: >-
                 patch database orders --type=json
-                -p '[{"op": "add", "path": "/metadata/finalizers/-", "value": "billing.example/invoice"}]'
+                -p '[{"op": "add", "path": "/metadata/finalizers/-", "value": "${finalizer}"}]'
             - *wait-for-id
             - wait: 2s
             - *delete-orders
@@ -192,6 +203,13 @@ tasks:
           quiet: true
           checks:
             - *created
+            - title: {en: The program adds a finalizer of its own, ko: 프로그램이 자기 파이널라이저를 추가한다}
+              sometime: task
+              cel: "orders != null && orders.metadata.?finalizers.orValue([]).exists(f, !(f in ['audit.example/log', '${finalizer}']))"
+              objects: *objects
+              says:
+                - en: "orders never had a finalizer of your program. The others can remove theirs before the instance is deleted."
+                  ko: "orders에 프로그램의 파이널라이저가 붙은 적이 없습니다. 다른 컨트롤러는 인스턴스가 지워지기 전에 자기 파이널라이저를 제거할 수 있습니다."
             - title: {en: Only the two other finalizers are left, ko: 다른 파이널라이저 두 개만 남았다}
               eventually: 2m
               of: Database/orders
@@ -204,16 +222,16 @@ tasks:
                   says:
                     - en: "orders has lost the finalizer audit.example/log."
                       ko: "orders에서 파이널라이저 audit.example/log가 없어졌습니다."
-                - has: {fields: {metadata: {finalizers: [billing.example/invoice]}}}
+                - has: {fields: {metadata: {finalizers: ["${finalizer}"]}}}
                   says:
-                    - en: "orders has lost the finalizer billing.example/invoice."
-                      ko: "orders에서 파이널라이저 billing.example/invoice가 없어졌습니다."
+                    - en: "orders has lost the finalizer ${finalizer}, which belongs to another controller."
+                      ko: "orders에서 다른 컨트롤러의 파이널라이저(${finalizer})가 없어졌습니다."
                 - gone: *instances
                   says:
                     - objects: *objects
                       en: "orders is being deleted, but its instance ${instances.map(i, i.metadata.name)} still exists. Delete it without waiting for the other finalizers."
                       ko: "orders는 삭제 중인데 인스턴스(${instances.map(i, i.metadata.name)})가 아직 남아 있습니다. 다른 파이널라이저를 기다리지 말고 지우세요."
-                - has: {fields: {metadata: {finalizers: {$exactly: [audit.example/log, billing.example/invoice]}}}}
+                - has: {fields: {metadata: {finalizers: {$exactly: [audit.example/log, "${finalizer}"]}}}}
   - id: retain
     title: {en: Keep the data, ko: 데이터 남겨 두기}
     hints:
@@ -241,7 +259,7 @@ tasks:
           does:
             en: We created and deleted a Database orders with the policy Retain, and then another orders with the policy Delete.
             ko: 정책이 Retain인 Database orders를 만들었다 지우고, 이어서 정책이 Delete인 orders를 만들었다 지웠습니다.
-          setup: *setup
+          setup: [*other-team]
           mayFail: true
           steps:
             - &create-retained
@@ -305,12 +323,12 @@ tasks:
         trial:
           program: databases
           does:
-            en: While your program was down, we switched orders from Delete to Retain and drafts from Retain to Delete, and deleted both.
-            ko: 프로그램이 내려가 있는 동안 orders는 Delete에서 Retain으로, drafts는 Retain에서 Delete로 바꾸고 둘 다 지웠습니다.
-          setup: *setup
+            en: While your program was down, we switched orders from Delete to Retain and drafts from Retain to Delete, and deleted both. orders also had the finalizer audit.example/log.
+            ko: 프로그램이 내려가 있는 동안 orders는 Delete에서 Retain으로, drafts는 Retain에서 Delete로 바꾸고 둘 다 지웠습니다. orders에는 파이널라이저 audit.example/log도 있었습니다.
+          setup: [*other-team]
           mayFail: true
           steps:
-            - *create-orders
+            - *create-audited
             - *wait-for-id
             - kubectl: annotate instances --field-selector=metadata.name!=db-analytics cloud.example/data=old
             - create:
@@ -333,11 +351,19 @@ tasks:
                   says:
                     - en: "The program has deleted the instance of orders, although the policy was Retain by then."
                       ko: "정책이 이미 Retain으로 바뀌었는데도 프로그램이 orders의 인스턴스를 지웠습니다."
-                - gone: Database
+                - gone: Database/drafts
                 - has: {of: *instances, count: 1}
                   says:
                     - en: "drafts is gone, and its policy was Delete by then, but the provider still bills you for its instance."
                       ko: "drafts는 정책이 Delete로 바뀐 뒤에 사라졌는데 그 인스턴스에는 계속 요금이 나갑니다."
+            - title: {en: orders waits only for audit, ko: orders는 audit만 기다린다}
+              eventually: 60s
+              has: {of: Database/orders, fields: {metadata: {finalizers: {$exactly: [audit.example/log]}}}}
+              says:
+                - when: "orders == null"
+                  objects: *objects
+                  en: "orders is gone, although audit never removed its finalizer. The program has removed it."
+                  ko: "audit이 파이널라이저를 제거하지 않았는데 orders가 사라졌습니다. 프로그램이 제거한 것입니다."
       - id: successor
         title: {en: A write for a deleted Database does not hit its successor, ko: 지워진 Database에 보낸 쓰기가 새 Database를 바꾸지 않는다}
         points: 1
@@ -353,7 +379,7 @@ tasks:
               프로그램의 Database 쓰기가 3초씩 걸리는 동안 orders의 파이널라이저를 직접 제거해서 지우고, 두 번째 orders를 만들었습니다.
               나중에는 Database의 변경이 캐시에 5초 늦게 도착하게 했습니다. 두 번째 orders를 지우고, 삭제를 기다리는 동안 레이블을
               붙였습니다. 그것이 사라지자마자 파이널라이저 audit.example/log가 있는 세 번째 orders를 만들었습니다.
-          setup: *setup
+          setup: [*other-team]
           mayFail: true
           steps:
             - fault: {id: slow, api: {target: program/databases, effect: delay, resource: databases, by: 3s}}

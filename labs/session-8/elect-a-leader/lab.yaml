@@ -14,9 +14,14 @@ cluster:
   apiServer: {}
   programs:
     clerk: {role: process, replicas: 2, watches: [Lease, Ledger], skeleton: clerk.js}
+inputs:
+  # The abandoned Lease. Its holder can resemble a replica, or be a replica that has restarted.
+  holder: {choice: [clerk-7, clerk-0, clerk-10, clerk-1]}
+  term: {integer: [4, 120]}
+  # The error of clerk-1's clock.
+  skew: {choice: [10m, -10m, 20s, -45s, 8h, -8h]}
 setup:
-  - &kind
-    apply: {file: ledger-crd.yaml}
+  - apply: {file: ledger-crd.yaml}
   - &ledger
     apply: {manifest: {apiVersion: example.com/v1, kind: Ledger, metadata: {name: sales}, spec: {entries: []}}}
 # Each trial has `mayFail`: a wait that runs out is no error, and a check then says what is missing.
@@ -37,7 +42,7 @@ tasks:
         trial:
           program: clerk
           does: {en: We started both replicas., ko: 두 레플리카를 시작했습니다.}
-          setup: &setup [*kind, *ledger]
+          setup: &setup [*ledger]
           mayFail: true
           steps:
             - &three-entries
@@ -214,6 +219,12 @@ tasks:
               says:
                 - en: "The leader wrote ${size(ledger.spec.entries)} entries in 35 seconds; expected one every five seconds."
                   ko: "리더가 35초 동안 항목을 ${size(ledger.spec.entries)}개 기록했습니다. 5초에 하나씩 기록해야 합니다."
+            - title: {en: The leader renews in each round, ko: 리더가 라운드마다 갱신한다}
+              cel: leases.map(l, l.value.spec.renewTime).distinct().size() >= 6
+              history: *leases
+              says:
+                - en: "The Lease got ${leases.map(l, l.value.spec.renewTime).distinct().size()} values of renewTime in 35 seconds; expected one every five seconds."
+                  ko: "35초 동안 renewTime이 ${leases.map(l, l.value.spec.renewTime).distinct().size()}번 기록되었습니다. 5초마다 갱신해야 합니다."
       - id: race
         title: {en: Only one of two candidates wins, ko: 두 후보 중 하나만 이긴다}
         points: 2
@@ -221,23 +232,33 @@ tasks:
         trial:
           program: clerk
           does:
-            en: We started both replicas with a Lease that a dead clerk-7 holds in term 4.
-            ko: 죽은 clerk-7이 TERM 4의 Lease를 가진 상태에서 두 레플리카를 시작했습니다.
+            en: We started both replicas with a Lease that ${holder} had held in term ${term}, and two Leases of other programs.
+            ko: 버려진 Lease(보유자 ${holder}, TERM ${term})와 다른 프로그램의 Lease 두 개가 있는 상태에서 두 레플리카를 시작했습니다.
           setup:
-            - *kind
             - *ledger
             - create:
                 manifest:
-                  apiVersion: coordination.k8s.io/v1
-                  kind: Lease
-                  metadata: {name: clerk}
-                  spec: {holderIdentity: clerk-7, leaseDurationSeconds: 15, leaseTransitions: 4, renewTime: "2020-01-01T00:00:00.000000Z"}
+                  - &abandoned
+                    apiVersion: coordination.k8s.io/v1
+                    kind: Lease
+                    metadata: {name: clerk}
+                    spec: {holderIdentity: "${holder}", leaseDurationSeconds: 15, leaseTransitions: "${term}", renewTime: "2020-01-01T00:00:00.000000Z"}
+                  - {<<: *abandoned, metadata: {name: auditor}}
+                  - {<<: *abandoned, metadata: {name: clerk, namespace: kube-system}}
           mayFail: true
           steps:
             # The delay makes the replicas collide even if their rounds begin at different times.
             - fault: {id: late, api: {target: program/clerk, effect: delay, resource: leases, write: 1, by: 7s}}
             - *three-entries
-          checks: [*lease-rules, *ledger-rules, *progress]
+          checks:
+            - title: {en: The Leases of others are left alone, ko: 다른 프로그램의 Lease는 건드리지 않는다}
+              unchanged: {of: [lease/auditor, lease/clerk -n kube-system]}
+              says:
+                - en: A replica wrote to default/auditor or kube-system/clerk. Its Lease is clerk in the namespace default.
+                  ko: 레플리카가 default/auditor나 kube-system/clerk를 바꿨습니다. 써야 할 Lease는 네임스페이스 default의 clerk입니다.
+            - *lease-rules
+            - *ledger-rules
+            - *progress
       - id: cut-off
         title: {en: A leader that cannot renew steps down, ko: 갱신하지 못하는 리더는 물러난다}
         points: 2
@@ -284,19 +305,19 @@ tasks:
         ko: "`lead` 바깥에 변수 두 개를 두세요. 마지막으로 본 `metadata.resourceVersion`과, 그것을 처음 본 때의 `Date.now()`입니다. 버전이 달라질 때마다 둘 다 새로 적으세요. 그 시각에서 15,000밀리초가 지나면 Lease가 만료된 것입니다."
     checks:
       - id: fast-standby
-        title: {en: A standby with a fast clock leaves the leader alone, ko: 시계가 빠른 대기 레플리카가 리더를 밀어내지 않는다}
+        title: {en: A standby with a wrong clock leaves the leader alone, ko: 시계가 틀린 대기 레플리카가 리더를 밀어내지 않는다}
         points: 2
         trial:
           program: clerk
           does:
-            en: We set the clock of clerk-1 ten minutes ahead, and let clerk-0 lead.
-            ko: clerk-1의 시계를 10분 빠르게 맞추고 clerk-0을 리더로 만들었습니다.
+            en: We shifted the clock of clerk-1 by ${skew}, and let clerk-0 lead.
+            ko: clerk-1의 시계를 ${skew}만큼 어긋나게 맞추고 clerk-0을 리더로 만들었습니다.
           setup: *setup
           mayFail: true
           # The replica is down while its clock is set, so it never sees the time jump.
           steps:
             - *hold-back
-            - &skew {fault: {id: skew, clockSkew: {target: program/clerk-1, by: 10m}}}
+            - &skew {fault: {id: skew, clockSkew: {target: program/clerk-1, by: "${skew}"}}}
             - *until-0
             - heal: held-back
           checks:
@@ -310,13 +331,13 @@ tasks:
             - *ledger-rules
             - *progress
       - id: fast-leader
-        title: {en: A dead leader with a fast clock is replaced, ko: 시계가 빠른 리더도 죽으면 교체된다}
+        title: {en: A dead leader with a wrong clock is replaced, ko: 시계가 틀린 리더도 죽으면 교체된다}
         points: 2
         trial:
           program: clerk
           does:
-            en: We set the clock of clerk-1 ten minutes ahead. We killed clerk-0, so clerk-1 had to take over. Then we restarted clerk-0, and killed clerk-1.
-            ko: clerk-1의 시계를 10분 빠르게 맞췄습니다. clerk-0을 죽여서 clerk-1이 인수해야 하는 상황을 만들었습니다. 그다음 clerk-0을 다시 시작하고 clerk-1을 죽였습니다.
+            en: We shifted the clock of clerk-1 by ${skew}. We killed clerk-0, so clerk-1 had to take over. Then we restarted clerk-0, and killed clerk-1.
+            ko: clerk-1의 시계를 ${skew}만큼 어긋나게 맞췄습니다. clerk-0을 죽여서 clerk-1이 인수해야 하는 상황을 만들었습니다. 그다음 clerk-0을 다시 시작하고 clerk-1을 죽였습니다.
           setup: *setup
           mayFail: true
           steps:

@@ -15,6 +15,14 @@ cluster:
   apiServer: {flags: {disable-admission-plugins: "ServiceAccount,TaintNodesByCondition"}}
   programs:
     packer: {role: scheduler, skeleton: packer.js}
+inputs:
+  # Each is more than worker2 has left, some by only one millicore or one byte.
+  cpu: {choice: [750m, 601m, "1"]}
+  memory: {choice: [2560Mi, 2200M, "2147483649", 2097153Ki, 3G]}
+  # The pod in kube-system.
+  neighbor: {choice: [agent, two-containers, small]}
+  phase: {choice: [Running, Unknown, Pending]}
+  rival: {choice: [none, binds-job-6]}
 setup:
   - &two-nodes
     create:
@@ -31,7 +39,7 @@ setup:
     create:
       manifest:
         - &worker3 {apiVersion: v1, kind: Node, metadata: {name: worker3}, status: *node}
-        - {apiVersion: v1, kind: Node, metadata: {name: worker4}, status: *node}
+        - &worker4 {apiVersion: v1, kind: Node, metadata: {name: worker4}, status: *node}
         - apiVersion: v1
           kind: Pod
           metadata: {name: web}
@@ -55,8 +63,8 @@ tasks:
         en: "Log what your program believes is free on each node. `labkit trial` shows these lines next to the bindings."
         ko: "프로그램이 계산한 노드별 여유 자원을 로그로 남기세요. `labkit trial`이 그 로그를 바인딩과 함께 보여 줍니다."
       - afterFailed: freed
-        en: "A pod that has finished keeps its `spec.nodeName`, so look at `status.phase`. If `api.bind` throws, do not swallow the error: it is what makes labkit call you again."
-        ko: "끝난 Pod에도 `spec.nodeName`은 남아 있으므로 `status.phase`를 보세요. `api.bind`가 던진 오류를 삼키면 안 됩니다. 그 오류가 있어야 labkit이 함수를 다시 호출합니다."
+        en: "A pod that has finished keeps its `spec.nodeName`, so look at `status.phase`. If `api.bind` throws, do not swallow the error: it is what makes labkit call you again. If a pod has a `spec.nodeName`, it counts there, whichever node you had chosen."
+        ko: "끝난 Pod에도 `spec.nodeName`은 남아 있으므로 `status.phase`를 보세요. `api.bind`가 던진 오류를 삼키면 안 됩니다. 그 오류가 있어야 labkit이 함수를 다시 호출합니다. `spec.nodeName`이 있는 Pod는 여러분이 어느 노드를 골랐든 그 노드에서 세야 합니다."
       - en: "Write `requested(pod, resource)`, which adds up all containers. Then write `free(node, resource)`: the allocatable amount, minus `requested` of each unfinished pod on the node. Bind to a node without `spec.unschedulable` where `requested <= free` for both `cpu` and `memory`."
         ko: "모든 컨테이너의 요청량을 더하는 `requested(pod, resource)`를 만드세요. 그다음 allocatable에서 그 노드에 있는 끝나지 않은 Pod의 `requested`를 모두 뺀 `free(node, resource)`를 만드세요. `spec.unschedulable`이 아니고 `cpu`와 `memory` 모두 `requested <= free`인 노드에 바인딩하면 됩니다."
     checks:
@@ -66,16 +74,18 @@ tasks:
         trial:
           program: packer
           does:
-            en: We cordoned worker1, and created pods of several sizes. The first two fit on worker2, and would leave 1100m of CPU and 2Gi for each of the last three.
-            ko: worker1을 cordon하고 여러 크기의 Pod를 만들었습니다. 처음 두 Pod를 worker2에 배정하면 마지막 세 Pod가 올 때마다 CPU 1100m과 2Gi가 남는 크기입니다.
+            en: We cordoned worker1, and created pods of several sizes. The node tiny has only 800m of CPU and 1Gi. The first two pods fit on worker2, and would leave 1100m and 2Gi for each of the last three.
+            ko: worker1을 cordon하고 여러 크기의 Pod를 만들었습니다. 노드 tiny에는 CPU 800m과 1Gi뿐입니다. 처음 두 Pod를 worker2에 배정하면 마지막 세 Pod가 올 때마다 CPU 1100m과 2Gi가 남는 크기입니다.
           setup:
             - *two-nodes
             - patch: {kind: Node, name: worker2, subresource: status, patch: {status: {allocatable: {cpu: 3300m, memory: 7Gi}}}}
             - create:
                 manifest:
+                  - {apiVersion: v1, kind: Node, metadata: {name: tiny}, status: {<<: *node, allocatable: {cpu: 800m, memory: 1Gi, pods: "110"}}}
+                  - {apiVersion: v1, kind: Pod, metadata: {name: not-yours}, spec: {containers: [{name: main, image: "nginx:1.27"}]}}
                   - apiVersion: v1
                     kind: Pod
-                    metadata: {name: agent, namespace: kube-system}
+                    metadata: {name: "${neighbor}", namespace: kube-system}
                     spec:
                       nodeName: worker2
                       containers:
@@ -85,6 +95,7 @@ tasks:
                     kind: Pod
                     metadata: {name: leaving, finalizers: [example.com/backup]}
                     spec: {nodeName: worker2, containers: [*half]}
+            - patch: {kind: Pod, name: "${neighbor}", namespace: kube-system, subresource: status, patch: {status: {phase: "${phase}"}}}
             - request: {method: DELETE, path: /api/v1/namespaces/default/pods/leaving}
           steps:
             - patch: {kind: Node, name: worker1, patch: {spec: {unschedulable: true}}}
@@ -110,7 +121,7 @@ tasks:
                   metadata: {name: exact}
                   spec:
                     schedulerName: packer
-                    containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: 1100m, memory: 2Gi}}}]
+                    containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: 1100m, memory: 2Gi}, limits: {cpu: "2", memory: 4Gi}}}]
             - wait: 10s
             - delete: {kind: Pod, name: exact, gracePeriodSeconds: 0}
             - wait: 1s
@@ -121,13 +132,13 @@ tasks:
                     metadata: {name: two-containers}
                     spec:
                       schedulerName: packer
-                      containers: [*half, {name: proxy, image: "nginx:1.27", resources: {requests: {cpu: 750m}}}]
+                      containers: [*half, {name: proxy, image: "nginx:1.27", resources: {requests: {cpu: "${cpu}"}}}]
                   - apiVersion: v1
                     kind: Pod
                     metadata: {name: much-memory}
                     spec:
                       schedulerName: packer
-                      containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: 250m, memory: 2560Mi}}}]
+                      containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: 250m, memory: "${memory}"}}}]
           checks:
             - &only-binds
               title: {en: The scheduler deletes no pod, ko: 스케줄러가 Pod를 지우지 않는다}
@@ -140,30 +151,41 @@ tasks:
                   ko: "cordon된 worker1에 배정된 Pod가 있습니다: ${pods.map(p, p.metadata.name)}"
             - title: {en: The pods that fit have a node, ko: 자리가 있는 Pod는 노드에 배정된다}
               pods: {of: pods -l fits=true, are: Scheduled}
+            - title: {en: A node needs room in both CPU and memory, ko: 노드에는 CPU와 메모리 모두 자리가 있어야 한다}
+              has: {of: pod/small, fields: {spec: {nodeName: {$not: tiny}}}}
+              says:
+                - en: The pod small requests 2Gi of memory, but it got the node tiny, which has only 1Gi.
+                  ko: 메모리를 2Gi 요청한 Pod small이 1Gi뿐인 노드 tiny에 배정되었습니다.
+            - title: {en: The pod of another scheduler is left alone, ko: 다른 스케줄러의 Pod는 건드리지 않는다}
+              pods: {of: pod/not-yours, are: Unscheduled}
+              says:
+                - en: The pod not-yours got a node, although its schedulerName is default-scheduler.
+                  ko: schedulerName이 default-scheduler인 Pod not-yours가 배정되었습니다.
             - title: {en: A pod that needs too much CPU waits, ko: CPU가 모자라면 Pod는 기다린다}
               pods: {of: pod/two-containers, are: Unscheduled}
               says:
                 - en: >-
-                    The pod two-containers requests 500m + 750m of CPU, but it got a node. worker2 has 3300m allocatable, and
-                    had given 700m to small, 500m + 500m to a pod in kube-system, and 500m to a pod that is being deleted.
+                    The pod two-containers requests 500m + ${cpu} of CPU, but it got a node. worker2 has 3300m allocatable, and
+                    had given 700m to small, 500m + 500m to the pod kube-system/${neighbor} in the phase ${phase}, and 500m to a
+                    pod that is being deleted.
                   ko: >-
-                    CPU를 500m + 750m 요청한 Pod two-containers가 배정되었습니다. worker2의 allocatable은 3300m이고, 이미 small이
-                    700m, kube-system의 Pod가 500m + 500m, 삭제 중인 Pod가 500m을 차지하고 있었습니다.
+                    CPU를 500m + ${cpu}만큼 요청한 Pod two-containers가 배정되었습니다. worker2의 allocatable은 3300m이고, 이미 small이
+                    700m, ${phase} 상태인 Pod(kube-system/${neighbor})가 500m + 500m, 삭제 중인 Pod가 500m을 차지하고 있었습니다.
             - title: {en: A pod that needs too much memory waits, ko: 메모리가 모자라면 Pod는 기다린다}
               pods: {of: pod/much-memory, are: Unscheduled}
               says:
-                - en: The pod much-memory requests 2560Mi of memory, but it got a node with only 2Gi left.
-                  ko: 메모리를 2560Mi 요청한 Pod much-memory가 2Gi밖에 남지 않은 노드에 배정되었습니다.
+                - en: The pod much-memory requests ${memory} of memory, and got a node, although none had more than 2Gi left.
+                  ko: 2Gi보다 많이 남은 노드가 없는데도 메모리를 ${memory}만큼 요청한 Pod much-memory가 배정되었습니다.
             - title: {en: A pod that fits exactly has a node, ko: 딱 맞게 들어가는 Pod도 배정된다}
               sometime: task
               pods: {of: pod/exact, fields: {spec: {nodeName: worker2}}}
               says:
                 - en: >-
-                    The pod exact requests 1100m of CPU and 2Gi, which is exactly what worker2 had left, but it got no node. Count in
-                    whole millicores, because fractions have rounding errors, and let a node become completely full.
+                    The pod exact requests 1100m of CPU and 2Gi, which is exactly what worker2 had left, but it got no node. Its limits
+                    do not count. Count in whole millicores, because fractions have rounding errors, and let a node become completely full.
                   ko: >-
-                    Pod exact의 요청량(CPU 1100m, 2Gi)은 worker2에 남은 양과 똑같은데도 배정되지 않았습니다. 소수에는 반올림 오차가
-                    있으니 정수인 밀리코어로 세고, 노드가 꽉 차는 것도 허용하세요.
+                    Pod exact의 요청량(CPU 1100m, 2Gi)은 worker2에 남은 양과 똑같은데도 배정되지 않았습니다. limits는 세지 않습니다.
+                    소수에는 반올림 오차가 있으니 정수인 밀리코어로 세고, 노드가 꽉 차는 것도 허용하세요.
       - id: freed
         title: {en: Room that becomes free is used again, ko: 자리가 나면 다시 사용한다}
         points: 3
@@ -171,8 +193,8 @@ tasks:
         trial:
           program: packer
           does:
-            en: We created five jobs while both nodes were full. Then old-1 succeeded, old-2 failed, old-3 was deleted, and worker3 joined.
-            ko: 두 노드가 가득 찬 상태에서 job 다섯 개를 만들었습니다. 그 뒤 old-1은 성공했고, old-2는 실패했고, old-3은 삭제되었고, worker3이 추가되었습니다.
+            en: We created five jobs while both nodes were full. Then old-1 succeeded, old-2 failed, old-3 was deleted, and worker3 joined. In a run with a rival, that scheduler then bound job-6 to worker4 while your bindings to worker1 were refused.
+            ko: 두 노드가 가득 찬 상태에서 job 다섯 개를 만들었습니다. 그 뒤 old-1은 성공했고, old-2는 실패했고, old-3은 삭제되었고, worker3이 추가되었습니다. 다른 스케줄러(rival)가 있는 실행에서는 worker1로 보낸 바인딩이 거부되는 동안 그 스케줄러가 job-6을 worker4에 배정했습니다.
           setup:
             - *two-nodes
             - create:
@@ -197,6 +219,22 @@ tasks:
             - delete: {kind: Pod, name: old-3, gracePeriodSeconds: 0}
             - wait: 2s
             - create: {manifest: *worker3}
+            # The program chooses worker1 for job-6, which ends up on worker4. Both nodes then have room for one more job.
+            - {only: &rival {rival: binds-job-6}, wait: 15s}
+            - {only: *rival, fault: {id: refused, api: {target: program/packer, effect: serverError, resource: pods}}}
+            - {only: *rival, delete: {kind: Pod, name: web, gracePeriodSeconds: 0}}
+            - {only: *rival, create: {manifest: &job-6 {apiVersion: v1, kind: Pod, metadata: {name: job-6}, spec: *job}}}
+            - {only: *rival, wait: 1s}
+            - {only: *rival, create: {manifest: *worker4}}
+            - only: *rival
+              request: {method: POST, path: /api/v1/namespaces/default/pods/job-6/binding, body: {metadata: {name: job-6}, target: {name: worker4}}}
+            - {only: *rival, wait: 1s}
+            - {only: *rival, heal: refused}
+            - only: *rival
+              create:
+                manifest:
+                  - {apiVersion: v1, kind: Pod, metadata: {name: job-7}, spec: *job}
+                  - {apiVersion: v1, kind: Pod, metadata: {name: job-8}, spec: *job}
           faults: [serverError]
           # From here on, each node has 4 CPUs, and each pod has one container that requests whole CPUs.
           checks:
@@ -388,7 +426,7 @@ tasks:
             - delete: {kind: Pod, name: job-1, gracePeriodSeconds: 0}
             - delete: {kind: Pod, name: job-2, gracePeriodSeconds: 0}
             - patch: {kind: Pod, name: job-3, subresource: status, patch: {status: {phase: Succeeded}}}
-            - create: {manifest: [*job-2, *job-5, {apiVersion: v1, kind: Pod, metadata: {name: job-6}, spec: *job}]}
+            - create: {manifest: [*job-2, *job-5, *job-6]}
             - wait: 2s
             - create: {manifest: *job-1}
           faults: [staleCache]

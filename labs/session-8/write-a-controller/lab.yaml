@@ -21,9 +21,14 @@ cluster:
       owns: [Deployment, Secret]
       skeleton: websites.js
       command: {file: websites.py, run: [kopf, run, --standalone, --all-namespaces, websites.py]}
+inputs:
+  namespace: {word: [4, 9]}
+  # Some names and images nearly equal shop and its nginx:1.27.
+  name: {choice: [blog, sho, shop-2]}
+  image: {choice: ["mirror.example:5000/nginx:1.27", nginx, "nginx:1.27-alpine", "nginx:1.26"]}
+  replicas: {choice: [3, 0, 12, 1]}
 setup:
-  - &definition
-    apply: {file: website-crd.yaml}
+  - apply: {file: website-crd.yaml}
   - &shop
     create: {manifest: {apiVersion: example.com/v1, kind: Website, metadata: {name: shop}, spec: {replicas: 2, image: "nginx:1.27"}}}
 tasks:
@@ -49,26 +54,24 @@ tasks:
         trial:
           program: websites
           does:
-            en: The Website shop existed when your program started. We added blog, and another shop in the namespace mall.
-            ko: 프로그램이 시작할 때 Website shop이 이미 있었습니다. 여기에 blog를 추가하고, 네임스페이스 mall에도 shop을 만들었습니다.
+            en: The Website shop existed when your program started. We added ${name}, and another shop in the namespace ${namespace}.
+            ko: 프로그램이 시작할 때 Website shop이 이미 있었습니다. 여기에 ${name} Website를 추가하고, ${namespace} 네임스페이스에도 shop을 만들었습니다.
           setup:
-            - *definition
             - *shop
-            - create: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: mall}}}
+            - create: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: "${namespace}"}}}
           steps:
-            - &blog
-              create: {manifest: {apiVersion: example.com/v1, kind: Website, metadata: {name: blog}, spec: {replicas: 1, image: "httpd:2.4"}}}
+            - create: {manifest: {apiVersion: example.com/v1, kind: Website, metadata: {name: "${name}"}, spec: {replicas: 1, image: "httpd:2.4"}}}
             - create:
-                namespace: mall
-                manifest: {apiVersion: example.com/v1, kind: Website, metadata: {name: shop}, spec: {replicas: 3, image: "nginx:1.26"}}
+                namespace: ${namespace}
+                manifest: {apiVersion: example.com/v1, kind: Website, metadata: {name: shop}, spec: {replicas: "${replicas}", image: "${image}"}}
           checks:
             - id: secret
               title: &one-each {en: Each Website has exactly one Secret, ko: Website마다 Secret이 정확히 하나 있다}
               eventually: 2m
               all:
                 - has: &shop-secret {of: secrets -l website=shop, count: 1}
-                - has: &blog-secret {of: secrets -l website=blog, count: 1}
-                - has: {of: secrets -n mall -l website=shop, count: 1}
+                - has: {of: "secrets -l website=${name}", count: 1}
+                - has: {of: "secrets -n ${namespace} -l website=shop", count: 1}
             - &deployment
               id: deployment
               title: {en: Each Website has the Deployment that it specifies, ko: Website마다 spec에 맞는 Deployment가 있다}
@@ -79,8 +82,8 @@ tasks:
                 && d.spec.replicas == w.spec.replicas && d.spec.template.spec.containers[0].image == w.spec.image))
               objects: &objects
                 sites: Website -A
-                deployments: deployments -A
-                secrets: secrets -A --field-selector metadata.name!=wiki-certs
+                deployments: deployments -A -l team!=other
+                secrets: secrets -A -l team!=other
               says:
                 - en: >-
                     The Website ${sites.filter(w, !deployments.exists(d, d.metadata.namespace == w.metadata.namespace
@@ -132,7 +135,8 @@ tasks:
                     && s.metadata.?labels.?website.orValue('') == w.metadata.name).exists(s,
                     w.spec.template.spec.containers[0].?envFrom.orValue([]).exists(e, e.?secretRef.?name.orValue('') == s.metadata.name)))[0].metadata.name}의
                     envFrom이 지금 있는 Website의 Secret을 가리키지 않습니다.
-            - title: {en: Each Website has its own password, ko: Website마다 비밀번호가 다르다}
+            - id: passwords
+              title: {en: Each Website has its own password, ko: Website마다 비밀번호가 다르다}
               after: [connected]
               cel: "secrets.all(s, s.?data.?password.orValue('') != '' && secrets.filter(t, t.?data.?password.orValue('') == s.data.password).size() == 1)"
               objects: *objects
@@ -141,6 +145,17 @@ tasks:
                   en: A Secret has no value under the key password.
                   ko: password 키에 값이 없는 Secret이 있습니다.
                 - {en: Two Secrets have the same password., ko: 두 Secret의 비밀번호가 같습니다.}
+            # Times and counters begin alike, and differ in a few characters of their base64. One similar pair can be chance.
+            - title: {en: The passwords are random, ko: 비밀번호가 무작위이다}
+              after: [passwords]
+              cel: >-
+                [secrets.map(s, s.data.password)].all(list, list.map(a, size(a)).distinct().size() == size(list)
+                || list.exists(a, list.exists(b, a != b && size(a) == size(b) && (size(a) < 12 || !b.startsWith(a.substring(0, 8))
+                || a.split('').transformList(i, c, c != b.charAt(i), c).size() > 4))))
+              objects: *objects
+              says:
+                - en: The passwords differ in only a few characters, so one gives the others away. The time or a counter is not random.
+                  ko: 비밀번호들이 몇 글자만 달라서 하나를 알면 나머지도 짐작할 수 있습니다. 시각이나 카운터는 무작위가 아닙니다.
             - &kept
               title: {en: No password changes, ko: 비밀번호가 바뀌지 않는다}
               changed: {of: secrets -A, how: updated, field: data.password, is: 0}
@@ -154,7 +169,7 @@ tasks:
           program: websites
           does: {en: We created the Website shop., ko: Website shop을 만들었습니다.}
           # Nothing is deleted here, and each run is cheaper without the garbage collector.
-          setup: &without-collector [{stop: controllerManager}, *definition]
+          setup: &without-collector [{stop: controllerManager}]
           steps: [*shop]
           faults: [crash, lostReply, serverError]
           checks:
@@ -196,26 +211,31 @@ tasks:
         trial:
           program: websites
           does:
-            en: We created the Websites shop and blog, and tried to add fields to their Deployments. Then we changed the image of shop, and scaled blog to 0.
-            ko: Website shop과 blog를 만들고 각 Deployment에 필드를 추가하는 요청을 보냈습니다. 그다음 shop의 이미지를 바꾸고 blog의 레플리카를 0으로 줄였습니다.
-          setup: [*definition]
+            en: We created the Websites shop and blog, and tried to add fields and a sidecar to their Deployments. Then we changed the image of shop, and scaled blog to 0.
+            ko: Website shop과 blog를 만들고 각 Deployment에 필드와 사이드카를 추가하는 요청을 보냈습니다. 그다음 shop의 이미지를 바꾸고 blog의 레플리카를 0으로 줄였습니다.
           mayFail: true
           steps:
             - *shop
-            - *blog
+            - &blog
+              create: {manifest: {apiVersion: example.com/v1, kind: Website, metadata: {name: blog}, spec: {replicas: 1, image: "httpd:2.4"}}}
             - &ready
               wait: {until: {cel: "deployments.size() >= sites.size() && secrets.size() >= sites.size()", objects: *objects}, atMost: 2m}
-            - patch: {kind: Deployment, name: shop, patch: {metadata: {annotations: {team: sales}}}}
+            - patch: {kind: Deployment, name: shop, patch: {metadata: {annotations: {team: sales}, labels: {tier: gold}}, spec: {minReadySeconds: 5}}}
             - patch: {kind: Deployment, name: blog, patch: {spec: {template: {metadata: {annotations: {team: press}}}}}}
             - kubectl: set env deployment/shop TZ=UTC
             - kubectl: >-
                 patch deployment shop --type=json
-                -p '[{"op": "add", "path": "/spec/template/spec/containers/0/envFrom/-", "value": {"configMapRef": {"name": "theme"}}}]'
+                -p '[{"op": "add", "path": "/spec/template/spec/containers/0/envFrom/-", "value": {"configMapRef": {"name": "theme"}}},
+                {"op": "add", "path": "/spec/template/spec/containers/-", "value": {"name": "metrics", "image": "nginx-exporter:1.4"}}]'
             - wait: 2s
             - patch: {kind: Website, name: shop, type: merge, patch: {spec: {image: "nginx:1.28"}}}
             - patch: {kind: Website, name: blog, type: merge, patch: {spec: {replicas: 0}}}
           checks:
-            - &two-secrets {id: secret, title: *one-each, eventually: 2m, all: [has: *shop-secret, has: *blog-secret]}
+            - &two-secrets
+              id: secret
+              title: *one-each
+              eventually: 2m
+              all: [has: *shop-secret, has: &blog-secret {of: secrets -l website=blog, count: 1}]
             - *deployment
             - *connected
             - *kept
@@ -238,6 +258,14 @@ tasks:
                   says:
                     - en: Your program has removed the ConfigMap theme, which somebody else had added to the envFrom of the Deployment shop.
                       ko: 다른 사람이 Deployment shop의 envFrom에 추가한 ConfigMap theme을 프로그램이 지웠습니다.
+                - has: {of: deployment/shop, fields: {metadata: {labels: {tier: gold}}, spec: {minReadySeconds: 5}}}
+                  says:
+                    - en: Your program has removed the label tier or the field minReadySeconds, which somebody else had set in the Deployment shop.
+                      ko: 다른 사람이 Deployment shop에 설정한 tier 레이블이나 minReadySeconds 필드를 프로그램이 지웠습니다.
+                - has: {of: deployment/shop, fields: {spec: {template: {spec: {containers: [{name: metrics, image: "nginx-exporter:1.4", envFrom: null}]}}}}}
+                  says:
+                    - en: Your program has changed or removed the sidecar metrics, which somebody else had added to the Deployment shop. Only the first container is yours.
+                      ko: 다른 사람이 Deployment shop에 추가한 사이드카 metrics를 프로그램이 바꾸거나 지웠습니다. 프로그램이 관리할 것은 첫 번째 컨테이너뿐입니다.
       - id: quiet
         title: {en: It sends no write when all is well, ko: 할 일이 없으면 쓰기 요청을 보내지 않는다}
         points: 2
@@ -245,7 +273,6 @@ tasks:
         trial:
           program: websites
           does: {en: We created the Website shop., ko: Website shop을 만들었습니다.}
-          setup: [*definition]
           steps: [*shop]
           quiet: true
           checks: [*secret, *deployment]
@@ -264,8 +291,7 @@ tasks:
             - *shop
             - *ready
             - wait: 1s
-            - &change
-              patch: {kind: Website, name: shop, type: merge, patch: {spec: {replicas: 3, image: "nginx:1.28"}}}
+            - patch: {kind: Website, name: shop, type: merge, patch: {spec: {replicas: "${replicas}", image: "${image}"}}}
           faults: [staleCache, conflict, serverError]
           checks: [*secret, *deployment, *connected, *kept, *once]
   - id: own
@@ -298,11 +324,17 @@ tasks:
           does:
             en: >-
               We created the Websites shop, blog and wiki, and deleted them. While the Secret of shop and the Deployment of blog still
-              waited for the garbage collector, we created new Websites named shop and blog.
+              waited for the garbage collector, we created new Websites named shop and blog. For a while, there were also the Websites
+              docs and news, although another team has a Deployment docs and a Secret news, both without an owner.
             ko: >-
               Website shop, blog, wiki를 만들었다가 지웠습니다. shop의 Secret과 blog의 Deployment가 아직 가비지 컬렉터를 기다리는 동안
-              shop과 blog라는 Website를 새로 만들었습니다.
-          setup: *without-collector
+              shop과 blog라는 Website를 새로 만들었습니다. 다른 팀의 소유자 없는 Deployment docs와 Secret news가 있는 상태에서, 이름이 같은
+              Website docs와 news도 잠시 만들었습니다.
+          setup:
+            - stop: controllerManager
+            - kubectl: create deployment docs --image=httpd:2.4
+            - kubectl: label deployment docs team=other website=docs
+            - create: {manifest: {apiVersion: v1, kind: Secret, metadata: {name: news, labels: {team: other, website: news}}, stringData: {password: theirs}}}
           mayFail: true
           steps:
             - *shop
@@ -310,6 +342,10 @@ tasks:
             - &wiki
               create: {manifest: {apiVersion: example.com/v1, kind: Website, metadata: {name: wiki}, spec: {replicas: 1, image: "nginx:1.27"}}}
             - *ready
+            - create:
+                manifest:
+                  - {apiVersion: example.com/v1, kind: Website, metadata: {name: docs}, spec: {replicas: 2, image: "nginx:1.27"}}
+                  - {apiVersion: example.com/v1, kind: Website, metadata: {name: news}, spec: {replicas: 2, image: "nginx:1.27"}}
             - wait: 2s
             - kubectl: delete websites --all --wait=false
             - wait: 2s
@@ -321,11 +357,26 @@ tasks:
             - wait: 5s
             - start: controllerManager
           checks:
+            - title: {en: The Deployment of another team is left alone, ko: 다른 팀의 Deployment는 건드리지 않는다}
+              changed: {of: deployment/docs, is: 0}
+              says:
+                - en: Your program has changed or deleted the Deployment docs. It has no owner, so the Website docs does not control it.
+                  ko: 프로그램이 Deployment docs를 바꾸거나 지웠습니다. 소유자가 없는 오브젝트이므로 Website docs의 것이 아닙니다.
+            - title: {en: The Secret of another team is left alone, ko: 다른 팀의 Secret은 건드리지 않는다}
+              changed: {of: secret/news, is: 0}
+              says:
+                - en: Your program has changed or deleted the Secret news. It has no owner, so the Website news does not control it.
+                  ko: 프로그램이 Secret news를 바꾸거나 지웠습니다. 소유자가 없는 오브젝트이므로 Website news의 것이 아닙니다.
+            - title: {en: The Secret of another team is not used, ko: 다른 팀의 Secret은 쓰지 않는다}
+              changed: {of: deployment/news, to: {spec: {template: {spec: {containers: [envFrom: [secretRef: {name: news}]]}}}}, is: 0}
+              says:
+                - en: The Deployment news named the Secret news. That Secret has no owner, so the Website news does not control it.
+                  ko: Deployment news가 Secret news를 가리켰습니다. 소유자가 없는 Secret이므로 Website news의 것이 아닙니다.
             - &secrets-controlled
               id: secrets-controlled
               title: {en: Each Secret has its Website as its controller from the start, ko: Secret마다 처음부터 자기 Website가 컨트롤러로 적혀 있다}
               changed:
-                of: secrets -A --field-selector metadata.name!=wiki-certs
+                of: secrets -A -l team!=other
                 to: &orphan {metadata: {ownerReferences: {$not: [{kind: Website, controller: true}]}}}
                 is: 0
               says:
@@ -345,7 +396,7 @@ tasks:
               cel: >-
                 shop == null || secrets.all(s, s.metadata.ownerReferences.map(r, r.uid) == shop.metadata.ownerReferences.map(r, r.uid)
                 || !shop.spec.template.spec.containers[0].?envFrom.orValue([]).exists(e, e.?secretRef.?name.orValue('') == s.metadata.name))
-              objects: {shop: deployment/shop, secrets: secrets}
+              objects: {shop: deployment/shop, secrets: secrets -l team!=other}
               says:
                 - en: The Deployment of the new Website shop named the Secret of the deleted shop, and so got its password. That Secret's owner has another uid.
                   ko: 새 Website shop의 Deployment가 지워진 shop의 Secret을 가리켜서 그 비밀번호를 받았습니다. 그 Secret의 소유자는 uid가 다릅니다.
@@ -400,11 +451,10 @@ tasks:
               바꾸고, wiki의 Secret을 지우는 요청을 보냈습니다. 그 뒤 첫 Secret 쓰기는 응답이 유실되도록 설정했습니다.
               마지막으로 shop의 어노테이션과 envFrom을 지우고 blog의 envFrom을 ConfigMap theme으로 바꾸는 요청을 보냈습니다.
           setup:
-            - *definition
             - *shop
             - *blog
             - *wiki
-            - create: {manifest: {apiVersion: v1, kind: Secret, metadata: {name: wiki-certs}}}
+            - create: {manifest: {apiVersion: v1, kind: Secret, metadata: {name: wiki-certs, labels: {team: other}}}}
           mayFail: true
           steps:
             - *ready
@@ -484,16 +534,18 @@ tasks:
         trial:
           program: websites
           does:
-            en: We created the Websites shop and blog, and changed shop. Then we tried to report one ready pod in each Deployment, and later none in that of blog.
-            ko: Website shop과 blog를 만들고 shop을 바꿨습니다. 그다음 각 Deployment의 준비된 Pod 수를 1로, 나중에 blog만 0으로 바꾸는 요청을 보냈습니다.
-          setup: [*definition]
+            en: We created the Websites shop and blog, and changed shop and the Deployment of blog. Then we tried to report one ready pod in each Deployment, and later none in that of blog.
+            ko: Website shop과 blog를 만들고, Website shop과 Deployment blog를 바꿨습니다. 그다음 각 Deployment의 준비된 Pod 수를 1로, 나중에 blog만 0으로 바꾸는 요청을 보냈습니다.
           mayFail: true
           steps:
             - *shop
             - *blog
             - *ready
             - wait: 2s
-            - *change
+            - &change
+              patch: {kind: Website, name: shop, type: merge, patch: {spec: {replicas: 3, image: "nginx:1.28"}}}
+            # The generation of this Deployment now differs from that of its Website.
+            - patch: {kind: Deployment, name: blog, patch: {spec: {minReadySeconds: 5}}}
             - wait: 2s
             - &started
               patch: {kind: Deployment, name: shop, subresource: status, type: merge, patch: {status: {replicas: 2, readyReplicas: 1}}}
@@ -531,10 +583,14 @@ tasks:
               cel: "sites.all(w, w.?status.?observedGeneration.orValue(0) == w.metadata.generation)"
               objects: *objects
               says:
-                - when: "shop.status.observedGeneration != shop.metadata.generation"
-                  objects: {shop: Website/shop}
-                  en: "The Website shop has the generation ${shop.metadata.generation}, but its status.observedGeneration is ${shop.status.observedGeneration}."
-                  ko: "Website shop의 generation은 ${shop.metadata.generation}인데 status.observedGeneration은 ${shop.status.observedGeneration}입니다."
+                - en: >-
+                    The Website ${sites.filter(w, w.status.observedGeneration != w.metadata.generation).map(w, w.metadata.name
+                    + ' has the generation ' + string(w.metadata.generation) + ', but its status.observedGeneration is '
+                    + string(w.status.observedGeneration))[0]}.
+                  ko: >-
+                    Website ${sites.filter(w, w.status.observedGeneration != w.metadata.generation).map(w, w.metadata.name
+                    + '의 generation은 ' + string(w.metadata.generation) + '인데 status.observedGeneration은 '
+                    + string(w.status.observedGeneration))[0]}입니다.
                 - en: The status.observedGeneration of a Website is missing, or differs from its metadata.generation.
                   ko: status.observedGeneration이 없거나 metadata.generation과 다른 Website가 있습니다.
             - *honest

@@ -17,6 +17,13 @@ cluster:
   apiServer: {flags: {disable-admission-plugins: ServiceAccount}}
   programs:
     gate: {role: webhook, watches: [Namespace], skeleton: gate.js}
+inputs:
+  app: {word: [4, 9]}
+  # The start of a foreign image, and the end of an approved one.
+  host: {choice: [registry.example.evil/, registryXexample/, mirror.test/registry.example/, "registry.example:5000/", my-registry.example/, registry.example-]}
+  tag: {choice: [":1", ":latest", "", "@sha256:5f70bf18a086007016e948b04aed3b82103a36bea41755b6cddfaf10ace3c6ef"]}
+  container: {choice: [cache, shipper]}
+  namespace: {choice: [default, default, kube-system]}
 setup:
   - &old-pods
     create:
@@ -62,73 +69,60 @@ tasks:
         trial:
           program: gate
           does:
-            en: We tried to create pods with approved and foreign images, and then to change the images of two of them.
-            ko: 승인된 이미지와 외부 이미지로 Pod를 만드는 요청과, 그중 두 Pod의 이미지를 바꾸는 요청을 보냈습니다.
+            en: We tried to create pods with approved and foreign images, and then to change the images of one of them.
+            ko: 승인된 이미지와 외부 이미지로 Pod를 만드는 요청과, 그중 한 Pod의 이미지를 바꾸는 요청을 보냈습니다.
           setup: [*validating]
           mayFail: true
           steps:
-            - kubectl: run web --image=registry.example/web:1
             - kubectl: >-
                 run shop --image=registry.example/web:1
-                --overrides='{"spec":{"initContainers":[{"name":"prepare","image":"registry.example/prepare:1"}],"containers":[{"name":"web","image":"registry.example/web:1"},{"name":"cache","image":"registry.example/team/cache:1"}]}}'
-            - kubectl: run foreign --image=nginx
+                --overrides='{"spec":{"initContainers":[{"name":"prepare","image":"registry.example/prepare:1"}],"containers":[{"name":"web","image":"registry.example/${app}${tag}"},{"name":"${container}","image":"registry.example/team/cache:1"}]}}'
+            - kubectl: run foreign -n ${namespace} --image=${host}${app}:1
             - kubectl: >-
                 run second --image=registry.example/web:1
-                --overrides='{"spec":{"containers":[{"name":"web","image":"registry.example/web:1"},{"name":"cache","image":"redis"}]}}'
+                --overrides='{"spec":{"containers":[{"name":"web","image":"registry.example/web:1"},{"name":"${container}","image":"${app}"},{"name":"proxy","image":"registry.example/proxy:1"}]}}'
             - kubectl: >-
                 run init --image=registry.example/web:1
-                --overrides='{"spec":{"initContainers":[{"name":"prepare","image":"busybox"}]}}'
-            - kubectl: run longer-host --image=registry.example.test/web:1
-            - kubectl: run other-host --image=mirror.test/registry.example/web:1
-            - kubectl: set image pod/web web=registry.example/web:2
-            - kubectl: set image pod/shop cache=redis
+                --overrides='{"spec":{"initContainers":[{"name":"prepare","image":"registry.example/prepare:1"},{"name":"${container}","image":"busybox"}]}}'
+            - kubectl: set image pod/shop web=registry.example/web:2
+            - kubectl: set image pod/shop ${container}=${app}
             - kubectl: set image pod/shop prepare=busybox
           checks:
             - id: admitted
               title: {en: Pods with approved images are admitted, ko: 승인된 이미지를 쓰는 Pod는 허용된다}
-              all:
-                - has: pod/web
-                  says:
-                    - en: The pod web was refused, although its image is approved.
-                      ko: 이미지가 승인된 것인데도 Pod web의 생성이 거부되었습니다.
-                - has: pod/shop
-                  says:
-                    - en: The pod shop was refused, although all of its images are approved.
-                      ko: 이미지가 모두 승인된 것인데도 Pod shop의 생성이 거부되었습니다.
+              has: pod/shop
+              says:
+                - en: The pod shop was refused, although all of its images are approved, including registry.example/${app}${tag}.
+                  ko: 이미지(registry.example/${app}${tag} 등)가 모두 승인된 것인데도 Pod shop의 생성이 거부되었습니다.
             - title: {en: Pods with a foreign image are refused, ko: 외부 이미지를 쓰는 Pod는 거부된다}
               all:
-                - gone: pod/foreign
+                - gone: pod/foreign -n ${namespace}
                   says:
-                    - en: The pod foreign got in with the image nginx.
-                      ko: Pod foreign이 nginx 이미지로 들어왔습니다.
+                    - en: The pod foreign got into the namespace ${namespace} with the image ${host}${app}:1, which does not begin with registry.example/.
+                      ko: 이미지(${host}${app}:1)가 registry.example/로 시작하지 않는데도 Pod foreign이 ${namespace} 네임스페이스에 들어왔습니다.
                 - gone: pod/second
                   says:
-                    - en: The pod second got in, although its second container has the image redis.
-                      ko: 두 번째 컨테이너의 이미지가 redis인데도 Pod second가 들어왔습니다.
+                    - en: The pod second got in, although its second container, ${container}, has the image ${app}.
+                      ko: 두 번째 컨테이너(${container})의 이미지가 ${app}인데도 Pod second가 들어왔습니다.
                 - gone: pod/init
                   says:
-                    - en: The pod init got in, although its init container has the image busybox.
-                      ko: init 컨테이너의 이미지가 busybox인데도 Pod init이 들어왔습니다.
-                - gone: &intruders pods --field-selector metadata.name!=web,metadata.name!=shop
-                  says:
-                    - objects: {pods: *intruders}
-                      en: "Pods got in with images that do not begin with registry.example/: ${pods.map(p, p.spec.containers[0].image)}"
-                      ko: "registry.example/로 시작하지 않는 이미지를 쓰는 Pod가 들어왔습니다: ${pods.map(p, p.spec.containers[0].image)}"
+                    - en: The pod init got in, although its second init container, ${container}, has the image busybox.
+                      ko: 두 번째 init 컨테이너(${container})의 이미지가 busybox인데도 Pod init이 들어왔습니다.
             - title: {en: An update can bring in only approved images, ko: 업데이트로는 승인된 이미지만 들어온다}
               after: [admitted]
               all:
                 - pods: {of: pod/shop, image: "registry.example/team/cache:1"}
                   says:
-                    - en: An update gave the existing pod shop the image redis.
-                      ko: 이미 있던 Pod shop이 업데이트로 redis 이미지를 받았습니다.
+                    - en: An update gave the container ${container} of the existing pod shop the image ${app}.
+                      ko: 이미 있던 Pod shop의 ${container} 컨테이너가 업데이트로 ${app} 이미지를 받았습니다.
                 - has: {of: pod/shop, fields: {spec: {initContainers: [image: "registry.example/prepare:1"]}}}
                   says:
                     - en: An update gave the init container of the existing pod shop the image busybox.
                       ko: 이미 있던 Pod shop의 init 컨테이너가 업데이트로 busybox 이미지를 받았습니다.
-                - pods: {of: pod/web, image: "registry.example/web:2"}
+                - pods: {of: pod/shop, image: "registry.example/web:2"}
                   says:
-                    - en: The update of the pod web to the approved image registry.example/web:2 was refused.
-                      ko: Pod web을 승인된 이미지 registry.example/web:2로 바꾸는 업데이트가 거부되었습니다.
+                    - en: The update of the pod shop to the approved image registry.example/web:2 was refused.
+                      ko: Pod shop을 승인된 이미지 registry.example/web:2로 바꾸는 업데이트가 거부되었습니다.
             - &answered
               title: {en: The webhook answers every request, ko: 웹훅이 모든 요청에 답한다}
               requests: {resource: pods, code: 500, is: 0}
@@ -151,8 +145,8 @@ tasks:
         trial:
           program: gate
           does:
-            en: We tried to label a pod that is older than the rule, and to delete another and remove its finalizer. Later, we tried to change the images of the first, and to create a new pod.
-            ko: 규칙보다 먼저 생긴 Pod에 레이블을 붙이고, 또 다른 예전 Pod를 지우고 파이널라이저를 제거하는 요청을 보냈습니다. 그 뒤에 첫 Pod의 이미지를 바꾸는 요청과 새 Pod를 만드는 요청을 보냈습니다.
+            en: We tried to label a pod that is older than the rule, and to delete another, change its image and remove its finalizer. Later, we tried to change the images of the first, and to create a new pod.
+            ko: 규칙보다 먼저 생긴 Pod에 레이블을 붙이고, 또 다른 예전 Pod를 지운 뒤 이미지를 바꾸고 파이널라이저를 제거하는 요청을 보냈습니다. 그 뒤에 첫 Pod의 이미지를 바꾸는 요청과 새 Pod를 만드는 요청을 보냈습니다.
           setup: [*old-pods, *validating]
           mayFail: true
           faults: [downtime]
@@ -162,13 +156,14 @@ tasks:
             - fastForward: 12s
             - kubectl: label pod legacy team=shop
             - kubectl: delete pod report --wait=false
+            - kubectl: set image pod/report report=perl:5
             - kubectl: patch pod report --type=merge -p '{"metadata":{"finalizers":null}}'
             - wait: 1s
             - kubectl: get pod legacy
             - fastForward: 12s
-            - kubectl: set image pod/legacy cache=redis:8
+            - kubectl: set image pod/legacy cache=redis:7.4 web=registry.example/web:2
             - kubectl: set image pod/legacy web=registry.example/web:1
-            - kubectl: set image pod/legacy prepare=alpine
+            - kubectl: set image pod/legacy prepare=busybox:1.3
             - kubectl: run newcomer --image=nginx:1.25
           checks:
             - title: {en: An old pod can finish its deletion, ko: 예전 Pod의 삭제가 끝난다}
@@ -185,16 +180,21 @@ tasks:
               all:
                 - pods: {of: pod/legacy, image: "redis:7"}
                   says:
-                    - en: An update changed an image of the old pod legacy from redis:7 to redis:8, which is a new foreign image.
-                      ko: 업데이트가 예전 Pod legacy의 이미지를 redis:7에서 새 외부 이미지인 redis:8로 바꿨습니다.
+                    - en: An update changed an image of the old pod legacy from redis:7 to redis:7.4, which is a new foreign image.
+                      ko: 업데이트가 예전 Pod legacy의 이미지를 redis:7에서 새 외부 이미지인 redis:7.4로 바꿨습니다.
                 - gone: pod/newcomer
                   says:
                     - en: The new pod newcomer got in with the image nginx:1.25.
                       ko: 새 Pod newcomer가 nginx:1.25 이미지로 들어왔습니다.
                 - has: {of: pod/legacy, fields: {spec: {initContainers: [image: "busybox:1.36"]}}}
                   says:
-                    - en: An update gave the init container of the old pod legacy the new foreign image alpine.
-                      ko: 예전 Pod legacy의 init 컨테이너가 업데이트로 새 외부 이미지 alpine을 받았습니다.
+                    - en: An update gave the init container of the old pod legacy the new foreign image busybox:1.3 in place of busybox:1.36.
+                      ko: 예전 Pod legacy의 init 컨테이너가 업데이트로 busybox:1.36 대신 새 외부 이미지 busybox:1.3을 받았습니다.
+            - title: {en: The rule also applies during a deletion, ko: 삭제 중에도 규칙이 적용된다}
+              changed: {of: pod/report, to: {spec: {containers: [image: "perl:5"]}}, is: 0}
+              says:
+                - en: An update gave the old pod report the new foreign image perl:5 while that pod was being deleted.
+                  ko: 삭제 중인 예전 Pod report가 업데이트로 새 외부 이미지 perl:5를 받았습니다.
             - title: {en: An old pod can be repaired one image at a time, ko: 예전 Pod의 이미지를 하나씩 고칠 수 있다}
               pods: {of: pod/legacy, image: "registry.example/web:1"}
               says:
@@ -221,7 +221,7 @@ tasks:
             ko: 네임스페이스에 images=any 레이블을 붙이거나 떼고, 그때마다 곧바로 외부 이미지를 쓰는 Pod를 보냈습니다.
           setup:
             - &sandbox {create: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: sandbox, labels: {images: any}}}}}
-            - create: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: team, labels: {images: approved}}}}
+            - create: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: team, labels: {images: any-approved}}}}
             - *validating
           mayFail: true
           faults: [staleCache]
@@ -229,7 +229,7 @@ tasks:
           steps:
             - kubectl: run experiment -n sandbox --image=nginx
             - kubectl: set image pod/experiment -n sandbox experiment=redis
-            - kubectl: run too-early -n team --image=nginx
+            - kubectl: run too-early -n team --image=nginx --labels=images=any
             - kubectl: label namespace sandbox images-
             - wait: 100ms
             - kubectl: run too-late -n sandbox --image=nginx
@@ -254,8 +254,8 @@ tasks:
               all:
                 - gone: pod/too-early -n team
                   says:
-                    - en: The pod too-early got in with the image nginx while its namespace team had the label images=approved, not images=any.
-                      ko: 네임스페이스 team의 레이블이 images=any가 아니라 images=approved일 때 Pod too-early가 nginx 이미지로 들어왔습니다.
+                    - en: The pod too-early got in with the image nginx while its namespace team had the label images=any-approved, not images=any. The labels of the pod do not count.
+                      ko: 네임스페이스 team의 레이블이 images=any가 아니라 images=any-approved일 때 Pod too-early가 nginx 이미지로 들어왔습니다. Pod 자신의 레이블은 상관없습니다.
                 - gone: pod/too-late -n sandbox
                   says:
                     - en: The pod too-late got in with the image nginx after its namespace sandbox had lost the label images=any.
@@ -311,15 +311,19 @@ tasks:
                 run copy --image=registry.example/web:1 --labels=logs=ship --annotations=shop.example/logs=shipped
                 --overrides='{"spec":{"containers":[{"name":"web","image":"registry.example/web:1"},{"name":"shipper","image":"registry.example/shipper:1"}]}}'
             - kubectl: >-
-                run own-shipper --image=registry.example/web:1 --labels=logs=ship
+                run own-shipper --image=registry.example/web:1 --labels=logs=ship --annotations=shop.example/logs=pending
                 --overrides='{"spec":{"containers":[{"name":"shipper","image":"registry.example/shipper:2"},{"name":"web","image":"registry.example/web:1"}]}}'
             - kubectl: >-
                 run init-shipper --image=registry.example/web:1 --labels=logs=ship
                 --overrides='{"spec":{"initContainers":[{"name":"shipper","image":"registry.example/shipper:1","restartPolicy":"Always"}]}}'
+            - kubectl: >-
+                run look-alike --image=registry.example/web:1 --labels=logs=ship
+                --overrides='{"spec":{"containers":[{"name":"web","image":"registry.example/web:1"},{"name":"shipper-proxy","image":"registry.example/shipper:1"}]}}'
             - kubectl: run only-annotation --image=registry.example/web:1 --labels=logs=ship --annotations=shop.example/logs=shipped
             - kubectl: run experiment -n sandbox --image=nginx --labels=logs=ship
             - kubectl: run foreign --image=nginx --labels=logs=ship
-            - kubectl: run other-value --image=registry.example/web:1 --labels=logs=keep
+            - kubectl: run shipper --image=vector:1 --labels=logs=ship
+            - kubectl: run other-value --image=registry.example/web:1 --labels=logs=shipped
             - create:
                 manifest:
                   apiVersion: v1
@@ -330,8 +334,20 @@ tasks:
             - create: {manifest: {apiVersion: v1, kind: Pod, metadata: {name: no-containers, labels: {logs: ship}}, spec: {}}}
             - kubectl: label pod old team=shop
           checks:
+            - id: enforced
+              title: {en: The rule for images still applies, ko: 이미지 규칙은 여전히 적용된다}
+              all:
+                - gone: pod/foreign
+                  says:
+                    - en: The pod foreign, which has the label logs=ship, got in with the image nginx.
+                      ko: logs=ship 레이블이 있는 Pod foreign이 nginx 이미지로 들어왔습니다.
+                - gone: pod/shipper
+                  says:
+                    - en: A pod with the label logs=ship got in, although its own container named shipper has the foreign image vector:1.
+                      ko: 원래 있던 shipper 컨테이너가 외부 이미지 vector:1을 쓰는데도 logs=ship 레이블이 있는 Pod가 들어왔습니다.
             - id: admitted
               title: {en: The pods that ask for a sidecar are created, ko: 사이드카를 요청한 Pod가 만들어진다}
+              after: [enforced]
               all:
                 - has: pod/annotated
                   says:
@@ -362,7 +378,7 @@ tasks:
               after: [admitted]
               of: &shipping >-
                 pods -A -l logs=ship --field-selector
-                metadata.name!=old,metadata.name!=foreign,metadata.name!=no-containers,metadata.name!=own-shipper,metadata.name!=init-shipper
+                metadata.name!=old,metadata.name!=no-containers,metadata.name!=own-shipper,metadata.name!=init-shipper,metadata.name!=look-alike
               all:
                 - has: {fields: {spec: {containers: [name: shipper]}}}
                   says:
@@ -375,6 +391,10 @@ tasks:
                     - objects: {pods: *shipping}
                       en: "These pods do not have exactly their own container and one sidecar: ${pods.filter(p, p.spec.containers.size() != 2).map(p, p.metadata.name)}"
                       ko: "원래 컨테이너와 사이드카 하나만 있어야 하는데 그렇지 않은 Pod: ${pods.filter(p, p.spec.containers.size() != 2).map(p, p.metadata.name)}"
+                - has: {of: pod/look-alike, fields: {spec: {containers: {$exactly: [name: web, name: shipper-proxy, name: shipper]}}}}
+                  says:
+                    - en: The pod look-alike came with the containers web and shipper-proxy. It must be stored with both, and with one named shipper.
+                      ko: Pod look-alike에는 원래 web과 shipper-proxy 컨테이너가 있었습니다. 이 둘과 shipper 컨테이너가 함께 저장되어야 합니다.
             - title: {en: Each keeps what it came with, ko: 각 Pod에 원래 있던 것이 그대로 남는다}
               after: [admitted]
               all:
@@ -397,7 +417,7 @@ tasks:
             - title: {en: Each has the annotation shop.example/logs=shipped, ko: 각 Pod에 shop.example/logs=shipped 어노테이션이 있다}
               after: [admitted]
               has:
-                of: pods -A -l logs=ship --field-selector metadata.name!=old,metadata.name!=foreign,metadata.name!=no-containers
+                of: pods -A -l logs=ship --field-selector metadata.name!=old,metadata.name!=no-containers
                 fields: {metadata: {annotations: {shop.example/logs: shipped}}}
             - title: {en: Other pods are admitted unchanged, ko: 다른 Pod는 그대로 허용된다}
               all:
@@ -412,8 +432,8 @@ tasks:
                       ko: logs=ship 레이블은 있지만 사이드카가 없는 기존 Pod old를 더 이상 업데이트할 수 없습니다.
                 - has: {of: pod/other-value, fields: &untouched {metadata: {annotations: null}, spec: {containers: {$exactly: [{}]}}}}
                   says:
-                    - en: The webhook changed the pod other-value, whose label is logs=keep.
-                      ko: 레이블이 logs=keep인 Pod other-value를 웹훅이 바꿨습니다.
+                    - en: The webhook changed the pod other-value, whose label is logs=shipped.
+                      ko: 레이블이 logs=shipped인 Pod other-value를 웹훅이 바꿨습니다.
                 - has: {of: pod/no-labels, fields: *untouched}
                   says:
                     - en: The webhook changed the pod no-labels, which has no labels.
@@ -422,11 +442,6 @@ tasks:
                   says:
                     - en: The webhook changed the pod old, which is not new.
                       ko: 새 Pod가 아닌 Pod old를 웹훅이 바꿨습니다.
-            - title: {en: The rule for images still applies, ko: 이미지 규칙은 여전히 적용된다}
-              gone: pod/foreign
-              says:
-                - en: The pod foreign, which has the label logs=ship, got in with the image nginx.
-                  ko: logs=ship 레이블이 있는 Pod foreign이 nginx 이미지로 들어왔습니다.
             - title: {en: The webhook answers every request, ko: 웹훅이 모든 요청에 답한다}
               requests: {resource: pods, code: 500, is: 0}
               says:

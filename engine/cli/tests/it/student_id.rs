@@ -156,5 +156,5 @@ fn a_live_cluster_has_the_students_variants() {
         |id: &String| lab.draw_variants(Seed(starting_seed("secret", Some(id)))).1["members"] == 3;
     let student = (0..).map(|number| format!("s{number}")).find(has_three).unwrap();
     home.run(&["start", "./secret", "--student", &student]).exits_with(0);
-    home.run(&["status"]).exits_with(0).out_has(&["etcd-3"]);
+    home.run(&["status"]).exits_with(0).out_has(&["etcd3"]);
 }

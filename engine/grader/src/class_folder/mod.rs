@@ -21,8 +21,7 @@ mod enrollment;
 mod exams;
 mod member;
 
-use std::fs::{self, File};
-use std::io;
+use std::fs;
 use std::path::{Path, PathBuf};
 
 use labkit_lab::{Diagnostic, Language, Text};
@@ -32,15 +31,15 @@ pub use enrollment::{Enrolled, Field, follow_roster};
 pub use exams::{ExamSchedule, Sitting, Window};
 pub use member::{KEY_LENGTH, Member, Members};
 
-pub use crate::json_file::read_json;
+pub use crate::gradebook::MARKS;
 use crate::roster::Roster;
+pub use crate::stored::{lock, read_json, write_synced};
 
 /// The file that marks the folder of a class.
 pub const SETTINGS: &str = "class.json";
 pub const POLICY: &str = "grading.yaml";
 /// A copy of the last policy that had no mistake.
 pub const GOOD_POLICY: &str = ".grading.yaml";
-pub const MARKS: &str = "marks.json";
 pub const LINKS: &str = "links.csv";
 pub const GRADEBOOK: &str = "gradebook";
 /// The folder with a folder for each student, and the file in it that names the student.
@@ -86,22 +85,4 @@ pub fn describe_problems(problems: &[Diagnostic]) -> Text {
         String::from_iter(problems.iter().take(SHOWN_MAX).map(|problem| problem.render_plain(language)))
     };
     Text::from_fn(Language::built_in(), |language| describe(language).trim_end().to_owned())
-}
-
-/// Waits until no other thread or process has the lock with this name, and holds it until the file is closed.
-pub fn lock(class: &Path, name: &str) -> io::Result<File> {
-    let file = File::create(class.join(format!(".{name}.lock")))?;
-    file.lock()?;
-    Ok(file)
-}
-
-/// Replaces a file, and returns once that survives a power failure. A failure leaves the file as it was.
-pub fn write_synced(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    // The error of a temporary file names its path, which students need not see.
-    let mut file = tempfile::NamedTempFile::new_in(folder).map_err(|error| io::Error::from(error.kind()))?;
-    io::Write::write_all(file.as_file_mut(), bytes)?;
-    file.as_file().sync_all()?;
-    file.persist(path)?;
-    File::open(folder)?.sync_all()
 }

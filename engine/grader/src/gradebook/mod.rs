@@ -52,7 +52,7 @@ pub use pending::Ungraded;
 pub use review::{Concern, Remedy, Review};
 pub use rules::{KnownLab, Rules};
 pub use versions::RepeatCommand;
-pub use written::{AnswerSheet, Marking, WrittenMark};
+pub use written::{AnswerSheet, MARKS, Marking, WrittenMark};
 
 /// The grades of all students for all labs. `labkit grade` builds one in every run, even for a single lab.
 #[derive(Debug, Clone)]

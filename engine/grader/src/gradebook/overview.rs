@@ -8,8 +8,8 @@ use labkit_lab::{ClassReport, GradedSubmission, Language, Text, text};
 use serde::{Deserialize, Serialize};
 
 use super::{Concern, Feedback, Grade, Gradebook, GradedLab, Remedy, Row, Status};
-use crate::json_file::read_json;
 use crate::results::{report_in_course, write_together};
+use crate::stored::read_json;
 
 const FILE: &str = ".overview.json";
 

@@ -15,8 +15,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{Grade, Gradebook, Row, StoredGradebook};
-use crate::class_folder::{MARKS, lock, read_json, write_synced};
 use crate::roster::table::{Record, SEPARATORS, Table, parse_number};
+use crate::stored::{lock, read_json, write_synced};
+
+/// The sheet in the folder of a class.
+pub const MARKS: &str = "marks.json";
 
 const TITLE_ROWS_MAX: usize = 5;
 const HEADER: [&str; 8] = ["lab", "question", "student", "answer", "points", "points_max", "comment", "key"];

@@ -12,8 +12,8 @@ use labkit_lab::{ClassReport, GradedSubmission, Outcome, student_seed, text};
 use super::{MadeWith, Results, StoredReport, upgrade};
 use crate::class::StudentSubmission;
 use crate::gradebook::{GradedLab, Rules};
-use crate::json_file::read_if_valid;
 use crate::roster::{Roster, Student};
+use crate::stored::read_if_valid;
 use crate::terms::Terms;
 
 /// The file that says which member of a class had each ID in the last run.

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
 
-use crate::json_file::read_if_valid;
+use crate::stored::read_if_valid;
 
 /// File with the name of the lab that uses the folder. It exists until grading ends.
 const CLAIM: &str = ".labkit-lab";

@@ -12,7 +12,7 @@ use super::{Results, file_name};
 use crate::acceptance;
 use crate::class::{SeparateUpload, StudentSubmission};
 use crate::gradebook::Rules;
-use crate::json_file::read_if_valid;
+use crate::stored::read_if_valid;
 use crate::terms::Terms;
 
 /// The folder beside `reports/`.

@@ -8,7 +8,7 @@ use labkit_lab::{GradedSubmission, Outcome};
 
 use super::{Results, StoredReport, file_name};
 use crate::class::StudentSubmission;
-use crate::json_file::read_if_valid;
+use crate::stored::read_if_valid;
 
 /// The folder beside `reports/`.
 const WAITING: &str = ".waiting";

@@ -256,7 +256,7 @@ pub fn has_submissions(tree: &FileTree, folder: &Path) -> io::Result<bool> {
 pub fn is_in_several_folders(
     tree: &FileTree,
     folder: &Path,
-    is_wanted: fn(&str) -> bool,
+    is_wanted: impl Fn(&str) -> bool + Copy,
 ) -> io::Result<bool> {
     let entries = tree.entries(folder)?;
     let has_one = |entry: &&Entry| {

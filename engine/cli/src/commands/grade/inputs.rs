@@ -61,7 +61,7 @@ impl Inputs {
             Some(lab) => {
                 let download = match &arguments.submitters {
                     Some(metadata) => Download::of_autograder(path, &read(metadata)?),
-                    None => Download::open(path, lab.name(), arguments.student.as_deref()),
+                    None => Download::of_lab(path, &lab, arguments.student.as_deref()),
                 };
                 let download = download.map_err(|error| no_class(path, error))?;
                 inputs.skip(&download.ignored);

@@ -9,4 +9,4 @@ steps:
       edits:
         - replace: await setFinalizers(finalizers.filter((name) => name !== FINALIZER));
           with: await setFinalizers(null);
-expect: {fails: [share/others]}
+expect: {fails: [share/others, retain/switched]}

@@ -16,4 +16,4 @@ steps:
               if (!unbound.has(uid)) assumed.delete(uid);
             }
           with: ""
-expect: {fails: [assume/survives]}
+expect: {fails: [fit/freed, assume/survives]}

@@ -21,4 +21,4 @@ steps:
             if (!node) return;
             assumed.set(pod.metadata.uid, { ...pod, spec: { ...pod.spec, nodeName: node } });
             await api.bind(pod, node);
-expect: {fails: [assume/remembers]}
+expect: {fails: [fit/freed, assume/remembers]}
