@@ -225,7 +225,9 @@ fn content(entry: &Upload, labs: &[KnownLab], roster: &Roster) -> Content {
         let name = &upload.source.name;
         name.eq_ignore_ascii_case("submission")
             || name == "course"
-            || labs.iter().any(|lab| lab.name == *name || lab.programs.contains(name))
+            || labs
+                .iter()
+                .any(|lab| lab.name == *name || lab.programs.iter().any(|file| student_of_file(file) == name))
     };
     let with_submissions = download
         .uploads

@@ -21,3 +21,8 @@ steps:
   - only: {cause: grace-period}
     kubectl: delete pod reports-0 -n billing --grace-period=1 --wait=false
 answers: {waits-for: foregroundDeletion, blocker: orders}
+equivalent:
+  - mutants: [status.stuck]
+    because:
+      en: The task is about the name of the blocking object, which the probe takes from the solution.
+      ko: 이 과제의 핵심은 삭제를 막는 오브젝트의 이름이고, 프로브는 그 답을 모범 답안에서 가져옵니다.

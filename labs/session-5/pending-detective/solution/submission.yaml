@@ -30,3 +30,8 @@ steps:
   - only: {second: port}
     kubectl: -n finance delete pod leftover-demo
 answers: {}
+equivalent:
+  - mutants: [decoy.rest]
+    because:
+      en: A pod cannot be changed, so every repair replaces it with one of the same name.
+      ko: Pod는 고칠 수 없으므로, 어떻게 복구하든 같은 이름의 Pod로 바꾸게 됩니다.

@@ -38,7 +38,7 @@ steps:
     patch: {kind: NetworkPolicy, namespace: billing, name: invoices, patch: {spec: {ingress: [{from: [{podSelector: {matchLabels: {run: checkout}}}]}]}}}
 answers: {causes: "coredns,kube-scheduler,savings,worker2"}
 equivalent:
-  - mutants: [step-1.scale.replicas]
+  - mutants: [step-1.scale.replicas, deployment/coredns.replicas]
     because:
       en: One CoreDNS pod is enough, and more are fine, too.
       ko: CoreDNS의 Pod는 하나면 충분하고, 더 많아도 괜찮습니다.
