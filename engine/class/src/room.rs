@@ -22,6 +22,8 @@ use crate::session::Session;
 use crate::token_bucket::{Rate, TokenBucket};
 use crate::work::{Store, Summary};
 
+pub(crate) type SharedSession = Arc<Mutex<Session>>;
+
 /// The largest number of students in a workshop.
 pub(crate) const WORKSHOP_MAX: usize = 2000;
 
@@ -58,7 +60,7 @@ pub struct Room {
     pub(crate) host: Box<dyn Host>,
     course: Mutex<Arc<Course>>,
     settings: Mutex<Arc<Settings>>,
-    sessions: Mutex<BTreeMap<String, Arc<Mutex<Session>>>>,
+    sessions: Mutex<BTreeMap<String, SharedSession>>,
     /// The last policy without a mistake.
     pub(crate) policy: Mutex<Arc<Policy>>,
     /// Held while the settings are written, so that their readers do not wait for the disk.
@@ -88,7 +90,7 @@ pub(crate) enum Caller {
     /// Somebody with the workshop's link or code, who has no name yet.
     Guest,
     /// `link` is the member whose link was used. It differs from that of the session if the two were merged.
-    Student { session: Arc<Mutex<Session>>, link: Box<Member> },
+    Student { session: SharedSession, link: Box<Member> },
 }
 
 impl ClassLab {
@@ -276,7 +278,7 @@ impl Room {
     }
 
     /// Returns the session that a member's link leads to.
-    pub(crate) fn session_behind(&self, link: &Member) -> Result<Arc<Mutex<Session>>, Refusal> {
+    pub(crate) fn session_behind(&self, link: &Member) -> Result<SharedSession, Refusal> {
         let member = match &link.merged_into {
             Some(key) => self.folder.member(key)?.ok_or_else(Refusal::dead_link)?,
             None => link.clone(),
@@ -285,7 +287,7 @@ impl Room {
     }
 
     /// Returns a student's session with the member as it is on the disk.
-    pub(crate) fn session_of(&self, member: Member) -> Arc<Mutex<Session>> {
+    pub(crate) fn session_of(&self, member: Member) -> SharedSession {
         let new = || Arc::new(Mutex::new(Session::new(member.clone())));
         let session = Arc::clone(self.sessions.lock().entry(member.key().to_owned()).or_insert_with(new));
         session.lock().update(member);
@@ -293,7 +295,7 @@ impl Room {
     }
 
     /// Returns the sessions of all members, with warnings about damaged files. Drops those of forgotten students.
-    pub(crate) fn sessions(&self) -> io::Result<(Vec<Arc<Mutex<Session>>>, Vec<Text>)> {
+    pub(crate) fn sessions(&self) -> io::Result<(Vec<SharedSession>, Vec<Text>)> {
         let known = Vec::from_iter(self.sessions.lock().keys().cloned());
         let members = self.folder.members()?;
         let is_gone = |key: &&String| members.all.binary_search_by_key(&key.as_str(), Member::key).is_err();
@@ -302,7 +304,7 @@ impl Room {
     }
 
     /// Returns the sessions without reading the disk.
-    pub(crate) fn known_sessions(&self) -> Vec<Arc<Mutex<Session>>> {
+    pub(crate) fn known_sessions(&self) -> Vec<SharedSession> {
         self.sessions.lock().values().cloned().collect()
     }
 

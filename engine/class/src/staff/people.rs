@@ -248,7 +248,8 @@ impl Staff<'_> {
         }
         let mut roster = Roster::default();
         for own in 0..files.len().max(index + 1) {
-            let content = if own == index { bytes.to_vec() } else { fs::read(&files[own])? };
+            let unchanged = files.get(own).filter(|_| own != index);
+            let content = unchanged.map_or_else(|| Ok(bytes.to_vec()), fs::read)?;
             let name = shown_path(&roster_file(folder.path(), own));
             roster.add(&name, &content).map_err(|problems| Refusal::invalid(describe_problems(&problems)))?;
         }
