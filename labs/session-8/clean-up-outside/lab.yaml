@@ -257,8 +257,8 @@ tasks:
         trial:
           program: databases
           does:
-            en: We created and deleted a Database orders with the policy Retain, and then another orders with the policy Delete.
-            ko: 정책이 Retain인 Database orders를 만들었다 지우고, 이어서 정책이 Delete인 orders를 만들었다 지웠습니다.
+            en: We created and deleted a Database orders with the policy Retain, and then another orders with the policy Delete. We deleted the first as soon as it had its instance, so both can be created in the same second.
+            ko: 정책이 Retain인 Database orders를 만들었다 지우고, 이어서 정책이 Delete인 orders를 만들었다 지웠습니다. 첫 번째 orders는 인스턴스가 생기자마자 지웠으므로 둘의 생성 시각이 초 단위까지 같을 수 있습니다.
           setup: [*other-team]
           mayFail: true
           steps:
@@ -266,9 +266,10 @@ tasks:
               create:
                 manifest: {apiVersion: shop.example/v1, kind: Database, metadata: {name: orders}, spec: {deletionPolicy: Retain}}
             - *wait-for-id
-            - wait: 2s
+            # Without a wait here, both Databases get the same creationTimestamp.
             - *delete-orders
-            - wait: {until: {cel: "orders == null", objects: {orders: Database/orders}}, atMost: 60s}
+            - &wait-until-gone
+              wait: {until: {cel: "orders == null", objects: {orders: Database/orders}}, atMost: 60s}
             # The mark tells the first instance from the second.
             - kubectl: annotate instances --field-selector=metadata.name!=db-analytics cloud.example/data=old
             - *create-orders
@@ -296,8 +297,8 @@ tasks:
                 i.metadata.name == orders.?status.?instanceId.orValue('') && 'cloud.example/data' in i.metadata.?annotations.orValue({}))
               objects: *objects
               says:
-                - en: "The status of the second orders named ${orders.status.instanceId}, which is the retained instance of the first orders."
-                  ko: "두 번째 orders의 status에 첫 번째 orders가 남긴 인스턴스(${orders.status.instanceId})가 기록되었습니다."
+                - en: "The status of the second orders named ${orders.status.instanceId}, which is the retained instance of the first orders. The two can have the same name and creationTimestamp."
+                  ko: "두 번째 orders의 status에 첫 번째 orders가 남긴 인스턴스(${orders.status.instanceId})가 기록되었습니다. 둘은 이름도 creationTimestamp도 같을 수 있습니다."
             - title: {en: The second Database gets a new instance, ko: 두 번째 Database에는 새 인스턴스가 생긴다}
               sometime: task
               cel: >-
@@ -323,11 +324,21 @@ tasks:
         trial:
           program: databases
           does:
-            en: While your program was down, we switched orders from Delete to Retain and drafts from Retain to Delete, and deleted both. orders also had the finalizer audit.example/log.
-            ko: 프로그램이 내려가 있는 동안 orders는 Delete에서 Retain으로, drafts는 Retain에서 Delete로 바꾸고 둘 다 지웠습니다. orders에는 파이널라이저 audit.example/log도 있었습니다.
+            en: We switched the Database notes from Retain to Delete while your program was running, and deleted it. While your program was down, we then switched orders from Delete to Retain and drafts from Retain to Delete, and deleted both. orders also had the finalizer audit.example/log.
+            ko: 프로그램이 실행 중일 때 Database notes를 Retain에서 Delete로 바꾸고 지웠습니다. 그다음 프로그램이 내려가 있는 동안 orders는 Delete에서 Retain으로, drafts는 Retain에서 Delete로 바꾸고 둘 다 지웠습니다. orders에는 파이널라이저 audit.example/log도 있었습니다.
           setup: [*other-team]
           mayFail: true
           steps:
+            - create:
+                manifest: {apiVersion: shop.example/v1, kind: Database, metadata: {name: notes}, spec: {deletionPolicy: Retain}}
+            - wait:
+                until: {cel: "notes.?status.?instanceId.orValue('') != ''", objects: {notes: Database/notes}}
+                atMost: 2m
+            - kubectl: annotate instances --field-selector=metadata.name!=db-analytics cloud.example/database=notes
+            - patch: {kind: Database, name: notes, type: merge, patch: {spec: {deletionPolicy: Delete}}}
+            - wait: 2s
+            - delete: {kind: Database, name: notes}
+            - wait: {until: {cel: "notes == null", objects: {notes: Database/notes}}, atMost: 60s}
             - *create-audited
             - *wait-for-id
             - kubectl: annotate instances --field-selector=metadata.name!=db-analytics cloud.example/data=old
@@ -343,7 +354,13 @@ tasks:
             - *delete-orders
             - delete: {kind: Database, name: drafts}
             - heal: down
+          quiet: true
           checks:
+            - title: {en: The instance of notes is deleted, ko: notes의 인스턴스가 지워진다}
+              has: {of: *instances, fields: {metadata: {annotations: {cloud.example/database: notes}}}, count: 0}
+              says:
+                - en: "The policy of notes was Delete when it was deleted, but its instance still exists. Does your program remember an earlier policy?"
+                  ko: "notes를 지울 때 정책은 Delete였는데 인스턴스가 남아 있습니다. 프로그램이 예전 정책을 기억하고 있지 않나요?"
             - title: {en: Only the instance of orders is left, ko: orders의 인스턴스만 남았다}
               eventually: 60s
               all:
@@ -400,7 +417,7 @@ tasks:
             # The label causes one more call for the first orders, when the second already exists.
             - wait: 2s
             - kubectl: label database orders team=shop
-            - wait: {until: {cel: "orders == null", objects: {orders: Database/orders}}, atMost: 60s}
+            - *wait-until-gone
             - *create-audited
           checks:
             - *unused

@@ -106,6 +106,16 @@ tasks:
                   says:
                     - en: A write removed or replaced entries that the Ledger already had.
                       ko: Ledger에 이미 있던 항목을 지우거나 바꾼 쓰기가 있습니다.
+            # A replica that has let its own Lease expire may begin a new term.
+            - title: {en: The holder keeps its term, ko: 보유자는 TERM을 유지한다}
+              cel: >-
+                leases.all(i, l, i == 0 || l.value.spec.leaseTransitions == leases[i - 1].value.spec.leaseTransitions
+                || l.value.spec.?holderIdentity.orValue('') != leases[i - 1].value.spec.?holderIdentity.orValue('')
+                || timestamp(l.value.spec.renewTime) - timestamp(leases[i - 1].value.spec.renewTime) >= duration('14s'))
+              history: *leases
+              says:
+                - en: A replica raised leaseTransitions, although it already held the Lease. The holder stays in its term, also after a restart or an error.
+                  ko: 이미 Lease를 가진 레플리카가 leaseTransitions를 올렸습니다. 재시작하거나 오류가 난 뒤에도 보유자의 TERM은 그대로여야 합니다.
             - &progress
               title: {en: The leader keeps writing, ko: 리더가 계속 기록한다}
               cel: size(ledger.spec.entries) >= 3
@@ -266,34 +276,52 @@ tasks:
         trial:
           program: clerk
           does:
-            en: We let clerk-0 lead, and refused its writes to the Lease with 500 until clerk-1 had taken over. Then we killed clerk-1.
-            ko: clerk-0을 리더로 만들고, clerk-1이 인수할 때까지 clerk-0의 Lease 쓰기를 500으로 거부했습니다. 그다음 clerk-1을 죽였습니다.
+            en: >-
+              We let clerk-0 lead alone. Two of its renewals met a conflict, and we refused its writes to the Lease with 429 for 10 seconds.
+              Then we started clerk-1, and refused these writes with 500. When clerk-1 had taken over, we killed it, and ended the
+              refusals 30 seconds later.
+            ko: >-
+              clerk-0만 실행해 리더로 만들었습니다. 갱신 두 번에 충돌을 일으키고, clerk-0의 Lease 쓰기를 10초 동안 429로 거부했습니다.
+              그다음 clerk-1을 시작하고 clerk-0의 Lease 쓰기를 500으로 거부했습니다. clerk-1이 인수하자 clerk-1을 죽였고, 30초 뒤에
+              거부를 멈췄습니다.
           setup: *setup
           mayFail: true
           steps:
             - *hold-back
             - *until-0
+            - wait: 2s
+            # One conflict in each of two rounds. Endless conflicts would drive a program that retries into the limit of requests.
+            - fault: {id: first-conflict, api: &conflict {target: program/clerk-0, effect: conflict, resource: leases, write: 1}}
+            - wait: 5s
+            - fault: {id: second-conflict, api: *conflict}
+            - wait: 5s
+            - fault: {id: busy, api: {target: program/clerk-0, effect: tooManyRequests, resource: leases}}
+            - wait: 10s
+            - heal: busy
+            - wait: 5s
             - heal: held-back
             - fault: {id: refused, api: {target: program/clerk-0, effect: serverError, resource: leases}}
             - *until-1
             - wait: 6s
-            - heal: refused
             - fault: {id: second, kill: program/clerk-1}
+            - wait: 30s
+            - heal: refused
             - *until-0
           checks:
             - *lease-rules
             - *ledger-rules
             - *both-led
             # A program that renews and works in separate loops can append twice before it learns of the refusal.
+            # So among any three entries, renewTime must change.
             - title: {en: A leader skips its work if it cannot renew, ko: 갱신하지 못한 리더는 작업을 건너뛴다}
               after: [both]
               cel: >-
-                leases.all(i, l, i == 0 || l.value.spec.?holderIdentity.orValue('') == leases[i - 1].value.spec.?holderIdentity.orValue('')
-                || ledgers.filter(w, w.revision > leases[i - 1].revision && w.revision < l.revision).size() <= 2)
+                ledgers.all(i, w, i < 3 || leases.exists(j, l, j > 0 && l.revision > ledgers[i - 2].revision && l.revision < w.revision
+                && l.value.spec.renewTime != leases[j - 1].value.spec.renewTime))
               history: {leases: /registry/leases/default/clerk, ledgers: /registry/example.com/ledgers/default/sales}
               says:
-                - en: clerk-0 went on appending entries although its renewals were refused. A leader may work only after it has awaited a successful renewal.
-                  ko: 갱신이 거부되는데도 clerk-0이 계속 항목을 추가했습니다. 리더는 갱신이 성공한 것을 await로 확인한 뒤에만 작업해야 합니다.
+                - en: clerk-0 went on appending entries although its writes to the Lease failed with Conflict, 429 or 500. A leader may work only after it has awaited a successful renewal or takeover.
+                  ko: Lease 쓰기가 Conflict, 429 또는 500으로 실패하는데도 clerk-0이 계속 항목을 추가했습니다. 리더는 갱신이나 인수가 성공한 것을 await로 확인한 뒤에만 작업해야 합니다.
   - id: clocks
     title: {en: The clocks disagree, ko: 시계가 서로 다르면}
     hints:

@@ -74,11 +74,14 @@ tasks:
         trial:
           program: packer
           does:
-            en: We cordoned worker1, and created pods of several sizes. The node tiny has only 800m of CPU and 1Gi. The first two pods fit on worker2, and would leave 1100m and 2Gi for each of the last three.
-            ko: worker1을 cordon하고 여러 크기의 Pod를 만들었습니다. 노드 tiny에는 CPU 800m과 1Gi뿐입니다. 처음 두 Pod를 worker2에 배정하면 마지막 세 Pod가 올 때마다 CPU 1100m과 2Gi가 남는 크기입니다.
+            en: >-
+              We created and deleted the pod early, cordoned worker1, and created two pods that fit on worker2. The node tiny has only
+              800m of CPU and 1Gi. Then we reduced the allocatable of worker2, which left 1100m and 2Gi for each of three more pods.
+            ko: >-
+              Pod early를 만들었다 지운 뒤 worker1을 cordon하고, worker2에 들어가는 Pod 두 개를 만들었습니다. 노드 tiny에는 CPU 800m과
+              1Gi뿐입니다. 그다음 worker2의 allocatable을 줄여서, 이어지는 세 Pod가 올 때마다 CPU 1100m과 2Gi가 남아 있게 했습니다.
           setup:
             - *two-nodes
-            - patch: {kind: Node, name: worker2, subresource: status, patch: {status: {allocatable: {cpu: 3300m, memory: 7Gi}}}}
             - create:
                 manifest:
                   - {apiVersion: v1, kind: Node, metadata: {name: tiny}, status: {<<: *node, allocatable: {cpu: 800m, memory: 1Gi, pods: "110"}}}
@@ -98,6 +101,10 @@ tasks:
             - patch: {kind: Pod, name: "${neighbor}", namespace: kube-system, subresource: status, patch: {status: {phase: "${phase}"}}}
             - request: {method: DELETE, path: /api/v1/namespaces/default/pods/leaving}
           steps:
+            # This pod makes the program read the nodes before they change.
+            - create: {manifest: {apiVersion: v1, kind: Pod, metadata: {name: early}, spec: {schedulerName: packer, containers: [*half]}}}
+            - wait: 11s
+            - delete: {kind: Pod, name: early, gracePeriodSeconds: 0}
             - patch: {kind: Node, name: worker1, patch: {spec: {unschedulable: true}}}
             - wait: 1s
             - create:
@@ -113,6 +120,8 @@ tasks:
                       schedulerName: packer
                       containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: 700m, memory: 2Gi}}}]
             - wait: 30s
+            - patch: {kind: Node, name: worker2, subresource: status, patch: {status: {allocatable: {cpu: 3300m, memory: 7Gi}}}}
+            - wait: 1s
             # Counted in fractions of a CPU, this pod does not fit, in whichever order the requests are added up.
             - create:
                 manifest:
@@ -165,11 +174,11 @@ tasks:
               pods: {of: pod/two-containers, are: Unscheduled}
               says:
                 - en: >-
-                    The pod two-containers requests 500m + ${cpu} of CPU, but it got a node. worker2 has 3300m allocatable, and
+                    The pod two-containers requests 500m + ${cpu} of CPU, but it got a node. worker2 had shrunk to 3300m allocatable, and
                     had given 700m to small, 500m + 500m to the pod kube-system/${neighbor} in the phase ${phase}, and 500m to a
                     pod that is being deleted.
                   ko: >-
-                    CPU를 500m + ${cpu}만큼 요청한 Pod two-containers가 배정되었습니다. worker2의 allocatable은 3300m이고, 이미 small이
+                    CPU를 500m + ${cpu}만큼 요청한 Pod two-containers가 배정되었습니다. worker2의 allocatable은 3300m으로 줄었고, 이미 small이
                     700m, ${phase} 상태인 Pod(kube-system/${neighbor})가 500m + 500m, 삭제 중인 Pod가 500m을 차지하고 있었습니다.
             - title: {en: A pod that needs too much memory waits, ko: 메모리가 모자라면 Pod는 기다린다}
               pods: {of: pod/much-memory, are: Unscheduled}
@@ -193,8 +202,8 @@ tasks:
         trial:
           program: packer
           does:
-            en: We created five jobs while both nodes were full. Then old-1 succeeded, old-2 failed, old-3 was deleted, and worker3 joined. In a run with a rival, that scheduler then bound job-6 to worker4 while your bindings to worker1 were refused.
-            ko: 두 노드가 가득 찬 상태에서 job 다섯 개를 만들었습니다. 그 뒤 old-1은 성공했고, old-2는 실패했고, old-3은 삭제되었고, worker3이 추가되었습니다. 다른 스케줄러(rival)가 있는 실행에서는 worker1로 보낸 바인딩이 거부되는 동안 그 스케줄러가 job-6을 worker4에 배정했습니다.
+            en: We created five jobs while both nodes were full. Then old-1 succeeded, old-2 failed, old-3 was deleted, and worker3 joined, cordoned for its first 2 seconds. In a run with a rival, that scheduler then bound job-6 to worker4 while your bindings to worker1 were refused. Last, we created the pod idle, which requests 0 CPUs and so fits on a full node.
+            ko: 두 노드가 가득 찬 상태에서 job 다섯 개를 만들었습니다. 그 뒤 old-1은 성공했고, old-2는 실패했고, old-3은 삭제되었고, worker3이 cordon된 채 추가되었다가 2초 뒤에 풀렸습니다. 다른 스케줄러(rival)가 있는 실행에서는 worker1로 보낸 바인딩이 거부되는 동안 그 스케줄러가 job-6을 worker4에 배정했습니다. 마지막으로 CPU 요청량이 0이어서 가득 찬 노드에도 들어가는 Pod idle을 만들었습니다.
           setup:
             - *two-nodes
             - create:
@@ -218,7 +227,9 @@ tasks:
             - wait: 2s
             - delete: {kind: Pod, name: old-3, gracePeriodSeconds: 0}
             - wait: 2s
-            - create: {manifest: *worker3}
+            - create: {manifest: {<<: *worker3, spec: {unschedulable: true}}}
+            - wait: 2s
+            - patch: {kind: Node, name: worker3, patch: {spec: {unschedulable: false}}}
             # The program chooses worker1 for job-6, which ends up on worker4. Both nodes then have room for one more job.
             - {only: &rival {rival: binds-job-6}, wait: 15s}
             - {only: *rival, fault: {id: refused, api: {target: program/packer, effect: serverError, resource: pods}}}
@@ -235,6 +246,13 @@ tasks:
                 manifest:
                   - {apiVersion: v1, kind: Pod, metadata: {name: job-7}, spec: *job}
                   - {apiVersion: v1, kind: Pod, metadata: {name: job-8}, spec: *job}
+            - wait: 15s
+            - create:
+                manifest:
+                  apiVersion: v1
+                  kind: Pod
+                  metadata: {name: idle}
+                  spec: {schedulerName: packer, containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: "0"}}}]}
           faults: [serverError]
           # From here on, each node has 4 CPUs, and each pod has one container that requests whole CPUs.
           checks:
@@ -246,21 +264,21 @@ tasks:
                 pods.all(one, pods.filter(p, p.spec.nodeName == one.spec.nodeName)
                 .map(p, int(p.spec.containers[0].resources.requests.cpu)).sum() <= 4)
               objects:
-                pods: &bound "pods --field-selector spec.nodeName!=,status.phase!=Succeeded,status.phase!=Failed"
+                pods: &bound "pods -A --field-selector spec.nodeName!=,status.phase!=Succeeded,status.phase!=Failed"
               says:
                 - en: >-
                     A node with 4 CPUs was overcommitted. At that moment, these pods were bound and had not ended.
-                    ${pods.map(p, p.spec.nodeName + ': ' + p.metadata.name + ' (CPU ' + p.spec.containers[0].resources.requests.cpu + ')').sort()}.
+                    ${pods.map(p, p.spec.nodeName + ': ' + p.metadata.namespace + '/' + p.metadata.name + ' (CPU ' + p.spec.containers[0].resources.requests.cpu + ')').sort()}.
                   ko: >-
                     CPU가 4개인 노드에 용량을 넘겨 배정했습니다. 그 순간 배정되어 있고 아직 끝나지 않은 Pod는 다음과 같습니다.
-                    ${pods.map(p, p.spec.nodeName + ': ' + p.metadata.name + ' (CPU ' + p.spec.containers[0].resources.requests.cpu + ')').sort()}
+                    ${pods.map(p, p.spec.nodeName + ': ' + p.metadata.namespace + '/' + p.metadata.name + ' (CPU ' + p.spec.containers[0].resources.requests.cpu + ')').sort()}
             - &placed
               title: {en: No pod waits while a node has room for it, ko: 자리가 있는데 기다리는 Pod가 없다}
               eventually: 30s
               cel: &no-room >-
                 waiting.all(w, nodes.all(n, (pods.filter(p, p.spec.nodeName == n.metadata.name) + [w])
                 .map(p, int(p.spec.containers[0].resources.requests.cpu)).sum() > 4))
-              objects: &queue {nodes: nodes, pods: *bound, waiting: pods --field-selector spec.nodeName=}
+              objects: &queue {nodes: nodes, pods: *bound, waiting: pods -A --field-selector spec.nodeName=}
               says:
                 - en: >-
                     These pods still wait, although a node has room for them: ${waiting.filter(w, nodes.exists(n,
@@ -330,7 +348,7 @@ tasks:
                   apiVersion: v1
                   kind: Pod
                   metadata: {name: giant}
-                  spec:
+                  spec: &giant
                     schedulerName: packer
                     containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: "6", memory: 6Gi}}}]
             - wait: 1s
@@ -376,11 +394,13 @@ tasks:
         trial:
           program: packer
           does:
-            en: We created five jobs with 2 CPUs each, for two empty nodes.
-            ko: 빈 노드가 두 개일 때 CPU를 2개씩 요청하는 job 다섯 개를 만들었습니다.
+            en: We created five jobs with 2 CPUs each, for two empty nodes. After 2 seconds, we created another job-1 in the namespace kube-system.
+            ko: 빈 노드가 두 개일 때 CPU를 2개씩 요청하는 job 다섯 개를 만들었습니다. 2초 뒤에는 네임스페이스 kube-system에도 job-1을 만들었습니다.
           setup: [*two-nodes]
           steps:
             - create: {manifest: [*job-1, *job-2, *job-3, *job-4, *job-5]}
+            - wait: 2s
+            - create: {manifest: {<<: *job-1, metadata: {name: job-1, namespace: kube-system}}}
           faults: [staleCache]
           checks:
             - *only-binds
@@ -417,10 +437,31 @@ tasks:
         trial:
           program: packer
           does:
-            en: We created job-1 to job-4, which fit on the two nodes exactly. Later, we deleted job-1 and job-2, marked job-3 as succeeded, and created new pods named job-2, job-5, job-6 and job-1.
-            ko: 두 노드에 꼭 맞는 job-1부터 job-4까지를 만들었습니다. 나중에 job-1과 job-2를 지우고, job-3을 성공으로 표시하고, job-2, job-5, job-6, job-1이라는 새 Pod를 만들었습니다.
+            en: >-
+              We created the pods backup and report with 1 CPU and 5Gi each, replaced report with a new pod of that name that fits on no
+              node, and deleted both. Then we created job-1 to job-4, which fit on the two nodes exactly. Later, we deleted job-1 and
+              job-2, marked job-3 as succeeded, and created new pods named job-2, job-5, job-6 and job-1.
+            ko: >-
+              CPU 1개와 5Gi씩을 요청하는 Pod backup과 report를 만들고, report를 이름은 같지만 어느 노드에도 들어가지 않는 새 Pod로 바꾼 뒤
+              둘 다 지웠습니다. 그다음 두 노드에 꼭 맞는 job-1부터 job-4까지를 만들었습니다. 나중에 job-1과 job-2를 지우고, job-3을 성공으로
+              표시하고, job-2, job-5, job-6, job-1이라는 새 Pod를 만들었습니다.
           setup: [*two-nodes]
           steps:
+            - create:
+                manifest:
+                  - &backup
+                    apiVersion: v1
+                    kind: Pod
+                    metadata: {name: backup, labels: {memory: 5Gi}}
+                    spec: {schedulerName: packer, containers: [{name: main, image: "nginx:1.27", resources: {requests: {cpu: "1", memory: 5Gi}}}]}
+                  - {<<: *backup, metadata: {name: report, labels: {memory: 5Gi}}}
+            - wait: 15s
+            # No pod has needed a call since, so the program still has its note about the first report.
+            - &delete-report {delete: {kind: Pod, name: report, gracePeriodSeconds: 0}}
+            - create: {manifest: {apiVersion: v1, kind: Pod, metadata: {name: report, labels: {fits: "false"}}, spec: *giant}}
+            - wait: 7s
+            - *delete-report
+            - delete: {kind: Pod, name: backup, gracePeriodSeconds: 0}
             - create: {manifest: [*job-1, *job-2, *job-3, *job-4]}
             - wait: 15s
             - delete: {kind: Pod, name: job-1, gracePeriodSeconds: 0}
@@ -437,6 +478,19 @@ tasks:
               says:
                 - en: packer asked the API server for the list of pods more than twice. Each api.live.list is such a request.
                   ko: packer가 API 서버에 Pod 목록을 2번 넘게 요청했습니다. api.live.list를 호출할 때마다 요청이 나갑니다.
+            - title: {en: A new pod does not inherit the node of an old one, ko: 새 Pod가 예전 Pod의 노드를 물려받지 않는다}
+              throughout: task
+              gone: pods -l fits=false --field-selector spec.nodeName!=
+              says:
+                - en: The second pod named report requests 6 CPUs, but it got a node. Does your program take it for the first? Only the uid tells them apart.
+                  ko: 이름이 report인 두 번째 Pod는 CPU를 6개 요청했는데도 배정되었습니다. 프로그램이 첫 번째 report로 착각하지 않나요? 둘은 uid로만 구별할 수 있습니다.
+            - title: {en: The memory of a pod counts as soon as it is bound, ko: 바인딩한 Pod의 메모리도 곧바로 센다}
+              throughout: task
+              cel: pods.map(p, p.spec.nodeName).distinct().size() == pods.size()
+              objects: {pods: pods -l memory=5Gi --field-selector spec.nodeName!=}
+              says:
+                - en: The pods backup and report request 5Gi each, but both got the same node, which has 8Gi. Does your program count the memory of a pod that it has just bound?
+                  ko: 5Gi씩 요청한 Pod backup과 report가 8Gi뿐인 노드 하나에 함께 배정되었습니다. 프로그램이 방금 바인딩한 Pod의 메모리도 세고 있나요?
             - *not-overcommitted
             - title: {en: The new pods get the room of the old ones, ko: 예전 Pod가 비운 자리를 새 Pod가 받는다}
               eventually: 30s

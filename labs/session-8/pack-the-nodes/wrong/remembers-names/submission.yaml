@@ -19,4 +19,4 @@ steps:
           with: assumed.get(pod.metadata.name)
         - replace: assumed.set(pod.metadata.uid, node);
           with: assumed.set(pod.metadata.name, node);
-expect: {fails: [assume/remembers]}
+expect: {fails: [stale/burst, assume/remembers]}

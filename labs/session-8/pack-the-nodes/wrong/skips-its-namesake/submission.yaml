@@ -9,4 +9,4 @@ steps:
       edits:
         - replace: pods.filter((other) => !["Succeeded"
           with: pods.filter((other) => other.metadata.name !== pod.metadata.name && !["Succeeded"
-expect: {fails: [fit/fits]}
+expect: {fails: [fit/fits, stale/burst]}

@@ -12,4 +12,4 @@ steps:
           with: |
             if (request.operation !== "CREATE") return { allowed: true };
             const pod = request.object;
-expect: {fails: [images/enforced, old-pods/tolerated]}
+expect: {fails: [images/enforced, old-pods/tolerated, exemption/current, sidecar/injected]}

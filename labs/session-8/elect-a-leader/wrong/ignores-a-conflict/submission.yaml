@@ -1,0 +1,18 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: elect-a-leader
+# Works although its renewal has failed with a conflict.
+steps:
+  - program:
+      from: solution/clerk.js
+      edits:
+        - replace: |
+            await api.update({ ...lease, spec: { ...mine, leaseTransitions: term } });
+          with: |
+            try {
+              await api.update({ ...lease, spec: { ...mine, leaseTransitions: term } });
+            } catch (error) {
+              if (error.reason !== "Conflict" || lease.spec.holderIdentity !== api.identity) throw error;
+            }
+expect: {fails: [take-over/cut-off]}
